@@ -1,13 +1,17 @@
 package io.submarine.cluster.internal.server;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.ToLongFunction;
 
 import com.alipay.sofa.jraft.Node;
@@ -16,11 +20,13 @@ import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.ClusterView;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.protocol.LocalServer;
+import io.submarine.cluster.internal.server.raft.Membership;
 import io.submarine.cluster.internal.server.raft.NodeHandle;
 import io.submarine.cluster.internal.server.storage.DataDirectory;
 import io.submarine.cluster.internal.server.storage.DiskMonitor;
 import io.submarine.cluster.internal.server.storage.NativeLibrary;
 import io.submarine.cluster.internal.server.storage.ServerStartException;
+import io.submarine.cluster.internal.stats.MembershipView;
 import io.submarine.cluster.internal.stats.MonitoredServer;
 import io.submarine.cluster.internal.stats.ReplicaView;
 import io.submarine.cluster.internal.stats.ServerObserver;
@@ -149,13 +155,23 @@ public final class JRaftClusterServer implements MonitoredServer {
 
 	private synchronized void restart(ServerRuntime server) {
 		if (this.running.get() == server) {
-			stop();
 			try {
-				start();
+				whileStopped(DataDirectory::forgetCluster);
 			}
 			catch (RuntimeException ex) {
 				logger.error("{} at {} could not start again", cluster(), address(), ex);
 			}
+		}
+	}
+
+	/** Changes the files of this server between a stop and a start. */
+	private void whileStopped(Consumer<DataDirectory> change) {
+		stop();
+		try (DataDirectory directory = DataDirectory.open(this.settings.dataDirectory(), 0)) {
+			change.accept(directory);
+		}
+		finally {
+			start();
 		}
 	}
 
@@ -260,6 +276,33 @@ public final class JRaftClusterServer implements MonitoredServer {
 	 */
 	public void addListener(BiConsumer<ClusterView, ClusterView> listener) {
 		this.listeners.add(listener);
+	}
+
+	@Override
+	public MembershipView membership() {
+		ServerRuntime server = this.running.get();
+		return (server != null) ? server.membership.view() : MembershipView.NONE;
+	}
+
+	@Override
+	public synchronized String recover(Collection<ServerAddress> lost) {
+		ServerRuntime server = this.running.get();
+		String refusal = (server != null) ? server.membership.recoveryRefusal(lost) : "this server is not running";
+		if (refusal != null) {
+			throw new IllegalStateException(refusal);
+		}
+		try {
+			whileStopped(DataDirectory::recover);
+		}
+		catch (ServerStartException ex) {
+			throw new UncheckedIOException("the recovery failed: %s. %s".formatted(ex.getMessage(), ex.action()),
+					new IOException(ex));
+		}
+		String advice = ("The cluster continues with the data of %s, its only voter. Start all other servers with empty data directories."
+				+ " Never start %s with the old data: they could form a second cluster")
+			.formatted(address(), Membership.names(lost));
+		logger.warn("{} was recovered. {}", cluster(), advice);
+		return advice;
 	}
 
 }

@@ -1,87 +1,148 @@
 package io.submarine.cluster.internal.server;
 
+import java.nio.file.Path;
+import java.time.Instant;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
 
-import com.alipay.sofa.jraft.Closure;
+import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.entity.PeerId;
 import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.protocol.Overview;
 import io.submarine.cluster.internal.protocol.ServerReport;
+import io.submarine.cluster.internal.server.raft.Founding;
+import io.submarine.cluster.internal.server.raft.Founding.Start;
 import io.submarine.cluster.internal.server.raft.Membership;
-import io.submarine.cluster.internal.server.raft.Membership.Start;
+import io.submarine.cluster.internal.server.raft.Recovery;
 import io.submarine.cluster.internal.server.raft.ServerReports;
+import io.submarine.cluster.internal.server.raft.Voters;
 import io.submarine.cluster.internal.server.storage.IdentityFile;
 import io.submarine.cluster.internal.server.storage.ServerStartException;
+import io.submarine.cluster.internal.state.ClusterState;
+import io.submarine.cluster.internal.stats.MembershipView;
 import io.submarine.cluster.internal.transport.raft.PeerIds;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Knows who this server is, and carries out the rules of {@link Membership}. It asks the
- * other servers for their reports, starts the Raft node when the place of this server is
- * known, and replaces voters, as leader, that have lost their disk. Decides on the
- * server's background thread.
+ * Knows who this server is, and carries out the rules of {@link Founding},
+ * {@link Membership} and {@link Recovery}. It asks the other servers for their reports,
+ * starts the Raft node, finds out whether this server has a vote, and changes the voters
+ * as leader. Decides on the server's background thread.
+ * <p>
+ * A server that was removed keeps its files and its Raft node, and only refuses calls.
+ * Raft is safe with such a node, so a report that is out of date can do no harm.
  */
 final class MembershipManager {
 
 	private static final Logger logger = LoggerFactory.getLogger(MembershipManager.class);
 
-	/** Between two questions of a leader. Without a leader, each tick asks. */
-	private static final long LEADER_NANOS = TimeUnit.MILLISECONDS.toNanos(800);
+	/** Between two rounds while nothing changes. */
+	private static final long CALM_NANOS = TimeUnit.MILLISECONDS.toNanos(750);
 
-	/** A normal start of several servers is over by then. */
+	/** Between two rounds of a server that has waited for a while. */
+	private static final long WAITING_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+
+	/** A normal start or change is over by then. */
 	private static final long QUIET_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+	private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+
+	private static final String REPLACED = "the cluster was recovered without the data of this server. To make it a"
+			+ " server again, stop it, move its data directory away, and start it";
 
 	private final ServerRuntime server;
 
-	private final AtomicBoolean deciding = new AtomicBoolean();
+	private final List<ServerAddress> listed;
 
-	private final AtomicBoolean changing = new AtomicBoolean();
+	private final AtomicBoolean deciding = new AtomicBoolean();
 
 	private final long createdNanos = System.nanoTime();
 
 	private volatile IdentityFile identity;
 
-	private volatile boolean hasVote;
+	private volatile Voters voters;
 
-	/** The voters after the last completed change that this server made, as leader. */
-	private volatile Set<PeerId> settled = Set.of();
+	private volatile Role role;
 
-	private long askedNanos = this.createdNanos - LEADER_NANOS;
+	/** The servers that are asked for reports. */
+	private volatile Set<ServerAddress> others = Set.of();
+
+	/**
+	 * As leader: the voters after the last completed change. Empty until that is known.
+	 */
+	private volatile List<PeerId> confirmed = List.of();
+
+	/** As leader: the voters after the change in flight. Empty if there is none. */
+	private volatile List<PeerId> proposed = List.of();
+
+	/** When this server began or ceased to lead, or completed a change. */
+	private volatile long changedNanos = this.createdNanos;
+
+	private volatile Overview overview = Overview.getDefaultInstance();
+
+	private long roundNanos = this.createdNanos - CALM_NANOS;
 
 	private boolean leading;
 
-	/** When this server began or ceased to lead. */
-	private long sinceNanos = this.createdNanos;
+	private long waitingSinceNanos;
 
-	private @Nullable String logged;
+	private boolean warned;
 
 	MembershipManager(ServerRuntime server, IdentityFile identity) {
 		this.server = server;
 		this.identity = identity;
-		this.hasVote = identity.isVoter();
+		// With port 0, the files name the port of the first run.
+		this.listed = hasFreePort() ? List.of(identity.server()) : server.settings.peers().stream().sorted().toList();
+		this.voters = Voters.of(identity.voters());
+		this.role = identity.isVoter() ? Role.VOTER : Role.JOINING;
 	}
 
-	/** A server with data, or without others, begins at once. */
+	private boolean hasFreePort() {
+		return this.server.settings.self().port() == 0;
+	}
+
+	/** Starts the Raft node, unless that depends on what other servers report. */
 	void start() {
 		this.server.node.setVoters(this.identity.voters());
-		this.server.raft.keepConnected(others());
-		if (this.server.directory.hasData()) {
-			this.server.startNode(null);
+		connect(List.of());
+		boolean alone = this.others.isEmpty();
+		this.server.node.holdElections(!alone);
+		if (this.server.directory.isReplaced()) {
+			becomeClient(REPLACED, null);
 		}
-		else if (this.identity.peers().size() == 1) {
+		else if (this.server.directory.hasData()) {
+			// An only voter would lead at once, perhaps beside another cluster.
+			if (alone || !this.identity.isOnlyVoter()) {
+				this.server.startNode(null);
+			}
+		}
+		else if (alone) {
 			found();
+		}
+		else {
+			// A damaged backup fails the start, and not the founding much later.
+			readBackup();
 		}
 	}
 
 	long dataSet() {
 		return this.identity.dataSet();
+	}
+
+	/** The data sets that this one replaces, after recoveries. */
+	List<Long> replaces() {
+		return this.identity.replaces();
 	}
 
 	/**
@@ -90,167 +151,295 @@ final class MembershipManager {
 	 * not ready.
 	 */
 	boolean hasVote() {
-		return this.hasVote;
+		return this.role == Role.VOTER;
 	}
 
 	/**
 	 * Whether the cluster takes changes. A new one does not before all its servers vote:
-	 * the founder alone could lose them with its disk.
+	 * the founder alone could lose them with its disk. Called by a leader.
 	 */
 	boolean isFounded() {
-		return this.server.replica.state().dataSet() != 0
-				|| PeerIds.addresses(this.identity.voters()).containsAll(this.identity.peers());
+		return readVoters().all().size() > 1 || this.listed.size() == 1 || this.server.replica.state().dataSet() != 0;
+	}
+
+	/** The other servers that vote, or are about to. */
+	List<ServerAddress> otherVoters() {
+		return Stream.concat(this.voters.all().stream(), this.proposed.stream())
+			.filter((voter) -> !voter.equals(this.identity.peer()))
+			.map(PeerIds::address)
+			.distinct()
+			.toList();
 	}
 
 	/** The part of this server's report that says who it is. */
 	ServerReport report() {
 		IdentityFile present = this.identity;
-		Set<PeerId> voters = this.server.node.isLeader() ? this.settled : Set.of();
-		return ServerReport.newBuilder()
+		ServerStatus status = this.server.status.now();
+		ServerReport.Builder report = ServerReport.newBuilder()
 			.setId(present.id())
 			.setDataSet(present.dataSet())
+			.addAllReplaces(present.replaces())
 			.setHasData(hasData())
-			.setHasVote(present.isVoter())
-			.addAllListed(present.peers().stream().map(ServerAddress::toString).toList())
-			.addAllVoters(voters.stream().map(PeerId::toString).toList())
-			.build();
+			.setHasVote(hasVote())
+			.setRestores(this.server.settings.restoreFrom() != null)
+			.setTerm(status.term())
+			.addAllListed(texts(this.listed))
+			.addAllVoters(texts(present.voters()));
+		if (this.server.node.isLeader()) {
+			report.setLeader(this.server.address.toString())
+				.addAllConfirmedVoters(texts(this.confirmed))
+				.setOverview(this.overview);
+		}
+		else if (status.leader() != null) {
+			report.setLeader(status.leader().toString());
+		}
+		else {
+			LogId last = this.server.node.lastLogId();
+			report.setLastLogTerm(last.getTerm()).setLastLogIndex(last.getIndex());
+		}
+		return report.build();
+	}
+
+	private static List<String> texts(List<?> servers) {
+		return servers.stream().map(Object::toString).toList();
+	}
+
+	private static List<PeerId> peers(List<String> texts) {
+		return texts.stream().map(PeerId::parsePeer).toList();
 	}
 
 	/** The index is not known while JRaft has locked its node. */
 	private boolean hasData() {
 		return this.server.directory.hasData() || this.server.node.lastIndex() > 0
-				|| (this.server.node.isStarted() && this.identity.isVoter());
+				|| (this.server.node.isStarted() && !this.identity.voters().isEmpty());
 	}
 
-	/** The cluster has other voters than before. */
-	void votersChanged(Collection<PeerId> voters) {
-		if (!this.server.node.isStarted() && this.identity.isVoter() && !voters.contains(this.identity.peer())) {
-			// These are from a snapshot that is older than the vote of this server.
-			return;
+	/** The servers as the leader sees them, or else as this server does. */
+	MembershipView view() {
+		if (this.others.isEmpty()) {
+			return new MembershipView(
+					List.of(new MembershipView.Server(this.server.address, this.identity.id(), true, true, 0L)), null);
 		}
-		this.identity = this.identity.withVoters(voters);
-		this.server.node.setVoters(this.identity.voters());
-		if (isFounded()) {
-			this.server.status.reconfigured(PeerIds.addresses(voters));
-		}
-		this.server.threads.background.execute(() -> {
-			this.server.raft.keepConnected(others());
-			this.server.directory.change(this.identity);
-		});
-	}
-
-	/** The other servers that are listed or vote. */
-	Set<ServerAddress> others() {
-		Set<ServerAddress> servers = new TreeSet<>(this.identity.peers());
-		servers.addAll(PeerIds.addresses(this.identity.voters()));
-		// With port 0, this server has another address than in its first run.
-		servers.remove(this.identity.server());
-		return servers;
+		ServerAddress leader = this.server.status.leader();
+		Overview ofLeader = (leader != null && hasVote()) ? this.server.reports.overviewOf(leader) : null;
+		return Overviews.toView((ofLeader != null) ? ofLeader : this.overview);
 	}
 
 	/**
-	 * Called periodically. A voter does nothing while it knows a leader, which decides.
+	 * Checks whether this server may continue the cluster alone. Waits for new reports.
+	 * @return why not; none if it may
+	 */
+	@Nullable String recoveryRefusal(Collection<ServerAddress> lost) {
+		if (this.server.directory.isReplaced()) {
+			return REPLACED;
+		}
+		String diskProblem = this.server.reports.disk().problem();
+		if (diskProblem != null) {
+			return "a recovery needs disk space for a copy of the data: " + diskProblem;
+		}
+		long begin = System.nanoTime();
+		this.server.reports.ask(this.others);
+		while (!isAnswered(this.others, begin)) {
+			LockSupport.parkNanos(POLL_NANOS);
+		}
+		Map<ServerAddress, ServerReport> reports = this.server.reports.since(this.createdNanos);
+		return Recovery.refusal(own(reports), rules(readVoters(), reports), reports.values(), lost);
+	}
+
+	/**
+	 * Whether each server has answered since a moment, is down, or has had enough time.
+	 */
+	private boolean isAnswered(Collection<ServerAddress> servers, long sinceNanos) {
+		if (System.nanoTime() - sinceNanos > ServerReports.VALID_NANOS) {
+			return true;
+		}
+		Set<ServerAddress> answered = this.server.reports.since(sinceNanos).keySet();
+		return servers.stream().allMatch((other) -> answered.contains(other) || this.server.raft.isDown(other));
+	}
+
+	/**
+	 * Called periodically. A voter asks nobody while it knows a leader, which decides.
 	 */
 	void tick() {
-		ServerStatus now = this.server.status.now();
-		long time = System.nanoTime();
-		if (this.hasVote && now.leader() != null && (!now.leading() || time - this.askedNanos < LEADER_NANOS)) {
+		if (hasFreePort() || (this.others.isEmpty() && this.confirmed.size() == 1)) {
 			return;
 		}
-		this.askedNanos = time;
-		this.server.reports.ask(others());
-		if (this.deciding.compareAndSet(false, true)) {
-			this.server.threads.background.execute(() -> {
-				try {
-					decide();
-					this.deciding.set(false);
-				}
-				catch (ServerStartException ex) {
-					// The node cannot start any more, so nothing is left to decide.
-					logger.error("{} at {} could not start", this.identity.cluster(), this.server.address, ex);
-					this.server.status.failed("it could not start: %s. %s".formatted(ex.getMessage(), ex.action()));
-				}
-				catch (RuntimeException ex) {
-					logger.debug("The membership could not be decided", ex);
-					waiting("it tries again after a failure: " + ((ex.getCause() != null) ? ex.getCause() : ex));
-					this.deciding.set(false);
-				}
-			});
+		ServerStatus status = this.server.status.now();
+		// The log tells a server that its vote comes or goes before the leader confirms
+		// it.
+		boolean calm = status.leader() != null && this.role == (this.identity.isVoter() ? Role.VOTER : Role.CLIENT);
+		long now = System.nanoTime();
+		long unchanged = now - this.changedNanos;
+		boolean hurries = calm ? status.leading() && unchanged < WAITING_NANOS : unchanged < QUIET_NANOS;
+		if (hurries || now - this.roundNanos >= (calm ? CALM_NANOS : WAITING_NANOS)) {
+			this.roundNanos = now;
+			if (!calm || status.leading() || !hasVote() || !this.listed.contains(this.identity.server())) {
+				this.server.reports.ask(this.others);
+			}
+			decideSoon();
 		}
+	}
+
+	/** The voters or the leader may have changed. */
+	void decideSoon() {
+		if (hasFreePort() || !this.deciding.compareAndSet(false, true)) {
+			return;
+		}
+		this.server.threads.background.execute(() -> {
+			try {
+				decide();
+			}
+			catch (ServerStartException ex) {
+				// The node cannot start any more, so nothing is left to decide.
+				logger.error("{} at {} could not start", this.identity.cluster(), this.server.address, ex);
+				this.server.status.failed("it could not start: %s. %s".formatted(ex.getMessage(), ex.action()));
+				return;
+			}
+			catch (RuntimeException ex) {
+				logger.debug("The membership could not be decided", ex);
+				String reason = "it tries again after a failure: " + ((ex.getCause() != null) ? ex.getCause() : ex);
+				show(this.overview.toBuilder().setWaitingFor(reason).build());
+			}
+			this.deciding.set(false);
+		});
 	}
 
 	private void decide() {
 		if (this.leading != this.server.node.isLeader()) {
-			// An older report may name a disk that has been replaced since.
 			this.leading = !this.leading;
-			this.sinceNanos = System.nanoTime();
+			this.confirmed = List.of();
+			this.changedNanos = System.nanoTime();
 		}
-		Map<ServerAddress, ServerReport> reports = this.server.reports.since(this.sinceNanos);
-		if (this.leading) {
-			this.hasVote = true;
-			change(reports);
+		readVoters();
+		// Asked before the reports are read, which then contain all answers that count.
+		boolean informed = this.leading ? isAnswered(otherVoters(), this.changedNanos)
+				: isAnswered(this.others, this.createdNanos);
+		Map<ServerAddress, ServerReport> reports = this.server.reports.since(this.createdNanos);
+		connect(reports.values());
+		ServerReport leader = leader(reports.values());
+		Voters known = (leader != null && !this.leading) ? Voters.of(peers(leader.getConfirmedVotersList()))
+				: this.voters;
+		Membership rules = rules(known, reports);
+		String waitingFor;
+		if (this.server.directory.isReplaced()
+				|| (hasData() && Recovery.replacing(dataSet(), reports.values()) != null)) {
+			waitingFor = retire();
 		}
-		else if (System.nanoTime() - this.createdNanos > QUIET_NANOS
-				&& Membership.hasLostItsFounder(this.identity.peers(), reports)) {
-			waiting("the first start was interrupted by a lost disk. If no application has used the cluster yet, stop all"
-					+ " servers, and delete their data directories");
-		}
-		else if (hasData()) {
-			follow(reports);
+		else if (this.leading) {
+			lead(informed);
+			waitingFor = rules.waitingFor();
 		}
 		else {
-			begin(Membership.start(this.identity, reports));
+			waitingFor = hasData() ? resume(rules, informed) : begin(Founding.start(own(reports), reports));
+			if (waitingFor == null) {
+				waitingFor = follow(leader, rules);
+			}
+			this.server.node.holdElections(!informed || (leader != null && this.role == Role.CLIENT));
+		}
+		show(Overviews.of(known.all(), this.leading ? rules.listed() : this.listed, reports,
+				StatsCollector.replicationLag(this.server, this.proposed), waitingFor));
+		this.server.directory.change(this.identity);
+	}
+
+	private Membership rules(Voters known, Map<ServerAddress, ServerReport> reports) {
+		return new Membership(known, dataSet(), this.server.replica.state().formatLevel(), reports);
+	}
+
+	private ServerReport own(Map<ServerAddress, ServerReport> reports) {
+		return Objects.requireNonNull(reports.get(this.server.address));
+	}
+
+	/** The newest leader of this data set that knows its voters. */
+	private @Nullable ServerReport leader(Collection<ServerReport> reports) {
+		return reports.stream()
+			.filter((report) -> report.getDataSet() == dataSet() && report.getConfirmedVotersCount() > 0)
+			.max(Comparator.comparingLong(ServerReport::getTerm))
+			.orElse(null);
+	}
+
+	private synchronized Voters readVoters() {
+		Voters logged = this.server.node.loggedVoters();
+		if (logged != null && !logged.equals(this.voters)) {
+			this.voters = logged;
+			this.identity = this.identity.withVoters(logged.all());
+			this.server.node.setVoters(this.identity.voters());
+			if (this.identity.isVoter() && !hasFreePort()) {
+				this.server.status.votesWith(PeerIds.addresses(logged.all()));
+			}
+		}
+		return this.voters;
+	}
+
+	/**
+	 * Connects to the listed servers and the voters, and to those that they name: the
+	 * leader may be the last to get a new list, and a new server may not list the leader.
+	 */
+	private void connect(Collection<ServerReport> reports) {
+		Set<ServerAddress> near = new TreeSet<>(this.listed);
+		near.addAll(otherVoters());
+		Set<ServerAddress> all = new TreeSet<>(near);
+		for (ServerReport report : reports) {
+			if (report.getHasVote() && report.getDataSet() == dataSet()
+					&& near.contains(ServerAddress.parse(report.getAddress()))) {
+				report.getListedList().forEach((other) -> all.add(ServerAddress.parse(other)));
+				all.addAll(PeerIds.addresses(peers(report.getVotersList())));
+			}
+		}
+		all.remove(this.identity.server());
+		if (!all.equals(this.others)) {
+			this.others = all;
+			this.server.raft.keepConnected(all);
 		}
 	}
 
-	private void follow(Map<ServerAddress, ServerReport> reports) {
-		ServerAddress leader = this.server.status.leader();
-		ServerReport report = (leader != null) ? reports.get(leader) : null;
-		if (report != null && report.getVotersList().contains(this.identity.peer().toString())) {
-			this.hasVote = true;
-		}
-		this.server.status.lostVoters(Membership.lost(this.identity.voters(), reports));
-	}
-
-	private void begin(Start start) {
+	/** Starts the node of a server without data, or returns what it waits for. */
+	private @Nullable String begin(Start start) {
 		if (start instanceof Start.Wait wait) {
-			waiting(wait.reason());
+			return wait.reason();
 		}
-		else if (start instanceof Start.Join join && join.dataSet() == this.identity.dataSet()) {
+		if (start instanceof Start.Join join && (dataSet() == 0 || dataSet() == join.dataSet())) {
 			if (!this.server.node.isStarted()) {
+				identify(this.identity.joining(join.dataSet(), join.replaces()));
 				this.server.startNode(null);
 			}
-			waiting("this server has no data, and waits until the leader of the other servers adds it");
+			return null;
 		}
-		else if (start instanceof Start.Found && this.identity.isVoter()) {
-			// It was stopped before it had written the first log entry.
-			found();
-		}
-		else if (this.identity.dataSet() != 0) {
+		if (dataSet() != 0) {
 			// Servers of the other cluster may know the id.
 			logger.info("The cluster that this server was about to join does not exist any more: it looks for another");
-			this.server.directory
-				.change(IdentityFile.create(this.identity.cluster(), this.identity.server(), this.identity.peers()));
-			this.server.restart();
+			this.server.restartAsNew();
+			return "this server starts again";
 		}
-		else if (start instanceof Start.Join join) {
-			identify(this.identity.joining(join.dataSet()));
-			this.server.startNode(null);
+		String caller = this.server.reports.unlistedCaller();
+		if (caller != null) {
+			return "%s has data and counts this server among its own, but is not in the list of this server: correct the lists"
+				.formatted(caller);
 		}
-		else if (this.server.reports.unlistedCaller() != null) {
-			waiting("%s has data and counts this server among its own, but is not in the list of this server: correct"
-				.formatted(this.server.reports.unlistedCaller()) + " the lists");
-		}
-		else if (System.nanoTime() - this.createdNanos > ServerReports.CALL_NANOS) {
+		if (System.nanoTime() - this.createdNanos > ServerReports.CALL_NANOS) {
 			found();
 		}
+		return "this server is founding the cluster";
 	}
 
 	private void found() {
-		identify(this.identity.founding());
-		this.server.node.setVoters(this.identity.voters());
-		this.hasVote = true;
-		this.server.startNode(this.identity.peer());
+		IdentityFile founder = this.identity.founding();
+		ClusterState backup = readBackup();
+		if (backup != null) {
+			// Without a data set in its state, the cluster waits for all of its servers.
+			this.server.directory.replace(founder, backup.restored(0, System.currentTimeMillis()));
+			logger.info("{} is restored from {}, with the data of {} at revision {}", founder.cluster(),
+					this.server.settings.restoreFrom(), Instant.ofEpochMilli(backup.timeMillis()), backup.revision());
+		}
+		identify(founder);
+		this.voters = Voters.of(founder.voters());
+		this.server.node.setVoters(founder.voters());
+		this.role = Role.VOTER;
+		this.server.startNode((backup != null) ? null : founder.peer());
+	}
+
+	private @Nullable ClusterState readBackup() {
+		Path file = this.server.settings.restoreFrom();
+		return (file != null) ? this.server.snapshotFiles.readBackup(file) : null;
 	}
 
 	private void identify(IdentityFile changed) {
@@ -258,40 +447,129 @@ final class MembershipManager {
 		this.identity = changed;
 	}
 
-	private void waiting(String reason) {
-		this.server.status.waiting(reason);
-		if (!reason.equals(this.logged) && System.nanoTime() - this.createdNanos > QUIET_NANOS) {
-			this.logged = reason;
-			logger.warn("{} at {} is not ready: {}", this.identity.cluster(), this.server.address, reason);
+	/** Starts the node of an only voter, or returns what it waits for. */
+	private @Nullable String resume(Membership rules, boolean informed) {
+		if (this.server.node.isStarted()) {
+			return null;
 		}
+		String reason = informed ? rules.strangers() : "this server asks the other listed servers for their data";
+		if (reason == null) {
+			this.server.startNode(null);
+		}
+		return reason;
 	}
 
-	private void change(Map<ServerAddress, ServerReport> reports) {
-		List<PeerId> voters = this.server.node.votersAsLeader();
-		if (voters == null) {
+	/** Takes the role that the leader reports, and returns what this server waits for. */
+	private @Nullable String follow(@Nullable ServerReport leader, Membership rules) {
+		ServerAddress self = this.identity.server();
+		if (leader != null && leader.getConfirmedVotersList().contains(this.identity.peer().toString())) {
+			this.role = Role.VOTER;
+			this.server.status.votesWith(PeerIds
+				.addresses(this.identity.isVoter() ? this.identity.voters() : peers(leader.getConfirmedVotersList())));
+			return null;
+		}
+		if (leader == null && hasVote()) {
+			return (this.server.status.leader() == null) ? rules.withoutLeader() : null;
+		}
+		if (!this.listed.contains(self)) {
+			becomeClient("this server was removed from the cluster. Its process is a client now, and may be stopped",
+					leader);
+			return null;
+		}
+		String reason = Objects.requireNonNullElse((leader != null) ? rules.obstacle(self) : rules.withoutLeader(),
+				"this server has no vote, and waits until the leader of the other servers adds it");
+		// A client stays one until it serves, so that its process is ready all the time.
+		if (this.role == Role.CLIENT || (leader != null && !rules.mayList(self))) {
+			becomeClient(reason, leader);
+		}
+		else {
+			this.role = Role.JOINING;
+		}
+		return reason;
+	}
+
+	private void becomeClient(String reason, @Nullable ServerReport leader) {
+		this.role = Role.CLIENT;
+		this.server.status.client(reason, (leader != null) ? ServerAddress.parse(leader.getAddress()) : null,
+				(leader != null) ? PeerIds.addresses(peers(leader.getConfirmedVotersList())) : this.listed);
+	}
+
+	/** Ends the part of this server in a data set that a recovery has replaced. */
+	private String retire() {
+		becomeClient(REPLACED, null);
+		this.server.node.stop();
+		this.server.directory.markReplaced();
+		return REPLACED;
+	}
+
+	private void lead(boolean informed) {
+		this.role = Role.VOTER;
+		this.server.node.holdElections(false);
+		this.server.status.votesWith(PeerIds.addresses(this.voters.all()));
+		List<PeerId> present = this.voters.current();
+		if (!this.proposed.isEmpty() || !this.voters.previous().isEmpty()) {
 			return;
 		}
-		// JRaft confirms the present voters only if no change is in flight.
-		List<PeerId> next = this.settled.equals(Set.copyOf(voters))
-				? Membership.next(voters, this.identity.dataSet(), reports) : voters;
-		if (next != null && this.changing.compareAndSet(false, true)) {
-			this.server.node.changeVoters(voters, next, changed(voters, next));
+		if (!Set.copyOf(this.confirmed).equals(Set.copyOf(present))) {
+			// JRaft confirms the present voters only if no change is in flight.
+			change(present, present);
+			return;
+		}
+		// An older report may name a disk that has been replaced since.
+		Membership rules = rules(this.voters, this.server.reports.since(this.changedNanos));
+		List<PeerId> next = informed ? rules.next(this.identity.peer()) : null;
+		if (next != null && next.contains(this.identity.peer())) {
+			change(present, next);
+		}
+		else if (next != null) {
+			// If this fails, the next round tries again.
+			var unused = this.server.transfer.begin(null, this.server.settings.electionTimeout());
 		}
 	}
 
-	private Closure changed(List<PeerId> before, List<PeerId> voters) {
-		return (status) -> {
+	private void change(List<PeerId> before, List<PeerId> after) {
+		this.proposed = after;
+		this.server.node.changeVoters(before, after, (status) -> {
 			if (!status.isOk()) {
-				logger.debug("The voters of {} are not {} yet: {}", this.identity.cluster(), voters, status);
+				logger.debug("The voters of {} are not {} yet: {}", this.identity.cluster(), after, status);
 			}
 			else {
-				this.settled = Set.copyOf(voters);
-				if (!before.equals(voters)) {
-					logger.info("The voters of {} are now {}", this.identity.cluster(), PeerIds.addresses(voters));
+				this.confirmed = after;
+				if (!before.equals(after)) {
+					this.changedNanos = System.nanoTime();
+					logger.info("The voters of {} are now {}", this.identity.cluster(), PeerIds.addresses(after));
 				}
 			}
-			this.changing.set(false);
-		};
+			this.proposed = List.of();
+		});
+	}
+
+	/** Publishes what this server waits for, and logs it once if it lasts. */
+	private void show(Overview next) {
+		String reason = next.getWaitingFor().isEmpty() ? "" : next.getWaitingFor() + this.server.reports.wrongNames();
+		if (!reason.equals(this.overview.getWaitingFor())) {
+			this.waitingSinceNanos = System.nanoTime();
+			this.warned = false;
+			this.server.status.waiting(reason.isEmpty() ? null : reason);
+		}
+		else if (!reason.isEmpty() && !this.warned && System.nanoTime() - this.waitingSinceNanos > QUIET_NANOS) {
+			this.warned = true;
+			logger.warn("{} at {} is waiting: {}", this.identity.cluster(), this.server.address, reason);
+		}
+		this.overview = next.toBuilder().setWaitingFor(reason).build();
+	}
+
+	private enum Role {
+
+		/** Has a vote. */
+		VOTER,
+
+		/** Expects a vote. Its process is not ready before it has one. */
+		JOINING,
+
+		/** Expects no vote now. Its process uses the other servers. */
+		CLIENT
+
 	}
 
 }

@@ -3,7 +3,6 @@ package io.submarine.cluster.internal.server;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
@@ -193,6 +192,7 @@ final class RaftEvents extends StateMachineAdapter {
 	@Override
 	public void onLeaderStart(long term) {
 		this.waitingTerm = term;
+		this.server.membership.decideSoon();
 		guarded(this::lead);
 	}
 
@@ -219,7 +219,7 @@ final class RaftEvents extends StateMachineAdapter {
 	void configure() {
 		ClusterState state = this.server.replica.state();
 		ServerReports reports = this.server.reports;
-		Set<ServerAddress> servers = this.server.membership.others();
+		List<ServerAddress> servers = this.server.membership.otherVoters();
 		Limits.Builder limits = state.limits().toBuilder();
 		Limits configured = this.server.settings.limits();
 		if (configured != null) {
@@ -259,6 +259,7 @@ final class RaftEvents extends StateMachineAdapter {
 			this.server.liveness.stopLeading();
 			this.server.reader.leadershipLost(RequestRefusals.notLeader(null));
 			this.server.commits.stopLeading();
+			this.server.membership.decideSoon();
 		});
 	}
 
@@ -297,12 +298,10 @@ final class RaftEvents extends StateMachineAdapter {
 
 	@Override
 	public void onConfigurationCommitted(Configuration configuration) {
-		// A single server with port 0 is in the log with the port of its first run.
-		if (this.server.settings.self().port() != 0) {
-			guarded(() -> {
-				this.server.membership.votersChanged(configuration.getPeerSet());
-				lead();
-			});
+		// While the node starts, this is about its snapshot.
+		if (this.server.node.isStarted()) {
+			this.server.membership.decideSoon();
+			guarded(this::lead);
 		}
 	}
 

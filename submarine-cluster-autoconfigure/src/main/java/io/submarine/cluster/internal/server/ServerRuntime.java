@@ -66,8 +66,6 @@ final class ServerRuntime {
 
 	private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
-	private static final long MEMBERSHIP_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
-
 	private static final long DISK_CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
 	private static final long WRITES_BEFORE_STOP_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
@@ -149,9 +147,8 @@ final class ServerRuntime {
 		this.directory = DataDirectory.open(settings.dataDirectory(), settings.minFreeDisk());
 		open.addLast(this.directory::close);
 		this.snapshotFiles = new SnapshotFiles(settings.cluster());
-		IdentityFile identity = this.directory.check(
-				IdentityFile.create(settings.cluster(), settings.self(), settings.peers()), this.address,
-				this.snapshotFiles);
+		IdentityFile identity = this.directory.check(settings.cluster(), settings.self(), settings.peers(),
+				this.address, this.snapshotFiles);
 		this.logEnd = new LogEnd(this.directory.root());
 
 		this.replica = new Replica(ClusterState.empty(settings.cluster(), DefaultLimits.limits()));
@@ -161,15 +158,18 @@ final class ServerRuntime {
 		this.node = new RaftNode(settings.cluster(), identity.peer(), disk, this.threads.raft);
 		Executor retry = (read) -> this.threads.timer.after(READ_RETRY_NANOS, read);
 		this.reader = new StateReader(this.replica, this.node, retry, this.threads.readers, settings.electionTimeout());
-		List<ServerAddress> peers = (settings.self().port() == 0) ? List.of(this.address) : identity.peers();
+		List<ServerAddress> peers = (settings.self().port() == 0) ? List.of(this.address) : identity.isVoter()
+				? PeerIds.addresses(identity.voters()) : settings.peers().stream().sorted().toList();
 		this.status = new StatusTracker(settings, this.address, peers,
 				RaftMetaFile.read(this.directory.metaFolder()).term(), this.replica, this.node, this.reports, listeners,
 				this.threads.listeners, before, this.reader::quorumLost);
 		CommitNotifier followers = new CommitNotifier(this.threads.timer::after, System::nanoTime,
 				this.node::sendHeartbeats);
 		this.commits = new GroupCommit(settings.writes(), this.node::apply, this.clock,
-				() -> RequestRefusals.notLeader(this.status.leader()),
-				(peers.size() > 1) ? followers::committed : (idle) -> {
+				() -> RequestRefusals.notLeader(this.status.leader()), (idle) -> {
+					if (this.status.peers().size() > 1) {
+						followers.committed(idle);
+					}
 				}, (session) -> this.replica.state().hasLeaseEnded(session), instrumentation::proposed);
 		this.maxCommandBytes = transport.limits().messageBytes() - MESSAGE_OVERHEAD
 				- Math.toIntExact(settings.writes().maxBatchBytes());
@@ -242,16 +242,14 @@ final class ServerRuntime {
 		timer.every(Liveness.TICK_NANOS, this.liveness::tick);
 		timer.every(TICK_NANOS, () -> {
 			ServerStatus now = this.status.now();
-			probe.check(now.leading() ? null : now.leader());
+			probe.check((now.leading() || now.client()) ? null : now.leader());
 		});
 		timer.every(SECOND_NANOS, () -> this.threads.raft.execute(() -> {
 			if (this.status.now().leading()) {
 				this.events.configure();
 			}
 		}));
-		if (!this.membership.others().isEmpty()) {
-			timer.every(MEMBERSHIP_NANOS, this.membership::tick);
-		}
+
 		timer.every(SECOND_NANOS, peers::check);
 		this.directory.updateUsage();
 		timer.every(SECOND_NANOS, () -> this.threads.background.execute(this.directory::updateUsage));
@@ -276,8 +274,8 @@ final class ServerRuntime {
 		this.node.start(options, storage);
 	}
 
-	/** Stops this server, and starts it again with the identity on its disk. */
-	void restart() {
+	/** Stops this server, which has no data, and starts it again under a new id. */
+	void restartAsNew() {
 		this.restart.accept(this);
 	}
 
@@ -300,6 +298,7 @@ final class ServerRuntime {
 		this.snapshots.tick();
 		this.reports.check(this.status.peers().size(), this.node::alive);
 		this.status.update();
+		this.membership.tick();
 		this.transfer.check(System.nanoTime(), this.status.now().leading());
 	}
 

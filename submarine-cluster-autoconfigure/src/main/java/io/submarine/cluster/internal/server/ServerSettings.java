@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param cluster the cluster's name
  * @param self this server's address as its peers know it
- * @param peers all servers of the cluster, including this one
+ * @param peers the list of servers; without this one, if it is to leave the cluster
  * @param dataDirectory the directory of this server's files, which no other server uses
  * @param bind the address at which the port is opened
  * @param electionTimeout after which time without a leader a follower starts an election
@@ -33,12 +33,13 @@ import org.jspecify.annotations.Nullable;
  * @param writes limits of the changes that wait for the leader
  * @param minFreeDisk the free disk space to keep besides the room for a snapshot, in
  * bytes; 0 to not check it
+ * @param restoreFrom a backup, with which this server begins if it founds the cluster
  * @param nodeOptions changes JRaft's options last
  */
 public record ServerSettings(String cluster, ServerAddress self, List<ServerAddress> peers, Path dataDirectory,
 		ServerAddress bind, Duration electionTimeout, Duration quorumLossAfter, boolean localReadsWithoutQuorum,
 		Duration reportInterval, @Nullable Limits limits, long storeShare, SnapshotPolicy.Triggers snapshots,
-		GroupCommit.Limits writes, long minFreeDisk, Consumer<NodeOptions> nodeOptions) {
+		GroupCommit.Limits writes, long minFreeDisk, @Nullable Path restoreFrom, Consumer<NodeOptions> nodeOptions) {
 
 	/**
 	 * The rest of the heap is for the feed, the application, the garbage collector, and a
@@ -59,7 +60,7 @@ public record ServerSettings(String cluster, ServerAddress self, List<ServerAddr
 		check(cluster.matches("[a-zA-Z][a-zA-Z0-9_-]{0,63}"),
 				"cluster name '%s' must be a letter and up to 63 further letters, digits, '-' or '_'"
 					.formatted(cluster));
-		check(peers.contains(self), "server %s is not among the cluster's servers %s".formatted(self, peers));
+		check(!peers.isEmpty(), "no server is listed");
 		check(peers.stream().distinct().count() == peers.size(), "a server is listed twice in %s".formatted(peers));
 		check(peers.size() == 1 || peers.stream().noneMatch((peer) -> peer.port() == 0),
 				"port 0, for any free port, is possible only in a cluster of one server: %s".formatted(peers));
@@ -118,6 +119,8 @@ public record ServerSettings(String cluster, ServerAddress self, List<ServerAddr
 		private GroupCommit.Limits writes = GroupCommit.Limits.DEFAULT;
 
 		private long minFreeDisk = 256L << 20;
+
+		private @Nullable Path restoreFrom;
 
 		private Consumer<NodeOptions> nodeOptions = (options) -> {
 		};
@@ -190,6 +193,12 @@ public record ServerSettings(String cluster, ServerAddress self, List<ServerAddr
 			return this;
 		}
 
+		/** By default none. */
+		public Builder restoreFrom(@Nullable Path backup) {
+			this.restoreFrom = backup;
+			return this;
+		}
+
 		/** Changes JRaft's options after the server has set them. */
 		public Builder customizeNodeOptions(Consumer<NodeOptions> customizer) {
 			this.nodeOptions = customizer;
@@ -205,7 +214,7 @@ public record ServerSettings(String cluster, ServerAddress self, List<ServerAddr
 					this.electionTimeout,
 					(this.quorumLossAfter != null) ? this.quorumLossAfter : this.electionTimeout.multipliedBy(4),
 					this.localReadsWithoutQuorum, this.reportInterval, this.limits, this.storeShare, this.snapshots,
-					this.writes, this.minFreeDisk, this.nodeOptions);
+					this.writes, this.minFreeDisk, this.restoreFrom, this.nodeOptions);
 		}
 
 	}

@@ -11,6 +11,8 @@ import org.jspecify.annotations.Nullable;
  * Who leads the cluster as far as this server knows, and what the server refuses now.
  *
  * @param leading whether this server leads
+ * @param client whether this server has no part in the cluster, so that its process is a
+ * client
  * @param leader the leader, if one is known
  * @param term the leader's term, or the last one known
  * @param status the status in one word
@@ -19,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param linearizableReadRefusal why linearizable reads are refused
  * @param localReadRefusal why local reads are refused
  */
-record ServerStatus(boolean leading, @Nullable ServerAddress leader, long term, ClusterStatus status,
+record ServerStatus(boolean leading, boolean client, @Nullable ServerAddress leader, long term, ClusterStatus status,
 		@Nullable String detail, @Nullable Refusal writeRefusal, @Nullable Refusal linearizableReadRefusal,
 		@Nullable Refusal localReadRefusal) {
 

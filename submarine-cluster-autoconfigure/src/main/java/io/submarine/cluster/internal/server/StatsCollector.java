@@ -3,6 +3,7 @@ package io.submarine.cluster.internal.server;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 import com.alipay.sofa.jraft.ReplicatorGroup;
 import com.alipay.sofa.jraft.core.Replicator;
@@ -18,7 +19,6 @@ import io.submarine.cluster.internal.stats.ServerStats.Members;
 import io.submarine.cluster.internal.stats.ServerStats.Store;
 import io.submarine.cluster.internal.transport.ClusterPort;
 import io.submarine.cluster.internal.transport.raft.PeerIds;
-import org.jspecify.annotations.Nullable;
 
 /** Collects the statistics of a running server, on the thread of the caller. */
 final class StatsCollector {
@@ -31,18 +31,19 @@ final class StatsCollector {
 		RaftNode node = server.node;
 		ClusterPort port = server.port;
 		return new ServerStats(node.lastIndex(), node.lastCommitted(), node.lastApplied(), node.alive().size(),
-				replicationLag(server.raft.replicators(), node.lastIndex(), node.voters()), server.commits.stats(),
-				server.reader.feedStats(),
+				replicationLag(server, List.of()), server.commits.stats(), server.reader.feedStats(),
 				new Store(state.entryCount(), state.storeBytes(), state.limits().getMaxStoreBytes(), state.leaseCount(),
 						state.limits().getMaxLeases(), state.sessionCount()),
 				members(state), server.directory.usage(), port.stats());
 	}
 
-	private static Map<ServerAddress, Long> replicationLag(@Nullable ReplicatorGroup replicators, long lastIndex,
-			List<PeerId> voters) {
+	/** How many entries the voters and further servers lack. Only a leader knows it. */
+	static Map<ServerAddress, Long> replicationLag(ServerRuntime server, List<PeerId> further) {
+		ReplicatorGroup replicators = server.raft.replicators();
+		long lastIndex = server.node.lastIndex();
 		Map<ServerAddress, Long> lag = new HashMap<>();
 		if (replicators != null) {
-			for (PeerId voter : voters) {
+			for (PeerId voter : Stream.concat(server.node.voters().stream(), further.stream()).toList()) {
 				long next = Replicator.getNextIndexUnsafe(replicators.getReplicator(voter));
 				if (next > 0) {
 					lag.put(PeerIds.address(voter), Math.max(0, lastIndex + 1 - next));

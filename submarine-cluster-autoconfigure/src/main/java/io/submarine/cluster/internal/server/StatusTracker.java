@@ -7,6 +7,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 import io.submarine.cluster.ClusterRole;
 import io.submarine.cluster.ClusterStatus;
@@ -62,11 +63,14 @@ final class StatusTracker {
 	/** The last view that the listeners have received. */
 	private ClusterView notified;
 
-	/** What a server without data waits for. */
+	/** What the server waits for, if it knows. */
 	private @Nullable String waiting;
 
-	/** Voters whose disks were lost, as far as this server knows. */
-	private List<ServerAddress> lostVoters = List.of();
+	/** Why the process is a client of the other servers; none if it is not. */
+	private @Nullable String client;
+
+	/** Without a vote, the Raft node is not told who leads. */
+	private Supplier<@Nullable ServerAddress> leaderForClient = () -> this.leader;
 
 	/** Whether the server has caught up with the leader since its start. */
 	private volatile boolean caughtUp;
@@ -119,6 +123,7 @@ final class StatusTracker {
 	void leads(long newTerm) {
 		update(() -> {
 			setLeader(true, this.self, newTerm);
+			this.client = null;
 			this.caughtUp = true;
 			this.behindNanos = null;
 		});
@@ -152,24 +157,35 @@ final class StatusTracker {
 
 	void caughtUp() {
 		update(() -> {
+			this.client = null;
 			this.caughtUp = true;
 			this.behindNanos = null;
 		});
 	}
 
-	void waiting(String reason) {
+	void waiting(@Nullable String reason) {
 		update(() -> this.waiting = reason);
 	}
 
-	void lostVoters(List<ServerAddress> servers) {
+	/**
+	 * The server has no vote, and refuses all calls until it has caught up again. It
+	 * tells callers where the cluster is.
+	 */
+	void client(String reason, @Nullable ServerAddress reportedLeader, List<ServerAddress> voters) {
 		update(() -> {
-			this.waiting = null;
-			this.lostVoters = servers;
+			this.client = reason;
+			this.leaderForClient = () -> reportedLeader;
+			this.caughtUp = false;
+			this.peers = voters;
 		});
 	}
 
-	void reconfigured(List<ServerAddress> newPeers) {
-		update(() -> this.peers = newPeers);
+	/** This server is among the voters. */
+	void votesWith(List<ServerAddress> voters) {
+		update(() -> {
+			this.peers = voters;
+			this.leaderForClient = () -> this.leader;
+		});
 	}
 
 	void failed(String detail) {
@@ -205,8 +221,15 @@ final class StatusTracker {
 		if (this.stopping) {
 			return refusingAll(ClusterStatus.STOPPED, null, RequestRefusals.unavailable("this server is stopping"));
 		}
+
 		if (this.failure != null) {
 			return refusingAll(ClusterStatus.UNAVAILABLE, this.failure, RequestRefusals.unavailable(this.failure));
+		}
+		if (this.client != null) {
+			ServerAddress known = this.leaderForClient.get();
+			Refusal refusal = RequestRefusals.unavailable(this.client);
+			return new ServerStatus(false, true, known, this.term, ClusterStatus.UNAVAILABLE, this.client,
+					RequestRefusals.notLeader(known), refusal, refusal);
 		}
 		if (!this.caughtUp) {
 			return starting();
@@ -236,7 +259,7 @@ final class StatusTracker {
 
 	private ServerStatus starting() {
 		String detail = (this.leader != null) ? "it is applying the changes that it missed"
-				: (this.waiting != null) ? this.waiting : "no leader is known since the start" + lostVotes();
+				: (this.waiting != null) ? this.waiting : "no leader is known since the start";
 		return status(ClusterStatus.STARTING, detail, null, null,
 				RequestRefusals.unavailable("this server has not caught up since its start: " + detail));
 	}
@@ -248,15 +271,11 @@ final class StatusTracker {
 
 	private ServerStatus withoutQuorum() {
 		String detail = "no leader for more than %s ms: half or more of the servers are down or cannot be reached"
-			.formatted(this.settings.quorumLossAfter().toMillis()) + lostVotes();
+			.formatted(this.settings.quorumLossAfter().toMillis())
+				+ ((this.waiting != null) ? "; " + this.waiting : "");
 		Refusal refusal = RequestRefusals.noQuorum(detail);
 		return this.settings.localReadsWithoutQuorum() ? status(ClusterStatus.READ_ONLY, detail, refusal, refusal, null)
 				: refusingAll(ClusterStatus.UNAVAILABLE, detail, refusal);
-	}
-
-	private String lostVotes() {
-		return this.lostVoters.isEmpty() ? ""
-				: ", and these servers run without their data, so they have no vote: " + this.lostVoters;
 	}
 
 	private ServerStatus refusingAll(ClusterStatus now, @Nullable String detail, Refusal refusal) {
@@ -265,7 +284,7 @@ final class StatusTracker {
 
 	private ServerStatus status(ClusterStatus now, @Nullable String detail, @Nullable Refusal writes,
 			@Nullable Refusal linearizableReads, @Nullable Refusal localReads) {
-		return new ServerStatus(this.leading, this.leader, this.term, now, detail, writes, linearizableReads,
+		return new ServerStatus(this.leading, false, this.leader, this.term, now, detail, writes, linearizableReads,
 				localReads);
 	}
 
@@ -286,7 +305,7 @@ final class StatusTracker {
 
 	ClusterView view() {
 		ServerStatus now = this.status;
-		ClusterRole role = now.leading() ? ClusterRole.LEADER
+		ClusterRole role = now.leading() ? ClusterRole.LEADER : now.client() ? ClusterRole.CLIENT
 				: this.node.isCandidate() ? ClusterRole.CANDIDATE : ClusterRole.FOLLOWER;
 		return new ClusterView(this.settings.cluster(), this.self.toString(), role, now.status(), now.leader(),
 				now.term(), this.replica.state().revision(), this.replica.appliedIndex(), this.peers,
@@ -304,7 +323,12 @@ final class StatusTracker {
 	}
 
 	private void notifyListeners(ClusterView before, ClusterView now) {
-		if (before.status() != now.status()) {
+		if (now.role() == ClusterRole.CLIENT) {
+			if (before.role() != ClusterRole.CLIENT) {
+				logger.info("{} at {} has no vote: {}", now.cluster(), now.self(), now.detail());
+			}
+		}
+		else if (before.status() != now.status()) {
 			logger.info("{} at {} is {}{}", now.cluster(), now.self(), now.status(),
 					(now.detail() != null) ? ": " + now.detail() : "");
 		}

@@ -95,6 +95,32 @@ public final class ClusterState {
 	}
 
 	/**
+	 * Returns the state with which a new data set begins, after a restore or a recovery.
+	 * Leases, sessions, their entries and the feed are left out. Revisions and lease ids
+	 * continue at the time in microseconds, because the old cluster may have got further
+	 * than this state, and applications may remember its numbers.
+	 * @param newDataSet the data set; 0 to leave that to the first command
+	 * @param nowMillis the time of the wall clock
+	 * @return the state
+	 */
+	public ClusterState restored(long newDataSet, long nowMillis) {
+		Draft draft = new Draft(this.cluster);
+		draft.timeMillis = Math.max(this.timeMillis, nowMillis);
+		draft.revision = Math.max(this.revision + 1, draft.timeMillis * 1000);
+		draft.nextLeaseId = Math.max(this.nextLeaseId, draft.timeMillis * 1000);
+		draft.feed = RetainedFeed.after(draft.revision);
+		draft.formatLevel = this.formatLevel;
+		draft.dataSet = newDataSet;
+		draft.limits = this.limits;
+		for (Entry entry : this.entries.values()) {
+			if (entry.getLeaseId() == 0) {
+				draft.replace(entry.getKey(), null, entry);
+			}
+		}
+		return new ClusterState(draft);
+	}
+
+	/**
 	 * Returns the name of the cluster.
 	 * @return the name
 	 */

@@ -1,9 +1,11 @@
 package io.submarine.cluster.internal.stats;
 
+import java.util.Collection;
 import java.util.Optional;
 
 import io.submarine.cluster.Cluster;
 import io.submarine.cluster.ClusterServer;
+import io.submarine.cluster.ServerAddress;
 
 /**
  * A server with what metrics, health and the endpoint show of it. Every server of this
@@ -39,5 +41,23 @@ public interface MonitoredServer extends ClusterServer {
 	 * server does not run
 	 */
 	Optional<ReplicaView> replica();
+
+	/**
+	 * Shows the servers of the cluster. Sends no message and never waits.
+	 * @return the servers; {@link MembershipView#NONE} while the server does not run
+	 */
+	MembershipView membership();
+
+	/**
+	 * Continues the cluster with the data of this server, after the majority of the
+	 * voters was lost for good. Returns when this server has started again, as the only
+	 * voter. Writes that only the lost servers had are lost with them.
+	 * @param lost all voters that do not run with their data
+	 * @return what the operator has to do next
+	 * @throws IllegalStateException with the reason, if the cluster needs no recovery, or
+	 * this one would lose more than necessary. Nothing has changed
+	 * @throws java.io.UncheckedIOException if the files could not be read or written
+	 */
+	String recover(Collection<ServerAddress> lost);
 
 }

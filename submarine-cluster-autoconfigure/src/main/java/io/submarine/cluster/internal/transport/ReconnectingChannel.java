@@ -236,6 +236,14 @@ public final class ReconnectingChannel {
 		return this.state == State.UP;
 	}
 
+	/**
+	 * Returns whether the last attempt to connect has failed, or the connection was lost.
+	 * @return false during the first attempt
+	 */
+	public boolean isDown() {
+		return this.state == State.DOWN;
+	}
+
 	/** Whether calls have to wait for the result of the first attempt. */
 	boolean isFirstAttempt() {
 		return this.state == State.FIRST_ATTEMPT;

@@ -6,14 +6,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
-import com.alipay.sofa.jraft.entity.PeerId;
 import io.submarine.cluster.ClusterStatus;
-import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.protocol.CallReply;
 import io.submarine.cluster.internal.protocol.Query;
 import io.submarine.cluster.internal.server.storage.CheckedProperties;
 import io.submarine.cluster.internal.server.storage.IdentityFile;
-import io.submarine.cluster.internal.transport.TransportSettings;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -149,27 +146,6 @@ class MembershipTests {
 			wiped.start();
 			assertThat(wiped.replica().orElseThrow().revision()).isPositive();
 			Awaitility.await().during(Duration.ofSeconds(1)).until(() -> IdentityFile.read(directory(wiped)).isVoter());
-		}
-	}
-
-	@Test
-	void shorterListIsAcceptedOnceTheServerHasNoVote() {
-		try (TestCluster cluster = new TestCluster(this.root, 3, TestCluster.STEADY).start()) {
-			JRaftClusterServer leader = cluster.leader();
-			JRaftClusterServer removed = cluster.followers().get(0);
-			ServerAddress address = removed.address();
-			removed.stop();
-			PeerId voter = IdentityFile.read(directory(removed)).peer();
-			leader.node().removePeer(voter, (status) -> assertThat(status.isOk()).isTrue());
-			awaitPeers(leader, 2);
-			assertThat(leader.view().peers()).doesNotContain(address);
-			TestClient.of(leader).apply(TestClient.put("still", "works"));
-			List<ServerAddress> left = leader.view().peers();
-			cluster.servers().forEach(JRaftClusterServer::stop);
-			try (TestCluster shorter = new TestCluster(this.root, left, TestCluster.STEADY,
-					TransportSettings.DEFAULT)) {
-				assertThat(TestClient.of(shorter.start().leader()).read("still")).isEqualTo("works");
-			}
 		}
 	}
 

@@ -141,7 +141,7 @@ class StartFailureTests {
 	void dataOfAnotherServer() {
 		runOnce(0);
 		ServerAddress other = FreePorts.addresses(1).get(0);
-		assertThat(failure(Problem.WRONG_IDENTITY, server("test-server", List.of(other), (settings) -> {
+		assertThat(failure(Problem.WRONG_IDENTITY, server("test-server", List.of(other, this.address), (settings) -> {
 		}))).hasMessageContaining(this.address.toString());
 		assertStartsAgain();
 	}
@@ -158,15 +158,6 @@ class StartFailureTests {
 		properties.replaceAll((name, value) -> value.replace("localhost", "LocalHost"));
 		CheckedProperties.write(identity, properties);
 		assertThat(failure(Problem.WRONG_IDENTITY, named)).hasMessageContaining("'LocalHost:", "'localhost:");
-	}
-
-	@Test
-	void anotherListOfServers() {
-		runOnce(0);
-		ServerAddress other = FreePorts.addresses(1).get(0);
-		assertThat(failure(Problem.PEERS_CHANGED, server("test-server", List.of(this.address, other), (settings) -> {
-		}))).hasMessageContaining(other.toString());
-		assertStartsAgain();
 	}
 
 	@Test

@@ -1,9 +1,12 @@
 package io.submarine.cluster.internal.server.raft;
 
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
 
+import com.alipay.sofa.jraft.Status;
+import com.alipay.sofa.jraft.conf.ConfigurationEntry;
 import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.error.RaftError;
@@ -13,18 +16,23 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesResponse;
 import com.alipay.sofa.jraft.rpc.RpcRequests.InstallSnapshotRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.InstallSnapshotResponse;
+import com.alipay.sofa.jraft.rpc.RpcRequests.ReadIndexRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.ReadIndexResponse;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteResponse;
+import com.alipay.sofa.jraft.rpc.RpcResponseClosure;
 import com.alipay.sofa.jraft.util.RpcFactoryHelper;
 import com.alipay.sofa.jraft.util.timer.Timer;
 import com.google.protobuf.Message;
 import io.submarine.cluster.internal.server.storage.DiskMonitor;
+import io.submarine.cluster.internal.server.storage.RaftStorageFactory;
 import org.jspecify.annotations.Nullable;
 
 /**
- * JRaft's node with three changes: elections begin sooner after the loss of the leader
- * and seldom split the vote, a follower without disk space takes no log entries instead
- * of failing, and a server votes for a candidate that it does not know yet.
+ * JRaft's node with four changes: elections begin sooner after the loss of the leader and
+ * seldom split the vote, a follower without disk space takes no log entries instead of
+ * failing, a server votes for a candidate that it does not know yet, and reads stay
+ * linearizable while voters are removed.
  */
 final class JRaftNode extends NodeImpl {
 
@@ -52,6 +60,10 @@ final class JRaftNode extends NodeImpl {
 	private volatile long leaderDownNanos = this.createdNanos;
 
 	private volatile boolean avoidsElections;
+
+	private volatile boolean holdsElections;
+
+	private volatile @Nullable RaftStorageFactory storage;
 
 	/** The last known voters, sorted. */
 	private volatile List<PeerId> voters = List.of();
@@ -93,6 +105,19 @@ final class JRaftNode extends NodeImpl {
 		this.avoidsElections = avoid;
 	}
 
+	void holdElections(boolean hold) {
+		this.holdsElections = hold;
+	}
+
+	void setStorage(RaftStorageFactory storage) {
+		this.storage = storage;
+	}
+
+	/** None unless the node runs. Called under the node's lock. */
+	@Nullable RaftStorageFactory storage() {
+		return getNodeState().isActive() ? this.storage : null;
+	}
+
 	/** When the last message of a leader arrived, or when this node was created. */
 	long lastContactNanos() {
 		return this.lastContactNanos;
@@ -100,6 +125,9 @@ final class JRaftNode extends NodeImpl {
 
 	/** From when the election timeout counts. */
 	long timeoutStartNanos() {
+		if (this.holdsElections) {
+			return System.nanoTime();
+		}
 		long start = this.createdNanos
 				+ Math.max(this.lastContactNanos - this.createdNanos, this.yieldedNanos - this.createdNanos);
 		return this.avoidsElections ? start + YIELD_INTERVAL * this.electionTimeoutNanos : start;
@@ -169,6 +197,29 @@ final class JRaftNode extends NodeImpl {
 			}
 		}
 		return response;
+	}
+
+	@Override
+	public void handleReadIndexRequest(ReadIndexRequest request, RpcResponseClosure<ReadIndexResponse> done) {
+		readLocked(() -> {
+			if (isLeader(false) && !canConfirmReads()) {
+				done.run(new Status(RaftError.EAGAIN, "the voters are changing"));
+			}
+			else {
+				super.handleReadIndexRequest(request, done);
+			}
+		});
+	}
+
+	/**
+	 * JRaft asks only the newest voters, and counts the leader among them even if it is
+	 * being removed. If there is only one, it answers at once, even before a new leader
+	 * knows what is committed. Each leader begins with a configuration entry.
+	 */
+	private boolean canConfirmReads() {
+		ConfigurationEntry newest = Objects.requireNonNull(this.storage).lastConfiguration();
+		return newest != null && newest.getConf().contains(getServerId())
+				&& (newest.getConf().size() > 1 || getLastCommittedIndex() >= newest.getId().getIndex());
 	}
 
 	/**

@@ -1,195 +1,261 @@
 package io.submarine.cluster.internal.server.raft;
 
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 import com.alipay.sofa.jraft.entity.PeerId;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.protocol.ServerReport;
-import io.submarine.cluster.internal.server.storage.IdentityFile;
 import io.submarine.cluster.internal.transport.raft.PeerIds;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rules by which a server gets its vote. They only depend on what the servers report.
- * <p>
- * A server without data may be new, or may have lost its disk, and cannot tell which. So
- * it never votes before a cluster has added it: it joins the cluster of the other
- * servers, and founds one only if all listed servers have no data either. The founder
- * begins alone, and adds the others in one step.
- * <p>
- * A server that has lost its disk comes back under another id. The leader removes the old
- * id from the voters and adds the new one, in two steps. The majorities before and after
- * each step have a server in common, so no acknowledged write is lost.
+ * The rules by which the voters of a cluster change. They only depend on what the servers
+ * report. The leader makes the first of these changes that applies:
+ * <ol>
+ * <li>It removes a voter whose address answers with another id: its disk was lost.</li>
+ * <li>It adds a server that most voters list.</li>
+ * <li>It removes a voter that no voter lists, once all listed servers vote and
+ * answer.</li>
+ * </ol>
+ * So a cluster grows before it shrinks, a single wrong list changes nothing, and a listed
+ * server keeps its vote however long it is down. Each change concerns one server, so that
+ * the majorities before and after it have a server in common.
  */
 public final class Membership {
 
-	private Membership() {
-	}
+	private final Voters voters;
+
+	private final long dataSet;
+
+	private final int formatLevel;
+
+	private final Map<ServerAddress, ServerReport> reports;
 
 	/**
-	 * Decides how a server without data begins.
-	 * @param own the server
-	 * @param reports the recent reports of other servers
+	 * Describes a cluster at one moment.
+	 * @param formatLevel the format level in use
+	 * @param reports the recent reports of all servers, including this one
 	 */
-	public static Start start(IdentityFile own, Map<ServerAddress, ServerReport> reports) {
-		List<ServerAddress> silent = new ArrayList<>(own.peers());
-		silent.remove(own.server());
-		Map<ServerAddress, ServerReport> others = new TreeMap<>(reports);
-		others.keySet().retainAll(silent);
-		silent.removeAll(others.keySet());
-		Map<Long, List<ServerAddress>> dataSets = others.entrySet()
-			.stream()
-			.filter((server) -> server.getValue().getHasData())
-			.collect(Collectors.groupingBy((server) -> server.getValue().getDataSet(),
-					Collectors.mapping(Map.Entry::getKey, Collectors.toList())));
-		if (dataSets.containsKey(own.dataSet())) {
-			return new Start.Join(own.dataSet());
-		}
-		if (dataSets.size() == 1) {
-			return new Start.Join(dataSets.keySet().iterator().next());
-		}
-		if (dataSets.size() > 1) {
-			return new Start.Wait("the other servers have data of different clusters: %s. Stop those with the wrong"
-				.formatted(dataSets.values()) + " data, and move their data directories away");
-		}
-		if (!silent.isEmpty()) {
-			return new Start.Wait(
-					"this server has no data yet, and waits for %s: the first start of a cluster needs all"
-						.formatted(names(silent)) + " of its servers");
-		}
-		for (Map.Entry<ServerAddress, ServerReport> server : others.entrySet()) {
-			List<String> listed = server.getValue().getListedList();
-			if (!listed.equals(own.peers().stream().map(ServerAddress::toString).toList())) {
-				return new Start.Wait("the servers must have the same list: %s has %s, and this server %s"
-					.formatted(server.getKey(), names(listed), names(own.peers())));
-			}
-		}
-		return own.server().equals(own.peers().get(0)) ? new Start.Found()
-				: new Start.Wait("%s is founding the cluster".formatted(own.peers().get(0)));
-	}
-
-	private static String names(List<?> servers) {
-		return servers.stream().map(Object::toString).collect(Collectors.joining(", "));
+	public Membership(Voters voters, long dataSet, int formatLevel, Map<ServerAddress, ServerReport> reports) {
+		this.voters = voters;
+		this.dataSet = dataSet;
+		this.formatLevel = formatLevel;
+		this.reports = new TreeMap<>(reports);
 	}
 
 	/**
-	 * Decides what a leader changes next.
-	 * @param voters the present voters
-	 * @param dataSet the data set of the cluster
-	 * @param reports the recent reports of all servers, including the leader
+	 * Decides what the leader changes next.
+	 * @param leader leaves last, and has to hand leadership over for that
 	 * @return the next voters; none if nothing is to be changed, or not now
 	 */
-	public static @Nullable List<PeerId> next(List<PeerId> voters, long dataSet,
-			Map<ServerAddress, ServerReport> reports) {
-		Map<ServerAddress, PeerId> present = new HashMap<>();
-		reports.forEach((server, report) -> {
-			if (report.getDataSet() == dataSet) {
-				present.put(server, PeerIds.of(server, report.getId()));
-			}
-		});
-		if (voters.size() == 1) {
-			return allListed(reports.get(PeerIds.address(voters.get(0))), present);
+	public @Nullable List<PeerId> next(PeerId leader) {
+		List<PeerId> before = this.voters.current();
+		List<PeerId> after = new ArrayList<>(before);
+		List<PeerId> added = missing().stream().filter((server) -> obstacle(server) == null).map(this::peerAt).toList();
+		if (!lost().isEmpty()) {
+			after.remove(lost().get(0));
 		}
-		for (PeerId voter : voters) {
-			PeerId now = present.get(PeerIds.address(voter));
-			if (now != null && !now.equals(voter)) {
-				return allowed(voters, voters.stream().filter((other) -> !other.equals(voter)).toList(), present);
-			}
+		else if (before.size() == 1) {
+			// With two voters, the loss of one disk would stop the cluster for good.
+			after.addAll((added.size() == missing().size()) ? added : List.of());
 		}
-		List<PeerId> added = reports.entrySet()
-			.stream()
-			.filter((server) -> server.getValue().getDiskProblem().isEmpty()
-					&& isListedByMajority(server.getKey(), voters, reports))
-			.map((server) -> present.get(server.getKey()))
-			.filter((server) -> server != null && !voters.contains(server))
-			.toList();
-		if (added.isEmpty()) {
-			return null;
+		else if (!added.isEmpty()) {
+			// One that cannot catch up must not keep the others waiting for ever.
+			after.add(added.get(ThreadLocalRandom.current().nextInt(added.size())));
 		}
-		// One that cannot catch up must not keep the others waiting for ever.
-		PeerId one = added.get(ThreadLocalRandom.current().nextInt(added.size()));
-		return allowed(voters, Stream.concat(voters.stream(), Stream.of(one)).toList(), present);
-	}
-
-	/** With two voters, the loss of one disk would stop the cluster for good. */
-	private static @Nullable List<PeerId> allListed(@Nullable ServerReport founder,
-			Map<ServerAddress, PeerId> present) {
-		List<PeerId> all = new ArrayList<>();
-		if (founder != null) {
-			founder.getListedList().forEach((server) -> all.add(present.get(ServerAddress.parse(server))));
+		else if (PeerIds.addresses(present()).containsAll(listed())) {
+			// The silent ones go first, because each step needs a majority.
+			unlisted().stream()
+				.min(Comparator.comparing(this::isPresent).thenComparing(leader::equals))
+				.ifPresent(after::remove);
 		}
-		return (all.size() > 1 && !all.contains(null)) ? all : null;
-	}
-
-	private static boolean isListedByMajority(ServerAddress server, List<PeerId> voters,
-			Map<ServerAddress, ServerReport> reports) {
-		return isMajority(voters, voters.stream().filter((voter) -> {
-			ServerReport report = reports.get(PeerIds.address(voter));
-			return report != null && report.getListedList().contains(server.toString());
-		}).count());
-	}
-
-	/** A change needs a majority of the voters before it, and of those after it. */
-	private static @Nullable List<PeerId> allowed(List<PeerId> before, List<PeerId> after,
-			Map<ServerAddress, PeerId> present) {
-		return (isMajority(before, before.stream().filter(present::containsValue).count())
-				&& isMajority(after, after.stream().filter(present::containsValue).count())) ? after : null;
-	}
-
-	private static boolean isMajority(List<PeerId> voters, long count) {
-		return count > voters.size() / 2;
+		return (!after.equals(before) && new Voters(after, before).isQuorum(this::isPresent)) ? after : null;
 	}
 
 	/**
-	 * Whether the founder of a new cluster has lost its disk before another server got a
-	 * vote. Some have received its data, but nobody can be elected.
+	 * Whether most voters may list a server. A silent voter may: a server that is being
+	 * healed must not take itself for a client, because its process would be ready.
 	 */
-	public static boolean hasLostItsFounder(List<ServerAddress> servers, Map<ServerAddress, ServerReport> reports) {
-		return reports.keySet().containsAll(servers) && reports.values().stream().anyMatch(ServerReport::getHasData)
-				&& reports.values().stream().noneMatch(ServerReport::getHasVote);
+	public boolean mayList(ServerAddress server) {
+		return this.voters.isQuorum((voter) -> !isPresent(voter) || lists(voter, server));
 	}
 
-	/** The voters whose address belongs to a server without their data. */
-	public static List<ServerAddress> lost(List<PeerId> voters, Map<ServerAddress, ServerReport> reports) {
-		return voters.stream().filter((voter) -> {
-			ServerReport report = reports.get(PeerIds.address(voter));
-			return report != null && report.getId() != voter.getIdx();
-		}).map(PeerIds::address).toList();
+	/** Why a server cannot get a vote now; none if it can. */
+	public @Nullable String obstacle(ServerAddress server) {
+		ServerReport report = this.reports.get(server);
+		if (!this.voters.isQuorum((voter) -> lists(voter, server))) {
+			List<PeerId> others = voters((voter) -> !lists(voter, server));
+			int all = this.voters.all().size();
+			return "%s is on the list of %s of %s voters: to add it, restart %s with the new list".formatted(server,
+					all - others.size(), all, addresses(others));
+		}
+		if (report == null) {
+			return (this.voters.all().size() == 1 && !replaced().isEmpty())
+					? "%s is missing since the recovery: start it with an empty data directory, never with its old one"
+						.formatted(server)
+					: "%s is listed, but does not answer: start it".formatted(server);
+		}
+		if (report.getDataSet() != this.dataSet) {
+			return report.getHasData() ? foreignData(report) : "%s has not joined yet".formatted(server);
+		}
+		if (!report.getListedList().contains(server.toString())) {
+			return "%s is not on its own list: restart it with the new list".formatted(server);
+		}
+		if (report.getFormatLevel() < this.formatLevel) {
+			return "%s needs a newer release: the cluster uses format level %s".formatted(server, this.formatLevel);
+		}
+		return report.getDiskProblem().isEmpty() ? null
+				: "%s needs disk space: %s".formatted(server, report.getDiskProblem());
 	}
 
-	/** How a server without data begins. */
-	public sealed interface Start {
-
-		/** As the only voter of a new cluster. */
-		record Found() implements Start {
-
+	/** What the leader waits for, and what to do; none if all lists name the voters. */
+	public @Nullable String waitingFor() {
+		if (!lost().isEmpty()) {
+			return "%s has another disk than before, and gets a new vote".formatted(PeerIds.address(lost().get(0)));
 		}
-
-		/**
-		 * As a server that waits for its vote.
-		 *
-		 * @param dataSet the data set of the cluster
-		 */
-		record Join(long dataSet) implements Start {
-
+		if (!missing().isEmpty()) {
+			String obstacles = missing().stream()
+				.map(this::obstacle)
+				.filter(Objects::nonNull)
+				.collect(Collectors.joining(". "));
+			return obstacles.isEmpty() ? "the data is being copied to " + names(missing()) : obstacles;
 		}
-
-		/**
-		 * Not yet.
-		 *
-		 * @param reason what it waits for, and what to do
-		 */
-		record Wait(String reason) implements Start {
-
+		for (PeerId voter : this.voters.all()) {
+			ServerReport report = this.reports.get(PeerIds.address(voter));
+			if (report != null && isForeign(report)) {
+				return foreignData(report);
+			}
 		}
+		return leaving();
+	}
 
+	private @Nullable String leaving() {
+		for (ServerAddress server : listed()) {
+			List<PeerId> without = voters((voter) -> isPresent(voter) && !lists(voter, server));
+			if (!without.isEmpty()) {
+				return "%s is not on the list of %s, but still votes: to remove it, restart %s with the new list, and stop it only afterwards"
+					.formatted(server, addresses(without), addresses(voters((voter) -> lists(voter, server))));
+			}
+		}
+		if (unlisted().isEmpty()) {
+			return null;
+		}
+		List<PeerId> silent = voters((voter) -> !isPresent(voter) && !unlisted().contains(voter));
+		return "%s left the list, and will be removed".formatted(addresses(unlisted()))
+				+ (silent.isEmpty() ? "" : " after an answer of " + addresses(silent));
+	}
+
+	/** Why no leader can be elected, besides servers that are down; none if not known. */
+	public @Nullable String withoutLeader() {
+		Predicate<PeerId> mayVote = (voter) -> isPresent(voter) || !this.reports.containsKey(PeerIds.address(voter));
+		List<PeerId> withoutData = voters(mayVote.negate());
+		if (withoutData.isEmpty()) {
+			return null;
+		}
+		String strangers = strangers();
+		return (strangers != null) ? strangers : "these servers run without their data, so they have no vote: "
+				+ addresses(withoutData) + (this.voters.isQuorum(mayVote) ? ""
+						: ". No majority is left: put their data back, or call 'recover' of the cluster endpoint");
+	}
+
+	/** Names the servers that belong to another cluster; none if there are none. */
+	public @Nullable String strangers() {
+		List<String> strangers = this.reports.values()
+			.stream()
+			.filter((report) -> isForeign(report) && !replaced().contains(report.getDataSet()))
+			.map(ServerReport::getAddress)
+			.toList();
+		return strangers.isEmpty() ? null
+				: "the data of this server and that of %s belong to different clusters: stop the servers with the wrong data, and move their data directories away"
+					.formatted(names(strangers));
+	}
+
+	private boolean isForeign(ServerReport report) {
+		return report.getHasData() && report.getDataSet() != this.dataSet;
+	}
+
+	private String foreignData(ServerReport report) {
+		return "%s has data %s: stop it, move its data directory away, and start it again".formatted(
+				report.getAddress(),
+				replaced().contains(report.getDataSet()) ? "from before the recovery" : "of another cluster");
+	}
+
+	/** The data sets that this one replaces. */
+	private List<Long> replaced() {
+		return present().stream().flatMap((voter) -> report(voter).getReplacesList().stream()).toList();
+	}
+
+	/** The servers on the list of any voter that answers. */
+	public List<ServerAddress> listed() {
+		return present().stream()
+			.flatMap((voter) -> report(voter).getListedList().stream())
+			.map(ServerAddress::parse)
+			.distinct()
+			.sorted()
+			.toList();
+	}
+
+	/** Listed servers without a vote. */
+	private List<ServerAddress> missing() {
+		List<ServerAddress> voting = PeerIds.addresses(this.voters.all());
+		return listed().stream().filter((server) -> !voting.contains(server)).toList();
+	}
+
+	private List<PeerId> unlisted() {
+		List<ServerAddress> listed = listed();
+		return voters((voter) -> !listed.contains(PeerIds.address(voter)));
+	}
+
+	/** Voters at whose address another server of this cluster answers. */
+	private List<PeerId> lost() {
+		return voters((voter) -> report(voter).getDataSet() == this.dataSet && !isPresent(voter));
+	}
+
+	private List<PeerId> present() {
+		return voters(this::isPresent);
+	}
+
+	List<PeerId> voters(Predicate<PeerId> condition) {
+		return this.voters.all().stream().filter(condition).toList();
+	}
+
+	boolean hasQuorum() {
+		return this.voters.isQuorum(this::isPresent);
+	}
+
+	/** Whether a server answers under this id. */
+	boolean isPresent(PeerId server) {
+		return report(server).getDataSet() == this.dataSet && report(server).getId() == server.getIdx();
+	}
+
+	private boolean lists(PeerId voter, ServerAddress server) {
+		return isPresent(voter) && report(voter).getListedList().contains(server.toString());
+	}
+
+	private ServerReport report(PeerId server) {
+		return this.reports.getOrDefault(PeerIds.address(server), ServerReport.getDefaultInstance());
+	}
+
+	private PeerId peerAt(ServerAddress server) {
+		return PeerIds.of(server, Objects.requireNonNull(this.reports.get(server)).getId());
+	}
+
+	private static String addresses(List<PeerId> servers) {
+		return names(PeerIds.addresses(servers));
+	}
+
+	/** Servers as messages name them. */
+	public static String names(Collection<?> servers) {
+		return servers.stream().map(Object::toString).collect(Collectors.joining(", "));
 	}
 
 }

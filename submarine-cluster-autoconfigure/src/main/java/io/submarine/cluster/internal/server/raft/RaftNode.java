@@ -14,8 +14,10 @@ import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.NodeManager;
 import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.conf.Configuration;
+import com.alipay.sofa.jraft.conf.ConfigurationEntry;
 import com.alipay.sofa.jraft.core.State;
 import com.alipay.sofa.jraft.entity.EnumOutter.ReadOnlyType;
+import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.entity.Task;
 import com.alipay.sofa.jraft.error.RaftError;
@@ -35,8 +37,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The server's Raft node. Only {@link #start} and {@link #stop} may block: other methods
- * do not wait while JRaft has locked its node.
+ * The server's Raft node. Only {@link #start}, {@link #stop} and {@link #loggedVoters}
+ * may block: other methods do not wait while JRaft has locked its node.
  */
 public final class RaftNode {
 
@@ -88,6 +90,7 @@ public final class RaftNode {
 		}
 		RaftEnvironment.registerClosures(this.node.getGroupId());
 		NodeManager.getInstance().addAddress(this.node.getServerId().getEndpoint());
+		this.node.setStorage(storage);
 		RuntimeException cause = null;
 		try {
 			if (this.node.init(options)) {
@@ -163,25 +166,39 @@ public final class RaftNode {
 		return this.node.getNodeState() == State.STATE_LEADER;
 	}
 
-	/**
-	 * The voters of the newest entry in the log, committed or not; none if this node does
-	 * not lead, or is locked.
-	 */
-	public @Nullable List<PeerId> votersAsLeader() {
-		AtomicReference<@Nullable List<PeerId>> voters = new AtomicReference<>();
-		if (isLeader()) {
-			this.node.tryReadLocked(() -> {
-				if (isLeader()) {
-					voters.set(this.node.listPeers());
-				}
-			});
-		}
+	/** The newest voters in the log; none if it has none, or the node does not run. */
+	public @Nullable Voters loggedVoters() {
+		AtomicReference<@Nullable Voters> voters = new AtomicReference<>();
+		this.node.readLocked(() -> {
+			RaftStorageFactory storage = this.node.storage();
+			ConfigurationEntry newest = (storage != null) ? storage.lastConfiguration() : null;
+			if (newest != null && !newest.isEmpty()) {
+				voters.set(new Voters(newest.getConf().listPeers(), newest.getOldConf().listPeers()));
+			}
+		});
 		return voters.get();
+	}
+
+	/** The last log entry on disk; index 0 if the node is locked or does not run. */
+	public LogId lastLogId() {
+		AtomicReference<LogId> last = new AtomicReference<>(new LogId());
+		this.node.tryReadLocked(() -> {
+			RaftStorageFactory storage = this.node.storage();
+			if (storage != null) {
+				last.set(storage.lastLogId());
+			}
+		});
+		return Objects.requireNonNull(last.get());
+	}
+
+	/** Sets whether the node does not become a candidate. It still votes for others. */
+	public void holdElections(boolean hold) {
+		this.node.holdElections(hold);
 	}
 
 	/**
 	 * Changes the voters, as leader. New ones are brought up to date first.
-	 * @param before {@link #votersAsLeader}, on which the change is based
+	 * @param before the voters on which the change is based
 	 * @param done called once, with an error if nothing has changed
 	 */
 	public void changeVoters(Collection<PeerId> before, Collection<PeerId> after, Closure done) {

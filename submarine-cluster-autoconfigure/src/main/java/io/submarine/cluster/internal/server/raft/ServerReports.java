@@ -13,6 +13,7 @@ import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 
 import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.protocol.Overview;
 import io.submarine.cluster.internal.protocol.ServerReport;
 import io.submarine.cluster.internal.server.storage.DiskMonitor;
 import io.submarine.cluster.internal.state.ClusterStateMachine;
@@ -28,7 +29,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ServerReports {
 
-	private static final long VALID_NANOS = TimeUnit.SECONDS.toNanos(3);
+	/** For how long a report counts. */
+	public static final long VALID_NANOS = TimeUnit.SECONDS.toNanos(3);
 
 	/** Within this time, each server is asked by the leader of its cluster. */
 	public static final long CALL_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -45,7 +47,13 @@ public final class ServerReports {
 
 	private final Map<ServerAddress, Received> others = new ConcurrentHashMap<>();
 
-	/** The last server with data that has asked, and is not listed. */
+	/** Answers of servers that have another address than the one that was asked. */
+	private final Map<ServerAddress, Received> misdirected = new ConcurrentHashMap<>();
+
+	/** The last question of a leader. */
+	private volatile @Nullable ServerReport ofLeader;
+
+	/** The last voter that has asked, and is not listed. */
 	private volatile @Nullable Received unlisted;
 
 	private volatile @Nullable String refusal;
@@ -87,10 +95,10 @@ public final class ServerReports {
 		long now = System.nanoTime();
 		for (ServerAddress server : servers) {
 			this.exchange.ask(server, own, (report) -> {
-				// Another name leads to the wrong server.
-				if (report.getAddress().equals(server.toString())) {
-					this.others.put(server, new Received(report, now));
-				}
+				// A slow answer must not replace a newer one.
+				(report.getAddress().equals(server.toString()) ? this.others : this.misdirected).merge(server,
+						new Received(report, now),
+						(first, second) -> (first.askedNanos - second.askedNanos > 0) ? first : second);
 			});
 		}
 	}
@@ -98,15 +106,34 @@ public final class ServerReports {
 	/** Answers a server that asks for this server's report. */
 	public ServerReport answer(ServerReport caller) {
 		ServerReport own = own();
-		if (caller.getHasData() && !own.getListedList().contains(caller.getAddress())) {
+		if (caller.hasOverview() && caller.getDataSet() == own.getDataSet()) {
+			this.ofLeader = caller;
+		}
+		if (caller.getHasData() && caller.getHasVote() && !own.getListedList().contains(caller.getAddress())) {
 			this.unlisted = new Received(caller, System.nanoTime());
 		}
 		return own;
 	}
 
+	/** The servers as the leader has last described them; none if it has not. */
+	public @Nullable Overview overviewOf(ServerAddress leader) {
+		ServerReport last = this.ofLeader;
+		return (last != null && last.getAddress().equals(leader.toString())) ? last.getOverview() : null;
+	}
+
+	/** Sentences to append to a message, about addresses that lead to other servers. */
+	public String wrongNames() {
+		return this.misdirected.entrySet()
+			.stream()
+			.map((server) -> ". The server at %s calls itself %s: use the same name in all lists"
+				.formatted(server.getKey(), server.getValue().report.getAddress()))
+			.sorted()
+			.collect(Collectors.joining());
+	}
+
 	/**
-	 * The address of a server with data that has asked lately, although it is not listed:
-	 * this server belongs to its cluster.
+	 * The address of a voter that has asked lately, although it is not listed: this
+	 * server belongs to its cluster.
 	 */
 	public @Nullable String unlistedCaller() {
 		Received last = this.unlisted;
@@ -157,6 +184,7 @@ public final class ServerReports {
 	public void check(int servers, Supplier<List<ServerAddress>> alive) {
 		long now = System.nanoTime();
 		this.others.values().removeIf((received) -> now - received.askedNanos > VALID_NANOS);
+		this.misdirected.values().removeIf((received) -> now - received.askedNanos > VALID_NANOS);
 		String problem = this.disk.problem();
 		boolean allHaveSpace = problem == null && this.others.keySet().stream().allMatch(this::hasDiskSpace);
 		List<ServerAddress> answering = allHaveSpace ? List.of() : alive.get();

@@ -4,17 +4,21 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
 
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.file.DurableFile;
 import io.submarine.cluster.internal.server.storage.ServerStartException.Problem;
+import io.submarine.cluster.internal.state.ClusterState;
 import io.submarine.cluster.internal.stats.ServerStats.Disk;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,13 +34,24 @@ public final class DataDirectory implements AutoCloseable {
 
 	private static final Logger logger = LoggerFactory.getLogger(DataDirectory.class);
 
-	private static final String META = "meta";
+	static final String META = "meta";
+
+	static final String LOG = "log";
+
+	static final String SNAPSHOT = "snapshot";
+
+	private static final String REPLACED = "replaced";
 
 	private final Path root;
 
 	private final FileChannel lock;
 
-	private boolean hasData;
+	private volatile boolean hasData;
+
+	private volatile boolean replaced;
+
+	/** What {@link #change} has found or written last. */
+	private @Nullable IdentityFile stored;
 
 	private volatile Disk usage = Disk.UNKNOWN;
 
@@ -96,27 +111,37 @@ public final class DataDirectory implements AutoCloseable {
 
 	/**
 	 * Checks all files, or creates those of a new server.
-	 * @param configured the identity by the settings
+	 * @param self the server's address in the settings
+	 * @param listed the servers in the settings
 	 * @param address the server's address, with the port in use
 	 * @param snapshots reads the newest snapshot
 	 * @return the identity by the files
 	 */
-	public IdentityFile check(IdentityFile configured, ServerAddress address, SnapshotFiles snapshots) {
+	public IdentityFile check(String cluster, ServerAddress self, List<ServerAddress> listed, ServerAddress address,
+			SnapshotFiles snapshots) {
 		try {
+			DataReplacement.complete(this.root);
 			DurableFile.deleteTemporary(this.root.resolve(IdentityFile.NAME));
 			DurableFile.deleteTemporary(metaFolder().resolve(RaftMetaFile.NAME));
 			Files.createDirectories(snapshotFolder());
 			if (!Files.exists(this.root.resolve(IdentityFile.NAME))) {
-				return create(configured, address);
+				return create(IdentityFile.create(cluster, address));
 			}
 			IdentityFile identity = IdentityFile.read(this.root);
-			identity = identity.with(this.root, configured);
+			identity.check(this.root, cluster, self, listed);
 			RaftMetaFile.read(metaFolder());
 			LogCheck.requirePresent(logFolder());
 			LogCheck log = LogCheck.open(logFolder());
 			log.requireUpTo(logFolder(), new LogEnd(this.root).read());
 			snapshots.check(snapshotFolder(), log.firstIndex());
 			this.hasData = !log.empty() || SnapshotFiles.newest(snapshotFolder()) != null;
+			this.replaced = this.hasData && Files.exists(this.root.resolve(REPLACED));
+			if (self.port() != 0 && !self.equals(identity.server())) {
+				logger.warn(
+						"The only server of {} has moved from {} to {}. It keeps its entries; leases end, and watches get a gap",
+						cluster, identity.server(), self);
+				return continueAs(identity.moved(self), snapshots);
+			}
 			return identity;
 		}
 		catch (IOException ex) {
@@ -124,7 +149,7 @@ public final class DataDirectory implements AutoCloseable {
 		}
 	}
 
-	private IdentityFile create(IdentityFile configured, ServerAddress address) throws IOException {
+	private IdentityFile create(IdentityFile identity) throws IOException {
 		Files.createDirectories(metaFolder());
 		Files.createDirectories(logFolder());
 		LogCheck log = LogCheck.open(logFolder());
@@ -135,11 +160,77 @@ public final class DataDirectory implements AutoCloseable {
 					"is missing, but the other files belong to a server that has been part of a cluster", null);
 		}
 		RaftMetaFile.first().write(metaFolder());
-		IdentityFile identity = (configured.server().port() != 0) ? configured
-				: IdentityFile.create(configured.cluster(), address, List.of(address));
+		Files.deleteIfExists(this.root.resolve(REPLACED));
 		// Written last: from now on, no other file may be missing.
 		identity.write(this.root);
 		return identity;
+	}
+
+	/** Makes the stopped server the only voter of a data set that replaces its own. */
+	public void recover() {
+		IdentityFile identity = IdentityFile.read(this.root);
+		this.hasData = true;
+		continueAs(identity.recovered(), new SnapshotFiles(identity.cluster()));
+	}
+
+	private IdentityFile continueAs(IdentityFile identity, SnapshotFiles snapshots) {
+		try {
+			ClusterState state = LogReplay.read(identity.cluster(), this, snapshots);
+			replace(identity, state.restored(identity.dataSet(), System.currentTimeMillis()));
+			return identity;
+		}
+		catch (IOException ex) {
+			throw ServerStartException.directoryUnusable(this.root, "it cannot be read: " + ex, ex);
+		}
+	}
+
+	/** Begins a data set with a state. The Raft node must not run. */
+	public void replace(IdentityFile identity, ClusterState state) {
+		try {
+			DataReplacement.prepare(this.root, identity, state);
+			Path old = Objects.requireNonNull(DataReplacement.complete(this.root));
+			if (this.hasData) {
+				logger.info("The earlier files of this server are in {}. Delete them when the cluster works", old);
+			}
+			else {
+				DataReplacement.delete(old);
+			}
+			this.hasData = true;
+		}
+		catch (IOException ex) {
+			throw ServerStartException.directoryUnusable(this.root, "it cannot be written: " + ex, ex);
+		}
+	}
+
+	/** Gives a stopped server a new id, unless it has received data meanwhile. */
+	public void forgetCluster() {
+		if (LogCheck.open(logFolder()).empty() && SnapshotFiles.newest(snapshotFolder()) == null) {
+			IdentityFile identity = IdentityFile.read(this.root);
+			change(IdentityFile.create(identity.cluster(), identity.server()));
+		}
+	}
+
+	/** Whether a recovery at another server has replaced this data. */
+	public boolean isReplaced() {
+		return this.replaced;
+	}
+
+	/**
+	 * Remembers that, also for starts at which the recovered cluster cannot be reached.
+	 */
+	public void markReplaced() {
+		this.replaced = true;
+		Path file = this.root.resolve(REPLACED);
+		try {
+			if (!Files.exists(file)) {
+				DurableFile.write(file,
+						"The cluster was recovered without this data. It is not used while this file exists.\n"
+							.getBytes(StandardCharsets.UTF_8));
+			}
+		}
+		catch (IOException ex) {
+			throw new UncheckedIOException(ex);
+		}
 	}
 
 	/** Whether {@link #check} has found a log entry or a snapshot. */
@@ -150,9 +241,10 @@ public final class DataDirectory implements AutoCloseable {
 	/** Stores a changed identity. It is on disk when this returns. */
 	public void change(IdentityFile identity) {
 		try {
-			if (!identity.equals(IdentityFile.read(this.root))) {
+			if (!identity.equals(this.stored) && !identity.equals(IdentityFile.read(this.root))) {
 				identity.write(this.root);
 			}
+			this.stored = identity;
 		}
 		catch (IOException ex) {
 			throw new UncheckedIOException("the server's identity could not be stored", ex);
@@ -193,7 +285,7 @@ public final class DataDirectory implements AutoCloseable {
 	}
 
 	public Path logFolder() {
-		return this.root.resolve("log");
+		return this.root.resolve(LOG);
 	}
 
 	public Path metaFolder() {
@@ -201,7 +293,7 @@ public final class DataDirectory implements AutoCloseable {
 	}
 
 	public Path snapshotFolder() {
-		return this.root.resolve("snapshot");
+		return this.root.resolve(SNAPSHOT);
 	}
 
 	/** Unlocks the directory. */

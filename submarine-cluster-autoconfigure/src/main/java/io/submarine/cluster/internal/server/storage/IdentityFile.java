@@ -3,6 +3,7 @@ package io.submarine.cluster.internal.server.storage;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -26,11 +27,11 @@ import io.submarine.cluster.internal.transport.raft.PeerIds;
  * has another one, so nobody takes it for the server that voted and acknowledged writes
  * @param dataSet the data set that the data belongs to, or will belong to: a random
  * number that was chosen when the cluster was founded; 0 until the server knows it
- * @param peers the servers in the settings
+ * @param replaces the data sets that this one replaces, after recoveries
  * @param voters the last known voters, by their names in JRaft; empty before the server
  * has received them
  */
-public record IdentityFile(String cluster, ServerAddress server, int id, long dataSet, List<ServerAddress> peers,
+public record IdentityFile(String cluster, ServerAddress server, int id, long dataSet, List<Long> replaces,
 		List<PeerId> voters) {
 
 	static final String NAME = "identity";
@@ -41,14 +42,14 @@ public record IdentityFile(String cluster, ServerAddress server, int id, long da
 	private static final String FORMAT = "2";
 
 	public IdentityFile {
-		peers = peers.stream().sorted().toList();
+		replaces = List.copyOf(replaces);
 		voters = List.copyOf(voters);
 	}
 
 	/** The identity of a server without data. */
-	public static IdentityFile create(String cluster, ServerAddress server, List<ServerAddress> peers) {
-		return new IdentityFile(cluster, server, ThreadLocalRandom.current().nextInt(1, Integer.MAX_VALUE), 0, peers,
-				List.of());
+	public static IdentityFile create(String cluster, ServerAddress server) {
+		return new IdentityFile(cluster, server, ThreadLocalRandom.current().nextInt(1, Integer.MAX_VALUE), 0,
+				List.of(), List.of());
 	}
 
 	/** This server's name in JRaft. */
@@ -61,19 +62,34 @@ public record IdentityFile(String cluster, ServerAddress server, int id, long da
 		return this.voters.contains(peer());
 	}
 
+	public boolean isOnlyVoter() {
+		return this.voters.equals(List.of(peer()));
+	}
+
 	/** The same server when it joins a cluster. */
-	public IdentityFile joining(long joined) {
-		return new IdentityFile(this.cluster, this.server, this.id, joined, this.peers, this.voters);
+	public IdentityFile joining(long joined, List<Long> replaced) {
+		return new IdentityFile(this.cluster, this.server, this.id, joined, replaced, this.voters);
+	}
+
+	/** A new server that continues this one's data alone, at another address. */
+	IdentityFile moved(ServerAddress address) {
+		return create(this.cluster, address).joining(0, this.replaces).founding();
+	}
+
+	/** A new server that continues this one's data alone, and replaces its data set. */
+	IdentityFile recovered() {
+		List<Long> replaced = Stream.concat(this.replaces.stream(), Stream.of(this.dataSet)).toList();
+		return create(this.cluster, this.server).joining(0, replaced).founding();
 	}
 
 	/** The same server, which founds a cluster alone. */
 	public IdentityFile founding() {
 		return new IdentityFile(this.cluster, this.server, this.id,
-				ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE), this.peers, List.of(peer()));
+				ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE), this.replaces, List.of(peer()));
 	}
 
 	public IdentityFile withVoters(Collection<PeerId> changed) {
-		return new IdentityFile(this.cluster, this.server, this.id, this.dataSet, this.peers,
+		return new IdentityFile(this.cluster, this.server, this.id, this.dataSet, this.replaces,
 				changed.stream().sorted((first, second) -> first.toString().compareTo(second.toString())).toList());
 	}
 
@@ -84,7 +100,7 @@ public record IdentityFile(String cluster, ServerAddress server, int id, long da
 		properties.put("server", this.server.toString());
 		properties.put("id", Integer.toString(this.id));
 		properties.put("data-set", Long.toString(this.dataSet));
-		properties.put("peers", joined(this.peers));
+		properties.put("replaces", joined(this.replaces));
 		properties.put("voters", joined(this.voters));
 		CheckedProperties.write(directory.resolve(NAME), properties);
 	}
@@ -105,7 +121,7 @@ public record IdentityFile(String cluster, ServerAddress server, int id, long da
 					address(file, properties.getOrDefault("server", "")),
 					Integer.parseInt(properties.getOrDefault("id", "")),
 					Long.parseLong(properties.getOrDefault("data-set", "")),
-					split(properties.getOrDefault("peers", "")).map((peer) -> address(file, peer)).toList(),
+					split(properties.getOrDefault("replaces", "")).map(Long::valueOf).toList(),
 					split(properties.getOrDefault("voters", "")).map(IdentityFile::voter).toList());
 		}
 		catch (IllegalArgumentException ex) {
@@ -137,29 +153,31 @@ public record IdentityFile(String cluster, ServerAddress server, int id, long da
 	}
 
 	/**
-	 * Rejects the data of another cluster or server, and another list of servers than the
-	 * last one or that of the voters.
-	 * @return this identity with the configured list
+	 * Rejects the data of another cluster or server, and a list that would leave the data
+	 * behind. A single server may change its address.
 	 */
-	IdentityFile with(Path directory, IdentityFile configured) {
+	void check(Path directory, String configuredCluster, ServerAddress self, List<ServerAddress> listed) {
 		Path file = directory.resolve(NAME);
-		if (!this.cluster.equals(configured.cluster)) {
-			throw ServerStartException.wrongIdentity(file, "cluster", this.cluster, configured.cluster);
+		if (!this.cluster.equals(configuredCluster)) {
+			throw ServerStartException.wrongIdentity(file, "cluster", this.cluster, configuredCluster);
 		}
-		if (configured.server.port() == 0 && this.peers.equals(List.of(this.server))) {
-			return this;
+		if (listed.equals(List.of(self)) && (isOnlyVoter() || (self.port() == 0 && this.dataSet == 0))) {
+			return;
 		}
-		if (!this.server.equals(configured.server)) {
-			throw ServerStartException.wrongIdentity(file, "server", this.server.toString(),
-					configured.server.toString());
+		if (!this.server.equals(self)) {
+			throw (isOnlyVoter() && !listed.contains(this.server))
+					? new ServerStartException(Problem.MOVED_AND_GROWN,
+							"%s: the data belongs to the single server %s, but this is %s of the servers %s"
+								.formatted(file, this.server, self, listed),
+							null)
+					: ServerStartException.wrongIdentity(file, "server", this.server.toString(), self.toString());
 		}
-		if (!this.peers.equals(configured.peers) && !PeerIds.addresses(this.voters).equals(configured.peers)) {
-			throw new ServerStartException(Problem.PEERS_CHANGED,
-					"%s: the cluster has servers %s, but %s are configured".formatted(file, this.peers,
-							configured.peers),
+		if (isVoter() && Collections.disjoint(listed, PeerIds.addresses(this.voters))) {
+			throw new ServerStartException(Problem.NO_VOTER_LISTED,
+					"%s: the cluster has the servers %s, but the list names none of them: %s".formatted(file,
+							PeerIds.addresses(this.voters), listed),
 					null);
 		}
-		return new IdentityFile(this.cluster, this.server, this.id, this.dataSet, configured.peers, this.voters);
 	}
 
 }

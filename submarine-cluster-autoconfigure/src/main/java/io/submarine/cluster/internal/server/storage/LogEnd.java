@@ -24,7 +24,7 @@ public final class LogEnd {
 
 	private static final Logger logger = LoggerFactory.getLogger(LogEnd.class);
 
-	private static final String NAME = "log-end";
+	static final String NAME = "log-end";
 
 	private static final int BYTES = Long.BYTES + Integer.BYTES;
 

@@ -1,10 +1,13 @@
 package io.submarine.cluster.internal.server.storage;
 
 import java.nio.file.Path;
+import java.util.Objects;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 
+import com.alipay.sofa.jraft.conf.ConfigurationEntry;
 import com.alipay.sofa.jraft.core.DefaultJRaftServiceFactory;
+import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.option.RaftOptions;
 import com.alipay.sofa.jraft.storage.LogStorage;
 import com.alipay.sofa.jraft.storage.RaftMetaStorage;
@@ -19,7 +22,7 @@ public final class RaftStorageFactory extends DefaultJRaftServiceFactory {
 
 	private final LogEnd end;
 
-	private volatile @Nullable LogStorage log;
+	private volatile @Nullable RecentLog log;
 
 	public RaftStorageFactory(LongSupplier clock, LongConsumer written, LogEnd end) {
 		this.clock = clock;
@@ -29,7 +32,7 @@ public final class RaftStorageFactory extends DefaultJRaftServiceFactory {
 
 	@Override
 	public LogStorage createLogStorage(String uri, RaftOptions options) {
-		LogStorage storage = new RecentLog(uri, options, this.clock, this.written, this.end);
+		RecentLog storage = new RecentLog(uri, options, this.clock, this.written, this.end);
 		this.log = storage;
 		return storage;
 	}
@@ -37,6 +40,19 @@ public final class RaftStorageFactory extends DefaultJRaftServiceFactory {
 	@Override
 	public RaftMetaStorage createRaftMetaStorage(String uri, RaftOptions options) {
 		return new RaftMetaFile.Storage(Path.of(uri));
+	}
+
+	/**
+	 * The newest configuration in the log or the snapshot; none at the moment in which a
+	 * snapshot takes it over from the log. Called under the lock of the running node.
+	 */
+	public @Nullable ConfigurationEntry lastConfiguration() {
+		return Objects.requireNonNull(this.log).configurations().getLastConfiguration();
+	}
+
+	/** The last entry on disk. Called under the lock of the running node. */
+	public LogId lastLogId() {
+		return Objects.requireNonNull(this.log).lastId();
 	}
 
 	/**

@@ -5,7 +5,10 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 
+import com.alipay.sofa.jraft.conf.ConfigurationManager;
 import com.alipay.sofa.jraft.entity.LogEntry;
+import com.alipay.sofa.jraft.entity.LogId;
+import com.alipay.sofa.jraft.option.LogStorageOptions;
 import com.alipay.sofa.jraft.option.RaftOptions;
 import com.alipay.sofa.jraft.storage.impl.RocksDBLogStorage;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +33,8 @@ final class RecentLog extends RocksDBLogStorage {
 
 	private final LogEnd end;
 
+	private volatile ConfigurationManager configurations = new ConfigurationManager();
+
 	/**
 	 * Creates one that is not open.
 	 * @param clock read before each write to disk
@@ -41,6 +46,24 @@ final class RecentLog extends RocksDBLogStorage {
 		this.clock = clock;
 		this.written = written;
 		this.end = end;
+	}
+
+	@Override
+	public boolean init(LogStorageOptions options) {
+		this.configurations = options.getConfigurationManager();
+		return super.init(options);
+	}
+
+	/** JRaft's index of the configurations in the log, which it shows only to the log. */
+	ConfigurationManager configurations() {
+		return this.configurations;
+	}
+
+	/** The last entry on disk, or the end of the snapshot if that is later. */
+	LogId lastId() {
+		LogId snapshot = this.configurations.getSnapshot().getId();
+		LogEntry last = getEntry(getLastLogIndex());
+		return (last != null && last.getId().getIndex() > snapshot.getIndex()) ? last.getId() : snapshot;
 	}
 
 	@Override

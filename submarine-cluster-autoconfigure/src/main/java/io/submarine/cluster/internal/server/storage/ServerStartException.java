@@ -56,13 +56,23 @@ public final class ServerStartException extends IllegalStateException {
 		/** The data belongs to another cluster or server, or to a newer release. */
 		WRONG_IDENTITY("Start with the settings the data was written with, or set another data directory."),
 
-		/** The configured servers are not those of the cluster. */
-		PEERS_CHANGED("List the servers that the cluster has. Changing only the list does not change the cluster, and"
-				+ " different lists can split the cluster in two."),
+		/** The list has no server in common with the cluster. */
+		NO_VOTER_LISTED(
+				"Move a cluster in two steps: list the old and the new servers together, then only the new ones."
+						+ " New servers that were started without the old ones have founded an empty cluster: move their data directories away first."),
+
+		/** A single server has got a new address and other servers at once. */
+		MOVED_AND_GROWN("Start this server once with only its new address in the list, and add the others afterwards."
+				+ " If it is to join their cluster instead, move its data directory away."),
+
+		/**
+		 * The backup to restore is missing, damaged, or not for this cluster or release.
+		 */
+		BACKUP_UNUSABLE("Set restore-from to a complete backup of this cluster, or remove the property."),
 
 		/** A file is missing or damaged. */
 		DAMAGED("Move the data directory away and start the server without it: the other servers copy the data to it, if a"
-				+ " majority has its data. A server that is alone needs a copy of its directory."),
+				+ " majority has its data. A server that is alone needs a backup: see restore-from."),
 
 		/** RocksDB, which stores the Raft log, does not run here. */
 		LIBRARY_NOT_LOADED(

@@ -14,9 +14,16 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.StreamSupport;
 
+import com.alipay.sofa.jraft.entity.LocalFileMetaOutter.LocalFileMeta;
+import com.alipay.sofa.jraft.entity.PeerId;
+import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
+import com.alipay.sofa.jraft.option.RaftOptions;
 import com.alipay.sofa.jraft.storage.snapshot.Snapshot;
+import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotMetaTable;
 import io.submarine.cluster.internal.file.DurableFile;
+import io.submarine.cluster.internal.server.storage.ServerStartException.Problem;
 import io.submarine.cluster.internal.state.ClusterState;
+import io.submarine.cluster.internal.state.SnapshotFormatException;
 import io.submarine.cluster.internal.state.SnapshotReader;
 import io.submarine.cluster.internal.state.SnapshotWriter;
 import org.jspecify.annotations.Nullable;
@@ -52,6 +59,36 @@ public final class SnapshotFiles {
 		DurableFile.force(file);
 		this.bytes = Files.size(file);
 		DurableFile.force(folder);
+	}
+
+	/** Writes a whole snapshot of JRaft, with which a cluster of one voter begins. */
+	void writeFirst(ClusterState state, Path snapshots, long index, PeerId voter) throws IOException {
+		Path folder = Files.createDirectories(snapshots.resolve(Snapshot.JRAFT_SNAPSHOT_PREFIX + index));
+		LocalSnapshotMetaTable table = new LocalSnapshotMetaTable(new RaftOptions());
+		table.setMeta(SnapshotMeta.newBuilder()
+			.setLastIncludedIndex(index)
+			.setLastIncludedTerm(1)
+			.addPeers(voter.toString())
+			.build());
+		table.addFile(STATE, LocalFileMeta.getDefaultInstance());
+		Path meta = folder.resolve(Snapshot.JRAFT_SNAPSHOT_META_FILE);
+		if (!table.saveToFile(meta.toString())) {
+			throw new IOException(meta + " could not be written");
+		}
+		DurableFile.force(meta);
+		write(state, folder);
+		DurableFile.force(snapshots);
+	}
+
+	/** Reads a backup, which has the format of a snapshot. */
+	public ClusterState readBackup(Path file) {
+		try (InputStream in = Files.newInputStream(file)) {
+			return SnapshotReader.read(in, this.cluster);
+		}
+		catch (IOException ex) {
+			throw new ServerStartException(Problem.BACKUP_UNUSABLE, "backup %s %s".formatted(file,
+					(ex instanceof SnapshotFormatException) ? ex.getMessage() : "cannot be read: " + ex), ex);
+		}
 	}
 
 	/**
@@ -114,7 +151,7 @@ public final class SnapshotFiles {
 		}
 	}
 
-	private static long index(Path folder) {
+	static long index(Path folder) {
 		return Long.parseLong(folder.getFileName().toString().substring(Snapshot.JRAFT_SNAPSHOT_PREFIX.length()));
 	}
 

@@ -2,6 +2,7 @@
  * A server's files: the data directory with the server's identity, term and vote, the
  * Raft log and snapshots, and the disk they are on. Start at
  * {@link io.submarine.cluster.internal.server.storage.DataDirectory}.
+ * {@code DataReplacement} exchanges all of them for a restore or a recovery.
  * <p>
  * Every file is checked before JRaft opens it. If one is damaged, the server does not
  * start, and a {@link io.submarine.cluster.internal.server.storage.ServerStartException}

@@ -52,6 +52,10 @@ final class PeerLink {
 		this.channel.open(this.entries, this.heartbeats);
 	}
 
+	boolean isDown() {
+		return this.channel.isDown();
+	}
+
 	boolean isUp() {
 		return this.channel.isUp();
 	}

@@ -163,6 +163,16 @@ public final class RaftTransport {
 	}
 
 	/**
+	 * Returns whether a server is known to be down or out of reach.
+	 * @param peer the server
+	 * @return false also during the first attempt to connect
+	 */
+	public boolean isDown(ServerAddress peer) {
+		PeerLink link = this.links.get(peer);
+		return link != null && link.isDown();
+	}
+
+	/**
 	 * Asks another server for its report.
 	 * @param peer the server
 	 * @param own the report of this server

@@ -4,14 +4,15 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 
 import com.alipay.sofa.jraft.entity.PeerId;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.protocol.ServerReport;
-import io.submarine.cluster.internal.server.raft.Membership.Start;
-import io.submarine.cluster.internal.server.storage.IdentityFile;
+import io.submarine.cluster.internal.server.raft.Founding.Start;
 import io.submarine.cluster.internal.transport.raft.PeerIds;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -33,10 +34,6 @@ class MembershipRulesTests {
 
 	private final Map<ServerAddress, ServerReport> reports = new HashMap<>();
 
-	private static IdentityFile identity(ServerAddress server, long dataSet) {
-		return new IdentityFile("test", server, 1, dataSet, ALL, List.of());
-	}
-
 	private void report(ServerAddress server, int id, long dataSet, boolean data) {
 		report(server, id, dataSet, data, ALL);
 	}
@@ -48,6 +45,7 @@ class MembershipRulesTests {
 					.setId(id)
 					.setDataSet(dataSet)
 					.setHasData(data)
+					.setFormatLevel(1)
 					.addAllListed(listed.stream().map(ServerAddress::toString).toList())
 					.build());
 	}
@@ -63,7 +61,11 @@ class MembershipRulesTests {
 	}
 
 	private Start start(ServerAddress server, long dataSet) {
-		return Membership.start(identity(server, dataSet), this.reports);
+		return Founding.start(ServerReport.newBuilder()
+			.setAddress(server.toString())
+			.setDataSet(dataSet)
+			.addAllListed(ALL.stream().map(ServerAddress::toString).toList())
+			.build(), this.reports);
 	}
 
 	@Test
@@ -88,16 +90,16 @@ class MembershipRulesTests {
 	@Test
 	void serverWithoutDataJoinsTheOthersEvenIfSomeDoNotAnswer() {
 		report(C, 1, DATA_SET, true);
-		assertThat(start(A, 0)).isEqualTo(new Start.Join(DATA_SET));
+		assertThat(start(A, 0)).isEqualTo(new Start.Join(DATA_SET, List.of()));
 	}
 
 	@Test
 	void itLeavesAClusterOfWhichNoDataIsLeft() {
 		report(B, 1, DATA_SET, false);
 		report(C, 1, 8, true);
-		assertThat(start(A, DATA_SET)).isEqualTo(new Start.Join(8));
+		assertThat(start(A, DATA_SET)).isEqualTo(new Start.Join(8, List.of()));
 		report(B, 1, DATA_SET, true);
-		assertThat(start(A, DATA_SET)).isEqualTo(new Start.Join(DATA_SET));
+		assertThat(start(A, DATA_SET)).isEqualTo(new Start.Join(DATA_SET, List.of()));
 	}
 
 	@Test
@@ -109,7 +111,11 @@ class MembershipRulesTests {
 	}
 
 	private List<PeerId> next(List<PeerId> voters) {
-		return Membership.next(voters, DATA_SET, this.reports);
+		return rules(voters).next(voters.get(0));
+	}
+
+	private Membership rules(List<PeerId> voters) {
+		return new Membership(Voters.of(voters), DATA_SET, 1, this.reports);
 	}
 
 	@Test
@@ -147,7 +153,7 @@ class MembershipRulesTests {
 		report(B, 5, DATA_SET, false);
 		report(C, 4, DATA_SET, false);
 		assertThat(next(voters(1, 2, 3))).isNull();
-		assertThat(Membership.lost(voters(1, 2, 3), this.reports)).containsExactly(B, C);
+		assertThat(rules(voters(1, 2, 3)).withoutLeader()).contains("b:1, c:1", "recover");
 	}
 
 	@Test
@@ -167,16 +173,82 @@ class MembershipRulesTests {
 		assertThat(next(voters(1, 2))).isNull();
 	}
 
-	/** Only then it is safe to tell the user to delete all data. */
 	@Test
-	void founderIsLostWhenAllServersAnswerAndNoneHasAVote() {
+	void serverOfAnOlderReleaseIsNotAdded() {
+		report(A, 1, DATA_SET, true);
+		report(B, 2, DATA_SET, true);
+		report(C, 4, DATA_SET, false);
+		Membership upgraded = new Membership(Voters.of(voters(1, 2)), DATA_SET, 2, this.reports);
+		assertThat(upgraded.next(voters(1).get(0))).isNull();
+		assertThat(upgraded.waitingFor()).contains("c:1 needs a newer release");
+	}
+
+	/** The others have their votes only in a change that the founder has to agree to. */
+	@Test
+	void lossOfTheFounderCallsForARecovery() {
 		report(A, 5, DATA_SET, false);
 		report(B, 2, DATA_SET, true);
-		assertThat(Membership.hasLostItsFounder(ALL, this.reports)).isFalse();
-		report(C, 3, DATA_SET, false);
-		assertThat(Membership.hasLostItsFounder(ALL, this.reports)).isTrue();
-		this.reports.computeIfPresent(B, (server, report) -> report.toBuilder().setHasVote(true).build());
-		assertThat(Membership.hasLostItsFounder(ALL, this.reports)).isFalse();
+		report(C, 3, DATA_SET, true);
+		assertThat(new Membership(new Voters(voters(1, 2, 3), voters(1)), DATA_SET, 1, this.reports).withoutLeader())
+			.contains("a:1", "recover");
+		assertThat(rules(voters(1, 2, 3)).withoutLeader()).doesNotContain("recover");
+	}
+
+	@Test
+	void voterLeavesOnlyWhenNoVoterListsItAndTheLeaderLeavesLast() {
+		report(A, 1, DATA_SET, true, List.of(C));
+		report(B, 2, DATA_SET, true);
+		report(C, 3, DATA_SET, true, List.of(C));
+		assertThat(next(voters(1, 2, 3))).isNull();
+		report(B, 2, DATA_SET, true, List.of(C));
+		assertThat(next(voters(1, 2, 3))).isEqualTo(voters(1, 0, 3));
+		assertThat(next(voters(1, 0, 3))).isEqualTo(voters(0, 0, 3));
+	}
+
+	@Test
+	void nobodyLeavesWhileAListedServerIsSilent() {
+		report(A, 1, DATA_SET, true, List.of(C));
+		report(B, 2, DATA_SET, true, List.of(C));
+		assertThat(next(voters(1, 2, 3))).isNull();
+		assertThat(rules(voters(1, 2, 3)).waitingFor())
+			.isEqualTo("a:1, b:1 left the list, and will be removed after an answer of c:1");
+	}
+
+	@Test
+	void serverExpectsAVoteUntilHalfOfTheVotersAreKnownNotToListIt() {
+		report(A, 1, DATA_SET, true);
+		assertThat(rules(voters(1, 2)).mayList(C)).isTrue();
+		report(B, 2, DATA_SET, true, List.of(A, B));
+		assertThat(rules(voters(1, 2)).mayList(C)).isFalse();
+	}
+
+	/** Servers get a new list in any order, and are silent now and then. */
+	@ParameterizedTest
+	@ValueSource(longs = { 1, 2, 3 })
+	void votersEndAtTheList(long seed) {
+		Random random = new Random(seed);
+		List<ServerAddress> servers = IntStream.range(0, 6).mapToObj((i) -> new ServerAddress("s" + i, 1)).toList();
+		List<PeerId> voters = List.of(PeerIds.of(servers.get(0), 1));
+		for (int change = 0; change < 100; change++) {
+			List<ServerAddress> before = PeerIds.addresses(voters);
+			ServerAddress staying = before.get(random.nextInt(before.size()));
+			List<ServerAddress> list = servers.stream()
+				.filter((server) -> server.equals(staying) || random.nextBoolean())
+				.toList();
+			int[] restartAt = random.ints(servers.size(), 0, 20).toArray();
+			for (int round = 0; round < 30; round++) {
+				this.reports.clear();
+				for (int i = 0; i < servers.size(); i++) {
+					if (round >= 20 || random.nextInt(4) > 0) {
+						report(servers.get(i), 1, DATA_SET, true, (round >= restartAt[i]) ? list : before);
+					}
+				}
+				voters = Objects.requireNonNullElse(next(voters), voters);
+				assertThat(PeerIds.addresses(voters)).containsAll(before.stream().filter(list::contains).toList());
+			}
+			assertThat(PeerIds.addresses(voters)).isEqualTo(list);
+			assertThat(rules(voters).waitingFor()).isNull();
+		}
 	}
 
 	/**

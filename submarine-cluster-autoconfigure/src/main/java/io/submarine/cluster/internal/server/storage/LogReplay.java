@@ -1,0 +1,70 @@
+package io.submarine.cluster.internal.server.storage;
+
+import java.io.IOException;
+import java.nio.file.Path;
+
+import com.alipay.sofa.jraft.conf.ConfigurationManager;
+import com.alipay.sofa.jraft.entity.EnumOutter.EntryType;
+import com.alipay.sofa.jraft.entity.LogEntry;
+import com.alipay.sofa.jraft.entity.codec.v2.LogEntryV2CodecFactory;
+import com.alipay.sofa.jraft.option.LogStorageOptions;
+import com.alipay.sofa.jraft.option.RaftOptions;
+import com.alipay.sofa.jraft.storage.LogStorage;
+import com.alipay.sofa.jraft.storage.impl.RocksDBLogStorage;
+import io.submarine.cluster.internal.protocol.CommandBatch;
+import io.submarine.cluster.internal.state.ClusterState;
+import io.submarine.cluster.internal.state.ClusterStateMachine;
+import io.submarine.cluster.internal.state.DefaultLimits;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads the state from the files of a stopped server. It applies all entries, because any
+ * of them may have been acknowledged by a leader that is lost.
+ */
+final class LogReplay {
+
+	private LogReplay() {
+	}
+
+	static ClusterState read(String cluster, DataDirectory directory, SnapshotFiles snapshots) throws IOException {
+		Path snapshot = SnapshotFiles.newest(directory.snapshotFolder());
+		ClusterState state = (snapshot != null) ? snapshots.read(snapshot)
+				: ClusterState.empty(cluster, DefaultLimits.limits());
+		LogStorageOptions options = new LogStorageOptions();
+		options.setGroupId(cluster);
+		options.setConfigurationManager(new ConfigurationManager());
+		options.setLogEntryCodecFactory(LogEntryV2CodecFactory.getInstance());
+		RaftOptions raft = new RaftOptions();
+		raft.setOpenStatistics(false);
+		LogStorage log = new RocksDBLogStorage(directory.logFolder().toString(), raft);
+		if (!log.init(options)) {
+			throw new IOException("the Raft log in %s cannot be opened".formatted(directory.logFolder()));
+		}
+		try {
+			long last = log.getLastLogIndex();
+			for (long index = (snapshot != null) ? SnapshotFiles.index(snapshot) + 1 : 1; index <= last; index++) {
+				state = apply(state, index, log.getEntry(index));
+			}
+			return state;
+		}
+		finally {
+			log.shutdown();
+		}
+	}
+
+	private static ClusterState apply(ClusterState state, long index, @Nullable LogEntry entry) throws IOException {
+		if (entry == null) {
+			throw new IOException("entry %s of the Raft log cannot be read".formatted(index));
+		}
+		if (entry.getType() != EntryType.ENTRY_TYPE_DATA) {
+			return state;
+		}
+		ClusterState next = ClusterStateMachine.apply(state, CommandBatch.parseFrom(entry.getData())).state();
+		if (next.formatLevel() > ClusterStateMachine.FORMAT_LEVEL) {
+			throw new IOException("the data has format level %s, for which this server needs a newer release"
+				.formatted(next.formatLevel()));
+		}
+		return next;
+	}
+
+}

@@ -1,0 +1,37 @@
+package io.submarine.cluster.internal.stats;
+
+import java.util.List;
+
+import io.submarine.cluster.ServerAddress;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The servers of a cluster, for operators. A follower shows what its leader has reported.
+ *
+ * @param servers all servers that vote or are listed, sorted by their addresses
+ * @param waitingFor what a change of the servers waits for, and what to do; none if the
+ * listed servers are the voters
+ */
+public record MembershipView(List<Server> servers, @Nullable String waitingFor) {
+
+	/** The view of a server that does not run. */
+	public static final MembershipView NONE = new MembershipView(List.of(), null);
+
+	public MembershipView {
+		servers = List.copyOf(servers);
+	}
+
+	/**
+	 * One server.
+	 *
+	 * @param address its address
+	 * @param id the id of its data directory; none if it neither votes nor answers
+	 * @param voter whether it has a vote under this id
+	 * @param reachable whether it has answered within the last seconds
+	 * @param lag the number of log entries that it lacks; none if that is not known
+	 */
+	public record Server(ServerAddress address, @Nullable Integer id, boolean voter, boolean reachable,
+			@Nullable Long lag) {
+	}
+
+}

@@ -1,0 +1,171 @@
+package io.submarine.cluster.internal.server;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+
+import io.submarine.cluster.ClusterStatus;
+import io.submarine.cluster.internal.protocol.Query;
+import io.submarine.cluster.internal.server.storage.IdentityFile;
+import io.submarine.cluster.internal.server.storage.ServerStartException;
+import io.submarine.cluster.internal.server.storage.ServerStartException.Problem;
+import io.submarine.cluster.internal.stats.MembershipView;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+/** The voters follow the list with which most of them were started. */
+class ChangedListTests {
+
+	@TempDir
+	private Path root;
+
+	private ChangingCluster cluster;
+
+	@BeforeEach
+	void create() {
+		this.cluster = new ChangingCluster(this.root);
+	}
+
+	@AfterEach
+	void stop() {
+		this.cluster.close();
+	}
+
+	@Test
+	void oneServerGrowsToThreeAndShrinksToAnotherOne() {
+		this.cluster.found("a");
+		this.cluster.put("of-one");
+		this.cluster.start("bc", "abc");
+		this.cluster.awaitClients("bc");
+		this.cluster.awaitWaiting('b', "<b> is on the list of 0 of 1 voters: to add it, restart <a> with the new list");
+		this.cluster.roll("a", "abc");
+		this.cluster.awaitVoters("abc");
+		this.cluster.put("of-three");
+		this.cluster.roll("cba", "c");
+		this.cluster.awaitVoters("c");
+		this.cluster.awaitClients("ab");
+		assertThat(TestClient.of(this.cluster.server('a'))
+			.call(TestClient.get("of-one", Query.Consistency.LOCAL))
+			.getRefusal()
+			.getMessage()).contains("was removed");
+		this.cluster.stop("ab");
+		this.cluster.roll("c", "c");
+		assertThat(List.of("of-one", "of-three")).allMatch((key) -> this.cluster.has('c', key));
+	}
+
+	@Test
+	void listOfAMinorityChangesNothingAndEachServerSaysWhatIsMissing() {
+		this.cluster.found("abc");
+		this.cluster.start("d", "abd");
+		this.cluster.roll("a", "abd");
+		for (char server : List.of('a', 'b', 'c', 'd')) {
+			this.cluster.awaitWaiting(server, "<d> is on the list of 1 of 3 voters: to add it, restart <b>, <c> with");
+		}
+		this.cluster.awaitVoters("abc");
+		this.cluster.roll("b", "abd");
+		this.cluster.awaitWaiting('a', "<c> is not on the list of <a>, <b>, <d>, but still votes");
+		this.cluster.awaitVoters("abcd");
+		ChangingCluster.eventually()
+			.untilAsserted(() -> assertThat(this.cluster.server('d').membership().servers()).hasSize(4)
+				.contains(new MembershipView.Server(this.cluster.address('a'),
+						IdentityFile.read(this.cluster.directory('a')).id(), true, true, 0L)));
+	}
+
+	@Test
+	void deadMachineIsReplacedAndVotesWithItsFilesWhenItIsListedAgain() {
+		this.cluster.found("abc");
+		int id = IdentityFile.read(this.cluster.directory('c')).id();
+		this.cluster.stop("c");
+		this.cluster.start("dab", "abd");
+		this.cluster.awaitVoters("abd");
+		this.cluster.put("missed");
+		this.cluster.start("c", "abc");
+		this.cluster.awaitClients("c");
+		this.cluster.stop("d");
+		this.cluster.start("ab", "abc");
+		this.cluster.awaitVoters("abc");
+		assertThat(this.cluster.has('c', "missed")).isTrue();
+		assertThat(IdentityFile.read(this.cluster.directory('c')).id()).isEqualTo(id);
+	}
+
+	@Test
+	void clusterMovesInTwoStepsAndNotInOne() {
+		this.cluster.found("abc");
+		this.cluster.put("k");
+		assertThatThrownBy(() -> this.cluster.start("c", "def")).isInstanceOfSatisfying(ServerStartException.class,
+				(ex) -> assertThat(ex.problem()).isEqualTo(Problem.NO_VOTER_LISTED));
+		this.cluster.start("abcdef", "abcdef");
+		this.cluster.awaitVoters("abcdef");
+		this.cluster.roll("abcdef", "def");
+		this.cluster.awaitVoters("def");
+		this.cluster.awaitClients("abc");
+		this.cluster.stop("abc");
+		assertThat(this.cluster.has('d', "k")).isTrue();
+	}
+
+	/** It does not know the candidates, and they need its vote. */
+	@Test
+	void voterThatSleptThroughAChangeElectsANewServer() {
+		this.cluster.found("abc");
+		this.cluster.stop("c");
+		this.cluster.start("abde", "abcde");
+		this.cluster.awaitVoters("abcde");
+		this.cluster.put("k");
+		this.cluster.stop("abde");
+		this.cluster.start("c", "abc");
+		this.cluster.start("de", "abcde");
+		this.cluster.awaitVoters("abcde");
+		assertThat(this.cluster.has('c', "k")).isTrue();
+	}
+
+	@Test
+	void diskThatIsMountedLateGetsItsVoteBack() throws IOException {
+		this.cluster.found("abc");
+		this.cluster.stop("c");
+		Path late = Files.move(this.cluster.directory('c'), this.root.resolve("late"));
+		this.cluster.roll("c", "abc");
+		this.cluster.put("k");
+		this.cluster.wipe("c");
+		Files.move(late, this.cluster.directory('c'));
+		this.cluster.roll("c", "abc");
+		assertThat(this.cluster.has('c', "k")).isTrue();
+		assertThat(this.cluster.server(this.cluster.leader()).node().listPeers()).hasSize(3)
+			.contains(IdentityFile.read(this.cluster.directory('c')).peer());
+	}
+
+	@Test
+	void serversThatRanAloneDoNotBeginBesideEachOther() {
+		List.of("a", "b", "c").forEach(this.cluster::found);
+		TestClient.of(this.cluster.server('a')).apply(TestClient.put("k", "v"));
+		for (char server : List.of('a', 'b', 'c')) {
+			this.cluster.start(String.valueOf(server), "abc");
+			this.cluster.awaitWaiting(server, "belong to different clusters");
+			assertThat(this.cluster.server(server).view().status()).isEqualTo(ClusterStatus.STARTING);
+		}
+		this.cluster.wipe("bc");
+		this.cluster.found("abc");
+		assertThat(this.cluster.has('c', "k")).isTrue();
+	}
+
+	@Test
+	void singleServerKeepsItsEntriesAtANewAddress() throws IOException {
+		this.cluster.found("a");
+		long revision = this.cluster.put("k");
+		this.cluster.stop("a");
+		long dataSet = IdentityFile.read(this.cluster.directory('a')).dataSet();
+		Files.move(this.cluster.directory('a'), this.cluster.directory('b'));
+		assertThatThrownBy(() -> this.cluster.start("b", "bcd")).isInstanceOfSatisfying(ServerStartException.class,
+				(ex) -> assertThat(ex.problem()).isEqualTo(Problem.MOVED_AND_GROWN));
+		this.cluster.found("b");
+		assertThat(this.cluster.has('b', "k")).isTrue();
+		assertThat(this.cluster.put("later")).isGreaterThan(revision);
+		assertThat(IdentityFile.read(this.cluster.directory('b')).dataSet()).isNotEqualTo(dataSet);
+	}
+
+}

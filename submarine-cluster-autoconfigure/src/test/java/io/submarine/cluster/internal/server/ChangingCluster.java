@@ -1,0 +1,171 @@
+package io.submarine.cluster.internal.server;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+import io.submarine.cluster.ClusterRole;
+import io.submarine.cluster.ClusterStatus;
+import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.protocol.CallReply;
+import io.submarine.cluster.internal.protocol.Command;
+import io.submarine.cluster.internal.protocol.Reply;
+import io.submarine.cluster.internal.transport.TransportSettings;
+import io.submarine.cluster.testing.FreePorts;
+import org.awaitility.core.ConditionFactory;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.util.FileSystemUtils;
+
+import static org.awaitility.Awaitility.await;
+
+/**
+ * Servers in this process, each started with a list of its own. They are named by the
+ * letters from a to f, in the order of their addresses: "abc" is a list of three.
+ */
+final class ChangingCluster implements AutoCloseable {
+
+	private final Path root;
+
+	private final List<ServerAddress> addresses = FreePorts.addresses(6).stream().sorted().toList();
+
+	private final Map<Character, JRaftClusterServer> running = new TreeMap<>();
+
+	ChangingCluster(Path root) {
+		this.root = root;
+	}
+
+	static ConditionFactory eventually() {
+		return await().atMost(Duration.ofSeconds(30)).pollInterval(Duration.ofMillis(10));
+	}
+
+	ServerAddress address(char server) {
+		return this.addresses.get(server - 'a');
+	}
+
+	List<ServerAddress> addresses(String servers) {
+		return each(servers).map(this::address).toList();
+	}
+
+	private static Stream<Character> each(String servers) {
+		return servers.chars().mapToObj((server) -> (char) server);
+	}
+
+	Path directory(char server) {
+		return this.root.resolve("server-" + server);
+	}
+
+	JRaftClusterServer server(char server) {
+		return this.running.get(server);
+	}
+
+	void found(String servers) {
+		start(servers, servers);
+		awaitVoters(servers);
+	}
+
+	/** Starts servers, or restarts them, without waiting. */
+	void start(String servers, String list) {
+		start(servers, list, null);
+	}
+
+	void start(String servers, String list, @Nullable Path backup) {
+		stop(servers);
+		each(servers).forEach((name) -> {
+			JRaftClusterServer server = new JRaftClusterServer(
+					ServerSettings.builder(TestCluster.NAME, address(name), addresses(list), directory(name))
+						.electionTimeout(Duration.ofMillis(500))
+						.minFreeDisk(0)
+						.restoreFrom(backup)
+						.build(),
+					TransportSettings.DEFAULT);
+			server.start();
+			this.running.put(name, server);
+		});
+	}
+
+	/** Restarts servers one by one, each when the one before serves or is a client. */
+	void roll(String servers, String list) {
+		each(servers).forEach((name) -> {
+			start(name.toString(), list);
+			eventually().until(server(name)::view,
+					(view) -> view.status() == ClusterStatus.AVAILABLE || view.role() == ClusterRole.CLIENT);
+		});
+	}
+
+	void stop(String servers) {
+		each(servers).map(this.running::remove).filter(Objects::nonNull).forEach(JRaftClusterServer::stop);
+	}
+
+	void wipe(String servers) {
+		stop(servers);
+		each(servers).forEach((server) -> FileSystemUtils.deleteRecursively(directory(server).toFile()));
+	}
+
+	/** Waits until those of the servers that run serve, and have no other voters. */
+	void awaitVoters(String servers) {
+		eventually().until(
+				() -> each(servers).map(this.running::get)
+					.filter(Objects::nonNull)
+					.map(JRaftClusterServer::view)
+					.toList(),
+				(views) -> views.stream()
+					.allMatch((view) -> view.status() == ClusterStatus.AVAILABLE && view.leader() != null
+							&& view.peers().equals(addresses(servers))));
+	}
+
+	void awaitClients(String servers) {
+		each(servers)
+			.forEach((name) -> eventually().until(server(name)::view, (view) -> view.role() == ClusterRole.CLIENT));
+	}
+
+	/** Waits until a server says what it waits for, with letters for addresses. */
+	void awaitWaiting(char server, String text) {
+		eventually().until(() -> withLetters(server(server).membership().waitingFor()),
+				(reason) -> reason.contains(text));
+	}
+
+	String withLetters(@Nullable String text) {
+		String result = String.valueOf(text);
+		for (char name = 'a'; name <= 'f'; name++) {
+			result = result.replace(address(name).toString(), "<" + name + ">");
+		}
+		return result;
+	}
+
+	char leader() {
+		return eventually()
+			.until(() -> this.running.keySet()
+				.stream()
+				.filter((name) -> server(name).view().role() == ClusterRole.LEADER)
+				.findAny(), Optional::isPresent)
+			.orElseThrow();
+	}
+
+	/** Applies a command that may be applied twice. */
+	Reply apply(Command command) {
+		return eventually()
+			.until(() -> TestClient.await(TestClient.of(server(leader())).submit(command)), CallReply::hasCommand)
+			.getCommand();
+	}
+
+	long put(String key) {
+		return apply(TestClient.put(key, "v")).getRevision();
+	}
+
+	/** Reads linearizably at one server. */
+	boolean has(char server, String key) {
+		return TestClient.of(server(server)).read(key) != null;
+	}
+
+	@Override
+	public void close() {
+		stop("fedcba");
+	}
+
+}

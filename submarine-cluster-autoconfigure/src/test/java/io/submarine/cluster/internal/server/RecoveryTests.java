@@ -1,0 +1,105 @@
+package io.submarine.cluster.internal.server;
+
+import java.nio.file.Path;
+import java.util.List;
+
+import io.submarine.cluster.ClusterRole;
+import io.submarine.cluster.internal.server.storage.DataDirectory;
+import io.submarine.cluster.internal.server.storage.IdentityFile;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
+
+/** One server continues a cluster whose majority is lost. */
+class RecoveryTests {
+
+	@TempDir
+	private Path root;
+
+	private ChangingCluster cluster;
+
+	@BeforeEach
+	void create() {
+		this.cluster = new ChangingCluster(this.root);
+	}
+
+	@AfterEach
+	void stop() {
+		this.cluster.close();
+	}
+
+	private void awaitRefusal(char server, String lost, String reason) {
+		ChangingCluster.eventually()
+			.until(() -> this.cluster
+				.withLetters(catchThrowable(() -> this.cluster.server(server).recover(this.cluster.addresses(lost)))
+					.getMessage()), (message) -> message.contains(reason));
+	}
+
+	@Test
+	void emptyServersFoundNothingAndJoinTheSurvivorAfterItsRecovery() {
+		this.cluster.found("abc");
+		this.cluster.put("in-snapshot");
+		assertThat(this.cluster.has('c', "in-snapshot")).isTrue();
+		TestClient.await(this.cluster.server('c').takeSnapshot());
+		awaitRefusal('c', "ab", "needs no recovery");
+		this.cluster.wipe("b");
+		long revision = this.cluster.put("in-log");
+		this.cluster.stop("c");
+		this.cluster.wipe("a");
+		this.cluster.start("ab", "abc");
+		this.cluster.awaitWaiting('a', "waits for <c>");
+		this.cluster.start("c", "abc");
+		this.cluster.awaitWaiting('c', "<a>, <b>. No majority is left");
+		awaitRefusal('a', "bc", "has no data");
+		awaitRefusal('c', "a", "are [<a>, <b>]");
+		assertThat(this.cluster.withLetters(this.cluster.server('c').recover(this.cluster.addresses("ab"))))
+			.contains("Never start <a>, <b> with the old data");
+		this.cluster.awaitVoters("abc");
+		assertThat(List.of("in-snapshot", "in-log")).allMatch((key) -> this.cluster.has('a', key));
+		assertThat(this.cluster.put("later")).isGreaterThan(revision);
+	}
+
+	@Test
+	void lostServersThatReturnWithTheirDisksElectNobody() {
+		this.cluster.found("abc");
+		this.cluster.stop("bc");
+		awaitRefusal('a', "b", "are [<b>, <c>]");
+		this.cluster.server('a').recover(this.cluster.addresses("bc"));
+		this.cluster.put("recovered");
+		this.cluster.awaitWaiting('a', "<b> is missing since the recovery");
+		IdentityFile old = IdentityFile.read(this.cluster.directory('b'));
+		long term = DataDirectory.term(this.cluster.directory('b'));
+		this.cluster.start("bc", "abc");
+		this.cluster.awaitClients("bc");
+		this.cluster.awaitWaiting('a', "<b> has data from before the recovery");
+		this.cluster.stop("a");
+		this.cluster.start("bc", "abc");
+		awaitRefusal('b', "a", "was recovered without the data of this server");
+		assertThat(this.cluster.server('b').view().role()).isEqualTo(ClusterRole.CLIENT);
+		assertThat(DataDirectory.term(this.cluster.directory('b'))).isEqualTo(term);
+		assertThat(IdentityFile.read(this.cluster.directory('b'))).isEqualTo(old);
+		this.cluster.wipe("bc");
+		this.cluster.found("abc");
+		assertThat(this.cluster.has('b', "recovered")).isTrue();
+	}
+
+	@Test
+	void onlyTheSurvivorWithMostOfTheLogRecovers() {
+		this.cluster.found("abcde");
+		this.cluster.stop("ab");
+		this.cluster.put("k");
+		this.cluster.stop("cde");
+		this.cluster.start("ae", "abcde");
+		awaitRefusal('e', "b", "are [<b>, <c>, <d>]");
+		awaitRefusal('a', "bcd", "<e> has at least as much of the log");
+		this.cluster.server('e').recover(this.cluster.addresses("bcd"));
+		this.cluster.awaitClients("a");
+		this.cluster.awaitVoters("e");
+		assertThat(this.cluster.has('e', "k")).isTrue();
+	}
+
+}

@@ -1,0 +1,106 @@
+package io.submarine.cluster.internal.server;
+
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+
+import io.submarine.cluster.internal.protocol.Command;
+import io.submarine.cluster.internal.protocol.CommandBatch;
+import io.submarine.cluster.internal.protocol.LeaseGrant;
+import io.submarine.cluster.internal.protocol.Put;
+import io.submarine.cluster.internal.state.ClusterState;
+import io.submarine.cluster.internal.state.ClusterStateMachine;
+import io.submarine.cluster.internal.state.DefaultLimits;
+import io.submarine.cluster.internal.state.SnapshotWriter;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+/** A cluster is founded with the content of a backup. */
+class RestoreTests {
+
+	@TempDir
+	private Path root;
+
+	private ChangingCluster cluster;
+
+	@BeforeEach
+	void create() {
+		this.cluster = new ChangingCluster(this.root);
+	}
+
+	@AfterEach
+	void stop() {
+		this.cluster.close();
+	}
+
+	/** Has the entries "kept" and "leased", the second one with a lease. */
+	private Path backup() throws IOException {
+		CommandBatch batch = CommandBatch.newBuilder()
+			.setTimeMillis(1)
+			.addCommands(TestClient.put("kept", "v"))
+			.addCommands(Command.newBuilder().setLeaseGrant(LeaseGrant.newBuilder().setTtlMillis(60_000)))
+			.addCommands(Command.newBuilder().setPut(Put.newBuilder().setKey("leased").setLeaseId(1)))
+			.build();
+		ClusterState state = ClusterStateMachine
+			.apply(ClusterState.empty(TestCluster.NAME, DefaultLimits.limits()), batch)
+			.state();
+		assertThat(state.entryCount()).isEqualTo(2);
+		Path file = this.root.resolve("backup");
+		try (OutputStream out = Files.newOutputStream(file)) {
+			SnapshotWriter.write(state, out);
+		}
+		return file;
+	}
+
+	@Test
+	void founderRestoresItOnceAndTheOthersGetItsData() throws IOException {
+		Path backup = backup();
+		long micros = System.currentTimeMillis() * 1000;
+		this.cluster.start("ac", "abc");
+		this.cluster.start("b", "abc", backup);
+		this.cluster.awaitWaiting('a', "<b> has a backup to restore, but <a> founds the cluster");
+		this.cluster.start("a", "abc", backup);
+		this.cluster.awaitVoters("abc");
+		assertThat(this.cluster.has('c', "kept")).isTrue();
+		assertThat(this.cluster.has('c', "leased")).isFalse();
+		assertThat(this.cluster.put("later")).isGreaterThan(micros);
+		this.cluster.wipe("a");
+		this.cluster.start("abc", "abc", backup);
+		this.cluster.awaitVoters("abc");
+		assertThat(this.cluster.has('a', "later")).isTrue();
+	}
+
+	@Test
+	void serverWithDataDoesNotNeedTheFileAnyMore() throws IOException {
+		Path backup = backup();
+		this.cluster.start("a", "a", backup);
+		this.cluster.put("later");
+		Files.delete(backup);
+		this.cluster.start("a", "a", backup);
+		this.cluster.awaitVoters("a");
+		assertThat(List.of("kept", "later")).allMatch((key) -> this.cluster.has('a', key));
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "a", "abc" })
+	void damagedBackupIsRefusedByNameAndNothingIsFounded(String list) throws IOException {
+		Path backup = backup();
+		byte[] whole = Files.readAllBytes(backup);
+		Files.write(backup, Arrays.copyOf(whole, whole.length - 1));
+		assertThatThrownBy(() -> this.cluster.start("a", list, backup)).hasMessageContaining(backup + " is damaged");
+		this.cluster.start("a", "a", backup());
+		this.cluster.awaitVoters("a");
+		assertThat(this.cluster.has('a', "kept")).isTrue();
+	}
+
+}

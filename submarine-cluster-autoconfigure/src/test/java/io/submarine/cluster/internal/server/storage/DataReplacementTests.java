@@ -1,0 +1,84 @@
+package io.submarine.cluster.internal.server.storage;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.IntStream;
+
+import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.server.raft.RaftEnvironment;
+import io.submarine.cluster.internal.state.ClusterState;
+import io.submarine.cluster.internal.state.DefaultLimits;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** A start finds the old data or the new, whole, wherever a replacement has stopped. */
+class DataReplacementTests {
+
+	private static final String CLUSTER = "test";
+
+	private static final ServerAddress SELF = new ServerAddress("a", 1);
+
+	private final IdentityFile old = IdentityFile.create(CLUSTER, SELF).founding();
+
+	private final IdentityFile next = this.old.recovered();
+
+	@TempDir
+	private Path root;
+
+	@BeforeEach
+	void prepare() throws IOException {
+		RaftEnvironment.prepare();
+		try (DataDirectory directory = DataDirectory.open(this.root, 0)) {
+			directory.replace(this.old, state(this.old));
+		}
+		DataReplacement.prepare(this.root, this.next, state(this.next));
+	}
+
+	private static ClusterState state(IdentityFile identity) {
+		return ClusterState.empty(CLUSTER, DefaultLimits.limits()).restored(identity.dataSet(), 1);
+	}
+
+	private static void assertHolds(Path folder, IdentityFile identity) throws IOException {
+		try (DataDirectory directory = DataDirectory.open(folder, 0)) {
+			SnapshotFiles snapshots = new SnapshotFiles(CLUSTER);
+			assertThat(directory.check(CLUSTER, SELF, List.of(SELF), SELF, snapshots)).isEqualTo(identity);
+			assertThat(LogReplay.read(CLUSTER, directory, snapshots).dataSet()).isEqualTo(identity.dataSet());
+		}
+		assertThat(folder.resolve(DataReplacement.FOLDER)).doesNotExist();
+	}
+
+	@Test
+	void newFilesWithoutAnIdentityAreDeleted() throws IOException {
+		Files.delete(this.root.resolve(DataReplacement.FOLDER).resolve(IdentityFile.NAME));
+		assertHolds(this.root, this.old);
+	}
+
+	static IntStream moves() {
+		return IntStream.rangeClosed(0, 2 * DataReplacement.FILES.size());
+	}
+
+	@ParameterizedTest
+	@MethodSource("moves")
+	void replacementIsCompletedAfterAnyMove(int moves) throws IOException {
+		Path kept = Files.createDirectory(DataReplacement.oldFolder(this.root));
+		for (int move = 0; move < moves; move++) {
+			String name = DataReplacement.FILES.get(move / 2);
+			if (move % 2 == 0) {
+				Files.move(this.root.resolve(name), kept.resolve(name));
+			}
+			else {
+				Files.move(this.root.resolve(DataReplacement.FOLDER).resolve(name), this.root.resolve(name));
+			}
+		}
+		assertHolds(this.root, this.next);
+		assertHolds(kept, this.old);
+	}
+
+}
