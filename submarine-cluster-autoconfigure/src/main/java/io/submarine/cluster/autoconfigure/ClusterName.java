@@ -67,14 +67,14 @@ enum ClusterName {
 
 	/**
 	 * Properties that are not set for the workbench cluster are taken from the submarine
-	 * cluster, except for an own address that is not in the workbench cluster's list.
+	 * cluster, except for the address that this process has in that cluster.
 	 */
 	ClusterProperties bind(Environment environment) {
 		List<ConfigurationPropertySource> sources = new ArrayList<>();
 		ConfigurationPropertySources.get(environment).forEach(sources::add);
 		if (this == WORKBENCH) {
 			String self = Binder.get(environment).bind(SUBMARINE.property("self"), String.class).orElse("");
-			boolean foreign = !isListed(environment, self);
+			boolean foreign = SUBMARINE.isWanted(environment) && !isListed(environment, self);
 			sources.addAll(sources.stream().map((source) -> inherited(source, foreign)).toList());
 		}
 		return new Binder(sources, new PropertySourcesPlaceholdersResolver(environment)).bindOrCreate(this.prefix,

@@ -13,20 +13,21 @@ import org.springframework.core.env.Environment;
  *
  * @param cluster the cluster's name
  * @param servers the listed servers; empty if the process is a cluster of its own
- * @param self this process's address in the list; none for a client, and for a cluster of
+ * @param self this process's address as a server; none for a client, and for a cluster of
  * its own, which gets a free port when it starts
  * @param server whether this process is a server
  * @param reason why it is a server or a client, for messages
+ * @param suspicious whether the reason is logged as a warning
  */
 record ClusterPlacement(String cluster, List<ServerAddress> servers, @Nullable ServerAddress self, boolean server,
-		String reason) {
+		String reason, boolean suspicious) {
 
 	ClusterPlacement {
 		servers = List.copyOf(servers);
 	}
 
 	static ClusterPlacement of(ClusterName name, Environment environment, ClusterProperties properties) {
-		return new ClusterPlacementResolver(name, LocalAddresses.ofThisMachine())
+		return new ClusterPlacementResolver(name, LocalAddresses.ofThisMachine(), properties.dataDir())
 			.resolve(ServerAddresses.read(environment, name.addressProperty()), properties.role(), properties.self());
 	}
 

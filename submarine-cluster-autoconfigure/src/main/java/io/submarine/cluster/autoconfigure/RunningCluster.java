@@ -23,6 +23,7 @@ import io.submarine.cluster.workbench.ClusterClaims;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 import org.springframework.context.ConfigurableApplicationContext;
 
@@ -129,7 +130,8 @@ final class RunningCluster implements Cluster {
 		if (this.server != null) {
 			this.server.start();
 		}
-		log.info(this.placement.describe((this.server != null) ? this.server.address() : null));
+		log.atLevel(this.placement.suspicious() ? Level.WARN : Level.INFO)
+			.log(this.placement.describe((this.server != null) ? this.server.address() : null));
 		String warning = this.placement.warning();
 		if (warning != null) {
 			log.warn(warning);

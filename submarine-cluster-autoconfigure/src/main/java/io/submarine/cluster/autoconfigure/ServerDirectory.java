@@ -1,5 +1,6 @@
 package io.submarine.cluster.autoconfigure;
 
+import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
@@ -7,10 +8,15 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
+import java.util.stream.Stream;
 
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.file.DurableFile;
+import io.submarine.cluster.internal.server.storage.ServerStartException;
+import io.submarine.cluster.internal.server.storage.StoredServer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,7 +28,7 @@ import org.springframework.util.FileSystemUtils;
  *
  * <pre>
  * data-dir is set:      (data-dir)/(cluster)
- * the server is listed: ~/.submarine-cluster/(cluster)/(host)_(port)
+ * servers are listed:   ~/.submarine-cluster/(cluster)/(host)_(port)
  * a cluster of its own: ~/.submarine-cluster/(cluster)/embedded-(application)
  * </pre>
  *
@@ -60,10 +66,38 @@ final class ServerDirectory implements AutoCloseable {
 		if (configured != null) {
 			return new ServerDirectory(configured.resolve(placement.cluster()), null, false);
 		}
-		Path root = Path.of(System.getProperty("user.home"), ".submarine-cluster").resolve(placement.cluster());
+		Path root = defaultRoot(placement.cluster());
 		ServerAddress self = placement.self();
 		return (self != null) ? new ServerDirectory(root.resolve(fileName(self.toString())), null, false)
 				: claim(embedded(root, application), application);
+	}
+
+	private static Path defaultRoot(String cluster) {
+		return Path.of(System.getProperty("user.home"), ".submarine-cluster").resolve(cluster);
+	}
+
+	/** The servers that have files where this process would keep its own. */
+	static List<StoredServer> stored(String cluster, @Nullable Path configured) {
+		if (configured != null) {
+			return StoredServer.read(configured.resolve(cluster)).stream().toList();
+		}
+		File[] directories = defaultRoot(cluster).toFile().listFiles();
+		return (directories != null)
+				? Stream.of(directories).sorted().flatMap((directory) -> storedByDefault(directory).stream()).toList()
+				: List.of();
+	}
+
+	private static Optional<StoredServer> storedByDefault(File directory) {
+		try {
+			// Copies and embedded clusters have other names.
+			return StoredServer.read(directory.toPath())
+				.filter((server) -> directory.getName().equals(fileName(server.address().toString())));
+		}
+		catch (ServerStartException ex) {
+			// It may belong to another application, so this one starts.
+			log.warn("It is not known which server {} belongs to: {}", directory, ex.getMessage());
+			return Optional.empty();
+		}
 	}
 
 	/**

@@ -1,14 +1,24 @@
 package io.submarine.cluster.autoconfigure;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.autoconfigure.ClusterProperties.Role;
+import io.submarine.cluster.internal.server.storage.CheckedProperties;
+import io.submarine.cluster.internal.transport.raft.PeerIds;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -19,6 +29,23 @@ class ClusterPlacementResolverTests {
 	private static final String THREE = "10.0.0.1,10.0.0.2,10.0.0.3";
 
 	private static final String ONE_MACHINE = "localhost:6061,localhost:6062,localhost:6063";
+
+	private final String realHome = System.getProperty("user.home");
+
+	@TempDir
+	private Path home;
+
+	private @Nullable Path dataDir;
+
+	@BeforeEach
+	void useEmptyHome() {
+		System.setProperty("user.home", this.home.toString());
+	}
+
+	@AfterEach
+	void restoreHome() {
+		System.setProperty("user.home", this.realHome);
+	}
 
 	@Test
 	void processWithOneListedAddressIsThatServer() {
@@ -76,11 +103,61 @@ class ClusterPlacementResolverTests {
 	}
 
 	@Test
-	void selfThatIsNotListedFails() {
+	void serverWhoseSelfIsNotListedFails() {
 		assertThatExceptionOfType(ClusterStartException.class)
-			.isThrownBy(() -> resolve(THREE, Role.AUTO, "10.0.0.3:6061", "10.0.0.3"))
+			.isThrownBy(() -> resolve(THREE, Role.SERVER, "10.0.0.3:6061", "10.0.0.3"))
 			.withMessage("submarine.cluster.self is 10.0.0.3:6061, which is not in submarine.server.addr "
 					+ "(10.0.0.1:6060, 10.0.0.2:6060, 10.0.0.3:6060)");
+	}
+
+	@Test
+	void selfThatIsNotListedMakesAClientWithAWarning() throws IOException {
+		store("10.0.0.5", THREE + ",10.0.0.5");
+		ClusterPlacement placement = resolve(THREE, Role.AUTO, "10.0.0.4", "10.0.0.4");
+		assertThat(placement.server()).isFalse();
+		assertThat(placement.suspicious()).isTrue();
+		assertThat(placement.reason()).contains("10.0.0.4:6060, which is not in submarine.server.addr");
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "AUTO,true", "AUTO,false", "SERVER,true", "SERVER,false" })
+	void serverThatLeftTheListIsFoundByItsData(Role role, boolean configured) throws IOException {
+		this.dataDir = configured ? this.home : null;
+		Path directory = store("fd00::4", THREE + ",fd00::4");
+		assertThat(List.of(resolve(THREE, role, null, "fd00::4"), resolve(THREE, role, "fd00::4")))
+			.allSatisfy((placement) -> {
+				assertThat(placement.self()).isEqualTo(ServerAddress.parse("fd00::4"));
+				assertThat(placement.servers()).isEqualTo(addresses(THREE));
+				assertThat(placement.reason()).contains(directory.toString());
+			});
+		assertThat(resolve(THREE, Role.CLIENT, null, "fd00::4").server()).isFalse();
+		assertThat(resolve(THREE, Role.AUTO, null, "10.0.0.9").server()).isFalse();
+	}
+
+	@Test
+	void severalServersThatLeftTheListNeedSelf() throws IOException {
+		store("10.0.0.4:1", THREE + ",10.0.0.4:1,10.0.0.4:2");
+		store("10.0.0.4:2", THREE + ",10.0.0.4:1,10.0.0.4:2");
+		assertThatExceptionOfType(ClusterStartException.class)
+			.isThrownBy(() -> resolve(THREE, Role.AUTO, null, "10.0.0.4"))
+			.withMessageContaining("10.0.0.4:1, 10.0.0.4:2")
+			.satisfies((ex) -> assertThat(ex.action()).startsWith("Set submarine.cluster.self"));
+	}
+
+	@Test
+	void defaultDirectoriesOfOtherProcessesMakeNoServer() throws IOException {
+		store("localhost:6064", ONE_MACHINE + ",localhost:6064");
+		Files.writeString(store("localhost:6065", THREE).resolve("identity"), "damaged");
+		assertThat(resolve(THREE, Role.AUTO, null, "localhost").server()).isFalse();
+		assertThat(resolve(ONE_MACHINE, Role.AUTO, null, "localhost").server()).isFalse();
+	}
+
+	@Test
+	void singleServerWithANewAddressHasNotLeftTheList() throws IOException {
+		this.dataDir = this.home;
+		store("localhost:6061", "localhost:6061");
+		assertThat(resolve("localhost:6062", Role.AUTO, null, "localhost").self())
+			.isEqualTo(ServerAddress.parse("localhost:6062"));
 	}
 
 	@Test
@@ -132,13 +209,24 @@ class ClusterPlacementResolverTests {
 		assertThat(local.isLocal("no-such-host.invalid")).isFalse();
 	}
 
-	private static ClusterPlacement resolve(String servers, Role role, @Nullable String self, String... local) {
-		List<ServerAddress> listed = Stream.of(servers.split(","))
-			.filter((server) -> !server.isEmpty())
-			.map(ServerAddress::parse)
-			.toList();
-		return new ClusterPlacementResolver(ClusterName.SUBMARINE, new FixedLocalAddresses(List.of(local)))
-			.resolve(listed, role, self);
+	private Path store(String server, String voters) throws IOException {
+		String address = ServerAddress.parse(server).toString();
+		Path directory = (this.dataDir != null) ? this.dataDir.resolve("submarine-server")
+				: this.home.resolve(".submarine-cluster/submarine-server/" + address.replaceAll("[\\[\\]:]+", "_"));
+		List<String> peers = addresses(voters).stream().map((voter) -> PeerIds.of(voter, 7).toString()).toList();
+		CheckedProperties.write(Files.createDirectories(directory).resolve("identity"),
+				Map.of("server", address, "voters", String.join(",", peers)));
+		return directory;
+	}
+
+	private ClusterPlacement resolve(String servers, Role role, @Nullable String self, String... local) {
+		return new ClusterPlacementResolver(ClusterName.SUBMARINE, new FixedLocalAddresses(List.of(local)),
+				this.dataDir)
+			.resolve(addresses(servers), role, self);
+	}
+
+	private static List<ServerAddress> addresses(String servers) {
+		return Stream.of(servers.split(",")).filter((server) -> !server.isEmpty()).map(ServerAddress::parse).toList();
 	}
 
 	private record FixedLocalAddresses(List<String> addresses) implements LocalAddresses {
