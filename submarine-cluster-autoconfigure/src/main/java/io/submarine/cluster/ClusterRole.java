@@ -12,7 +12,9 @@ public enum ClusterRole {
 	/** A server that asks the others to elect it. */
 	CANDIDATE,
 
-	/** A process without a server. */
+	/**
+	 * A process without a server, or whose server has no vote and does not expect one.
+	 */
 	CLIENT
 
 }

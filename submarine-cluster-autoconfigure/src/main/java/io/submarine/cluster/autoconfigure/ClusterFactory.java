@@ -147,10 +147,7 @@ final class ClusterFactory implements SmartInitializingSingleton {
 
 	private JRaftClusterServer server(EngineSettings settings, Path directory) {
 		JRaftClusterServer.prepare();
-		JRaftClusterServer server = this.last
-			.add(new JRaftClusterServer(settings.server(directory), settings.transport()));
-		server.addListener(this.applicationEvents::changed);
-		return server;
+		return this.last.add(new JRaftClusterServer(settings.server(directory), settings.transport()));
 	}
 
 	/**
@@ -170,6 +167,12 @@ final class ClusterFactory implements SmartInitializingSingleton {
 			.add(new RoutedClusterClient(settings.client(name), connector, (server != null) ? server.local() : null));
 		if (server == null) {
 			client.addListener(this.applicationEvents::changed);
+		}
+		else {
+			ViewChangePublisher.ServerProcess views = new ViewChangePublisher.ServerProcess(client::view,
+					this.applicationEvents::changed);
+			server.addListener(views::serverChanged);
+			client.addListener((before, now) -> views.clientChanged());
 		}
 		return client;
 	}

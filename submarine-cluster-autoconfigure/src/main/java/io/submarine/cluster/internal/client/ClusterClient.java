@@ -202,7 +202,8 @@ public interface ClusterClient extends AutoCloseable {
 
 	/**
 	 * The server in this process, whose state can be read directly.
-	 * @return null in a process without a server
+	 * @return null in a process without a server, and while other servers are used
+	 * because it has no vote or is starting
 	 */
 	@Nullable LocalServer localServer();
 

@@ -20,7 +20,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * How this process sees its cluster, and who is notified of changes. A server in this
- * process knows it best; a client concludes it from what other servers say.
+ * process knows it best, unless it has the role of a client. A client concludes it from
+ * what other servers say.
  */
 final class ClusterViews {
 
@@ -46,8 +47,8 @@ final class ClusterViews {
 	}
 
 	/**
-	 * Adds a listener for changes of status, leader or term. It gets the view before and
-	 * the view after each of them, in order. What it throws is logged.
+	 * Adds a listener for changes of status, role, leader or term. It gets the view
+	 * before and the view after each of them, in order. What it throws is logged.
 	 */
 	void addListener(BiConsumer<ClusterView, ClusterView> listener) {
 		this.listeners.add(listener);
@@ -62,11 +63,11 @@ final class ClusterViews {
 
 	private synchronized void update(ClusterView now) {
 		ClusterView before = this.last;
-		if (before.status() != now.status() || before.term() != now.term()
+		if (before.status() != now.status() || before.role() != now.role() || before.term() != now.term()
 				|| !Objects.equals(before.leader(), now.leader())) {
 			this.last = now;
 			// A server in this process logs its status itself.
-			if (before.status() != now.status() && this.local == null) {
+			if (before.status() != now.status() && now.role() == ClusterRole.CLIENT) {
 				logger.info("Client of cluster {}: the cluster is {}{}", now.cluster(), now.status(),
 						(now.detail() != null) ? ": " + now.detail() : "");
 			}
@@ -96,9 +97,20 @@ final class ClusterViews {
 
 	/** The present view; without a router, that of a client that does not run. */
 	ClusterView now(@Nullable Router router) {
-		if (this.local != null) {
-			return this.local.view();
+		ClusterView own = (this.local != null) ? this.local.view() : null;
+		if (own != null && own.role() != ClusterRole.CLIENT) {
+			return own;
 		}
+		ClusterView view = asClient(router);
+		if (own == null || own.detail() == null || view.detail() == null) {
+			return view;
+		}
+		return new ClusterView(view.cluster(), view.self(), view.role(), view.status(), view.leader(), view.term(),
+				view.revision(), 0, view.peers(), view.staleness(),
+				"%s; the server of this process has no vote: %s".formatted(view.detail(), own.detail()));
+	}
+
+	private ClusterView asClient(@Nullable Router router) {
 		if (router == null) {
 			return stopped();
 		}
@@ -108,10 +120,10 @@ final class ClusterViews {
 			return view(ClusterStatus.UNAVAILABLE, answer, router, rejection);
 		}
 		if (answer == null) {
-			return view(ClusterStatus.STARTING, null, router, "no server has answered yet");
+			return view(ClusterStatus.STARTING, null, router, noServer(router, "no server has answered yet"));
 		}
 		if (router.used() == null && age(answer).compareTo(this.settings.statusInterval().multipliedBy(2)) > 0) {
-			return view(ClusterStatus.UNAVAILABLE, answer, router, "no server answers");
+			return view(ClusterStatus.UNAVAILABLE, answer, router, noServer(router, "no server answers"));
 		}
 		ServerRoute leader = router.leader();
 		if (leader != null && leader != router.used()
@@ -119,6 +131,11 @@ final class ClusterViews {
 			return view(ClusterStatus.AVAILABLE, answer, router, null);
 		}
 		return asReported(answer, router, leader != null && leader == router.used());
+	}
+
+	private static String noServer(Router router, String otherwise) {
+		String passedOver = router.passedOver();
+		return (passedOver != null) ? "no server can be used: " + passedOver : otherwise;
 	}
 
 	private ClusterView stopped() {

@@ -24,15 +24,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Sends queries to servers until each is answered. A linearizable query goes to the
- * leader, which answers it fastest, unless a server runs in this process. A query that
- * fails, or waits for long, is sent to another server.
+ * leader, which answers it fastest, unless the server in this process is used. A query
+ * that fails, or waits for long, is sent to another server.
  */
 final class Reads {
 
 	/** A later attempt gets twice the time of the one before. */
 	private static final long FIRST_PATIENCE = Duration.ofMillis(500).toNanos();
-
-	private final boolean hasLocalServer;
 
 	private final boolean localWithoutQuorum;
 
@@ -50,9 +48,7 @@ final class Reads {
 
 	private volatile boolean quorumLost;
 
-	Reads(boolean hasLocalServer, boolean localWithoutQuorum, ClientThread thread, Router router, BackOff backOff,
-			ClusterViews views) {
-		this.hasLocalServer = hasLocalServer;
+	Reads(boolean localWithoutQuorum, ClientThread thread, Router router, BackOff backOff, ClusterViews views) {
 		this.localWithoutQuorum = localWithoutQuorum;
 		this.thread = thread;
 		this.router = router;
@@ -117,9 +113,11 @@ final class Reads {
 		if (read.attempts % 2 != 0) {
 			return this.router.other();
 		}
-		boolean preferLeader = read.query.getConsistency() != Query.Consistency.LOCAL && !this.hasLocalServer;
+		ServerRoute used = this.router.used();
+		boolean preferLeader = read.query.getConsistency() != Query.Consistency.LOCAL
+				&& (used == null || !used.isLocal());
 		ServerRoute leader = preferLeader ? this.router.leader() : null;
-		return (leader != null) ? leader : this.router.used();
+		return (leader != null) ? leader : used;
 	}
 
 	private void wait(PendingQuery read) {

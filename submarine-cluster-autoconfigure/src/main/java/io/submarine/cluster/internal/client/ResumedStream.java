@@ -109,6 +109,29 @@ abstract class ResumedStream<T> implements StreamCall {
 		}
 	}
 
+	/**
+	 * Ends the stream from any other server than this one, if it can be continued.
+	 * @return false if that has to wait, because the receiver is being called
+	 */
+	final boolean leaveFor(ServerRoute server) {
+		StreamCall open;
+		synchronized (this) {
+			if (this.current == null || this.current.server == server || !mayResume()) {
+				return true;
+			}
+			if (this.delivering) {
+				return false;
+			}
+			open = this.call;
+			this.current = null;
+			this.call = null;
+		}
+		if (open != null) {
+			open.cancel();
+		}
+		return true;
+	}
+
 	/** Opens a stream at a server, if none is open. */
 	final void resume(ServerRoute server) {
 		ServerStream opened = new ServerStream(server);
@@ -176,6 +199,11 @@ abstract class ResumedStream<T> implements StreamCall {
 
 		@Override
 		public void onEnd() {
+			synchronized (ResumedStream.this) {
+				if (ResumedStream.this.current != this) {
+					return;
+				}
+			}
 			if (endsWithServer()) {
 				end(ResumedStream.this.receiver::onEnd);
 			}

@@ -319,7 +319,8 @@ public final class RoutedClusterClient implements ClusterClient {
 
 	@Override
 	public @Nullable LocalServer localServer() {
-		return this.local;
+		RunningClient running = this.run;
+		return (running != null && running.router.bypassesLocal()) ? null : this.local;
 	}
 
 	@Override

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.LongPredicate;
 
+import io.submarine.cluster.ClusterRole;
 import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.protocol.CallReply;
@@ -30,6 +31,10 @@ import org.slf4j.LoggerFactory;
  * leader it knows. A search asks one server after the other, and at once also the leader
  * that an answer names. While writes wait for a leader, only a server that says of itself
  * that it leads is taken for the leader.
+ * <p>
+ * A server with the role of a client only tells where the others are. A server that
+ * starts or stops is used only until another one answers. The server in this process is
+ * used whenever it serves.
  */
 final class Router {
 
@@ -44,6 +49,9 @@ final class Router {
 	private static final long ASK_ALL_PAUSE = Duration.ofMillis(100).toNanos();
 
 	private static final long VERIFY_PAUSE = Duration.ofMillis(250).toNanos();
+
+	/** How often the server in this process is asked while it does not serve. */
+	private static final long LOCAL_PAUSE = Duration.ofMillis(100).toNanos();
 
 	/**
 	 * After this time, a leader of a lower term is accepted: the cluster is a new one.
@@ -96,6 +104,10 @@ final class Router {
 
 	private boolean askAllPlanned;
 
+	private boolean askLocalPlanned;
+
+	private volatile @Nullable String passedOver;
+
 	private volatile long verifiedAt = System.nanoTime() - VERIFY_PAUSE;
 
 	/** When the server in use last sent its status with another answer. */
@@ -120,7 +132,21 @@ final class Router {
 		this.thread.schedule(this::poll, this.statusInterval);
 	}
 
-	/** The server for reads and streams: that in this process, if there is one. */
+	/**
+	 * Whether the server in this process does not serve, and other servers are used
+	 * instead.
+	 */
+	boolean bypassesLocal() {
+		ServerRoute local = this.routes.local();
+		return local != null && !local.serves && this.used != local;
+	}
+
+	/** Why a server that answered was last not used; none once another one is. */
+	@Nullable String passedOver() {
+		return this.passedOver;
+	}
+
+	/** The server for reads and streams: that in this process, if it serves. */
 	@Nullable ServerRoute used() {
 		return this.used;
 	}
@@ -266,9 +292,22 @@ final class Router {
 	}
 
 	private void searchIfIncomplete() {
-		if (this.leader == null || this.used == null) {
+		if (this.leader == null || !isServed()) {
 			this.search.begin(isSearchNeeded());
 		}
+		ServerRoute local = this.routes.local();
+		if (local != null && (this.used != local || !local.serves) && !this.askLocalPlanned) {
+			this.askLocalPlanned = true;
+			this.thread.schedule(() -> {
+				this.askLocalPlanned = false;
+				ask(local, MAX_HINTS);
+			}, LOCAL_PAUSE);
+		}
+	}
+
+	private boolean isServed() {
+		ServerRoute present = this.used;
+		return present != null && present.serves;
 	}
 
 	private boolean isSearchNeeded() {
@@ -276,7 +315,7 @@ final class Router {
 	}
 
 	private void searchRound() {
-		if (this.leader != null && this.used != null) {
+		if (this.leader != null && isServed()) {
 			this.search.end();
 			return;
 		}
@@ -312,51 +351,91 @@ final class Router {
 
 	private void answered(ServerRoute route, StatusReply reply, int hints) {
 		route.answered = true;
-		this.routes.learn(reply.getPeersList().stream().map(ServerAddress::parse).toList());
-		ServerRoute leading = this.leader;
-		if (route.isLocal() && leading != null && leading != route && cannotServe(reply)) {
-			if (this.used == route || this.used == null) {
-				use(leading);
-			}
-		}
-		else if (this.used == null || (route.isLocal() && this.used != route)) {
-			use(route);
-		}
-		if (route == this.used) {
-			this.lastStatus = new Status(reply, System.nanoTime());
-		}
-		if (reply.getRole().equals("LEADER")) {
-			follow(route, reply.getTerm());
+		route.serves = serves(reply);
+		List<ServerAddress> peers = reply.getPeersList().stream().map(ServerAddress::parse).toList();
+		if (route.serves && !reply.getLeader().isEmpty() && reply.getTerm() >= this.term) {
+			this.routes.learn(peers);
 		}
 		else {
-			if (route == this.leader) {
-				this.leader = null;
-			}
-			if (this.leader == null || reply.getTerm() > this.term) {
-				learnOfLeader(route, reply, hints);
-			}
-			leaveIfIsolated(route, reply);
+			this.routes.add(peers);
+		}
+		if (isClient(reply)) {
+			passOver(route, "has no vote");
+		}
+		else {
+			consider(route, reply, hints);
+		}
+		if (!route.serves && (this.leader == null || !isServed())) {
+			ask(this.leader, 0);
+			askHinted(reply.getLeader(), route, hints);
 		}
 		route.reached = true;
 		searchIfIncomplete();
 		this.listener.statusChanged();
 	}
 
+	private static boolean isClient(StatusReply reply) {
+		return reply.getRole().equals(ClusterRole.CLIENT.name());
+	}
+
+	private static boolean serves(StatusReply reply) {
+		return !isClient(reply) && !reply.getStatus().equals(ClusterStatus.STARTING.name())
+				&& !reply.getStatus().equals(ClusterStatus.STOPPED.name());
+	}
+
+	private void passOver(ServerRoute route, String reason) {
+		if (route == this.leader) {
+			this.leader = null;
+		}
+		if (route == this.used) {
+			this.used = null;
+		}
+		if (this.used == null && !route.isLocal()) {
+			this.passedOver = "server %s %s".formatted(route, reason);
+		}
+	}
+
+	/** Decides whether a server is used, and whether it or another one leads. */
+	private void consider(ServerRoute route, StatusReply reply, int hints) {
+		ServerRoute leading = this.leader;
+		if (route.isLocal() && leading != null && leading != route && isDegraded(reply)) {
+			if (this.used == route || this.used == null) {
+				use(leading);
+				ask(leading, 0);
+			}
+		}
+		else if (this.used == null || (this.used != route && route.serves && (route.isLocal() || !isServed()))) {
+			use(route);
+		}
+		if (route == this.used) {
+			this.lastStatus = new Status(reply, System.nanoTime());
+		}
+		if (route.serves && reply.getRole().equals(ClusterRole.LEADER.name())) {
+			follow(route, reply.getTerm());
+		}
+		else {
+			if (route == this.leader) {
+				this.leader = null;
+			}
+			if (route.serves && (this.leader == null || reply.getTerm() > this.term)) {
+				learnOfLeader(route, reply, hints);
+			}
+			leaveIfIsolated(route, reply);
+		}
+	}
+
 	/**
 	 * Whether the server in this process has failed or does not keep up. The rest of the
 	 * process, its heartbeats included, uses the leader then.
 	 */
-	private static boolean cannotServe(StatusReply reply) {
+	private static boolean isDegraded(StatusReply reply) {
 		return reply.getStatus().equals(ClusterStatus.UNAVAILABLE.name())
 				|| reply.getStatus().equals(ClusterStatus.READ_ONLY.name());
 	}
 
 	private void use(ServerRoute route) {
-		ServerRoute before = this.used;
 		this.used = route;
-		if (before != null && before != this.leader) {
-			this.routes.drop(before);
-		}
+		this.passedOver = null;
 		this.listener.serverFound();
 	}
 
@@ -469,7 +548,7 @@ final class Router {
 			noteRejection(this.server, null);
 			if (reply.hasStatus()) {
 				this.server.identify(ServerAddress.parse(reply.getStatus().getSelf()));
-				ended(!reply.getStatus().getLeader().isEmpty());
+				ended(!reply.getStatus().getLeader().isEmpty() && !isClient(reply.getStatus()));
 				Router.this.answered(this.server, reply.getStatus(), this.hints);
 			}
 			else {

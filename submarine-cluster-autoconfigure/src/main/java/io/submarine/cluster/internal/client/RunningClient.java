@@ -85,8 +85,7 @@ final class RunningClient implements Router.Listener {
 		this.keepAlives = new KeepAlives(this.thread, this.router, backOff.get());
 		this.writes = new WriteDispatcher(this.queue, this.thread, this.router, backOff.get(),
 				new SessionKeeper(settings, this.thread, this.router, this.keepAlives), views);
-		this.reads = new Reads(local != null, settings.readsWithoutQuorum(), this.thread, this.router, backOff.get(),
-				views);
+		this.reads = new Reads(settings.readsWithoutQuorum(), this.thread, this.router, backOff.get(), views);
 		this.streams = new Streams(this.thread, this.router, settings.operationTimeout());
 		this.retryQueue = new RetryQueue(settings.retryQueue(), this.writes::submit, this.thread::schedule,
 				this.commitThread);

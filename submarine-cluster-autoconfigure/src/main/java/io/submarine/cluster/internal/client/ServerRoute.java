@@ -44,6 +44,9 @@ final class ServerRoute {
 	/** Whether the server has answered that question, and has not failed since. */
 	volatile boolean reached;
 
+	/** False if its last answer showed that the server is of no use to this client. */
+	volatile boolean serves = true;
+
 	// The rest is confined to the client's thread.
 
 	/** Whether a question for the status is in flight. */

@@ -79,6 +79,11 @@ final class ServerRoutes {
 		return to(servers.get(this.position));
 	}
 
+	/** Adds the servers that a server names whose knowledge may be out of date. */
+	void add(List<ServerAddress> named) {
+		this.peers = Stream.concat(this.peers.stream(), named.stream()).distinct().toList();
+	}
+
 	void learn(List<ServerAddress> present) {
 		if (!present.isEmpty()) {
 			this.peers = present;

@@ -17,8 +17,8 @@ import io.submarine.cluster.internal.protocol.StreamCall;
 import io.submarine.cluster.internal.protocol.StreamReceiver;
 
 /**
- * The feeds and scans of a client. They run at the server in use, and continue at the
- * next one when it is lost.
+ * The feeds and scans of a client. They run at the server in use, and move with it: a
+ * local read is to find the changes that a feed has brought.
  */
 final class Streams {
 
@@ -77,8 +77,14 @@ final class Streams {
 	/** Waits for {@link #serverFound} if there is no server. */
 	private void resume(ResumedStream<?> stream) {
 		ServerRoute server = this.router.used();
-		if (server != null) {
+		if (server == null) {
+			return;
+		}
+		if (stream.leaveFor(server)) {
 			stream.resume(server);
+		}
+		else {
+			this.thread.schedule(() -> resume(stream), FIRST_PAUSE);
 		}
 	}
 

@@ -52,9 +52,14 @@ final class ScriptedLocalServer implements LocalServer {
 
 	@Override
 	public ClusterView view() {
+		if (this.server.removed) {
+			return new ClusterView("flock", address().toString(), ClusterRole.CLIENT, ClusterStatus.UNAVAILABLE, null,
+					1, 0, 0, this.servers.addresses(), Duration.ZERO, "it was removed");
+		}
 		return new ClusterView("flock", address().toString(), ClusterRole.FOLLOWER,
-				this.server.lonely ? ClusterStatus.READ_ONLY : ClusterStatus.AVAILABLE, null, 1, localRevision(), 0,
-				this.servers.addresses(), Duration.ZERO, null);
+				this.server.starting ? ClusterStatus.STARTING
+						: this.server.lonely ? ClusterStatus.READ_ONLY : ClusterStatus.AVAILABLE,
+				null, 1, localRevision(), 0, this.servers.addresses(), Duration.ZERO, null);
 	}
 
 	@Override

@@ -1,6 +1,8 @@
 package io.submarine.cluster.internal.client;
 
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
@@ -41,6 +43,15 @@ final class ScriptedServer {
 
 	/** Says of itself that there is no leader. */
 	volatile boolean lonely;
+
+	/** Has no vote, and says that it has the role of a client. */
+	volatile boolean removed;
+
+	/** Has not caught up since its start. */
+	volatile boolean starting;
+
+	/** If set, the servers that it names. */
+	volatile @Nullable List<ServerAddress> peers;
 
 	/** If not 0, claims to lead in this term. */
 	volatile long claimedTerm;
@@ -109,6 +120,10 @@ final class ScriptedServer {
 		stateChanged();
 	}
 
+	int streams() {
+		return this.streams.size();
+	}
+
 	void leave(ScriptedStream<?> stream) {
 		this.streams.remove(stream);
 	}
@@ -132,6 +147,9 @@ final class ScriptedServer {
 
 	CallReply answer(CallRequest request) {
 		CallReply.Builder reply = CallReply.newBuilder().setId(request.getId());
+		if ((this.removed || this.starting) && !request.hasStatus()) {
+			return refusal(request, Fault.UNAVAILABLE);
+		}
 		return switch (request.getRequestCase()) {
 			case COMMAND -> {
 				this.commands.incrementAndGet();
@@ -208,7 +226,14 @@ final class ScriptedServer {
 			.setTerm((this.claimedTerm > 0) ? this.claimedTerm : this.servers.term())
 			.setRevision(state().revision())
 			.setStalenessMillis(leads() ? 0 : 7);
-		this.servers.addresses().forEach((peer) -> status.addPeers(peer.toString()));
+		if (this.removed) {
+			status.setRole("CLIENT").setStatus("UNAVAILABLE");
+		}
+		else if (this.starting) {
+			status.setStatus("STARTING");
+		}
+		Objects.requireNonNullElse(this.peers, this.servers.addresses())
+			.forEach((peer) -> status.addPeers(peer.toString()));
 		return status.build();
 	}
 
