@@ -39,6 +39,16 @@
 			<scope>test</scope>
 		</dependency>
 		<dependency>
+			<groupId>com.alipay.sofa</groupId>
+			<artifactId>jraft-core</artifactId>
+			<scope>test</scope>
+		</dependency>
+		<dependency>
+			<groupId>io.grpc</groupId>
+			<artifactId>grpc-api</artifactId>
+			<scope>test</scope>
+		</dependency>
+		<dependency>
 			<groupId>com.jayway.jsonpath</groupId>
 			<artifactId>json-path</artifactId>
 			<scope>test</scope>

@@ -186,9 +186,12 @@ final class MembershipManager {
 			.addAllListed(texts(this.listed))
 			.addAllVoters(texts(present.voters()));
 		if (this.server.node.isLeader()) {
-			report.setLeader(this.server.address.toString())
-				.addAllConfirmedVoters(texts(this.confirmed))
-				.setOverview(this.overview);
+			report.setLeader(this.server.address.toString()).setOverview(this.overview);
+			// Before that, the term and the voters may be those of an earlier time as
+			// leader.
+			if (status.leading()) {
+				report.addAllConfirmedVoters(texts(this.confirmed));
+			}
 		}
 		else if (status.leader() != null) {
 			report.setLeader(status.leader().toString());
@@ -490,8 +493,13 @@ final class MembershipManager {
 
 	private void becomeClient(String reason, @Nullable ServerReport leader) {
 		this.role = Role.CLIENT;
-		this.server.status.client(reason, (leader != null) ? ServerAddress.parse(leader.getAddress()) : null,
-				(leader != null) ? PeerIds.addresses(peers(leader.getConfirmedVotersList())) : this.listed);
+		if (leader != null) {
+			this.server.status.client(reason, ServerAddress.parse(leader.getAddress()), leader.getTerm(),
+					PeerIds.addresses(peers(leader.getConfirmedVotersList())));
+		}
+		else {
+			this.server.status.client(reason, null, 0, this.listed);
+		}
 	}
 
 	/** Ends the part of this server in a data set that a recovery has replaced. */

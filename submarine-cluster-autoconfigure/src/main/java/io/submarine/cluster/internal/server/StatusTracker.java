@@ -7,7 +7,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 
 import io.submarine.cluster.ClusterRole;
 import io.submarine.cluster.ClusterStatus;
@@ -69,8 +68,8 @@ final class StatusTracker {
 	/** Why the process is a client of the other servers; none if it is not. */
 	private @Nullable String client;
 
-	/** Without a vote, the Raft node is not told who leads. */
-	private Supplier<@Nullable ServerAddress> leaderForClient = () -> this.leader;
+	/** The status while the server has no vote: its Raft node is not told who leads. */
+	private @Nullable ServerStatus withoutVote;
 
 	/** Whether the server has caught up with the leader since its start. */
 	private volatile boolean caughtUp;
@@ -171,10 +170,11 @@ final class StatusTracker {
 	 * The server has no vote, and refuses all calls until it has caught up again. It
 	 * tells callers where the cluster is.
 	 */
-	void client(String reason, @Nullable ServerAddress reportedLeader, List<ServerAddress> voters) {
+	void client(String reason, @Nullable ServerAddress reportedLeader, long reportedTerm, List<ServerAddress> voters) {
 		update(() -> {
 			this.client = reason;
-			this.leaderForClient = () -> reportedLeader;
+			this.withoutVote = ofClient(reason, reportedLeader,
+					(reportedLeader != null) ? reportedTerm : this.status.term());
 			this.caughtUp = false;
 			this.peers = voters;
 		});
@@ -184,7 +184,7 @@ final class StatusTracker {
 	void votesWith(List<ServerAddress> voters) {
 		update(() -> {
 			this.peers = voters;
-			this.leaderForClient = () -> this.leader;
+			this.withoutVote = null;
 		});
 	}
 
@@ -226,10 +226,7 @@ final class StatusTracker {
 			return refusingAll(ClusterStatus.UNAVAILABLE, this.failure, RequestRefusals.unavailable(this.failure));
 		}
 		if (this.client != null) {
-			ServerAddress known = this.leaderForClient.get();
-			Refusal refusal = RequestRefusals.unavailable(this.client);
-			return new ServerStatus(false, true, known, this.term, ClusterStatus.UNAVAILABLE, this.client,
-					RequestRefusals.notLeader(known), refusal, refusal);
+			return (this.withoutVote != null) ? this.withoutVote : ofClient(this.client, this.leader, this.term);
 		}
 		if (!this.caughtUp) {
 			return starting();
@@ -251,6 +248,12 @@ final class StatusTracker {
 		}
 		return (this.behindNanos != null) ? behind("it is applying the changes that it missed while its disk was full")
 				: available();
+	}
+
+	private static ServerStatus ofClient(String reason, @Nullable ServerAddress leader, long term) {
+		Refusal refusal = RequestRefusals.unavailable(reason);
+		return new ServerStatus(false, true, leader, term, ClusterStatus.UNAVAILABLE, reason,
+				RequestRefusals.notLeader(leader), refusal, refusal);
 	}
 
 	private ServerStatus available() {

@@ -1,14 +1,18 @@
 package io.submarine.cluster.integration.faults;
 
 import java.io.IOException;
+import java.util.HashSet;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.IntStream;
 
 import io.submarine.cluster.integration.processes.ClusterProcesses;
+import io.submarine.cluster.integration.processes.CrashPoint;
 import io.submarine.cluster.integration.processes.OwnedProcess;
 import io.submarine.cluster.integration.processes.SharedCluster;
 import io.submarine.cluster.metadata.ClusterMetadataTemplate;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -52,6 +56,27 @@ class FoundingTests {
 			ClusterMetadataTemplate client = this.cluster.client("client-" + round);
 			client.put("founded", round);
 			assertThat(client.get("founded", Integer.class)).as("seed %s", seed).contains(round);
+		}
+	}
+
+	@Test
+	@LongFormOnly
+	void foundingEndsWhereverAllServersCrash() throws IOException {
+		for (CrashPoint point : CrashPoint.ofChangeTo(3).toList()) {
+			for (int server = 0; server < 3; server++) {
+				this.cluster.process(server).kill();
+				this.cluster.faults(server).haltAt(point);
+			}
+			beginWithoutData();
+			Set<Integer> crashed = new HashSet<>();
+			Awaitility.await(point.toString()).atMost(ClusterProcesses.LIMIT).until(() -> {
+				IntStream.range(0, 3)
+					.filter((server) -> !this.cluster.process(server).isAlive() && crashed.add(server))
+					.forEach(this.cluster::restart);
+				return crashed.size() == 3;
+			});
+			this.cluster.awaitVoters(0, 1, 2);
+			assertThat(this.cluster.client("client").put("founded", true).version()).isEqualTo(1);
 		}
 	}
 

@@ -9,6 +9,9 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 import io.submarine.cluster.ServerAddress;
@@ -58,6 +61,11 @@ public final class ClusterProcesses implements BeforeEachCallback, AfterEachCall
 
 	private final List<String> serverArguments;
 
+	/** The list with which servers are started. */
+	private List<ServerAddress> listed = List.of();
+
+	private int spares;
+
 	private TestFolder folder = TestFolder.none();
 
 	/** Servers on the loopback address. */
@@ -97,6 +105,17 @@ public final class ClusterProcesses implements BeforeEachCallback, AfterEachCall
 		return new ClusterProcesses(ServerNetwork.loopback(), ServerMain.class, List.of(timeout.toString()));
 	}
 
+	/**
+	 * Three servers on the loopback address, to which a test may add further ones.
+	 * @param spares how many
+	 * @return each is a {@link ServerMain}
+	 */
+	public static ClusterProcesses withSpares(int spares) {
+		ClusterProcesses cluster = new ClusterProcesses();
+		cluster.spares = spares;
+		return cluster;
+	}
+
 	@Override
 	public void beforeEach(ExtensionContext context) {
 		start(TestFolder.create(context));
@@ -108,12 +127,60 @@ public final class ClusterProcesses implements BeforeEachCallback, AfterEachCall
 	 */
 	public void start(TestFolder forThese) {
 		this.folder = forThese;
-		this.addresses.addAll(this.network.addresses(SERVERS));
-		for (int server = 0; server < SERVERS; server++) {
-			this.processes.add(startProcess(server));
-			this.probes.add(new ServerProbe(this.probing.connect(this.addresses.get(server))));
-		}
+		this.addresses.addAll(this.network.addresses(SERVERS + this.spares));
+		list(0, 1, 2);
+		IntStream.range(0, SERVERS).forEach(this::restart);
 		leader();
+	}
+
+	/**
+	 * Changes the list for all that is started from now on.
+	 * @param servers their numbers
+	 */
+	public void list(int... servers) {
+		this.listed = IntStream.of(servers).mapToObj(this.addresses::get).toList();
+	}
+
+	/**
+	 * The number of servers that have been started.
+	 * @return including those that have ended
+	 */
+	public int size() {
+		return this.processes.size();
+	}
+
+	/**
+	 * The faults that a {@link ServerMain} causes itself.
+	 * @param server its number
+	 * @return the faults
+	 */
+	public ServerFaults faults(int server) {
+		return new ServerFaults(this.folder.path(), address(server));
+	}
+
+	/**
+	 * Waits until servers are available, and know each other as the only voters.
+	 * @param servers their numbers
+	 */
+	public void awaitVoters(int... servers) {
+		Set<String> voters = IntStream.of(servers).mapToObj(this::address).collect(Collectors.toSet());
+		for (int server : servers) {
+			awaitReply(server, (status) -> status.getStatus().equals("AVAILABLE")
+					&& Set.copyOf(status.getPeersList()).equals(voters));
+		}
+	}
+
+	/**
+	 * Waits until the process of a server would be ready.
+	 * @param server its number
+	 */
+	public void awaitServerOrClient(int server) {
+		awaitReply(server, (status) -> status.getStatus().equals("AVAILABLE") || status.getRole().equals("CLIENT"));
+	}
+
+	private void awaitReply(int server, Predicate<StatusReply> expected) {
+		await("server " + server).atMost(LIMIT)
+			.until(() -> reply(server), (reply) -> reply.filter(expected).isPresent());
 	}
 
 	@Override
@@ -170,8 +237,8 @@ public final class ClusterProcesses implements BeforeEachCallback, AfterEachCall
 	 */
 	public RoutedClusterClient routedClient(String name) {
 		GrpcConnector connector = new GrpcConnector(CLUSTER, name, TransportSettings.DEFAULT);
-		RoutedClusterClient client = new RoutedClusterClient(ClientSettings.of(CLUSTER, name, this.addresses),
-				connector, null);
+		RoutedClusterClient client = new RoutedClusterClient(ClientSettings.of(CLUSTER, name, this.listed), connector,
+				null);
 		this.clients.push(connector::close);
 		this.clients.push(client::close);
 		client.start();
@@ -217,7 +284,7 @@ public final class ClusterProcesses implements BeforeEachCallback, AfterEachCall
 	}
 
 	private String addressList() {
-		return String.join(",", this.addresses.stream().map(ServerAddress::toString).toList());
+		return String.join(",", this.listed.stream().map(ServerAddress::toString).toList());
 	}
 
 	/**
@@ -235,7 +302,7 @@ public final class ClusterProcesses implements BeforeEachCallback, AfterEachCall
 	 */
 	public int leaderBut(int other) {
 		return await("a leader").atMost(LIMIT)
-			.until(() -> IntStream.range(0, SERVERS).filter((server) -> server != other).filter(this::leads).findAny(),
+			.until(() -> IntStream.range(0, size()).filter((server) -> server != other).filter(this::leads).findAny(),
 					(found) -> found.isPresent())
 			.orElseThrow();
 	}
@@ -285,10 +352,16 @@ public final class ClusterProcesses implements BeforeEachCallback, AfterEachCall
 	}
 
 	/**
-	 * Starts a server again that was killed or stopped, with its files as they are.
+	 * Starts a server again that was killed or stopped, with its files as they are, or
+	 * starts the next spare.
 	 * @param server its number
 	 */
 	public void restart(int server) {
+		if (server == size()) {
+			this.processes.add(startProcess(server));
+			this.probes.add(new ServerProbe(this.probing.connect(this.addresses.get(server))));
+			return;
+		}
 		assertThat(process(server).isAlive()).as("server %s was ended", server).isFalse();
 		this.processes.set(server, startProcess(server));
 	}

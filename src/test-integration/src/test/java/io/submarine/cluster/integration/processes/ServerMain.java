@@ -12,6 +12,7 @@ import java.util.List;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.server.JRaftClusterServer;
 import io.submarine.cluster.internal.server.ServerSettings;
+import io.submarine.cluster.internal.server.storage.IdentityFile;
 import io.submarine.cluster.internal.transport.TransportSettings;
 
 /** A process with a server and nothing else. It ends with the test's JVM. */
@@ -34,10 +35,16 @@ public final class ServerMain {
 
 	public static void main(String[] arguments) throws IOException {
 		List<ServerAddress> peers = Arrays.stream(arguments[1].split(",")).map(ServerAddress::parse).toList();
-		JRaftClusterServer server = new JRaftClusterServer(ServerSettings
-			.builder(ClusterProcesses.CLUSTER, ServerAddress.parse(arguments[0]), peers, Path.of(arguments[2]))
-			.electionTimeout(Duration.parse((arguments.length > 3) ? arguments[3] : "PT0.7S"))
-			.build(), TransportSettings.DEFAULT);
+		Path directory = Path.of(arguments[2]);
+		ServerFaults faults = new ServerFaults(directory.getParent(), arguments[0]);
+		TransportSettings transport = TransportSettings.DEFAULT;
+		JRaftClusterServer server = new JRaftClusterServer(
+				ServerSettings.builder(ClusterProcesses.CLUSTER, ServerAddress.parse(arguments[0]), peers, directory)
+					.electionTimeout(Duration.parse((arguments.length > 3) ? arguments[3] : "PT0.7S"))
+					.customizeNodeOptions((options) -> faults.watchLog(options, IdentityFile.read(directory).peer()))
+					.build(),
+				new TransportSettings(transport.limits(), transport.links(), transport.security(),
+						List.of(faults.links())));
 		Runtime.getRuntime().addShutdownHook(new Thread(server::stop));
 		server.start();
 		System.out.println(STARTED);

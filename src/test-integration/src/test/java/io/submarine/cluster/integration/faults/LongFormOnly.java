@@ -1,0 +1,13 @@
+package io.submarine.cluster.integration.faults;
+
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+
+/** Marks a test that starts too many processes for every build: see {@link FaultForm}. */
+@Retention(RetentionPolicy.RUNTIME)
+@EnabledIfSystemProperty(named = "faults.long", matches = "true", disabledReason = "runs with -Plong-faults")
+@interface LongFormOnly {
+
+}
