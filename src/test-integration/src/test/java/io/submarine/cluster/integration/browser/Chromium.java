@@ -33,6 +33,9 @@ final class Chromium implements AutoCloseable {
 				"--disable-background-networking", "--disable-component-update", "--disable-sync",
 				"--disable-dev-shm-usage", "--disable-background-timer-throttling", "--disable-renderer-backgrounding",
 				"--disable-backgrounding-occluded-windows", "--window-size=1200,800");
+		// Pages of the browser itself, which double the cost of each window.
+		options.addArguments("--disable-features=WebUIOmniboxPopup,WebUIOmniboxAimPopup,InitialWebUI,"
+				+ "PreloadTopChromeWebUI,SpareRendererForSitePerProcess");
 		if ("root".equals(System.getProperty("user.name"))) {
 			// Its sandbox does not work for root; all pages are our own.
 			options.addArguments("--no-sandbox");

@@ -6,6 +6,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
+import io.submarine.cluster.integration.processes.SampleJar;
 import io.submarine.cluster.integration.processes.SampleServers;
 import io.submarine.cluster.integration.processes.SampleServers.Answer;
 import org.awaitility.Awaitility;
@@ -32,7 +33,10 @@ class InterpretersTests {
 	final SampleServers servers = new SampleServers("submarine.cluster.security.secret=" + SECRET,
 			"sample.interpreter.arguments=" + QUICK
 					+ ",--submarine.cluster.heartbeat-timeout=3s,--logging.level.root=warn",
-			"sample.interpreter.java-options=-Xmx64m");
+			"sample.interpreter.java-options=-Xmx64m",
+			// Starts quickly. The tests of the pages use the standard command.
+			"sample.interpreter.command="
+					+ String.join(",", SampleJar.command(List.of("--spring.profiles.active=interpreter"))));
 
 	@Test
 	void runsContinueWithoutTheServerThatStartedThemAndALostInterpreterIsReplaced() {

@@ -86,10 +86,21 @@ public final class Jvm {
 		catch (IOException ex) {
 			throw new UncheckedIOException(ex);
 		}
-		String address = "127.0.0.1:" + LoopbackPorts.free(1).get(0);
-		List<String> server = command(ListeningServerMain.class, address, address, folder.resolve("data").toString());
-		server.set(server.indexOf("-cp") + 1, jars(folder));
-		ClassArchive.write(folder, server, ListeningServerMain.LISTENING);
+		// With a second server, the archive also gets the classes for connections.
+		List<String> addresses = LoopbackPorts.free(2).stream().sorted().map((port) -> "127.0.0.1:" + port).toList();
+		String list = String.join(",", addresses);
+		OwnedProcess peer = OwnedProcess.start(
+				command(ServerMain.class, addresses.get(0), list, folder.resolve("peer").toString()), folder,
+				folder.resolve("peer.log"));
+		try {
+			List<String> server = command(ListeningServerMain.class, addresses.get(1), list,
+					folder.resolve("data").toString());
+			server.set(server.indexOf("-cp") + 1, jars(folder));
+			ClassArchive.write(folder, server, ListeningServerMain.LISTENING);
+		}
+		finally {
+			peer.kill();
+		}
 	}
 
 	private static String jars(Path folder) {

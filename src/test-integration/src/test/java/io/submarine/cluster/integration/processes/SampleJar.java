@@ -12,7 +12,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * The sample's jar as the tests run it: unpacked and with an archive of its classes, as
  * Boot recommends for production.
  */
-final class SampleJar {
+public final class SampleJar {
 
 	private static final Path BUILT = Path.of("../../sample-app/target/sample-app.jar").toAbsolutePath().normalize();
 
@@ -26,7 +26,7 @@ final class SampleJar {
 	 * @param arguments its arguments
 	 * @return the command
 	 */
-	static synchronized List<String> command(List<String> arguments) {
+	public static synchronized List<String> command(List<String> arguments) {
 		Path present = folder;
 		if (present == null) {
 			present = ClassArchive.folder(List.of(BUILT), SampleJar::make);

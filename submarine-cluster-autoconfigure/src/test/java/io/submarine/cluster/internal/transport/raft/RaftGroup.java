@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -87,7 +88,7 @@ final class RaftGroup implements AutoCloseable {
 	void awaitEverywhere(Collection<String> lines) {
 		Loopback.soon().until(() -> {
 			List<String> there = this.members.get(0).lines().lines();
-			return there.containsAll(lines)
+			return new HashSet<>(there).containsAll(lines)
 					&& this.members.stream().allMatch((member) -> member.lines().lines().equals(there));
 		});
 	}
