@@ -122,6 +122,7 @@ final class MembershipManager {
 			becomeClient(REPLACED, null);
 		}
 		else if (this.server.directory.hasData()) {
+			logIgnoredBackup("this server has data");
 			// An only voter would lead at once, perhaps beside another cluster.
 			if (alone || !this.identity.isOnlyVoter()) {
 				this.server.startNode(null);
@@ -179,7 +180,8 @@ final class MembershipManager {
 			.setId(present.id())
 			.setDataSet(present.dataSet())
 			.addAllReplaces(present.replaces())
-			.setHasData(hasData())
+			// A restored backup is on disk a moment before its data set is known here.
+			.setHasData(present.dataSet() != 0 && hasData())
 			.setHasVote(hasVote())
 			.setRestores(this.server.settings.restoreFrom() != null)
 			.setTerm(status.term())
@@ -402,6 +404,7 @@ final class MembershipManager {
 		}
 		if (start instanceof Start.Join join && (dataSet() == 0 || dataSet() == join.dataSet())) {
 			if (!this.server.node.isStarted()) {
+				logIgnoredBackup("it gets the data of other listed servers");
 				identify(this.identity.joining(join.dataSet(), join.replaces()));
 				this.server.startNode(null);
 			}
@@ -445,6 +448,14 @@ final class MembershipManager {
 		return (file != null) ? this.server.snapshotFiles.readBackup(file) : null;
 	}
 
+	private void logIgnoredBackup(String reason) {
+		if (this.server.settings.restoreFrom() != null) {
+			logger.info(
+					"{} at {} does not restore {}: {}. Only the first listed server restores a backup, if all begin without data",
+					this.identity.cluster(), this.server.address, this.server.settings.restoreFrom(), reason);
+		}
+	}
+
 	private void identify(IdentityFile changed) {
 		this.server.directory.change(changed);
 		this.identity = changed;
@@ -467,6 +478,7 @@ final class MembershipManager {
 		ServerAddress self = this.identity.server();
 		if (leader != null && leader.getConfirmedVotersList().contains(this.identity.peer().toString())) {
 			this.role = Role.VOTER;
+			setRemoved(false);
 			this.server.status.votesWith(PeerIds
 				.addresses(this.identity.isVoter() ? this.identity.voters() : peers(leader.getConfirmedVotersList())));
 			return null;
@@ -474,21 +486,31 @@ final class MembershipManager {
 		if (leader == null && hasVote()) {
 			return (this.server.status.leader() == null) ? rules.withoutLeader() : null;
 		}
+		boolean unwanted = leader != null && !(this.listed.contains(self) && rules.mayList(self));
+		if (unwanted && this.identity.isVoter()) {
+			setRemoved(true);
+		}
 		if (!this.listed.contains(self)) {
 			becomeClient("this server was removed from the cluster. Its process is a client now, and may be stopped",
 					leader);
 			return null;
 		}
+		String ofLeader = (leader != null) ? leader.getOverview().getWaitingFor() : "";
 		String reason = Objects.requireNonNullElse((leader != null) ? rules.obstacle(self) : rules.withoutLeader(),
-				"this server has no vote, and waits until the leader of the other servers adds it");
+				"this server has no vote, and waits until the leader of the other servers adds it"
+						+ (ofLeader.isEmpty() ? "" : ": " + ofLeader));
 		// A client stays one until it serves, so that its process is ready all the time.
-		if (this.role == Role.CLIENT || (leader != null && !rules.mayList(self))) {
+		if (this.role == Role.CLIENT || unwanted) {
 			becomeClient(reason, leader);
 		}
 		else {
 			this.role = Role.JOINING;
 		}
 		return reason;
+	}
+
+	private synchronized void setRemoved(boolean removed) {
+		this.identity = this.identity.withRemoved(removed);
 	}
 
 	private void becomeClient(String reason, @Nullable ServerReport leader) {
@@ -505,13 +527,17 @@ final class MembershipManager {
 	/** Ends the part of this server in a data set that a recovery has replaced. */
 	private String retire() {
 		becomeClient(REPLACED, null);
-		this.server.node.stop();
+		// The node waits for a snapshot in flight, which this thread has to write.
+		if (!this.server.directory.isReplaced()) {
+			this.server.threads.raft.execute(this.server.node::stop);
+		}
 		this.server.directory.markReplaced();
 		return REPLACED;
 	}
 
 	private void lead(boolean informed) {
 		this.role = Role.VOTER;
+		setRemoved(false);
 		this.server.node.holdElections(false);
 		this.server.status.votesWith(PeerIds.addresses(this.voters.all()));
 		List<PeerId> present = this.voters.current();

@@ -44,7 +44,9 @@ class ChangedListTests {
 		this.cluster.start("bc", "abc");
 		this.cluster.awaitClients("bc");
 		this.cluster.awaitWaiting('b', "<b> is on the list of 0 of 1 voters: to add it, restart <a> with the new list");
-		this.cluster.roll("a", "abc");
+		assertThatThrownBy(() -> this.cluster.start("b", "b")).isInstanceOfSatisfying(ServerStartException.class,
+				(ex) -> assertThat(ex.problem()).isEqualTo(Problem.NOT_JOINED_YET));
+		this.cluster.roll("ba", "abc");
 		this.cluster.awaitVoters("abc");
 		this.cluster.put("of-three");
 		this.cluster.roll("cba", "c");
@@ -87,8 +89,11 @@ class ChangedListTests {
 		this.cluster.put("missed");
 		this.cluster.start("c", "abc");
 		this.cluster.awaitClients("c");
-		this.cluster.stop("d");
-		this.cluster.start("ab", "abc");
+		this.cluster.stop("abd");
+		// Its log still says that it votes, and no leader is there to correct that.
+		this.cluster.start("c", "d");
+		this.cluster.awaitClients("c");
+		this.cluster.start("abc", "abc");
 		this.cluster.awaitVoters("abc");
 		assertThat(this.cluster.has('c', "missed")).isTrue();
 		assertThat(IdentityFile.read(this.cluster.directory('c')).id()).isEqualTo(id);

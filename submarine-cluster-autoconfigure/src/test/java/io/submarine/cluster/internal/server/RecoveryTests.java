@@ -99,7 +99,10 @@ class RecoveryTests {
 		this.cluster.server('e').recover(this.cluster.addresses("bcd"));
 		this.cluster.awaitClients("a");
 		this.cluster.awaitVoters("e");
-		assertThat(this.cluster.has('e', "k")).isTrue();
+		this.cluster.wipe("ab");
+		this.cluster.start("ab", "abcde");
+		this.cluster.awaitVoters("abe");
+		assertThat(this.cluster.has('a', "k")).isTrue();
 	}
 
 }

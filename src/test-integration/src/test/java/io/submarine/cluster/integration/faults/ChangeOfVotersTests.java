@@ -71,7 +71,7 @@ class ChangeOfVotersTests {
 
 	@Test
 	void lastStepToOneServerSurvivesItsCrash() throws IOException {
-		for (CrashPoint point : FaultForm.choose(List.of(new CrashPoint(1, true, true)),
+		for (CrashPoint point : FaultForm.choose(List.of(new CrashPoint(1, false, false)),
 				CrashPoint.ofChangeTo(1).toList())) {
 			if (!this.cluster.process(1).isAlive()) {
 				changeList(0, 1, 2);

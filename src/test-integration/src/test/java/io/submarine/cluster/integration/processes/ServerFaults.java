@@ -4,7 +4,9 @@ import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.locks.LockSupport;
 
 import com.alipay.sofa.jraft.JRaftServiceFactory;
 import com.alipay.sofa.jraft.core.DefaultJRaftServiceFactory;
@@ -36,6 +38,8 @@ public record ServerFaults(Path folder, String server) {
 	private static final String ISOLATE = "isolate";
 
 	private static final String ISOLATED = "isolated";
+
+	private static final Duration SLOW_WRITE = Duration.ofMillis(300);
 
 	public void haltAt(CrashPoint point) throws IOException {
 		Files.createFile(file(HALT + point));
@@ -98,6 +102,8 @@ public record ServerFaults(Path folder, String server) {
 
 	private void pass(CrashPoint point) throws IOException {
 		if (Files.deleteIfExists(file(HALT + point))) {
+			// A slow disk: what a leader has sent meanwhile reaches its followers.
+			LockSupport.parkNanos(point.written() ? 0 : SLOW_WRITE.toNanos());
 			Runtime.getRuntime().halt(1);
 		}
 		if (Files.deleteIfExists(file(ISOLATE + point))) {

@@ -3,6 +3,7 @@ package io.submarine.cluster.integration.processes;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 
 import io.submarine.cluster.internal.protocol.CallReply;
 import io.submarine.cluster.internal.protocol.CallRequest;
@@ -19,6 +20,9 @@ public final class ServerProbe {
 
 	private final Connection connection;
 
+	/** A question that was not answered in time may still be in flight. */
+	private final AtomicLong ids = new AtomicLong();
+
 	ServerProbe(Connection connection) {
 		this.connection = connection;
 	}
@@ -30,7 +34,7 @@ public final class ServerProbe {
 	 */
 	public CompletableFuture<CallReply> send(CallRequest request) {
 		CompletableFuture<CallReply> answer = new CompletableFuture<>();
-		this.connection.call(request, new ReplyReceiver() {
+		this.connection.call(request.toBuilder().setId(this.ids.incrementAndGet()).build(), new ReplyReceiver() {
 			@Override
 			public void onReply(CallReply reply) {
 				answer.complete(reply);

@@ -8,6 +8,7 @@ import java.util.concurrent.locks.Lock;
 import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.conf.ConfigurationEntry;
 import com.alipay.sofa.jraft.core.NodeImpl;
+import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.option.NodeOptions;
@@ -164,7 +165,7 @@ final class JRaftNode extends NodeImpl {
 	 */
 	@Override
 	public Message handlePreVoteRequest(RequestVoteRequest request) {
-		Message response = preVote(request);
+		Message response = preVote(trustingOnlyVoter(request));
 		if (response instanceof RequestVoteResponse vote && vote.getGranted()) {
 			long now = System.nanoTime();
 			if (now - this.yieldedNanos > YIELD_INTERVAL * this.electionTimeoutNanos) {
@@ -172,6 +173,47 @@ final class JRaftNode extends NodeImpl {
 			}
 		}
 		return response;
+	}
+
+	@Override
+	public Message handleRequestVoteRequest(RequestVoteRequest request) {
+		return super.handleRequestVoteRequest(trustingOnlyVoter(request));
+	}
+
+	/**
+	 * Skips the comparison of logs if the candidate is the only voter in this node's log.
+	 * It may have crashed before it wrote the entry that says so. Then it still needs the
+	 * vote of this node, which has the longer log but may not be a candidate. This is
+	 * safe because that voter has all committed entries of this log.
+	 */
+	private RequestVoteRequest trustingOnlyVoter(RequestVoteRequest request) {
+		RequestVoteRequest.Builder trusted = request.toBuilder();
+		readLocked(() -> {
+			Voters logged = loggedVoters();
+			if (logged != null && logged.all().size() == 1
+					&& logged.all().get(0).toString().equals(request.getServerId())) {
+				// Entries that arrive after this moment are still compared.
+				LogId own = Objects.requireNonNull(this.storage).lastLogId();
+				if (own.compareTo(new LogId(request.getLastLogIndex(), request.getLastLogTerm())) > 0) {
+					trusted.setLastLogTerm(own.getTerm()).setLastLogIndex(own.getIndex());
+				}
+			}
+		});
+		return trusted.build();
+	}
+
+	/** The newest voters in the log; none if it has none, or the node does not run. */
+	@Nullable Voters loggedVoters() {
+		this.readLock.lock();
+		try {
+			RaftStorageFactory present = storage();
+			ConfigurationEntry newest = (present != null) ? present.lastConfiguration() : null;
+			return (newest != null && !newest.isEmpty())
+					? new Voters(newest.getConf().listPeers(), newest.getOldConf().listPeers()) : null;
+		}
+		finally {
+			this.readLock.unlock();
+		}
 	}
 
 	/**

@@ -66,7 +66,9 @@ public final class Membership {
 		}
 		else if (before.size() == 1) {
 			// With two voters, the loss of one disk would stop the cluster for good.
-			after.addAll((added.size() == missing().size()) ? added : List.of());
+			// A new cluster needs all its servers; a recovered one needs copies soon.
+			boolean enough = added.size() == missing().size() || (added.size() > 1 && !replaced().isEmpty());
+			after.addAll(enough ? added : List.of());
 		}
 		else if (!added.isEmpty()) {
 			// One that cannot catch up must not keep the others waiting for ever.

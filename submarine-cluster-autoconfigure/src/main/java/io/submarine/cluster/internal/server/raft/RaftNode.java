@@ -14,7 +14,6 @@ import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.NodeManager;
 import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.conf.Configuration;
-import com.alipay.sofa.jraft.conf.ConfigurationEntry;
 import com.alipay.sofa.jraft.core.State;
 import com.alipay.sofa.jraft.entity.EnumOutter.ReadOnlyType;
 import com.alipay.sofa.jraft.entity.LogId;
@@ -168,15 +167,7 @@ public final class RaftNode {
 
 	/** The newest voters in the log; none if it has none, or the node does not run. */
 	public @Nullable Voters loggedVoters() {
-		AtomicReference<@Nullable Voters> voters = new AtomicReference<>();
-		this.node.readLocked(() -> {
-			RaftStorageFactory storage = this.node.storage();
-			ConfigurationEntry newest = (storage != null) ? storage.lastConfiguration() : null;
-			if (newest != null && !newest.isEmpty()) {
-				voters.set(new Voters(newest.getConf().listPeers(), newest.getOldConf().listPeers()));
-			}
-		});
-		return voters.get();
+		return this.node.loggedVoters();
 	}
 
 	/** The last log entry on disk; index 0 if the node is locked or does not run. */

@@ -30,9 +30,11 @@ import io.submarine.cluster.internal.transport.raft.PeerIds;
  * @param replaces the data sets that this one replaces, after recoveries
  * @param voters the last known voters, by their names in JRaft; empty before the server
  * has received them
+ * @param removed whether a leader has reported that the server has no vote. The log of a
+ * server that was down at its removal never says so
  */
 public record IdentityFile(String cluster, ServerAddress server, int id, long dataSet, List<Long> replaces,
-		List<PeerId> voters) {
+		List<PeerId> voters, boolean removed) {
 
 	static final String NAME = "identity";
 
@@ -49,7 +51,7 @@ public record IdentityFile(String cluster, ServerAddress server, int id, long da
 	/** The identity of a server without data. */
 	public static IdentityFile create(String cluster, ServerAddress server) {
 		return new IdentityFile(cluster, server, ThreadLocalRandom.current().nextInt(1, Integer.MAX_VALUE), 0,
-				List.of(), List.of());
+				List.of(), List.of(), false);
 	}
 
 	/** This server's name in JRaft. */
@@ -59,7 +61,7 @@ public record IdentityFile(String cluster, ServerAddress server, int id, long da
 
 	/** Whether it is among the last known voters. */
 	public boolean isVoter() {
-		return this.voters.contains(peer());
+		return !this.removed && this.voters.contains(peer());
 	}
 
 	public boolean isOnlyVoter() {
@@ -68,7 +70,7 @@ public record IdentityFile(String cluster, ServerAddress server, int id, long da
 
 	/** The same server when it joins a cluster. */
 	public IdentityFile joining(long joined, List<Long> replaced) {
-		return new IdentityFile(this.cluster, this.server, this.id, joined, replaced, this.voters);
+		return new IdentityFile(this.cluster, this.server, this.id, joined, replaced, this.voters, false);
 	}
 
 	/** A new server that continues this one's data alone, at another address. */
@@ -85,12 +87,17 @@ public record IdentityFile(String cluster, ServerAddress server, int id, long da
 	/** The same server, which founds a cluster alone. */
 	public IdentityFile founding() {
 		return new IdentityFile(this.cluster, this.server, this.id,
-				ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE), this.replaces, List.of(peer()));
+				ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE), this.replaces, List.of(peer()), false);
 	}
 
 	public IdentityFile withVoters(Collection<PeerId> changed) {
 		return new IdentityFile(this.cluster, this.server, this.id, this.dataSet, this.replaces,
-				changed.stream().sorted((first, second) -> first.toString().compareTo(second.toString())).toList());
+				changed.stream().sorted((first, second) -> first.toString().compareTo(second.toString())).toList(),
+				this.removed);
+	}
+
+	public IdentityFile withRemoved(boolean changed) {
+		return new IdentityFile(this.cluster, this.server, this.id, this.dataSet, this.replaces, this.voters, changed);
 	}
 
 	void write(Path directory) throws IOException {
@@ -102,6 +109,7 @@ public record IdentityFile(String cluster, ServerAddress server, int id, long da
 		properties.put("data-set", Long.toString(this.dataSet));
 		properties.put("replaces", joined(this.replaces));
 		properties.put("voters", joined(this.voters));
+		properties.put("removed", Boolean.toString(this.removed));
 		CheckedProperties.write(directory.resolve(NAME), properties);
 	}
 
@@ -122,7 +130,8 @@ public record IdentityFile(String cluster, ServerAddress server, int id, long da
 					Integer.parseInt(properties.getOrDefault("id", "")),
 					Long.parseLong(properties.getOrDefault("data-set", "")),
 					split(properties.getOrDefault("replaces", "")).map(Long::valueOf).toList(),
-					split(properties.getOrDefault("voters", "")).map(IdentityFile::voter).toList());
+					split(properties.getOrDefault("voters", "")).map(IdentityFile::voter).toList(),
+					Boolean.parseBoolean(properties.get("removed")));
 		}
 		catch (IllegalArgumentException ex) {
 			throw ServerStartException.damaged(file, "is damaged: " + ex.getMessage(), ex);
@@ -171,6 +180,12 @@ public record IdentityFile(String cluster, ServerAddress server, int id, long da
 								.formatted(file, this.server, self, listed),
 							null)
 					: ServerStartException.wrongIdentity(file, "server", this.server.toString(), self.toString());
+		}
+		if (listed.equals(List.of(self)) && this.dataSet != 0 && this.voters.isEmpty()) {
+			throw new ServerStartException(Problem.NOT_JOINED_YET,
+					"%s: this server was joining a cluster and has no vote yet, but its list names no other server"
+						.formatted(file),
+					null);
 		}
 		if (isVoter() && Collections.disjoint(listed, PeerIds.addresses(this.voters))) {
 			throw new ServerStartException(Problem.NO_VOTER_LISTED,

@@ -61,6 +61,12 @@ public final class ServerStartException extends IllegalStateException {
 				"Move a cluster in two steps: list the old and the new servers together, then only the new ones."
 						+ " New servers that were started without the old ones have founded an empty cluster: move their data directories away first."),
 
+		/**
+		 * Alone, the server would found an empty cluster beside the one it was joining.
+		 */
+		NOT_JOINED_YET(
+				"List the other servers again until this one votes. To found a new cluster instead, empty its data directory."),
+
 		/** A single server has got a new address and other servers at once. */
 		MOVED_AND_GROWN("Start this server once with only its new address in the list, and add the others afterwards."
 				+ " If it is to join their cluster instead, move its data directory away."),
