@@ -47,6 +47,8 @@
 		<compiler.lint>all,-processing,-serial</compiler.lint>
 		<!-- For the JVMs of tests, which end before optimized code has paid for its compilation. -->
 		<argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</argLine>
+		<tests.timeout>5 m</tests.timeout>
+		<tests.jvm-seconds>1500</tests.jvm-seconds>
 	</properties>
 
 	<dependencyManagement>
@@ -199,9 +201,9 @@
 						<!-- The same on every machine, and with no long class at the end, when other JVMs have nothing to do. -->
 						<runOrder>alphabetical</runOrder>
 						<!-- What hangs fails: first the test, by name, then its JVM. -->
-						<forkedProcessTimeoutInSeconds>1500</forkedProcessTimeoutInSeconds>
+						<forkedProcessTimeoutInSeconds>${tests.jvm-seconds}</forkedProcessTimeoutInSeconds>
 						<systemPropertyVariables>
-							<junit.jupiter.execution.timeout.default>5 m</junit.jupiter.execution.timeout.default>
+							<junit.jupiter.execution.timeout.default>${tests.timeout}</junit.jupiter.execution.timeout.default>
 							<!-- JVMs that test side by side take their ports from different ranges by this number. Without the 0, Maven
 							     would replace the expression before Surefire can. -->
 							<tests.fork>0${surefire.forkNumber}</tests.fork>

@@ -169,6 +169,8 @@
 			<id>long-faults</id>
 			<properties>
 				<faults.long>true</faults.long>
+				<tests.timeout>30 m</tests.timeout>
+				<tests.jvm-seconds>5400</tests.jvm-seconds>
 			</properties>
 		</profile>
 	</profiles>
