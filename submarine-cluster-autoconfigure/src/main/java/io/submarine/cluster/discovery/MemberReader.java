@@ -60,9 +60,15 @@ final class MemberReader {
 	// Guarded by "this". Answers for an earlier run are ignored.
 	private long run;
 
+	/** The data set of the receiver's members. */
+	private long dataSet;
+
 	private volatile @Nullable FeedSubscription subscription;
 
-	/** Never passes members older than the given revision to the receiver. */
+	/**
+	 * Never passes members older than the given revision to the receiver, unless the data
+	 * was replaced.
+	 */
 	MemberReader(ClusterClient calls, Duration timeout, LongSupplier revision, Receiver receiver) {
 		this.calls = calls;
 		this.timeout = timeout;
@@ -72,7 +78,11 @@ final class MemberReader {
 
 	synchronized void start() {
 		this.run++;
-		load(this.run, this.revision.getAsLong(), true);
+		load(this.run, known(), true);
+	}
+
+	private synchronized FeedCursor known() {
+		return FeedCursor.after(this.revision.getAsLong()).in(this.dataSet);
 	}
 
 	synchronized void stop() {
@@ -94,10 +104,10 @@ final class MemberReader {
 		}
 	}
 
-	private void load(long forRun, long minRevision, boolean first) {
-		var unused = read(minRevision).whenCompleteAsync((members, failure) -> {
+	private void load(long forRun, FeedCursor known, boolean first) {
+		var unused = readNotBefore(known).whenCompleteAsync((members, failure) -> {
 			if (failure != null) {
-				retry(forRun, minRevision, first, failure);
+				retry(forRun, known, first, failure);
 			}
 			else {
 				follow(forRun, members);
@@ -105,7 +115,15 @@ final class MemberReader {
 		}, this.calls.ownTasks());
 	}
 
-	private synchronized void retry(long forRun, long minRevision, boolean first, Throwable failure) {
+	/** Waits for a revision only in the data set that has it. */
+	private CompletableFuture<Members> readNotBefore(FeedCursor known) {
+		long minRevision = known.nextRevision() - 1;
+		return read(0)
+			.thenCompose((members) -> (members.dataSet() == known.dataSet() && members.table().revision() < minRevision)
+					? read(minRevision) : CompletableFuture.completedFuture(members));
+	}
+
+	private synchronized void retry(long forRun, FeedCursor known, boolean first, Throwable failure) {
 		if (forRun != this.run) {
 			return;
 		}
@@ -114,28 +132,30 @@ final class MemberReader {
 			logger.info("The members of cluster {} cannot be read yet, trying again: {}", this.calls.cluster(),
 					failure.getMessage());
 		}
-		EngineTimer.after(PAUSE, this.calls.ownTasks()).execute(() -> loadIfCurrent(forRun, minRevision));
+		EngineTimer.after(PAUSE, this.calls.ownTasks()).execute(() -> loadIfCurrent(forRun, known));
 	}
 
-	private synchronized void loadIfCurrent(long forRun, long minRevision) {
+	private synchronized void loadIfCurrent(long forRun, FeedCursor known) {
 		if (forRun == this.run) {
-			load(forRun, minRevision, false);
+			load(forRun, known, false);
 		}
 	}
 
 	private synchronized void follow(long forRun, Members members) {
 		if (forRun == this.run) {
+			this.dataSet = members.dataSet();
 			this.receiver.onMembers(members);
 			this.subscription = new FeedReader(this.calls).subscribe(FILTER,
-					FeedCursor.after(members.table().revision()), new Feed(forRun), this.calls.ownTasks());
+					FeedCursor.after(members.table().revision()).in(this.dataSet), new Feed(forRun),
+					this.calls.ownTasks());
 		}
 	}
 
-	private synchronized void reload(long forRun, long minRevision) {
+	private synchronized void reload(long forRun, FeedCursor known) {
 		if (forRun == this.run) {
 			this.run++;
 			closeSubscription();
-			load(this.run, minRevision, true);
+			load(this.run, known, true);
 		}
 	}
 
@@ -151,7 +171,7 @@ final class MemberReader {
 	 * from the first revision, brings all members to the same state.
 	 */
 	CompletableFuture<Members> read(long minRevision) {
-		return page(new Members(MemberTable.empty(this.calls.cluster()), Map.of()), "", minRevision);
+		return page(new Members(0, MemberTable.empty(this.calls.cluster()), Map.of()), "", minRevision);
 	}
 
 	private CompletableFuture<Members> page(Members before, String after, long minRevision) {
@@ -184,7 +204,8 @@ final class MemberReader {
 			}
 		}
 		long revision = (before.table().revision() > 0) ? before.table().revision() : page.getRevision();
-		return new Members(new MemberTable(cluster, members, revision), reports);
+		long dataSet = (before.dataSet() != 0) ? before.dataSet() : page.getDataSet();
+		return new Members(dataSet, new MemberTable(cluster, members, revision), reports);
 	}
 
 	/** Receives the members and changes, one call at a time. */
@@ -197,7 +218,7 @@ final class MemberReader {
 	}
 
 	/** All members, and the reports on them by the keys of their entries. */
-	record Members(MemberTable table, Map<String, Reported> reports) {
+	record Members(long dataSet, MemberTable table, Map<String, Reported> reports) {
 
 	}
 
@@ -237,14 +258,19 @@ final class MemberReader {
 		public void onGap(FeedGap gap) {
 			logger.info("Changes {} to {} of cluster {} are no longer kept: reading its members again",
 					gap.fromRevision(), gap.toRevision(), MemberReader.this.calls.cluster());
-			reload(this.ofRun, gap.toRevision());
+			reload(this.ofRun, FeedCursor.after(gap.toRevision()).in(known().dataSet()));
+		}
+
+		@Override
+		public void onReplaced(FeedGap gap, FeedCursor cursor) {
+			reload(this.ofRun, cursor);
 		}
 
 		@Override
 		public void onError(Throwable error, FeedCursor cursor) {
 			logger.error("The directory of cluster {} failed at {}: reading its members again",
 					MemberReader.this.calls.cluster(), cursor, error);
-			reload(this.ofRun, MemberReader.this.revision.getAsLong());
+			reload(this.ofRun, known());
 		}
 
 	}

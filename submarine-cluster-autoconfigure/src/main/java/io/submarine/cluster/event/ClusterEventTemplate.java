@@ -122,10 +122,9 @@ public final class ClusterEventTemplate implements ClusterEventPublisher {
 	}
 
 	/** Reads the events that are addressed to this member or to all. */
-	FeedSubscription read(long fromRevision, FeedListener listener, Executor executor) {
+	FeedSubscription read(FeedCursor from, FeedListener listener, Executor executor) {
 		return new FeedReader(this.client).subscribe(
-				FeedFilter.nothing().withEventsFor(memberId(), this.memberKind.name()), FeedCursor.from(fromRevision),
-				listener, executor);
+				FeedFilter.nothing().withEventsFor(memberId(), this.memberKind.name()), from, listener, executor);
 	}
 
 	/**

@@ -14,6 +14,7 @@ import java.util.zip.CRC32C;
 
 import io.submarine.cluster.FeedGap;
 import io.submarine.cluster.internal.client.EngineTimer;
+import io.submarine.cluster.internal.feed.FeedCursor;
 import io.submarine.cluster.internal.file.DurableFile;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -30,7 +31,8 @@ final class ListenerPosition {
 
 	private static final Duration SAVE_INTERVAL = Duration.ofSeconds(1);
 
-	private static final Pattern CONTENT = Pattern.compile("(format=1\nnext-revision=([1-9]\\d{0,18})\n)crc32c=(.+)\n");
+	private static final Pattern CONTENT = Pattern
+		.compile("(format=1\ndata-set=(\\d{1,19})\nnext-revision=([1-9]\\d{0,18})\n)crc32c=(.+)\n");
 
 	private final String listener;
 
@@ -41,10 +43,10 @@ final class ListenerPosition {
 	/** 0 until it is known. */
 	private long next;
 
-	/** The position at the start, until it was compared with the end of the feed. */
-	private long unconfirmed;
+	/** The data set of that revision; 0 until it is known. */
+	private long dataSet;
 
-	private long saved;
+	private @Nullable FeedCursor saved;
 
 	private boolean unreadable;
 
@@ -62,44 +64,58 @@ final class ListenerPosition {
 	synchronized boolean resume() {
 		if (this.next == 0 && this.directory != null) {
 			try {
-				this.next = read(file(this.directory));
-				this.saved = this.next;
+				this.saved = read(file(this.directory));
+				if (this.saved != null) {
+					this.next = this.saved.nextRevision();
+					this.dataSet = this.saved.dataSet();
+				}
 			}
 			catch (IOException | RuntimeException ex) {
 				logger.error("The position of listener '{}' cannot be read", this.listener, ex);
 				this.unreadable = true;
 			}
 		}
-		this.unconfirmed = this.next;
 		return this.next > 0;
 	}
 
 	/**
-	 * Compares the position with the end of the feed, where a new listener begins.
-	 * Returns a gap if the position is lost or belongs to other data: the listener must
-	 * report the gap and then {@link #restart} after it.
+	 * Puts a new listener at the end of the feed. Returns a gap if the position is lost:
+	 * the listener must report the gap and then {@link #restart} at the end.
 	 */
-	synchronized @Nullable FeedGap confirm(long end) {
-		if (end > 1 && (this.unreadable || this.unconfirmed > end)) {
-			logger.warn("Listener '{}' continues at revision {} after a gap: {}", this.listener, end, this.unreadable
-					? "its stored position cannot be read" : "the cluster's data was replaced since it stopped");
-			return new FeedGap(1, end - 1);
+	synchronized @Nullable FeedGap begin(FeedCursor end) {
+		if (this.unreadable && end.nextRevision() > 1) {
+			logger.warn("Listener '{}' continues at revision {} after a gap: its stored position cannot be read",
+					this.listener, end.nextRevision());
+			return new FeedGap(1, end.nextRevision() - 1);
 		}
-		if (this.next == 0 || this.unconfirmed > end) {
+		if (this.next == 0) {
 			restart(end);
 		}
 		return null;
 	}
 
-	synchronized void restart(long revision) {
-		this.next = revision;
-		this.unconfirmed = revision;
+	synchronized void restart(FeedCursor at) {
+		this.next = at.nextRevision();
+		this.dataSet = at.dataSet();
 		this.unreadable = false;
 		save();
 	}
 
 	synchronized long next() {
 		return this.next;
+	}
+
+	synchronized FeedCursor cursor() {
+		return new FeedCursor(this.dataSet, this.next);
+	}
+
+	/** A position from before the first command of a cluster gets its data set here. */
+	synchronized void moveTo(FeedCursor read) {
+		moveTo(read.nextRevision());
+		if (this.dataSet == 0 && read.dataSet() != 0) {
+			this.dataSet = read.dataSet();
+			save();
+		}
 	}
 
 	synchronized void moveTo(long revision) {
@@ -114,22 +130,22 @@ final class ListenerPosition {
 
 	synchronized void save() {
 		this.scheduled = false;
-		if (this.directory == null || this.next == this.saved) {
+		if (this.directory == null || this.next == 0 || cursor().equals(this.saved)) {
 			return;
 		}
 		try {
-			String content = "format=1\nnext-revision=%s\n".formatted(this.next);
+			String content = "format=1\ndata-set=%s\nnext-revision=%s\n".formatted(this.dataSet, this.next);
 			Files.createDirectories(this.directory);
 			DurableFile.write(file(this.directory),
 					(content + "crc32c=" + checksum(content) + "\n").getBytes(StandardCharsets.UTF_8));
-			this.saved = this.next;
+			this.saved = cursor();
 			this.failing = false;
 		}
 		catch (IOException | UncheckedIOException ex) {
 			if (!this.failing) {
 				logger.warn(
 						"The position of listener '{}' cannot be saved. The listener continues, but after a restart, events since revision {} are repeated",
-						this.listener, this.saved, ex);
+						this.listener, (this.saved != null) ? this.saved.nextRevision() : 0, ex);
 			}
 			this.failing = true;
 		}
@@ -139,15 +155,15 @@ final class ListenerPosition {
 		return folder.resolve(this.listener + ".cursor");
 	}
 
-	static long read(Path file) throws IOException {
+	static @Nullable FeedCursor read(Path file) throws IOException {
 		if (!Files.exists(file)) {
-			return 0;
+			return null;
 		}
 		Matcher content = CONTENT.matcher(Files.readString(file));
-		if (!content.matches() || !checksum(content.group(1)).equals(content.group(3))) {
+		if (!content.matches() || !checksum(content.group(1)).equals(content.group(4))) {
 			throw new IOException("%s is damaged".formatted(file));
 		}
-		return Long.parseLong(content.group(2));
+		return new FeedCursor(Long.parseLong(content.group(2)), Long.parseLong(content.group(3)));
 	}
 
 	private static String checksum(String text) {

@@ -61,9 +61,6 @@ final class ListenerRun implements FeedListener {
 
 	private volatile @Nullable FeedSubscription reading;
 
-	/** Reported before the next event. Only used by the listener's thread. */
-	private @Nullable FeedGap missed;
-
 	ListenerRun(String listener, ClusterEventTemplate events, ListenerPosition position, EventDelivery delivery,
 			Consumer<ListenerRun> ended) {
 		this.listener = listener;
@@ -132,10 +129,10 @@ final class ListenerRun implements FeedListener {
 
 	private void located(FeedCursor end) {
 		if (!this.stop.isGiven()) {
-			FeedGap gap = this.position.confirm(end.nextRevision());
+			FeedGap gap = this.position.begin(end);
 			if (gap != null) {
-				this.missed = gap;
-				closeReading();
+				this.positioned.complete(null);
+				restartAfter(gap, end);
 			}
 			read();
 		}
@@ -146,15 +143,7 @@ final class ListenerRun implements FeedListener {
 			return;
 		}
 		this.positioned.complete(null);
-		FeedGap gap = this.missed;
-		if (gap != null) {
-			if (!this.delivery.deliver(gap, this.stop)) {
-				return;
-			}
-			this.missed = null;
-			this.position.restart(gap.toRevision() + 1);
-		}
-		this.reading = this.events.read(this.position.next(), this, (task) -> execute(() -> readPart(task)));
+		this.reading = this.events.read(this.position.cursor(), this, (task) -> execute(() -> readPart(task)));
 		if (this.stop.isGiven()) {
 			closeReading();
 		}
@@ -165,7 +154,7 @@ final class ListenerRun implements FeedListener {
 		task.run();
 		FeedSubscription present = this.reading;
 		if (present != null && !this.stop.isGiven()) {
-			this.position.moveTo(present.cursor().nextRevision());
+			this.position.moveTo(present.cursor());
 		}
 	}
 
@@ -192,6 +181,19 @@ final class ListenerRun implements FeedListener {
 	}
 
 	@Override
+	public void onReplaced(FeedGap gap, FeedCursor cursor) {
+		logger.warn("Listener '{}' continues at revision {} after a gap: the cluster's data was replaced",
+				this.listener, cursor.nextRevision());
+		restartAfter(gap, cursor);
+	}
+
+	private void restartAfter(FeedGap gap, FeedCursor cursor) {
+		if (this.delivery.deliver(gap, this.stop)) {
+			this.position.restart(cursor);
+		}
+	}
+
+	@Override
 	public void onError(Throwable error, FeedCursor cursor) {
 		logger.error("Listener '{}' failed to read events, next attempt from revision {}", this.listener,
 				this.position.next(), error);
@@ -211,7 +213,6 @@ final class ListenerRun implements FeedListener {
 	private void resume(Duration pause) {
 		closeReading();
 		this.position.save();
-		this.position.resume();
 		EngineTimer.after(pause, this.events.client.callbacks()).execute(() -> locate(pause));
 	}
 

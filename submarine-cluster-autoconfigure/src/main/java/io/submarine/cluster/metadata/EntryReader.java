@@ -40,6 +40,9 @@ final class EntryReader implements StreamReceiver<ScanPage> {
 
 	private long revision;
 
+	/** Of the query. If the pages are of later data, a watch reads once too often. */
+	private long dataSet;
+
 	private Duration staleness = Duration.ZERO;
 
 	private volatile @Nullable StreamCall pages;
@@ -63,11 +66,12 @@ final class EntryReader implements StreamReceiver<ScanPage> {
 			}
 			else if (reply.getList().getMore() && !options.isPage()) {
 				this.staleness = Duration.ofMillis(reply.getStalenessMillis());
+				this.dataSet = reply.getDataSet();
 				readPages(prefix, options);
 			}
 			else {
 				this.result.complete(new Found(reply.getList().getEntriesList(), reply.getList().getMore(),
-						reply.getRevision(), Duration.ofMillis(reply.getStalenessMillis())));
+						reply.getDataSet(), reply.getRevision(), Duration.ofMillis(reply.getStalenessMillis())));
 			}
 		});
 		return this.result;
@@ -106,7 +110,7 @@ final class EntryReader implements StreamReceiver<ScanPage> {
 
 	@Override
 	public void onEnd() {
-		this.result.complete(new Found(this.entries, false, this.revision, this.staleness));
+		this.result.complete(new Found(this.entries, false, this.dataSet, this.revision, this.staleness));
 	}
 
 	@Override
@@ -115,7 +119,7 @@ final class EntryReader implements StreamReceiver<ScanPage> {
 			.completeExceptionally(new ReadFailedException(this.what + " failed: " + failure.getMessage(), failure));
 	}
 
-	record Found(List<Entry> entries, boolean more, long revision, Duration staleness) {
+	record Found(List<Entry> entries, boolean more, long dataSet, long revision, Duration staleness) {
 
 	}
 

@@ -66,7 +66,7 @@ final class HeldLease implements ClusterLease {
 	}
 
 	private void begin() {
-		if (this.calls.client.revokeAtStop(this.id, () -> end(State.CLOSED))) {
+		if (this.calls.client.revokeAtStop(this.id, () -> end(State.CLOSED), () -> end(State.LOST))) {
 			scheduleRenewal();
 		}
 		else {

@@ -78,6 +78,14 @@ final class MetadataWatch<T> extends FeedWatch implements Watch {
 		}
 	}
 
+	/** The keys stay, so that those which the new data lacks are reported as deleted. */
+	@Override
+	protected void forgetPresent() {
+		if (this.present != null) {
+			this.present.replaceAll((key, revision) -> 0L);
+		}
+	}
+
 	private void readPresent(Map<String, Long> known) {
 		Found found = ReplyReader
 			.ofRead(this.what,
@@ -85,6 +93,7 @@ final class MetadataWatch<T> extends FeedWatch implements Watch {
 							ReadOptions.of()),
 					(read) -> read)
 			.await();
+		enter(found.dataSet());
 		List<MetadataChange<T>> changes = new ArrayList<>();
 		Set<String> deleted = new HashSet<>(known.keySet());
 		List<Entry> entries = found.entries()

@@ -2,7 +2,9 @@ package io.submarine.cluster.metadata;
 
 /**
  * An open watch. If its server fails, it continues at another one without omitting or
- * repeating a change. It ends when it is closed or the application stops. Thread-safe.
+ * repeating a change. It also continues if the data of the cluster is replaced: see
+ * {@link WatchListener#onGap}. It ends when it is closed or the application stops.
+ * Thread-safe.
  */
 public interface Watch extends AutoCloseable {
 

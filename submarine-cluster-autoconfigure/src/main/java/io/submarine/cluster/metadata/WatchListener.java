@@ -32,10 +32,11 @@ public interface WatchListener<E> {
 
 	/**
 	 * Changes were missed, because this watch was disconnected for longer than the
-	 * cluster keeps them. Called before the changes that follow the gap, and only for a
-	 * watch that began with {@link WatchOptions#fromNow()} or {@link WatchOptions#after}.
-	 * Any other watch reads the entries again and reports the differences. The default
-	 * implementation logs a warning.
+	 * cluster keeps them, or because the data of the cluster was replaced. Called before
+	 * the changes that follow the gap, and only for a watch that began with
+	 * {@link WatchOptions#fromNow()} or {@link WatchOptions#after}. Any other watch reads
+	 * the entries again and reports the differences; of replaced data, it reports every
+	 * entry. The default implementation logs a warning.
 	 * @param gap the revisions that were missed
 	 */
 	default void onGap(FeedGap gap) {

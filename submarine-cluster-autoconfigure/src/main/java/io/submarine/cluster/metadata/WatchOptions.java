@@ -35,7 +35,8 @@ public final class WatchOptions {
 
 	/**
 	 * Begins with the first change after a revision: that of an earlier watch, or of a
-	 * read.
+	 * read. A revision that the cluster has not reached is taken for one of replaced
+	 * data: the watch begins with a {@link io.submarine.cluster.FeedGap}.
 	 * @param revision the last known revision; 0 for all changes that the cluster still
 	 * keeps
 	 * @return the option

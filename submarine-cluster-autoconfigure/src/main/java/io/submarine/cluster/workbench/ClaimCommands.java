@@ -41,12 +41,12 @@ final class ClaimCommands {
 	}
 
 	static Command move(Claim old, Claim wanted, long lease) {
-		return command(Transaction.newBuilder().addCompare(exists(old)).addSuccess(put(wanted, lease)), old.groupId());
+		return command(ifExists(old).addSuccess(put(wanted, lease)), old.groupId());
 	}
 
 	static Command release(Claim claim) {
 		Operation delete = Operation.newBuilder().setDelete(Delete.newBuilder().setKey(key(claim.groupId()))).build();
-		return command(Transaction.newBuilder().addCompare(exists(claim)).addSuccess(delete), claim.groupId());
+		return command(ifExists(claim).addSuccess(delete), claim.groupId());
 	}
 
 	private static Command command(Transaction.Builder transaction, String groupId) {
@@ -77,18 +77,19 @@ final class ClaimCommands {
 		}
 	}
 
-	private static Operation put(Claim claim, long lease) {
+	private static ByteString value(Claim claim) {
 		ObjectNode json = JsonMapper.shared()
 			.createObjectNode()
 			.put(CLAIMED_BY, claim.claimedBy())
 			.put(MemberRecord.STARTED_FOR, claim.server())
 			.put(START_ID, claim.startId())
 			.put(CLAIM_TIME, claim.time().toString());
+		return ByteString.copyFrom(JsonMapper.shared().writeValueAsBytes(json));
+	}
+
+	private static Operation put(Claim claim, long lease) {
 		return Operation.newBuilder()
-			.setPut(Put.newBuilder()
-				.setKey(key(claim.groupId()))
-				.setValue(ByteString.copyFrom(JsonMapper.shared().writeValueAsBytes(json)))
-				.setLeaseId(lease))
+			.setPut(Put.newBuilder().setKey(key(claim.groupId())).setValue(value(claim)).setLeaseId(lease))
 			.build();
 	}
 
@@ -100,12 +101,12 @@ final class ClaimCommands {
 		return Compare.newBuilder().setKey(key).setRelation(Compare.Relation.EQUAL).setVersion(0).build();
 	}
 
-	private static Compare exists(Claim claim) {
-		return Compare.newBuilder()
-			.setKey(key(claim.groupId()))
-			.setRelation(Compare.Relation.EQUAL)
-			.setModRevision(claim.fencing())
-			.build();
+	/** After the data was replaced, another claim may have the same revision. */
+	private static Transaction.Builder ifExists(Claim claim) {
+		Compare equal = Compare.newBuilder().setKey(key(claim.groupId())).setRelation(Compare.Relation.EQUAL).build();
+		return Transaction.newBuilder()
+			.addCompare(equal.toBuilder().setModRevision(claim.fencing()))
+			.addCompare(equal.toBuilder().setValue(value(claim)));
 	}
 
 }

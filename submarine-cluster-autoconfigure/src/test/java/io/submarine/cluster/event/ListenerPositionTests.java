@@ -12,6 +12,7 @@ import io.submarine.cluster.FeedGap;
 import io.submarine.cluster.ReadFailedException;
 import io.submarine.cluster.event.ClusterEventListeners.ListenerObserver;
 import io.submarine.cluster.fuzz.Fuzz;
+import io.submarine.cluster.internal.feed.FeedCursor;
 import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.Put;
 import org.junit.jupiter.api.AfterEach;
@@ -40,11 +41,11 @@ class ListenerPositionTests {
 	void damagedFileIsNeverReadAsAnotherPosition() throws IOException {
 		this.listeners.save("a", 7);
 		Path file = this.listeners.directory.resolve("a.cursor");
-		assertThat(ListenerPosition.read(file)).isEqualTo(7);
+		assertThat(ListenerPosition.read(file)).isEqualTo(FeedCursor.from(7));
 		Fuzz.run(List.of(Files.readAllBytes(file)), (input) -> {
 			Files.write(file, input);
 			try {
-				assertThat(ListenerPosition.read(file)).isEqualTo(7);
+				assertThat(ListenerPosition.read(file)).isEqualTo(FeedCursor.from(7));
 			}
 			catch (IOException ex) {
 				// The damage was detected.

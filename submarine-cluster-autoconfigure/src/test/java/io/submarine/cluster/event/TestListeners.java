@@ -13,6 +13,7 @@ import io.submarine.cluster.Cluster;
 import io.submarine.cluster.ClusterMember;
 import io.submarine.cluster.internal.client.ClusterClient;
 import io.submarine.cluster.internal.client.StateMachineClient;
+import io.submarine.cluster.internal.feed.FeedCursor;
 import io.submarine.cluster.internal.state.DefaultLimits;
 import io.submarine.cluster.metadata.JsonMetadataSerializer;
 import io.submarine.cluster.workbench.NoteEvent;
@@ -132,7 +133,7 @@ final class TestListeners implements AutoCloseable {
 	}
 
 	void save(String id, long next) {
-		new ListenerPosition(id, this.directory, Runnable::run).restart(next);
+		new ListenerPosition(id, this.directory, Runnable::run).restart(FeedCursor.from(next));
 	}
 
 	/** Publishes notes with the ids 0, 1, ... as another process. */

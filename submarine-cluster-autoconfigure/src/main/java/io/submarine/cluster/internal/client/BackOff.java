@@ -49,11 +49,6 @@ public final class BackOff {
 		return Math.min(this.max, grown + this.random.nextLong(spread + 1));
 	}
 
-	/** For how many nanoseconds no attempt has succeeded. */
-	synchronized long failingFor(long now) {
-		return this.failing ? now - this.since : 0;
-	}
-
 	/** Notes a success. Costs one volatile read if no attempt had failed. */
 	public void succeeded() {
 		if (this.failing) {

@@ -142,9 +142,10 @@ public interface ClusterClient extends AutoCloseable {
 	 * Has a lease revoked when this client stops, while writes are still possible.
 	 * @param lease a lease that its holder renews
 	 * @param onStop called once before the lease is revoked; must not block
+	 * @param onLost called instead if the data of the cluster is replaced; must not block
 	 * @return false if this client does not run, and so will not revoke the lease
 	 */
-	boolean revokeAtStop(long lease, Runnable onStop);
+	boolean revokeAtStop(long lease, Runnable onStop, Runnable onLost);
 
 	/**
 	 * Undoes {@link #revokeAtStop}: the lease has ended, or its holder revokes it.

@@ -95,6 +95,10 @@ final class ClusterViews {
 		}
 	}
 
+	void forgetRevision() {
+		this.revision.set(0);
+	}
+
 	/** The present view; without a router, that of a client that does not run. */
 	ClusterView now(@Nullable Router router) {
 		ClusterView own = (this.local != null) ? this.local.view() : null;

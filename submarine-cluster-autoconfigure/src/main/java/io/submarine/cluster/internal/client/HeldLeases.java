@@ -10,14 +10,14 @@ import java.util.Map;
  */
 final class HeldLeases {
 
-	private final Map<Long, Runnable> held = new HashMap<>();
+	private final Map<Long, Holder> held = new HashMap<>();
 
 	private boolean over;
 
 	/** Returns false if the client has stopped. */
-	synchronized boolean add(long lease, Runnable onStop) {
+	synchronized boolean add(long lease, Runnable onStop, Runnable onLost) {
 		if (!this.over) {
-			this.held.put(lease, onStop);
+			this.held.put(lease, new Holder(onStop, onLost));
 		}
 		return !this.over;
 	}
@@ -28,14 +28,27 @@ final class HeldLeases {
 
 	/** Notifies all holders, and returns their leases. */
 	List<Long> end() {
-		Map<Long, Runnable> ending;
+		Map<Long, Holder> ending;
 		synchronized (this) {
 			this.over = true;
 			ending = new HashMap<>(this.held);
 			this.held.clear();
 		}
-		ending.values().forEach(Runnable::run);
+		ending.values().forEach((holder) -> holder.onStop().run());
 		return List.copyOf(ending.keySet());
+	}
+
+	/** Notifies all holders that their leases ended with the data of the cluster. */
+	void lose() {
+		List<Holder> losing;
+		synchronized (this) {
+			losing = List.copyOf(this.held.values());
+			this.held.clear();
+		}
+		losing.forEach((holder) -> holder.onLost().run());
+	}
+
+	private record Holder(Runnable onStop, Runnable onLost) {
 	}
 
 }

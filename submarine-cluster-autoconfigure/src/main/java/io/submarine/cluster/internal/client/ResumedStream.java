@@ -46,7 +46,7 @@ abstract class ResumedStream<T> implements StreamCall {
 	}
 
 	/** Opens a stream at a server, from the present position. */
-	abstract StreamCall open(ClusterService server, StreamReceiver<T> to);
+	abstract StreamCall open(ClusterService server, long dataSet, StreamReceiver<T> to);
 
 	/**
 	 * Advances the position over a part. Called under the lock.
@@ -133,7 +133,7 @@ abstract class ResumedStream<T> implements StreamCall {
 	}
 
 	/** Opens a stream at a server, if none is open. */
-	final void resume(ServerRoute server) {
+	final void resume(ServerRoute server, long dataSet) {
 		ServerStream opened = new ServerStream(server);
 		synchronized (this) {
 			if (this.over || this.current != null) {
@@ -141,7 +141,7 @@ abstract class ResumedStream<T> implements StreamCall {
 			}
 			this.current = opened;
 		}
-		StreamCall next = open(server.service(), opened);
+		StreamCall next = open(server.service(), dataSet, opened);
 		int missing;
 		synchronized (this) {
 			if (this.current == opened) {

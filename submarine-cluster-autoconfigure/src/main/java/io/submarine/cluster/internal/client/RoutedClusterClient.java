@@ -68,6 +68,8 @@ public final class RoutedClusterClient implements ClusterClient {
 
 	private final ClusterViews views;
 
+	private final DataSetChoice dataSets;
+
 	private volatile @Nullable RunningClient run;
 
 	private volatile boolean stopped;
@@ -102,6 +104,7 @@ public final class RoutedClusterClient implements ClusterClient {
 		this.watchers = new CallbackExecutor("cluster-watch-" + settings.cluster(), settings.callbackThreads());
 		this.ownTasks = new CallbackExecutor("cluster-task-" + settings.cluster(), 1);
 		this.views = new ClusterViews(settings, local, this.callbacks);
+		this.dataSets = new DataSetChoice(settings.cluster(), settings.servers().size());
 	}
 
 	@Override
@@ -166,7 +169,7 @@ public final class RoutedClusterClient implements ClusterClient {
 		this.stopped = false;
 		if (this.run == null) {
 			RunningClient created = new RunningClient(this.settings, this.connector, this.local, this.random,
-					this.views);
+					this.views, this.dataSets);
 			this.views.update(created.router);
 			created.start();
 			this.run = created;
@@ -281,9 +284,9 @@ public final class RoutedClusterClient implements ClusterClient {
 	}
 
 	@Override
-	public boolean revokeAtStop(long lease, Runnable onStop) {
+	public boolean revokeAtStop(long lease, Runnable onStop, Runnable onLost) {
 		RunningClient running = this.run;
-		return running != null && running.leases.add(lease, onStop);
+		return running != null && running.leases.add(lease, onStop, onLost);
 	}
 
 	@Override

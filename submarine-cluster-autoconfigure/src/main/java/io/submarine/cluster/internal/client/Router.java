@@ -34,7 +34,8 @@ import org.slf4j.LoggerFactory;
  * <p>
  * A server with the role of a client only tells where the others are. A server that
  * starts or stops is used only until another one answers. The server in this process is
- * used whenever it serves.
+ * used whenever it serves. Servers with other data than that of the {@link DataSetChoice}
+ * are not used at all.
  */
 final class Router {
 
@@ -53,11 +54,6 @@ final class Router {
 	/** How often the server in this process is asked while it does not serve. */
 	private static final long LOCAL_PAUSE = Duration.ofMillis(100).toNanos();
 
-	/**
-	 * After this time, a leader of a lower term is accepted: the cluster is a new one.
-	 */
-	private static final long TERM_KEPT = Duration.ofSeconds(10).toNanos();
-
 	/** How many times in a row the leader that an answer names is asked at once. */
 	private static final int MAX_HINTS = 3;
 
@@ -72,6 +68,8 @@ final class Router {
 	private final ClientThread thread;
 
 	private final ServerRoutes routes;
+
+	private final DataSetChoice dataSets;
 
 	private final Search search;
 
@@ -106,6 +104,9 @@ final class Router {
 
 	private boolean askLocalPlanned;
 
+	/** Whether all servers were asked for the first choice of a data set. */
+	private boolean surveyed;
+
 	private volatile @Nullable String passedOver;
 
 	private volatile long verifiedAt = System.nanoTime() - VERIFY_PAUSE;
@@ -113,10 +114,12 @@ final class Router {
 	/** When the server in use last sent its status with another answer. */
 	private long statusAt;
 
-	Router(ClientSettings settings, ClientThread thread, ServerRoutes routes, BackOff backOff, Listener listener) {
+	Router(ClientSettings settings, ClientThread thread, ServerRoutes routes, DataSetChoice dataSets, BackOff backOff,
+			Listener listener) {
 		this.cluster = settings.cluster();
 		this.thread = thread;
 		this.routes = routes;
+		this.dataSets = dataSets;
 		this.search = new Search(thread, backOff, this::searchRound);
 		this.listener = listener;
 		this.statusInterval = settings.statusInterval().toNanos();
@@ -155,7 +158,12 @@ final class Router {
 		return this.leader;
 	}
 
-	/** The highest term of a leader that was found. */
+	/** The data set that requests name; 0 for any. */
+	long dataSet() {
+		return this.dataSets.chosen();
+	}
+
+	/** The highest term of a leader that was found in this data set. */
 	long term() {
 		return this.term;
 	}
@@ -270,6 +278,7 @@ final class Router {
 	void statusReceived(ServerRoute route, StatusReply status) {
 		if (route == this.used) {
 			this.statusAt = System.nanoTime();
+			chooseDataSet(route, status);
 			answered(route, status, MAX_HINTS);
 		}
 	}
@@ -320,9 +329,6 @@ final class Router {
 			return;
 		}
 		this.search.planNext(isSearchNeeded());
-		if (this.search.lastsLongerThan(TERM_KEPT)) {
-			this.term = 0;
-		}
 		askUsedAndNext();
 	}
 
@@ -349,9 +355,38 @@ final class Router {
 		}
 	}
 
+	private void chooseDataSet(ServerRoute route, StatusReply reply) {
+		if (isClient(reply)) {
+			return;
+		}
+		long before = dataSet();
+		this.dataSets.answered(reply, serves(reply), route.isLocal(), (moment) -> leaderlessSince().test(moment),
+				System.nanoTime());
+		if (dataSet() == 0 && reply.getDataSet() != 0 && serves(reply) && !this.surveyed) {
+			this.surveyed = true;
+			this.routes.servers().forEach((server) -> ask(this.routes.to(server), MAX_HINTS));
+		}
+		if (dataSet() != before) {
+			this.leaderless.clear();
+			if (before != 0) {
+				forgetData(route);
+			}
+		}
+	}
+
+	/** Ends the calls to all other servers: their answers would be about the old data. */
+	private void forgetData(ServerRoute next) {
+		this.used = null;
+		this.leader = null;
+		this.term = 0;
+		this.routes.dropAllBut(next);
+		this.listener.dataReplaced();
+	}
+
 	private void answered(ServerRoute route, StatusReply reply, int hints) {
 		route.answered = true;
-		route.serves = serves(reply);
+		boolean allowed = this.dataSets.allows(reply.getDataSet());
+		route.serves = allowed && serves(reply);
 		List<ServerAddress> peers = reply.getPeersList().stream().map(ServerAddress::parse).toList();
 		if (route.serves && !reply.getLeader().isEmpty() && reply.getTerm() >= this.term) {
 			this.routes.learn(peers);
@@ -362,8 +397,12 @@ final class Router {
 		if (isClient(reply)) {
 			passOver(route, "has no vote");
 		}
-		else {
+		else if (allowed || (dataSet() == 0 && !serves(reply))) {
 			consider(route, reply, hints);
+		}
+		else {
+			passOver(route, (dataSet() != 0) ? "has other data than this process has used so far"
+					: "has answered, but the others are still being asked");
 		}
 		if (!route.serves && (this.leader == null || !isServed())) {
 			ask(this.leader, 0);
@@ -548,7 +587,9 @@ final class Router {
 			noteRejection(this.server, null);
 			if (reply.hasStatus()) {
 				this.server.identify(ServerAddress.parse(reply.getStatus().getSelf()));
-				ended(!reply.getStatus().getLeader().isEmpty() && !isClient(reply.getStatus()));
+				chooseDataSet(this.server, reply.getStatus());
+				ended(!reply.getStatus().getLeader().isEmpty() && !isClient(reply.getStatus())
+						&& Router.this.dataSets.allows(reply.getStatus().getDataSet()));
 				Router.this.answered(this.server, reply.getStatus(), this.hints);
 			}
 			else {
@@ -593,6 +634,9 @@ final class Router {
 
 		/** There is a server for reads and streams. */
 		void serverFound();
+
+		/** Another data set is used from now on. */
+		void dataReplaced();
 
 		/** A server has answered, or has not in time. */
 		void statusChanged();

@@ -73,15 +73,16 @@ final class RunningClient implements Router.Listener {
 	final RetryQueue retryQueue;
 
 	RunningClient(ClientSettings settings, Connector connector, @Nullable LocalServer local, RandomGenerator random,
-			ClusterViews views) {
+			ClusterViews views, DataSetChoice dataSets) {
 		Supplier<BackOff> backOff = () -> new BackOff(settings.maxBackOff(), random);
 		this.views = views;
 		this.thread = new ClientThread(settings.cluster());
 		this.commitThread = new CallbackExecutor("cluster-commit-" + settings.cluster(), 1);
-		this.routes = new ServerRoutes(connector, local, settings.servers(), random.nextInt(settings.servers().size()));
+		this.routes = new ServerRoutes(connector, local, settings.servers(), random.nextInt(settings.servers().size()),
+				dataSets::chosen);
 		this.maxPending = settings.maxPending();
 		this.queue = new WriteQueue(this.maxPending);
-		this.router = new Router(settings, this.thread, this.routes, backOff.get(), this);
+		this.router = new Router(settings, this.thread, this.routes, dataSets, backOff.get(), this);
 		this.keepAlives = new KeepAlives(this.thread, this.router, backOff.get());
 		this.writes = new WriteDispatcher(this.queue, this.thread, this.router, backOff.get(),
 				new SessionKeeper(settings, this.thread, this.router, this.keepAlives), views);
@@ -109,6 +110,13 @@ final class RunningClient implements Router.Listener {
 		this.keepAlives.send();
 		this.reads.retry();
 		this.streams.serverFound();
+	}
+
+	/** The session and the member learn it from their next call, and feeds from a gap. */
+	@Override
+	public void dataReplaced() {
+		this.views.forgetRevision();
+		this.leases.lose();
 	}
 
 	@Override

@@ -62,10 +62,6 @@ final class Search {
 		}, pause);
 	}
 
-	boolean lastsLongerThan(long nanos) {
-		return this.backOff.failingFor(System.nanoTime()) > nanos;
-	}
-
 	void end() {
 		this.active = false;
 		this.backOff.succeeded();

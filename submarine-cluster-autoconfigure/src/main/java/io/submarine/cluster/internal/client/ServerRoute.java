@@ -1,6 +1,7 @@
 package io.submarine.cluster.internal.client;
 
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.protocol.CallRequest;
@@ -25,6 +26,8 @@ final class ServerRoute {
 	private final @Nullable ClusterService local;
 
 	private final @Nullable Connector connector;
+
+	private final LongSupplier dataSet;
 
 	private volatile @Nullable Connection connection;
 
@@ -62,19 +65,21 @@ final class ServerRoute {
 
 	long lastUsed = System.nanoTime();
 
-	private ServerRoute(ServerAddress address, @Nullable ClusterService local, @Nullable Connector connector) {
+	private ServerRoute(ServerAddress address, @Nullable ClusterService local, @Nullable Connector connector,
+			LongSupplier dataSet) {
 		this.address = address;
 		this.identity = address;
 		this.local = local;
 		this.connector = connector;
+		this.dataSet = dataSet;
 	}
 
-	static ServerRoute within(LocalServer server) {
-		return new ServerRoute(server.address(), server, null);
+	static ServerRoute within(LocalServer server, LongSupplier dataSet) {
+		return new ServerRoute(server.address(), server, null, dataSet);
 	}
 
-	static ServerRoute over(Connector connector, ServerAddress address) {
-		return new ServerRoute(address, null, connector);
+	static ServerRoute over(Connector connector, ServerAddress address, LongSupplier dataSet) {
+		return new ServerRoute(address, null, connector, dataSet);
 	}
 
 	boolean isLocal() {
@@ -97,7 +102,8 @@ final class ServerRoute {
 		if (!this.called && !request.hasStatus()) {
 			this.called = true;
 		}
-		service().call(request.setId(this.lastId.incrementAndGet()).build(), receiver);
+		service().call(request.setId(this.lastId.incrementAndGet()).setDataSet(this.dataSet.getAsLong()).build(),
+				receiver);
 	}
 
 	/** The server, connected by now. After {@link #close}, its calls fail. */

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
 import io.submarine.cluster.ServerAddress;
@@ -26,6 +27,8 @@ final class ServerRoutes {
 
 	private final Connector connector;
 
+	private final LongSupplier dataSet;
+
 	private final @Nullable ServerRoute local;
 
 	private final List<ServerAddress> configured;
@@ -37,9 +40,11 @@ final class ServerRoutes {
 
 	private int position;
 
-	ServerRoutes(Connector connector, @Nullable LocalServer local, List<ServerAddress> configured, int position) {
+	ServerRoutes(Connector connector, @Nullable LocalServer local, List<ServerAddress> configured, int position,
+			LongSupplier dataSet) {
+		this.dataSet = dataSet;
 		this.connector = connector;
-		this.local = (local != null) ? ServerRoute.within(local) : null;
+		this.local = (local != null) ? ServerRoute.within(local, dataSet) : null;
 		this.configured = configured;
 		this.position = position;
 	}
@@ -52,7 +57,7 @@ final class ServerRoutes {
 	ServerRoute to(ServerAddress server) {
 		ServerRoute found = find(server);
 		if (found == null) {
-			found = ServerRoute.over(this.connector, server);
+			found = ServerRoute.over(this.connector, server, this.dataSet);
 			this.open.add(found);
 		}
 		found.lastUsed = System.nanoTime();
@@ -127,6 +132,17 @@ final class ServerRoutes {
 		if (this.open.remove(route)) {
 			route.close();
 		}
+	}
+
+	/**
+	 * The server in this process cannot be dropped: it is bypassed until it answers
+	 * again.
+	 */
+	void dropAllBut(ServerRoute kept) {
+		all().filter((route) -> route != kept).forEach((route) -> {
+			route.serves = false;
+			drop(route);
+		});
 	}
 
 	void closeAll() {

@@ -81,7 +81,7 @@ final class Streams {
 			return;
 		}
 		if (stream.leaveFor(server)) {
-			stream.resume(server);
+			stream.resume(server, this.router.dataSet());
 		}
 		else {
 			this.thread.schedule(() -> resume(stream), FIRST_PAUSE);
@@ -136,19 +136,21 @@ final class Streams {
 		}
 
 		@Override
-		StreamCall open(ClusterService server, StreamReceiver<FeedChunk> to) {
+		StreamCall open(ClusterService server, long dataSet, StreamReceiver<FeedChunk> to) {
 			FeedRequest from;
 			synchronized (this) {
 				from = this.request;
 			}
-			return server.feed(from, to);
+			return server.feed(from.toBuilder().setDataSet(dataSet).build(), to);
 		}
 
 		/** A server that is behind may repeat items: they are left out. */
 		@Override
 		FeedChunk advance(FeedChunk chunk) {
-			long next = this.request.getFromRevision();
-			this.request = this.request.toBuilder().setFromRevision(Math.max(next, chunk.getReadTo() + 1)).build();
+			long next = chunk.getGap().getReplaced() ? 1 : this.request.getFromRevision();
+			FeedRequest.Builder position = this.request.toBuilder()
+				.setFromRevision(Math.max(next, chunk.getReadTo() + 1));
+			this.request = ((chunk.getDataSet() != 0) ? position.setFromDataSet(chunk.getDataSet()) : position).build();
 			if (chunk.getItemsCount() == 0 || chunk.getItems(0).getRevision() >= next) {
 				return chunk;
 			}
@@ -186,8 +188,8 @@ final class Streams {
 		}
 
 		@Override
-		StreamCall open(ClusterService server, StreamReceiver<ScanPage> to) {
-			return server.scan(this.request, to);
+		StreamCall open(ClusterService server, long dataSet, StreamReceiver<ScanPage> to) {
+			return server.scan(this.request.toBuilder().setDataSet(dataSet).build(), to);
 		}
 
 		@Override

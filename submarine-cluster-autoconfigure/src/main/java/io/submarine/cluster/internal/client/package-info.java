@@ -24,6 +24,13 @@
  * {@code SessionKeeper} the session. {@link io.submarine.cluster.internal.protocol}
  * explains the whole protocol.
  *
+ * <h2>What if the data of the cluster is replaced?</h2>
+ *
+ * Each request names the data set that {@code DataSetChoice} has chosen, and servers with
+ * other data refuse it. When the choice changes, the client forgets terms and revisions.
+ * The new data knows none of its leases, nor its session. So a write that was sent and
+ * not answered ends as unknown, and all others are sent in a new session.
+ *
  * <h2>The other parts</h2>
  * <ul>
  * <li>{@code RoutedClusterClient} starts and stops. {@code RunningClient} holds the parts

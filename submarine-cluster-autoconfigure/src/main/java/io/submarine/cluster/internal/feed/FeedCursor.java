@@ -4,9 +4,10 @@ package io.submarine.cluster.internal.feed;
  * A position in the feed. It is valid on every server of the cluster, and after a restart
  * of the reader.
  *
+ * @param dataSet the data set that the revision belongs to; 0 if it is not known
  * @param nextRevision the first revision not yet read
  */
-public record FeedCursor(long nextRevision) {
+public record FeedCursor(long dataSet, long nextRevision) {
 
 	/**
 	 * Checks the revision.
@@ -25,7 +26,7 @@ public record FeedCursor(long nextRevision) {
 	 * @throws IllegalArgumentException if the revision is not positive
 	 */
 	public static FeedCursor from(long revision) {
-		return new FeedCursor(revision);
+		return new FeedCursor(0, revision);
 	}
 
 	/**
@@ -35,7 +36,16 @@ public record FeedCursor(long nextRevision) {
 	 * @throws IllegalArgumentException if the revision is negative
 	 */
 	public static FeedCursor after(long revision) {
-		return new FeedCursor(revision + 1);
+		return new FeedCursor(0, revision + 1);
+	}
+
+	/**
+	 * Returns the position with the same revision in a data set.
+	 * @param other the data set
+	 * @return the cursor
+	 */
+	public FeedCursor in(long other) {
+		return new FeedCursor(other, this.nextRevision);
 	}
 
 }

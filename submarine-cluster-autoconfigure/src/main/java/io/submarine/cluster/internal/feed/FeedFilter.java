@@ -60,7 +60,7 @@ public final class FeedFilter {
 	}
 
 	FeedRequest request(FeedCursor cursor) {
-		return this.wanted.toBuilder().setFromRevision(cursor.nextRevision()).build();
+		return this.wanted.toBuilder().setFromDataSet(cursor.dataSet()).setFromRevision(cursor.nextRevision()).build();
 	}
 
 }

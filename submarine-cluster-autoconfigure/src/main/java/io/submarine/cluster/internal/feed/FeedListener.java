@@ -24,6 +24,16 @@ public interface FeedListener {
 	void onGap(FeedGap gap);
 
 	/**
+	 * Reports that the data of the cluster was replaced. Revisions that were read before
+	 * cannot be compared with those that follow.
+	 * @param gap all revisions of the new data so far
+	 * @param cursor the position after them
+	 */
+	default void onReplaced(FeedGap gap, FeedCursor cursor) {
+		onGap(gap);
+	}
+
+	/**
 	 * Reports that a method of this listener threw. Reading continues with the next
 	 * items: those that the method received are not repeated.
 	 * @param error the error

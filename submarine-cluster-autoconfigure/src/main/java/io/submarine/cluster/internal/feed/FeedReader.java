@@ -41,7 +41,8 @@ public final class FeedReader {
 	public CompletableFuture<FeedCursor> end(Duration timeout) {
 		String what = "find the end of the feed";
 		return ReplyReader
-			.ofRead(what, this.calls.query(what, END, timeout), (reply) -> FeedCursor.after(reply.getRevision()))
+			.ofRead(what, this.calls.query(what, END, timeout),
+					(reply) -> FeedCursor.after(reply.getRevision()).in(reply.getDataSet()))
 			.toFuture(this.calls.callbacks());
 	}
 

@@ -123,21 +123,30 @@ public final class FeedSubscription implements AutoCloseable {
 	}
 
 	private void handle(FeedChunk chunk) {
+		long dataSet = (chunk.getDataSet() != 0) ? chunk.getDataSet() : this.cursor.dataSet();
 		if (isOpen() && chunk.hasGap()) {
 			FeedGap gap = new FeedGap(chunk.getGap().getFromRevision(), chunk.getGap().getToRevision());
-			call(() -> this.listener.onGap(gap));
-			this.cursor = FeedCursor.after(gap.toRevision());
+			FeedCursor after = FeedCursor.after(gap.toRevision()).in(dataSet);
+			if (chunk.getGap().getReplaced()) {
+				// The listener must not find a position of the old data any more.
+				this.cursor = after;
+				call(() -> this.listener.onReplaced(gap, after));
+			}
+			else {
+				call(() -> this.listener.onGap(gap));
+				this.cursor = after;
+			}
 		}
 		for (List<FeedItem> items : FeedDecoder.commands(chunk.getItemsList())) {
 			if (!isOpen()) {
 				return;
 			}
 			call(() -> this.listener.onItems(items));
-			this.cursor = FeedCursor.after(items.get(items.size() - 1).revision());
+			this.cursor = FeedCursor.after(items.get(items.size() - 1).revision()).in(dataSet);
 		}
 		StreamCall opened = this.call;
 		if (isOpen() && opened != null) {
-			this.cursor = FeedCursor.after(chunk.getReadTo());
+			this.cursor = FeedCursor.after(chunk.getReadTo()).in(dataSet);
 			opened.request(1);
 		}
 	}

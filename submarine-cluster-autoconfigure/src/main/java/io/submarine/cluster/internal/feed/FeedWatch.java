@@ -5,6 +5,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 
+import io.submarine.cluster.FeedGap;
 import io.submarine.cluster.ReadFailedException;
 import io.submarine.cluster.internal.client.ClusterClient;
 import io.submarine.cluster.internal.client.EngineTimer;
@@ -36,9 +37,12 @@ public abstract class FeedWatch implements FeedListener {
 
 	/**
 	 * The last revision that was handled; negative until a watch for new changes has
-	 * begun. It never decreases.
+	 * begun. It decreases only when the data is replaced.
 	 */
 	private volatile long revision;
+
+	/** The data set of that revision; 0 if it is not known. */
+	private volatile long dataSet;
 
 	private volatile boolean closed;
 
@@ -126,12 +130,10 @@ public abstract class FeedWatch implements FeedListener {
 		if (this.revision < 0) {
 			// Found before the watch opens: if the server that opens it chose this,
 			// changes made meanwhile would be missed.
-			advance(ReplyReader
-				.ofRead(this.what, new FeedReader(this.client).end(this.timeout), (cursor) -> cursor.nextRevision() - 1)
-				.await());
+			moveTo(ReplyReader.ofRead(this.what, new FeedReader(this.client).end(this.timeout), (end) -> end).await());
 		}
-		FeedSubscription opened = new FeedReader(this.client).subscribe(this.filter, FeedCursor.after(this.revision),
-				this, this.executor);
+		FeedSubscription opened = new FeedReader(this.client).subscribe(this.filter,
+				FeedCursor.after(this.revision).in(this.dataSet), this, this.executor);
 		this.feed = opened;
 		if (this.closed) {
 			opened.close();
@@ -145,6 +147,30 @@ public abstract class FeedWatch implements FeedListener {
 	protected void readPresent() {
 	}
 
+	/** Forgets the revisions of the present state, because its data was replaced. */
+	protected void forgetPresent() {
+	}
+
+	/** Records the data set of the revisions that follow, if it is known. */
+	protected final synchronized void enter(long next) {
+		if (isOther(next)) {
+			this.revision = 0;
+			forgetPresent();
+		}
+		if (next != 0) {
+			this.dataSet = next;
+		}
+	}
+
+	private boolean isOther(long other) {
+		return other != 0 && this.dataSet != 0 && other != this.dataSet;
+	}
+
+	private void moveTo(FeedCursor cursor) {
+		enter(cursor.dataSet());
+		advance(cursor.nextRevision() - 1);
+	}
+
 	/** Records that all changes up to a revision were handled. */
 	protected final synchronized void advance(long handled) {
 		this.revision = Math.max(this.revision, handled);
@@ -155,8 +181,18 @@ public abstract class FeedWatch implements FeedListener {
 	}
 
 	@Override
+	public final void onReplaced(FeedGap gap, FeedCursor cursor) {
+		synchronized (this) {
+			this.dataSet = cursor.dataSet();
+			this.revision = gap.toRevision();
+			forgetPresent();
+		}
+		onGap(gap);
+	}
+
+	@Override
 	public void onEnd(FeedCursor cursor) {
-		advance(cursor.nextRevision() - 1);
+		moveTo(cursor);
 		if (!this.closed && !this.client.atStart(this.what, this::openLater)) {
 			var unused = openLater();
 		}
@@ -168,8 +204,8 @@ public abstract class FeedWatch implements FeedListener {
 	 */
 	public final long revision() {
 		FeedSubscription subscription = this.feed;
-		return Math.max((subscription != null && !this.closed) ? subscription.cursor().nextRevision() - 1 : 0,
-				this.revision);
+		FeedCursor read = (subscription != null && !this.closed) ? subscription.cursor() : null;
+		return Math.max((read != null && !isOther(read.dataSet())) ? read.nextRevision() - 1 : 0, this.revision);
 	}
 
 	/** Ends this watch. The listener does not get further changes. */

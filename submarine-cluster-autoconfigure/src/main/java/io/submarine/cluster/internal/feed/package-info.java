@@ -16,6 +16,8 @@
  * revisions ({@code FeedListener.onGap}), then all changes that are retained. It never
  * misses changes silently. {@code MetadataWatch} and {@code EventWatch} decide what users
  * see of a gap.</li>
+ * <li><b>After the data was replaced</b>: {@code FeedListener.onReplaced}, then the
+ * changes that follow. The server finds that out by the data set in the cursor.</li>
  * <li><b>After a stop of the client</b>: {@code FeedListener.onEnd}, with the position to
  * continue from. {@link io.submarine.cluster.internal.feed.FeedWatch} does that for the
  * watches of users.</li>

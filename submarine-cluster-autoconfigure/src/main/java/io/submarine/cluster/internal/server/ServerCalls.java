@@ -12,6 +12,7 @@ import io.submarine.cluster.internal.protocol.CallReply;
 import io.submarine.cluster.internal.protocol.CallRequest;
 import io.submarine.cluster.internal.protocol.ClusterService;
 import io.submarine.cluster.internal.protocol.Command;
+import io.submarine.cluster.internal.protocol.Configure;
 import io.submarine.cluster.internal.protocol.Entry;
 import io.submarine.cluster.internal.protocol.FeedChunk;
 import io.submarine.cluster.internal.protocol.FeedRequest;
@@ -42,6 +43,9 @@ class ServerCalls implements ClusterService {
 
 	private static final Refusal NOT_RUNNING = RequestRefusals.unavailable("this server is not running");
 
+	private static final Refusal OTHER_DATA = RequestRefusals
+		.unavailable("this server does not have the data set that the client has used so far");
+
 	/** Only the leader itself proposes these. */
 	private static final Set<Command.OperationCase> LEADERS_OWN = EnumSet.of(Command.OperationCase.LEASE_EXPIRE,
 			Command.OperationCase.EXPIRE, Command.OperationCase.MEMBER_REPORT, Command.OperationCase.CONFIGURE,
@@ -60,6 +64,10 @@ class ServerCalls implements ClusterService {
 			refuse(request, NOT_RUNNING, receiver);
 			return;
 		}
+		if (!request.hasStatus() && hasOtherData(server, request.getDataSet())) {
+			refuse(request, OTHER_DATA, receiver);
+			return;
+		}
 		switch (request.getRequestCase()) {
 			case COMMAND -> submit(server, request, receiver);
 			case QUERY -> query(server, request, receiver);
@@ -68,6 +76,10 @@ class ServerCalls implements ClusterService {
 			case REQUEST_NOT_SET ->
 				refuse(request, RequestRefusals.invalid("this server does not know this kind of request"), receiver);
 		}
+	}
+
+	private static boolean hasOtherData(ServerRuntime server, long dataSet) {
+		return dataSet != 0 && dataSet != server.membership.dataSet();
 	}
 
 	private void submit(ServerRuntime server, CallRequest request, ReplyReceiver receiver) {
@@ -81,6 +93,14 @@ class ServerCalls implements ClusterService {
 					RequestRefusals.invalid("the change has %s bytes, the limit of a message between servers is %s"
 						.formatted(command.getSerializedSize(), server.maxCommandBytes)),
 					receiver);
+			return;
+		}
+		if ((command.hasSessionOpen() || command.hasLeaseGrant()) && server.replica.state().dataSet() == 0) {
+			// Until the data set is applied, a lease would get an id that earlier data
+			// had.
+			Configure.Builder first = Configure.newBuilder().setDataSet(server.membership.dataSet());
+			server.commits.submit(Command.newBuilder().setConfigure(first).build(),
+					(reply) -> submit(server, request, receiver), (refusal) -> refuse(request, refusal, receiver));
 			return;
 		}
 		long begin = server.instrumentation.begin();
@@ -132,6 +152,8 @@ class ServerCalls implements ClusterService {
 			.setSelf(view.self())
 			.setRole(view.role().name())
 			.setStatus(view.status().name())
+			.setDataSet(server.membership.dataSet())
+			.addAllReplaces(server.membership.replaces())
 			.setTerm(view.term())
 			.setRevision(view.revision())
 			.setAppliedIndex(view.appliedIndex())
@@ -146,16 +168,21 @@ class ServerCalls implements ClusterService {
 	@Override
 	public StreamCall scan(ScanRequest request, StreamReceiver<ScanPage> receiver) {
 		ServerRuntime server = this.running.get();
-		return (server != null) ? server.reader.scan(request, receiver, deadline(0),
-				() -> server.status.now().readRefusal(request.getConsistency())) : notRunning(receiver);
+		if (server == null || hasOtherData(server, request.getDataSet())) {
+			return refuse((server != null) ? OTHER_DATA : NOT_RUNNING, receiver);
+		}
+		return server.reader.scan(request, receiver, deadline(0),
+				() -> server.status.now().readRefusal(request.getConsistency()));
 	}
 
 	@Override
 	public StreamCall feed(FeedRequest request, StreamReceiver<FeedChunk> receiver) {
 		ServerRuntime server = this.running.get();
-		return (server != null)
-				? server.reader.feed(request, receiver, deadline(0), () -> feedRefusal(server.status.now(), request))
-				: notRunning(receiver);
+		if (server == null || hasOtherData(server, request.getDataSet())) {
+			return refuse((server != null) ? OTHER_DATA : NOT_RUNNING, receiver);
+		}
+		return server.reader.feed(request, server.membership::dataSet, receiver, deadline(0),
+				() -> feedRefusal(server.status.now(), request));
 	}
 
 	/** Without a leader no changes arrive here. Another server may have one. */
@@ -164,8 +191,8 @@ class ServerCalls implements ClusterService {
 				: now.localReadRefusal();
 	}
 
-	private static StreamCall notRunning(StreamReceiver<?> receiver) {
-		receiver.onFailure(new LinkException(NOT_RUNNING.getMessage(), false, null));
+	private static StreamCall refuse(Refusal refusal, StreamReceiver<?> receiver) {
+		receiver.onFailure(new LinkException(refusal.getMessage(), false, null));
 		return StreamCall.ENDED;
 	}
 

@@ -5,6 +5,7 @@ import java.util.List;
 import io.submarine.cluster.internal.protocol.Entry;
 import io.submarine.cluster.internal.protocol.FeedChunk;
 import io.submarine.cluster.internal.protocol.FeedRequest;
+import io.submarine.cluster.internal.protocol.Gap;
 import io.submarine.cluster.internal.protocol.Limits;
 import io.submarine.cluster.internal.protocol.ListResult;
 import io.submarine.cluster.internal.protocol.MemberStatus;
@@ -363,6 +364,17 @@ public final class ClusterState {
 	 */
 	public long feedFirstRevision() {
 		return this.feed.trimmedTo() + 1;
+	}
+
+	/**
+	 * Answers a reader of the feed whose position belongs to other data.
+	 * @return a gap with all revisions up to this state
+	 */
+	public FeedChunk feedReplaced() {
+		return FeedChunk.newBuilder()
+			.setReadTo(this.revision)
+			.setGap(Gap.newBuilder().setFromRevision(1).setToRevision(this.revision).setReplaced(true))
+			.build();
 	}
 
 }

@@ -14,6 +14,12 @@ final class ConfigureOperation {
 	/** The highest limit for values that may be configured. */
 	static final long MAX_VALUE_BYTES = 1L << 20;
 
+	/**
+	 * Whatever the clock says, lease ids stay below 2^53, the limit of exact numbers in
+	 * JSON.
+	 */
+	private static final long MAX_MILLIS = (1L << 52) / 1000;
+
 	private ConfigureOperation() {
 	}
 
@@ -38,8 +44,10 @@ final class ConfigureOperation {
 			.build();
 		// It never goes back: the state may already depend on the level.
 		draft.formatLevel = Math.max(draft.formatLevel, configure.getFormatLevel());
-		if (draft.dataSet == 0) {
+		if (draft.dataSet == 0 && configure.getDataSet() != 0) {
 			draft.dataSet = configure.getDataSet();
+			// Processes may still hold leases and sessions of earlier data.
+			draft.nextLeaseId = Math.max(draft.nextLeaseId, Math.min(draft.timeMillis, MAX_MILLIS) * 1000);
 		}
 	}
 

@@ -25,7 +25,7 @@ final class Queries {
 	}
 
 	static QueryReply answer(ClusterState state, Query query) {
-		QueryReply.Builder reply = QueryReply.newBuilder().setRevision(state.revision());
+		QueryReply.Builder reply = QueryReply.newBuilder().setRevision(state.revision()).setDataSet(state.dataSet());
 		try {
 			switch (query.getQueryCase()) {
 				case GET -> {

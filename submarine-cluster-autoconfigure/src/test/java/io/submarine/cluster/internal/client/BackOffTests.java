@@ -46,9 +46,7 @@ class BackOffTests {
 	@Test
 	void successEndsTheOutage() {
 		this.backOff.pause(0);
-		assertThat(this.backOff.failingFor(500 * MILLI)).isEqualTo(500 * MILLI);
 		this.backOff.succeeded();
-		assertThat(this.backOff.failingFor(600 * MILLI)).isZero();
 		assertThat(this.backOff.pause(3_600_000 * MILLI)).isBetween(5 * MILLI, 20 * MILLI);
 	}
 

@@ -67,8 +67,9 @@ final class StateFeed implements StreamCall {
 	void advance() {
 		ClusterState present = this.state.get();
 		while (!this.over && this.demand > 0 && (!this.begun || this.next <= present.revision())) {
-			FeedChunk chunk = (this.next > present.revision()) ? FeedChunk.newBuilder().setReadTo(this.next - 1).build()
-					: present.feed(this.request, this.next, ITEMS, Long.MAX_VALUE);
+			FeedChunk chunk = (this.next > present.revision() + 1) ? present.feedReplaced()
+					: (this.next > present.revision()) ? FeedChunk.newBuilder().setReadTo(this.next - 1).build()
+							: present.feed(this.request, this.next, ITEMS, Long.MAX_VALUE);
 			this.begun = true;
 			this.next = chunk.getReadTo() + 1;
 			this.demand--;

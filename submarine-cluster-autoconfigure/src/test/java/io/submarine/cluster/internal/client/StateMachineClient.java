@@ -274,8 +274,8 @@ public final class StateMachineClient implements ClusterClient {
 	}
 
 	@Override
-	public boolean revokeAtStop(long lease, Runnable stopped) {
-		return this.leases.add(lease, stopped);
+	public boolean revokeAtStop(long lease, Runnable stopped, Runnable lost) {
+		return this.leases.add(lease, stopped, lost);
 	}
 
 	@Override

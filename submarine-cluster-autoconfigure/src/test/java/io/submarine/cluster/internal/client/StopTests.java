@@ -109,14 +109,15 @@ class StopTests {
 			.map((reply) -> reply.getLease().getId())
 			.toList();
 		List<Long> stopped = new CopyOnWriteArrayList<>();
-		leases.forEach((lease) -> assertThat(this.client.revokeAtStop(lease, () -> stopped.add(lease))).isTrue());
+		leases.forEach((lease) -> assertThat(this.client.revokeAtStop(lease, () -> stopped.add(lease), stopped::clear))
+			.isTrue());
 		this.client.forgetLease(leases.get(0));
 		this.client.stop();
 		assertThat(stopped).containsExactlyInAnyOrderElementsOf(leases.subList(1, 3));
 		assertThat(this.servers.state().leaseIds()).containsExactly(leases.get(0));
 		assertThat(this.servers.applied()).last().matches(Command::hasSessionClose);
 		assertThat(this.client.revokeAtStop(leases.get(0), () -> {
-		})).isFalse();
+		}, stopped::clear)).isFalse();
 	}
 
 	@Test

@@ -23,7 +23,8 @@ class WriteQueueTests {
 
 	private final WriteQueue queue = new WriteQueue(10);
 
-	private final ServerRoute leader = ServerRoute.over(mock(Connector.class), ServerAddress.parse("10.0.0.1:6060"));
+	private final ServerRoute leader = ServerRoute.over(mock(Connector.class), ServerAddress.parse("10.0.0.1:6060"),
+			() -> 0);
 
 	private final List<PendingWrite> lost = new ArrayList<>();
 

@@ -17,7 +17,7 @@ class FeedCursorTests {
 	void revisionsBelowOneAreRejected() {
 		assertThatIllegalArgumentException().isThrownBy(() -> FeedCursor.from(0)).withMessageContaining("0");
 		assertThatIllegalArgumentException().isThrownBy(() -> FeedCursor.after(-1));
-		assertThatIllegalArgumentException().isThrownBy(() -> new FeedCursor(-1)).withMessageContaining("-1");
+		assertThatIllegalArgumentException().isThrownBy(() -> new FeedCursor(0, -1)).withMessageContaining("-1");
 	}
 
 }

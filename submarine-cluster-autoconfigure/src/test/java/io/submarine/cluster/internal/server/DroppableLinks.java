@@ -16,7 +16,7 @@ import io.grpc.Status;
 import io.submarine.cluster.ServerAddress;
 
 /** Links between servers that lose all messages, both ways, while they are cut. */
-final class DroppableLinks {
+public final class DroppableLinks {
 
 	private final Set<ServerAddress> cut = ConcurrentHashMap.newKeySet();
 
@@ -24,11 +24,11 @@ final class DroppableLinks {
 	private final Map<ClientCall<?, ?>, String> raft = new ConcurrentHashMap<>();
 
 	/** Cuts all links of a server. */
-	void isolate(ServerAddress server) {
+	public void isolate(ServerAddress server) {
 		this.cut.add(server);
 	}
 
-	void heal() {
+	public void heal() {
 		this.cut.clear();
 	}
 
@@ -39,7 +39,7 @@ final class DroppableLinks {
 		return Map.copyOf(this.raft);
 	}
 
-	ClientInterceptor of(ServerAddress from) {
+	public ClientInterceptor of(ServerAddress from) {
 		return new ClientInterceptor() {
 
 			@Override

@@ -1,10 +1,12 @@
 package io.submarine.cluster.internal.server.read;
 
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongSupplier;
 
 import io.submarine.cluster.internal.protocol.FeedChunk;
 import io.submarine.cluster.internal.protocol.FeedRequest;
@@ -12,6 +14,7 @@ import io.submarine.cluster.internal.protocol.Refusal;
 import io.submarine.cluster.internal.protocol.StreamReceiver;
 import io.submarine.cluster.internal.state.ClusterState;
 import io.submarine.cluster.internal.stats.ServerStats;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The readers of the feed at this server. Readers that have read everything are parked.
@@ -44,8 +47,8 @@ final class FeedStreams {
 	}
 
 	/** Opens a stream that sends nothing until {@link FeedStream#begin}. */
-	FeedStream open(FeedRequest request, StreamReceiver<FeedChunk> receiver) {
-		FeedStream stream = new FeedStream(request, receiver);
+	FeedStream open(FeedRequest request, LongSupplier dataSet, StreamReceiver<FeedChunk> receiver) {
+		FeedStream stream = new FeedStream(request, dataSet, receiver);
 		this.open.add(stream);
 		return stream;
 	}
@@ -82,7 +85,12 @@ final class FeedStreams {
 
 		private final FeedRequest request;
 
+		private final LongSupplier dataSet;
+
 		private volatile boolean begun;
+
+		/** The first part, for a reader that comes from other data. */
+		private volatile @Nullable FeedChunk replaced;
 
 		/** The next revision to read. */
 		private volatile long position;
@@ -92,16 +100,28 @@ final class FeedStreams {
 		 */
 		private volatile long sentTo = -1;
 
-		private FeedStream(FeedRequest request, StreamReceiver<FeedChunk> receiver) {
+		private FeedStream(FeedRequest request, LongSupplier dataSet, StreamReceiver<FeedChunk> receiver) {
 			super(receiver, FeedStreams.this.executor);
 			this.request = request;
+			this.dataSet = dataSet;
 			this.position = request.getFromRevision();
+		}
+
+		/** Whether the requested position is of another data set, or beyond a state. */
+		boolean isUnknownTo(ClusterState state) {
+			long from = this.request.getFromDataSet();
+			return (from != 0 && from != this.dataSet.getAsLong())
+					|| this.request.getFromRevision() > state.revision() + 1;
 		}
 
 		/** This server has applied enough to know which revision is "now". */
 		void begin() {
+			ClusterState state = FeedStreams.this.replica.state();
 			if (this.position == 0) {
-				this.position = FeedStreams.this.replica.state().revision() + 1;
+				this.position = state.revision() + 1;
+			}
+			else if (isUnknownTo(state)) {
+				this.replaced = state.feedReplaced();
 			}
 			this.begun = true;
 			signal();
@@ -129,9 +149,11 @@ final class FeedStreams {
 				// A state that was published just before has not woken this reader.
 				return replica.state().revision() >= this.position;
 			}
-			FeedChunk chunk = (state.revision() < this.position)
-					? FeedChunk.newBuilder().setReadTo(this.position - 1).build()
-					: state.feed(this.request, this.position, CHUNK_ITEMS, CHUNK_BYTES);
+			FeedChunk chunk = (this.sentTo >= 0) ? read(state)
+					: Objects.requireNonNullElseGet(this.replaced, () -> read(state))
+						.toBuilder()
+						.setDataSet(this.dataSet.getAsLong())
+						.build();
 			this.position = chunk.getReadTo() + 1;
 			if (chunk.getItemsCount() > 0 || chunk.hasGap() || this.sentTo < 0
 					|| chunk.getReadTo() - this.sentTo >= MAX_SILENT_REVISIONS) {
@@ -139,6 +161,11 @@ final class FeedStreams {
 				send(chunk);
 			}
 			return true;
+		}
+
+		private FeedChunk read(ClusterState state) {
+			return (state.revision() < this.position) ? FeedChunk.newBuilder().setReadTo(this.position - 1).build()
+					: state.feed(this.request, this.position, CHUNK_ITEMS, CHUNK_BYTES);
 		}
 
 	}

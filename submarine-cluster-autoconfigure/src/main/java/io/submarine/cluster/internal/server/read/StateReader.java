@@ -2,6 +2,7 @@ package io.submarine.cluster.internal.server.read;
 
 import java.time.Duration;
 import java.util.concurrent.Executor;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 import io.submarine.cluster.internal.protocol.FeedChunk;
@@ -102,15 +103,17 @@ public final class StateReader {
 
 	/**
 	 * Reads the feed from a revision, or from now.
+	 * @param dataSet the data set of this server
 	 * @param deadlineNanos until when the state must be new enough
 	 * @param refusal as for {@link #scan}
 	 */
-	public StreamCall feed(FeedRequest request, StreamReceiver<FeedChunk> receiver, long deadlineNanos,
-			Supplier<@Nullable Refusal> refusal) {
-		FeedStreams.FeedStream stream = this.feeds.open(request, receiver);
+	public StreamCall feed(FeedRequest request, LongSupplier dataSet, StreamReceiver<FeedChunk> receiver,
+			long deadlineNanos, Supplier<@Nullable Refusal> refusal) {
+		FeedStreams.FeedStream stream = this.feeds.open(request, dataSet, receiver);
 		// "From now" begins after everything that was acknowledged before, on any server.
-		Query.Consistency consistency = (request.getFromRevision() == 0) ? Query.Consistency.LINEARIZABLE
-				: Query.Consistency.LOCAL;
+		// A position that is not known here may just be ahead of this server.
+		Query.Consistency consistency = (request.getFromRevision() == 0 || stream.isUnknownTo(this.replica.state()))
+				? Query.Consistency.LINEARIZABLE : Query.Consistency.LOCAL;
 		await(consistency, 0, refusal.get(), new PendingRead(deadlineNanos, stream::begin, stream::refuse));
 		return stream;
 	}

@@ -1,0 +1,40 @@
+package io.submarine.cluster.autoconfigure;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+import io.submarine.cluster.ClusterRole;
+import io.submarine.cluster.ClusterStatus;
+import io.submarine.cluster.ClusterView;
+import org.junit.jupiter.api.Test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+class ServerProcessViewsTests {
+
+	private ClusterView present = view(ClusterRole.FOLLOWER, ClusterStatus.AVAILABLE);
+
+	private static ClusterView view(ClusterRole role, ClusterStatus status) {
+		return new ClusterView("flock", "a:1", role, status, null, 1, 0, 0, List.of(), Duration.ZERO, null);
+	}
+
+	@Test
+	void changesAreThoseOfTheClientWhileTheServerHasNoVote() {
+		List<String> changes = new ArrayList<>();
+		ViewChangePublisher.ServerProcess views = new ViewChangePublisher.ServerProcess(() -> this.present,
+				(before, now) -> changes.add(before.status() + " > " + now.status()));
+		ClusterView voting = this.present;
+		ClusterView removed = view(ClusterRole.CLIENT, ClusterStatus.UNAVAILABLE);
+		views.clientChanged();
+		this.present = view(ClusterRole.CLIENT, ClusterStatus.AVAILABLE);
+		views.serverChanged(voting, removed);
+		this.present = view(ClusterRole.CLIENT, ClusterStatus.READ_ONLY);
+		views.clientChanged();
+		this.present = voting;
+		views.clientChanged();
+		views.serverChanged(removed, voting);
+		assertThat(changes).containsExactly("AVAILABLE > AVAILABLE", "AVAILABLE > READ_ONLY", "READ_ONLY > AVAILABLE");
+	}
+
+}

@@ -1,0 +1,109 @@
+package io.submarine.cluster.internal.server;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+
+import io.submarine.cluster.ClusterStatus;
+import io.submarine.cluster.ReadFailedException;
+import io.submarine.cluster.internal.client.ClientSettings;
+import io.submarine.cluster.internal.client.RoutedClusterClient;
+import io.submarine.cluster.internal.protocol.LocalServer;
+import io.submarine.cluster.internal.transport.GrpcConnector;
+import io.submarine.cluster.internal.transport.TransportSettings;
+import io.submarine.cluster.metadata.ClusterLease;
+import io.submarine.cluster.metadata.ClusterMetadataTemplate;
+import io.submarine.cluster.metadata.JsonMetadataSerializer;
+import io.submarine.cluster.metadata.ReadOptions;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** Clients keep working while their servers are removed or recovered. */
+class ClientsOfChangedClusterTests {
+
+	private static final Duration LIMIT = Duration.ofSeconds(30);
+
+	private final GrpcConnector connector = new GrpcConnector(TestCluster.NAME, "test", TransportSettings.DEFAULT);
+
+	private final List<RoutedClusterClient> clients = new ArrayList<>();
+
+	private final List<String> watched = new CopyOnWriteArrayList<>();
+
+	private ChangingCluster cluster;
+
+	@BeforeEach
+	void create(@TempDir Path root) {
+		this.cluster = new ChangingCluster(root);
+	}
+
+	@AfterEach
+	void stop() {
+		this.clients.forEach(RoutedClusterClient::close);
+		this.connector.close();
+		this.cluster.close();
+	}
+
+	private ClusterMetadataTemplate client(String list, LocalServer local) {
+		RoutedClusterClient client = new RoutedClusterClient(
+				ClientSettings.of(TestCluster.NAME, "test", this.cluster.addresses(list)), this.connector, local);
+		this.clients.add(client);
+		client.start();
+		ClusterMetadataTemplate metadata = new ClusterMetadataTemplate(client, new JsonMetadataSerializer(), LIMIT);
+		metadata.watch("k", String.class, (change) -> this.watched.add(change.key()));
+		return metadata;
+	}
+
+	private void assertServed(ClusterMetadataTemplate outside, ClusterMetadataTemplate inside) {
+		outside.put("k", "v");
+		ChangingCluster.eventually().until(() -> this.watched.size() == 2);
+		assertThat(inside.get("k", String.class, ReadOptions.local())).contains("v");
+		ChangingCluster.eventually()
+			.until(() -> this.clients.stream().allMatch((client) -> client.view().status() == ClusterStatus.AVAILABLE));
+	}
+
+	@Test
+	void clientWithTheOldListAndProcessOfTheRemovedServerFollowAMove() {
+		this.cluster.found("a");
+		ClusterMetadataTemplate outside = client("a", null);
+		long lease = outside.leases().grant(Duration.ofHours(1));
+		this.cluster.found("ab");
+		this.cluster.start("ab", "b");
+		ClusterMetadataTemplate inside = client("b", this.cluster.server('a').local());
+		this.cluster.awaitClients("a");
+		assertServed(outside, inside);
+		assertThat(inside.leases().keepAlive(lease)).isPositive();
+		this.cluster.stop("a");
+		assertThat(outside.leases().keepAlive(lease)).isPositive();
+	}
+
+	@Test
+	void clientsFollowARecoveryAndDoNotReturnToTheOldServers() {
+		this.cluster.found("abc");
+		JRaftClusterServer survivor = this.cluster.server('a');
+		ClusterMetadataTemplate outside = client("abc", null);
+		ClusterMetadataTemplate inside = client("abc", survivor.local());
+		ClusterLease lease = inside.leases().hold(Duration.ofHours(1));
+		this.cluster.stop("bc");
+		ChangingCluster.eventually()
+			.ignoreException(IllegalStateException.class)
+			.until(() -> survivor.recover(this.cluster.addresses("bc")) != null);
+		this.cluster.awaitVoters("a");
+		assertServed(outside, inside);
+		assertThat(lease.isHeld()).isFalse();
+
+		this.cluster.stop("a");
+		this.cluster.start("bc", "abc");
+		this.cluster.awaitVoters("abc");
+		assertThat(this.cluster.has('b', "k")).isFalse();
+		assertThat(outside.withTimeout(Duration.ofMillis(500)).async().get("k", String.class)).failsWithin(LIMIT)
+			.withThrowableThat()
+			.withCauseInstanceOf(ReadFailedException.class);
+	}
+
+}
