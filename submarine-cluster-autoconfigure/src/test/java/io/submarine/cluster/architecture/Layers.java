@@ -49,7 +49,7 @@ final class Layers {
 			entry("internal.client", Set.of(ROOT, "internal.protocol", "internal.transport", "internal.client.retry")),
 			entry("internal.file", Set.of()),
 			entry("internal.server.storage",
-					Set.of(ROOT, "internal.file", "internal.state", "internal.transport.raft")),
+					Set.of(ROOT, "internal.protocol", "internal.file", "internal.state", "internal.transport.raft")),
 			entry("internal.server.raft",
 					Set.of(ROOT, "internal.protocol", "internal.state", "internal.transport", "internal.transport.raft",
 							"internal.server.storage")),
