@@ -67,7 +67,7 @@ class ClusterScriptTests {
 	/** Starts the only process without a fixed port, and returns the jar that it runs. */
 	private Path start() throws Exception {
 		run("start", "interp");
-		Path log = this.app.resolve(".cluster/4.log");
+		Path log = this.app.resolve(".cluster/interp.log");
 		Awaitility.await().until(() -> Files.readString(log).endsWith("\n"));
 		return Path.of(Files.readString(log).replaceFirst("(?s).*-jar (\\S+) .*", "$1"));
 	}
