@@ -46,7 +46,8 @@ management:
   endpoints:
     web:
       exposure:
-        include: health, info, prometheus, cluster
+        # Backups also need --management.endpoint.clusterbackup.access=read-only
+        include: health, info, prometheus, cluster, clusterbackup
   endpoint:
     health:
       show-details: always

@@ -1,5 +1,6 @@
 import { Connection } from './connection.js';
 import { ask, confirm, toast } from './dialogs.js';
+import { el } from './dom.js';
 import { showEvents } from './events-view.js';
 import { MembersView } from './members-view.js';
 import { disableWrites, showStatus } from './status-view.js';
@@ -60,11 +61,29 @@ function showView(view, all) {
 	}));
 }
 
+/** Who votes, and what a change of the servers waits for. Hidden where the Actuator's endpoint is not exposed. */
+async function showPeers(cluster) {
+	const { peers = [], waitingFor = '' } = await call('GET', `/actuator/cluster/${cluster}/peers`).catch(() => ({}));
+	const waiting = document.getElementById('waiting');
+	// Screen readers announce each new text.
+	if (waiting.textContent !== waitingFor) {
+		Object.assign(waiting, { textContent: waitingFor, hidden: !waitingFor });
+	}
+	document.getElementById('peers').hidden = !peers.length;
+	document.querySelector('#peers tbody').replaceChildren(...peers.map(({ address, id, leader, voter, reachable, lag }) => el('tr', {},
+		el('td', {}, address, reachable === false ? el('span', { className: 'badge bad', textContent: 'Not reached' }) : null),
+		el('td', {}, id ?? '–'),
+		el('td', {}, leader ? 'Votes and leads' : voter ? 'Votes' : voter === false ? 'No vote' : '–'),
+		el('td', {}, lag ?? '–'))));
+}
+
 let showsEvents = false;
 
 async function refresh() {
 	try {
-		const [view, all] = await Promise.all([call('GET', '/api/cluster'), call('GET', '/api/members')]);
+		const view = await call('GET', '/api/cluster');
+		// A cluster that waits for its first start has peers, but no members.
+		const [all] = await Promise.all([call('GET', '/api/members'), showPeers(view.cluster)]);
 		showView(view, all);
 		members.show(all, view);
 		disableWrites(connection);

@@ -146,12 +146,16 @@ class DocumentationTests {
 	 */
 	@Test
 	void commandsRun(@TempDir Path folder) throws Exception {
-		try (SampleServer server = SampleServer.start("management.endpoint.cluster.access=unrestricted")) {
+		try (SampleServer server = SampleServer.start("management.endpoint.cluster.access=unrestricted",
+				"management.endpoint.cluster.show-entries=keys",
+				"management.endpoint.clusterbackup.access=read-only")) {
 			for (Path page : pages()) {
 				for (String command : commands(page)) {
 					String program = command.replaceFirst(" .*", "");
 					if (program.equals("curl")) {
-						run(command.replaceAll("http://[^/]+/", server.uri("/").toString()).replaceAll(" &$", ""));
+						run(command.replaceAll("http://[^/]+/", server.uri("/").toString())
+							.replaceAll(" &$", "")
+							.replace("/var/backups", folder.toString()));
 					}
 					else if (SHELL.contains(program)) {
 						run(command.replace("/etc/submarine", folder.toString()));
@@ -176,6 +180,10 @@ class DocumentationTests {
 			.start();
 		String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
 		assertThat(process.waitFor(30, TimeUnit.SECONDS)).isTrue();
+		if (command.endsWith("/recover")) {
+			assertThat(output).contains("the cluster needs no recovery");
+			return;
+		}
 		assertThat(process.exitValue()).as("%s: %s", command, output).isEqualTo(stream ? 28 : 0);
 	}
 

@@ -45,7 +45,8 @@ class ClusterEndpointTests {
 		assertThat(peers.get("peers")).hasSize(1);
 		JsonNode peer = peers.get("peers").get(0);
 		assertThat(peer.get("address")).isEqualTo(peers.get("leader"));
-		assertThat(List.of(peer.get("self"), peer.get("leader"), peer.get("reachable")))
+		assertThat(peer.get("id").asInt()).isPositive();
+		assertThat(List.of(peer.get("self"), peer.get("leader"), peer.get("voter"), peer.get("reachable")))
 			.allSatisfy((flag) -> assertThat(flag.asBoolean()).isTrue());
 	}
 
@@ -84,7 +85,9 @@ class ClusterEndpointTests {
 	@ParameterizedTest
 	@CsvSource({ "other-server, 404, not in a cluster 'other-server'",
 			"submarine-server/nothing, 404, no part 'nothing'", "submarine-server/changes?limit=0, 400, from 1 to 1000",
-			"submarine-server/leases?limit=1001, 400, from 1 to 1000" })
+			"submarine-server/leases?limit=1001, 400, from 1 to 1000",
+			"submarine-server/leases?after=x, 400, the id of a lease",
+			"submarine-server/entries, 403, management.endpoint.cluster.show-entries" })
 	void requestsThatCannotBeAnsweredAreProblems(String path, int status, String reason) {
 		JsonNode problem = json(this.server.get("/actuator/cluster/" + path));
 		assertThat(problem.get("status").asInt()).isEqualTo(status);
@@ -95,6 +98,7 @@ class ClusterEndpointTests {
 	void nothingIsOperatedUnlessThatIsAllowed() {
 		assertThat(this.server.post(PATH + "/snapshot", "{}", "Content-Type", "application/json").statusCode())
 			.isEqualTo(405);
+		assertThat(this.server.get("/actuator/clusterbackup/submarine-server").statusCode()).isEqualTo(404);
 	}
 
 }

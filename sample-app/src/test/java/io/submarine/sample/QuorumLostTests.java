@@ -1,14 +1,20 @@
 package io.submarine.sample;
 
 import java.io.IOException;
+import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
 import static io.submarine.sample.SampleServer.json;
@@ -18,7 +24,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 /**
  * Two of three servers are down: each call is answered in time with the correct outcome.
  */
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class QuorumLostTests {
+
+	private static final String BACKUP = "/actuator/clusterbackup/submarine-server";
+
+	private static String lost;
 
 	private static SampleServer server;
 
@@ -30,7 +41,10 @@ class QuorumLostTests {
 	static void loseTheQuorum() throws IOException {
 		List<Integer> ports = FreePorts.next(3);
 		String list = "submarine.server.addr=127.0.0.1:%s, 127.0.0.1:%s, 127.0.0.1:%s".formatted(ports.toArray());
-		server = SampleServer.start(list, "submarine.cluster.self=127.0.0.1:" + ports.get(0));
+		lost = "127.0.0.1:%s,127.0.0.1:%s".formatted(ports.get(1), ports.get(2));
+		server = SampleServer.start(list, "submarine.cluster.self=127.0.0.1:" + ports.get(0),
+				"management.endpoint.cluster.access=unrestricted",
+				"management.endpoint.clusterbackup.access=read-only");
 		assertThat(status()).as("without a quorum since the start").isEqualTo("STARTING");
 		assertThat(server.get("/actuator/health/readiness").statusCode()).isEqualTo(503);
 		answerBeforeThereWasALeader = ForeignPagesTests.answer(server, "GET /api/cluster", "localhost");
@@ -106,6 +120,49 @@ class QuorumLostTests {
 		assertThat(view.get("peers").size()).isEqualTo(3);
 		assertThat(server.get("/actuator/health/readiness").statusCode()).isEqualTo(503);
 		assertThat(server.get("/actuator/health/liveness").statusCode()).isEqualTo(200);
+	}
+
+	@Test
+	void localBackupIsRestoredInANewCluster(@TempDir Path folder) throws Exception {
+		HttpResponse<String> refused = server.get(BACKUP);
+		assertThat(refused.statusCode()).isEqualTo(503);
+		assertThat(json(refused).get("detail").asString()).startsWith("no backup was made");
+		assertThat(server.get(BACKUP + "?consistency=any").statusCode()).isEqualTo(400);
+		HttpResponse<Path> backup = server.client()
+			.send(HttpRequest.newBuilder(server.uri(BACKUP + "?consistency=local")).build(),
+					HttpResponse.BodyHandlers.ofFile(folder.resolve("backup")));
+		assertThat(backup.headers().firstValue("Content-Type")).hasValue("application/octet-stream");
+		try (SampleServer restored = SampleServer.start("submarine.cluster.restore-from=" + backup.body())) {
+			assertKeptAndWritable(restored);
+		}
+	}
+
+	@Test
+	@Order(Integer.MAX_VALUE)
+	void recoveryContinuesWithTheDataOfTheSurvivor() {
+		Awaitility.await()
+			.until(() -> json(server.get("/actuator/cluster/submarine-server/peers")).get("peers")
+				.valueStream()
+				.filter((peer) -> peer.get("reachable").asBoolean())
+				.count() == 1);
+		assertThat(recover("127.0.0.1:1").statusCode()).isEqualTo(409);
+		HttpResponse<String> recovered = recover(lost);
+		assertThat(recovered.statusCode()).as(recovered.body()).isEqualTo(200);
+		assertKeptAndWritable(server);
+	}
+
+	private static HttpResponse<String> recover(String servers) {
+		return server.post("/actuator/cluster/submarine-server/recover", "{\"lost\":\"%s\"}".formatted(servers),
+				"Content-Type", "application/json");
+	}
+
+	private static void assertKeptAndWritable(SampleServer continued) {
+		Awaitility.await()
+			.atMost(Duration.ofSeconds(60))
+			.until(() -> continued.get("/actuator/health/readiness").statusCode() == 200);
+		assertThat(json(continued.get("/api/metadata/kept")).get("value").asInt()).isEqualTo(1);
+		HttpResponse<String> written = continued.put("/api/metadata/kept", "2");
+		assertThat(written.statusCode()).as(written.body()).isEqualTo(200);
 	}
 
 	private static String status() {

@@ -27,7 +27,8 @@ class SecuredTests {
 	static void start() {
 		server = SampleServer.start(PROFILES, "sample.access.passwords.reader={noop}r-secret",
 				"sample.access.passwords.writer={noop}w-secret", "sample.access.passwords.operator={noop}o-secret",
-				"management.endpoint.cluster.access=unrestricted");
+				"management.endpoint.cluster.access=unrestricted",
+				"management.endpoint.clusterbackup.access=read-only");
 	}
 
 	@AfterAll
@@ -45,6 +46,7 @@ class SecuredTests {
 	@ParameterizedTest
 	@CsvSource({ "GET, /api/metadata, 200, 200, 200", "PUT, /api/metadata/secured/a, 403, 201, 200",
 			"GET, /actuator/cluster, 200, 200, 200", "GET, /actuator/prometheus, 200, 200, 200",
+			"GET, /actuator/clusterbackup/submarine-server, 403, 403, 200",
 			"POST, /actuator/cluster/submarine-server/snapshot, 403, 403, 200", "GET, /ws, 403, 400, 400" })
 	void eachRoleMayDoItsPart(String method, String path, int reader, int writer, int operator) {
 		assertThat(send(method, path, "reader").statusCode()).isEqualTo(reader);

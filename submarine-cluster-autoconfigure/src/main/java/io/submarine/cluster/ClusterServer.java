@@ -1,5 +1,7 @@
 package io.submarine.cluster;
 
+import java.io.IOException;
+import java.io.OutputStream;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -97,6 +99,18 @@ public interface ClusterServer extends AutoCloseable {
 	 * written
 	 */
 	CompletableFuture<Void> takeSnapshot();
+
+	/**
+	 * Writes a backup of the cluster, for {@code submarine.cluster.restore-from}. It has
+	 * all data at one revision, including every change that was acknowledged before this
+	 * call. It is not encrypted. Works on the leader and on followers, and pauses neither
+	 * reads nor writes. Blocks up to 5 seconds for a quorum, and then while it writes.
+	 * @param out the target; flushed, not closed
+	 * @throws ReadFailedException if this server is not running, has no data yet, or
+	 * reaches no quorum. Nothing was written
+	 * @throws IOException if the target fails. A restore rejects the incomplete backup
+	 */
+	void backup(OutputStream out) throws IOException;
 
 	/** Stops the server, as {@link #stop()}. */
 	@Override

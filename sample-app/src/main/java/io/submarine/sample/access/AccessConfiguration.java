@@ -36,6 +36,9 @@ class AccessConfiguration {
 			.permitAll()
 			.requestMatchers(HttpMethod.GET, "/actuator/health/**")
 			.permitAll()
+			// A backup has everything, also events that were addressed to others.
+			.requestMatchers("/actuator/clusterbackup/**")
+			.hasRole(Role.OPERATOR.name())
 			.requestMatchers(HttpMethod.GET, "/actuator/**")
 			.hasRole(Role.READER.name())
 			.requestMatchers("/actuator/**")

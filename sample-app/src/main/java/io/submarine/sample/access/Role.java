@@ -9,7 +9,7 @@ enum Role {
 	/** Change stored data, run notes, publish events. */
 	WRITER,
 
-	/** Operate the cluster: the write operations of the Actuator. */
+	/** Operate the cluster: backups, and the write operations of the Actuator. */
 	OPERATOR
 
 }

@@ -67,7 +67,7 @@ enum ClusterName {
 
 	/**
 	 * Properties that are not set for the workbench cluster are taken from the submarine
-	 * cluster, except for the address that this process has in that cluster.
+	 * cluster, except for its backup and the address that this process has in it.
 	 */
 	ClusterProperties bind(Environment environment) {
 		List<ConfigurationPropertySource> sources = new ArrayList<>();
@@ -84,8 +84,9 @@ enum ClusterName {
 	private static ConfigurationPropertySource inherited(ConfigurationPropertySource source, boolean withoutSelf) {
 		ConfigurationPropertyName own = ConfigurationPropertyName.of(WORKBENCH.prefix);
 		ConfigurationPropertyName other = ConfigurationPropertyName.of(SUBMARINE.prefix);
-		return (name) -> (!own.isAncestorOf(name) || (withoutSelf && name.equals(own.append("self")))) ? null
-				: source.getConfigurationProperty(other.append(name.subName(own.getNumberOfElements())));
+		return (name) -> (!own.isAncestorOf(name) || name.equals(own.append("restore-from"))
+				|| (withoutSelf && name.equals(own.append("self")))) ? null
+						: source.getConfigurationProperty(other.append(name.subName(own.getNumberOfElements())));
 	}
 
 	private boolean isListed(Environment environment, String self) {

@@ -70,6 +70,7 @@ final class EngineSettings {
 				.snapshots(new SnapshotPolicy.Triggers(this.options.snapshotInterval,
 						this.options.snapshotLogSize.toBytes(), SnapshotPolicy.Triggers.DEFAULT.logEntries()))
 				.writes(writes())
+				.restoreFrom(this.properties.restoreFrom())
 				.minFreeDisk(this.properties.minFreeDisk().toBytes());
 			settings.customizeNodeOptions((node) -> {
 				this.options.raftOptions.forEach((customizer) -> customizer.accept(node.getRaftOptions()));

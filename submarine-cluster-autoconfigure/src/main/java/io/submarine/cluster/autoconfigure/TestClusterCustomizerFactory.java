@@ -70,6 +70,7 @@ final class TestClusterCustomizerFactory implements ContextCustomizerFactory {
 				properties.put(name.property("role"), "auto");
 				properties.put(name.property("bind-address"), "127.0.0.1");
 				properties.put(name.property("data-dir"), folder.toString());
+				properties.put(name.property("restore-from"), "");
 				String journal = name.property("retry-queue.journal");
 				if (environment.containsProperty(journal)) {
 					properties.put(journal, folder.resolve("journal").toString());

@@ -7,7 +7,6 @@ import java.util.Map;
 
 import io.submarine.cluster.Cluster;
 import io.submarine.cluster.ClusterMember;
-import io.submarine.cluster.ClusterRole;
 import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.ClusterView;
 import io.submarine.cluster.RetryQueueView;
@@ -15,6 +14,7 @@ import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.discovery.ClusterDirectory;
 import io.submarine.cluster.discovery.FeedClusterDirectory;
 import io.submarine.cluster.discovery.MemberReport;
+import io.submarine.cluster.internal.stats.MembershipView;
 import io.submarine.cluster.internal.stats.MonitoredServer;
 import io.submarine.cluster.internal.stats.ReplicaView;
 import io.submarine.cluster.internal.stats.ServerStats;
@@ -32,18 +32,23 @@ final class ClusterDescriptors {
 		return (address != null) ? address.toString() : null;
 	}
 
+	private static MembershipView membership(Cluster cluster) {
+		return MonitoredServer.of(cluster).map(MonitoredServer::membership).orElse(MembershipView.NONE);
+	}
+
 	record Clusters(Map<String, Status> clusters) implements OperationResponseBody {
 
 	}
 
 	record Status(String cluster, String self, String role, String status, @Nullable String reason,
-			@Nullable String leader, long term, long revision, Duration staleness, boolean drained,
-			@Nullable Server server) implements OperationResponseBody {
+			@Nullable String waitingFor, @Nullable String leader, long term, long revision, Duration staleness,
+			boolean drained, @Nullable Server server) implements OperationResponseBody {
 
 		static Status of(Cluster cluster) {
 			ClusterView view = cluster.view();
 			return new Status(view.cluster(), view.self(), view.role().name(), view.status().name(), view.detail(),
-					text(view.leader()), view.term(), view.revision(), view.staleness(), cluster.isDrained(),
+					membership(cluster).waitingFor(), text(view.leader()), view.term(), view.revision(),
+					view.staleness(), cluster.isDrained(),
 					MonitoredServer.of(cluster).map((server) -> Server.of(server.stats())).orElse(null));
 		}
 
@@ -61,27 +66,30 @@ final class ClusterDescriptors {
 
 	}
 
-	record Peers(@Nullable String leader, List<Peer> peers) implements OperationResponseBody {
+	record Peers(@Nullable String leader, @Nullable String waitingFor,
+			List<Peer> peers) implements OperationResponseBody {
 
 		static Peers of(Cluster cluster) {
 			ClusterView view = cluster.view();
-			MonitoredServer leader = (view.role() == ClusterRole.LEADER) ? MonitoredServer.of(cluster).orElse(null)
-					: null;
-			List<ServerAddress> reachable = (leader != null) ? leader.reachablePeers() : List.of();
-			Map<ServerAddress, Long> lag = (leader != null) ? leader.stats().replicationLag() : Map.of();
-			return new Peers(text(view.leader()),
-					view.peers()
-						.stream()
-						.map((peer) -> new Peer(peer.toString(), peer.toString().equals(view.self()),
-								peer.equals(view.leader()), reachable.isEmpty() ? null : reachable.contains(peer),
-								lag.get(peer)))
-						.toList());
+			MembershipView membership = membership(cluster);
+			return new Peers(text(view.leader()), membership.waitingFor(), membership.servers().isEmpty()
+					? view.peers().stream().map((address) -> Peer.of(view, address, null)).toList()
+					: membership.servers().stream().map((server) -> Peer.of(view, server.address(), server)).toList());
 		}
 
 	}
 
-	/** Only the leader knows which peers are reachable, and how far they lag behind. */
-	record Peer(String address, boolean self, boolean leader, @Nullable Boolean reachable, @Nullable Long lag) {
+	/** A client knows only the addresses of the servers. */
+	record Peer(String address, boolean self, boolean leader, @Nullable Integer id, @Nullable Boolean voter,
+			@Nullable Boolean reachable, @Nullable Long lag) {
+
+		static Peer of(ClusterView view, ServerAddress address, MembershipView.@Nullable Server server) {
+			boolean self = address.toString().equals(view.self());
+			boolean leader = address.equals(view.leader());
+			return (server != null) ? new Peer(address.toString(), self, leader, server.id(), server.voter(),
+					server.reachable(), server.lag())
+					: new Peer(address.toString(), self, leader, null, null, null, null);
+		}
 
 	}
 
@@ -124,6 +132,12 @@ final class ClusterDescriptors {
 			return new Leases(replica.revision(), replica.leaseCount(), more ? leases.subList(0, limit) : leases,
 					more ? leases.get(limit - 1).id() : null);
 		}
+
+	}
+
+	/** A page of entries, with {@code next} as for leases. */
+	record Entries(long revision, List<ReplicaView.StoredEntry> entries,
+			@Nullable String next) implements OperationResponseBody {
 
 	}
 

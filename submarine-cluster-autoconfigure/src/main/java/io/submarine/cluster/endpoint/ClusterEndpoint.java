@@ -1,8 +1,11 @@
 package io.submarine.cluster.endpoint;
 
+import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -13,6 +16,7 @@ import io.submarine.cluster.Cluster;
 import io.submarine.cluster.ClusterMember;
 import io.submarine.cluster.ClusterRole;
 import io.submarine.cluster.ClusterServer;
+import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.ClusterView;
 import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.NotAppliedException.Reason;
@@ -31,8 +35,8 @@ import org.springframework.boot.actuate.endpoint.annotation.WriteOperation;
 
 /**
  * {@link Endpoint @Endpoint} that shows and operates the clusters of this process. Read
- * operations show keys, but no values. They send no message, so they also work without a
- * quorum. Write operations are disabled unless
+ * operations send no message, so they also work without a quorum. They show no values
+ * unless {@link ShowEntries} allows it. Write operations are disabled unless
  * {@code management.endpoint.cluster.access=unrestricted}.
  */
 @Endpoint(id = "cluster", defaultAccess = Access.READ_ONLY)
@@ -48,11 +52,15 @@ public class ClusterEndpoint {
 
 	private final Map<String, Cluster> clusters = new LinkedHashMap<>();
 
+	private final ShowEntries showEntries;
+
 	/**
 	 * Creates the endpoint.
 	 * @param clusters the clusters of this process
+	 * @param showEntries what the part {@code entries} shows
 	 */
-	public ClusterEndpoint(Collection<? extends Cluster> clusters) {
+	public ClusterEndpoint(Collection<? extends Cluster> clusters, ShowEntries showEntries) {
+		this.showEntries = showEntries;
 		clusters.forEach((cluster) -> this.clusters.put(cluster.name(), cluster));
 	}
 
@@ -74,47 +82,76 @@ public class ClusterEndpoint {
 	 */
 	@ReadOperation
 	public OperationResponseBody status(@Selector String cluster) {
-		return look(cluster, "status", null, null);
+		return look(cluster, "status", null, null, null);
 	}
 
 	/**
 	 * Shows one part of what this process knows about a cluster.
 	 * @param cluster the name of the cluster
-	 * @param part status, peers, members, leases, queue, changes or limits
-	 * @param limit the maximum number of leases or changes, from 1 to 1,000; 100 by
-	 * default
-	 * @param after only leases with a larger id
+	 * @param part status, peers, members, entries, leases, queue, changes or limits
+	 * @param limit the maximum number of entries, leases or changes, from 1 to 1,000; 100
+	 * by default
+	 * @param after only entries with a later key, or leases with a larger id
+	 * @param prefix only entries whose keys begin with it
 	 * @return the part
 	 */
 	@ReadOperation
 	public OperationResponseBody look(@Selector String cluster, @Selector String part, @Nullable Integer limit,
-			@Nullable Long after) {
-		Cluster shown = cluster(cluster);
+			@Nullable String after, @Nullable String prefix) {
+		Cluster shown = cluster(this.clusters, cluster);
 		return switch (part) {
 			case "status" -> ClusterDescriptors.Status.of(shown);
 			case "peers" -> ClusterDescriptors.Peers.of(shown);
 			case "members" -> ClusterDescriptors.Members.of(shown);
-			case "leases" -> ClusterDescriptors.Leases.of(replica(shown), (after != null) ? after : 0, limit(limit));
+			case "entries" ->
+				entries(shown, (prefix != null) ? prefix : "", (after != null) ? after : "", limit(limit));
+			case "leases" ->
+				ClusterDescriptors.Leases.of(replica(shown), (after != null) ? leaseId(after) : 0, limit(limit));
 			case "queue" -> ClusterDescriptors.Queue.of(shown.retryQueue());
 			case "changes" -> ClusterDescriptors.Changes.of(replica(shown), limit(limit));
 			case "limits" -> new ClusterDescriptors.Limits(replica(shown).limits());
 			default -> throw new EndpointProblemException(404,
-					"there is no part '%s', only status, peers, members, leases, queue, changes and limits"
+					"there is no part '%s', only status, peers, members, entries, leases, queue, changes and limits"
 						.formatted(part));
 		};
 	}
 
-	private Cluster cluster(String name) {
-		Cluster cluster = this.clusters.get(name);
+	private OperationResponseBody entries(Cluster cluster, String prefix, String after, int limit) {
+		if (this.showEntries == ShowEntries.NONE) {
+			throw new EndpointProblemException(403,
+					"entries are not shown: set management.endpoint.cluster.show-entries to 'keys' or 'values'");
+		}
+		ReplicaView replica = replica(cluster);
+		ClusterView view = server(cluster).view();
+		// Such a server may hold nothing, which must not look like an empty cluster.
+		if (view.status() == ClusterStatus.STARTING || view.role() == ClusterRole.CLIENT) {
+			throw new EndpointProblemException(503,
+					"this server lacks the data of the cluster, send the request to another one: " + view.detail());
+		}
+		ReplicaView.Page page = replica.entries(prefix, after, limit, this.showEntries == ShowEntries.VALUES);
+		return new ClusterDescriptors.Entries(replica.revision(), page.entries(), page.next());
+	}
+
+	private static long leaseId(String text) {
+		try {
+			return Long.parseLong(text);
+		}
+		catch (NumberFormatException ex) {
+			throw new EndpointProblemException(400, "after is '%s', must be the id of a lease".formatted(text), ex);
+		}
+	}
+
+	static Cluster cluster(Map<String, Cluster> clusters, String name) {
+		Cluster cluster = clusters.get(name);
 		if (cluster == null) {
 			throw new EndpointProblemException(404,
-					"this process is not in a cluster '%s', but in %s".formatted(name, this.clusters.keySet()));
+					"this process is not in a cluster '%s', but in %s".formatted(name, clusters.keySet()));
 		}
 		return cluster;
 	}
 
-	private static ClusterServer server(Cluster cluster) {
-		return cluster.server().orElseThrow(() -> noServer(cluster));
+	static MonitoredServer server(Cluster cluster) {
+		return MonitoredServer.of(cluster).orElseThrow(() -> noServer(cluster));
 	}
 
 	private static ReplicaView replica(Cluster cluster) {
@@ -138,24 +175,27 @@ public class ClusterEndpoint {
 	 * Operates a cluster. Blocks until the operation is done.
 	 * @param cluster the name of the cluster
 	 * @param operation {@code transfer-leadership}, {@code snapshot}, {@code expel},
-	 * {@code drain} or {@code undrain}
+	 * {@code drain}, {@code undrain} or {@code recover}
 	 * @param server the next leader for {@code transfer-leadership}; by default the most
 	 * up-to-date server
 	 * @param member the id of the member for {@code expel}
+	 * @param lost the addresses of the lost servers for {@code recover}, separated by
+	 * commas
 	 * @return what was done
 	 */
 	@WriteOperation
 	public OperationResponseBody operate(@Selector String cluster, @Selector String operation, @Nullable String server,
-			@Nullable String member) {
-		Cluster operated = cluster(cluster);
+			@Nullable String member, @Nullable String lost) {
+		Cluster operated = cluster(this.clusters, cluster);
 		String outcome = switch (operation) {
 			case "transfer-leadership" -> transferLeadership(server(operated), server);
 			case "snapshot" -> takeSnapshot(server(operated));
 			case "expel" -> expel(operated, member);
 			case "drain" -> drain(operated);
 			case "undrain" -> undrain(operated);
+			case "recover" -> recover(server(operated), lost);
 			default -> throw new EndpointProblemException(404,
-					"there is no operation '%s', only transfer-leadership, snapshot, expel, drain and undrain"
+					"there is no operation '%s', only transfer-leadership, snapshot, expel, drain, undrain and recover"
 						.formatted(operation));
 		};
 		return new ClusterDescriptors.Done(cluster, operation, outcome);
@@ -173,14 +213,17 @@ public class ClusterEndpoint {
 		return "this server is no longer the leader";
 	}
 
-	private static ServerAddress peer(ClusterServer server, String text) {
-		ServerAddress address;
+	private static ServerAddress address(String text) {
 		try {
-			address = ServerAddress.parse(text);
+			return ServerAddress.parse(text);
 		}
 		catch (IllegalArgumentException ex) {
 			throw new EndpointProblemException(400, String.valueOf(ex.getMessage()), ex);
 		}
+	}
+
+	private static ServerAddress peer(ClusterServer server, String text) {
+		ServerAddress address = address(text);
 		if (!server.view().peers().contains(address)) {
 			throw new EndpointProblemException(404, "%s is not a server of cluster '%s', its servers are %s"
 				.formatted(address, server.cluster(), server.view().peers()));
@@ -236,6 +279,29 @@ public class ClusterEndpoint {
 		return "this process is in service";
 	}
 
+	/** The list is a text, because Actuator accepts no JSON array as a parameter. */
+	private static String recover(MonitoredServer server, @Nullable String lost) {
+		if (lost == null || lost.isBlank()) {
+			throw new EndpointProblemException(400,
+					"the parameter 'lost' is missing: name the lost servers, as in '10.0.0.2:6060,10.0.0.3:6060'");
+		}
+		List<ServerAddress> addresses = Arrays.stream(lost.split(",", -1))
+			.map((text) -> address(text.strip()))
+			.toList();
+		try {
+			return server.recover(addresses);
+		}
+		catch (IllegalStateException ex) {
+			throw new EndpointProblemException(409, "not recovered: " + ex.getMessage(), ex);
+		}
+		catch (UncheckedIOException ex) {
+			throw new OutcomeUnknownException(
+					"the recovery did not finish: %s. Check the disk, restart this server, and read its health"
+						.formatted(ex.getMessage()),
+					null, ex);
+		}
+	}
+
 	private static void await(String failure, CompletableFuture<Void> done, Duration timeout) {
 		try {
 			done.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
@@ -253,6 +319,20 @@ public class ClusterEndpoint {
 			throw new OutcomeUnknownException(failure + " before this call was interrupted, but this may still happen",
 					null, ex);
 		}
+	}
+
+	/** What the part {@code entries} shows. */
+	public enum ShowEntries {
+
+		/** Nothing: the request is rejected. */
+		NONE,
+
+		/** Keys, versions and sizes. */
+		KEYS,
+
+		/** Also the values, without masking any. */
+		VALUES
+
 	}
 
 }

@@ -6,7 +6,6 @@ import io.submarine.cluster.ClusterException;
 import io.submarine.cluster.OutcomeUnknownException;
 import org.jspecify.annotations.Nullable;
 
-import org.springframework.boot.actuate.endpoint.OperationResponseBody;
 import org.springframework.boot.actuate.endpoint.annotation.ReadOperation;
 import org.springframework.boot.actuate.endpoint.annotation.Selector;
 import org.springframework.boot.actuate.endpoint.annotation.WriteOperation;
@@ -39,7 +38,7 @@ public class ClusterEndpointWebExtension {
 	 * @return its status; 404 if there is no such cluster
 	 */
 	@ReadOperation
-	public WebEndpointResponse<OperationResponseBody> status(@Selector String cluster) {
+	public WebEndpointResponse<Object> status(@Selector String cluster) {
 		return answer(() -> this.endpoint.status(cluster));
 	}
 
@@ -47,14 +46,15 @@ public class ClusterEndpointWebExtension {
 	 * See {@link ClusterEndpoint#look}.
 	 * @param cluster the name of the cluster
 	 * @param part the part to show
-	 * @param limit the maximum number of leases or changes
-	 * @param after only leases with a larger id
-	 * @return the part; 400, 404 or 409 with the reason
+	 * @param limit the maximum number of entries, leases or changes
+	 * @param after only entries with a later key, or leases with a larger id
+	 * @param prefix only entries whose keys begin with it
+	 * @return the part; 400, 403, 404, 409 or 503 with the reason
 	 */
 	@ReadOperation
-	public WebEndpointResponse<OperationResponseBody> look(@Selector String cluster, @Selector String part,
-			@Nullable Integer limit, @Nullable Long after) {
-		return answer(() -> this.endpoint.look(cluster, part, limit, after));
+	public WebEndpointResponse<Object> look(@Selector String cluster, @Selector String part, @Nullable Integer limit,
+			@Nullable String after, @Nullable String prefix) {
+		return answer(() -> this.endpoint.look(cluster, part, limit, after, prefix));
 	}
 
 	/**
@@ -63,15 +63,16 @@ public class ClusterEndpointWebExtension {
 	 * @param operation the operation
 	 * @param server the next leader
 	 * @param member the id of the member
+	 * @param lost the lost servers
 	 * @return what was done; 400, 404, 409 or 503 with the reason
 	 */
 	@WriteOperation
-	public WebEndpointResponse<OperationResponseBody> operate(@Selector String cluster, @Selector String operation,
-			@Nullable String server, @Nullable String member) {
-		return answer(() -> this.endpoint.operate(cluster, operation, server, member));
+	public WebEndpointResponse<Object> operate(@Selector String cluster, @Selector String operation,
+			@Nullable String server, @Nullable String member, @Nullable String lost) {
+		return answer(() -> this.endpoint.operate(cluster, operation, server, member, lost));
 	}
 
-	private static WebEndpointResponse<OperationResponseBody> answer(Supplier<OperationResponseBody> operation) {
+	static WebEndpointResponse<Object> answer(Supplier<Object> operation) {
 		try {
 			return new WebEndpointResponse<>(operation.get());
 		}
@@ -83,7 +84,7 @@ public class ClusterEndpointWebExtension {
 		}
 	}
 
-	private static WebEndpointResponse<OperationResponseBody> problem(int status, RuntimeException reason) {
+	private static WebEndpointResponse<Object> problem(int status, RuntimeException reason) {
 		String outcome = (reason instanceof OutcomeUnknownException) ? "UNKNOWN" : "NOT_APPLIED";
 		return new WebEndpointResponse<>(
 				new ClusterDescriptors.Problem(status, String.valueOf(reason.getMessage()), outcome), status, PROBLEM);

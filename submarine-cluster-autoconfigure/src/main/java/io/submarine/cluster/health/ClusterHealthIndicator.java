@@ -9,6 +9,7 @@ import io.submarine.cluster.ClusterRole;
 import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.ClusterView;
 import io.submarine.cluster.RetryQueueView;
+import io.submarine.cluster.internal.stats.MembershipView;
 import io.submarine.cluster.internal.stats.MonitoredServer;
 import io.submarine.cluster.internal.stats.ServerStats;
 
@@ -51,8 +52,14 @@ public class ClusterHealthIndicator extends AbstractHealthIndicator {
 			.withDetail("revision", view.revision())
 			.withDetail("staleness", view.staleness().toString())
 			.withDetail("retryQueue", describe(this.cluster.retryQueue()));
-		MonitoredServer.of(this.cluster)
-			.ifPresent((server) -> builder.withDetail("server", describe(view, server.stats())));
+		MonitoredServer.of(this.cluster).ifPresent((server) -> {
+			MembershipView membership = server.membership();
+			builder.withDetail("server", describe(view, server.stats()))
+				.withDetail("servers", membership.servers().stream().map(ClusterHealthIndicator::describe).toList());
+			if (membership.waitingFor() != null) {
+				builder.withDetail("waitingFor", membership.waitingFor());
+			}
+		});
 		if (view.detail() != null) {
 			builder.withDetail("reason", view.detail());
 		}
@@ -80,6 +87,20 @@ public class ClusterHealthIndicator extends AbstractHealthIndicator {
 		details.put("diskFreeBytes", stats.disk().freeBytes());
 		Instant snapshotAt = stats.disk().snapshotAt();
 		details.put("lastSnapshot", (snapshotAt != null) ? snapshotAt.toString() : "none");
+		return details;
+	}
+
+	private static Map<String, Object> describe(MembershipView.Server server) {
+		Map<String, Object> details = new LinkedHashMap<>();
+		details.put("address", server.address().toString());
+		if (server.id() != null) {
+			details.put("id", server.id());
+		}
+		details.put("voter", server.voter());
+		details.put("reachable", server.reachable());
+		if (server.lag() != null) {
+			details.put("lag", server.lag());
+		}
 		return details;
 	}
 

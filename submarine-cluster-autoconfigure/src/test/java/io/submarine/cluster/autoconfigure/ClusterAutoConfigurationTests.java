@@ -38,6 +38,7 @@ import org.springframework.context.SmartLifecycle;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.core.annotation.Order;
+import org.springframework.mock.env.MockEnvironment;
 import org.springframework.scheduling.concurrent.ExecutorConfigurationSupport;
 import org.springframework.util.FileSystemUtils;
 import org.springframework.util.StringUtils;
@@ -379,6 +380,21 @@ class ClusterAutoConfigurationTests {
 				assertThat(ClusterName.SUBMARINE.bind(context.getEnvironment()).operationTimeout())
 					.isEqualTo(Duration.ofSeconds(7));
 			});
+	}
+
+	@Test
+	void backupOfTheOtherClusterIsNotTakenOver() {
+		MockEnvironment environment = new MockEnvironment().withProperty("submarine.cluster.restore-from", "/a.backup");
+		assertThat(ClusterName.SUBMARINE.bind(environment).restoreFrom()).isEqualTo(Path.of("/a.backup"));
+		assertThat(ClusterName.WORKBENCH.bind(environment).restoreFrom()).isNull();
+		environment.setProperty("workbench.cluster.restore-from", "/b.backup");
+		assertThat(ClusterName.WORKBENCH.bind(environment).restoreFrom()).isEqualTo(Path.of("/b.backup"));
+	}
+
+	@Test
+	void emptyNameOfABackupMeansNone() {
+		MockEnvironment environment = new MockEnvironment().withProperty("submarine.cluster.restore-from", "");
+		assertThat(ClusterName.SUBMARINE.bind(environment).restoreFrom()).isNull();
 	}
 
 	@Test

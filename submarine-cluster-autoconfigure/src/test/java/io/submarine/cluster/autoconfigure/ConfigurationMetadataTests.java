@@ -24,7 +24,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 class ConfigurationMetadataTests {
 
 	private static final List<String> PREFIXES = List.of("submarine.", "workbench.", "management.health.submarine-",
-			"management.endpoint.cluster.", "management.info.submarine-");
+			"management.endpoint.cluster.", "management.endpoint.clusterbackup.", "management.info.submarine-");
 
 	/** Names that only the user knows. */
 	private static final Pattern FREE_TEXT = Pattern.compile("submarine\\.interpreter\\..+|.+\\.security\\..+");

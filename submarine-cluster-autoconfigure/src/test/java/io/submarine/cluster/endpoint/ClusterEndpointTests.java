@@ -1,5 +1,7 @@
 package io.submarine.cluster.endpoint;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -19,6 +21,7 @@ import io.submarine.cluster.RetryQueueView;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.discovery.ClusterDirectory;
 import io.submarine.cluster.discovery.MemberReport;
+import io.submarine.cluster.internal.stats.MembershipView;
 import io.submarine.cluster.internal.stats.MonitoredServer;
 import io.submarine.cluster.internal.stats.ReplicaView;
 import io.submarine.cluster.internal.stats.ServerStats;
@@ -38,6 +41,7 @@ import static org.mockito.ArgumentMatchers.anyLong;
 import static org.mockito.BDDMockito.given;
 import static org.mockito.BDDMockito.willThrow;
 import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.never;
 import static org.mockito.Mockito.verify;
 
 /** The answers of the endpoint over HTTP, as JSON. */
@@ -81,14 +85,14 @@ class ClusterEndpointTests {
 		given(this.server.cluster()).willReturn(NAME);
 		given(this.server.address()).willReturn(SELF);
 		given(this.server.view()).willReturn(view);
-		given(this.server.reachablePeers()).willReturn(List.of(SELF));
+		given(this.server.membership()).willReturn(MembershipView.NONE);
 		given(this.server.stats()).willReturn(new ServerStats(12, 10, 7, 1, Map.of(PEER, 5L),
 				new ServerStats.Writes(4, 400), new ServerStats.Feed(6, 60),
 				new ServerStats.Store(20, 2_000, 9_000, 21, 900, 22), new ServerStats.Members(31, 32),
 				new ServerStats.Disk(40_000, 41, 42, TIME), new ServerStats.Port(50, Map.of(), 52, 53)));
 		given(this.server.replica()).willReturn(Optional.of(this.replica));
 		given(this.replica.revision()).willReturn(42L);
-		this.endpoint = new ClusterEndpoint(List.of(this.cluster));
+		this.endpoint = new ClusterEndpoint(List.of(this.cluster), ClusterEndpoint.ShowEntries.KEYS);
 		this.web = new ClusterEndpointWebExtension(this.endpoint);
 	}
 
@@ -125,10 +129,33 @@ class ClusterEndpointTests {
 	}
 
 	@Test
-	void leaderShowsHowPeersFollow() {
+	void serverShowsHowPeersFollowAndWhatTheClusterWaitsFor() {
+		given(this.server.membership())
+			.willReturn(new MembershipView(List.of(new MembershipView.Server(SELF, 11, true, true, null),
+					new MembershipView.Server(PEER, 12, false, false, 5L)), "start b:2"));
 		assertShown("peers", """
-				{"leader":"a:1","peers":[{"address":"a:1","self":true,"leader":true,"reachable":true},\
-				{"address":"b:2","self":false,"leader":false,"reachable":false,"lag":5}]}""");
+				{"leader":"a:1","waitingFor":"start b:2","peers":[\
+				{"address":"a:1","self":true,"leader":true,"id":11,"voter":true,"reachable":true},\
+				{"address":"b:2","self":false,"leader":false,"id":12,"voter":false,"reachable":false,"lag":5}]}""");
+		assertThat(look("status").getBody()).extracting("waitingFor").isEqualTo("start b:2");
+	}
+
+	@Test
+	void serverWithoutAVoteShowsNoEntries() {
+		given(this.server.view()).willReturn(view(ClusterRole.CLIENT, null));
+		assertProblem(look("entries"), 503, "send the request to another one");
+	}
+
+	@Test
+	void recoveryNeedsValidAddressesAndReportsItsOutcome() {
+		assertProblem(operate("recover", null), 400, "the parameter 'lost'");
+		assertProblem(operate("recover", "b:2,c:x"), 400, "c:x");
+		verify(this.server, never()).recover(any());
+		given(this.server.recover(List.of(PEER, new ServerAddress("c", 3)))).willReturn("start them empty")
+			.willThrow(new IllegalStateException("a:1 leads"), new UncheckedIOException(new IOException("disk full")));
+		assertDone("recover", "b:2, c:3", "start them empty");
+		assertProblem(operate("recover", "b:2,c:3"), 409, "a:1 leads");
+		assertProblem(operate("recover", "b:2,c:3"), 503, "disk full", "UNKNOWN");
 	}
 
 	@Test
@@ -153,9 +180,9 @@ class ClusterEndpointTests {
 		given(this.replica.leases(7, 2)).willReturn(List.of(lease, lease));
 		given(this.replica.leases(8, 101)).willReturn(List.of(lease));
 		String shown = "{\"id\":8,\"ttl\":\"PT9S\",\"session\":false,\"entries\":1,\"keys\":[\"notes/7\"]}";
-		assertAnswer(this.web.look(NAME, "leases", 1, 7L), 200,
+		assertAnswer(this.web.look(NAME, "leases", 1, "7", null), 200,
 				"{\"revision\":42,\"total\":2,\"leases\":[" + shown + "],\"next\":8}");
-		assertAnswer(this.web.look(NAME, "leases", null, 8L), 200,
+		assertAnswer(this.web.look(NAME, "leases", null, "8", null), 200,
 				"{\"revision\":42,\"total\":2,\"leases\":[" + shown + "]}");
 	}
 
@@ -175,7 +202,7 @@ class ClusterEndpointTests {
 	}
 
 	private WebEndpointResponse<?> look(String part) {
-		return this.web.look(NAME, part, null, null);
+		return this.web.look(NAME, part, null, null, null);
 	}
 
 	private void assertShown(String part, String body) {
@@ -191,7 +218,7 @@ class ClusterEndpointTests {
 	void wrongRequestIsAProblem() {
 		assertProblem(this.web.status("other"), 404, "this process is not in a cluster 'other'");
 		assertProblem(look("nothing"), 404, "there is no part 'nothing'");
-		assertProblem(this.web.look(NAME, "changes", 0, null), 400, "from 1 to 1000");
+		assertProblem(this.web.look(NAME, "changes", 0, null, null), 400, "from 1 to 1000");
 		assertProblem(operate("dance", null), 404, "there is no operation 'dance'");
 		assertProblem(operate("transfer-leadership", "a:b"), 400, "a:b");
 		assertProblem(operate("transfer-leadership", "c:3"), 404, "c:3 is not a server of cluster 'submarine-server'");
@@ -202,7 +229,7 @@ class ClusterEndpointTests {
 	}
 
 	private WebEndpointResponse<?> operate(String operation, @Nullable String target) {
-		return this.web.operate(NAME, operation, target, target);
+		return this.web.operate(NAME, operation, target, target, target);
 	}
 
 	private void assertProblem(WebEndpointResponse<?> answer, int status, String detail) {

@@ -12,6 +12,7 @@ import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.ClusterView;
 import io.submarine.cluster.RetryQueueView;
 import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.stats.MembershipView;
 import io.submarine.cluster.internal.stats.MonitoredServer;
 import io.submarine.cluster.internal.stats.ServerStats;
 import org.jspecify.annotations.Nullable;
@@ -60,8 +61,18 @@ class ClusterHealthIndicatorTests {
 		given(server.stats()).willReturn(new ServerStats(12, 10, 7, 0, Map.of(), new ServerStats.Writes(4, 400),
 				new ServerStats.Feed(0, 0), new ServerStats.Store(0, 0, 0, 0, 0, 0), new ServerStats.Members(0, 0),
 				new ServerStats.Disk(5000, 1, 1, Instant.EPOCH), new ServerStats.Port(0, Map.of(), 0, 0)));
+		given(server.membership())
+			.willReturn(new MembershipView(
+					List.of(new MembershipView.Server(ServerAddress.parse("a:1"), 11, true, true, 0L),
+							new MembershipView.Server(ServerAddress.parse("b:2"), null, false, false, null)),
+					"start b:2"));
 		given(this.cluster.server()).willReturn(Optional.of(server));
 		Health health = health(ClusterStatus.AVAILABLE, null, null);
+		assertThat(health.getStatus()).isEqualTo(Status.UP);
+		assertThat(health.getDetails()).containsEntry("waitingFor", "start b:2")
+			.containsEntry("servers",
+					List.of(Map.of("address", "a:1", "id", 11, "voter", true, "reachable", true, "lag", 0L),
+							Map.of("address", "b:2", "voter", false, "reachable", false)));
 		assertThat(health.getDetails()).containsEntry("server",
 				Map.of("committedIndex", 10L, "appliedIndex", 7L, "indexLag", 3L, "peers", 0, "queueDepth", 4,
 						"diskFreeBytes", 5000L, "lastSnapshot", "1970-01-01T00:00:00Z"));

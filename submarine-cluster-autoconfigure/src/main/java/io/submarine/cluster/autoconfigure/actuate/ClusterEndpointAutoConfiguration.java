@@ -2,7 +2,9 @@ package io.submarine.cluster.autoconfigure.actuate;
 
 import io.submarine.cluster.Cluster;
 import io.submarine.cluster.autoconfigure.ClusterAutoConfiguration;
+import io.submarine.cluster.endpoint.ClusterBackupEndpoint;
 import io.submarine.cluster.endpoint.ClusterEndpoint;
+import io.submarine.cluster.endpoint.ClusterEndpoint.ShowEntries;
 import io.submarine.cluster.endpoint.ClusterEndpointWebExtension;
 import io.submarine.cluster.endpoint.ClusterInfoContributor;
 
@@ -15,11 +17,13 @@ import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.annotation.Bean;
+import org.springframework.core.env.Environment;
 
 /**
- * Auto-configuration for the {@link ClusterEndpoint} and the
- * {@link ClusterInfoContributor}.
+ * Auto-configuration for the {@link ClusterEndpoint}, the {@link ClusterBackupEndpoint}
+ * and the {@link ClusterInfoContributor}.
  */
 @AutoConfiguration(after = ClusterAutoConfiguration.class)
 @ConditionalOnClass({ Endpoint.class, ConditionalOnAvailableEndpoint.class })
@@ -32,8 +36,18 @@ public final class ClusterEndpointAutoConfiguration {
 	@Bean("submarine.clusterEndpoint")
 	@ConditionalOnAvailableEndpoint
 	@ConditionalOnMissingBean
-	ClusterEndpoint clusterEndpoint(ObjectProvider<Cluster> clusters) {
-		return new ClusterEndpoint(clusters.stream().toList());
+	ClusterEndpoint clusterEndpoint(ObjectProvider<Cluster> clusters, Environment environment) {
+		return new ClusterEndpoint(clusters.stream().toList(),
+				Binder.get(environment)
+					.bind("management.endpoint.cluster.show-entries", ShowEntries.class)
+					.orElseGet(() -> ShowEntries.NONE));
+	}
+
+	@Bean("submarine.clusterBackupEndpoint")
+	@ConditionalOnAvailableEndpoint(exposure = EndpointExposure.WEB)
+	@ConditionalOnMissingBean
+	ClusterBackupEndpoint clusterBackupEndpoint(ObjectProvider<Cluster> clusters) {
+		return new ClusterBackupEndpoint(clusters.stream().toList());
 	}
 
 	@Bean("submarine.clusterEndpointWebExtension")

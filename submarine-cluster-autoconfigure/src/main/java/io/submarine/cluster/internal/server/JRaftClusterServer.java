@@ -1,6 +1,8 @@
 package io.submarine.cluster.internal.server;
 
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -39,7 +41,8 @@ import org.slf4j.LoggerFactory;
 /**
  * A server of the cluster, on SOFAJRaft.
  * <p>
- * Thread-safe. Starting and stopping wait for each other; nothing else blocks.
+ * Thread-safe. Starting and stopping wait for each other; apart from them, only backup
+ * and recovery block.
  */
 public final class JRaftClusterServer implements MonitoredServer {
 
@@ -247,6 +250,17 @@ public final class JRaftClusterServer implements MonitoredServer {
 	public CompletableFuture<Void> takeSnapshot() {
 		ServerRuntime server = this.running.get();
 		return (server != null) ? server.snapshots.take() : failed("this server is not running");
+	}
+
+	@Override
+	public void backup(OutputStream out) throws IOException {
+		openBackup(false).transferTo(out);
+		out.flush();
+	}
+
+	@Override
+	public InputStream openBackup(boolean local) {
+		return Backup.open(this.running.get(), local);
 	}
 
 	/**

@@ -3,20 +3,23 @@ package io.submarine.cluster.internal.server;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
+import com.google.protobuf.ByteString;
 import io.submarine.cluster.internal.protocol.Entry;
 import io.submarine.cluster.internal.protocol.Event;
 import io.submarine.cluster.internal.protocol.FeedChunk;
 import io.submarine.cluster.internal.protocol.FeedItem;
 import io.submarine.cluster.internal.protocol.FeedRequest;
 import io.submarine.cluster.internal.protocol.Limits;
+import io.submarine.cluster.internal.protocol.ListResult;
 import io.submarine.cluster.internal.state.ClusterState;
 import io.submarine.cluster.internal.stats.ReplicaView;
 
-/** A state as operators see it, without values. */
+/** A state as operators see it. */
 final class StateView implements ReplicaView {
 
 	private static final int MAX_KEYS = 10;
@@ -69,6 +72,21 @@ final class StateView implements ReplicaView {
 					this.state.leaseEntryCount(id), this.state.leaseKeys(id, MAX_KEYS)));
 		}
 		return leases;
+	}
+
+	@Override
+	public Page entries(String prefix, String after, int limit, boolean values) {
+		ListResult page = this.state.list(prefix, after, limit);
+		List<StoredEntry> entries = page.getEntriesList().stream().map((entry) -> entry(entry, values)).toList();
+		return new Page(entries, page.getMore() ? entries.get(entries.size() - 1).key() : null);
+	}
+
+	private static StoredEntry entry(Entry entry, boolean withValue) {
+		ByteString value = entry.getValue();
+		boolean text = withValue && value.isValidUtf8();
+		return new StoredEntry(entry.getKey(), entry.getVersion(), entry.getModRevision(),
+				(entry.getLeaseId() != 0) ? entry.getLeaseId() : null, value.size(), text ? value.toStringUtf8() : null,
+				(withValue && !text) ? Base64.getEncoder().encodeToString(value.toByteArray()) : null);
 	}
 
 	@Override

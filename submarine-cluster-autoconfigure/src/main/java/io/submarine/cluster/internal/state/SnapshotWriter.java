@@ -1,18 +1,20 @@
 package io.submarine.cluster.internal.state;
 
+import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
-import java.io.DataOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.Iterator;
 import java.util.Map;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 
 import io.submarine.cluster.internal.protocol.CachedReply;
-import io.submarine.cluster.internal.protocol.Entry;
 import io.submarine.cluster.internal.protocol.LeaseRecord;
-import io.submarine.cluster.internal.protocol.MemberStatus;
 import io.submarine.cluster.internal.protocol.Reply;
 import io.submarine.cluster.internal.protocol.SessionRecord;
 import io.submarine.cluster.internal.protocol.SnapshotEnd;
@@ -40,7 +42,7 @@ public final class SnapshotWriter {
 	/** A block ends when it has reached this size. */
 	private static final int BLOCK_BYTES = 64 << 10;
 
-	private final DataOutputStream out;
+	private final Iterator<SnapshotRecord.Builder> remaining;
 
 	private final ByteArrayOutputStream block = new ByteArrayOutputStream(2 * BLOCK_BYTES);
 
@@ -48,8 +50,10 @@ public final class SnapshotWriter {
 
 	private long records;
 
-	private SnapshotWriter(OutputStream out) {
-		this.out = new DataOutputStream(out);
+	private boolean ended;
+
+	private SnapshotWriter(ClusterState state) {
+		this.remaining = records(state).iterator();
 	}
 
 	/**
@@ -59,7 +63,47 @@ public final class SnapshotWriter {
 	 * @throws IOException if the stream fails
 	 */
 	public static void write(ClusterState state, OutputStream out) throws IOException {
-		new SnapshotWriter(out).write(state);
+		out.write(header());
+		SnapshotWriter writer = new SnapshotWriter(state);
+		while (!writer.ended) {
+			out.write(writer.nextBlock());
+		}
+		out.flush();
+	}
+
+	/**
+	 * Returns the bytes that {@link #write} writes. Each block is made when it is read.
+	 * @param state the state
+	 * @return a stream that needs no closing
+	 */
+	public static InputStream stream(ClusterState state) {
+		SnapshotWriter writer = new SnapshotWriter(state);
+		return new InputStream() {
+
+			private InputStream current = new ByteArrayInputStream(header());
+
+			@Override
+			public int read() throws IOException {
+				return unread().read();
+			}
+
+			@Override
+			public int read(byte[] target, int offset, int length) throws IOException {
+				return (length == 0) ? 0 : unread().read(target, offset, length);
+			}
+
+			private InputStream unread() throws IOException {
+				if (this.current.available() == 0 && !writer.ended) {
+					this.current = new ByteArrayInputStream(writer.nextBlock());
+				}
+				return this.current;
+			}
+
+		};
+	}
+
+	private static byte[] header() {
+		return (NAME + VERSION + "\n").getBytes(StandardCharsets.US_ASCII);
 	}
 
 	static int checksum(long block, byte[] records) {
@@ -69,9 +113,8 @@ public final class SnapshotWriter {
 		return (int) crc.getValue();
 	}
 
-	private void write(ClusterState state) throws IOException {
-		this.out.write((NAME + VERSION + "\n").getBytes(StandardCharsets.US_ASCII));
-		add(SnapshotRecord.newBuilder()
+	private static Stream<SnapshotRecord.Builder> records(ClusterState state) {
+		Stream<SnapshotRecord.Builder> head = Stream.of(SnapshotRecord.newBuilder()
 			.setHead(SnapshotHead.newBuilder()
 				.setCluster(state.cluster())
 				.setRevision(state.revision())
@@ -81,29 +124,28 @@ public final class SnapshotWriter {
 				.setFormatLevel(state.formatLevel())
 				.setFeedTrimmedTo(state.feed.trimmedTo())
 				.setDataSet(state.dataSet())));
-		for (Map.Entry<Long, Lease> lease : state.leases.entrySet()) {
-			add(SnapshotRecord.newBuilder()
+		Stream<SnapshotRecord.Builder> leases = state.leases.entrySet()
+			.stream()
+			.map((lease) -> SnapshotRecord.newBuilder()
 				.setLease(LeaseRecord.newBuilder().setId(lease.getKey()).setTtlMillis(lease.getValue().ttlMillis())));
-		}
-		for (Map.Entry<Long, Session> session : state.sessions.entrySet()) {
-			addSession(session.getKey(), session.getValue());
-		}
-		for (Entry entry : state.entries.values()) {
-			add(SnapshotRecord.newBuilder().setEntry(entry));
-		}
-		for (MemberStatus status : state.statuses.values()) {
-			add(SnapshotRecord.newBuilder().setMember(status));
-		}
-		for (long revision = state.feedFirstRevision(); revision <= state.revision(); revision++) {
-			add(SnapshotRecord.newBuilder().setFeedItem(state.feed.get(revision)));
-		}
-		add(SnapshotRecord.newBuilder().setEnd(SnapshotEnd.newBuilder().setRecords(this.records)));
-		endBlock();
-		this.out.flush();
+		Stream<SnapshotRecord.Builder> sessions = state.sessions.entrySet()
+			.stream()
+			.flatMap((session) -> records(session.getKey(), session.getValue()));
+		Stream<SnapshotRecord.Builder> entries = state.entries.values()
+			.stream()
+			.map((entry) -> SnapshotRecord.newBuilder().setEntry(entry));
+		Stream<SnapshotRecord.Builder> members = state.statuses.values()
+			.stream()
+			.map((status) -> SnapshotRecord.newBuilder().setMember(status));
+		Stream<SnapshotRecord.Builder> feed = LongStream.rangeClosed(state.feedFirstRevision(), state.revision())
+			.mapToObj((revision) -> SnapshotRecord.newBuilder().setFeedItem(state.feed.get(revision)));
+		// The iterator of flatMap would hold all records of a kind in memory.
+		return Stream.of(leases, sessions, entries, members, feed).reduce(head, Stream::concat);
 	}
 
 	/** Splits a session whose results are too large for one message. */
-	private void addSession(long id, Session session) throws IOException {
+	private static Stream<SnapshotRecord.Builder> records(long id, Session session) {
+		Stream.Builder<SnapshotRecord.Builder> parts = Stream.builder();
 		SessionRecord.Builder head = SessionRecord.newBuilder()
 			.setId(id)
 			.setAcknowledgedBelow(session.acknowledgedBelow());
@@ -111,32 +153,32 @@ public final class SnapshotWriter {
 		long bytes = 0;
 		for (Map.Entry<Long, Reply> reply : session.replies().entrySet()) {
 			if (bytes > BLOCK_BYTES) {
-				add(SnapshotRecord.newBuilder().setSession(part));
+				parts.add(SnapshotRecord.newBuilder().setSession(part));
 				part = head.clone();
 				bytes = 0;
 			}
 			part.addReplies(CachedReply.newBuilder().setNumber(reply.getKey()).setReply(reply.getValue()));
 			bytes += reply.getValue().getSerializedSize();
 		}
-		add(SnapshotRecord.newBuilder().setSession(part));
+		return parts.add(SnapshotRecord.newBuilder().setSession(part)).build();
 	}
 
-	private void add(SnapshotRecord.Builder record) throws IOException {
-		record.build().writeDelimitedTo(this.block);
-		this.records++;
-		if (this.block.size() >= BLOCK_BYTES) {
-			endBlock();
+	private byte[] nextBlock() throws IOException {
+		this.block.reset();
+		while (!this.ended && this.block.size() < BLOCK_BYTES) {
+			this.ended = !this.remaining.hasNext();
+			SnapshotRecord.Builder record = this.ended
+					? SnapshotRecord.newBuilder().setEnd(SnapshotEnd.newBuilder().setRecords(this.records))
+					: this.remaining.next();
+			record.build().writeDelimitedTo(this.block);
+			this.records++;
 		}
-	}
-
-	private void endBlock() throws IOException {
-		if (this.block.size() > 0) {
-			byte[] content = this.block.toByteArray();
-			this.out.writeInt(content.length);
-			this.out.writeInt(checksum(this.blocks++, content));
-			this.out.write(content);
-			this.block.reset();
-		}
+		byte[] content = this.block.toByteArray();
+		return ByteBuffer.allocate(2 * Integer.BYTES + content.length)
+			.putInt(content.length)
+			.putInt(checksum(this.blocks++, content))
+			.put(content)
+			.array();
 	}
 
 }

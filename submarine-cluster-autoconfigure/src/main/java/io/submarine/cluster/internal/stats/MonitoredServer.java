@@ -1,5 +1,6 @@
 package io.submarine.cluster.internal.stats;
 
+import java.io.InputStream;
 import java.util.Collection;
 import java.util.Optional;
 
@@ -41,6 +42,14 @@ public interface MonitoredServer extends ClusterServer {
 	 * server does not run
 	 */
 	Optional<ReplicaView> replica();
+
+	/**
+	 * Returns what {@link #backup} writes. The revision is fixed when this call returns.
+	 * @param local true for the state that this server has applied, also without a quorum
+	 * @return a stream that needs no closing
+	 * @throws io.submarine.cluster.ReadFailedException as {@link #backup}
+	 */
+	InputStream openBackup(boolean local);
 
 	/**
 	 * Shows the servers of the cluster. Sends no message and never waits.

@@ -5,9 +5,11 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 
+import org.jspecify.annotations.Nullable;
+
 /**
- * The state that one server has applied, at one revision, without values: for operators.
- * Immutable. It keeps that state in memory for as long as it is referenced.
+ * The state that one server has applied, at one revision, for operators. Immutable. It
+ * keeps that state in memory for as long as it is referenced.
  */
 public interface ReplicaView {
 
@@ -49,6 +51,47 @@ public interface ReplicaView {
 	 * @return the changes, the newest last
 	 */
 	List<Change> recentChanges(int limit);
+
+	/**
+	 * Returns entries in the order of their keys. A page also ends at 1 MiB of stored
+	 * data.
+	 * @param prefix the beginning of the keys; empty for all
+	 * @param after returns only later keys; empty for the first page
+	 * @param limit the maximum number, from 1
+	 * @param values whether to include the values
+	 * @return the page
+	 */
+	Page entries(String prefix, String after, int limit, boolean values);
+
+	/**
+	 * A page of entries.
+	 *
+	 * @param entries the entries
+	 * @param next the last key, if more entries follow
+	 */
+	record Page(List<StoredEntry> entries, @Nullable String next) {
+
+		public Page {
+			entries = List.copyOf(entries);
+		}
+
+	}
+
+	/**
+	 * An entry.
+	 *
+	 * @param key the key
+	 * @param version the number of writes since it was created
+	 * @param modRevision the revision of the last write
+	 * @param leaseId the lease that it is bound to, if any
+	 * @param bytes the size of the value
+	 * @param value the value, if it was requested and is UTF-8
+	 * @param valueBase64 the value, if it was requested and is not UTF-8
+	 */
+	record StoredEntry(String key, long version, long modRevision, @Nullable Long leaseId, int bytes,
+			@Nullable String value, @Nullable String valueBase64) {
+
+	}
 
 	/**
 	 * A lease.

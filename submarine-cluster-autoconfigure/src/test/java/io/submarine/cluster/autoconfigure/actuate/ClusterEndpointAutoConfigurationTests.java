@@ -3,7 +3,9 @@ package io.submarine.cluster.autoconfigure.actuate;
 import java.util.List;
 
 import io.submarine.cluster.Cluster;
+import io.submarine.cluster.endpoint.ClusterBackupEndpoint;
 import io.submarine.cluster.endpoint.ClusterEndpoint;
+import io.submarine.cluster.endpoint.ClusterEndpoint.ShowEntries;
 import io.submarine.cluster.endpoint.ClusterEndpointWebExtension;
 import org.junit.jupiter.api.Test;
 
@@ -68,7 +70,7 @@ class ClusterEndpointAutoConfigurationTests {
 
 	@Test
 	void endpointOfTheApplicationReplacesIt() {
-		ClusterEndpoint own = new ClusterEndpoint(List.of());
+		ClusterEndpoint own = new ClusterEndpoint(List.of(), ShowEntries.NONE);
 		this.runner.withPropertyValues(EXPOSED)
 			.withBean(ClusterEndpoint.class, () -> own)
 			.run((context) -> assertThat(context.getBean(ClusterEndpoint.class)).isSameAs(own));
@@ -79,9 +81,18 @@ class ClusterEndpointAutoConfigurationTests {
 		new ApplicationContextRunner().withConfiguration(AutoConfigurations.of(ClusterEndpointAutoConfiguration.class))
 			.withBean(Cluster.class, ClusterEndpointAutoConfigurationTests::cluster)
 			.withBean("own", ClusterEndpointWebExtension.class,
-					() -> new ClusterEndpointWebExtension(new ClusterEndpoint(List.of())))
+					() -> new ClusterEndpointWebExtension(new ClusterEndpoint(List.of(), ShowEntries.NONE)))
 			.withPropertyValues("management.endpoints.web.exposure.include=cluster")
 			.run((context) -> assertThat(context).hasSingleBean(ClusterEndpointWebExtension.class).hasBean("own"));
+	}
+
+	@Test
+	void backupNeedsAccessEvenIfAllEndpointsAreExposed() {
+		ApplicationContextRunner exposed = this.runner
+			.withPropertyValues("management.endpoints.web.exposure.include=*");
+		exposed.run((context) -> assertThat(context).doesNotHaveBean(ClusterBackupEndpoint.class));
+		exposed.withPropertyValues("management.endpoint.clusterbackup.access=READ_ONLY")
+			.run((context) -> assertThat(context).hasSingleBean(ClusterBackupEndpoint.class));
 	}
 
 	private static Cluster cluster() {

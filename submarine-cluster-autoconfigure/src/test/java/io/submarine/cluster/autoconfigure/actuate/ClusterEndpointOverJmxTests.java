@@ -12,10 +12,14 @@ import javax.management.MBeanServer;
 import javax.management.ObjectName;
 
 import io.submarine.cluster.ClusterServer;
+import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.autoconfigure.ClusterAutoConfiguration;
+import io.submarine.cluster.metadata.ClusterMetadataTemplate;
 import org.assertj.core.api.InstanceOfAssertFactories;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import org.springframework.boot.actuate.autoconfigure.endpoint.EndpointAutoConfiguration;
 import org.springframework.boot.actuate.autoconfigure.endpoint.jmx.JmxEndpointAutoConfiguration;
@@ -25,6 +29,7 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.tuple;
 import static org.awaitility.Awaitility.await;
 
 class ClusterEndpointOverJmxTests {
@@ -69,14 +74,41 @@ class ClusterEndpointOverJmxTests {
 			MBeanServer beans = ManagementFactory.getPlatformMBeanServer();
 			ObjectName name = name(beans);
 			await().atMost(PATIENCE).until(() -> context.getBean(ClusterServer.class).view().leader() != null);
-			String[] types = { STRING, STRING, STRING, STRING };
-			Map<?, ?> done = map(
-					beans.invoke(name, "operate", new Object[] { "submarine-server", "snapshot", null, null }, types));
+			String[] types = { STRING, STRING, STRING, STRING, STRING };
+			Map<?, ?> done = map(beans.invoke(name, "operate",
+					new Object[] { "submarine-server", "snapshot", null, null, null }, types));
 			assertThat(done.get("outcome")).isEqualTo("a snapshot is on disk");
 			assertThatThrownBy(() -> beans.invoke(name, "operate",
-					new Object[] { "submarine-server", "expel", null, "nobody" }, types))
+					new Object[] { "submarine-server", "expel", null, "nobody", null }, types))
 				.hasMessageContaining("there is no member 'nobody'");
 		});
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "keys,,", "values,7,/w==" })
+	void showsPagesOfEntriesWithValuesOnlyIfAllowed(String shown, String text, String binary) {
+		runner().withPropertyValues("management.endpoint.cluster.show-entries=" + shown).run((context) -> {
+			await().atMost(PATIENCE)
+				.until(() -> context.getBean(ClusterServer.class).view().status() == ClusterStatus.AVAILABLE);
+			ClusterMetadataTemplate metadata = context.getBean(ClusterMetadataTemplate.class);
+			metadata.put("a/1", 7);
+			metadata.put("a/2", new byte[] { -1 });
+			metadata.put("b", 0);
+			Map<?, ?> first = entries(null);
+			assertThat(first.get("next")).isEqualTo("a/1");
+			assertThat((List<?>) first.get("entries")).extracting("key", "bytes", "value", "valueBase64")
+				.containsExactly(tuple("a/1", 1, text, null));
+			Map<?, ?> last = entries("a/1");
+			assertThat(last.get("next")).isNull();
+			assertThat((List<?>) last.get("entries")).extracting("key", "bytes", "value", "valueBase64")
+				.containsExactly(tuple("a/2", 1, null, binary));
+		});
+	}
+
+	private static Map<?, ?> entries(String after) throws Exception {
+		MBeanServer beans = ManagementFactory.getPlatformMBeanServer();
+		return map(beans.invoke(name(beans), "look", new Object[] { "submarine-server", "entries", 1, after, "a/" },
+				new String[] { STRING, STRING, Integer.class.getName(), STRING, STRING }));
 	}
 
 	private static ObjectName name(MBeanServer beans) throws Exception {

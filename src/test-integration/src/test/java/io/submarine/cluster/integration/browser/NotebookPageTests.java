@@ -159,6 +159,7 @@ class NotebookPageTests {
 		this.left.awaitText("In the middle of a sentence.");
 		NotebookWindow cluster = new NotebookWindow(chromium, page(1) + "cluster.html");
 		assertThat(cluster.find(".member[data-state=DOWN] h3").getText()).isEqualTo(servers.address(0));
+		cluster.find("#peers .badge.bad");
 		cluster.takeScreenshot("server-down");
 		cluster.press("Stop interpreter-1");
 		cluster.find("dialog .primary").click();
