@@ -144,7 +144,7 @@ public final class Membership {
 		for (ServerAddress server : listed()) {
 			List<PeerId> without = voters((voter) -> isPresent(voter) && !lists(voter, server));
 			if (!without.isEmpty()) {
-				return "%s is not on the list of %s, but still votes: to remove it, restart %s with the new list, and stop it only afterwards"
+				return "%s is not on the list of %s, but still votes: to remove it, restart %s with the new list, and stop it only afterwards. To keep it, add it to the list of %2$s"
 					.formatted(server, addresses(without), addresses(voters((voter) -> lists(voter, server))));
 			}
 		}
