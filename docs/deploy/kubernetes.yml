@@ -1,4 +1,4 @@
-# Three servers, each with a stable name and a disk. Create the secret of the cluster first:
+# Three servers, each with a stable name and a disk: see ../kubernetes.md. Create the secret of the cluster first:
 #   kubectl create secret generic workbench-cluster --from-literal=secret="$(openssl rand -base64 32)"
 #   kubectl apply -f kubernetes.yml
 apiVersion: v1
@@ -18,7 +18,8 @@ kind: Service
 metadata:
   name: workbench-web
 spec:
-  selector: {app: workbench}
+  # The servers, and the clients of kubernetes-clients.yml.
+  selector: {web: workbench}
   ports:
     - {name: http, port: 80, targetPort: http}
 ---
@@ -37,14 +38,15 @@ metadata:
   name: workbench
 spec:
   serviceName: workbench
+  # To grow, change this and the list below together. To shrink, apply the shorter list first.
   replicas: 3
-  # Start all servers at once: the first one alone never becomes ready, because it has no quorum.
+  # Start all servers at once: the first one alone never becomes ready, because it waits for the others.
   podManagementPolicy: Parallel
   selector:
     matchLabels: {app: workbench}
   template:
     metadata:
-      labels: {app: workbench}
+      labels: {app: workbench, web: workbench}
     spec:
       terminationGracePeriodSeconds: 60
       securityContext:
@@ -61,6 +63,8 @@ spec:
           args:
             - --submarine.server.addr=workbench-0.workbench:6060,workbench-1.workbench:6060,workbench-2.workbench:6060
             - --submarine.cluster.self=$(POD_NAME).workbench:6060
+            # A pod that is not listed is a client.
+            - --submarine.cluster.role=auto
             # The address that browsers use. Everyone who can open it can run programs, unless there are users: see the
             # profile "secured" in docs/threat-model.md.
             - --sample.allowed-origins=http://workbench-web

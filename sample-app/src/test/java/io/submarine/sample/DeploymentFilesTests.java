@@ -40,7 +40,7 @@ class DeploymentFilesTests {
 
 	@Test
 	void manifestHasAServerForEachAddressAndProbesThatAnswer() throws IOException {
-		List<Map<String, Object>> documents = documents();
+		List<Map<String, Object>> documents = documents("kubernetes.yml");
 		assertThat(documents).extracting((document) -> document.get("kind"))
 			.containsExactly("Service", "Service", "PodDisruptionBudget", "StatefulSet");
 		Map<String, Object> spec = at(documents.get(3), "spec");
@@ -60,10 +60,49 @@ class DeploymentFilesTests {
 	}
 
 	@Test
+	void serversStartTogetherAndAreEvictedOneByOne() throws IOException {
+		List<Map<String, Object>> documents = documents("kubernetes.yml");
+		assertThat(at(documents.get(0), "spec")).containsEntry("clusterIP", "None")
+			.containsEntry("publishNotReadyAddresses", true);
+		assertThat(at(documents.get(2), "spec")).containsEntry("maxUnavailable", 1);
+		assertThat(at(documents.get(3), "spec")).containsEntry("podManagementPolicy", "Parallel");
+		assertThat(arguments(documents.get(3))).contains("--submarine.cluster.role=auto");
+	}
+
+	@Test
+	void clientsHaveTheImageListSecretAndProbesOfTheServers() throws IOException {
+		Map<String, Object> servers = documents("kubernetes.yml").get(3);
+		Map<String, Object> clients = documents("kubernetes-clients.yml").get(0);
+		assertThat(clients).containsEntry("kind", "Deployment");
+		for (String key : List.of("image", "startupProbe", "livenessProbe", "readinessProbe")) {
+			assertThat(container(clients)).containsEntry(key, container(servers).get(key));
+		}
+		assertThat(arguments(clients)).contains("--submarine.cluster.role=client")
+			.containsAll(arguments(servers).stream()
+				.filter((argument) -> !argument.matches(".*\\.(self|role|bind-address)=.*"))
+				.toList());
+		assertThat(list(container(clients), "volumeMounts")).hasSize(1)
+			.isSubsetOf(list(container(servers), "volumeMounts"));
+		assertThat(list(at(template(clients), "spec"), "volumes"))
+			.isEqualTo(list(at(template(servers), "spec"), "volumes"));
+	}
+
+	@Test
+	void clientsGetRequestsButDoNotCountAsServers() throws IOException {
+		List<Map<String, Object>> documents = documents("kubernetes.yml");
+		Map<String, Object> clients = documents("kubernetes-clients.yml").get(0);
+		assertThat(documents).allMatch((document) -> selects(document, documents.get(3)));
+		assertThat(documents).filteredOn((document) -> selects(document, clients)).containsExactly(documents.get(1));
+		assertThat(selects(clients, clients)).isTrue();
+		assertThat(selects(clients, documents.get(3))).isFalse();
+	}
+
+	@Test
 	void propertiesThatAreSetExist() throws IOException {
 		Set<String> existing = properties();
 		Set<String> set = new TreeSet<>();
-		for (String file : List.of("kubernetes.yml", "Dockerfile", "submarine-workbench.service")) {
+		for (String file : List.of("kubernetes.yml", "kubernetes-clients.yml", "Dockerfile",
+				"submarine-workbench.service")) {
 			PROPERTY.matcher(Files.readString(FILES.resolve(file)))
 				.results()
 				.forEach((found) -> set.add(found.group(1)));
@@ -79,12 +118,29 @@ class DeploymentFilesTests {
 			.allMatch((line) -> line.matches("\\[\\w+]|[A-Z][A-Za-z]+=.+"));
 	}
 
-	private static List<Map<String, Object>> documents() throws IOException {
+	private static List<Map<String, Object>> documents(String file) throws IOException {
 		Yaml yaml = new Yaml(new SafeConstructor(new LoaderOptions()));
-		return StreamSupport
-			.stream(yaml.loadAll(Files.readString(FILES.resolve("kubernetes.yml"))).spliterator(), false)
+		return StreamSupport.stream(yaml.loadAll(Files.readString(FILES.resolve(file))).spliterator(), false)
 			.map(DeploymentFilesTests::map)
 			.toList();
+	}
+
+	private static boolean selects(Map<String, Object> document, Map<String, Object> workload) {
+		Map<String, Object> selector = at(at(document, "spec"), "selector");
+		return at(at(template(workload), "metadata"), "labels").entrySet()
+			.containsAll(map(selector.getOrDefault("matchLabels", selector)).entrySet());
+	}
+
+	private static Map<String, Object> template(Map<String, Object> workload) {
+		return at(at(workload, "spec"), "template");
+	}
+
+	private static Map<String, Object> container(Map<String, Object> workload) {
+		return list(at(template(workload), "spec"), "containers").get(0);
+	}
+
+	private static List<String> arguments(Map<String, Object> workload) {
+		return ((List<?>) container(workload).get("args")).stream().map(Object::toString).toList();
 	}
 
 	private static Set<String> properties() throws IOException {

@@ -1,0 +1,154 @@
+package io.submarine.cluster.integration.faults;
+
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.integration.processes.ClusterProcesses;
+import io.submarine.cluster.integration.processes.LoopbackPorts;
+import io.submarine.cluster.integration.processes.OwnedProcess;
+import io.submarine.cluster.integration.processes.SampleJar;
+import io.submarine.cluster.integration.processes.TestFolder;
+import io.submarine.cluster.internal.client.ClientSettings;
+import io.submarine.cluster.internal.client.RoutedClusterClient;
+import io.submarine.cluster.internal.transport.GrpcConnector;
+import io.submarine.cluster.internal.transport.TransportSettings;
+import io.submarine.cluster.metadata.ClusterMetadataTemplate;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.extension.AfterEachCallback;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+/**
+ * Follows {@code docs/kubernetes.md} with processes of the sample. They start and stop in
+ * the order of the StatefulSet controller, which knows only their readiness.
+ */
+@EnabledIfSystemProperty(named = "faults.long", matches = "true", disabledReason = "starts the sample 14 times")
+class PodOrderTests {
+
+	private static final int MAX_PODS = 5;
+
+	private static final Duration READY_LIMIT = Duration.ofMinutes(3);
+
+	private final List<Integer> ports = LoopbackPorts.free(2 * MAX_PODS);
+
+	private final TestFolder folder = TestFolder.create("PodOrderTests");
+
+	private final HttpClient http = HttpClient.newHttpClient();
+
+	private final List<Pod> pods = new ArrayList<>();
+
+	private final Workload load = new Workload();
+
+	@RegisterExtension
+	final AfterEachCallback end = (context) -> {
+		this.pods.forEach((pod) -> pod.process().killAll());
+		this.folder.close(context.getExecutionException().isPresent());
+		this.load.end();
+	};
+
+	@Test
+	@Timeout(1200)
+	void statefulSetGrowsAndShrinksAndNoCallFails() throws Exception {
+		apply(3, 3);
+		try (GrpcConnector connector = new GrpcConnector(ClusterProcesses.CLUSTER, "client", TransportSettings.DEFAULT);
+				RoutedClusterClient client = new RoutedClusterClient(
+						ClientSettings.of(ClusterProcesses.CLUSTER, "client", addresses(3)), connector, null)) {
+			client.start();
+			ClusterMetadataTemplate metadata = new ClusterMetadataTemplate(client);
+			this.load.start(metadata, 1, 1);
+			apply(5, 5);
+			awaitVoters(client, 5);
+			apply(5, 3);
+			awaitVoters(client, 3);
+			awaitReady();
+			apply(3, 3);
+			// Two servers are a quorum only if the other two have lost their votes.
+			stop(0);
+			this.load.awaitProgress(100);
+			// The same application also runs as a pod of the Deployment.
+			this.pods.set(0, start(0, 3, "client"));
+			awaitReady();
+			this.load.endAndCheck(metadata);
+			assertThat(this.load.failed()).isEmpty();
+		}
+	}
+
+	/** Scales first. Then replaces outdated pods, from the last, while all are ready. */
+	private void apply(int replicas, int listed) {
+		while (this.pods.size() < replicas) {
+			this.pods.add(start(this.pods.size(), listed, "auto"));
+		}
+		while (this.pods.size() > replicas) {
+			stop(this.pods.size() - 1);
+			this.pods.remove(this.pods.size() - 1);
+		}
+		for (int pod = replicas - 1; pod >= 0; pod--) {
+			if (this.pods.get(pod).listed() != listed) {
+				awaitReady();
+				stop(pod);
+				this.pods.set(pod, start(pod, listed, "auto"));
+			}
+		}
+		awaitReady();
+	}
+
+	private Pod start(int pod, int listed, String role) {
+		String list = addresses(listed).stream().map(ServerAddress::toString).collect(Collectors.joining(","));
+		List<String> command = SampleJar.command(List.of("--submarine.server.addr=" + list,
+				"--submarine.cluster.self=" + addresses(MAX_PODS).get(pod), "--submarine.cluster.role=" + role,
+				// Pods that start take the processors from the others.
+				"--submarine.cluster.election-timeout=3s", "--submarine.cluster.data-dir=data-" + pod,
+				"--server.port=" + this.ports.get(MAX_PODS + pod)));
+		return new Pod(
+				OwnedProcess.start(command, this.folder.path(), this.folder.path().resolve("pod-" + pod + ".log")),
+				listed);
+	}
+
+	private void stop(int pod) {
+		assertThat(this.pods.get(pod).process().terminate(ClusterProcesses.LIMIT)).as("pod %s stopped", pod).isTrue();
+	}
+
+	private void awaitReady() {
+		await().atMost(READY_LIMIT)
+			.pollInterval(Duration.ofMillis(500))
+			.ignoreExceptionsInstanceOf(IOException.class)
+			.untilAsserted(() -> {
+				for (int pod = 0; pod < this.pods.size(); pod++) {
+					URI probe = URI.create(
+							"http://127.0.0.1:%s/actuator/health/readiness".formatted(this.ports.get(MAX_PODS + pod)));
+					HttpResponse<String> answer = this.http.send(HttpRequest.newBuilder(probe).build(),
+							HttpResponse.BodyHandlers.ofString());
+					assertThat(answer.statusCode()).as("pod %s: %s", pod, answer.body()).isEqualTo(200);
+				}
+			});
+	}
+
+	private void awaitVoters(RoutedClusterClient client, int count) {
+		await().atMost(ClusterProcesses.LIMIT)
+			.untilAsserted(
+					() -> assertThat(client.view().peers()).containsExactlyInAnyOrderElementsOf(addresses(count)));
+	}
+
+	private List<ServerAddress> addresses(int count) {
+		return IntStream.range(0, count)
+			.mapToObj((pod) -> new ServerAddress("127.0.0.1", this.ports.get(pod)))
+			.toList();
+	}
+
+	private record Pod(OwnedProcess process, int listed) {
+	}
+
+}
