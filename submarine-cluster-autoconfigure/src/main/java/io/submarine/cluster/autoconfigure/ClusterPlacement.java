@@ -1,6 +1,11 @@
 package io.submarine.cluster.autoconfigure;
 
+import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.WeakHashMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 
 import io.submarine.cluster.ServerAddress;
@@ -15,20 +20,34 @@ import org.springframework.core.env.Environment;
  * @param servers the listed servers; empty if the process is a cluster of its own
  * @param self this process's address as a server; none for a client, and for a cluster of
  * its own, which gets a free port when it starts
+ * @param bindAddress the host that a server listens on; none for that of its address
  * @param server whether this process is a server
  * @param reason why it is a server or a client, for messages
  * @param suspicious whether the reason is logged as a warning
  */
-record ClusterPlacement(String cluster, List<ServerAddress> servers, @Nullable ServerAddress self, boolean server,
-		String reason, boolean suspicious) {
+record ClusterPlacement(String cluster, List<ServerAddress> servers, @Nullable ServerAddress self,
+		@Nullable String bindAddress, boolean server, String reason, boolean suspicious) {
+
+	private static final Duration NAME_TIMEOUT = Duration.ofSeconds(30);
+
+	/**
+	 * Conditions and beans ask for the placement. They must get the same answer although
+	 * names change, and wait for a name only once.
+	 */
+	private static final Map<Environment, Map<List<?>, ClusterPlacement>> DECIDED = Collections
+		.synchronizedMap(new WeakHashMap<>());
 
 	ClusterPlacement {
 		servers = List.copyOf(servers);
 	}
 
 	static ClusterPlacement of(ClusterName name, Environment environment, ClusterProperties properties) {
-		return new ClusterPlacementResolver(name, LocalAddresses.ofThisMachine(), properties.dataDir())
-			.resolve(ServerAddresses.read(environment, name.addressProperty()), properties.role(), properties.self());
+		List<ServerAddress> servers = ServerAddresses.read(environment, name.addressProperty());
+		return DECIDED.computeIfAbsent(environment, (key) -> new ConcurrentHashMap<>())
+			.computeIfAbsent(List.of(name, servers, properties),
+					(key) -> new ClusterPlacementResolver(name, LocalAddresses.ofThisMachine(), properties.dataDir(),
+							properties.bindAddress(), NAME_TIMEOUT)
+						.resolve(servers, properties.role(), properties.self()));
 	}
 
 	/** Whether this process is a cluster of its own. */

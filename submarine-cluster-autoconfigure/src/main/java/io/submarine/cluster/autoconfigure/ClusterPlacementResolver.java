@@ -1,14 +1,19 @@
 package io.submarine.cluster.autoconfigure;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.autoconfigure.ClusterProperties.Role;
 import io.submarine.cluster.internal.server.storage.StoredServer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Decides whether this process is a server, and which one. A server that has left the
@@ -17,16 +22,32 @@ import org.jspecify.annotations.Nullable;
  */
 final class ClusterPlacementResolver {
 
+	private static final Logger log = LoggerFactory.getLogger(ClusterPlacementResolver.class);
+
+	private static final Duration LOOK_UP_INTERVAL = Duration.ofMillis(200);
+
+	private static final Duration LOG_INTERVAL = Duration.ofSeconds(5);
+
 	private final ClusterName name;
 
 	private final LocalAddresses local;
 
 	private final @Nullable Path dataDir;
 
-	ClusterPlacementResolver(ClusterName name, LocalAddresses local, @Nullable Path dataDir) {
+	private final @Nullable String bindAddress;
+
+	private final Duration nameTimeout;
+
+	/** The servers that have files where this process would keep its own. */
+	private List<StoredServer> stored = List.of();
+
+	ClusterPlacementResolver(ClusterName name, LocalAddresses local, @Nullable Path dataDir,
+			@Nullable String bindAddress, Duration nameTimeout) {
 		this.name = name;
 		this.local = local;
 		this.dataDir = dataDir;
+		this.bindAddress = bindAddress;
+		this.nameTimeout = nameTimeout;
 	}
 
 	ClusterPlacement resolve(List<ServerAddress> servers, Role role, @Nullable String self) {
@@ -36,18 +57,19 @@ final class ClusterPlacementResolver {
 		if (role == Role.CLIENT) {
 			return client(servers, "%s is 'client'".formatted(this.name.property("role")));
 		}
-		List<StoredServer> stored = ServerDirectory.stored(this.name.cluster(), this.dataDir);
-		return (self != null) ? named(servers, role, ServerAddresses.parse(this.name.property("self"), self), stored)
-				: search(servers, role, stored);
+		this.stored = ServerDirectory.stored(this.name.cluster(), this.dataDir);
+		return (self != null) ? named(servers, role, ServerAddresses.parse(this.name.property("self"), self))
+				: search(servers, role);
 	}
 
-	private ClusterPlacement search(List<ServerAddress> servers, Role role, List<StoredServer> stored) {
+	private ClusterPlacement search(List<ServerAddress> servers, Role role) {
+		List<String> unknown = awaitOwnName(servers, role);
 		List<ServerAddress> candidates = servers.stream()
 			.filter((server) -> this.local.isLocal(server.host()))
 			.toList();
 		// Other processes of this machine use the default directories, too.
 		if (candidates.isEmpty() || this.dataDir != null) {
-			List<StoredServer> left = stored.stream()
+			List<StoredServer> left = this.stored.stream()
 				.filter((server) -> hasLeft(server, servers) && this.local.isLocal(server.address().host()))
 				.toList();
 			if (left.size() > 1) {
@@ -61,6 +83,14 @@ final class ClusterPlacementResolver {
 			return server(servers, candidates.get(0),
 					"%s is the only listed address of this machine".formatted(candidates.get(0)));
 		}
+		if (candidates.isEmpty() && !unknown.isEmpty()) {
+			if (role == Role.SERVER) {
+				throw stillUnknown(unknown);
+			}
+			return suspiciousClient(servers,
+					"no listed address belongs to this machine (%s), but these names are unknown: %s. If this process is one of these servers, set %s and restart it"
+						.formatted(localAddresses(), join(unknown), this.name.property("self")));
+		}
 		if (role == Role.SERVER) {
 			throw candidates.isEmpty() ? noneIsLocal(servers) : severalAreLocal(candidates);
 		}
@@ -71,6 +101,67 @@ final class ClusterPlacementResolver {
 							.formatted(join(candidates), this.name.property("self")));
 	}
 
+	/**
+	 * Waits while an unknown name may turn out to be that of this machine. A process does
+	 * not wait if nothing suggests that it is a server, and it can use another one.
+	 * @return the names that are still unknown; empty if a name of this machine was found
+	 */
+	private List<String> awaitOwnName(List<ServerAddress> servers, Role role) {
+		List<ServerAddress> own = this.stored.stream()
+			.filter((server) -> servers.contains(server.address()) || hasLeft(server, servers))
+			.map(StoredServer::address)
+			.toList();
+		List<String> hosts = Stream.concat(servers.stream(), own.stream()).map(ServerAddress::host).distinct().toList();
+		List<String> unknown = unknownUnlessLocal(hosts);
+		boolean mayBeServer = role == Role.SERVER || this.dataDir != null || !own.isEmpty() || unknown.stream()
+			.anyMatch((host) -> firstLabel(host).equalsIgnoreCase(firstLabel(LocalAddresses.hostName())));
+		return (mayBeServer || unknown.equals(hosts)) ? await(unknown) : unknown;
+	}
+
+	private static String firstLabel(String host) {
+		return host.replaceFirst("\\..*", "");
+	}
+
+	private List<String> unknownUnlessLocal(List<String> hosts) {
+		List<String> unknown = hosts.stream().filter((host) -> !this.local.isKnown(host)).toList();
+		return hosts.stream().anyMatch((host) -> !unknown.contains(host) && this.local.isLocal(host)) ? List.of()
+				: unknown;
+	}
+
+	/**
+	 * Waits until all hosts are known, or one is local. Else returns the unknown ones.
+	 */
+	private List<String> await(List<String> hosts) {
+		long begun = System.nanoTime();
+		Duration nextLog = Duration.ZERO;
+		while (true) {
+			List<String> unknown = unknownUnlessLocal(hosts);
+			Duration waited = Duration.ofNanos(System.nanoTime() - begun);
+			if (unknown.isEmpty() || waited.compareTo(this.nameTimeout) >= 0) {
+				return unknown;
+			}
+			if (QuorumWait.isProcessEnding() || Thread.currentThread().isInterrupted()) {
+				throw new ClusterStartException(
+						"This process was stopped while it waited for the names " + join(unknown), "Start it again.");
+			}
+			if (waited.compareTo(nextLog) >= 0) {
+				log.info(
+						"Waiting for unknown names that may belong to this machine: {} ({} of {} s). With {}=client, a process does not wait",
+						join(unknown), waited.toSeconds(), this.nameTimeout.toSeconds(), this.name.property("role"));
+				nextLog = waited.plus(LOG_INTERVAL);
+			}
+			LockSupport.parkNanos(LOOK_UP_INTERVAL.toNanos());
+		}
+	}
+
+	private ClusterStartException stillUnknown(List<String> hosts) {
+		return new ClusterStartException(
+				"This server of cluster %s has not found its address (this machine has %s). These names are still unknown after %s s: %s"
+					.formatted(this.name.cluster(), localAddresses(), this.nameTimeout.toSeconds(), join(hosts)),
+				"Correct the name in %s, or add it to the DNS. To start without it, set %s and %s.".formatted(
+						this.name.addressProperty(), this.name.property("self"), this.name.property("bind-address")));
+	}
+
 	private ClusterPlacement alone(Role role) {
 		if (role == Role.CLIENT) {
 			throw new ClusterStartException(
@@ -79,16 +170,15 @@ final class ClusterPlacementResolver {
 					"Set %s to the addresses of the servers, such as '10.0.0.1:6060, 10.0.0.2:6060, 10.0.0.3:6060'."
 						.formatted(this.name.addressProperty()));
 		}
-		return new ClusterPlacement(this.name.cluster(), List.of(), null, true,
+		return new ClusterPlacement(this.name.cluster(), List.of(), null, this.bindAddress, true,
 				"%s is not set".formatted(this.name.addressProperty()), false);
 	}
 
-	private ClusterPlacement named(List<ServerAddress> servers, Role role, ServerAddress self,
-			List<StoredServer> stored) {
+	private ClusterPlacement named(List<ServerAddress> servers, Role role, ServerAddress self) {
 		if (servers.contains(self)) {
 			return server(servers, self, "%s is set".formatted(this.name.property("self")));
 		}
-		for (StoredServer server : stored) {
+		for (StoredServer server : this.stored) {
 			if (server.address().equals(self)) {
 				return leaving(servers, server);
 			}
@@ -99,8 +189,8 @@ final class ClusterPlacementResolver {
 			throw new ClusterStartException("%s (%s)".formatted(problem, join(servers)),
 					"Set it to one of the listed addresses, with its port, or add it to the list of every server.");
 		}
-		return new ClusterPlacement(this.name.cluster(), servers, null, false,
-				problem + ". To make this process a server, add it to the list of every server", true);
+		return suspiciousClient(servers,
+				problem + ". To make this process a server, add it to the list of every server");
 	}
 
 	/**
@@ -146,11 +236,36 @@ final class ClusterPlacementResolver {
 	}
 
 	private ClusterPlacement server(List<ServerAddress> servers, ServerAddress self, String reason) {
-		return new ClusterPlacement(this.name.cluster(), servers, self, true, reason, false);
+		if (this.bindAddress == null) {
+			if (!await(List.of(self.host())).isEmpty()) {
+				throw stillUnknown(List.of(self.host()));
+			}
+			if (isLoopbackOnlyHere(self, servers)) {
+				log.info(
+						"Server {} listens on all interfaces: its name means loopback on this machine, but other servers are elsewhere. To choose one, set {}",
+						self, this.name.property("bind-address"));
+				return new ClusterPlacement(this.name.cluster(), servers, self, "0.0.0.0", true, reason, false);
+			}
+		}
+		return new ClusterPlacement(this.name.cluster(), servers, self, this.bindAddress, true, reason, false);
+	}
+
+	/** Debian, for example, maps the name of a machine to 127.0.1.1 on that machine. */
+	private boolean isLoopbackOnlyHere(ServerAddress self, List<ServerAddress> servers) {
+		boolean sameEverywhere = self.host().matches("(.*\\.)?localhost|[0-9.]+|.*:.*");
+		Stream<ServerAddress> voters = this.stored.stream()
+			.filter((server) -> server.address().equals(self))
+			.flatMap((server) -> server.voters().stream());
+		return !sameEverywhere && this.local.isLoopback(self.host())
+				&& Stream.concat(servers.stream(), voters).anyMatch((other) -> !this.local.isLocal(other.host()));
 	}
 
 	private ClusterPlacement client(List<ServerAddress> servers, String reason) {
-		return new ClusterPlacement(this.name.cluster(), servers, null, false, reason, false);
+		return new ClusterPlacement(this.name.cluster(), servers, null, null, false, reason, false);
+	}
+
+	private ClusterPlacement suspiciousClient(List<ServerAddress> servers, String reason) {
+		return new ClusterPlacement(this.name.cluster(), servers, null, null, false, reason, true);
 	}
 
 	private String localAddresses() {

@@ -1,9 +1,7 @@
 package io.submarine.cluster.autoconfigure;
 
 import java.net.InetAddress;
-import java.net.UnknownHostException;
 import java.util.List;
-import java.util.stream.Stream;
 
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.autoconfigure.ClusterProperties.Security.Mode;
@@ -11,6 +9,7 @@ import io.submarine.cluster.internal.security.ConnectionSecurity;
 import io.submarine.cluster.internal.security.MutualTls;
 import io.submarine.cluster.internal.security.ServerNames;
 import io.submarine.cluster.internal.security.SharedSecret;
+import io.submarine.cluster.internal.transport.HostNames;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -105,12 +104,8 @@ final class ClusterSecurity {
 
 	/** False for an unknown host: it may be known by the time the port is opened. */
 	private static boolean isLoopback(String host) {
-		try {
-			return Stream.of(InetAddress.getAllByName(host)).allMatch(InetAddress::isLoopbackAddress);
-		}
-		catch (UnknownHostException ex) {
-			return false;
-		}
+		List<InetAddress> addresses = HostNames.lookUp(host);
+		return !addresses.isEmpty() && addresses.stream().allMatch(InetAddress::isLoopbackAddress);
 	}
 
 	private String property(String property) {

@@ -126,7 +126,7 @@ final class EngineSettings {
 	}
 
 	private ServerAddress bind(ServerAddress self) {
-		String bindAddress = this.properties.bindAddress();
+		String bindAddress = this.placement.bindAddress();
 		return (bindAddress != null) ? new ServerAddress(bindAddress, self.port()) : self;
 	}
 

@@ -13,6 +13,7 @@ import java.util.Collections;
 import java.util.List;
 
 import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.transport.HostNames;
 import org.slf4j.LoggerFactory;
 
 /** The addresses of this machine. */
@@ -20,6 +21,12 @@ interface LocalAddresses {
 
 	/** Looks host names up, which may take seconds. */
 	boolean isLocal(String host);
+
+	/** Whether a host has any address. */
+	boolean isKnown(String host);
+
+	/** Whether a port that is bound to a host is on the loopback interface. */
+	boolean isLoopback(String host);
 
 	/** For messages: loopback addresses come last. */
 	List<String> describe();
@@ -30,16 +37,26 @@ interface LocalAddresses {
 			@Override
 			public boolean isLocal(String host) {
 				try {
-					for (InetAddress address : InetAddress.getAllByName(host)) {
+					for (InetAddress address : HostNames.lookUp(host)) {
 						if (address.isLoopbackAddress() || NetworkInterface.getByInetAddress(address) != null) {
 							return true;
 						}
 					}
 					return false;
 				}
-				catch (UnknownHostException | SocketException ex) {
+				catch (SocketException ex) {
 					return false;
 				}
+			}
+
+			@Override
+			public boolean isKnown(String host) {
+				return !HostNames.lookUp(host).isEmpty();
+			}
+
+			@Override
+			public boolean isLoopback(String host) {
+				return HostNames.lookUp(host).stream().limit(1).anyMatch(InetAddress::isLoopbackAddress);
 			}
 
 			@Override
@@ -79,8 +96,12 @@ interface LocalAddresses {
 	 */
 	static String towards(List<ServerAddress> servers) {
 		for (ServerAddress server : servers) {
+			List<InetAddress> addresses = HostNames.lookUp(server.host());
+			if (addresses.isEmpty()) {
+				continue;
+			}
 			try (DatagramSocket socket = new DatagramSocket()) {
-				socket.connect(new InetSocketAddress(server.host(), server.port()));
+				socket.connect(new InetSocketAddress(addresses.get(0), server.port()));
 				InetAddress local = socket.getLocalAddress();
 				if (!local.isAnyLocalAddress()) {
 					return new ServerAddress(local.getHostAddress(), 0).host();

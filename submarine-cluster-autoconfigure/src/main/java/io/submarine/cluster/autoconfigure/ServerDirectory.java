@@ -68,8 +68,19 @@ final class ServerDirectory implements AutoCloseable {
 		}
 		Path root = defaultRoot(placement.cluster());
 		ServerAddress self = placement.self();
-		return (self != null) ? new ServerDirectory(root.resolve(fileName(self.toString())), null, false)
-				: claim(embedded(root, application), application);
+		if (self == null) {
+			return claim(embedded(root, application), application);
+		}
+		Path path = root.resolve(fileName(self.toString()));
+		if (placement.servers().size() == 1 && !Files.exists(path)) {
+			stored(placement.cluster(), null).stream()
+				.filter(StoredServer::wasAlone)
+				.forEach((old) -> log.warn(
+						"Server {} starts without data. If its address was {} before, its data is in {}. To"
+								+ " continue with that data, stop this server and replace {} by that directory",
+						self, old.address(), old.directory(), path));
+		}
+		return new ServerDirectory(path, null, false);
 	}
 
 	private static Path defaultRoot(String cluster) {

@@ -3,6 +3,7 @@ package io.submarine.cluster.autoconfigure;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -16,14 +17,19 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+@ExtendWith(OutputCaptureExtension.class)
 class ClusterPlacementResolverTests {
 
 	private static final String THREE = "10.0.0.1,10.0.0.2,10.0.0.3";
@@ -36,6 +42,8 @@ class ClusterPlacementResolverTests {
 	private Path home;
 
 	private @Nullable Path dataDir;
+
+	private @Nullable String bindAddress;
 
 	@BeforeEach
 	void useEmptyHome() {
@@ -161,6 +169,52 @@ class ClusterPlacementResolverTests {
 	}
 
 	@Test
+	void unknownNameDelaysNoProcessThatKnowsItsRole(CapturedOutput log) {
+		String servers = "10.0.0.1,10.0.0.2,dead.invalid";
+		assertThat(resolve(servers, Role.SERVER, null, "10.0.0.1").server()).isTrue();
+		assertThat(resolve("dead.invalid", Role.CLIENT, null).suspicious()).isFalse();
+		ClusterPlacement client = resolve(servers, Role.AUTO, null, "10.0.0.9");
+		assertThat(client.suspicious()).isTrue();
+		assertThat(client.reason()).contains("unknown: dead.invalid");
+		this.bindAddress = "0.0.0.0";
+		assertThat(resolve(servers, Role.AUTO, "dead.invalid").server()).isTrue();
+		assertThat(log).doesNotContain("Waiting");
+	}
+
+	@Test
+	void processThatMayBeAServerWaitsBeforeItBecomesAClient(CapturedOutput log) throws IOException {
+		assertThat(resolve("all.invalid", Role.AUTO, null).server()).isFalse();
+		String machine = new ServerAddress(LocalAddresses.hostName() + ".invalid", 0).host();
+		assertThat(resolve(THREE + "," + machine, Role.AUTO, null).server()).isFalse();
+		store("left.invalid", THREE + ",left.invalid");
+		assertThat(resolve(THREE, Role.AUTO, null).server()).isFalse();
+		this.dataDir = this.home;
+		assertThat(resolve(THREE + ",new.invalid", Role.AUTO, null).server()).isFalse();
+		assertThat(log).contains("all.invalid (0 of", machine + " (0 of", "left.invalid (0 of", "new.invalid (0 of");
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "SERVER,", "AUTO,own.invalid" })
+	void serverWhoseNameStaysUnknownDoesNotStart(Role role, @Nullable String self) {
+		assertThatExceptionOfType(ClusterStartException.class)
+			.isThrownBy(() -> resolve(THREE + ",own.invalid", role, self))
+			.withMessageEndingWith("still unknown after 0 s: own.invalid");
+	}
+
+	@Test
+	void nameThatMeansLoopbackOpensAllInterfacesOnlyForServersElsewhere() throws IOException {
+		assertThat(resolve("debian," + THREE, Role.AUTO, null, "debian").bindAddress()).isEqualTo("0.0.0.0");
+		assertThat(resolve("debian,debian:1", Role.AUTO, "debian", "debian").bindAddress()).isNull();
+		assertThat(resolve("localhost," + THREE, Role.AUTO, null, "localhost").bindAddress()).isNull();
+		assertThat(resolve("127.0.0.1," + THREE, Role.AUTO, null, "127.0.0.1").bindAddress()).isNull();
+		store("debian", "debian," + THREE);
+		assertThat(resolve("debian", Role.AUTO, null, "debian").bindAddress()).as("while the others still vote")
+			.isEqualTo("0.0.0.0");
+		this.bindAddress = "10.0.0.4";
+		assertThat(resolve("debian", Role.AUTO, null, "debian").bindAddress()).isEqualTo("10.0.0.4");
+	}
+
+	@Test
 	void malformedSelfIsNamed() {
 		assertThatExceptionOfType(ClusterStartException.class)
 			.isThrownBy(() -> resolve(THREE, Role.SERVER, "10.0.0.3:x", "10.0.0.3"))
@@ -221,7 +275,7 @@ class ClusterPlacementResolverTests {
 
 	private ClusterPlacement resolve(String servers, Role role, @Nullable String self, String... local) {
 		return new ClusterPlacementResolver(ClusterName.SUBMARINE, new FixedLocalAddresses(List.of(local)),
-				this.dataDir)
+				this.dataDir, this.bindAddress, Duration.ofMillis(100))
 			.resolve(addresses(servers), role, self);
 	}
 
@@ -234,6 +288,16 @@ class ClusterPlacementResolverTests {
 		@Override
 		public boolean isLocal(String host) {
 			return Set.copyOf(this.addresses).contains(host);
+		}
+
+		@Override
+		public boolean isKnown(String host) {
+			return !host.endsWith(".invalid");
+		}
+
+		@Override
+		public boolean isLoopback(String host) {
+			return Set.of("localhost", "127.0.0.1", "debian").contains(host);
 		}
 
 		@Override

@@ -1,6 +1,7 @@
 package io.submarine.cluster.internal.transport;
 
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -114,11 +115,11 @@ public final class ClusterPort implements AutoCloseable {
 			throw new IllegalStateException("the cluster port %s was closed".formatted(this.bind));
 		}
 		if (this.server == null) {
-			InetSocketAddress address = new InetSocketAddress(this.bind.host(), this.bind.port());
-			if (address.isUnresolved()) {
+			List<InetAddress> addresses = HostNames.lookUp(this.bind.host());
+			if (addresses.isEmpty()) {
 				throw new IllegalStateException("cannot bind the cluster port %s: no such host".formatted(this.bind));
 			}
-			Server built = build(address);
+			Server built = build(new InetSocketAddress(addresses.get(0), this.bind.port()));
 			try {
 				this.server = built.start();
 			}

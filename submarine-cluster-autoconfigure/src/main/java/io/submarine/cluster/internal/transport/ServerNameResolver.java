@@ -1,11 +1,8 @@
 package io.submarine.cluster.internal.transport;
 
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.URISyntaxException;
-import java.net.UnknownHostException;
-import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -25,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Looks up a server's host name for each attempt to connect, so that a server is found
  * after it has moved to another IP address. gRPC's own resolver rejects host names with
- * an underscore, which containers often have. The JVM caches names for as long as
+ * an underscore, which containers often have. The JVM caches known names for as long as
  * {@code networkaddress.cache.ttl} says.
  */
 final class ServerNameResolver extends NameResolverProvider {
@@ -77,15 +74,13 @@ final class ServerNameResolver extends NameResolverProvider {
 	}
 
 	private static StatusOr<List<EquivalentAddressGroup>> lookUp(ServerAddress server) {
-		try {
-			return StatusOr.fromValue(Arrays.stream(InetAddress.getAllByName(server.host()))
-				.map((found) -> new EquivalentAddressGroup(new InetSocketAddress(found, server.port())))
-				.toList());
-		}
-		catch (UnknownHostException ex) {
-			return StatusOr
-				.fromStatus(Status.UNAVAILABLE.withDescription("no such host: " + server.host()).withCause(ex));
-		}
+		List<EquivalentAddressGroup> found = HostNames.lookUp(server.host())
+			.stream()
+			.map((address) -> new EquivalentAddressGroup(new InetSocketAddress(address, server.port())))
+			.toList();
+		return found.isEmpty()
+				? StatusOr.fromStatus(Status.UNAVAILABLE.withDescription("no such host: " + server.host()))
+				: StatusOr.fromValue(found);
 	}
 
 	@Override

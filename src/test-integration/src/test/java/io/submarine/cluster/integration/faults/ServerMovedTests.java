@@ -5,31 +5,40 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 import io.submarine.cluster.integration.processes.ClusterProcesses;
 import io.submarine.cluster.integration.processes.CountingMain;
 import io.submarine.cluster.integration.processes.Jvm;
+import io.submarine.cluster.integration.processes.ListeningServerMain;
 import io.submarine.cluster.integration.processes.LoopbackPorts;
 import io.submarine.cluster.integration.processes.OwnedProcess;
 import io.submarine.cluster.integration.processes.ServerMain;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** A server moves to another machine: its name resolves to a new address. */
+/** A server's name resolves to a new address, late, or to loopback. */
 @EnabledOnOs(value = OS.LINUX, disabledReason = "needs more than one loopback address")
 class ServerMovedTests {
 
-	private static final String NAME = "server.test";
+	private static final String NAME = "a.test";
 
 	private final List<OwnedProcess> processes = new ArrayList<>();
 
 	@TempDir
 	private Path folder;
+
+	@BeforeEach
+	void cacheUnknownNamesForever() throws IOException {
+		Files.writeString(this.folder.resolve("security"), "networkaddress.cache.negative.ttl=-1");
+	}
 
 	@AfterEach
 	void end() {
@@ -62,15 +71,43 @@ class ServerMovedTests {
 		awaitMoreThan(10);
 	}
 
+	@Test
+	void serverWaitsForItsOwnName() throws IOException {
+		Files.createFile(this.folder.resolve("hosts"));
+		start(ListeningServerMain.class, "", NAME + ":" + LoopbackPorts.free(1).get(0), "data");
+		awaitLogged("Waiting for unknown names that may belong to this machine: " + NAME);
+		name("127.0.0.2");
+		awaitLogged(ListeningServerMain.LISTENING);
+	}
+
+	/** Nothing is bound: the start ends before that. */
+	@Test
+	void ownNameThatMeansLoopbackNeedsTheSecurityOfAnOpenPort() throws IOException {
+		name("127.0.1.1");
+		start(ListeningServerMain.class, "", NAME + ",203.0.113.1,203.0.113.2", "data");
+		awaitLogged("listens on all interfaces: its name means loopback on this machine");
+		awaitLogged("Every process that can reach 0.0.0.0:6060 could read and change all data");
+	}
+
+	private void awaitLogged(String text) {
+		await().atMost(ClusterProcesses.LIMIT)
+			.untilAsserted(() -> assertThat(log(ListeningServerMain.class)).content().contains(text));
+	}
+
 	/** Writes the hosts file that the JVMs of this test read at each look-up. */
 	private void name(String address) throws IOException {
-		Files.writeString(this.folder.resolve("hosts"), "%s %s%n".formatted(address, NAME));
+		// The DNS ignores case, but JDK 17 does not in this file.
+		Stream<String> spellings = Stream.of("");
+		for (char letter : NAME.toCharArray()) {
+			spellings = spellings.flatMap((start) -> Stream.of(start + letter, start + Character.toUpperCase(letter)));
+		}
+		Files.write(this.folder.resolve("hosts"), spellings.distinct().map((name) -> address + " " + name).toList());
 	}
 
 	private OwnedProcess start(Class<?> main, String... arguments) {
 		List<String> command = new ArrayList<>(
 				List.of("env", "JDK_JAVA_OPTIONS=-Djdk.net.hosts.file=hosts -Dsun.net.inetaddr.ttl=0"
-						+ " -Dsun.net.inetaddr.negative.ttl=0"));
+						+ " -Djava.security.properties=security"));
 		command.addAll(Jvm.quickCommand(main, arguments));
 		OwnedProcess started = OwnedProcess.start(command, this.folder, log(main));
 		this.processes.add(started);

@@ -1,0 +1,53 @@
+package io.submarine.cluster.internal.transport;
+
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Looks host names up, and finds a new name within about a second.
+ * <p>
+ * The JVM remembers for ten seconds that a name is unknown, and the setting for that
+ * belongs to the application. But its cache distinguishes upper and lower case, and the
+ * DNS does not. So an unknown name is looked up once more, in a spelling that changes
+ * every second.
+ */
+public final class HostNames {
+
+	private HostNames() {
+	}
+
+	/**
+	 * Looks a host up, which may take seconds.
+	 * @param host a name in lower case, or an IP address
+	 * @return its addresses; empty if it is unknown
+	 */
+	public static List<InetAddress> lookUp(String host) {
+		List<InetAddress> found = addresses(host);
+		return found.isEmpty() ? addresses(spelling(host, TimeUnit.NANOSECONDS.toSeconds(System.nanoTime()))) : found;
+	}
+
+	private static List<InetAddress> addresses(String host) {
+		try {
+			return List.of(InetAddress.getAllByName(host));
+		}
+		catch (UnknownHostException ex) {
+			return List.of();
+		}
+	}
+
+	/** Each bit of the number decides the case of one letter. */
+	private static String spelling(String host, long number) {
+		char[] name = host.toCharArray();
+		long bits = number;
+		for (int i = 0; i < name.length; i++) {
+			if (Character.isLetter(name[i])) {
+				name[i] = ((bits & 1) == 1) ? Character.toUpperCase(name[i]) : name[i];
+				bits >>>= 1;
+			}
+		}
+		return new String(name);
+	}
+
+}

@@ -1,0 +1,69 @@
+package io.submarine.cluster.autoconfigure;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+import io.submarine.cluster.metadata.ClusterMetadataOperations;
+import io.submarine.cluster.testing.FreePorts;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.util.FileSystemUtils;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** A single server is started with another address than before. */
+@ExtendWith(OutputCaptureExtension.class)
+class AddressChangedTests {
+
+	private final int before = FreePorts.next();
+
+	private final int after = FreePorts.next();
+
+	@TempDir
+	private Path home;
+
+	@Test
+	void serverKeepsTheDataInItsConfiguredDirectory() {
+		String directory = "submarine.cluster.data-dir=" + this.home;
+		write(server(this.before).withPropertyValues(directory));
+		assertKept(server(this.after).withPropertyValues(directory));
+	}
+
+	@Test
+	void warningSaysHowToKeepTheDataInTheDefaultDirectory(CapturedOutput log) throws IOException {
+		write(server(this.before));
+		server(this.after).run((context) -> assertThat(context).hasNotFailed());
+		FileSystemUtils.deleteRecursively(directory(this.after));
+		Files.move(directory(this.before), directory(this.after));
+		assertKept(server(this.after));
+		assertThat(log).containsOnlyOnce("its data is in " + directory(this.before))
+			.contains("replace " + directory(this.after));
+	}
+
+	private static void write(ApplicationContextRunner server) {
+		server.run((context) -> context.getBean(ClusterMetadataOperations.class).put("a", "kept"));
+	}
+
+	private static void assertKept(ApplicationContextRunner server) {
+		server.run((context) -> assertThat(context.getBean(ClusterMetadataOperations.class).get("a", String.class))
+			.contains("kept"));
+	}
+
+	private Path directory(int port) {
+		return this.home.resolve(".submarine-cluster/submarine-server/127.0.0.1_" + port);
+	}
+
+	private ApplicationContextRunner server(int port) {
+		return new ApplicationContextRunner().withConfiguration(AutoConfigurations.of(ClusterAutoConfiguration.class))
+			.withSystemProperties("user.home=" + this.home)
+			.withPropertyValues("submarine.server.addr=127.0.0.1:" + port, "submarine.cluster.operation-timeout=30s");
+	}
+
+}
