@@ -1,6 +1,7 @@
 package io.submarine.cluster.internal.security;
 
 import java.time.Duration;
+import java.util.Collection;
 
 import io.netty.channel.Channel;
 import io.submarine.cluster.ServerAddress;
@@ -49,5 +50,13 @@ public interface ConnectionSecurity {
 	 * @param server the server to connect to
 	 */
 	void connect(Channel channel, Identity self, ServerAddress server);
+
+	/**
+	 * Names the servers that may connect as servers, besides those in the settings.
+	 * Replaces the earlier ones. Open connections are not checked again.
+	 * @param servers the other servers of the cluster, as this server knows them now
+	 */
+	default void acceptServers(Collection<ServerAddress> servers) {
+	}
 
 }

@@ -7,6 +7,8 @@ import java.security.cert.CertPathValidatorException;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateExpiredException;
 import java.security.cert.CertificateNotYetValidException;
+import java.util.Collection;
+import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -52,6 +54,9 @@ public final class MutualTls implements ConnectionSecurity {
 
 	private final ServerNames servers;
 
+	/** With the servers that the cluster has now. */
+	private volatile ServerNames accepted;
+
 	/**
 	 * Creates it.
 	 * @param tls called for each new connection
@@ -60,6 +65,12 @@ public final class MutualTls implements ConnectionSecurity {
 	public MutualTls(Supplier<TlsContext> tls, ServerNames servers) {
 		this.tls = tls;
 		this.servers = servers;
+		this.accepted = servers;
+	}
+
+	@Override
+	public void acceptServers(Collection<ServerAddress> others) {
+		this.accepted = this.servers.with(others);
 	}
 
 	@Override
@@ -74,7 +85,10 @@ public final class MutualTls implements ConnectionSecurity {
 	public void connect(Channel channel, Identity self, ServerAddress server) {
 		SslHandler handler = new SslHandler(this.tls.get().connecting(server, !this.servers.configured()), CHECKS);
 		handler.setHandshakeTimeoutMillis(HANDSHAKE_TIMEOUT.toMillis());
-		channel.pipeline().addFirst(handler, new ClientHandler("cluster %s: %s".formatted(self.cluster(), server)));
+		// An address that is not listed was named by an authenticated server.
+		ServerNames names = this.servers.with(List.of(server));
+		channel.pipeline()
+			.addFirst(handler, new ClientHandler("cluster %s: %s".formatted(self.cluster(), server), names));
 	}
 
 	@Override
@@ -89,9 +103,10 @@ public final class MutualTls implements ConnectionSecurity {
 		return executor;
 	}
 
-	private boolean hasServerCertificate(ChannelHandlerContext context) throws SSLPeerUnverifiedException {
+	private static boolean hasServerCertificate(ChannelHandlerContext context, ServerNames names)
+			throws SSLPeerUnverifiedException {
 		SslHandler handler = context.pipeline().get(SslHandler.class);
-		return this.servers.has(handler.engine().getSession().getPeerCertificates()[0]);
+		return names.has(handler.engine().getSession().getPeerCertificates()[0]);
 	}
 
 	/** Describes a failed handshake without any text that the other end sent. */
@@ -130,10 +145,13 @@ public final class MutualTls implements ConnectionSecurity {
 		/** The cluster and the server's address, for messages. */
 		private final String server;
 
+		private final ServerNames names;
+
 		private boolean failed;
 
-		private ClientHandler(String server) {
+		private ClientHandler(String server, ServerNames names) {
 			this.server = server;
+			this.names = names;
 		}
 
 		/** Not passed on before the handshake is complete. */
@@ -147,7 +165,7 @@ public final class MutualTls implements ConnectionSecurity {
 				context.fireUserEventTriggered(event);
 			}
 			else if (completion.isSuccess()) {
-				if (hasServerCertificate(context)) {
+				if (hasServerCertificate(context, this.names)) {
 					context.fireChannelActive();
 				}
 				else {
@@ -210,7 +228,7 @@ public final class MutualTls implements ConnectionSecurity {
 				context.fireUserEventTriggered(event);
 			}
 			else if (completion.isSuccess()) {
-				boolean server = hasServerCertificate(context);
+				boolean server = hasServerCertificate(context, MutualTls.this.accepted);
 				this.connection.authenticated((caller) -> server || !caller.server());
 				context.pipeline().remove(this);
 			}

@@ -6,8 +6,10 @@ import java.security.cert.X509Certificate;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 
 import io.netty.util.NetUtil;
+import io.submarine.cluster.ServerAddress;
 
 /**
  * Tells the certificates of servers from those of clients: a server's certificate has one
@@ -23,6 +25,12 @@ public record ServerNames(List<String> names, boolean configured) {
 	/** Normalizes the names. */
 	public ServerNames {
 		names = names.stream().map(ServerNames::normal).toList();
+	}
+
+	/** Adds the hosts of more servers, unless the user has configured the names. */
+	ServerNames with(Collection<ServerAddress> servers) {
+		return this.configured ? this : new ServerNames(
+				Stream.concat(this.names.stream(), servers.stream().map(ServerAddress::host)).toList(), false);
 	}
 
 	boolean has(Certificate certificate) {

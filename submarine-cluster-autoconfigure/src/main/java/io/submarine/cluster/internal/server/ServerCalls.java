@@ -26,6 +26,7 @@ import io.submarine.cluster.internal.protocol.ReplyReceiver;
 import io.submarine.cluster.internal.protocol.RequestRefusals;
 import io.submarine.cluster.internal.protocol.ScanPage;
 import io.submarine.cluster.internal.protocol.ScanRequest;
+import io.submarine.cluster.internal.protocol.StatusQuery;
 import io.submarine.cluster.internal.protocol.StatusReply;
 import io.submarine.cluster.internal.protocol.StreamCall;
 import io.submarine.cluster.internal.protocol.StreamReceiver;
@@ -72,7 +73,8 @@ class ServerCalls implements ClusterService {
 			case COMMAND -> submit(server, request, receiver);
 			case QUERY -> query(server, request, receiver);
 			case KEEP_ALIVE -> keepAlive(server, request, receiver);
-			case STATUS -> reply(request, CallReply.newBuilder().setStatus(status(server)), receiver);
+			case STATUS ->
+				reply(request, CallReply.newBuilder().setStatus(status(server, request.getStatus())), receiver);
 			case REQUEST_NOT_SET ->
 				refuse(request, RequestRefusals.invalid("this server does not know this kind of request"), receiver);
 		}
@@ -143,6 +145,11 @@ class ServerCalls implements ClusterService {
 				receiver.onReply(reply);
 			}
 		});
+	}
+
+	private static StatusReply status(ServerRuntime server, StatusQuery query) {
+		return query.getWithReport() ? status(server).toBuilder().setReport(server.reports.own()).build()
+				: status(server);
 	}
 
 	private static StatusReply status(ServerRuntime server) {

@@ -49,6 +49,9 @@ public final class ReconnectingChannel {
 
 	static final int WINDOW_BYTES = 1024 * 1024;
 
+	/** A rejected server waits longer: each attempt costs a TLS handshake. */
+	private static final int TICKS_AFTER_REJECTION = 5;
+
 	private enum State {
 
 		FIRST_ATTEMPT, UP, DOWN, CLOSED
@@ -86,6 +89,9 @@ public final class ReconnectingChannel {
 
 	/** Whether the latest attempt has ended. Belongs to the event loop. */
 	private boolean lost;
+
+	/** Until the next attempt. Belongs to the event loop. */
+	private int ticksLeft;
 
 	/**
 	 * Creates a connection that is not opened yet.
@@ -156,7 +162,7 @@ public final class ReconnectingChannel {
 		if (this.state == State.FIRST_ATTEMPT && System.nanoTime() - begin > timeout.toNanos()) {
 			down(State.DOWN, Status.UNAVAILABLE.withDescription("no answer within " + timeout));
 		}
-		if (this.lost && renew()) {
+		if (this.lost && --this.ticksLeft <= 0 && renew()) {
 			startStreams();
 		}
 		this.streams.forEach(ReconnectingStream::failOverdue);
@@ -208,6 +214,7 @@ public final class ReconnectingChannel {
 		if (from == this.channel && !this.lost) {
 			this.lost = true;
 			down(State.DOWN, reason);
+			this.ticksLeft = isRejectedAsServer() ? TICKS_AFTER_REJECTION : 1;
 			from.shutdownNow();
 		}
 	}
@@ -242,6 +249,15 @@ public final class ReconnectingChannel {
 	 */
 	public boolean isDown() {
 		return this.state == State.DOWN;
+	}
+
+	/**
+	 * Returns whether the other end does not know this process as a server.
+	 * @return true if the latest attempt ended for that reason
+	 */
+	public boolean isRejectedAsServer() {
+		return this.self.server() && this.state == State.DOWN
+				&& this.failure.getCode() == Status.Code.PERMISSION_DENIED;
 	}
 
 	/** Whether calls have to wait for the result of the first attempt. */

@@ -78,7 +78,7 @@ public final class ServerReports {
 	}
 
 	/** This server's report. */
-	ServerReport own() {
+	public ServerReport own() {
 		String problem = this.disk.problem();
 		return this.identity.get()
 			.toBuilder()

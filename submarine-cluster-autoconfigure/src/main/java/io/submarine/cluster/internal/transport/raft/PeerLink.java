@@ -4,6 +4,8 @@ import java.time.Duration;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 import com.alipay.sofa.jraft.rpc.InvokeCallback;
 import com.google.protobuf.Message;
@@ -13,6 +15,13 @@ import io.grpc.Metadata;
 import io.grpc.Status;
 import io.netty.channel.EventLoop;
 import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.protocol.CallReply;
+import io.submarine.cluster.internal.protocol.CallRequest;
+import io.submarine.cluster.internal.protocol.Connection;
+import io.submarine.cluster.internal.protocol.LinkException;
+import io.submarine.cluster.internal.protocol.ReplyReceiver;
+import io.submarine.cluster.internal.protocol.ServerReport;
+import io.submarine.cluster.internal.protocol.StatusQuery;
 import io.submarine.cluster.internal.security.Identity;
 import io.submarine.cluster.internal.transport.ReconnectingChannel;
 import io.submarine.cluster.internal.transport.TransportSettings;
@@ -43,6 +52,12 @@ final class PeerLink {
 
 	private final AtomicBoolean awaited = new AtomicBoolean();
 
+	/** Open while the peer rejects this server. Guarded by this. */
+	private @Nullable Connection asClient;
+
+	/** Guarded by this. */
+	private long questions;
+
 	PeerLink(ServerAddress address, EventLoop loop, TransportSettings settings, Identity self, Runnable onConnected) {
 		this.address = address;
 		this.channel = new ReconnectingChannel(address, self, loop, settings, onConnected);
@@ -53,7 +68,8 @@ final class PeerLink {
 	}
 
 	boolean isDown() {
-		return this.channel.isDown();
+		// A peer that rejects this server still sends its report.
+		return this.channel.isDown() && !this.channel.isRejectedAsServer();
 	}
 
 	boolean isUp() {
@@ -87,8 +103,52 @@ final class PeerLink {
 		}
 	}
 
+	/**
+	 * Asks for the peer's report as a client, if the peer does not take this server's
+	 * certificate for a server's. So a new or a removed server learns where it stands.
+	 * @return false if this server is not rejected
+	 */
+	synchronized boolean askIfRejected(Supplier<Connection> connect, Consumer<ServerReport> answer, int timeoutMillis) {
+		if (!this.channel.isRejectedAsServer()) {
+			closeClient();
+			return false;
+		}
+		if (this.asClient == null) {
+			this.asClient = connect.get();
+		}
+		CallRequest request = CallRequest.newBuilder()
+			.setId(++this.questions)
+			.setTimeoutMillis(timeoutMillis)
+			.setStatus(StatusQuery.newBuilder().setWithReport(true))
+			.build();
+		this.asClient.call(request, new ReplyReceiver() {
+
+			@Override
+			public void onReply(CallReply reply) {
+				if (reply.getStatus().hasReport()) {
+					answer.accept(reply.getStatus().getReport());
+				}
+			}
+
+			@Override
+			public void onFailure(LinkException failure) {
+				// The peer counts as one that does not answer.
+			}
+
+		});
+		return true;
+	}
+
+	private synchronized void closeClient() {
+		if (this.asClient != null) {
+			this.asClient.close();
+			this.asClient = null;
+		}
+	}
+
 	void close() {
 		this.channel.close();
+		closeClient();
 	}
 
 	private final class SingleResponse extends ClientCall.Listener<Message> {

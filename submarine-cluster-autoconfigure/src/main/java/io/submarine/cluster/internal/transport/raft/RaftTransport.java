@@ -8,6 +8,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 import com.alipay.sofa.jraft.ReplicatorGroup;
@@ -17,6 +18,7 @@ import com.alipay.sofa.jraft.rpc.RpcContext;
 import com.alipay.sofa.jraft.rpc.RpcProcessor;
 import com.alipay.sofa.jraft.rpc.RpcServer;
 import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.protocol.Connection;
 import io.submarine.cluster.internal.protocol.ServerReport;
 import io.submarine.cluster.internal.security.Identity;
 import io.submarine.cluster.internal.transport.ClusterPort;
@@ -146,10 +148,11 @@ public final class RaftTransport {
 	/**
 	 * Connects to peers before JRaft needs them, because a vote that first has to connect
 	 * is often lost. Closes the connections to servers that have left, which JRaft never
-	 * does.
+	 * does. The certificates of these servers are accepted, even if they are not listed.
 	 * @param others the other servers of the cluster
 	 */
 	public void keepConnected(Collection<ServerAddress> others) {
+		this.port.settings().security().acceptServers(others);
 		others.forEach(this::link);
 		this.links.keySet().stream().filter((peer) -> !others.contains(peer)).forEach(this::disconnect);
 	}
@@ -180,7 +183,8 @@ public final class RaftTransport {
 	 */
 	public void exchange(ServerAddress peer, ServerReport own, Consumer<ServerReport> answer) {
 		PeerLink link = link(peer);
-		if (link != null) {
+		Supplier<Connection> asClient = () -> this.port.connect(ServerAddress.parse(this.self.member()), peer);
+		if (link != null && !link.askIfRejected(asClient, answer, REPORT_MILLIS)) {
 			// Without a report, the server counts as one that does not answer.
 			link.invoke(RaftRequestType.REPORT, own, (report, failure) -> {
 				if (report instanceof ServerReport received) {
