@@ -24,7 +24,6 @@ import io.submarine.cluster.internal.transport.TransportSettings;
 import io.submarine.cluster.metadata.ClusterMetadataTemplate;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -35,7 +34,7 @@ import static org.awaitility.Awaitility.await;
  * Follows {@code docs/kubernetes.md} with processes of the sample. They start and stop in
  * the order of the StatefulSet controller, which knows only their readiness.
  */
-@EnabledIfSystemProperty(named = "faults.long", matches = "true", disabledReason = "starts the sample 14 times")
+@LongFormOnly
 class PodOrderTests {
 
 	private static final int MAX_PODS = 5;
