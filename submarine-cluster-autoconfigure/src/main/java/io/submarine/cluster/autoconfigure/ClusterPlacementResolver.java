@@ -76,6 +76,11 @@ final class ClusterPlacementResolver {
 				throw severalHaveLeft(left);
 			}
 			if (left.size() == 1) {
+				if (candidates.size() == 1) {
+					log.warn(
+							"This process runs as {}, to which its data belongs, and not as the listed {}. A server of a larger cluster changes its address like a machine that is replaced: start the new address with an empty data directory",
+							left.get(0).address(), candidates.get(0));
+				}
 				return leaving(servers, left.get(0));
 			}
 		}

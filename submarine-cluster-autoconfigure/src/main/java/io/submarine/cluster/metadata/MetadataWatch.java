@@ -120,6 +120,12 @@ final class MetadataWatch<T> extends FeedWatch implements Watch {
 
 	@Override
 	public void onItems(List<FeedItem> items) {
+		if (this.present != null && isFeedReplaced()) {
+			// The data was replaced during a gap: these items may be older than what was
+			// reported.
+			readDifferences(this.present);
+			return;
+		}
 		List<MetadataChange<T>> changes = new ArrayList<>(items.size());
 		long handled = revision();
 		for (FeedItem item : items) {
@@ -181,11 +187,16 @@ final class MetadataWatch<T> extends FeedWatch implements Watch {
 	public void onGap(FeedGap gap) {
 		if (this.present == null) {
 			this.listener.onGap(gap);
-			return;
 		}
+		else {
+			readDifferences(this.present);
+		}
+	}
+
+	private void readDifferences(Map<String, Long> known) {
 		while (!isClosed() && this.calls.client.isRunning()) {
 			try {
-				readPresent(this.present);
+				readPresent(known);
 				return;
 			}
 			catch (ReadFailedException ex) {

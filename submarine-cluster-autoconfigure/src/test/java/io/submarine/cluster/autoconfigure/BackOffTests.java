@@ -125,9 +125,8 @@ class BackOffTests {
 	@SuppressWarnings("unchecked")
 	private static boolean defined(Method bean, String ownName, Class<?> ownType) {
 		try (AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext()) {
-			TestPropertyValues
-				.of("submarine.server.addr=127.0.0.1:1", "workbench.server.addr=127.0.0.1:2",
-						"management.endpoints.web.exposure.include=*")
+			TestPropertyValues.of("submarine.server.addr=127.0.0.1:1", "workbench.server.addr=127.0.0.1:2",
+					"management.endpoints.web.exposure.include=*", "management.endpoint.clusterbackup.access=READ_ONLY")
 				.applyTo(context);
 			context.registerBean(SimpleMeterRegistry.class);
 			if (ownType != null) {

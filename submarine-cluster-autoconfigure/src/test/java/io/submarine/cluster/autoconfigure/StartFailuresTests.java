@@ -87,18 +87,21 @@ class StartFailuresTests {
 	}
 
 	@Test
-	void listDiffersFromTheStoredOne() {
+	void singleServerWithANewAddressAndNewServersAtOnce() {
 		runner("submarine.server.addr=" + this.self).run((context) -> assertThat(context).hasNotFailed());
-		FailureAnalysis analysis = fail("submarine.server.addr=" + this.self + ", 127.0.0.1:" + FreePorts.next(),
-				"submarine.cluster.self=" + this.self);
-		assertThat(analysis.getDescription()).contains("the cluster has servers [" + this.self + "], but [");
-		assertThat(analysis.getAction()).startsWith("List the servers that the cluster has.");
+		String moved = "127.0.0.1:" + FreePorts.next();
+		FailureAnalysis analysis = fail("submarine.server.addr=" + moved + ", 127.0.0.1:" + FreePorts.next(),
+				"submarine.cluster.self=" + moved);
+		assertThat(analysis.getDescription()).contains("the data belongs to the single server " + this.self);
+		assertThat(analysis.getAction()).startsWith("Start this server once with only its new address");
 	}
 
 	@Test
 	void directoryOfAnotherAddress() {
 		runner("submarine.server.addr=" + this.self).run((context) -> assertThat(context).hasNotFailed());
-		FailureAnalysis analysis = fail("submarine.server.addr=127.0.0.1:" + FreePorts.next());
+		String other = "127.0.0.1:" + FreePorts.next();
+		FailureAnalysis analysis = fail("submarine.server.addr=" + this.self + "," + other,
+				"submarine.cluster.self=" + other);
 		assertThat(analysis.getDescription()).contains("the data belongs to server '" + this.self + "', but this is '");
 	}
 

@@ -79,7 +79,10 @@ final class DataSetChoice {
 			return;
 		}
 		if (dataSet == this.chosen) {
-			this.doubtedSince = null;
+			// A server that a restore has left behind never finishes its start.
+			if (serves || this.reported.size() - count(this.chosen) <= this.listed / 2) {
+				this.doubtedSince = null;
+			}
 			logConflict();
 		}
 		else if (serves) {

@@ -54,6 +54,9 @@ final class Router {
 	/** How often the server in this process is asked while it does not serve. */
 	private static final long LOCAL_PAUSE = Duration.ofMillis(100).toNanos();
 
+	/** No leader stays in office for so long after the election of another one. */
+	private static final long OLDER_TERM_LIMIT = Duration.ofSeconds(10).toNanos();
+
 	/** How many times in a row the leader that an answer names is asked at once. */
 	private static final int MAX_HINTS = 3;
 
@@ -101,6 +104,9 @@ final class Router {
 	private long askedAllAt = System.nanoTime() - ASK_ALL_PAUSE;
 
 	private boolean askAllPlanned;
+
+	/** Since when only leaders of an older term are found. */
+	private @Nullable Long olderTermSince;
 
 	private boolean askLocalPlanned;
 
@@ -494,13 +500,30 @@ final class Router {
 	}
 
 	private void follow(ServerRoute route, long newTerm) {
-		if (newTerm < this.term || (newTerm == this.term && route == this.leader)) {
+		if ((newTerm < this.term && !hasTermGoneBack(route)) || (newTerm == this.term && route == this.leader)) {
 			return;
 		}
+		this.olderTermSince = null;
 		this.term = newTerm;
 		logger.info("Client of cluster %s: the leader is %s, term %s".formatted(this.cluster, route, newTerm));
 		this.leader = route;
 		this.listener.leaderFound(route);
+	}
+
+	/** An older copy of the data directories has the same data set, but a lower term. */
+	private boolean hasTermGoneBack(ServerRoute olderLeader) {
+		long now = System.nanoTime();
+		if (this.leader != null || this.olderTermSince == null) {
+			this.olderTermSince = (this.leader != null) ? null : now;
+			return false;
+		}
+		if (now - this.olderTermSince < OLDER_TERM_LIMIT) {
+			return false;
+		}
+		logger.warn(
+				"Client of cluster {}: {} leads in a term before {}. If older copies of the data directories were put back, restart this process: its watches and leases cannot be trusted",
+				this.cluster, olderLeader, this.term);
+		return true;
 	}
 
 	/** A server in use that is cut off from the others is left for another one. */

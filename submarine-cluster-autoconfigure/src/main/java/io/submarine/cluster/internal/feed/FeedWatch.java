@@ -162,6 +162,12 @@ public abstract class FeedWatch implements FeedListener {
 		}
 	}
 
+	/** Whether the feed still delivers data that was replaced by the present state. */
+	protected final boolean isFeedReplaced() {
+		FeedSubscription subscription = this.feed;
+		return subscription != null && subscription.isOpen() && isOther(subscription.cursor().dataSet());
+	}
+
 	private boolean isOther(long other) {
 		return other != 0 && this.dataSet != 0 && other != this.dataSet;
 	}

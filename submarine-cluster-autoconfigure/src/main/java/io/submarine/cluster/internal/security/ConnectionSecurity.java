@@ -53,7 +53,7 @@ public interface ConnectionSecurity {
 
 	/**
 	 * Names the servers that may connect as servers, besides those in the settings.
-	 * Replaces the earlier ones. Open connections are not checked again.
+	 * Replaces the earlier ones. Servers that are not named any more are disconnected.
 	 * @param servers the other servers of the cluster, as this server knows them now
 	 */
 	default void acceptServers(Collection<ServerAddress> servers) {

@@ -4,17 +4,19 @@ import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
 import java.security.cert.CertPathBuilderException;
 import java.security.cert.CertPathValidatorException;
+import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateExpiredException;
 import java.security.cert.CertificateNotYetValidException;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLPeerUnverifiedException;
 
@@ -57,6 +59,9 @@ public final class MutualTls implements ConnectionSecurity {
 	/** With the servers that the cluster has now. */
 	private volatile ServerNames accepted;
 
+	/** The open connections on which a server has called. */
+	private final Map<Channel, Certificate> ofServers = new ConcurrentHashMap<>();
+
 	/**
 	 * Creates it.
 	 * @param tls called for each new connection
@@ -71,6 +76,25 @@ public final class MutualTls implements ConnectionSecurity {
 	@Override
 	public void acceptServers(Collection<ServerAddress> others) {
 		this.accepted = this.servers.with(others);
+		this.ofServers.forEach((channel, certificate) -> {
+			if (!this.accepted.has(certificate)) {
+				// Below HTTP/2, which would wait for the end of all streams.
+				ChannelHandlerContext tls = channel.pipeline().context(SslHandler.class);
+				if (tls != null) {
+					var unused = tls.close();
+				}
+			}
+		});
+	}
+
+	/**
+	 * Noted before the check, so that a change of the names cannot miss the connection.
+	 */
+	private boolean acceptAsServer(Channel channel, Certificate certificate) {
+		if (this.ofServers.putIfAbsent(channel, certificate) == null) {
+			var unused = channel.closeFuture().addListener((closed) -> this.ofServers.remove(channel));
+		}
+		return this.accepted.has(certificate);
 	}
 
 	@Override
@@ -103,10 +127,9 @@ public final class MutualTls implements ConnectionSecurity {
 		return executor;
 	}
 
-	private static boolean hasServerCertificate(ChannelHandlerContext context, ServerNames names)
-			throws SSLPeerUnverifiedException {
+	private static Certificate certificate(ChannelHandlerContext context) throws SSLPeerUnverifiedException {
 		SslHandler handler = context.pipeline().get(SslHandler.class);
-		return names.has(handler.engine().getSession().getPeerCertificates()[0]);
+		return handler.engine().getSession().getPeerCertificates()[0];
 	}
 
 	/** Describes a failed handshake without any text that the other end sent. */
@@ -165,7 +188,7 @@ public final class MutualTls implements ConnectionSecurity {
 				context.fireUserEventTriggered(event);
 			}
 			else if (completion.isSuccess()) {
-				if (hasServerCertificate(context, this.names)) {
+				if (this.names.has(certificate(context))) {
 					context.fireChannelActive();
 				}
 				else {
@@ -228,8 +251,9 @@ public final class MutualTls implements ConnectionSecurity {
 				context.fireUserEventTriggered(event);
 			}
 			else if (completion.isSuccess()) {
-				boolean server = hasServerCertificate(context, MutualTls.this.accepted);
-				this.connection.authenticated((caller) -> server || !caller.server());
+				Certificate certificate = certificate(context);
+				this.connection
+					.authenticated((caller) -> !caller.server() || acceptAsServer(context.channel(), certificate));
 				context.pipeline().remove(this);
 			}
 			else {

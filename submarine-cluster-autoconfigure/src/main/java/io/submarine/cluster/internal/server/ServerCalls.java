@@ -148,7 +148,8 @@ class ServerCalls implements ClusterService {
 	}
 
 	private static StatusReply status(ServerRuntime server, StatusQuery query) {
-		return query.getWithReport() ? status(server).toBuilder().setReport(server.reports.own()).build()
+		return query.getWithReport()
+				? status(server).toBuilder().setReport(server.reports.answerRejected(query.getFromVoter())).build()
 				: status(server);
 	}
 

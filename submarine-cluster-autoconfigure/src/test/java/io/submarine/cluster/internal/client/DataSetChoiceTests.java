@@ -78,4 +78,17 @@ class DataSetChoiceTests {
 		assertThat(answer("b", 7)).isEqualTo(8);
 	}
 
+	@Test
+	void serverThatNeverStartsDoesNotKeepAClientFromTheDataOfMostServers() {
+		this.allAsked = true;
+		answer("c", 7);
+		answer("a", 8);
+		answer("b", 8);
+		this.now += DataSetChoice.PATIENCE;
+		this.serves = false;
+		answer("c", 7);
+		this.serves = true;
+		assertThat(answer("a", 8)).isEqualTo(8);
+	}
+
 }

@@ -1,5 +1,6 @@
 package io.submarine.cluster.internal.server;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -21,6 +22,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+
+import org.springframework.util.FileSystemUtils;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -104,6 +107,24 @@ class ClientsOfChangedClusterTests {
 		assertThat(outside.withTimeout(Duration.ofMillis(500)).async().get("k", String.class)).failsWithin(LIMIT)
 			.withThrowableThat()
 			.withCauseInstanceOf(ReadFailedException.class);
+	}
+
+	@Test
+	void clientWritesAgainAfterAnOlderCopyOfTheDirectoryWasPutBack(@TempDir Path copy) throws IOException {
+		this.cluster.found("a");
+		this.cluster.put("early");
+		this.cluster.stop("a");
+		FileSystemUtils.copyRecursively(this.cluster.directory('a'), copy);
+		this.cluster.roll("aaa", "a");
+		ClusterMetadataTemplate client = client("a", null);
+		ChangingCluster.eventually().until(() -> this.clients.get(0).view().leader() != null);
+		this.cluster.wipe("a");
+		ChangingCluster.eventually().until(() -> this.clients.get(0).view().leader() == null);
+		FileSystemUtils.copyRecursively(copy, this.cluster.directory('a'));
+		this.cluster.roll("a", "a");
+		assertThat(this.cluster.server('a').view().term()).isLessThan(this.clients.get(0).view().term());
+		client.put("k", "v");
+		assertThat(this.cluster.has('a', "k")).isTrue();
 	}
 
 }

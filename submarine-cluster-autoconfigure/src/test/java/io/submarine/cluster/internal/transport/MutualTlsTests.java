@@ -7,12 +7,14 @@ import java.util.concurrent.atomic.AtomicReference;
 
 import io.grpc.Status;
 import io.netty.pkitesting.X509Bundle;
+import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.protocol.Connection;
 import io.submarine.cluster.internal.protocol.LinkException;
 import io.submarine.cluster.internal.security.Identity;
 import io.submarine.cluster.internal.security.MutualTls;
 import io.submarine.cluster.internal.security.ServerNames;
 import io.submarine.cluster.internal.security.TlsContext;
+import io.submarine.cluster.internal.transport.raft.RaftTransport;
 import io.submarine.cluster.testing.Certificates;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -107,6 +109,21 @@ class MutualTlsTests {
 			.returns("the caller did not prove the identity it claims", Status::getDescription);
 		// The call was let in, though there is no Raft node.
 		assertThat(append(CERTIFICATES.server()).getCode()).isNotEqualTo(Status.Code.PERMISSION_DENIED);
+	}
+
+	@Test
+	void removedServerLosesItsOpenConnection() {
+		ServerAddress removed = new ServerAddress("removed.example.com", 1);
+		ClusterPort other = new ClusterPort(Loopback.CLUSTER, Loopback.ANY_PORT,
+				settings(CERTIFICATES.issue((certificate) -> certificate.addSanDnsName(removed.host()))));
+		this.loopback.atEnd(other::close);
+		RaftTransport transport = new RaftTransport(other);
+		transport.identify(removed);
+		this.port.settings().security().acceptServers(List.of(removed));
+		transport.keepConnected(List.of(Loopback.address(this.port)));
+		Loopback.soon().until(() -> transport.connected() == 1);
+		this.port.settings().security().acceptServers(List.of());
+		Loopback.soon().until(() -> transport.connected() == 0 && Loopback.refused(this.port) > 0);
 	}
 
 	@Test

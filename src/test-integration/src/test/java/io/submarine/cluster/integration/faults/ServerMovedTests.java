@@ -98,7 +98,8 @@ class ServerMovedTests {
 	private void name(String address) throws IOException {
 		// The DNS ignores case, but JDK 17 does not in this file.
 		Stream<String> spellings = Stream.of("");
-		for (char letter : NAME.toCharArray()) {
+		for (int at = 0; at < NAME.length(); at++) {
+			char letter = NAME.charAt(at);
 			spellings = spellings.flatMap((start) -> Stream.of(start + letter, start + Character.toUpperCase(letter)));
 		}
 		Files.write(this.folder.resolve("hosts"), spellings.distinct().map((name) -> address + " " + name).toList());

@@ -3,10 +3,10 @@ package io.submarine.cluster.internal.server.raft;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.TreeMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -40,6 +40,14 @@ public final class Membership {
 
 	private final Map<ServerAddress, ServerReport> reports;
 
+	/** What is answered at the address of each voter; an empty report if nothing. */
+	private final Map<PeerId, ServerReport> ofVoters = new LinkedHashMap<>();
+
+	private final List<ServerAddress> listed;
+
+	/** Listed servers without a vote. */
+	private final List<ServerAddress> missing;
+
 	/**
 	 * Describes a cluster at one moment.
 	 * @param formatLevel the format level in use
@@ -49,7 +57,16 @@ public final class Membership {
 		this.voters = voters;
 		this.dataSet = dataSet;
 		this.formatLevel = formatLevel;
-		this.reports = new TreeMap<>(reports);
+		this.reports = reports;
+		voters.all().forEach((voter) -> this.ofVoters.put(voter, report(voter)));
+		this.listed = present().stream()
+			.flatMap((voter) -> report(voter).getListedList().stream())
+			.distinct()
+			.map(ServerAddress::parse)
+			.sorted()
+			.toList();
+		this.missing = new ArrayList<>(this.listed);
+		this.missing.removeAll(PeerIds.addresses(voters.all()));
 	}
 
 	/**
@@ -60,21 +77,24 @@ public final class Membership {
 	public @Nullable List<PeerId> next(PeerId leader) {
 		List<PeerId> before = this.voters.current();
 		List<PeerId> after = new ArrayList<>(before);
-		List<PeerId> added = missing().stream().filter((server) -> obstacle(server) == null).map(this::peerAt).toList();
+		List<PeerId> added = this.missing.stream()
+			.filter((server) -> obstacle(server) == null)
+			.map(this::peerAt)
+			.toList();
 		if (!lost().isEmpty()) {
 			after.remove(lost().get(0));
 		}
 		else if (before.size() == 1) {
 			// With two voters, the loss of one disk would stop the cluster for good.
 			// A new cluster needs all its servers; a recovered one needs copies soon.
-			boolean enough = added.size() == missing().size() || (added.size() > 1 && !replaced().isEmpty());
+			boolean enough = added.size() == this.missing.size() || (added.size() > 1 && !replaced().isEmpty());
 			after.addAll(enough ? added : List.of());
 		}
 		else if (!added.isEmpty()) {
 			// One that cannot catch up must not keep the others waiting for ever.
 			after.add(added.get(ThreadLocalRandom.current().nextInt(added.size())));
 		}
-		else if (PeerIds.addresses(present()).containsAll(listed())) {
+		else if (PeerIds.addresses(present()).containsAll(this.listed)) {
 			// The silent ones go first, because each step needs a majority.
 			unlisted().stream()
 				.min(Comparator.comparing(this::isPresent).thenComparing(leader::equals))
@@ -124,12 +144,12 @@ public final class Membership {
 		if (!lost().isEmpty()) {
 			return "%s has another disk than before, and gets a new vote".formatted(PeerIds.address(lost().get(0)));
 		}
-		if (!missing().isEmpty()) {
-			String obstacles = missing().stream()
+		if (!this.missing.isEmpty()) {
+			String obstacles = this.missing.stream()
 				.map(this::obstacle)
 				.filter(Objects::nonNull)
 				.collect(Collectors.joining(". "));
-			return obstacles.isEmpty() ? "the data is being copied to " + names(missing()) : obstacles;
+			return obstacles.isEmpty() ? "the data is being copied to " + names(this.missing) : obstacles;
 		}
 		for (PeerId voter : this.voters.all()) {
 			ServerReport report = this.reports.get(PeerIds.address(voter));
@@ -141,7 +161,7 @@ public final class Membership {
 	}
 
 	private @Nullable String leaving() {
-		for (ServerAddress server : listed()) {
+		for (ServerAddress server : this.listed) {
 			List<PeerId> without = voters((voter) -> isPresent(voter) && !lists(voter, server));
 			if (!without.isEmpty()) {
 				return "%s is not on the list of %s, but still votes: to remove it, restart %s with the new list, and stop it only afterwards. To keep it, add it to the list of %2$s"
@@ -175,6 +195,7 @@ public final class Membership {
 			.stream()
 			.filter((report) -> isForeign(report) && !replaced().contains(report.getDataSet()))
 			.map(ServerReport::getAddress)
+			.sorted()
 			.toList();
 		return strangers.isEmpty() ? null
 				: "the data of this server and that of %s belong to different clusters: stop the servers with the wrong data, and move their data directories away"
@@ -198,23 +219,11 @@ public final class Membership {
 
 	/** The servers on the list of any voter that answers. */
 	public List<ServerAddress> listed() {
-		return present().stream()
-			.flatMap((voter) -> report(voter).getListedList().stream())
-			.map(ServerAddress::parse)
-			.distinct()
-			.sorted()
-			.toList();
-	}
-
-	/** Listed servers without a vote. */
-	private List<ServerAddress> missing() {
-		List<ServerAddress> voting = PeerIds.addresses(this.voters.all());
-		return listed().stream().filter((server) -> !voting.contains(server)).toList();
+		return this.listed;
 	}
 
 	private List<PeerId> unlisted() {
-		List<ServerAddress> listed = listed();
-		return voters((voter) -> !listed.contains(PeerIds.address(voter)));
+		return voters((voter) -> !this.listed.contains(PeerIds.address(voter)));
 	}
 
 	/** Voters at whose address another server of this cluster answers. */
@@ -227,7 +236,7 @@ public final class Membership {
 	}
 
 	List<PeerId> voters(Predicate<PeerId> condition) {
-		return this.voters.all().stream().filter(condition).toList();
+		return this.ofVoters.keySet().stream().filter(condition).toList();
 	}
 
 	boolean hasQuorum() {
@@ -244,7 +253,9 @@ public final class Membership {
 	}
 
 	private ServerReport report(PeerId server) {
-		return this.reports.getOrDefault(PeerIds.address(server), ServerReport.getDefaultInstance());
+		ServerReport ofVoter = this.ofVoters.get(server);
+		return (ofVoter != null) ? ofVoter
+				: this.reports.getOrDefault(PeerIds.address(server), ServerReport.getDefaultInstance());
 	}
 
 	private PeerId peerAt(ServerAddress server) {

@@ -78,7 +78,7 @@ public final class ServerReports {
 	}
 
 	/** This server's report. */
-	public ServerReport own() {
+	ServerReport own() {
 		String problem = this.disk.problem();
 		return this.identity.get()
 			.toBuilder()
@@ -113,6 +113,12 @@ public final class ServerReports {
 			this.unlisted = new Received(caller, System.nanoTime());
 		}
 		return own;
+	}
+
+	/** Answers a server that could only connect as a client, because it is not listed. */
+	public ServerReport answerRejected(boolean voter) {
+		return answer(
+				ServerReport.newBuilder().setAddress("another server").setHasData(voter).setHasVote(voter).build());
 	}
 
 	/** The servers as the leader has last described them; none if it has not. */

@@ -108,7 +108,8 @@ final class PeerLink {
 	 * certificate for a server's. So a new or a removed server learns where it stands.
 	 * @return false if this server is not rejected
 	 */
-	synchronized boolean askIfRejected(Supplier<Connection> connect, Consumer<ServerReport> answer, int timeoutMillis) {
+	synchronized boolean askIfRejected(ServerReport own, Supplier<Connection> connect, Consumer<ServerReport> answer,
+			int timeoutMillis) {
 		if (!this.channel.isRejectedAsServer()) {
 			closeClient();
 			return false;
@@ -119,7 +120,7 @@ final class PeerLink {
 		CallRequest request = CallRequest.newBuilder()
 			.setId(++this.questions)
 			.setTimeoutMillis(timeoutMillis)
-			.setStatus(StatusQuery.newBuilder().setWithReport(true))
+			.setStatus(StatusQuery.newBuilder().setWithReport(true).setFromVoter(own.getHasData() && own.getHasVote()))
 			.build();
 		this.asClient.call(request, new ReplyReceiver() {
 

@@ -184,7 +184,7 @@ public final class RaftTransport {
 	public void exchange(ServerAddress peer, ServerReport own, Consumer<ServerReport> answer) {
 		PeerLink link = link(peer);
 		Supplier<Connection> asClient = () -> this.port.connect(ServerAddress.parse(this.self.member()), peer);
-		if (link != null && !link.askIfRejected(asClient, answer, REPORT_MILLIS)) {
+		if (link != null && !link.askIfRejected(own, asClient, answer, REPORT_MILLIS)) {
 			// Without a report, the server counts as one that does not answer.
 			link.invoke(RaftRequestType.REPORT, own, (report, failure) -> {
 				if (report instanceof ServerReport received) {

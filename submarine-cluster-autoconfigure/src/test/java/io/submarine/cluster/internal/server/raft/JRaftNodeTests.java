@@ -11,6 +11,7 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteResponse;
 import io.submarine.cluster.internal.server.JRaftClusterServer;
 import io.submarine.cluster.internal.server.TestCluster;
 import io.submarine.cluster.internal.transport.raft.PeerIds;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -43,6 +44,9 @@ class JRaftNodeTests {
 		this.node = (JRaftNode) NodeManager.getInstance()
 			.get(server.node().getGroupId(), server.node().getNodeId().getPeerId());
 		this.others = this.node.voters().stream().filter((voter) -> !voter.equals(this.node.getServerId())).toList();
+		// The election timeout does not run before the others are found to be down.
+		long started = System.nanoTime();
+		Awaitility.await().until(() -> this.node.timeoutStartNanos() - started < 0);
 	}
 
 	@AfterEach

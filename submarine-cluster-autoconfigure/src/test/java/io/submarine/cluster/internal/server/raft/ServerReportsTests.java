@@ -34,7 +34,12 @@ class ServerReportsTests {
 			});
 
 	private static ServerReport report(ServerAddress server, long store) {
-		return ServerReport.newBuilder().setAddress(server.toString()).setStoreBytes(store).setHasData(true).build();
+		return ServerReport.newBuilder()
+			.setAddress(server.toString())
+			.setStoreBytes(store)
+			.setHasData(true)
+			.setHasVote(true)
+			.build();
 	}
 
 	private long minimum(long present) {
@@ -60,11 +65,20 @@ class ServerReportsTests {
 	}
 
 	@Test
-	void serverWithDataThatIsNotListedShowsThatThisOneBelongsToItsCluster() {
+	void voterThatIsNotListedShowsThatThisOneBelongsToItsCluster() {
 		this.reports.answer(report(OTHER, 1));
+		this.reports.answer(report(new ServerAddress("removed", 1), 1).toBuilder().setHasVote(false).build());
 		assertThat(this.reports.unlistedCaller()).isNull();
 		assertThat(this.reports.answer(report(new ServerAddress("c", 1), 1)).getAddress()).isEqualTo(SELF.toString());
 		assertThat(this.reports.unlistedCaller()).isEqualTo("c:1");
+	}
+
+	@Test
+	void voterWhoseCertificateIsNotThatOfAListedServerShowsItToo() {
+		this.reports.answerRejected(false);
+		assertThat(this.reports.unlistedCaller()).isNull();
+		this.reports.answerRejected(true);
+		assertThat(this.reports.unlistedCaller()).isNotNull();
 	}
 
 }
