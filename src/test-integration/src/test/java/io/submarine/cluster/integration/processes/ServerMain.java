@@ -35,7 +35,7 @@ public final class ServerMain {
 
 	public static void main(String[] arguments) throws IOException {
 		List<ServerAddress> peers = Arrays.stream(arguments[1].split(",")).map(ServerAddress::parse).toList();
-		Path directory = Path.of(arguments[2]);
+		Path directory = Path.of(arguments[2]).toAbsolutePath();
 		ServerFaults faults = new ServerFaults(directory.getParent(), arguments[0]);
 		TransportSettings transport = TransportSettings.DEFAULT;
 		JRaftClusterServer server = new JRaftClusterServer(
