@@ -45,8 +45,8 @@
 		<nullaway.version>0.13.1</nullaway.version>
 		<!-- Every warning but two kinds: nothing here is serialized by Java, and annotations that no processor claims are normal. -->
 		<compiler.lint>all,-processing,-serial</compiler.lint>
-		<!-- For the JVMs of tests, which end before optimized code has paid for its compilation. -->
-		<argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</argLine>
+		<!-- For the JVMs of tests, which end before optimized code has paid for its compilation. Only Linux knows huge pages. -->
+		<argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:ReservedCodeCacheSize=128m -XX:MetaspaceSize=128m -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</argLine>
 		<tests.timeout>5 m</tests.timeout>
 		<tests.jvm-seconds>1500</tests.jvm-seconds>
 	</properties>

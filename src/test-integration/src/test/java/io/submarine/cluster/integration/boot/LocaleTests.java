@@ -28,7 +28,7 @@ class LocaleTests {
 	@Test
 	void serverStartsAgainOnWhatItWroteInArabic(@TempDir Path folder) throws IOException {
 		List<String> command = new ArrayList<>(
-				Jvm.command(CountingApplication.class, "--submarine.cluster.data-dir=" + folder.resolve("data"),
+				Jvm.quickCommand(CountingApplication.class, "--submarine.cluster.data-dir=" + folder.resolve("data"),
 						"--submarine.server.addr=[::1]:" + LoopbackPorts.free(1).get(0)));
 		command.addAll(1, List.of("-Duser.language=ar", "-Duser.country=EG"));
 		for (int starts = 1; starts <= 2; starts++) {

@@ -44,7 +44,7 @@ class NativeLibraryTests {
 
 	private static OptionalInt run(Path folder, Path temporary) {
 		List<String> command = new ArrayList<>(
-				Jvm.command(ServerApplication.class, "--submarine.cluster.data-dir=" + folder.resolve("data")));
+				Jvm.quickCommand(ServerApplication.class, "--submarine.cluster.data-dir=" + folder.resolve("data")));
 		command.add(1, "-Djava.io.tmpdir=" + temporary);
 		return OwnedProcess.start(command, folder, folder.resolve("log")).awaitEnd(LIMIT);
 	}

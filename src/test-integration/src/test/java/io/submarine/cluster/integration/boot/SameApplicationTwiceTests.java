@@ -43,7 +43,7 @@ class SameApplicationTwiceTests {
 	}
 
 	private static List<String> command(Path home, String what) {
-		List<String> command = new ArrayList<>(Jvm.command(CountingApplication.class, what));
+		List<String> command = new ArrayList<>(Jvm.quickCommand(CountingApplication.class, what));
 		command.add(1, "-Duser.home=" + home);
 		return command;
 	}

@@ -26,13 +26,15 @@ final class Chromium implements AutoCloseable {
 	/** Always open: WebDriver opens a window from another one. */
 	private final String firstWindow;
 
+	private String currentWindow = "";
+
 	Chromium() {
 		ChromeOptions options = new ChromeOptions();
 		options.setBinary(program("chromium").orElseThrow().toFile());
 		options.addArguments("--headless=new", "--disable-gpu", "--disable-quic", "--no-first-run", "--no-proxy-server",
 				"--disable-background-networking", "--disable-component-update", "--disable-sync",
 				"--disable-dev-shm-usage", "--disable-background-timer-throttling", "--disable-renderer-backgrounding",
-				"--disable-backgrounding-occluded-windows", "--window-size=1200,800");
+				"--disable-backgrounding-occluded-windows", "--force-prefers-reduced-motion", "--window-size=1200,800");
 		// Pages of the browser itself, which double the cost of each window.
 		options.addArguments("--disable-features=WebUIOmniboxPopup,WebUIOmniboxAimPopup,InitialWebUI,"
 				+ "PreloadTopChromeWebUI,SpareRendererForSitePerProcess");
@@ -63,17 +65,19 @@ final class Chromium implements AutoCloseable {
 			.findFirst();
 	}
 
-	ChromeDriver driver() {
+	/** Makes a window the current one. */
+	ChromeDriver driver(String window) {
+		if (!window.equals(this.currentWindow)) {
+			this.driver.switchTo().window(window);
+			this.currentWindow = window;
+		}
 		return this.driver;
 	}
 
 	/** Opens a window, makes it the current one and returns its handle. */
 	String openWindow() {
-		return this.driver.switchTo()
-			.window(this.firstWindow)
-			.switchTo()
-			.newWindow(WindowType.WINDOW)
-			.getWindowHandle();
+		this.currentWindow = driver(this.firstWindow).switchTo().newWindow(WindowType.WINDOW).getWindowHandle();
+		return this.currentWindow;
 	}
 
 	/** Saves a screenshot of the current window under {@code target/screenshots}. */

@@ -3,14 +3,14 @@ package io.submarine.cluster.integration.browser;
 import java.time.Duration;
 import java.util.List;
 
+import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionFactory;
 import org.openqa.selenium.By;
 import org.openqa.selenium.JavascriptExecutor;
 import org.openqa.selenium.Keys;
 import org.openqa.selenium.StaleElementReferenceException;
 import org.openqa.selenium.WebDriver;
 import org.openqa.selenium.WebElement;
-
-import static org.awaitility.Awaitility.await;
 
 /** One browser window with the notebook page, and a user's actions in it. */
 final class NotebookWindow {
@@ -30,19 +30,19 @@ final class NotebookWindow {
 
 	/** Makes this window the current one. */
 	private WebDriver driver() {
-		return this.chromium.driver().switchTo().window(this.handle);
+		return this.chromium.driver(this.handle);
 	}
 
 	/** Waits for a visible element. */
 	WebElement find(String css) {
-		return await(css).atMost(LIMIT).pollInterval(Duration.ofMillis(100)).ignoreExceptions().until(() -> {
+		return await(css).ignoreExceptions().until(() -> {
 			List<WebElement> found = driver().findElements(By.cssSelector(css));
 			return found.stream().filter(WebElement::isDisplayed).findFirst().orElse(null);
 		}, (element) -> element != null);
 	}
 
 	void awaitGone(String css) {
-		await("no " + css).atMost(LIMIT).until(() -> driver().findElements(By.cssSelector(css)).isEmpty());
+		await("no " + css).until(() -> driver().findElements(By.cssSelector(css)).isEmpty());
 	}
 
 	/** Clicks the button with this accessible name. */
@@ -58,7 +58,7 @@ final class NotebookWindow {
 	}
 
 	void open(String name) {
-		await(name).atMost(LIMIT).ignoreException(StaleElementReferenceException.class).until(() -> {
+		await(name).ignoreException(StaleElementReferenceException.class).until(() -> {
 			find("#list a[title='%s']".formatted(name)).click();
 			return true;
 		});
@@ -77,15 +77,12 @@ final class NotebookWindow {
 
 	/** Waits for this result of a finished paragraph. */
 	void awaitResult(String text) {
-		await("result '%s'".formatted(text)).atMost(LIMIT)
-			.ignoreExceptions()
+		await("result '%s'".formatted(text)).ignoreExceptions()
 			.until(() -> find(".paragraph[data-status=FINISHED] .result").getText(), text::equals);
 	}
 
 	private void awaitValue(String css, String value) {
-		await("%s is '%s'".formatted(css, value)).atMost(LIMIT)
-			.pollInterval(Duration.ofMillis(100))
-			.ignoreExceptions()
+		await("%s is '%s'".formatted(css, value)).ignoreExceptions()
 			.until(() -> find(css).getDomProperty("value"), value::equals);
 	}
 
@@ -109,6 +106,10 @@ final class NotebookWindow {
 
 	void close() {
 		driver().close();
+	}
+
+	private static ConditionFactory await(String what) {
+		return Awaitility.await(what).atMost(LIMIT).pollDelay(Duration.ZERO);
 	}
 
 }
