@@ -10,10 +10,12 @@ import com.alipay.sofa.jraft.ReplicatorGroup;
 import com.alipay.sofa.jraft.error.ConnectionFailureException;
 import com.alipay.sofa.jraft.error.InvokeTimeoutException;
 import com.alipay.sofa.jraft.error.RemotingException;
+import com.alipay.sofa.jraft.option.NodeOptions;
 import com.alipay.sofa.jraft.option.RpcOptions;
 import com.alipay.sofa.jraft.rpc.InvokeCallback;
 import com.alipay.sofa.jraft.rpc.InvokeContext;
 import com.alipay.sofa.jraft.rpc.RpcClient;
+import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.alipay.sofa.jraft.util.Endpoint;
 import com.google.protobuf.Message;
 import io.submarine.cluster.ServerAddress;
@@ -30,8 +32,16 @@ final class GrpcRaftClient implements RpcClient {
 
 	private volatile @Nullable ReplicatorGroup replicators;
 
+	/**
+	 * JRaft waits one election timeout for a vote. That timeout is shortened while the
+	 * leader is known to be down, but a slow disk or network still needs its time. The
+	 * leader's lease is not shortened.
+	 */
+	private volatile long minVoteMillis;
+
 	@Override
 	public boolean init(RpcOptions options) {
+		this.minVoteMillis = (options instanceof NodeOptions node) ? node.getLeaderLeaseTimeoutMs() : 0;
 		RaftTransport found = RaftTransport.of(options);
 		this.transport = found;
 		found.started(this);
@@ -110,7 +120,8 @@ final class GrpcRaftClient implements RpcClient {
 	public void invokeAsync(Endpoint endpoint, Object request, @Nullable InvokeContext context, InvokeCallback callback,
 			long timeoutMillis) throws RemotingException {
 		Executor executor = callback.executor();
-		invoke(endpoint, request, callback, (executor != null) ? executor : RaftCallbacks.SHARED, timeoutMillis);
+		invoke(endpoint, request, callback, (executor != null) ? executor : RaftCallbacks.SHARED,
+				(request instanceof RequestVoteRequest) ? Math.max(timeoutMillis, this.minVoteMillis) : timeoutMillis);
 	}
 
 	private void invoke(Endpoint endpoint, Object request, InvokeCallback callback, Executor executor,

@@ -2,7 +2,9 @@ package io.submarine.cluster.internal.transport.raft;
 
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 
@@ -68,6 +70,19 @@ class PeerAnswersTests {
 			.satisfies((error) -> assertThat(error.getErrorMsg()).doesNotContain("secret"));
 	}
 
+	/**
+	 * JRaft passes the election timeout, which is shortened after the death of a leader.
+	 */
+	@Test
+	void voteIsAwaitedForLongerThanAShortenedElectionTimeout() {
+		this.ports.process(RequestVoteRequest.class, (context, request) -> {
+		});
+		RpcClient client = this.ports.connected();
+		long begin = System.nanoTime();
+		assertThatExceptionOfType(ExecutionException.class).isThrownBy(() -> vote(client, 1));
+		assertThat(Duration.ofNanos(System.nanoTime() - begin)).isGreaterThan(Duration.ofMillis(800));
+	}
+
 	@Test
 	void commandLineToolOfJraftIsNotOffered() {
 		RaftRpcServerFactory.addRaftRequestProcessors(this.ports.server, this.ports.executor, this.ports.executor);
@@ -111,8 +126,12 @@ class PeerAnswersTests {
 	}
 
 	private RequestVoteResponse vote() throws Exception {
-		RpcClient client = this.ports.connected();
-		return (RequestVoteResponse) this.ports.invoke(client, TwoPorts.vote(), 60_000).get();
+		return vote(this.ports.connected(), 60_000);
+	}
+
+	private RequestVoteResponse vote(RpcClient client, int timeoutMillis) throws Exception {
+
+		return (RequestVoteResponse) this.ports.invoke(client, TwoPorts.vote(), timeoutMillis).get();
 	}
 
 	/** The response, or the failure. */
