@@ -6,6 +6,7 @@ import io.submarine.cluster.RequestId;
 import io.submarine.cluster.internal.protocol.CallReply;
 import io.submarine.cluster.internal.protocol.CallRequest;
 import io.submarine.cluster.internal.protocol.Command;
+import io.submarine.cluster.internal.protocol.FormatLevel;
 import io.submarine.cluster.internal.protocol.LinkException;
 import io.submarine.cluster.internal.protocol.Refusal;
 import io.submarine.cluster.internal.protocol.Reply;
@@ -133,6 +134,7 @@ final class PendingWrite extends Call<Reply> {
 			this.leader.call(CallRequest.newBuilder()
 				.setTerm(this.term)
 				.setFlow(this.flow)
+				.setFormatLevel(FormatLevel.NEWEST)
 				.setTimeoutMillis(this.write.remainingMillis())
 				.setCommand(this.write.command.toBuilder()
 					.setSession(this.window.session())

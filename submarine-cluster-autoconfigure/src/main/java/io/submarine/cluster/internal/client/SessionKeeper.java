@@ -5,6 +5,7 @@ import java.time.Duration;
 import io.submarine.cluster.internal.protocol.CallReply;
 import io.submarine.cluster.internal.protocol.CallRequest;
 import io.submarine.cluster.internal.protocol.Command;
+import io.submarine.cluster.internal.protocol.FormatLevel;
 import io.submarine.cluster.internal.protocol.LinkException;
 import io.submarine.cluster.internal.protocol.Reply;
 import io.submarine.cluster.internal.protocol.SessionOpen;
@@ -50,6 +51,7 @@ final class SessionKeeper {
 		if (this.opening == null || this.opening.server != leader) {
 			this.opening = new Opening(leader, writes);
 			this.opening.send(CallRequest.newBuilder()
+				.setFormatLevel(FormatLevel.NEWEST)
 				.setCommand(Command.newBuilder()
 					.setSessionOpen(SessionOpen.newBuilder().setTtlMillis(this.ttl.toMillis()))));
 		}

@@ -12,11 +12,10 @@
  * writes the list again with {@code -Dformats.rewrite=true}.</li>
  * <li>{@code internal.state.Operations}: add a case. It calls a method that changes the
  * {@code Draft} of the next state, in a class such as {@code EntryOperations}.</li>
- * <li>{@code internal.state.ClusterStateMachine}: increase {@code FORMAT_LEVEL}, because
- * servers of older releases cannot apply the command.</li>
- * <li>{@code internal.server.ServerCalls}: reject the command until the
- * {@code formatLevel()} of the {@code ClusterState} has reached the new level. If only
- * the leader may create it, add it to the set of those that clients may not send.</li>
+ * <li>{@link io.submarine.cluster.internal.protocol.FormatLevel}: add a level for the
+ * release. Leaders then refuse the command until all servers can apply it.</li>
+ * <li>{@code internal.server.ServerCalls}: if only the leader may create the command, add
+ * it to those that clients may not send, and create it only at its level.</li>
  * <li>{@code internal.client.ClusterClient}: {@code submit} sends the command.
  * {@code internal.observation.ObservedClient} names it for metrics and traces.</li>
  * <li>Test it with a new trace in {@code internal/state/traces}, which {@code TraceTests}

@@ -1,7 +1,9 @@
 package io.submarine.cluster.internal.server;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -9,6 +11,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
@@ -50,7 +53,7 @@ final class MembershipManager {
 	/** Between two rounds while nothing changes. */
 	private static final long CALM_NANOS = TimeUnit.MILLISECONDS.toNanos(750);
 
-	/** Between two rounds of a server that has waited for a while. */
+	/** Between two rounds of a server that waits for a leader or a vote. */
 	private static final long WAITING_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
 	/** A normal start or change is over by then. */
@@ -67,13 +70,29 @@ final class MembershipManager {
 
 	private final AtomicBoolean deciding = new AtomicBoolean();
 
+	/**
+	 * At most once between two ticks, or two servers could ask each other without end.
+	 */
+	private final Set<ServerAddress> askedBack = ConcurrentHashMap.newKeySet();
+
 	private final long createdNanos = System.nanoTime();
+
+	private final long startedMillis = System.currentTimeMillis();
 
 	private volatile IdentityFile identity;
 
 	private volatile Voters voters;
 
 	private volatile Role role;
+
+	/**
+	 * Other servers already ask while {@link #start} runs, but nothing is decided beside
+	 * it.
+	 */
+	private volatile boolean started;
+
+	/** Something has happened since the last decision began. */
+	private volatile boolean undecided;
 
 	/** The servers that are asked for reports. */
 	private volatile Set<ServerAddress> others = Set.of();
@@ -86,7 +105,10 @@ final class MembershipManager {
 	/** As leader: the voters after the change in flight. Empty if there is none. */
 	private volatile List<PeerId> proposed = List.of();
 
-	/** When this server began or ceased to lead, or completed a change. */
+	/** As leader: since when it tries a change, and the last failure, for operators. */
+	private volatile @Nullable Attempt attempt;
+
+	/** When this server joined, began or ceased to lead, or completed a change. */
 	private volatile long changedNanos = this.createdNanos;
 
 	private volatile Overview overview = Overview.getDefaultInstance();
@@ -94,6 +116,11 @@ final class MembershipManager {
 	private long roundNanos = this.createdNanos - CALM_NANOS;
 
 	private boolean leading;
+
+	/** When most voters had answered for the first time; 0 before. */
+	private long quorumNanos;
+
+	private boolean mayElectEarly = true;
 
 	private long waitingSinceNanos;
 
@@ -117,6 +144,7 @@ final class MembershipManager {
 		this.server.node.setVoters(this.identity.voters());
 		connect(List.of());
 		boolean alone = this.others.isEmpty();
+		Path backup = this.server.settings.restoreFrom();
 		this.server.node.holdElections(!alone);
 		if (this.server.directory.isReplaced()) {
 			becomeClient(REPLACED, null);
@@ -131,10 +159,12 @@ final class MembershipManager {
 		else if (alone) {
 			found();
 		}
-		else {
+		else if (backup != null && Files.exists(backup)) {
 			// A damaged backup fails the start, and not the founding much later.
+			// A missing one must not keep this server from joining the others.
 			readBackup();
 		}
+		this.started = true;
 	}
 
 	long dataSet() {
@@ -165,7 +195,9 @@ final class MembershipManager {
 
 	/** The other servers that vote, or are about to. */
 	List<ServerAddress> otherVoters() {
-		return Stream.concat(this.voters.all().stream(), this.proposed.stream())
+		// Read in the order in which a new voter passes through them.
+		return Stream.of(this.proposed, this.confirmed, this.voters.all())
+			.flatMap(List::stream)
 			.filter((voter) -> !voter.equals(this.identity.peer()))
 			.map(PeerIds::address)
 			.distinct()
@@ -185,6 +217,9 @@ final class MembershipManager {
 			.setHasVote(hasVote())
 			.setRestores(this.server.settings.restoreFrom() != null)
 			.setTerm(status.term())
+			.setStartedMillis(this.startedMillis)
+			.setIndexAtStart(this.server.directory.lastIndex())
+			.setDurableIndex(Math.min(this.server.replica.appliedIndex(), this.server.logEnd.index()))
 			.addAllListed(texts(this.listed))
 			.addAllVoters(texts(present.voters()));
 		if (this.server.node.isLeader()) {
@@ -243,7 +278,7 @@ final class MembershipManager {
 			return "a recovery needs disk space for a copy of the data: " + diskProblem;
 		}
 		long begin = System.nanoTime();
-		this.server.reports.ask(this.others);
+		ask(this.others);
 		while (!isAnswered(this.others, begin)) {
 			LockSupport.parkNanos(POLL_NANOS);
 		}
@@ -258,8 +293,8 @@ final class MembershipManager {
 		if (System.nanoTime() - sinceNanos > ServerReports.VALID_NANOS) {
 			return true;
 		}
-		Set<ServerAddress> answered = this.server.reports.since(sinceNanos).keySet();
-		return servers.stream().allMatch((other) -> answered.contains(other) || this.server.raft.isDown(other));
+		return servers.stream()
+			.allMatch((other) -> this.server.reports.hasAnswered(other, sinceNanos) || this.server.raft.isDown(other));
 	}
 
 	/**
@@ -274,24 +309,55 @@ final class MembershipManager {
 		// it.
 		boolean calm = status.leader() != null && this.role == (this.identity.isVoter() ? Role.VOTER : Role.CLIENT);
 		long now = System.nanoTime();
-		long unchanged = now - this.changedNanos;
-		boolean hurries = calm ? status.leading() && unchanged < WAITING_NANOS : unchanged < QUIET_NANOS;
-		if (hurries || now - this.roundNanos >= (calm ? CALM_NANOS : WAITING_NANOS)) {
+		this.askedBack.clear();
+		if (now - this.roundNanos >= (calm ? CALM_NANOS : WAITING_NANOS)) {
 			this.roundNanos = now;
 			if (!calm || status.leading() || !hasVote() || !this.listed.contains(this.identity.server())) {
-				this.server.reports.ask(this.others);
+				ask(this.others);
 			}
+			decideSoon();
+		}
+		else if (this.undecided || now - this.changedNanos < WAITING_NANOS) {
 			decideSoon();
 		}
 	}
 
+	private void ask(Collection<ServerAddress> servers) {
+		this.server.reports.ask(servers, this::decideSoon);
+	}
+
+	/**
+	 * Tells the others at once: a start or a change has many steps, which must not each
+	 * wait for a round.
+	 */
+	private void changed() {
+		this.changedNanos = System.nanoTime();
+		ask(this.others);
+	}
+
+	/**
+	 * Answers another server. What a caller says does not count, so one with news is
+	 * asked in turn.
+	 */
+	ServerReport answer(ServerReport caller) {
+		for (ServerAddress other : this.others) {
+			if (other.toString().equals(caller.getAddress()) && this.server.reports.isNews(other, caller)
+					&& this.askedBack.add(other)) {
+				ask(List.of(other));
+			}
+		}
+		return this.server.reports.answer(caller);
+	}
+
 	/** The voters or the leader may have changed. */
 	void decideSoon() {
-		if (hasFreePort() || !this.deciding.compareAndSet(false, true)) {
+		this.undecided = true;
+		if (!this.started || hasFreePort() || !this.deciding.compareAndSet(false, true)) {
 			return;
 		}
 		this.server.threads.background.execute(() -> {
 			try {
+				this.undecided = false;
 				decide();
 			}
 			catch (ServerStartException ex) {
@@ -313,7 +379,8 @@ final class MembershipManager {
 		if (this.leading != this.server.node.isLeader()) {
 			this.leading = !this.leading;
 			this.confirmed = List.of();
-			this.changedNanos = System.nanoTime();
+			this.attempt = null;
+			changed();
 		}
 		readVoters();
 		// Asked before the reports are read, which then contain all answers that count.
@@ -333,17 +400,53 @@ final class MembershipManager {
 		else if (this.leading) {
 			lead(informed);
 			waitingFor = rules.waitingFor();
+			Attempt tried = this.attempt;
+			if (waitingFor != null && tried != null) {
+				waitingFor += " (since %s%s)".formatted(tried.since(), tried.failure());
+			}
 		}
 		else {
 			waitingFor = hasData() ? resume(rules, informed) : begin(Founding.start(own(reports), reports));
 			if (waitingFor == null) {
 				waitingFor = follow(leader, rules);
 			}
-			this.server.node.holdElections(!informed || (leader != null && this.role == Role.CLIENT));
+			this.server.node.holdElections(
+					(!informed && expectsAnswers(rules, reports)) || (leader != null && this.role == Role.CLIENT));
+			electAfterRestart(reports);
 		}
 		show(Overviews.of(known.all(), this.leading ? rules.listed() : this.listed, reports,
 				StatsCollector.replicationLag(this.server, this.proposed), waitingFor));
 		this.server.directory.change(this.identity);
+	}
+
+	/**
+	 * A server that has not answered yet may have recovered the cluster. But one that is
+	 * not even connected a while after the majority is switched off, and must not delay
+	 * the election.
+	 */
+	private boolean expectsAnswers(Membership rules, Map<ServerAddress, ServerReport> reports) {
+		long now = System.nanoTime();
+		if (this.quorumNanos == 0 && rules.hasQuorum()) {
+			this.quorumNanos = now;
+		}
+		int answered = reports.size() - 1;
+		return this.quorumNanos == 0 || this.server.raft.connected() > answered
+				|| now - this.quorumNanos < this.server.settings.electionTimeout().toNanos() / 2;
+	}
+
+	/**
+	 * If all servers have been restarted, no leader's silence has to be awaited. Only the
+	 * one with most of the log makes use of that, so that the vote does not split.
+	 */
+	private void electAfterRestart(Map<ServerAddress, ServerReport> reports) {
+		this.mayElectEarly &= this.server.status.leader() == null;
+		// Only a running node without a leader reports its log.
+		if (this.mayElectEarly && hasVote() && reports.keySet().containsAll(this.others)
+				&& reports.values().stream().allMatch((report) -> report.getLastLogIndex() > 0)
+				&& Recovery.withMostOfTheLog(reports.values()).equals(own(reports))) {
+			this.mayElectEarly = false;
+			this.server.node.electAfterRestart();
+		}
 	}
 
 	private Membership rules(Voters known, Map<ServerAddress, ServerReport> reports) {
@@ -405,8 +508,12 @@ final class MembershipManager {
 		if (start instanceof Start.Join join && (dataSet() == 0 || dataSet() == join.dataSet())) {
 			if (!this.server.node.isStarted()) {
 				logIgnoredBackup("it gets the data of other listed servers");
-				identify(this.identity.joining(join.dataSet(), join.replaces()));
+				IdentityFile joining = this.identity.joining(join.dataSet(), join.replaces());
+				this.server.directory.change(joining);
 				this.server.startNode(null);
+				// The leader sends entries as soon as this is reported.
+				this.identity = joining;
+				changed();
 			}
 			return null;
 		}
@@ -436,7 +543,8 @@ final class MembershipManager {
 			logger.info("{} is restored from {}, with the data of {} at revision {}", founder.cluster(),
 					this.server.settings.restoreFrom(), Instant.ofEpochMilli(backup.timeMillis()), backup.revision());
 		}
-		identify(founder);
+		this.server.directory.change(founder);
+		this.identity = founder;
 		this.voters = Voters.of(founder.voters());
 		this.server.node.setVoters(founder.voters());
 		this.role = Role.VOTER;
@@ -454,11 +562,6 @@ final class MembershipManager {
 					"{} at {} does not restore {}: {}. Only the first listed server restores a backup, if all begin without data",
 					this.identity.cluster(), this.server.address, this.server.settings.restoreFrom(), reason);
 		}
-	}
-
-	private void identify(IdentityFile changed) {
-		this.server.directory.change(changed);
-		this.identity = changed;
 	}
 
 	/** Starts the node of an only voter, or returns what it waits for. */
@@ -552,29 +655,41 @@ final class MembershipManager {
 		// An older report may name a disk that has been replaced since.
 		Membership rules = rules(this.voters, this.server.reports.since(this.changedNanos));
 		List<PeerId> next = informed ? rules.next(this.identity.peer()) : null;
-		if (next != null && next.contains(this.identity.peer())) {
+		if (next == null) {
+			this.attempt = null;
+		}
+		else if (next.contains(this.identity.peer())) {
 			change(present, next);
 		}
-		else if (next != null) {
+		else {
 			// If this fails, the next round tries again.
 			var unused = this.server.transfer.begin(null, this.server.settings.electionTimeout());
 		}
 	}
 
 	private void change(List<PeerId> before, List<PeerId> after) {
+		Attempt tried = Objects.requireNonNullElse(this.attempt,
+				new Attempt(Instant.now().truncatedTo(ChronoUnit.SECONDS), ""));
+		this.attempt = tried;
 		this.proposed = after;
 		this.server.node.changeVoters(before, after, (status) -> {
 			if (!status.isOk()) {
-				logger.debug("The voters of {} are not {} yet: {}", this.identity.cluster(), after, status);
+				this.attempt = new Attempt(tried.since(), "; the last attempt failed: " + status.getErrorMsg());
 			}
 			else {
+				this.attempt = null;
 				this.confirmed = after;
 				if (!before.equals(after)) {
 					this.changedNanos = System.nanoTime();
+					// JRaft may have locked its node.
+					this.server.threads.raft.execute(() -> ask(this.others));
 					logger.info("The voters of {} are now {}", this.identity.cluster(), PeerIds.addresses(after));
 				}
 			}
 			this.proposed = List.of();
+			if (status.isOk()) {
+				decideSoon();
+			}
 		});
 	}
 
@@ -591,6 +706,9 @@ final class MembershipManager {
 			logger.warn("{} at {} is waiting: {}", this.identity.cluster(), this.server.address, reason);
 		}
 		this.overview = next.toBuilder().setWaitingFor(reason).build();
+	}
+
+	private record Attempt(Instant since, String failure) {
 	}
 
 	private enum Role {

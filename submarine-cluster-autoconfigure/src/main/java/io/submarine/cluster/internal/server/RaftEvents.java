@@ -21,6 +21,7 @@ import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.CommandBatch;
 import io.submarine.cluster.internal.protocol.Configure;
+import io.submarine.cluster.internal.protocol.FormatLevel;
 import io.submarine.cluster.internal.protocol.Limits;
 import io.submarine.cluster.internal.protocol.OperationResult;
 import io.submarine.cluster.internal.protocol.Query;
@@ -105,7 +106,7 @@ final class RaftEvents extends StateMachineAdapter {
 			.forEach((fault) -> logger.error("A command of log entry {} failed unexpectedly, on every server",
 					entry.getIndex(), fault));
 		// From here on, newer releases apply commands that this one would reject.
-		if (applied.state().formatLevel() > ClusterStateMachine.FORMAT_LEVEL) {
+		if (applied.state().formatLevel() > FormatLevel.NEWEST) {
 			throw new IllegalStateException(
 					"the cluster now uses format level %s, for which this server needs a newer release"
 						.formatted(applied.state().formatLevel()));
@@ -245,6 +246,11 @@ final class RaftEvents extends StateMachineAdapter {
 			this.server.commits.submit(Command.newBuilder().setConfigure(change).build(), (reply) -> {
 				if (reply.hasFailure()) {
 					logger.error("The limits of the cluster were not changed: {}", reply.getFailure().getMessage());
+				}
+				else if (level != state.formatLevel() && state.dataSet() != 0) {
+					logger.info(
+							"All voters of {} are upgraded, so it now uses format level {}. From now on, going back to an older release needs a backup",
+							this.server.settings.cluster(), level);
 				}
 			}, (refusal) -> logger.debug("The limits were not changed yet, trying again later: {}",
 					refusal.getMessage()));

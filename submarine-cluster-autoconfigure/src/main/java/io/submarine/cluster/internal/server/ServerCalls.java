@@ -16,6 +16,7 @@ import io.submarine.cluster.internal.protocol.Configure;
 import io.submarine.cluster.internal.protocol.Entry;
 import io.submarine.cluster.internal.protocol.FeedChunk;
 import io.submarine.cluster.internal.protocol.FeedRequest;
+import io.submarine.cluster.internal.protocol.FormatLevel;
 import io.submarine.cluster.internal.protocol.KeepAliveReply;
 import io.submarine.cluster.internal.protocol.LinkException;
 import io.submarine.cluster.internal.protocol.LocalServer;
@@ -86,7 +87,24 @@ class ServerCalls implements ClusterService {
 
 	private void submit(ServerRuntime server, CallRequest request, ReplyReceiver receiver) {
 		Command command = request.getCommand();
-		if (LEADERS_OWN.contains(command.getOperationCase())) {
+		if ((command.hasSessionOpen() || command.hasLeaseGrant()) && server.replica.state().dataSet() == 0) {
+			// Until the data set is applied, a lease would get an id that earlier data
+			// had.
+			Configure.Builder first = Configure.newBuilder().setDataSet(server.membership.dataSet());
+			server.commits.submit(Command.newBuilder().setConfigure(first).build(),
+					(reply) -> submit(server, request, receiver), (refusal) -> refuse(request, refusal, receiver));
+			return;
+		}
+		// Read before the level: only a leader knows that its level is that of the
+		// cluster.
+		boolean leading = server.status.now().leading();
+		int level = server.replica.state().formatLevel();
+		String tooNew = (request.getFormatLevel() > level) ? FormatLevel.refusal(command, level) : null;
+		if (tooNew != null && leading) {
+			refuse(request, RequestRefusals.invalid(tooNew), receiver);
+			return;
+		}
+		if (tooNew == null && LEADERS_OWN.contains(command.getOperationCase())) {
 			refuse(request, RequestRefusals.invalid("clients may not send " + command.getOperationCase()), receiver);
 			return;
 		}
@@ -97,14 +115,6 @@ class ServerCalls implements ClusterService {
 					receiver);
 			return;
 		}
-		if ((command.hasSessionOpen() || command.hasLeaseGrant()) && server.replica.state().dataSet() == 0) {
-			// Until the data set is applied, a lease would get an id that earlier data
-			// had.
-			Configure.Builder first = Configure.newBuilder().setDataSet(server.membership.dataSet());
-			server.commits.submit(Command.newBuilder().setConfigure(first).build(),
-					(reply) -> submit(server, request, receiver), (refusal) -> refuse(request, refusal, receiver));
-			return;
-		}
 		long begin = server.instrumentation.begin();
 		server.commits.submit(new PendingCommand(command, request.getTerm(), request.getFlow(),
 				deadline(request.getTimeoutMillis()), (reply) -> {
@@ -113,7 +123,8 @@ class ServerCalls implements ClusterService {
 				}, (refusal) -> {
 					server.instrumentation.refused(begin, refusal);
 					refuse(request, refusal, receiver);
-				}), server.status.now().writeRefusal());
+				}), (tooNew != null) ? RequestRefusals.notLeader(server.status.leader())
+						: server.status.now().writeRefusal());
 	}
 
 	private void query(ServerRuntime server, CallRequest request, ReplyReceiver receiver) {

@@ -122,7 +122,7 @@ final class ServerRuntime {
 
 	final LeadershipTransfer transfer;
 
-	private final LogEnd logEnd;
+	final LogEnd logEnd;
 
 	final MembershipManager membership;
 
@@ -230,7 +230,7 @@ final class ServerRuntime {
 		this.reports.disk().check();
 		this.threads.disk.every(DISK_CHECK_NANOS, this.reports.disk()::check);
 		this.open.push(this.node::stop);
-		this.raft.serveReports(this.reports::answer, this.threads.raft);
+		this.raft.serveReports(this.membership::answer, this.threads.raft);
 		this.membership.start();
 
 		LeaderProbe probe = new LeaderProbe(this.node, this.threads.raft, this.settings.electionTimeout());

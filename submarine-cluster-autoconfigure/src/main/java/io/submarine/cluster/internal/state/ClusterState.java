@@ -154,8 +154,8 @@ public final class ClusterState {
 	}
 
 	/**
-	 * Returns the format level of the cluster. A server whose
-	 * {@link ClusterStateMachine#FORMAT_LEVEL} is lower must not apply further commands.
+	 * Returns the format level of the cluster. A server whose newest level is lower must
+	 * not apply further commands.
 	 * @return the level, from 1
 	 */
 	public int formatLevel() {

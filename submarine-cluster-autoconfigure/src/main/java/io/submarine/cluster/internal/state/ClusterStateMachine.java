@@ -15,9 +15,6 @@ import io.submarine.cluster.internal.state.ExactlyOnce.Outcome;
  */
 public final class ClusterStateMachine {
 
-	/** The newest format level that this code can apply. */
-	public static final int FORMAT_LEVEL = 2;
-
 	private ClusterStateMachine() {
 	}
 

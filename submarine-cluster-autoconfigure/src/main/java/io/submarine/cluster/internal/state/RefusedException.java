@@ -3,6 +3,7 @@ package io.submarine.cluster.internal.state;
 import io.submarine.cluster.internal.protocol.Entry;
 import io.submarine.cluster.internal.protocol.Failure;
 import io.submarine.cluster.internal.protocol.Failure.Code;
+import io.submarine.cluster.internal.protocol.FormatLevel;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,8 +50,10 @@ final class RefusedException extends RuntimeException {
 		return of(Code.UNSUPPORTED, what, "this server does not know the " + what + ", a newer one wrote it");
 	}
 
-	static RefusedException leaseNotFound(long id) {
-		return of(Code.LEASE_NOT_FOUND, Long.toString(id), "lease " + id + " not found");
+	static RefusedException leaseNotFound(int formatLevel, long id) {
+		String advice = FormatLevel.LEASE_ADVICE.appliesAt(formatLevel)
+				? ": it has ended with all its entries, or never existed. Continue with a new lease" : "";
+		return of(Code.LEASE_NOT_FOUND, Long.toString(id), "lease " + id + " not found" + advice);
 	}
 
 	static RefusedException tooLarge(String subject, String what, long actual, long limit, String property) {
@@ -67,7 +70,7 @@ final class RefusedException extends RuntimeException {
 	}
 
 	static RefusedException storeFull(int formatLevel, long actual, long limit) {
-		if (formatLevel < StoreCost.MEASURED_SINCE) {
+		if (!FormatLevel.MEASURED_STORE.appliesAt(formatLevel)) {
 			return aboveLimit(Code.STORE_FULL, "store", "the store would hold %s bytes", actual, limit,
 					DefaultLimits.MAX_STORE);
 		}

@@ -11,8 +11,24 @@ public final class SnapshotFormatException extends IOException {
 
 	private static final long serialVersionUID = 1L;
 
+	private final boolean newer;
+
 	SnapshotFormatException(String message) {
+		this(message, false);
+	}
+
+	private SnapshotFormatException(String message, boolean newer) {
 		super(message);
+		this.newer = newer;
+	}
+
+	/** Whether a newer release wrote the snapshot, and can read it. */
+	public boolean isNewer() {
+		return this.newer;
+	}
+
+	static SnapshotFormatException newer(String message) {
+		return new SnapshotFormatException(message, true);
 	}
 
 	static SnapshotFormatException damaged(String what) {

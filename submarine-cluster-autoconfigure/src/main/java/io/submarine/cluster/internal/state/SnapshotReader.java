@@ -11,6 +11,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.submarine.cluster.internal.protocol.CachedReply;
 import io.submarine.cluster.internal.protocol.Entry;
 import io.submarine.cluster.internal.protocol.FeedItem;
+import io.submarine.cluster.internal.protocol.FormatLevel;
 import io.submarine.cluster.internal.protocol.LeaseRecord;
 import io.submarine.cluster.internal.protocol.MemberStatus;
 import io.submarine.cluster.internal.protocol.SessionRecord;
@@ -133,9 +134,9 @@ public final class SnapshotReader {
 			throw new SnapshotFormatException(
 					"belongs to cluster '" + head.getCluster() + "', not to '" + this.draft.cluster + "'");
 		}
-		if (head.getFormatLevel() > ClusterStateMachine.FORMAT_LEVEL) {
-			throw new SnapshotFormatException("has format level " + head.getFormatLevel()
-					+ ", this release reads levels up to " + ClusterStateMachine.FORMAT_LEVEL);
+		if (head.getFormatLevel() > FormatLevel.NEWEST) {
+			throw SnapshotFormatException.newer("has format level " + head.getFormatLevel()
+					+ ", this release reads levels up to " + FormatLevel.NEWEST);
 		}
 		this.draft.revision = head.getRevision();
 		this.draft.timeMillis = head.getTimeMillis();

@@ -1,14 +1,13 @@
 package io.submarine.cluster.internal.state;
 
+import io.submarine.cluster.internal.protocol.FormatLevel;
+
 /**
  * What entries, member statuses and results of sessions count towards the limit of the
  * store: their encoded size, and a fixed amount each for the objects that hold them in
  * memory. All servers have to compute the same, so it changes only with the format level.
  */
 final class StoreCost {
-
-	/** The first format level with the measured overhead. */
-	static final int MEASURED_SINCE = 2;
 
 	/** The memory that a small entry takes beyond its encoded size, as measured. */
 	static final long OVERHEAD = 192;
@@ -19,7 +18,7 @@ final class StoreCost {
 	}
 
 	static long of(int formatLevel, long encodedBytes, long count) {
-		return encodedBytes + count * ((formatLevel < MEASURED_SINCE) ? FIRST_OVERHEAD : OVERHEAD);
+		return encodedBytes + count * (FormatLevel.MEASURED_STORE.appliesAt(formatLevel) ? OVERHEAD : FIRST_OVERHEAD);
 	}
 
 }

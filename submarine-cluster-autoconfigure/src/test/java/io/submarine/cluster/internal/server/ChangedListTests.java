@@ -3,7 +3,9 @@ package io.submarine.cluster.internal.server;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 
 import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.internal.protocol.Query;
@@ -11,10 +13,8 @@ import io.submarine.cluster.internal.server.storage.IdentityFile;
 import io.submarine.cluster.internal.server.storage.ServerStartException;
 import io.submarine.cluster.internal.server.storage.ServerStartException.Problem;
 import io.submarine.cluster.internal.stats.MembershipView;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -22,20 +22,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 /** The voters follow the list with which most of them were started. */
 class ChangedListTests {
 
-	@TempDir
-	private Path root;
-
-	private ChangingCluster cluster;
-
-	@BeforeEach
-	void create() {
-		this.cluster = new ChangingCluster(this.root);
-	}
-
-	@AfterEach
-	void stop() {
-		this.cluster.close();
-	}
+	@RegisterExtension
+	private final ChangingCluster cluster = new ChangingCluster();
 
 	@Test
 	void oneServerGrowsToThreeAndShrinksToAnotherOne() {
@@ -133,7 +121,7 @@ class ChangedListTests {
 	void diskThatIsMountedLateGetsItsVoteBack() throws IOException {
 		this.cluster.found("abc");
 		this.cluster.stop("c");
-		Path late = Files.move(this.cluster.directory('c'), this.root.resolve("late"));
+		Path late = Files.move(this.cluster.directory('c'), this.cluster.file("late"));
 		this.cluster.roll("c", "abc");
 		this.cluster.put("k");
 		this.cluster.wipe("c");
@@ -171,6 +159,22 @@ class ChangedListTests {
 		assertThat(this.cluster.has('b', "k")).isTrue();
 		assertThat(this.cluster.put("later")).isGreaterThan(revision);
 		assertThat(IdentityFile.read(this.cluster.directory('b')).dataSet()).isNotEqualTo(dataSet);
+	}
+
+	@Test
+	void serverThatIsAskedDuringItsStartStartsItsNodeOnce() {
+		this.cluster.found("ab");
+		AtomicInteger starts = new AtomicInteger();
+		this.cluster.beforeNodeStart = () -> {
+			starts.incrementAndGet();
+			// The other server asks several times meanwhile.
+			ChangingCluster.eventually()
+				.during(Duration.ofSeconds(2))
+				.atMost(Duration.ofSeconds(10))
+				.until(() -> starts.get() == 1);
+		};
+		this.cluster.start("b", "ab");
+		this.cluster.awaitVoters("ab");
 	}
 
 }

@@ -1,5 +1,7 @@
 package io.submarine.cluster.internal.server;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -19,6 +21,9 @@ import io.submarine.cluster.internal.transport.TransportSettings;
 import io.submarine.cluster.testing.FreePorts;
 import org.awaitility.core.ConditionFactory;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.extension.AfterEachCallback;
+import org.junit.jupiter.api.extension.BeforeEachCallback;
+import org.junit.jupiter.api.extension.ExtensionContext;
 
 import org.springframework.util.FileSystemUtils;
 
@@ -28,16 +33,26 @@ import static org.awaitility.Awaitility.await;
  * Servers in this process, each started with a list of its own. They are named by the
  * letters from a to f, in the order of their addresses: "abc" is a list of three.
  */
-final class ChangingCluster implements AutoCloseable {
+final class ChangingCluster implements BeforeEachCallback, AfterEachCallback {
 
-	private final Path root;
+	private Path root;
+
+	/** Runs when a server has opened its port, and is about to start its Raft node. */
+	volatile Runnable beforeNodeStart = () -> {
+	};
 
 	private final List<ServerAddress> addresses = FreePorts.addresses(6).stream().sorted().toList();
 
 	private final Map<Character, JRaftClusterServer> running = new TreeMap<>();
 
-	ChangingCluster(Path root) {
-		this.root = root;
+	@Override
+	public void beforeEach(ExtensionContext context) throws IOException {
+		this.root = Files.createTempDirectory("cluster");
+	}
+
+	/** A file or folder that is deleted after the test. */
+	Path file(String name) {
+		return this.root.resolve(name);
 	}
 
 	static ConditionFactory eventually() {
@@ -57,7 +72,7 @@ final class ChangingCluster implements AutoCloseable {
 	}
 
 	Path directory(char server) {
-		return this.root.resolve("server-" + server);
+		return file("server-" + server);
 	}
 
 	JRaftClusterServer server(char server) {
@@ -81,6 +96,7 @@ final class ChangingCluster implements AutoCloseable {
 					ServerSettings.builder(TestCluster.NAME, address(name), addresses(list), directory(name))
 						.electionTimeout(Duration.ofMillis(500))
 						.minFreeDisk(0)
+						.customizeNodeOptions((options) -> this.beforeNodeStart.run())
 						.restoreFrom(backup)
 						.build(),
 					TransportSettings.DEFAULT);
@@ -164,8 +180,9 @@ final class ChangingCluster implements AutoCloseable {
 	}
 
 	@Override
-	public void close() {
+	public void afterEach(ExtensionContext context) throws IOException {
 		stop("fedcba");
+		FileSystemUtils.deleteRecursively(this.root);
 	}
 
 }

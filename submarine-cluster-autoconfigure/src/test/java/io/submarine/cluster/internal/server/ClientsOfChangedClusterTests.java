@@ -19,8 +19,8 @@ import io.submarine.cluster.metadata.ClusterMetadataTemplate;
 import io.submarine.cluster.metadata.JsonMetadataSerializer;
 import io.submarine.cluster.metadata.ReadOptions;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 import org.springframework.util.FileSystemUtils;
@@ -38,18 +38,13 @@ class ClientsOfChangedClusterTests {
 
 	private final List<String> watched = new CopyOnWriteArrayList<>();
 
-	private ChangingCluster cluster;
-
-	@BeforeEach
-	void create(@TempDir Path root) {
-		this.cluster = new ChangingCluster(root);
-	}
+	@RegisterExtension
+	private final ChangingCluster cluster = new ChangingCluster();
 
 	@AfterEach
 	void stop() {
 		this.clients.forEach(RoutedClusterClient::close);
 		this.connector.close();
-		this.cluster.close();
 	}
 
 	private ClusterMetadataTemplate client(String list, LocalServer local) {

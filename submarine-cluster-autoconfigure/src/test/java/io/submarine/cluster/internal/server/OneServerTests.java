@@ -25,9 +25,9 @@ import io.submarine.cluster.internal.protocol.CallReply;
 import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.CommandBatch;
 import io.submarine.cluster.internal.protocol.Configure;
+import io.submarine.cluster.internal.protocol.FormatLevel;
 import io.submarine.cluster.internal.protocol.Query;
 import io.submarine.cluster.internal.protocol.Refusal;
-import io.submarine.cluster.internal.state.ClusterStateMachine;
 import io.submarine.cluster.internal.transport.TransportSettings;
 import io.submarine.cluster.testing.FoldersThatAreNoFiles;
 import org.awaitility.Awaitility;
@@ -252,12 +252,11 @@ class OneServerTests {
 	@Test
 	void logOfANewerReleaseTakesTheServerOutOfService() {
 		JRaftClusterServer server = started(server("one"));
-		write(server,
-				CommandBatch.newBuilder()
-					.addCommands(Command.newBuilder()
-						.setConfigure(Configure.newBuilder().setFormatLevel(ClusterStateMachine.FORMAT_LEVEL + 1)))
-					.build()
-					.toByteArray());
+		write(server, CommandBatch.newBuilder()
+			.addCommands(
+					Command.newBuilder().setConfigure(Configure.newBuilder().setFormatLevel(FormatLevel.NEWEST + 1)))
+			.build()
+			.toByteArray());
 		TestCluster.awaitStatus(server, ClusterStatus.UNAVAILABLE);
 		assertThat(server.view().detail()).contains("this server needs a newer release");
 	}

@@ -1,15 +1,12 @@
 package io.submarine.cluster.internal.server;
 
-import java.nio.file.Path;
 import java.util.List;
 
 import io.submarine.cluster.ClusterRole;
 import io.submarine.cluster.internal.server.storage.DataDirectory;
 import io.submarine.cluster.internal.server.storage.IdentityFile;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
@@ -17,20 +14,8 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 /** One server continues a cluster whose majority is lost. */
 class RecoveryTests {
 
-	@TempDir
-	private Path root;
-
-	private ChangingCluster cluster;
-
-	@BeforeEach
-	void create() {
-		this.cluster = new ChangingCluster(this.root);
-	}
-
-	@AfterEach
-	void stop() {
-		this.cluster.close();
-	}
+	@RegisterExtension
+	private final ChangingCluster cluster = new ChangingCluster();
 
 	private void awaitRefusal(char server, String lost, String reason) {
 		ChangingCluster.eventually()

@@ -11,14 +11,13 @@ import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.CommandBatch;
 import io.submarine.cluster.internal.protocol.LeaseGrant;
 import io.submarine.cluster.internal.protocol.Put;
+import io.submarine.cluster.internal.server.storage.IdentityFile;
 import io.submarine.cluster.internal.state.ClusterState;
 import io.submarine.cluster.internal.state.ClusterStateMachine;
 import io.submarine.cluster.internal.state.DefaultLimits;
 import io.submarine.cluster.internal.state.SnapshotWriter;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -28,20 +27,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 /** A cluster is founded with the content of a backup. */
 class RestoreTests {
 
-	@TempDir
-	private Path root;
-
-	private ChangingCluster cluster;
-
-	@BeforeEach
-	void create() {
-		this.cluster = new ChangingCluster(this.root);
-	}
-
-	@AfterEach
-	void stop() {
-		this.cluster.close();
-	}
+	@RegisterExtension
+	private final ChangingCluster cluster = new ChangingCluster();
 
 	/** Has the entries "kept" and "leased", the second one with a lease. */
 	private Path backup() throws IOException {
@@ -55,7 +42,7 @@ class RestoreTests {
 			.apply(ClusterState.empty(TestCluster.NAME, DefaultLimits.limits()), batch)
 			.state();
 		assertThat(state.entryCount()).isEqualTo(2);
-		Path file = this.root.resolve("backup");
+		Path file = this.cluster.file("backup");
 		try (OutputStream out = Files.newOutputStream(file)) {
 			SnapshotWriter.write(state, out);
 		}
@@ -78,6 +65,10 @@ class RestoreTests {
 		this.cluster.start("abc", "abc", backup);
 		this.cluster.awaitVoters("abc");
 		assertThat(this.cluster.has('a', "later")).isTrue();
+		Files.delete(backup);
+		this.cluster.wipe("b");
+		this.cluster.start("b", "abc", backup);
+		this.cluster.awaitVoters("abc");
 	}
 
 	@Test
@@ -101,6 +92,15 @@ class RestoreTests {
 		this.cluster.start("a", "a", backup());
 		this.cluster.awaitVoters("a");
 		assertThat(this.cluster.has('a', "kept")).isTrue();
+	}
+
+	@Test
+	void founderWithoutItsBackupFailsInsteadOfBeginningEmpty() {
+		Path missing = this.cluster.file("missing");
+		this.cluster.start("ab", "ab", missing);
+		ChangingCluster.eventually()
+			.until(this.cluster.server('a')::view, (view) -> view.toString().contains(missing + " cannot be read"));
+		assertThat(IdentityFile.read(this.cluster.directory('a')).dataSet()).isZero();
 	}
 
 }

@@ -8,6 +8,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.submarine.cluster.fuzz.Fuzz;
 import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.CommandBatch;
+import io.submarine.cluster.internal.protocol.FormatLevel;
 import io.submarine.cluster.internal.state.ClusterStateMachine.Applied;
 import org.junit.jupiter.api.Test;
 
@@ -50,7 +51,7 @@ class CommandFuzzTests {
 			Applied elsewhere = ClusterStateMachine.apply(this.restarted, CommandBatch.parseFrom(batch.toByteArray()));
 			assertThat(applied.faults()).isEmpty();
 			assertThat(elsewhere.replies()).isEqualTo(applied.replies());
-			if (applied.state().formatLevel() > ClusterStateMachine.FORMAT_LEVEL) {
+			if (applied.state().formatLevel() > FormatLevel.NEWEST) {
 				// No server of this release goes on from there.
 				return;
 			}

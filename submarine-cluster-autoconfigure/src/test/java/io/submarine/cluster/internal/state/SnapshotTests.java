@@ -8,6 +8,7 @@ import java.util.List;
 
 import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.Configure;
+import io.submarine.cluster.internal.protocol.FormatLevel;
 import io.submarine.cluster.internal.protocol.Get;
 import io.submarine.cluster.internal.protocol.Limits;
 import io.submarine.cluster.internal.protocol.Operation;
@@ -114,7 +115,7 @@ class SnapshotTests {
 
 	@Test
 	void ofAHigherFormatLevelIsRefused() {
-		int known = ClusterStateMachine.FORMAT_LEVEL;
+		int known = FormatLevel.NEWEST;
 		Configure higher = Configure.newBuilder().setFormatLevel(known + 1).build();
 		ClusterState state = ClusterStateMachine
 			.apply(small(), Commands.batch(Command.newBuilder().setConfigure(higher).build()))

@@ -60,6 +60,8 @@ final class JRaftNode extends NodeImpl {
 	/** When the process of its leader was found to be down. */
 	private volatile long leaderDownNanos = this.createdNanos;
 
+	private volatile long startedNanos = this.createdNanos;
+
 	private volatile boolean avoidsElections;
 
 	private volatile boolean holdsElections;
@@ -81,7 +83,9 @@ final class JRaftNode extends NodeImpl {
 	@Override
 	public boolean init(NodeOptions options) {
 		this.electionTimeoutNanos = TimeUnit.MILLISECONDS.toNanos(options.getElectionTimeoutMs());
-		return ElectionTimer.Factory.start(this, () -> super.init(options));
+		boolean started = ElectionTimer.Factory.start(this, () -> super.init(options));
+		this.startedNanos = System.nanoTime();
+		return started;
 	}
 
 	ElectionTimer electionTimer(Timer timer) {
@@ -107,7 +111,12 @@ final class JRaftNode extends NodeImpl {
 	}
 
 	void holdElections(boolean hold) {
+		boolean released = this.holdsElections && !hold;
 		this.holdsElections = hold;
+		if (released
+				&& System.nanoTime() - Math.max(this.startedNanos, this.lastContactNanos) > this.electionTimeoutNanos) {
+			electSoon();
+		}
 	}
 
 	void setStorage(RaftStorageFactory storage) {
@@ -141,9 +150,26 @@ final class JRaftNode extends NodeImpl {
 	 */
 	void leaderDown() {
 		this.leaderDownNanos = System.nanoTime();
+		electSoon();
+	}
+
+	/**
+	 * Like {@link #leaderDown}, for a node that has no rival. JRaft counts its start as a
+	 * message of a leader.
+	 */
+	void electAfterRestart() {
+		this.leaderDownNanos = System.nanoTime();
+		electAfter(Math.max(0, this.startedNanos + this.electionTimeoutNanos / 3 - System.nanoTime()));
+	}
+
+	private void electSoon() {
+		electAfter((1 + Math.max(0, this.voters.indexOf(getServerId()))) * this.electionTimeoutNanos / 8);
+	}
+
+	private void electAfter(long nanos) {
 		ElectionTimer timer = this.electionTimer;
 		if (timer != null && !this.avoidsElections) {
-			timer.expireAfter((1 + Math.max(0, this.voters.indexOf(getServerId()))) * this.electionTimeoutNanos / 8);
+			timer.expireAfter(nanos);
 		}
 	}
 

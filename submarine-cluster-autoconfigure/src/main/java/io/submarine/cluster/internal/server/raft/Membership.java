@@ -139,7 +139,7 @@ public final class Membership {
 				: "%s needs disk space: %s".formatted(server, report.getDiskProblem());
 	}
 
-	/** What the leader waits for, and what to do; none if all lists name the voters. */
+	/** What the leader waits for, and what to do; none if nothing. */
 	public @Nullable String waitingFor() {
 		if (!lost().isEmpty()) {
 			return "%s has another disk than before, and gets a new vote".formatted(PeerIds.address(lost().get(0)));
@@ -157,7 +157,16 @@ public final class Membership {
 				return foreignData(report);
 			}
 		}
-		return leaving();
+		String leaving = leaving();
+		return (leaving != null) ? leaving : upgrading();
+	}
+
+	/** A silent voter counts as an old one. */
+	private @Nullable String upgrading() {
+		List<PeerId> old = voters((voter) -> report(voter).getFormatLevel() <= this.formatLevel);
+		return (old.isEmpty() || old.size() == this.ofVoters.size()) ? null
+				: "the upgrade is complete when the new release also runs on %s. Until then, you can go back to the old one"
+					.formatted(addresses(old));
 	}
 
 	private @Nullable String leaving() {
@@ -184,9 +193,18 @@ public final class Membership {
 			return null;
 		}
 		String strangers = strangers();
-		return (strangers != null) ? strangers : "these servers run without their data, so they have no vote: "
-				+ addresses(withoutData) + (this.voters.isQuorum(mayVote) ? ""
-						: ". No majority is left: put their data back, or call 'recover' of the cluster endpoint");
+		if (strangers != null) {
+			return strangers;
+		}
+		String reason = "these servers run without their data, so they have no vote: " + addresses(withoutData);
+		if (this.voters.isQuorum(mayVote)) {
+			return reason;
+		}
+		boolean founding = this.voters.current().size() == 1 || this.voters.previous().size() == 1;
+		return reason + ". No majority is left: put their data back, or call 'recover' of the cluster endpoint"
+				+ (founding
+						? ". If this is the first start of the cluster, nothing was stored yet: stop the other servers, move their data directories away, and start them again"
+						: "");
 	}
 
 	/** Names the servers that belong to another cluster; none if there are none. */
@@ -239,7 +257,8 @@ public final class Membership {
 		return this.ofVoters.keySet().stream().filter(condition).toList();
 	}
 
-	boolean hasQuorum() {
+	/** Whether most voters answer. */
+	public boolean hasQuorum() {
 		return this.voters.isQuorum(this::isPresent);
 	}
 

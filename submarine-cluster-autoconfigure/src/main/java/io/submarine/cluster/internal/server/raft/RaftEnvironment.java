@@ -8,6 +8,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
+import com.alipay.sofa.jraft.rpc.ProtobufMsgFactory;
 import com.alipay.sofa.jraft.rpc.RpcServer;
 import com.alipay.sofa.jraft.rpc.impl.PingRequestProcessor;
 import com.alipay.sofa.jraft.rpc.impl.core.AppendEntriesRequestProcessor;
@@ -43,6 +44,11 @@ public final class RaftEnvironment {
 			prepared = true;
 			System.getProperties().putIfAbsent("sofa.middleware.log.disable", "true");
 			System.getProperties().putIfAbsent("com.google.protobuf.use_unsafe_pre22_gencode", "true");
+			// The slowest part of the start of a node runs while port and files are
+			// opened.
+			Thread messages = new Thread(ProtobufMsgFactory::load, "submarine-cluster-messages");
+			messages.setDaemon(true);
+			messages.start();
 			loadNodeWithoutSignalHandler();
 		}
 	}

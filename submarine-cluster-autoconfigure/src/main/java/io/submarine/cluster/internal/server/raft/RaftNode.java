@@ -182,6 +182,11 @@ public final class RaftNode {
 		return Objects.requireNonNull(last.get());
 	}
 
+	/** No leader runs, so the node need not wait for an election timeout. */
+	public void electAfterRestart() {
+		this.node.electAfterRestart();
+	}
+
 	/** Sets whether the node does not become a candidate. It still votes for others. */
 	public void holdElections(boolean hold) {
 		this.node.holdElections(hold);

@@ -63,7 +63,7 @@ public final class Recovery {
 		if (membership.hasQuorum()) {
 			return "the cluster needs no recovery: most voters run with their data, and can elect a leader";
 		}
-		String best = Collections.max(survivors, BY_LOG).getAddress();
+		String best = withMostOfTheLog(survivors).getAddress();
 		if (!best.equals(own.getAddress())) {
 			return "%s has at least as much of the log as this server: recover there".formatted(best);
 		}
@@ -74,6 +74,11 @@ public final class Recovery {
 		return Set.copyOf(missing).equals(Set.copyOf(lost)) ? null
 				: "'lost' is %s, but the voters that do not run with their data are %s: start those that still have it, and name all others"
 					.formatted(lost, missing);
+	}
+
+	/** The same server for everyone who has the same reports. */
+	public static ServerReport withMostOfTheLog(Collection<ServerReport> reports) {
+		return Collections.max(reports, BY_LOG);
 	}
 
 	private static boolean isListed(ServerReport report) {

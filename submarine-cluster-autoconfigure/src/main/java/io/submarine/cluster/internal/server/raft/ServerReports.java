@@ -13,11 +13,13 @@ import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 
 import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.protocol.FormatLevel;
 import io.submarine.cluster.internal.protocol.Overview;
 import io.submarine.cluster.internal.protocol.ServerReport;
 import io.submarine.cluster.internal.server.storage.DiskMonitor;
-import io.submarine.cluster.internal.state.ClusterStateMachine;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * What the other servers report about themselves, for as long as they answer. The leader
@@ -28,6 +30,8 @@ import org.jspecify.annotations.Nullable;
  * The weakest server decides on limits that are equal for all.
  */
 public final class ServerReports {
+
+	private static final Logger logger = LoggerFactory.getLogger(ServerReports.class);
 
 	/** For how long a report counts. */
 	public static final long VALID_NANOS = TimeUnit.SECONDS.toNanos(3);
@@ -46,6 +50,9 @@ public final class ServerReports {
 	private final Exchange exchange;
 
 	private final Map<ServerAddress, Received> others = new ConcurrentHashMap<>();
+
+	/** The last answer at each address, however old it is. */
+	private final Map<ServerAddress, Received> remembered = new ConcurrentHashMap<>();
 
 	/** Answers of servers that have another address than the one that was asked. */
 	private final Map<ServerAddress, Received> misdirected = new ConcurrentHashMap<>();
@@ -85,22 +92,42 @@ public final class ServerReports {
 			.setAddress(this.self.toString())
 			.setStoreBytes(this.storeShare)
 			.setDiskProblem((problem != null) ? problem : "")
-			.setFormatLevel(ClusterStateMachine.FORMAT_LEVEL)
+			.setFormatLevel(FormatLevel.NEWEST)
 			.build();
 	}
 
-	/** Asks other servers for their reports. */
-	public void ask(Collection<ServerAddress> servers) {
+	/**
+	 * Asks other servers for their reports.
+	 * @param news runs after each answer that tells of progress
+	 */
+	public void ask(Collection<ServerAddress> servers, Runnable news) {
 		ServerReport own = own();
 		long now = System.nanoTime();
 		for (ServerAddress server : servers) {
 			this.exchange.ask(server, own, (report) -> {
-				// A slow answer must not replace a newer one.
-				(report.getAddress().equals(server.toString()) ? this.others : this.misdirected).merge(server,
-						new Received(report, now),
-						(first, second) -> (first.askedNanos - second.askedNanos > 0) ? first : second);
+				Received received = new Received(report, now);
+				(report.getAddress().equals(server.toString()) ? this.others : this.misdirected).merge(server, received,
+						Received::newer);
+				boolean isNews = isNews(server, report);
+				this.remembered.merge(server, received, ServerReports::noticeOlderCopy);
+				if (isNews) {
+					news.run();
+				}
 			});
 		}
+	}
+
+	/** An older copy of a data directory has the same id, so nothing else shows it. */
+	private static Received noticeOlderCopy(Received before, Received now) {
+		ServerReport report = now.report;
+		if (report.getId() == before.report.getId() && report.getStartedMillis() > before.report.getStartedMillis()
+				&& report.getIndexAtStart() < before.report.getDurableIndex()) {
+			logger
+				.warn("{} was started with an older copy of its data directory: its log ended at {}, but had reached {}."
+						+ " A leader brings it up to date, but an election before that can lose acknowledged writes. Next time, start it empty",
+						report.getAddress(), report.getIndexAtStart(), before.report.getDurableIndex());
+		}
+		return before.newer(now);
 	}
 
 	/** Answers a server that asks for this server's report. */
@@ -113,6 +140,24 @@ public final class ServerReports {
 			this.unlisted = new Received(caller, System.nanoTime());
 		}
 		return own;
+	}
+
+	/** Whether a report shows progress since the last answer of its server. */
+	public boolean isNews(ServerAddress server, ServerReport report) {
+		Received last = this.remembered.get(server);
+		return last == null || !progress(last.report).equals(progress(report));
+	}
+
+	/** The parts of a report that other servers wait for. */
+	private static List<?> progress(ServerReport report) {
+		return List.of(report.getStartedMillis(), report.getDataSet(), report.getHasData(),
+				report.getLastLogIndex() > 0, report.getConfirmedVotersList());
+	}
+
+	/** Whether a server has answered a question that was asked after a moment. */
+	public boolean hasAnswered(ServerAddress server, long sinceNanos) {
+		Received received = this.others.get(server);
+		return received != null && received.askedNanos - sinceNanos > 0;
 	}
 
 	/** Answers a server that could only connect as a client, because it is not listed. */
@@ -233,6 +278,11 @@ public final class ServerReports {
 	}
 
 	private record Received(ServerReport report, long askedNanos) {
+
+		/** A slow answer must not replace a newer one. */
+		Received newer(Received other) {
+			return (this.askedNanos - other.askedNanos > 0) ? this : other;
+		}
 
 	}
 

@@ -48,6 +48,8 @@ public final class DataDirectory implements AutoCloseable {
 
 	private volatile boolean hasData;
 
+	private volatile long lastIndex;
+
 	private volatile boolean replaced;
 
 	/** What {@link #change} has found or written last. */
@@ -134,6 +136,7 @@ public final class DataDirectory implements AutoCloseable {
 			LogCheck log = LogCheck.open(logFolder());
 			log.requireUpTo(logFolder(), new LogEnd(this.root).read());
 			snapshots.check(snapshotFolder(), log.firstIndex());
+			this.lastIndex = log.lastIndex();
 			this.hasData = !log.empty() || SnapshotFiles.newest(snapshotFolder()) != null;
 			this.replaced = this.hasData && Files.exists(this.root.resolve(REPLACED));
 			if (self.port() != 0 && !self.equals(identity.server())) {
@@ -163,6 +166,7 @@ public final class DataDirectory implements AutoCloseable {
 		Files.deleteIfExists(this.root.resolve(REPLACED));
 		// Written last: from now on, no other file may be missing.
 		identity.write(this.root);
+		logger.debug("Created the identity {}", identity);
 		return identity;
 	}
 
@@ -238,11 +242,17 @@ public final class DataDirectory implements AutoCloseable {
 		return this.hasData;
 	}
 
+	/** The end of the log that {@link #check} has found. */
+	public long lastIndex() {
+		return this.lastIndex;
+	}
+
 	/** Stores a changed identity. It is on disk when this returns. */
 	public void change(IdentityFile identity) {
 		try {
 			if (!identity.equals(this.stored) && !identity.equals(IdentityFile.read(this.root))) {
 				identity.write(this.root);
+				logger.debug("Changed the identity to {}", identity);
 			}
 			this.stored = identity;
 		}

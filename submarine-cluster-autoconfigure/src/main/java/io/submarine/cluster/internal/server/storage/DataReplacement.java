@@ -16,6 +16,8 @@ import com.alipay.sofa.jraft.entity.PeerId;
 import io.submarine.cluster.internal.file.DurableFile;
 import io.submarine.cluster.internal.state.ClusterState;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Replaces all files of a server by those of a new data set, in which it is the only
@@ -26,6 +28,8 @@ import org.jspecify.annotations.Nullable;
  * this happens within the data directory, which may be a mount point, and stays locked.
  */
 final class DataReplacement {
+
+	private static final Logger logger = LoggerFactory.getLogger(DataReplacement.class);
 
 	static final String FOLDER = "next";
 
@@ -49,13 +53,26 @@ final class DataReplacement {
 	static void prepare(Path root, IdentityFile identity, ClusterState state) throws IOException {
 		Path next = root.resolve(FOLDER);
 		delete(next);
+		try {
+			write(next, identity, state);
+		}
+		finally {
+			// Incomplete files may have filled the disk, which would fail the next start.
+			if (!Files.exists(next.resolve(IdentityFile.NAME))) {
+				delete(next);
+			}
+		}
+	}
+
+	private static void write(Path next, IdentityFile identity, ClusterState state) throws IOException {
 		new RaftMetaFile(1, PeerId.emptyPeer()).write(Files.createDirectories(next.resolve(DataDirectory.META)));
 		LogCheck.open(Files.createDirectory(next.resolve(DataDirectory.LOG)));
 		Files.createFile(next.resolve(LogEnd.NAME));
 		new SnapshotFiles(identity.cluster()).writeFirst(state, next.resolve(DataDirectory.SNAPSHOT), FIRST_INDEX,
 				identity.peer());
 		DurableFile.force(next);
-		DurableFile.force(root);
+		DurableFile.force(next.resolve(".."));
+		logger.debug("Prepared new files in {}", next);
 		identity.write(next);
 	}
 
@@ -91,6 +108,7 @@ final class DataReplacement {
 			Files.move(from.resolve(name), to.resolve(name), StandardCopyOption.ATOMIC_MOVE);
 			DurableFile.force(to);
 			DurableFile.force(from);
+			logger.debug("Moved {} to {}", from.resolve(name), to);
 		}
 	}
 

@@ -55,6 +55,11 @@ public final class LogEnd {
 		this.reached = index;
 	}
 
+	/** The index of the last entry on disk; 0 until this run has written one. */
+	public long index() {
+		return Math.max(0, this.reached);
+	}
+
 	/** Writes the file if the index has changed. */
 	public synchronized void note() {
 		try {

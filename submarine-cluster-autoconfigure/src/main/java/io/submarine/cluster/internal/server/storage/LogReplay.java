@@ -12,6 +12,7 @@ import com.alipay.sofa.jraft.option.RaftOptions;
 import com.alipay.sofa.jraft.storage.LogStorage;
 import com.alipay.sofa.jraft.storage.impl.RocksDBLogStorage;
 import io.submarine.cluster.internal.protocol.CommandBatch;
+import io.submarine.cluster.internal.protocol.FormatLevel;
 import io.submarine.cluster.internal.state.ClusterState;
 import io.submarine.cluster.internal.state.ClusterStateMachine;
 import io.submarine.cluster.internal.state.DefaultLimits;
@@ -60,7 +61,7 @@ final class LogReplay {
 			return state;
 		}
 		ClusterState next = ClusterStateMachine.apply(state, CommandBatch.parseFrom(entry.getData())).state();
-		if (next.formatLevel() > ClusterStateMachine.FORMAT_LEVEL) {
+		if (next.formatLevel() > FormatLevel.NEWEST) {
 			throw new IOException("the data has format level %s, for which this server needs a newer release"
 				.formatted(next.formatLevel()));
 		}

@@ -76,6 +76,10 @@ public final class ServerStartException extends IllegalStateException {
 		 */
 		BACKUP_UNUSABLE("Set restore-from to a complete backup of this cluster, or remove the property."),
 
+		/** The cluster has been upgraded. */
+		NEWER_FORMAT(
+				"Keep the data, and start the newer release again. Going back needs a backup from before the upgrade."),
+
 		/** A file is missing or damaged. */
 		DAMAGED("Move the data directory away and start the server without it: the other servers copy the data to it, if a"
 				+ " majority has its data. A server that is alone needs a backup: see restore-from."),

@@ -113,6 +113,10 @@ public final class SnapshotFiles {
 			this.checked.put(newest.toAbsolutePath().normalize(), load(newest));
 		}
 		catch (IOException ex) {
+			if (ex instanceof SnapshotFormatException format && format.isNewer()) {
+				throw new ServerStartException(Problem.NEWER_FORMAT,
+						"snapshot %s %s".formatted(newest.resolve(STATE), ex.getMessage()), ex);
+			}
 			throw ServerStartException.damaged(newest.resolve(STATE),
 					"is a snapshot that cannot be read: " + ex.getMessage(), ex);
 		}

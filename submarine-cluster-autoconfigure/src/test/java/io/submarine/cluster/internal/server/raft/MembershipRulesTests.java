@@ -80,6 +80,16 @@ class MembershipRulesTests {
 	}
 
 	@Test
+	void upgradeWaitsForOldAndSilentVoters() {
+		report(A, 1, DATA_SET, true);
+		report(B, 1, DATA_SET, true);
+		Voters all = Voters.of(voters(1, 1, 1));
+		assertThat(new Membership(all, DATA_SET, 1, this.reports).waitingFor()).isNull();
+		this.reports.put(A, this.reports.get(A).toBuilder().setFormatLevel(2).build());
+		assertThat(new Membership(all, DATA_SET, 1, this.reports).waitingFor()).contains("also runs on b:1, c:1.");
+	}
+
+	@Test
 	void nobodyFoundsWithDifferentLists() {
 		report(B, 1, 0, false);
 		report(C, 1, 0, false, List.of(B, C));

@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.protocol.ServerReport;
@@ -19,6 +20,8 @@ class ServerReportsTests {
 	private static final ServerAddress OTHER = new ServerAddress("b", 1);
 
 	private static final long STORE = 100;
+
+	private final AtomicInteger news = new AtomicInteger();
 
 	private final long created = System.nanoTime();
 
@@ -51,7 +54,7 @@ class ServerReportsTests {
 	void numberRisesOnlyWhenAllServersHaveReported() {
 		assertThat(minimum(50)).isEqualTo(50);
 		this.answers.put(OTHER, report(OTHER, 70));
-		this.reports.ask(List.of(OTHER));
+		this.reports.ask(List.of(OTHER), this.news::incrementAndGet);
 		assertThat(minimum(50)).isEqualTo(70);
 		assertThat(this.reports.since(this.created)).containsOnlyKeys(SELF, OTHER);
 		assertThat(this.reports.since(System.nanoTime())).containsOnlyKeys(SELF);
@@ -60,7 +63,7 @@ class ServerReportsTests {
 	@Test
 	void answerOfAnotherServerDoesNotCount() {
 		this.answers.put(OTHER, report(SELF, 70));
-		this.reports.ask(List.of(OTHER));
+		this.reports.ask(List.of(OTHER), this.news::incrementAndGet);
 		assertThat(this.reports.since(this.created)).containsOnlyKeys(SELF);
 	}
 
@@ -79,6 +82,20 @@ class ServerReportsTests {
 		assertThat(this.reports.unlistedCaller()).isNull();
 		this.reports.answerRejected(true);
 		assertThat(this.reports.unlistedCaller()).isNotNull();
+	}
+
+	@Test
+	void whatACallerSaysIsNewsUntilItHasAnsweredIt() {
+		ServerReport joined = report(OTHER, 1).toBuilder().setDataSet(7).build();
+		this.answers.put(OTHER, report(OTHER, 1));
+		this.reports.ask(List.of(OTHER), this.news::incrementAndGet);
+		this.reports.answer(joined);
+		assertThat(this.reports.isNews(OTHER, joined)).isTrue();
+		assertThat(this.reports.since(this.created).get(OTHER).getDataSet()).isZero();
+		this.answers.put(OTHER, joined);
+		this.reports.ask(List.of(OTHER), this.news::incrementAndGet);
+		this.reports.ask(List.of(OTHER), this.news::incrementAndGet);
+		assertThat(this.news).hasValue(2);
 	}
 
 }

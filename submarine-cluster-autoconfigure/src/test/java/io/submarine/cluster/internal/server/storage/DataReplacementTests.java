@@ -17,6 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatRuntimeException;
 
 /** A start finds the old data or the new, whole, wherever a replacement has stopped. */
 class DataReplacementTests {
@@ -79,6 +80,12 @@ class DataReplacementTests {
 		}
 		assertHolds(this.root, this.next);
 		assertHolds(kept, this.old);
+	}
+
+	@Test
+	void failedPreparationFreesItsDiskSpaceAtOnce() {
+		assertThatRuntimeException().isThrownBy(() -> DataReplacement.prepare(this.root, this.next, null));
+		assertThat(this.root.resolve(DataReplacement.FOLDER)).doesNotExist();
 	}
 
 }
