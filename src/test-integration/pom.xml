@@ -49,6 +49,21 @@
 			<scope>test</scope>
 		</dependency>
 		<dependency>
+			<groupId>org.slf4j</groupId>
+			<artifactId>slf4j-api</artifactId>
+			<scope>test</scope>
+		</dependency>
+		<dependency>
+			<groupId>ch.qos.logback</groupId>
+			<artifactId>logback-classic</artifactId>
+			<scope>test</scope>
+		</dependency>
+		<dependency>
+			<groupId>ch.qos.logback</groupId>
+			<artifactId>logback-core</artifactId>
+			<scope>test</scope>
+		</dependency>
+		<dependency>
 			<groupId>io.grpc</groupId>
 			<artifactId>grpc-api</artifactId>
 			<scope>test</scope>
@@ -155,6 +170,7 @@
 					<forkCount>2</forkCount>
 					<systemPropertyVariables>
 						<faults.long>${faults.long}</faults.long>
+						<maven.home>${maven.home}</maven.home>
 					</systemPropertyVariables>
 				</configuration>
 				<executions>

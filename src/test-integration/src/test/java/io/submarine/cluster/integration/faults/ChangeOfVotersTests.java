@@ -1,73 +1,28 @@
 package io.submarine.cluster.integration.faults;
 
 import java.io.IOException;
-import java.util.HashMap;
-import java.util.HashSet;
+import java.time.Duration;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
-import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import io.submarine.cluster.integration.processes.ClusterProcesses;
 import io.submarine.cluster.integration.processes.CrashPoint;
 import io.submarine.cluster.integration.processes.ServerFaults;
+import io.submarine.cluster.internal.protocol.CallReply;
+import io.submarine.cluster.internal.protocol.CallRequest;
+import io.submarine.cluster.internal.protocol.KeepAlive;
 import io.submarine.cluster.metadata.ClusterMetadataTemplate;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
-
-import org.springframework.util.FileSystemUtils;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * The voters change under load, and servers crash or are cut off in the middle of it. No
- * acknowledged write is lost, no read is stale, and no term has two leaders. The short
- * form has one crash; the library's own tests change lists within one process.
+ * The voters change under load, and servers crash or are cut off in the middle of it. The
+ * short form has one crash; the library's own tests change lists within one process.
  */
-class ChangeOfVotersTests {
-
-	private static final int CALLS = 20;
-
-	private static final Pattern LEADER = Pattern.compile("is led by (\\S+) in term (\\d+)");
-
-	@RegisterExtension
-	private final ClusterProcesses cluster = ClusterProcesses.withSpares(3);
-
-	private ClusterMetadataTemplate client;
-
-	private Workload load;
-
-	@BeforeEach
-	void startLoad() {
-		this.client = this.cluster.client("client");
-		this.load = new Workload().start(this.client, 2, 2);
-		this.load.awaitProgress(CALLS);
-	}
-
-	@AfterEach
-	void checkHistory() throws Exception {
-		try {
-			this.load.awaitProgress(CALLS);
-		}
-		finally {
-			this.load.end();
-		}
-		this.load.check(this.client);
-		Map<String, Set<String>> leaders = new HashMap<>();
-		for (int server = 0; server < this.cluster.size(); server++) {
-			LEADER.matcher(this.cluster.log(server))
-				.results()
-				.forEach(
-						(line) -> leaders.computeIfAbsent(line.group(2), (term) -> new HashSet<>()).add(line.group(1)));
-		}
-		assertThat(leaders).isNotEmpty()
-			.allSatisfy((term, servers) -> assertThat(servers).as("term " + term).hasSize(1));
-	}
+class ChangeOfVotersTests extends ClusterUnderLoad {
 
 	@Test
 	void lastStepToOneServerSurvivesItsCrash() throws IOException {
@@ -111,14 +66,66 @@ class ChangeOfVotersTests {
 	void changeEndsByItselfWhereverTheLeaderIsCutOff() throws IOException {
 		changeList(0, 1, 2, 3, 4);
 		for (CrashPoint point : pointsOfALostDisk()) {
-			int leader = this.cluster.leader();
-			ServerFaults faults = this.cluster.faults(leader);
-			faults.isolateAt(point);
-			loseDisk((leader + 1) % 5);
-			await(point.toString()).atMost(ClusterProcesses.LIMIT).until(faults::isIsolated);
+			cutOffLeader(point, false, false);
+		}
+		for (CrashPoint point : CrashPoint.ofChangeTo(5).toList()) {
+			cutOffLeader(point, false, true);
+			cutOffLeader(point, true, false);
+		}
+	}
+
+	private void cutOffLeader(CrashPoint point, boolean reachesOld, boolean reachesNew) throws IOException {
+		ClusterMetadataTemplate patient = this.client.withTimeout(ClusterProcesses.LIMIT);
+		long lease = patient.leases().grant(Duration.ofHours(1));
+		int leader = this.cluster.leader();
+		int added = (leader + 1) % 5;
+		ServerFaults faults = this.cluster.faults(leader);
+		faults.spare(IntStream.range(0, 5)
+			.filter((server) -> (server == added) ? reachesNew : reachesOld)
+			.mapToObj(this.cluster::address)
+			.toList());
+		faults.isolateAt(point);
+		loseDisk(added);
+		await(point.toString()).atMost(ClusterProcesses.LIMIT).until(faults::isIsolated);
+		if (!reachesOld) {
 			this.cluster.leaderBut(leader);
-			this.load.awaitProgress(CALLS);
-			faults.heal();
+		}
+		patient.leases().revoke(lease);
+		CallReply renewal = this.cluster.probe(leader)
+			.send(CallRequest.newBuilder()
+				.setTimeoutMillis(1_000)
+				.setKeepAlive(KeepAlive.newBuilder().addLeaseIds(lease))
+				.build())
+			.join();
+		assertThat(renewal.getKeepAlive().getTtlMillisList()).as("renewals of a revoked lease")
+			.noneMatch((ttl) -> ttl > 0);
+		awaitProgress();
+		faults.heal();
+		finishChange(0, 1, 2, 3, 4);
+	}
+
+	@Test
+	@LongFormOnly
+	void changeEndsByItselfIfTheLeaderIsLostWhileANewServerCatchesUp() throws IOException {
+		this.cluster.list(0, 1, 2, 3, 4);
+		this.cluster.launch(0, 1, 2, 3, 4);
+		finishChange(0, 1, 2, 3, 4);
+		// More than the 1,000 entries that a server may lack when it gets its vote.
+		IntStream.range(0, 1_500)
+			.forEach((i) -> this.client.withTimeout(ClusterProcesses.LIMIT).put("filler", "x".repeat(2_000)));
+		for (boolean killed : List.of(true, false)) {
+			int added = (this.cluster.leader() + 1) % 5;
+			this.cluster.faults(added).isolateAt(CrashPoint.CATCHING_UP);
+			loseDisk(added);
+			await().atMost(ClusterProcesses.LIMIT).until(this.cluster.faults(added)::isIsolated);
+			int leader = this.cluster.leader();
+			this.cluster.faults(leader).isolate();
+			if (killed) {
+				this.cluster.launch(leader);
+			}
+			this.cluster.faults(added).heal();
+			this.cluster.awaitStatus(added, "AVAILABLE");
+			this.cluster.faults(leader).heal();
 			finishChange(0, 1, 2, 3, 4);
 		}
 	}
@@ -140,49 +147,9 @@ class ChangeOfVotersTests {
 		return Stream.concat(CrashPoint.ofChangeTo(4), CrashPoint.ofChangeTo(5)).toList();
 	}
 
-	private void loseDisk(int server) throws IOException {
-		this.cluster.process(server).kill();
-		FileSystemUtils.deleteRecursively(this.cluster.dataDirectory(server));
-		this.cluster.restart(server);
-	}
-
 	private void restartAfterCrash(int server, CrashPoint point) {
-		assertThat(this.cluster.process(server).awaitEnd(ClusterProcesses.LIMIT)).as("%s", point).hasValue(1);
+		awaitCrash(server, point);
 		this.cluster.restart(server);
-	}
-
-	private void changeList(int... list) {
-		roll(list);
-		finishChange(list);
-	}
-
-	/** Starts the new servers, and then restarts the others one by one. */
-	private void roll(int... list) {
-		List<Integer> old = running();
-		this.cluster.list(list);
-		IntStream.of(list).filter((server) -> !old.contains(server)).forEach(this.cluster::restart);
-		for (int i = 0; i < old.size(); i++) {
-			if (i > 0) {
-				this.cluster.awaitServerOrClient(old.get(i - 1));
-			}
-			this.cluster.process(old.get(i)).kill();
-			this.cluster.restart(old.get(i));
-		}
-	}
-
-	private void finishChange(int... list) {
-		this.cluster.awaitVoters(list);
-		this.load.awaitProgress(CALLS);
-		running().stream()
-			.filter((server) -> IntStream.of(list).noneMatch(server::equals))
-			.forEach((server) -> this.cluster.process(server).kill());
-	}
-
-	private List<Integer> running() {
-		return IntStream.range(0, this.cluster.size())
-			.filter((server) -> this.cluster.process(server).isAlive())
-			.boxed()
-			.toList();
 	}
 
 }

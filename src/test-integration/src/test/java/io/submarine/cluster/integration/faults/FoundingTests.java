@@ -9,14 +9,11 @@ import java.util.stream.IntStream;
 
 import io.submarine.cluster.integration.processes.ClusterProcesses;
 import io.submarine.cluster.integration.processes.CrashPoint;
-import io.submarine.cluster.integration.processes.OwnedProcess;
 import io.submarine.cluster.integration.processes.SharedCluster;
 import io.submarine.cluster.metadata.ClusterMetadataTemplate;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
-
-import org.springframework.util.FileSystemUtils;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -80,12 +77,9 @@ class FoundingTests {
 		}
 	}
 
-	private void beginWithoutData() throws IOException {
-		IntStream.range(0, 3).mapToObj(this.cluster::process).parallel().forEach(OwnedProcess::kill);
-		for (int server = 0; server < 3; server++) {
-			FileSystemUtils.deleteRecursively(this.cluster.dataDirectory(server));
-			this.cluster.restart(server);
-		}
+	private void beginWithoutData() {
+		this.cluster.wipe(0, 1, 2);
+		this.cluster.launch(0, 1, 2);
 	}
 
 }

@@ -1,14 +1,13 @@
 package io.submarine.cluster.integration.faults;
 
-import java.io.IOException;
-
 import io.submarine.cluster.integration.processes.ClusterProcesses;
 import io.submarine.cluster.integration.processes.SharedCluster;
+import io.submarine.cluster.internal.server.storage.IdentityFile;
 import io.submarine.cluster.metadata.ClusterMetadataTemplate;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-import org.springframework.util.FileSystemUtils;
+import static org.assertj.core.api.Assertions.assertThat;
 
 /**
  * A server's process and its data are lost, and it is started again with an empty
@@ -31,21 +30,24 @@ class LostDiskTests {
 	void nothingAcknowledgedIsLostAndNobodyHasToHelp() throws Exception {
 		ClusterMetadataTemplate client = this.cluster.client("client");
 		Workload load = new Workload().start(client, 4, 1);
+		int first = this.cluster.leader();
 		for (int loss = 0; loss < LOSSES; loss++) {
 			load.awaitProgress(CALLS);
-			// Each server in turn, and the leader every second time.
-			int lost = (loss % 2 == 0) ? this.cluster.leader() : this.cluster.follower();
+			// The leader every second time, and each server in turn in between.
+			int lost = (loss % 2 == 0) ? this.cluster.leader() : (first + loss / 2) % 3;
 			startWithoutData(lost);
 		}
 		load.awaitProgress(CALLS);
 		load.endAndCheck(client);
+		assertThat(new LeaderLog(this.cluster).check()).isNotEmpty();
 	}
 
-	private void startWithoutData(int server) throws IOException {
-		this.cluster.process(server).kill();
-		FileSystemUtils.deleteRecursively(this.cluster.dataDirectory(server));
+	private void startWithoutData(int server) {
+		this.cluster.wipe(server);
 		this.cluster.restart(server);
 		this.cluster.awaitStatus(server, "AVAILABLE");
+		int id = IdentityFile.read(this.cluster.dataDirectory(server)).id();
+		this.cluster.awaitAnswer(this.cluster.leader(), "servers", "id=%s, voter=true".formatted(id));
 	}
 
 }

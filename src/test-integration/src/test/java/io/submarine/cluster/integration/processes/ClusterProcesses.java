@@ -25,6 +25,8 @@ import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
+import org.springframework.util.FileSystemUtils;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -214,7 +216,8 @@ public final class ClusterProcesses implements BeforeEachCallback, AfterEachCall
 		assertThat(this.processes).noneMatch(OwnedProcess::isAlive);
 	}
 
-	private void closeClients() {
+	/** Ends the clients that have been started so far. */
+	public void closeClients() {
 		this.clientProcesses.forEach(OwnedProcess::kill);
 		this.clientProcesses.clear();
 		this.clients.forEach(Runnable::run);
@@ -392,18 +395,81 @@ public final class ClusterProcesses implements BeforeEachCallback, AfterEachCall
 	 * @throws IOException if the server's log cannot be read
 	 */
 	public String snapshot(int server) throws IOException {
-		int before = snapshotLines(server).size();
-		process(server).send(ServerMain.SNAPSHOT);
-		return await("a snapshot of server %s".formatted(server)).atMost(LIMIT)
-			.until(() -> snapshotLines(server), (lines) -> lines.size() > before)
-			.get(before);
+		return ask(server, "snapshot");
 	}
 
-	private List<String> snapshotLines(int server) throws IOException {
-		return Files.readAllLines(logFile(server))
-			.stream()
-			.filter((line) -> line.equals(ServerMain.SNAPSHOT_TAKEN) || line.startsWith(ServerMain.SNAPSHOT_FAILED))
-			.toList();
+	/**
+	 * Sends a request to a {@link ServerMain}.
+	 * @param server its number
+	 * @param request one line
+	 * @return the answer, with {@code <0>} for the address of server 0, and so on
+	 * @throws IOException if the server's log cannot be read
+	 */
+	public String ask(int server, String request) throws IOException {
+		int before = answers(server).size();
+		process(server).send(request);
+		String answer = await("'%s' of server %s".formatted(request, server)).atMost(LIMIT)
+			.until(() -> answers(server), (lines) -> lines.size() > before)
+			.get(before)
+			.substring(ServerMain.ANSWER.length());
+		for (int each = 0; each < this.addresses.size(); each++) {
+			answer = answer.replace(address(each), "<" + each + ">");
+		}
+		return answer;
+	}
+
+	private List<String> answers(int server) throws IOException {
+		return log(server).lines().filter((line) -> line.startsWith(ServerMain.ANSWER)).toList();
+	}
+
+	/**
+	 * Repeats a request until its answer contains a text.
+	 * @param server the number of the server
+	 * @param request as for {@link #ask}
+	 * @param text the text
+	 */
+	public void awaitAnswer(int server, String request, String text) {
+		await(text).atMost(LIMIT).until(() -> ask(server, request), (answer) -> answer.contains(text));
+	}
+
+	/**
+	 * Kills servers.
+	 * @param servers their numbers
+	 */
+	public void kill(int... servers) {
+		IntStream.of(servers).mapToObj(this::process).parallel().forEach(OwnedProcess::kill);
+	}
+
+	/**
+	 * Kills servers, and deletes their data.
+	 * @param servers their numbers
+	 */
+	public void wipe(int... servers) {
+		kill(servers);
+		IntStream.of(servers).forEach((server) -> FileSystemUtils.deleteRecursively(dataDirectory(server).toFile()));
+	}
+
+	/**
+	 * Kills servers that run, and starts all of them with the present list.
+	 * @param servers their numbers
+	 */
+	public void launch(int... servers) {
+		kill(IntStream.of(servers).filter((server) -> server < size()).toArray());
+		IntStream.of(servers).forEach(this::restart);
+	}
+
+	/**
+	 * Kills a server, and starts a Boot application with its address and files.
+	 * @param server its number
+	 * @param application the command, without the properties of the cluster
+	 */
+	public void launch(int server, List<String> application) {
+		kill(server);
+		List<String> command = new ArrayList<>(application);
+		command
+			.addAll(List.of("--submarine.server.addr=" + addressList(), "--submarine.cluster.self=" + address(server),
+					"--submarine.cluster.data-dir=" + dataDirectory(server)));
+		this.processes.set(server, OwnedProcess.start(command, this.folder.path(), logFile(server)));
 	}
 
 	/**

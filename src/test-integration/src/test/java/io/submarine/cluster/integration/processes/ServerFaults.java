@@ -6,8 +6,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.LoggerContext;
+import ch.qos.logback.classic.turbo.TurboFilter;
+import ch.qos.logback.core.spi.FilterReply;
 import com.alipay.sofa.jraft.JRaftServiceFactory;
 import com.alipay.sofa.jraft.core.DefaultJRaftServiceFactory;
 import com.alipay.sofa.jraft.entity.LogEntry;
@@ -22,6 +28,8 @@ import io.grpc.ClientCall;
 import io.grpc.ClientInterceptor;
 import io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
 import io.grpc.MethodDescriptor;
+import org.slf4j.LoggerFactory;
+import org.slf4j.Marker;
 
 /**
  * Halts a server process, or cuts it off from the other servers, exactly at a
@@ -39,14 +47,49 @@ public record ServerFaults(Path folder, String server) {
 
 	private static final String ISOLATED = "isolated";
 
+	private static final String SPARED = "spared";
+
 	private static final Duration SLOW_WRITE = Duration.ofMillis(300);
 
 	public void haltAt(CrashPoint point) throws IOException {
 		Files.createFile(file(HALT + point));
 	}
 
+	/**
+	 * Has the next process halt at a step of its storage.
+	 * @param message how the log message of that step begins
+	 * @param count at which of these messages, from 1
+	 * @throws IOException if the file cannot be written
+	 */
+	public void haltAt(String message, int count) throws IOException {
+		Files.write(file(HALT), List.of(message, Integer.toString(count)));
+	}
+
 	public void isolateAt(CrashPoint point) throws IOException {
 		Files.createFile(file(ISOLATE + point));
+	}
+
+	public void isolate() throws IOException {
+		Files.createFile(file(ISOLATED));
+	}
+
+	/**
+	 * Keeps some connections of this server while it is cut off, until it is healed.
+	 * @param others their addresses
+	 * @throws IOException if the file cannot be written
+	 */
+	public void spare(List<String> others) throws IOException {
+		Files.write(file(SPARED), others);
+	}
+
+	private boolean isCutFrom(String other) {
+		try {
+			return isIsolated() && !Files.readAllLines(file(SPARED)).contains(other);
+		}
+		catch (IOException ex) {
+			// Nobody is spared.
+			return isIsolated();
+		}
 	}
 
 	public boolean isIsolated() {
@@ -55,10 +98,31 @@ public record ServerFaults(Path folder, String server) {
 
 	public void heal() throws IOException {
 		Files.delete(file(ISOLATED));
+		Files.deleteIfExists(file(SPARED));
 	}
 
 	private Path file(String name) {
 		return this.folder.resolve(this.server.replace(':', '-') + "-" + name);
+	}
+
+	/** Has this process look for the message at which it is to halt. */
+	void watchMessages() throws IOException {
+		if (!Files.exists(file(HALT))) {
+			return;
+		}
+		List<String> point = Files.readAllLines(file(HALT));
+		Files.delete(file(HALT));
+		AtomicInteger left = new AtomicInteger(Integer.parseInt(point.get(1)));
+		((LoggerContext) LoggerFactory.getILoggerFactory()).addTurboFilter(new TurboFilter() {
+			@Override
+			public FilterReply decide(Marker marker, Logger logger, Level level, String message, Object[] arguments,
+					Throwable cause) {
+				if (message != null && message.startsWith(point.get(0)) && left.decrementAndGet() == 0) {
+					Runtime.getRuntime().halt(1);
+				}
+				return FilterReply.NEUTRAL;
+			}
+		});
 	}
 
 	/** Has the Raft log of the server in this process look for crash points. */
@@ -107,7 +171,7 @@ public record ServerFaults(Path folder, String server) {
 			Runtime.getRuntime().halt(1);
 		}
 		if (Files.deleteIfExists(file(ISOLATE + point))) {
-			Files.createFile(file(ISOLATED));
+			isolate();
 		}
 	}
 
@@ -126,7 +190,7 @@ public record ServerFaults(Path folder, String server) {
 
 					@Override
 					public void sendMessage(Q message) {
-						if (!isIsolated() && !receiver.isIsolated()) {
+						if (!isCutFrom(receiver.server()) && !receiver.isCutFrom(server())) {
 							super.sendMessage(message);
 						}
 					}

@@ -4,6 +4,7 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
@@ -18,14 +19,14 @@ import io.submarine.cluster.internal.transport.TransportSettings;
 /** A process with a server and nothing else. It ends with the test's JVM. */
 public final class ServerMain {
 
-	/** The line on standard input that requests a snapshot. */
-	static final String SNAPSHOT = "snapshot";
+	/** Precedes the answer to each request on standard input. */
+	static final String ANSWER = "answer: ";
 
-	/** Printed when the snapshot is on disk. */
+	/** A backup with this name, next to the data directory, is restored. */
+	static final String BACKUP = "backup";
+
+	/** The answer when a snapshot is on disk. */
 	static final String SNAPSHOT_TAKEN = "snapshot taken";
-
-	/** Printed when the snapshot failed, followed by the cause. */
-	static final String SNAPSHOT_FAILED = "snapshot failed: ";
 
 	/** Printed when the server has started. */
 	static final String STARTED = "server started";
@@ -35,12 +36,19 @@ public final class ServerMain {
 
 	public static void main(String[] arguments) throws IOException {
 		List<ServerAddress> peers = Arrays.stream(arguments[1].split(",")).map(ServerAddress::parse).toList();
-		Path directory = Path.of(arguments[2]).toAbsolutePath();
-		ServerFaults faults = new ServerFaults(directory.getParent(), arguments[0]);
+		Path given = Path.of(arguments[2]).toAbsolutePath();
+		// A Boot application, which may have run here before, has a folder for each
+		// cluster.
+		Path ofApplication = given.resolve(ClusterProcesses.CLUSTER);
+		Path directory = Files.exists(ofApplication) ? ofApplication : given;
+		ServerFaults faults = new ServerFaults(given.getParent(), arguments[0]);
+		faults.watchMessages();
+		Path backup = given.resolveSibling(BACKUP);
 		TransportSettings transport = TransportSettings.DEFAULT;
 		JRaftClusterServer server = new JRaftClusterServer(
 				ServerSettings.builder(ClusterProcesses.CLUSTER, ServerAddress.parse(arguments[0]), peers, directory)
 					.electionTimeout(Duration.parse((arguments.length > 3) ? arguments[3] : "PT0.7S"))
+					.restoreFrom(Files.exists(backup) ? backup : null)
 					.customizeNodeOptions((options) -> faults.watchLog(options, IdentityFile.read(directory).peer()))
 					.build(),
 				new TransportSettings(transport.limits(), transport.links(), transport.security(),
@@ -55,13 +63,28 @@ public final class ServerMain {
 	static void obey(JRaftClusterServer server) throws IOException {
 		BufferedReader in = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
 		for (String line = in.readLine(); line != null; line = in.readLine()) {
-			if (line.equals(SNAPSHOT)) {
-				System.out.println(server.takeSnapshot()
-					.handle((done, failure) -> (failure != null) ? SNAPSHOT_FAILED + failure : SNAPSHOT_TAKEN)
-					.join());
-			}
+			System.out.println(ANSWER + answer(server, line.split(" ", 2)));
 		}
 		Runtime.getRuntime().halt(1);
+	}
+
+	private static String answer(JRaftClusterServer server, String[] request) throws IOException {
+		try {
+			return switch (request[0]) {
+				case "snapshot" -> server.takeSnapshot()
+					.handle((done, failure) -> (failure != null) ? "snapshot failed: " + failure : SNAPSHOT_TAKEN)
+					.join();
+				case "waiting" -> String.valueOf(server.membership().waitingFor());
+				case "servers" -> server.membership().servers().toString();
+				case "recover" ->
+					server.recover(Arrays.stream(request[1].split(",")).map(ServerAddress::parse).toList());
+				case "backup" -> Files.copy(server.openBackup(false), Path.of(BACKUP)) + " bytes";
+				default -> throw new IllegalArgumentException(request[0]);
+			};
+		}
+		catch (IllegalStateException ex) {
+			return "refused: " + ex.getMessage();
+		}
 	}
 
 }

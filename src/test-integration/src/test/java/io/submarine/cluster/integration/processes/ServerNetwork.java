@@ -32,6 +32,7 @@ public interface ServerNetwork {
 			public List<ServerAddress> addresses(int servers) {
 				return LoopbackPorts.free(servers)
 					.stream()
+					.sorted()
 					.map((port) -> new ServerAddress("127.0.0.1", port))
 					.toList();
 			}

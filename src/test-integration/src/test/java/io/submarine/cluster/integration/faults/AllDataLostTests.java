@@ -1,0 +1,92 @@
+package io.submarine.cluster.integration.faults;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+import io.submarine.cluster.integration.processes.ClusterProcesses;
+import io.submarine.cluster.integration.processes.ListeningServerMain;
+import io.submarine.cluster.integration.processes.OwnedProcess;
+import io.submarine.cluster.integration.processes.WitnessMain;
+import io.submarine.cluster.metadata.MetadataEntry;
+import org.junit.jupiter.api.Test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+/** All servers begin again, empty or from a backup. */
+@LongFormOnly
+class AllDataLostTests extends ClusterUnderLoad {
+
+	@Test
+	void backupUnderLoadHasOneRevisionAndIsRestoredOnce() throws Exception {
+		Workload old = this.load;
+		long acknowledged = old.history().acknowledged();
+		assertThat(this.cluster.ask(this.cluster.follower(), "backup")).endsWith(" bytes");
+		discardCluster();
+		Path backup = this.cluster.dataDirectory(0).resolveSibling("backup");
+		byte[] whole = Files.readAllBytes(backup);
+		Files.write(backup, Arrays.copyOf(whole, whole.length - 1));
+		this.cluster.launch(0);
+		awaitCrash(0, "its start");
+		assertThat(this.cluster.log(0)).contains(backup + " is damaged");
+
+		Files.write(backup, whole);
+		this.cluster.launch(0, 1, 2);
+		startLoad();
+		finishChange(0, 1, 2);
+		// Each revision has raised the version of one of these keys.
+		long versions = this.client.list(old.prefix(), String.class)
+			.entries()
+			.stream()
+			.mapToLong(MetadataEntry::version)
+			.sum();
+		assertThat(versions).isGreaterThanOrEqualTo(acknowledged);
+		assertThat(this.cluster.log(0)).containsPattern("is restored from .* at revision " + versions + "\\R");
+
+		this.cluster.wipe(0);
+		this.cluster.launch(0, 1, 2);
+		finishChange(0, 1, 2);
+		assertThat(logs()).containsOnlyOnce("is restored from");
+	}
+
+	@Test
+	void runningAndPausedProcessesLearnWhatTheyHaveLost() throws Exception {
+		Map<String, OwnedProcess> witnesses = Stream.of("running", "paused")
+			.collect(Collectors.toMap((name) -> name,
+					(name) -> this.cluster.startClient(WitnessMain.class, name, name)));
+		witnesses.keySet().forEach((name) -> awaitPrinted(name, "witness ready"));
+		long oldLease = this.client.list("lease/", Long.class)
+			.entries()
+			.stream()
+			.mapToLong(MetadataEntry::value)
+			.max()
+			.orElseThrow();
+		witnesses.get("paused").pause();
+		discardCluster();
+		this.cluster.launch(0, 1, 2);
+		startLoad();
+		finishChange(0, 1, 2);
+		// No id is used again, so nobody can renew the lease of a stranger.
+		assertThat(this.client.leases().grant(Duration.ofSeconds(8))).isGreaterThan(oldLease + 1_000);
+		witnesses.get("paused").resume();
+		witnesses.forEach((name, witness) -> {
+			awaitPrinted(name, "lease lost", "gap in the watch", ListeningServerMain.GAP);
+			await(name + " is a member again").atMost(ClusterProcesses.LIMIT)
+				.until(() -> this.client.get("_cluster/interpreters/" + name, Object.class).isPresent());
+			witness.send("new data");
+			awaitPrinted(name, "watched new data", "received ", "claim GONE");
+		});
+
+	}
+
+	private void awaitPrinted(String name, String... texts) {
+		await().atMost(ClusterProcesses.LIMIT)
+			.untilAsserted(() -> assertThat(this.cluster.clientLog(name)).content().contains(texts));
+	}
+
+}

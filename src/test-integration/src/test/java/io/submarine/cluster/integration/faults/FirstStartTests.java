@@ -1,0 +1,106 @@
+package io.submarine.cluster.integration.faults;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.stream.Stream;
+
+import io.submarine.cluster.integration.processes.ClusterProcesses;
+import io.submarine.cluster.integration.processes.CrashPoint;
+import io.submarine.cluster.integration.processes.ServerFaults;
+import org.junit.jupiter.api.Test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+/**
+ * A founding is held up or interrupted at each of its steps, while a client already
+ * calls.
+ */
+@LongFormOnly
+class FirstStartTests extends ClusterUnderLoad {
+
+	private static final int FOUNDER = 0;
+
+	@Test
+	void firstStartWaitsForAllServersAndOneList() throws Exception {
+		discardCluster();
+		startLoad();
+		this.cluster.launch(0, 1);
+		this.cluster.awaitAnswer(0, "waiting", "waits for <2>:");
+		this.cluster.list(1, 2);
+		this.cluster.launch(2);
+		this.cluster.awaitAnswer(0, "waiting", "the servers must have the same list: <2> has <1>, <2>");
+		assertThat(this.load.history().acknowledged()).isZero();
+		this.cluster.list(0, 1, 2);
+		this.cluster.launch(2);
+		finishChange(0, 1, 2);
+	}
+
+	@Test
+	void foundingEndsWhereverAServerCrashes() throws Exception {
+		crashAtEachStep(false);
+	}
+
+	@Test
+	void foundingEndsOrSaysWhatToDoWhereverAServerLosesItsDisk() throws Exception {
+		crashAtEachStep(true);
+	}
+
+	private void crashAtEachStep(boolean wipe) throws Exception {
+		for (int server : List.of(FOUNDER, 1)) {
+			for (Step step : Step.values()) {
+				discardCluster();
+				this.cluster.closeClients();
+				startLoad();
+				step.arm(this.cluster.faults(server), server == FOUNDER);
+				this.cluster.launch(0, 1, 2);
+				awaitCrash(server, step);
+				// It answers the restarted server late, with what it knew before.
+				this.cluster.process(2).pause();
+				if (wipe) {
+					this.cluster.wipe(server);
+				}
+				this.cluster.launch(server);
+				this.cluster.ask(server, "waiting");
+				this.cluster.process(2).resume();
+				if (wipe && server == FOUNDER) {
+					followAdvice();
+				}
+				finishChange(0, 1, 2);
+				assertThat(Stream.of(0, 1, 2).map((each) -> identity(each).dataSet()).distinct()).hasSize(1);
+			}
+		}
+	}
+
+	private void followAdvice() throws IOException {
+		await().atMost(ClusterProcesses.LIMIT)
+			.until(() -> this.cluster.status(FOUNDER).equals("AVAILABLE") || needsEmptyDisks());
+		if (needsEmptyDisks()) {
+			assertThat(this.load.history().acknowledged()).isZero();
+			this.cluster.wipe(1, 2);
+			this.leaders.check();
+			this.cluster.launch(1, 2);
+		}
+	}
+
+	private boolean needsEmptyDisks() throws IOException {
+		return (this.cluster.ask(1, "waiting") + this.cluster.ask(2, "waiting")).contains("If this is the first start");
+	}
+
+	private enum Step {
+
+		ID_WRITTEN, DATA_SET_NOTED, FIRST_ENTRY, VOTE, BEFORE_FIRST_COMMAND;
+
+		void arm(ServerFaults faults, boolean founder) throws IOException {
+			switch (this) {
+				case ID_WRITTEN -> faults.haltAt("Created the identity", 1);
+				case DATA_SET_NOTED -> faults.haltAt("Changed the identity", 1);
+				case FIRST_ENTRY -> faults.haltAt(founder ? new CrashPoint(1, false, true) : CrashPoint.CATCHING_UP);
+				case VOTE -> faults.haltAt(new CrashPoint(3, true, true));
+				case BEFORE_FIRST_COMMAND -> faults.haltAt(new CrashPoint(3, false, true));
+			}
+		}
+
+	}
+
+}

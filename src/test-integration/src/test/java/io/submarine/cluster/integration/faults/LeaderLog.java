@@ -1,0 +1,53 @@
+package io.submarine.cluster.integration.faults;
+
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+import io.submarine.cluster.integration.processes.ClusterProcesses;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** Reads the logs of the servers, and checks that no term has two leaders. */
+final class LeaderLog {
+
+	private static final Pattern LEADER = Pattern.compile("is led by (\\S+) in term (\\d+)");
+
+	private final ClusterProcesses cluster;
+
+	/** How much of each server's log has been read. */
+	private final Map<Integer, Integer> checked = new HashMap<>();
+
+	private Set<Integer> excluded = Set.of();
+
+	LeaderLog(ClusterProcesses cluster) {
+		this.cluster = cluster;
+	}
+
+	/** Leaves out servers that belong to another cluster. */
+	void exclude(Integer... servers) {
+		this.excluded = Set.of(servers);
+	}
+
+	/** Returns the terms since the last call. A new data set counts them from 1 again. */
+	Set<String> check() throws IOException {
+		Map<String, Set<String>> leaders = new HashMap<>();
+		for (int server = 0; server < this.cluster.size(); server++) {
+			if (this.excluded.contains(server)) {
+				continue;
+			}
+			String log = this.cluster.log(server);
+			LEADER.matcher(log.substring(this.checked.getOrDefault(server, 0)))
+				.results()
+				.forEach(
+						(line) -> leaders.computeIfAbsent(line.group(2), (term) -> new HashSet<>()).add(line.group(1)));
+			this.checked.put(server, log.length());
+		}
+		assertThat(leaders).allSatisfy((term, servers) -> assertThat(servers).as("term " + term).hasSize(1));
+		return leaders.keySet();
+	}
+
+}

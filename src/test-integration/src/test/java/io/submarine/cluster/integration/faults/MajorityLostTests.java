@@ -1,0 +1,121 @@
+package io.submarine.cluster.integration.faults;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+import io.submarine.cluster.internal.server.storage.IdentityFile;
+import io.submarine.cluster.metadata.ClusterMetadataTemplate;
+import org.junit.jupiter.api.Test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** Two of three servers are lost for good, and the third continues the cluster. */
+@LongFormOnly
+class MajorityLostTests extends ClusterUnderLoad {
+
+	private static final String RECOVERED = "The cluster continues";
+
+	/** Five files and folders move out of the way, and five take their place. */
+	private static final int RENAMES = 10;
+
+	@Test
+	void emptyServersFoundNothingAndJoinEachSurvivor() throws IOException {
+		for (int survivor = 0; survivor < 3; survivor++) {
+			int[] lost = others(survivor);
+			assertThat(this.cluster.ask(survivor, recover(survivor)))
+				.contains("refused: the cluster needs no recovery");
+			killOthers(survivor);
+			this.cluster.kill(survivor);
+			this.cluster.wipe(lost);
+			this.cluster.launch(lost);
+			this.cluster.awaitAnswer(lost[0], "waiting", "waits for <%s>:".formatted(survivor));
+			this.cluster.launch(survivor);
+			this.cluster.awaitAnswer(survivor, "waiting", "call 'recover'");
+			this.leaders.check();
+			this.cluster.awaitAnswer(survivor, recover(survivor), RECOVERED);
+			finishChange(0, 1, 2);
+		}
+	}
+
+	@Test
+	void lostServersThatReturnWithTheirDisksStayOut() throws IOException {
+		killOthers(0);
+		List<IdentityFile> old = List.of(identity(1), identity(2));
+		this.leaders.check();
+		this.cluster.awaitAnswer(0, recover(0), RECOVERED);
+		awaitProgress();
+		this.client.put("recovered", true);
+		this.cluster.launch(1, 2);
+		// This client has never seen the recovered data, and hears most of the old.
+		ClusterMetadataTemplate late = this.cluster.client("late");
+		this.load.start(late, 1, 1);
+		for (int server : others(0)) {
+			this.cluster.awaitAnswer(server, "waiting", "recovered without the data of this server");
+		}
+		assertThat(late.get("recovered", Boolean.class)).contains(true);
+		this.cluster.launch(0, 1, 2);
+		this.cluster.awaitAnswer(0, "waiting", "<2> has data from before the recovery");
+		this.cluster.awaitVoters(0);
+		assertThat(List.of(identity(1), identity(2))).isEqualTo(old);
+	}
+
+	@Test
+	void onlyTheSurvivorWithMostOfTheLogRecovers() throws IOException {
+		this.cluster.list(0, 1, 2, 3, 4);
+		this.cluster.launch(0, 1, 2, 3, 4);
+		finishChange(0, 1, 2, 3, 4);
+		this.cluster.kill(0, 3);
+		awaitProgress();
+		this.cluster.kill(2, 4);
+		this.cluster.launch(0, 1);
+		this.leaders.check();
+		String request = "recover %s,%s,%s".formatted(this.cluster.address(2), this.cluster.address(3),
+				this.cluster.address(4));
+		// The refusal of an incomplete request shows that the two have found each other.
+		this.cluster.awaitAnswer(0, recover(0), "<1> has at least as much of the log");
+		assertThat(this.cluster.ask(0, request)).contains("recover there");
+		this.cluster.awaitAnswer(1, request, RECOVERED);
+	}
+
+	@Test
+	void recoveryLeavesOldOrNewDataWhereverItCrashes() throws IOException {
+		for (int rename = 0; rename <= RENAMES; rename++) {
+			killOthers(0);
+			this.cluster.wipe(1, 2);
+			long dataSet = identity(0).dataSet();
+			this.cluster.faults(0).haltAt((rename == 0) ? "Prepared new files" : "Moved", Math.max(1, rename));
+			this.cluster.launch(0);
+			this.cluster.awaitAnswer(0, "recover " + this.cluster.address(1), "are [<1>, <2>]");
+			this.leaders.check();
+			this.cluster.process(0).send(recover(0));
+			awaitCrash(0, "rename " + rename);
+			this.cluster.launch(0, 1, 2);
+			if (rename == 0) {
+				this.cluster.awaitAnswer(0, recover(0), RECOVERED);
+			}
+			finishChange(0, 1, 2);
+			assertThat(identity(0).replaces()).endsWith(dataSet);
+		}
+	}
+
+	/** One after the other, so that the survivor has every acknowledged write. */
+	private void killOthers(int survivor) {
+		this.cluster.awaitVoters(0, 1, 2);
+		this.cluster.kill(others(survivor)[0]);
+		awaitProgress();
+		this.cluster.kill(others(survivor)[1]);
+	}
+
+	private String recover(int survivor) {
+		return IntStream.of(others(survivor))
+			.mapToObj(this.cluster::address)
+			.collect(Collectors.joining(",", "recover ", ""));
+	}
+
+	private static int[] others(int survivor) {
+		return IntStream.range(0, 3).filter((server) -> server != survivor).toArray();
+	}
+
+}

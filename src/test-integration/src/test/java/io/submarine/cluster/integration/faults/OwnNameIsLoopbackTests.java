@@ -1,0 +1,67 @@
+package io.submarine.cluster.integration.faults;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+
+import io.submarine.cluster.integration.processes.ClusterProcesses;
+import io.submarine.cluster.integration.processes.Jvm;
+import io.submarine.cluster.integration.processes.ListeningServerMain;
+import io.submarine.cluster.integration.processes.NetworkNamespaces;
+import io.submarine.cluster.integration.processes.OwnedProcess;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIf;
+import org.junit.jupiter.api.io.TempDir;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+/** On each of three machines, its own name means 127.0.1.1, as Debian sets it up. */
+@LongFormOnly
+@EnabledIf(value = "io.submarine.cluster.integration.processes.NetworkNamespaces#areAllowed",
+		disabledReason = "needs root, the command ip and network namespaces")
+class OwnNameIsLoopbackTests {
+
+	private final NetworkNamespaces network = new NetworkNamespaces("smqname" + ProcessHandle.current().pid());
+
+	private final List<OwnedProcess> processes = new ArrayList<>();
+
+	@TempDir
+	private Path folder;
+
+	@AfterEach
+	void end() {
+		this.processes.forEach(OwnedProcess::kill);
+		this.network.remove();
+	}
+
+	@Test
+	void serversReachEachOther() throws IOException {
+		this.network.make();
+		List<Path> logs = List.of(start(0), start(1), start(2));
+		await().atMost(ClusterProcesses.LIMIT)
+			.untilAsserted(() -> logs
+				.forEach((log) -> assertThat(log).content().contains("listens on all interfaces", "is AVAILABLE")));
+	}
+
+	private Path start(int server) throws IOException {
+		Path machine = Files.createDirectory(this.folder.resolve("machine-" + server));
+		Files.write(machine.resolve("hosts"),
+				IntStream.range(0, 3)
+					.mapToObj((each) -> "%s n%2$s N%2$s"
+						.formatted((each == server) ? "127.0.1.1" : this.network.addresses(3).get(each).host(), each))
+					.toList());
+		List<String> command = new ArrayList<>(this.network.prefix(server));
+		command.addAll(List.of("env", "JDK_JAVA_OPTIONS=-Djdk.net.hosts.file=hosts"));
+		command.addAll(Jvm.quickCommand(ListeningServerMain.class, "", "n0,n1,n2", "data",
+				"--submarine.cluster.security.secret=only-for-this-test"));
+		Path log = machine.resolve("server.log");
+		this.processes.add(OwnedProcess.start(command, machine, log));
+		return log;
+	}
+
+}

@@ -1,0 +1,136 @@
+package io.submarine.cluster.integration.faults;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.stream.IntStream;
+
+import io.submarine.cluster.integration.processes.ClusterProcesses;
+import org.junit.jupiter.api.Test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+/** Lists differ, or change while servers are down. */
+@LongFormOnly
+class WrongListTests extends ClusterUnderLoad {
+
+	@Test
+	void listOfAMinorityChangesNothing() {
+		this.cluster.list(0, 1, 3);
+		this.cluster.launch(0, 3);
+		this.cluster.awaitLogged(3, "%s is on the list of 1 of 3 voters: to add it, restart %s, %s"
+			.formatted(this.cluster.address(3), this.cluster.address(1), this.cluster.address(2)));
+		this.cluster.awaitVoters(0, 1, 2);
+		this.cluster.launch(1);
+		this.cluster.awaitAnswer(0, "waiting", "<2> is not on the list of <0>, <1>, <3>, but still votes");
+		this.cluster.awaitVoters(0, 1, 2, 3);
+	}
+
+	@Test
+	void voterThatSleptThroughAChangeElectsANewServer() {
+		this.cluster.kill(2);
+		this.cluster.list(0, 1, 2, 3, 4);
+		this.cluster.launch(0, 1, 3, 4);
+		IntStream.of(3, 4).forEach((server) -> this.cluster.awaitStatus(server, "AVAILABLE"));
+		awaitProgress();
+		this.cluster.kill(0, 1, 3, 4);
+		assertThat(identity(2).voters()).hasSize(3);
+		this.cluster.list(0, 1, 2);
+		this.cluster.launch(2);
+		this.cluster.list(0, 1, 2, 3, 4);
+		this.cluster.launch(3, 4);
+		this.cluster.awaitStatus(2, "AVAILABLE");
+	}
+
+	@Test
+	void leavingServersKeepTheirCopiesWhileAVoterLags() {
+		changeList(0, 1, 2, 3, 4);
+		this.cluster.kill(2);
+		this.cluster.list(0, 1, 2);
+		this.cluster.launch(0, 1, 3, 4);
+		this.cluster.awaitAnswer(0, "waiting", "<3>, <4> left the list, and will be removed after an answer of <2>");
+		awaitProgress();
+		int leader = this.cluster.leader();
+		this.cluster.wipe(leader);
+		awaitProgress();
+		// A server without data that is not listed would be a client.
+		this.cluster.launch((leader < 2) ? new int[] { leader, 2 } : new int[] { 2 });
+		finishChange(0, 1, 2);
+	}
+
+	@Test
+	void removedServerReturnsAsAClientAndVotesWhenItIsListedAgain() {
+		int id = identity(2).id();
+		this.cluster.kill(2);
+		this.cluster.list(0, 1, 3);
+		this.cluster.launch(0, 1, 3);
+		finishChange(0, 1, 3);
+		this.cluster.list(0, 1, 2);
+		this.cluster.launch(2);
+		this.cluster.awaitAnswer(2, "waiting", "<2> is on the list of 0 of 3 voters");
+		this.cluster.awaitServerOrClient(2);
+		changeList(0, 1, 2);
+		assertThat(identity(2).id()).isEqualTo(id);
+	}
+
+	@Test
+	void moveInOneStepFoundsAnEmptyClusterAndLeavesTheDataAlone() throws IOException {
+		this.cluster.list(3, 4, 5);
+		this.cluster.launch(2);
+		awaitCrash(2, "its start");
+		assertThat(this.cluster.log(2)).contains("but the list names none of them");
+		this.cluster.launch(3, 4, 5);
+		this.cluster.awaitVoters(3, 4, 5);
+		assertThat(this.cluster.client("new").get(this.load.key(0), String.class)).isEmpty();
+		this.leaders.exclude(3, 4, 5);
+		this.cluster.list(0, 1, 2);
+		this.cluster.launch(2);
+		finishChange(0, 1, 2);
+	}
+
+	@Test
+	void serversThatRanAloneDoNotBeginBesideEachOther() throws Exception {
+		discardCluster();
+		for (int server = 2; server >= 0; server--) {
+			this.cluster.list(server);
+			this.cluster.launch(server);
+
+			this.cluster.awaitVoters(server);
+			this.cluster.client("alone").put("server", server);
+			this.leaders.check();
+		}
+		startLoad();
+		awaitProgress();
+		this.cluster.list(0, 1, 2);
+		for (int server = 0; server < 3; server++) {
+			this.cluster.launch(server);
+			this.cluster.awaitAnswer(server, "waiting", "belong to different clusters");
+			assertThat(this.cluster.status(server)).isEqualTo("STARTING");
+		}
+		this.cluster.wipe(1, 2);
+		this.cluster.launch(1, 2);
+		finishChange(0, 1, 2);
+		this.cluster.launch(0, 1, 2);
+		finishChange(0, 1, 2);
+		assertThat(this.client.get("server", Integer.class)).contains(0);
+	}
+
+	@Test
+	void singleServerKeepsItsEntriesAtANewAddress() throws IOException {
+		this.cluster.list(0);
+		this.cluster.launch(0, 1, 2);
+		finishChange(0);
+		// The file follows the log a moment later.
+		await().atMost(ClusterProcesses.LIMIT).until(() -> identity(0).isOnlyVoter());
+		long dataSet = identity(0).dataSet();
+		this.cluster.kill(0);
+		this.cluster.wipe(1);
+		this.leaders.check();
+		Files.move(this.cluster.dataDirectory(0), this.cluster.dataDirectory(1));
+		this.cluster.list(1);
+		this.cluster.launch(1);
+		finishChange(1);
+		assertThat(identity(1).dataSet()).isNotEqualTo(dataSet);
+	}
+
+}
