@@ -40,7 +40,8 @@ import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.sli
 /** The rules, for a library whose packages are below {@code base}. */
 final class ArchitectureRules {
 
-	private static final String[] WIRING = { "autoconfigure", "health", "metrics", "endpoint" };
+	private static final String[] WIRING = { "autoconfigure", "health", "metrics", "endpoint", "bridge.cache",
+			"bridge.cloud", "bridge.integration", "bridge.scheduling", "bridge.shedlock" };
 
 	private static final Set<String> JDK_TIMED = Set.of("delayedExecutor", "orTimeout", "completeOnTimeout");
 
@@ -118,8 +119,9 @@ final class ArchitectureRules {
 		return noClasses().that(not(inWiring()))
 			.should()
 			.dependOnClassesThat(resideInAnyPackage("org.springframework.boot.."))
-			.because("the library works without Boot; what Boot adds is wired in autoconfigure, health, metrics and"
-					+ " endpoint");
+			.because(
+					"the library works without Boot; what Boot adds is wired in autoconfigure, bridge, health, metrics and"
+							+ " endpoint");
 	}
 
 	ArchRule engineDoesNotKnowSpring() {

@@ -28,7 +28,7 @@ final class Layers {
 	/** What the API packages are made of, but never show. */
 	private static final Set<String> ENGINE = Set.of("internal.client", "internal.protocol");
 
-	private static final Set<String> API = Set.of(ROOT, "metadata", "event", "discovery", "workbench");
+	private static final Set<String> API = Set.of(ROOT, "metadata", "event", "discovery", "lock", "workbench");
 
 	private static final Map<String, Set<String>> MAY_USE = Map.ofEntries(entry(ROOT, Set.of()),
 			entry(STATS, Set.of(ROOT)), entry("internal.feed", plus(ENGINE, ROOT)),
@@ -36,9 +36,15 @@ final class Layers {
 			entry("internal.observation", plus(ENGINE, ROOT, "internal.feed")),
 			entry("event", plus(ENGINE, ROOT, "internal.feed", "internal.file", "internal.observation", "metadata")),
 			entry("discovery", plus(ENGINE, ROOT, "internal.feed", "internal.monitor")),
-			entry("workbench", plus(ENGINE, ROOT, "internal.monitor", "event", "discovery")), entry("health", API),
-			entry("metrics", API), entry("endpoint", API), entry("internal.protocol", Set.of(ROOT)),
-			entry("internal.state", Set.of(ROOT, "internal.protocol")), entry("internal.security", Set.of(ROOT)),
+			entry("workbench",
+					plus(ENGINE, ROOT, "internal.monitor", "event", "discovery", "metadata", "lock", "internal.lock")),
+			entry("lock", Set.of(ROOT)),
+			entry("internal.lock", plus(ENGINE, ROOT, "lock", "internal.feed", "internal.monitor")),
+			entry("bridge.cache", API), entry("bridge.cloud", API), entry("bridge.integration", API),
+			entry("bridge.shedlock", API), entry("bridge.scheduling", plus(API, "internal.lock")), entry("health", API),
+			entry("metrics", plus(API, "internal.lock")), entry("endpoint", plus(API, "internal.lock")),
+			entry("internal.protocol", Set.of(ROOT)), entry("internal.state", Set.of(ROOT, "internal.protocol")),
+			entry("internal.security", Set.of(ROOT)),
 			entry("internal.transport.guard", Set.of(ROOT, "internal.security")),
 			entry("internal.transport",
 					Set.of(ROOT, "internal.protocol", "internal.security", "internal.transport.guard")),
