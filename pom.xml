@@ -39,6 +39,9 @@
 		<!-- As Boot manages it; the plugin needs it as a property. -->
 		<protobuf-java.version>4.36.2</protobuf-java.version>
 		<protobuf-plugin.version>3.10.2</protobuf-plugin.version>
+		<shedlock.version>7.10.1</shedlock.version>
+		<!-- 5.1 requires Boot 4.2. -->
+		<spring-cloud-commons.version>5.0.5</spring-cloud-commons.version>
 		<archunit.version>1.5.1</archunit.version>
 		<!-- The newest of each that run on JDK 17. -->
 		<error-prone.version>2.42.0</error-prone.version>
@@ -112,6 +115,21 @@
 				<groupId>com.tngtech.archunit</groupId>
 				<artifactId>archunit</artifactId>
 				<version>${archunit.version}</version>
+			</dependency>
+			<dependency>
+				<groupId>net.javacrumbs.shedlock</groupId>
+				<artifactId>shedlock-core</artifactId>
+				<version>${shedlock.version}</version>
+			</dependency>
+			<dependency>
+				<groupId>net.javacrumbs.shedlock</groupId>
+				<artifactId>shedlock-spring</artifactId>
+				<version>${shedlock.version}</version>
+			</dependency>
+			<dependency>
+				<groupId>org.springframework.cloud</groupId>
+				<artifactId>spring-cloud-commons</artifactId>
+				<version>${spring-cloud-commons.version}</version>
 			</dependency>
 		</dependencies>
 	</dependencyManagement>

@@ -42,4 +42,14 @@
 			</plugin>
 		</plugins>
 	</build>
+
+	<profiles>
+		<profile>
+			<!-- Only benchmarks/locks downloads ZooKeeper, Curator and jetcd. -->
+			<id>other-locks</id>
+			<modules>
+				<module>other-locks</module>
+			</modules>
+		</profile>
+	</profiles>
 </project>

@@ -393,3 +393,17 @@ tests:
       - eval_time: 5m
         alertname: SubmarineClusterListenerMissedEvents
         exp_alerts: []
+  - name: ElectionWithoutOneLeader fires, but not for a change of the leader
+    interval: 1m
+    input_series:
+      - {series: 'submarine_cluster_election_leading{cluster="c",instance="a",election="imports"}', values: '1 0x10'}
+      - {series: 'submarine_cluster_election_leading{cluster="c",instance="b",election="imports"}', values: '0 0 1 1 0x7'}
+    alert_rule_test:
+      - eval_time: 2m
+        alertname: SubmarineClusterElectionWithoutOneLeader
+        exp_alerts: []
+      - eval_time: 6m
+        alertname: SubmarineClusterElectionWithoutOneLeader
+        exp_alerts:
+          - exp_labels: {cluster: c, election: imports, severity: warning}
+            exp_annotations: {summary: "Election imports of cluster c has 0 leaders"}

@@ -129,3 +129,9 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "Listener {{ $labels.listener }} of cluster {{ $labels.cluster }} missed changes that are no longer kept"
+      - alert: SubmarineClusterElectionWithoutOneLeader
+        expr: sum by (cluster, election) (submarine_cluster_election_leading) != 1
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "Election {{ $labels.election }} of cluster {{ $labels.cluster }} has {{ $value }} leaders"

@@ -41,6 +41,9 @@ sample:
   allowed-origins:
   interpreter:
     logs: ${submarine.cluster.data-dir:${user.home}/.submarine-cluster}/interpreters
+  trash:
+    keep: 30d
+    check-interval: 1h
 
 management:
   endpoints:

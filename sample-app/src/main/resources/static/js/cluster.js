@@ -77,13 +77,23 @@ async function showPeers(cluster) {
 		el('td', {}, lag ?? '–'))));
 }
 
+async function showLocks(cluster) {
+	const { locks = [] } = await call('GET', `/actuator/cluster/${cluster}/locks`).catch(() => ({}));
+	document.getElementById('locks').hidden = !locks.length;
+	document.querySelector('#locks tbody').replaceChildren(...locks.map(({ name, purpose, holder, since, token, waiters }) => el('tr', {},
+		el('td', {}, name, purpose ? el('span', { className: 'badge', textContent: purpose }) : null),
+		el('td', { title: `Asked for it at ${new Date(since).toLocaleString()}` }, holder),
+		el('td', {}, token),
+		el('td', {}, waiters.join(', ') || '–'))));
+}
+
 let showsEvents = false;
 
 async function refresh() {
 	try {
 		const view = await call('GET', '/api/cluster');
 		// A cluster that waits for its first start has peers, but no members.
-		const [all] = await Promise.all([call('GET', '/api/members'), showPeers(view.cluster)]);
+		const [all] = await Promise.all([call('GET', '/api/members'), showPeers(view.cluster), showLocks(view.cluster)]);
 		showView(view, all);
 		members.show(all, view);
 		disableWrites(connection);

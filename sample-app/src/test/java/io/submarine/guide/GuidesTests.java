@@ -7,12 +7,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Pattern;
 
 import io.submarine.cluster.discovery.ClusterDirectory;
 import io.submarine.cluster.event.ClusterEventPublisher;
-import io.submarine.cluster.metadata.ClusterMetadataTemplate;
+import io.submarine.cluster.lock.ClusterLocks;
 import io.submarine.cluster.workbench.NoteEvent;
 import io.submarine.cluster.workbench.NoteEventType;
 import io.submarine.sample.FreePorts;
@@ -25,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 import org.springframework.boot.SpringApplication;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.scheduling.config.ScheduledTaskHolder;
 import org.springframework.web.client.RestClient;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -38,13 +38,11 @@ class GuidesTests {
 
 	private static ConfigurableApplicationContext context;
 
-	private static ClusterMetadataTemplate metadata;
-
 	@BeforeAll
 	static void start(@TempDir Path directory) {
 		context = new SpringApplication(Visits.class, Beans.class).run("--server.port=0", "--server.address=127.0.0.1",
 				"--submarine.cluster.data-dir=" + directory);
-		metadata = context.getBean(ClusterMetadataTemplate.class);
+
 	}
 
 	@AfterAll
@@ -56,7 +54,7 @@ class GuidesTests {
 	void processesStartedAsTheGuideSaysCountTogetherAndOneMayGo(@TempDir Path directory) throws IOException {
 		String page = Files.readString(Path.of("../docs/getting-started.md"));
 		String addresses = find(ADDRESSES, page).get(0).replace(" ", "");
-		List<String> commands = find(COMMAND, page);
+		List<String> commands = find(COMMAND, page.substring(page.indexOf("## Run three servers")));
 		assertThat(commands).hasSize(4);
 		List<Integer> ports = FreePorts.next(3);
 		List<ConfigurableApplicationContext> processes = new ArrayList<>();
@@ -81,6 +79,30 @@ class GuidesTests {
 		}
 	}
 
+	@Test
+	void jobRunsOnOneOfTwoInstancesStartedAsTheGuideSays(@TempDir Path directory) throws IOException {
+		String page = Files.readString(Path.of("../docs/getting-started.md"))
+			.replace(":6060", ":" + FreePorts.next(1).get(0))
+			.replaceAll("--server.port=\\d+", "--server.port=0 --submarine.cluster.data-dir=" + directory);
+		List<String> commands = find(COMMAND, page);
+		try (var first = SpringApplication.run(Visits.class, commands.get(0).split(" "))) {
+			await().until(() -> hasReported(first));
+			try (var second = SpringApplication.run(Visits.class, commands.get(1).split(" "))) {
+				assertThat(List.of(visit(first), visit(second))).containsExactly(1L, 2L);
+				await()
+					.until(() -> second.getBean(ClusterLocks.class).election("scheduled-tasks").leader().isPresent());
+				assertThat(hasReported(second)).isFalse();
+			}
+		}
+	}
+
+	private static boolean hasReported(ConfigurableApplicationContext instance) {
+		return instance.getBean(ScheduledTaskHolder.class)
+			.getScheduledTasks()
+			.stream()
+			.anyMatch((scheduled) -> scheduled.getTask().getLastExecutionOutcome().executionTime() != null);
+	}
+
 	private static List<String> find(Pattern pattern, String page) {
 		return pattern.matcher(page).results().map((found) -> found.group(1)).toList();
 	}
@@ -92,32 +114,6 @@ class GuidesTests {
 			.uri("http://127.0.0.1:%s/".formatted(port(server)))
 			.exchange((request, response) -> response.getStatusCode().is2xxSuccessful() ? response.bodyTo(Long.class)
 					: 0L);
-	}
-
-	@Test
-	void lockIsForOneAtATimeAndItsFenceGrows() {
-		LockByLease locks = new LockByLease(metadata);
-		AtomicLong first = new AtomicLong();
-		AtomicLong second = new AtomicLong();
-		assertThat(locks.tryRun("report", (fence) -> {
-			first.set(fence);
-			assertThat(locks.tryRun("report", second::set)).isFalse();
-		})).isTrue();
-		assertThat(second).hasValue(0);
-		assertThat(locks.tryRun("report", second::set)).isTrue();
-		assertThat(second.get()).isGreaterThan(first.get());
-	}
-
-	@Test
-	void anotherIsElectedWhenTheLeaderGoes() {
-		Election a = new Election(metadata, "a");
-		try (Election b = new Election(metadata, "b")) {
-			assertThat(a.leads()).isTrue();
-			assertThat(b.leads()).isFalse();
-			a.close();
-			await().until(b::leads);
-			assertThat(a.leads()).isFalse();
-		}
 	}
 
 	@Test

@@ -1,26 +1,44 @@
 package io.submarine.guide;
 
-import io.submarine.cluster.metadata.ClusterMetadataTemplate;
+import io.submarine.cluster.Cluster;
+import io.submarine.cluster.lock.ClusterLock;
+import io.submarine.cluster.metadata.Transaction;
 
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
+import org.springframework.scheduling.annotation.EnableScheduling;
+import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RestController;
 
 // @formatter:off
 @SpringBootApplication
+@EnableScheduling
 @RestController
 public class Visits {
 
-	private final ClusterMetadataTemplate metadata;
+	private final Cluster cluster;
 
-	Visits(ClusterMetadataTemplate metadata) {
-		this.metadata = metadata;
+	Visits(Cluster cluster) {
+		this.cluster = cluster;
+	}
+
+	@Scheduled(fixedDelay = 2000, scheduler = "clusterScheduler") // on the elected instance only
+	void report() {
+		System.out.println("Visits so far: " + visits());
 	}
 
 	@GetMapping("/")
 	long visit() {
-		return this.metadata.update("visits", Long.class, (visits) -> (visits != null) ? visits + 1 : 1).value();
+		try (ClusterLock lock = this.cluster.locks().acquire("visits")) { // one caller at a time
+			long next = visits() + 1;
+			this.cluster.metadata().commit(Transaction.when(lock.key()).isPresent().thenPut("visits", next));
+			return next;
+		}
+	}
+
+	private long visits() {
+		return this.cluster.metadata().get("visits", Long.class).orElse(0L);
 	}
 
 	public static void main(String[] args) {

@@ -174,7 +174,7 @@ class ParagraphRunsTests {
 	}
 
 	@Test
-	void eventWithoutAClaimStartsNothing() throws Exception {
+	void eventWithoutALockStartsNothing() throws Exception {
 		String self = json(server.get("/api/cluster")).get("self").asString();
 		try (EventReader events = EventReader.open(server, "/api/events")) {
 			server.post("/api/events/interpreter.start?target=" + self, "{\"groupId\":\"x\",\"command\":[\"touch\"]}");
@@ -182,7 +182,7 @@ class ParagraphRunsTests {
 			while (!event.get("type").asString().equals("interpreter.start-answer")) {
 				event = events.next().data();
 			}
-			assertThat(event.get("payload").get("problem").asString()).contains("no claim to start group 'x'");
+			assertThat(event.get("payload").get("problem").asString()).contains("no lock to start group 'x'");
 		}
 	}
 

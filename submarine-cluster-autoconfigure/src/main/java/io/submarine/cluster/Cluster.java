@@ -5,6 +5,7 @@ import java.util.Optional;
 
 import io.submarine.cluster.discovery.ClusterDirectory;
 import io.submarine.cluster.event.ClusterEventPublisher;
+import io.submarine.cluster.lock.ClusterLocks;
 import io.submarine.cluster.metadata.ClusterMetadataTemplate;
 
 /**
@@ -51,6 +52,12 @@ public interface Cluster {
 	ClusterMetadataTemplate metadata();
 
 	/**
+	 * Locks and leader elections.
+	 * @return the locks
+	 */
+	ClusterLocks locks();
+
+	/**
 	 * Publishes events.
 	 * @return the publisher
 	 */
@@ -76,23 +83,25 @@ public interface Cluster {
 
 	/**
 	 * Takes this process out of service without ending it, for example before maintenance
-	 * of its machine. The process leaves the {@linkplain #members() directory}, and its
-	 * server hands leadership over. The server still votes and stores data, and this
-	 * process can still read and write.
+	 * of its machine. The process leaves the {@linkplain #members() directory} and its
+	 * elections, and its server hands leadership over. The server still votes and stores
+	 * data, and this process can still read and write.
 	 * <p>
 	 * This lasts until {@link #undrain()} or a restart. Blocks until this process has
 	 * left the directory and another server leads. Does nothing if this process is
 	 * already drained.
-	 * @param timeout the maximum time to wait for another leader; after that, leadership
-	 * is handed over as soon as possible
+	 * @param timeout the maximum time to wait for the jobs that this process runs as a
+	 * leader, and then for another leader; after that, leadership is handed over as soon
+	 * as possible
 	 * @throws IllegalStateException if the server of this process is not running; nothing
 	 * has changed then
 	 */
 	void drain(Duration timeout);
 
 	/**
-	 * Returns this process to service: it registers again, and its server may lead again.
-	 * Does nothing if this process is not drained.
+	 * Returns this process to service: it registers again, is a candidate in its
+	 * elections, and its server may lead again. Does nothing if this process is not
+	 * drained.
 	 */
 	void undrain();
 

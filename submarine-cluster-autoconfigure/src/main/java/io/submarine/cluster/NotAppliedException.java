@@ -66,6 +66,9 @@ public sealed class NotAppliedException extends ClusterException permits Conditi
 		/** The server or this client is stopping or has failed, or a disk is full. */
 		SERVER_UNAVAILABLE,
 
+		/** The thread was interrupted while it waited for a lock. */
+		INTERRUPTED,
+
 		/**
 		 * This library has a bug. The logs of the servers contain the stack trace: please
 		 * report it. The request will fail again.

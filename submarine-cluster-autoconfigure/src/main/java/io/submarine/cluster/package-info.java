@@ -3,11 +3,14 @@
  * names its parts; this page shows where they are.
  * <ul>
  * <li>{@code metadata}: entries, transactions, leases and watches</li>
+ * <li>{@code lock}: locks and leader elections</li>
  * <li>{@code discovery}: the members and what they report</li>
  * <li>{@code event}: events between members, and their listeners</li>
  * <li>{@code workbench}: what is specific to Submarine, such as interpreters</li>
  * <li>{@code autoconfigure}, {@code health}, {@code metrics}, {@code endpoint}: Spring
  * Boot</li>
+ * <li>{@code bridge}: Spring's scheduling and caches, ShedLock, Spring Cloud and Spring
+ * Integration</li>
  * <li>{@code internal}: the engine</li>
  * </ul>
  * <p>
@@ -30,6 +33,9 @@
  * {@code internal.server.liveness.Leases} decides when a lease ends, and
  * {@code MemberTracker} when a member is suspect. That goes through the Raft log, and
  * {@code discovery} reads it from the feed.
+ * <p>
+ * <b>A lock</b> is a queue of entries under leases. {@code internal.lock.LockQueue} adds
+ * one, and reads the feed until the older ones are deleted.
  * <p>
  * Every failure is a {@link io.submarine.cluster.ClusterException}. After a
  * {@link io.submarine.cluster.NotAppliedException} nothing has changed, after an

@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 
 import io.submarine.cluster.Cluster;
 import io.submarine.cluster.ServerAddress;
-import io.submarine.cluster.workbench.Claim;
+import io.submarine.cluster.workbench.InterpreterStart;
 import io.submarine.sample.SampleApplication;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.json.JsonMapper;
@@ -45,7 +45,7 @@ class InterpreterCommand {
 		this.environment = environment;
 	}
 
-	ProcessBuilder of(Cluster cluster, Claim claim) {
+	ProcessBuilder of(Cluster cluster, InterpreterStart start) {
 		List<String> command = new ArrayList<>(
 				this.settings.command().isEmpty() ? standard() : this.settings.command());
 		String address = this.environment.getProperty("server.address");
@@ -54,7 +54,7 @@ class InterpreterCommand {
 		}
 		command.add("--%s.addr=%s".formatted(cluster.name().replace('-', '.'), addresses(cluster)));
 		command.addAll(this.settings.arguments());
-		command.addAll(claim.arguments());
+		command.addAll(start.arguments());
 		ProcessBuilder builder = new ProcessBuilder(command);
 		builder.environment().compute(JSON, (name, present) -> withShared(present));
 		return builder;

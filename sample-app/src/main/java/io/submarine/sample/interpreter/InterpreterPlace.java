@@ -1,7 +1,7 @@
 package io.submarine.sample.interpreter;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import io.submarine.cluster.workbench.Claim;
+import io.submarine.cluster.workbench.InterpreterStart;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
  */
 record InterpreterPlace(String groupId, @JsonInclude @Nullable String server, String state) {
 
-	static InterpreterPlace starting(Claim claim) {
-		return new InterpreterPlace(claim.groupId(), claim.server(), "STARTING");
+	static InterpreterPlace starting(InterpreterStart start) {
+		return new InterpreterPlace(start.groupId(), start.server(), "STARTING");
 	}
 
 }

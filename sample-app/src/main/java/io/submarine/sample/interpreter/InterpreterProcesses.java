@@ -9,7 +9,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 import io.submarine.cluster.Cluster;
-import io.submarine.cluster.workbench.Claim;
+import io.submarine.cluster.workbench.InterpreterStart;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -42,29 +42,29 @@ class InterpreterProcesses implements SmartLifecycle {
 	}
 
 	/**
-	 * Starts the process of a claim, at most once.
+	 * Starts the process of an attempt, at most once.
 	 * @return its id
 	 */
-	synchronized long start(Cluster cluster, Claim claim) throws IOException {
+	synchronized long start(Cluster cluster, InterpreterStart start) throws IOException {
 		if (!this.running) {
 			throw new IOException("it is being stopped");
 		}
-		Process present = this.processes.get(claim.startId());
+		Process present = this.processes.get(start.id());
 		if (present != null) {
 			return present.pid();
 		}
-		Path logFile = logFile(claim.groupId());
-		Process started = this.command.of(cluster, claim)
+		Path logFile = logFile(start.groupId());
+		Process started = this.command.of(cluster, start)
 			.redirectErrorStream(true)
 			.redirectOutput(logFile.toFile())
 			.start();
 		started.getOutputStream().close();
-		this.processes.put(claim.startId(), started);
-		log.info("Started interpreter '{}' as process {}; its output is in {}", claim.groupId(), started.pid(),
+		this.processes.put(start.id(), started);
+		log.info("Started interpreter '{}' as process {}; its output is in {}", start.groupId(), started.pid(),
 				logFile);
 		var unused = started.onExit().thenAccept((ended) -> {
-			this.processes.remove(claim.startId());
-			log.info("Interpreter '{}', process {}, exited with code {}", claim.groupId(), ended.pid(),
+			this.processes.remove(start.id());
+			log.info("Interpreter '{}', process {}, exited with code {}", start.groupId(), ended.pid(),
 					ended.exitValue());
 		});
 		return started.pid();

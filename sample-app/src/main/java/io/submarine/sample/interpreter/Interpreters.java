@@ -3,6 +3,7 @@ package io.submarine.sample.interpreter;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
@@ -15,9 +16,8 @@ import io.submarine.cluster.Cluster;
 import io.submarine.cluster.ClusterException;
 import io.submarine.cluster.ClusterMember;
 import io.submarine.cluster.metadata.MetadataEntry;
-import io.submarine.cluster.workbench.Claim;
-import io.submarine.cluster.workbench.ClaimResult;
 import io.submarine.cluster.workbench.InterpreterMeta;
+import io.submarine.cluster.workbench.InterpreterStart;
 import io.submarine.cluster.workbench.InterpreterStarter;
 import io.submarine.cluster.workbench.ShutdownRequest;
 import io.submarine.sample.note.ParagraphStatus;
@@ -79,12 +79,13 @@ class Interpreters implements SmartInitializingSingleton, DisposableBean {
 		AtomicBoolean launched = new AtomicBoolean();
 		this.threads.execute(() -> {
 			try {
-				ClaimResult result = starter(cluster).start(groupId, this.settings.startLimit(), (claim) -> {
-					launched.set(true);
-					launch(cluster, claim);
-					place.complete(InterpreterPlace.starting(claim));
-				});
-				place.complete(place(cluster, groupId, result));
+				Optional<ClusterMember> running = starter(cluster).start(groupId, this.settings.startLimit(),
+						(start) -> {
+							launched.set(true);
+							launch(cluster, start);
+							place.complete(InterpreterPlace.starting(start));
+						});
+				place.complete(running.isPresent() ? running(cluster, groupId) : startedElsewhere(cluster, groupId));
 			}
 			catch (RuntimeException ex) {
 				place.completeExceptionally(ex);
@@ -125,22 +126,22 @@ class Interpreters implements SmartInitializingSingleton, DisposableBean {
 			.orElseThrow(() -> new IllegalStateException("no interpreters in cluster " + cluster.name()));
 	}
 
-	private void launch(Cluster cluster, Claim claim) throws Exception {
+	private void launch(Cluster cluster, InterpreterStart start) throws Exception {
 		long deadline = System.nanoTime() + LAUNCH_LIMIT.toNanos();
 		CompletableFuture<StartAnswer> answer = new CompletableFuture<>();
-		this.launched.put(claim.startId(), answer);
+		this.launched.put(start.id(), answer);
 		try {
-			cluster.events().send(claim.server(), new StartInterpreter(claim.groupId(), claim.startId()));
+			cluster.events().send(start.server(), new StartInterpreter(start.groupId(), start.id()));
 			String problem = answer.get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS).problem();
 			if (problem != null) {
-				throw new IllegalStateException("server %s: %s".formatted(claim.server(), problem));
+				throw new IllegalStateException("server %s: %s".formatted(start.server(), problem));
 			}
 		}
 		catch (TimeoutException ex) {
-			throw new IllegalStateException("server %s does not answer".formatted(claim.server()), ex);
+			throw new IllegalStateException("server %s does not answer".formatted(start.server()), ex);
 		}
 		finally {
-			this.launched.remove(claim.startId());
+			this.launched.remove(start.id());
 		}
 	}
 
@@ -152,11 +153,16 @@ class Interpreters implements SmartInitializingSingleton, DisposableBean {
 		}
 	}
 
-	private static InterpreterPlace place(Cluster cluster, String groupId, ClaimResult result) {
-		Claim claim = result.claim();
-		if (result.member() == null && claim != null) {
-			return InterpreterPlace.starting(claim);
-		}
+	private InterpreterPlace startedElsewhere(Cluster cluster, String groupId) {
+		return starter(cluster).starts()
+			.stream()
+			.filter((start) -> start.groupId().equals(groupId))
+			.findAny()
+			.map(InterpreterPlace::starting)
+			.orElse(new InterpreterPlace(groupId, null, "STARTING"));
+	}
+
+	private static InterpreterPlace running(Cluster cluster, String groupId) {
 		return new InterpreterPlace(groupId,
 				InterpreterMeta.find(cluster.members(), groupId).map(InterpreterMeta::intpServer).orElse(null),
 				ClusterMember.State.UP.name());

@@ -6,14 +6,14 @@ import java.util.Optional;
 import io.submarine.cluster.Cluster;
 import io.submarine.cluster.ClusterException;
 import io.submarine.cluster.event.ClusterEvent;
-import io.submarine.cluster.workbench.Claim;
+import io.submarine.cluster.workbench.InterpreterStart;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Starts interpreters at the request of other members, but only if this server has a
- * claim for the start. So repeated, late or forged events have no effect.
+ * Starts interpreters at the request of other members, but only if the lock of the group
+ * is held for a start on this server. So repeated, late or forged events have no effect.
  */
 final class StartRequests {
 
@@ -48,15 +48,17 @@ final class StartRequests {
 	private StartAnswer start(StartInterpreter wanted, @Nullable String server) {
 		String groupId = wanted.groupId();
 		String startId = wanted.startId();
-		Optional<Claim> claim = this.interpreters.starter(this.cluster)
-			.claims()
-			.find(groupId)
-			.filter((found) -> found.server().equals(server) && found.startId().equals(startId));
-		if (claim.isEmpty()) {
-			return new StartAnswer(startId, 0, "there is no claim to start group '%s' here".formatted(groupId));
+		Optional<InterpreterStart> start = this.interpreters.starter(this.cluster)
+			.starts()
+			.stream()
+			.filter((found) -> found.groupId().equals(groupId) && found.server().equals(server)
+					&& found.id().equals(startId))
+			.findAny();
+		if (start.isEmpty()) {
+			return new StartAnswer(startId, 0, "there is no lock to start group '%s' here".formatted(groupId));
 		}
 		try {
-			return new StartAnswer(startId, this.processes.start(this.cluster, claim.get()), null);
+			return new StartAnswer(startId, this.processes.start(this.cluster, start.get()), null);
 		}
 		catch (IOException ex) {
 			log.warn("Interpreter '{}' could not be started", groupId, ex);

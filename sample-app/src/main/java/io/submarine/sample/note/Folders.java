@@ -1,5 +1,6 @@
 package io.submarine.sample.note;
 
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -97,6 +98,12 @@ public final class Folders {
 	 */
 	public int emptyTrash() {
 		return deleteAll(this.repository.heads(NoteHead::trashed), NoteEventType.EMPTY_TRASH, null);
+	}
+
+	/** As {@link #emptyTrash()}, for the notes that were moved there before a time. */
+	int deleteTrashedBefore(Instant limit) {
+		return deleteAll(this.repository.heads((head) -> head.trashedAt() != null && head.trashedAt().isBefore(limit)),
+				NoteEventType.EMPTY_TRASH, null);
 	}
 
 	private int change(String folder, String folderAfter, NoteEventType type, Predicate<NoteHead> which,

@@ -157,7 +157,7 @@ public final class Notes {
 	public NoteChange create(String noteId, NoteDraft draft, NoteEventType type) {
 		List<ParagraphDraft> drafts = (draft.paragraphs() != null) ? draft.paragraphs() : List.of(EMPTY);
 		NoteRewrite rewrite = NoteRewrite.of(null, drafts);
-		NoteHead head = new NoteHead(NoteNames.check(draft.name()), false, rewrite.order());
+		NoteHead head = new NoteHead(NoteNames.check(draft.name()), false, null, rewrite.order());
 		return Attempts.make("creating a note", () -> this.writes
 			.commit(rewrite
 				.addTo(Transaction.when(NoteKeys.head(noteId)).isAbsent().thenPut(NoteKeys.head(noteId), head), noteId),
@@ -195,8 +195,8 @@ public final class Notes {
 			StoredNote stored = requireAt(noteId, expected);
 			NoteHead present = stored.head().value();
 			Transaction transaction = NoteWrites.whenUnchanged(stored);
-			NoteHead next = new NoteHead((draft.name() != null) ? NoteNames.check(draft.name()) : present.name(),
-					(draft.trashed() != null) ? draft.trashed() : present.trashed(), present.paragraphs());
+			NoteHead next = present.withName((draft.name() != null) ? NoteNames.check(draft.name()) : present.name())
+				.withTrashed((draft.trashed() != null) ? draft.trashed() : present.trashed());
 			if (draft.paragraphs() != null) {
 				NoteRewrite rewrite = NoteRewrite.of(stored, draft.paragraphs());
 				next = next.withParagraphs(rewrite.order());

@@ -109,7 +109,7 @@ class ProblemAdvice extends ResponseEntityExceptionHandler {
 			case LIMIT_EXCEEDED -> HttpStatus.CONTENT_TOO_LARGE;
 			case STORE_FULL -> HttpStatus.INSUFFICIENT_STORAGE;
 			case APPLY_FAILED -> HttpStatus.INTERNAL_SERVER_ERROR;
-			case QUEUE_FULL, NO_QUORUM, SERVER_UNAVAILABLE -> HttpStatus.SERVICE_UNAVAILABLE;
+			case QUEUE_FULL, NO_QUORUM, SERVER_UNAVAILABLE, INTERRUPTED -> HttpStatus.SERVICE_UNAVAILABLE;
 		};
 	}
 

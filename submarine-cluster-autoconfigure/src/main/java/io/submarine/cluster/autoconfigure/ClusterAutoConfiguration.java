@@ -1,14 +1,17 @@
 package io.submarine.cluster.autoconfigure;
 
+import java.util.concurrent.CompletableFuture;
+
 import com.alipay.sofa.jraft.Node;
 import io.submarine.cluster.Cluster;
 import io.submarine.cluster.ClusterServer;
 import io.submarine.cluster.discovery.ClusterDirectory;
 import io.submarine.cluster.event.ClusterEventListeners;
 import io.submarine.cluster.event.ClusterEventPublisher;
+import io.submarine.cluster.lock.ClusterLocks;
+import io.submarine.cluster.lock.LeaderElection;
 import io.submarine.cluster.metadata.ClusterMetadataOperations;
 import io.submarine.cluster.metadata.ClusterMetadataTemplate;
-import io.submarine.cluster.workbench.ClusterClaims;
 import io.submarine.cluster.workbench.InterpreterStarter;
 import io.submarine.cluster.workbench.PlacementStrategy;
 import org.jspecify.annotations.Nullable;
@@ -76,6 +79,12 @@ public final class ClusterAutoConfiguration {
 		return cluster.metadata();
 	}
 
+	@Bean("submarine.clusterLocks")
+	@ConditionalOnMissingBean
+	ClusterLocks clusterLocks(Cluster cluster) {
+		return cluster.locks();
+	}
+
 	@Bean("submarine.clusterEventPublisher")
 	@ConditionalOnMissingBean
 	ClusterEventPublisher clusterEventPublisher(Cluster cluster) {
@@ -104,21 +113,13 @@ public final class ClusterAutoConfiguration {
 	}
 
 	@Lazy
-	@Bean("submarine.clusterClaims")
-	@ConditionalOnBean(RunningCluster.class)
-	@ConditionalOnMissingBean
-	ClusterClaims clusterClaims(RunningCluster cluster) {
-		return cluster.claims();
-	}
-
-	@Lazy
 	@Bean("submarine.interpreterStarter")
 	@Primary
-	@ConditionalOnBean(ClusterClaims.class)
+	@ConditionalOnBean(RunningCluster.class)
 	@ConditionalOnMissingBean
-	InterpreterStarter interpreterStarter(ClusterDirectory directory, ClusterClaims claims,
-			ObjectProvider<PlacementStrategy> strategy) {
-		return new InterpreterStarter(directory, claims, strategy.getIfAvailable(PlacementStrategy::leastProcesses));
+	InterpreterStarter interpreterStarter(Cluster cluster, ObjectProvider<PlacementStrategy> strategy) {
+		return new InterpreterStarter(cluster.members(), cluster.locks(), cluster.metadata(),
+				strategy.getIfAvailable(PlacementStrategy::leastProcesses));
 	}
 
 	@Bean("submarine.clusterFactory")
@@ -129,7 +130,10 @@ public final class ClusterAutoConfiguration {
 
 	@Bean("submarine.clusterLifecycle")
 	ClusterLifecycle clusterLifecycle(ListableBeanFactory beans) {
-		return new ClusterLifecycle(ClusterLifecycle.FIRST, beans, RunningCluster::start, RunningCluster::stop);
+		return new ClusterLifecycle(ClusterLifecycle.FIRST, beans, RunningCluster::start, (cluster) -> {
+			cluster.stop();
+			return CompletableFuture.completedFuture(null);
+		});
 	}
 
 	@Bean("submarine.clusterMembership")
@@ -142,15 +146,18 @@ public final class ClusterAutoConfiguration {
 		return new ClusterEventListeners(LISTENERS_PHASE);
 	}
 
-	/** Listeners receive events, though no bean depends on theirs. */
+	/**
+	 * Listeners receive events and elections are joined, though no bean depends on them.
+	 */
 	@Bean("submarine.clusterEventListenerExcludeFilter")
 	static LazyInitializationExcludeFilter clusterEventListenerExcludeFilter() {
-		return (name, definition, type) -> ClusterEventListeners.isListener(type);
+		return (name, definition, type) -> ClusterEventListeners.isListener(type)
+				|| LeaderElection.class.isAssignableFrom(type);
 	}
 
-	@Bean("submarine.memberEventListenerFactory")
-	static MemberEventListenerFactory memberEventListenerFactory() {
-		return new MemberEventListenerFactory();
+	@Bean("submarine.isolatingListenerFactory")
+	static IsolatingListenerFactory isolatingListenerFactory() {
+		return new IsolatingListenerFactory();
 	}
 
 	@Bean("submarine.clusterLastClosed")

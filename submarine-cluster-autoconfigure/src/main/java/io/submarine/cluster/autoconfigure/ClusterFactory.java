@@ -14,12 +14,12 @@ import io.submarine.cluster.event.ClusterEventListeners;
 import io.submarine.cluster.event.ClusterEventTemplate;
 import io.submarine.cluster.internal.client.ClusterClient;
 import io.submarine.cluster.internal.client.RoutedClusterClient;
+import io.submarine.cluster.internal.lock.TicketLocks;
 import io.submarine.cluster.internal.server.JRaftClusterServer;
 import io.submarine.cluster.internal.transport.GrpcConnector;
 import io.submarine.cluster.metadata.ClusterMetadataTemplate;
 import io.submarine.cluster.metadata.JsonMetadataSerializer;
 import io.submarine.cluster.metadata.MetadataSerializer;
-import io.submarine.cluster.workbench.LeasedClusterClaims;
 import io.submarine.cluster.workbench.ShutdownRequest;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.json.JsonMapper;
@@ -113,14 +113,16 @@ final class ClusterFactory implements SmartInitializingSingleton {
 		FeedClusterDirectory members = new FeedClusterDirectory(client, registration::id,
 				properties.heartbeatInterval(), timeout);
 		this.last.add(members::stop);
+		TicketLocks locks = new TicketLocks(client, own::id, properties.heartbeatTimeout(), timeout,
+				this.context::publishEvent);
+		this.last.add(locks::stop);
 		ClusterEventTemplate events = events(settings, client, own::id, data);
 		if (properties.events().allowShutdown()) {
 			obeyShutdownRequests(name, events);
 		}
 		return new RunningCluster(this.context, this.applicationEvents, placement, QuorumWait.of(properties), server,
 				client, registration, members,
-				new ClusterMetadataTemplate(client, this.serializer, timeout, this.observations), events,
-				new LeasedClusterClaims(client, registration::id, registration::leaseId, timeout));
+				new ClusterMetadataTemplate(client, this.serializer, timeout, this.observations), events, locks);
 	}
 
 	private ClusterEventTemplate events(EngineSettings settings, ClusterClient client, Supplier<String> memberId,
@@ -178,9 +180,8 @@ final class ClusterFactory implements SmartInitializingSingleton {
 	}
 
 	/**
-	 * Ends a process that was started for a claim that no longer exists: its group has
-	 * another process, or will have one. On a separate thread, because the caller's ends
-	 * with the context.
+	 * Ends a process whose start was given up: its group has another process, or will
+	 * have one. On a separate thread, because the caller's ends with the context.
 	 */
 	private void closeOrphan() {
 		new Thread(this.context::close, "cluster-orphaned-process").start();

@@ -4,7 +4,9 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.context.SmartLifecycle;
@@ -27,12 +29,12 @@ final class ClusterLifecycle implements SmartLifecycle {
 
 	private final Consumer<RunningCluster> start;
 
-	private final Consumer<RunningCluster> stop;
+	private final Function<RunningCluster, CompletableFuture<?>> stop;
 
 	private volatile boolean running;
 
 	ClusterLifecycle(int phase, ListableBeanFactory beans, Consumer<RunningCluster> start,
-			Consumer<RunningCluster> stop) {
+			Function<RunningCluster, CompletableFuture<?>> stop) {
 		this.phase = phase;
 		this.beans = beans;
 		this.start = start;
@@ -47,10 +49,18 @@ final class ClusterLifecycle implements SmartLifecycle {
 
 	@Override
 	public void stop() {
+		stop(() -> {
+		});
+	}
+
+	/** Spring waits for the callback, within its time limit for a phase. */
+	@Override
+	public void stop(Runnable stopped) {
 		this.running = false;
 		List<RunningCluster> reversed = new ArrayList<>(clusters());
 		Collections.reverse(reversed);
-		reversed.forEach(this.stop);
+		var unused = CompletableFuture.allOf(reversed.stream().map(this.stop).toArray(CompletableFuture[]::new))
+			.whenComplete((done, failure) -> stopped.run());
 	}
 
 	/** Without those of a parent context, which runs them itself. */

@@ -36,8 +36,10 @@ import org.springframework.util.unit.DataSize;
  * @param electionTimeout Time without contact to the leader after which a server starts
  * an election; the same on all servers.
  * @param heartbeatInterval Time between two heartbeats of a member.
- * @param heartbeatTimeout Time without a heartbeat after which a member is removed; best
- * at least three times the interval.
+ * @param heartbeatTimeout Time without a heartbeat after which a member is removed and
+ * its locks are free; best at least three times the interval.
+ * @param caches Names of local Spring caches whose evictions and updates evict the entry
+ * on all other instances.
  * @param events Events.
  * @param client Connection of this process to the cluster.
  * @param metadata Limits of the stored data.
@@ -50,8 +52,9 @@ record ClusterProperties(@DefaultValue("true") boolean enabled, @DefaultValue("a
 		@DefaultValue("256MB") DataSize minFreeDisk, @DefaultValue("0") Duration awaitQuorum,
 		@DefaultValue("degrade") OnQuorumLoss onQuorumLoss, @DefaultValue("5s") Duration operationTimeout,
 		@DefaultValue("700ms") Duration electionTimeout, @DefaultValue("3s") Duration heartbeatInterval,
-		@DefaultValue("9s") Duration heartbeatTimeout, @DefaultValue Events events, @DefaultValue Client client,
-		@DefaultValue Metadata metadata, @DefaultValue RetryQueue retryQueue, @DefaultValue Security security) {
+		@DefaultValue("9s") Duration heartbeatTimeout, @DefaultValue List<String> caches, @DefaultValue Events events,
+		@DefaultValue Client client, @DefaultValue Metadata metadata, @DefaultValue RetryQueue retryQueue,
+		@DefaultValue Security security) {
 
 	static final String PREFIX = "submarine.cluster";
 
@@ -100,7 +103,7 @@ record ClusterProperties(@DefaultValue("true") boolean enabled, @DefaultValue("a
 	 * @param maxTransactionOperations Maximum number of operations, and of conditions, in
 	 * a transaction.
 	 * @param maxLeases Maximum number of leases, of which each member and each client
-	 * takes one.
+	 * takes one, and one more if it uses locks.
 	 */
 	record Metadata(@DefaultValue("64KB") DataSize maxValueSize, @Nullable DataSize maxStoreSize,
 			@DefaultValue("128") int maxTransactionOperations, @DefaultValue("100000") int maxLeases) {

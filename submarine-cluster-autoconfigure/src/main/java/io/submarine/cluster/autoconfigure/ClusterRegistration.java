@@ -61,12 +61,6 @@ final class ClusterRegistration {
 		return this.enabled ? this.own.id() : null;
 	}
 
-	/** The lease of this process's record; 0 while it is not registered. */
-	long leaseId() {
-		MemberRegistration present = this.presence;
-		return (present != null) ? present.leaseId() : 0;
-	}
-
 	synchronized void start() {
 		if (this.enabled) {
 			this.drained = false;
@@ -80,7 +74,7 @@ final class ClusterRegistration {
 		MemberRegistration starting = new MemberRegistration(this.client, this.own::describe, this.heartbeats, sampling,
 				(lease, replaced) -> {
 					if (replaced) {
-						endIfClaimed();
+						endIfOrphaned();
 					}
 				});
 		this.sampler = sampling;
@@ -93,15 +87,15 @@ final class ClusterRegistration {
 		if (this.presence == starting) {
 			var unused = starting.start().whenComplete((done, failure) -> {
 				if (failure != null) {
-					endIfClaimed();
+					endIfOrphaned();
 				}
 			});
 		}
 	}
 
-	private void endIfClaimed() {
-		if (this.own.fencing() > 0 && this.presence != null && this.ending.compareAndSet(false, true)) {
-			log.error("This process stops, because the claim that it was started for no longer exists");
+	private void endIfOrphaned() {
+		if (this.own.isStartedByServer() && this.presence != null && this.ending.compareAndSet(false, true)) {
+			log.error("This process stops, because its group has another process, or will have one");
 			this.orphaned.run();
 		}
 	}

@@ -31,14 +31,14 @@ record InterpreterProperties(@Nullable String groupId, @Nullable String host, @N
 	}
 
 	/**
-	 * The claim that a process was started for. Not for users: the server that starts the
-	 * process sets these properties, see
-	 * {@link io.submarine.cluster.workbench.Claim#arguments()}.
+	 * The attempt that a process was started by. Not for users: the server that starts
+	 * the process sets these properties, see
+	 * {@link io.submarine.cluster.workbench.InterpreterStart#arguments()}.
 	 */
-	record Claimed(@Nullable String server, @Nullable String startId, @Nullable Long fencing) {
+	record Start(@Nullable String server, @Nullable String startId, @Nullable Long fencing) {
 
-		static Claimed of(Environment environment) {
-			return Binder.get(environment).bindOrCreate(PREFIX, Claimed.class);
+		static Start of(Environment environment) {
+			return Binder.get(environment).bindOrCreate(PREFIX, Start.class);
 		}
 
 	}

@@ -38,7 +38,7 @@ final class OwnMembers {
 
 	private final InterpreterProperties interpreter;
 
-	private final InterpreterProperties.Claimed claimed;
+	private final InterpreterProperties.Start start;
 
 	private final ObjectProvider<ClusterMemberCustomizer> customizers;
 
@@ -53,7 +53,7 @@ final class OwnMembers {
 		this.server = server;
 		this.environment = environment;
 		this.interpreter = InterpreterProperties.of(environment);
-		this.claimed = InterpreterProperties.Claimed.of(environment);
+		this.start = InterpreterProperties.Start.of(environment);
 		this.customizers = customizers;
 		check(this.interpreter.groupId());
 		checkHost(this.interpreter.host());
@@ -88,10 +88,8 @@ final class OwnMembers {
 		return (groupId != null) ? groupId : this.clientName;
 	}
 
-	/** The fencing number of the claim that it was started for; 0 if there is none. */
-	long fencing() {
-		Long fencing = this.claimed.fencing();
-		return (this.server == null && fencing != null) ? fencing : 0;
+	boolean isStartedByServer() {
+		return this.server == null && this.start.startId() != null;
 	}
 
 	/** With what customizers add, and with the port of the web server once it runs. */
@@ -130,8 +128,8 @@ final class OwnMembers {
 		if (webPort > 0) {
 			member.web(uri(host, webPort));
 		}
-		long fencing = fencing();
-		return (fencing > 0) ? member.startedFor(this.claimed.server(), this.claimed.startId(), fencing) : member;
+		return isStartedByServer() ? member.startedFor(this.start.server(), this.start.startId(), this.start.fencing())
+				: member;
 	}
 
 	private String host() {

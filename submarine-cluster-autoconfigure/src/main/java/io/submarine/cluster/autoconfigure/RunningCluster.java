@@ -5,6 +5,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
 
 import com.alipay.sofa.jraft.Node;
@@ -17,9 +21,9 @@ import io.submarine.cluster.RetryQueueView;
 import io.submarine.cluster.discovery.FeedClusterDirectory;
 import io.submarine.cluster.event.ClusterEventTemplate;
 import io.submarine.cluster.internal.client.RoutedClusterClient;
+import io.submarine.cluster.internal.lock.TicketLocks;
 import io.submarine.cluster.internal.server.JRaftClusterServer;
 import io.submarine.cluster.metadata.ClusterMetadataTemplate;
-import io.submarine.cluster.workbench.ClusterClaims;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -57,14 +61,17 @@ final class RunningCluster implements Cluster {
 
 	private final ClusterEventTemplate events;
 
-	private final ClusterClaims claims;
+	private final TicketLocks locks;
 
 	private boolean publishing;
+
+	/** Whether the application has started and does not stop. Guarded by the locks. */
+	private boolean joined;
 
 	RunningCluster(ConfigurableApplicationContext context, ViewChangePublisher applicationEvents,
 			ClusterPlacement placement, QuorumWait quorumWait, @Nullable JRaftClusterServer server,
 			RoutedClusterClient client, ClusterRegistration registration, FeedClusterDirectory members,
-			ClusterMetadataTemplate metadata, ClusterEventTemplate events, ClusterClaims claims) {
+			ClusterMetadataTemplate metadata, ClusterEventTemplate events, TicketLocks locks) {
 		this.context = context;
 		this.applicationEvents = applicationEvents;
 		this.placement = placement;
@@ -75,7 +82,7 @@ final class RunningCluster implements Cluster {
 		this.members = members;
 		this.metadata = metadata;
 		this.events = events;
-		this.claims = claims;
+		this.locks = locks;
 	}
 
 	@Override
@@ -104,6 +111,11 @@ final class RunningCluster implements Cluster {
 	}
 
 	@Override
+	public TicketLocks locks() {
+		return this.locks;
+	}
+
+	@Override
 	public ClusterEventTemplate events() {
 		return this.events;
 	}
@@ -122,10 +134,6 @@ final class RunningCluster implements Cluster {
 		return (this.server != null) ? this.server.node() : null;
 	}
 
-	ClusterClaims claims() {
-		return this.claims;
-	}
-
 	void start() {
 		if (this.server != null) {
 			this.server.start();
@@ -136,6 +144,7 @@ final class RunningCluster implements Cluster {
 		if (warning != null) {
 			log.warn(warning);
 		}
+		this.locks.start();
 		Map<String, CompletableFuture<?>> watches = this.client.startAndOpen();
 		this.quorumWait.await(this.client);
 		awaitWatches(watches);
@@ -175,9 +184,11 @@ final class RunningCluster implements Cluster {
 	void stop() {
 		if (this.context.isClosed()) {
 			this.members.listen(null);
+			this.locks.endWaits();
 			return;
 		}
 		this.members.stop();
+		this.locks.stop();
 		try {
 			// Before the server, through which it closes its session.
 			this.client.stop();
@@ -189,12 +200,25 @@ final class RunningCluster implements Cluster {
 		}
 	}
 
-	void join() {
+	synchronized void join() {
 		this.registration.start();
+		synchronized (this.locks) {
+			this.joined = true;
+			if (!isDrained()) {
+				this.locks.joinElections();
+			}
+		}
 	}
 
-	void leave() {
+	/** Completes when the jobs that this process runs as a leader have ended. */
+	CompletableFuture<?> leave() {
+		CompletableFuture<?> resigned;
+		synchronized (this.locks) {
+			this.joined = false;
+			resigned = this.locks.resign();
+		}
 		this.registration.stop();
+		return resigned;
 	}
 
 	@Override
@@ -205,10 +229,26 @@ final class RunningCluster implements Cluster {
 		if (this.server != null) {
 			this.server.avoidLeadership(true);
 		}
+		Future<?> resigned = this.locks.resign();
 		this.registration.drain();
+		awaitJobs(resigned, timeout);
 		log.info("Cluster '{}': this process is drained", name());
 		if (this.server != null && this.server.view().role() == ClusterRole.LEADER) {
 			handOver(this.server, timeout);
+		}
+	}
+
+	private void awaitJobs(Future<?> resigned, Duration timeout) {
+		try {
+			resigned.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
+		}
+		catch (ExecutionException | TimeoutException ex) {
+			log.info(
+					"Cluster '{}': jobs still run in this process. Another one leads their elections when they have ended",
+					name());
+		}
+		catch (InterruptedException ex) {
+			Thread.currentThread().interrupt();
 		}
 	}
 
@@ -235,6 +275,11 @@ final class RunningCluster implements Cluster {
 			this.server.avoidLeadership(false);
 		}
 		this.registration.undrain();
+		synchronized (this.locks) {
+			if (this.joined) {
+				this.locks.joinElections();
+			}
+		}
 		log.info("Cluster '{}': this process is in service again", name());
 	}
 

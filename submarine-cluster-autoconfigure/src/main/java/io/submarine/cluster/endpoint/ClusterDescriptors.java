@@ -2,8 +2,10 @@ package io.submarine.cluster.endpoint;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 
 import io.submarine.cluster.Cluster;
 import io.submarine.cluster.ClusterMember;
@@ -14,6 +16,8 @@ import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.discovery.ClusterDirectory;
 import io.submarine.cluster.discovery.FeedClusterDirectory;
 import io.submarine.cluster.discovery.MemberReport;
+import io.submarine.cluster.internal.lock.Ticket;
+import io.submarine.cluster.internal.lock.TicketLocks;
 import io.submarine.cluster.internal.stats.MembershipView;
 import io.submarine.cluster.internal.stats.MonitoredServer;
 import io.submarine.cluster.internal.stats.ReplicaView;
@@ -139,6 +143,27 @@ final class ClusterDescriptors {
 	record Entries(long revision, List<ReplicaView.StoredEntry> entries,
 			@Nullable String next) implements OperationResponseBody {
 
+	}
+
+	/** A page of the locks of all processes, with {@code next} as for leases. */
+	record Locks(int total, List<Lock> locks, @Nullable String next) implements OperationResponseBody {
+		static Locks of(Cluster cluster, String prefix, String after, int limit) {
+			NavigableMap<String, List<Ticket>> all = TicketLocks.of(cluster.locks()).tickets(prefix, true);
+			Collection<List<Ticket>> rest = all.tailMap(after, false).values();
+			List<Lock> page = rest.stream().limit(limit).map(Lock::of).toList();
+			return new Locks(all.size(), page, (rest.size() > limit) ? page.get(limit - 1).name() : null);
+		}
+	}
+
+	/** The waiters are processes, in the order in which they will get the lock. */
+	record Lock(String name, @Nullable String purpose, String holder, String since, long token, int waiting,
+			List<String> waiters) {
+		static Lock of(List<Ticket> queue) {
+			Ticket first = queue.get(0);
+			return new Lock(first.name(), first.purpose().isEmpty() ? null : first.purpose(), first.holder(),
+					first.since(), first.token(), queue.size() - 1,
+					queue.stream().skip(1).map(Ticket::holder).toList());
+		}
 	}
 
 	record Queue(int depth, long bytes, Duration oldestAge, long rejected,

@@ -35,8 +35,8 @@ import org.springframework.boot.actuate.endpoint.annotation.WriteOperation;
 
 /**
  * {@link Endpoint @Endpoint} that shows and operates the clusters of this process. Read
- * operations send no message, so they also work without a quorum. They show no values
- * unless {@link ShowEntries} allows it. Write operations are disabled unless
+ * operations also work without a quorum. They show no values unless {@link ShowEntries}
+ * allows it. Write operations are disabled unless
  * {@code management.endpoint.cluster.access=unrestricted}.
  */
 @Endpoint(id = "cluster", defaultAccess = Access.READ_ONLY)
@@ -88,11 +88,12 @@ public class ClusterEndpoint {
 	/**
 	 * Shows one part of what this process knows about a cluster.
 	 * @param cluster the name of the cluster
-	 * @param part status, peers, members, entries, leases, queue, changes or limits
-	 * @param limit the maximum number of entries, leases or changes, from 1 to 1,000; 100
-	 * by default
-	 * @param after only entries with a later key, or leases with a larger id
-	 * @param prefix only entries whose keys begin with it
+	 * @param part status, peers, members, locks, entries, leases, queue, changes or
+	 * limits
+	 * @param limit the maximum number of locks, entries, leases or changes, from 1 to
+	 * 1,000; 100 by default
+	 * @param after only locks or entries with a later name, or leases with a larger id
+	 * @param prefix only locks or entries whose names begin with it
 	 * @return the part
 	 */
 	@ReadOperation
@@ -103,6 +104,8 @@ public class ClusterEndpoint {
 			case "status" -> ClusterDescriptors.Status.of(shown);
 			case "peers" -> ClusterDescriptors.Peers.of(shown);
 			case "members" -> ClusterDescriptors.Members.of(shown);
+			case "locks" -> ClusterDescriptors.Locks.of(shown, (prefix != null) ? prefix : "",
+					(after != null) ? after : "", limit(limit));
 			case "entries" ->
 				entries(shown, (prefix != null) ? prefix : "", (after != null) ? after : "", limit(limit));
 			case "leases" ->
@@ -111,7 +114,7 @@ public class ClusterEndpoint {
 			case "changes" -> ClusterDescriptors.Changes.of(replica(shown), limit(limit));
 			case "limits" -> new ClusterDescriptors.Limits(replica(shown).limits());
 			default -> throw new EndpointProblemException(404,
-					"there is no part '%s', only status, peers, members, entries, leases, queue, changes and limits"
+					"there is no part '%s', only status, peers, members, locks, entries, leases, queue, changes and limits"
 						.formatted(part));
 		};
 	}

@@ -46,9 +46,9 @@ public class ClusterEndpointWebExtension {
 	 * See {@link ClusterEndpoint#look}.
 	 * @param cluster the name of the cluster
 	 * @param part the part to show
-	 * @param limit the maximum number of entries, leases or changes
-	 * @param after only entries with a later key, or leases with a larger id
-	 * @param prefix only entries whose keys begin with it
+	 * @param limit the maximum number of locks, entries, leases or changes
+	 * @param after only locks or entries with a later name, or leases with a larger id
+	 * @param prefix only locks or entries whose names begin with it
 	 * @return the part; 400, 403, 404, 409 or 503 with the reason
 	 */
 	@ReadOperation

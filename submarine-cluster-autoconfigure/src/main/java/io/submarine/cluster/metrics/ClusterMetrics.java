@@ -13,6 +13,7 @@ import io.submarine.cluster.ClusterRole;
 import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.event.ClusterEventListeners;
+import io.submarine.cluster.internal.lock.TicketLocks;
 import io.submarine.cluster.internal.stats.LeaderChangedEvent;
 import io.submarine.cluster.internal.stats.MonitoredServer;
 import org.jspecify.annotations.Nullable;
@@ -71,6 +72,9 @@ public final class ClusterMetrics implements MeterBinder {
 			Meters meters = new Meters(registry, Tags.of("cluster", cluster.name()));
 			bindView(cluster, meters);
 			bindRetryQueue(cluster, meters);
+			if (cluster.locks() instanceof TicketLocks locks) {
+				locks.observe(new LockMeters(locks, meters));
+			}
 			MonitoredServer.of(cluster)
 				.ifPresent((server) -> server.observe(new ServerMeters(server, meters, System::nanoTime)));
 		}

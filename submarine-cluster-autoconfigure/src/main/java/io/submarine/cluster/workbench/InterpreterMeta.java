@@ -22,9 +22,10 @@ import tools.jackson.databind.json.JsonMapper;
  * @param intpTserverPort the port of the process; none if it has none
  * @param intpStartTime when the process was started, by its own clock
  * @param intpProcessName the name of the process
- * @param intpServer the server of its claim; none without a claim
- * @param intpStartId the start id of its claim; none without a claim
- * @param intpFencing the fencing number of its claim; none without a claim
+ * @param intpServer the server of its {@link InterpreterStart}; none if it was started by
+ * hand
+ * @param intpStartId the id of that start; none if it was started by hand
+ * @param intpFencing the token of that start; none if it was started by hand
  * @param nodeName the name of the machine
  * @param cpuCapacity the number of processors that it may use
  * @param memoryCapacity the memory that it may use, in bytes

@@ -5,12 +5,13 @@ package io.submarine.cluster.workbench;
 public interface ProcessLauncher {
 
 	/**
-	 * Starts a process on the {@link Claim#server() server} of a claim with its
-	 * {@link Claim#arguments() arguments}. Need not wait until the process is ready.
-	 * @param claim the claim
+	 * Starts a process on the {@link InterpreterStart#server() server} of an attempt with
+	 * its {@link InterpreterStart#arguments() arguments}. Need not wait until the process
+	 * is ready.
+	 * @param start the attempt
 	 * @throws Exception if the process cannot be started there; then another server is
 	 * tried
 	 */
-	void launch(Claim claim) throws Exception;
+	void launch(InterpreterStart start) throws Exception;
 
 }

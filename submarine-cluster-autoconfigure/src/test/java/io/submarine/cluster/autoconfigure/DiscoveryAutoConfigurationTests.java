@@ -13,10 +13,11 @@ import io.submarine.cluster.ClusterServer;
 import io.submarine.cluster.discovery.ClusterDirectory;
 import io.submarine.cluster.discovery.ClusterMemberCustomizer;
 import io.submarine.cluster.discovery.MemberEvent;
+import io.submarine.cluster.lock.ClusterLock;
+import io.submarine.cluster.lock.ClusterLocks;
 import io.submarine.cluster.testing.FreePorts;
-import io.submarine.cluster.workbench.ClaimResult;
-import io.submarine.cluster.workbench.ClusterClaims;
 import io.submarine.cluster.workbench.InterpreterMeta;
+import io.submarine.cluster.workbench.InterpreterStart;
 import io.submarine.cluster.workbench.InterpreterStarter;
 import io.submarine.cluster.workbench.PlacementStrategy;
 import io.submarine.cluster.workbench.ServerMeta;
@@ -206,7 +207,7 @@ class DiscoveryAutoConfigurationTests {
 			Awaitility.await().atMost(PATIENCE).until(() -> recording.seen.contains("LEFT python-1"));
 			assertThat(recording.seen).containsExactly("JOINED 127.0.0.1:" + port, "JOINED python-1", "LEFT python-1");
 			assertThat(recording.threads).isNotEmpty().noneMatch((thread) -> thread.startsWith("cluster-client-"));
-			assertThat(log).containsPattern("ERROR.* failed to handle a member event");
+			assertThat(log).containsPattern("ERROR.* failed to handle the event .* JOINED");
 		});
 	}
 
@@ -236,13 +237,12 @@ class DiscoveryAutoConfigurationTests {
 	}
 
 	@Test
-	void processStartedForAClaimTakesItsPlaceAndALateOneEnds() {
+	void processStartedUnderALockJoinsAndASecondOneEnds() {
 		int port = FreePorts.next();
 		server(port).run((server) -> {
 			awaitSelf(server);
-			ClusterClaims claims = server.getBean(ClusterClaims.class);
-			ClaimResult result = claims.claim("python-1", "127.0.0.1:" + port);
-			String[] arguments = result.claim()
+			ClusterLock lock = server.getBean(ClusterLocks.class).acquire("interpreter/python-1");
+			String[] arguments = new InterpreterStart("python-1", "127.0.0.1:" + port, lock.key(), lock.token())
 				.arguments()
 				.stream()
 				.map((argument) -> argument.substring(2))
@@ -251,9 +251,9 @@ class DiscoveryAutoConfigurationTests {
 				InterpreterMeta meta = InterpreterMeta
 					.find(first.getBean(ClusterDirectory.class), awaitSelf(first).id())
 					.orElseThrow();
-				assertThat(meta.intpFencing()).isEqualTo(result.claim().fencing());
+				assertThat(meta.intpFencing()).isEqualTo(lock.token());
 				assertThat(meta.intpServer()).isEqualTo("127.0.0.1:" + port);
-				assertThat(claims.all()).isEmpty();
+
 				client(port, arguments).run((late) -> {
 					ConfigurableApplicationContext application = late.getSourceApplicationContext();
 					Awaitility.await().atMost(PATIENCE).until(() -> !application.isActive());
@@ -283,11 +283,11 @@ class DiscoveryAutoConfigurationTests {
 	@Test
 	void backsOffFromTheUsersBeans() {
 		ClusterDirectory own = mock(ClusterDirectory.class);
-		ClusterClaims claims = mock(ClusterClaims.class);
+		ClusterLocks locks = mock(ClusterLocks.class);
 		server(FreePorts.next()).withBean(ClusterDirectory.class, () -> own)
-			.withBean(ClusterClaims.class, () -> claims)
+			.withBean(ClusterLocks.class, () -> locks)
 			.run((context) -> {
-				assertThat(context).hasSingleBean(ClusterDirectory.class).hasSingleBean(ClusterClaims.class);
+				assertThat(context).hasSingleBean(ClusterDirectory.class).hasSingleBean(ClusterLocks.class);
 				assertThat(context.getBean(ClusterDirectory.class)).isSameAs(own);
 			});
 	}
@@ -305,7 +305,7 @@ class DiscoveryAutoConfigurationTests {
 		given(strategy.rank(any())).willReturn(List.of());
 		server(FreePorts.next()).withBean(PlacementStrategy.class, () -> strategy).run((context) -> {
 			awaitSelf(context);
-			assertThatThrownBy(() -> context.getBean(InterpreterStarter.class).start("g", PATIENCE, (claim) -> {
+			assertThatThrownBy(() -> context.getBean(InterpreterStarter.class).start("g", PATIENCE, (start) -> {
 			})).hasMessageContaining("no server is available");
 			assertThat(context.getBean(ClusterServer.class).isRunning()).isTrue();
 		});

@@ -9,7 +9,6 @@ import io.submarine.cluster.ClusterServer;
 import io.submarine.cluster.NotAppliedException.Reason;
 import io.submarine.cluster.metadata.ClusterMetadataOperations;
 import io.submarine.cluster.testing.FreePorts;
-import io.submarine.cluster.workbench.ClusterClaims;
 import io.submarine.cluster.workbench.InterpreterStarter;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -52,7 +51,8 @@ class DrainTests {
 			await().atMost(PATIENCE).until(() -> cluster.members().all().isEmpty());
 			assertThat(starter.loads()).isEmpty();
 			assertThatNotApplied(Reason.SERVER_UNAVAILABLE)
-				.isThrownBy(() -> context.getBean(ClusterClaims.class).claim("group", "server"));
+				.isThrownBy(() -> starter.start("group", PATIENCE, (start) -> {
+				}));
 			assertThat(context.getBean(ClusterServer.class).avoidsLeadership()).isTrue();
 			metadata.put("k", "v");
 			assertThat(metadata.get("k", String.class)).contains("v");

@@ -9,7 +9,7 @@ import io.submarine.cluster.internal.client.ClusterClient;
 import io.submarine.cluster.internal.monitor.HeartbeatSettings;
 import io.submarine.cluster.internal.monitor.MemberRecord;
 import io.submarine.cluster.internal.monitor.MemberRegistration;
-import io.submarine.cluster.workbench.Claim;
+import io.submarine.cluster.workbench.InterpreterStart;
 
 /** A member without a process: its record and its heartbeats. */
 public final class LivingMember implements AutoCloseable {
@@ -39,12 +39,12 @@ public final class LivingMember implements AutoCloseable {
 		return new LivingMember(client, record);
 	}
 
-	/** Begins to register as the process that a claim is for. */
-	public static LivingMember startedFor(ClusterClient client, Claim claim) {
+	/** Begins to register as the process that a server has started. */
+	public static LivingMember startedFor(ClusterClient client, InterpreterStart start) {
 		return new LivingMember(client,
-				MemberRecord.interpreter(claim.groupId())
+				MemberRecord.interpreter(start.groupId())
 					.reachedAt("127.0.0.1", 9000)
-					.startedFor(claim.server(), claim.startId(), claim.fencing())
+					.startedFor(start.server(), start.id(), start.token())
 					.build(Map.of()));
 	}
 

@@ -23,6 +23,7 @@ import io.submarine.cluster.discovery.LivingMember;
 import io.submarine.cluster.internal.client.ClientSettings;
 import io.submarine.cluster.internal.client.RoutedClusterClient;
 import io.submarine.cluster.internal.client.retry.RetryQueueSettings;
+import io.submarine.cluster.internal.lock.TicketLocks;
 import io.submarine.cluster.internal.monitor.MemberRecord;
 import io.submarine.cluster.internal.protocol.LocalServer;
 import io.submarine.cluster.internal.server.DroppableLinks;
@@ -30,6 +31,7 @@ import io.submarine.cluster.internal.server.JRaftClusterServer;
 import io.submarine.cluster.internal.server.TestCluster;
 import io.submarine.cluster.internal.transport.GrpcConnector;
 import io.submarine.cluster.internal.transport.TransportSettings;
+import io.submarine.cluster.lock.ClusterLock;
 import io.submarine.cluster.metadata.ClusterLease;
 import io.submarine.cluster.metadata.ClusterMetadataTemplate;
 import io.submarine.cluster.metadata.JsonMetadataSerializer;
@@ -40,9 +42,6 @@ import io.submarine.cluster.metadata.Watch;
 import io.submarine.cluster.metadata.WatchListener;
 import io.submarine.cluster.metadata.WatchOptions;
 import io.submarine.cluster.testing.FreePorts;
-import io.submarine.cluster.workbench.Claim;
-import io.submarine.cluster.workbench.ClaimResult;
-import io.submarine.cluster.workbench.LeasedClusterClaims;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -162,22 +161,20 @@ class ReplacedDataTests {
 	}
 
 	@Test
-	void claimDoesNotReleaseOneOfNewDataWithTheSameRevision() throws IOException {
-		Claim old;
+	void lockOfNewDataWithTheSameTokenHasAnotherKey() throws IOException {
+		ClusterLock old;
 		try (RoutedClusterClient client = client("old", null)) {
-			old = claims(client).claim("group", "a").claim();
+			old = lock(client, "x");
 		}
 		replaceData();
-		LeasedClusterClaims claims = claims(client("new", null));
-		Claim present = claims.claim("group", "a").claim();
-		assertThat(present.fencing()).isEqualTo(old.fencing());
-		assertThat(claims.release(old)).isFalse();
-		assertThat(claims.release(claims.find("group").orElseThrow())).isTrue();
+		ClusterLock present = lock(client("new", null), "x");
+		assertThat(present.token()).isEqualTo(old.token());
+		assertThat(present.key()).isNotEqualTo(old.key());
 	}
 
-	private static LeasedClusterClaims claims(RoutedClusterClient client) {
-		long lease = metadata(client).leases().grant(LIMIT);
-		return new LeasedClusterClaims(client, () -> "me", () -> lease, LIMIT);
+	private static ClusterLock lock(RoutedClusterClient client, String name) {
+		return new TicketLocks(client, () -> "me", Duration.ofHours(1), LIMIT, (event) -> {
+		}).acquire(name);
 	}
 
 	@Test
@@ -220,9 +217,7 @@ class ReplacedDataTests {
 
 		private final FeedClusterDirectory stoppedDirectory;
 
-		private final LeasedClusterClaims claims;
-
-		private final Claim claim;
+		private final ClusterLock lock;
 
 		Application(String name, LocalServer local) {
 			this.name = name;
@@ -239,8 +234,7 @@ class ReplacedDataTests {
 			this.directory = directory();
 			this.stoppedDirectory = directory();
 			this.stoppedDirectory.stop();
-			this.claims = new LeasedClusterClaims(this.client, () -> name, this.member::leaseId, LIMIT);
-			this.claim = this.claims.claim("group-" + name, "a").claim();
+			this.lock = lock(this.client, name);
 			assertThat(this.metadata.submit(name, "old")).succeedsWithin(LIMIT);
 		}
 
@@ -295,7 +289,7 @@ class ReplacedDataTests {
 			assertThat(this.lease.isHeld()).isFalse();
 			assertThat(this.client.keepAlive(List.of(this.lease.id(), this.incarnation), LIMIT).join())
 				.containsOnly(0L);
-			assertThat(this.claims.move(this.claim, "b").outcome()).isEqualTo(ClaimResult.Outcome.GONE);
+			assertThat(this.lock.isHeld()).isFalse();
 			assertThat(this.metadata.submit(this.name, "new")).succeedsWithin(LIMIT);
 			assertThat(this.metadata.get(this.name, String.class, ReadOptions.local())).contains("new");
 		}

@@ -23,6 +23,8 @@ import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.ClusterView;
 import io.submarine.cluster.RetryQueueView;
 import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.client.ClusterClient;
+import io.submarine.cluster.internal.lock.TicketLocks;
 import io.submarine.cluster.internal.stats.MonitoredServer;
 import io.submarine.cluster.internal.stats.ServerStats;
 import org.junit.jupiter.api.Test;
@@ -97,6 +99,11 @@ class MetricsDocumentationTests {
 				1, 1, 1, List.of(new ServerAddress("a", 1), new ServerAddress("b", 1)), Duration.ZERO, null);
 		given(this.cluster.view()).willReturn(view);
 		given(this.cluster.retryQueue()).willReturn(RetryQueueView.EMPTY);
+		TicketLocks locks = new TicketLocks(mock(ClusterClient.class), () -> "a:1", Duration.ofSeconds(9),
+				Duration.ofSeconds(5), (event) -> {
+				});
+		locks.election("imports");
+		given(this.cluster.locks()).willReturn(locks);
 		given(this.cluster.server()).willReturn(server);
 		given(this.server.stats()).willReturn(ServerStats.NONE);
 		given(this.server.address()).willReturn(new ServerAddress("a", 1));

@@ -4,13 +4,17 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
+import io.submarine.cluster.ClusterMember;
 import io.submarine.cluster.NotAppliedException.Reason;
 import io.submarine.cluster.discovery.FeedClusterDirectory;
 import io.submarine.cluster.discovery.Registrations;
 import io.submarine.cluster.internal.client.StateMachineClient;
+import io.submarine.cluster.internal.lock.TicketLocks;
 import io.submarine.cluster.internal.protocol.MemberKeys;
 import io.submarine.cluster.internal.protocol.MemberState;
+import io.submarine.cluster.metadata.ClusterMetadataTemplate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -33,11 +37,11 @@ class InterpreterStarterTests {
 
 	private final long lease = this.registrations.joinServer("a:1");
 
-	private final LeasedClusterClaims claims = new LeasedClusterClaims(this.client, () -> "a:1", () -> this.lease,
-			LONG);
+	private final TicketLocks locks = new TicketLocks(this.client, () -> "a:1", LONG, LONG, (event) -> {
+	});
 
-	private final InterpreterStarter starter = new InterpreterStarter(this.directory, this.claims,
-			PlacementStrategy.leastProcesses());
+	private final InterpreterStarter starter = new InterpreterStarter(this.directory, this.locks,
+			new ClusterMetadataTemplate(this.client), PlacementStrategy.leastProcesses());
 
 	private final List<String> launchedAt = new ArrayList<>();
 
@@ -54,58 +58,70 @@ class InterpreterStarterTests {
 		this.client.stop();
 	}
 
-	/** Registers as the process that the claim is for, which takes the claim's place. */
-	private void register(Claim claim) {
-		this.launchedAt.add(claim.server());
-		this.claims.release(claim);
-		this.registrations.join(MemberKeys.INTERPRETERS + claim.groupId(), """
-				{"INTP_SERVER":"%s","INTP_FENCING":%s}""".formatted(claim.server(), claim.fencing()));
+	private void register(InterpreterStart start) {
+		this.launchedAt.add(start.server());
+
+		this.registrations.join(MemberKeys.INTERPRETERS + start.groupId(), """
+				{"INTP_SERVER":"%s","INTP_START_ID":"%s"}""".formatted(start.server(), start.id()));
 	}
 
 	@Test
 	void groupIsStartedAtTheServerWithTheFewestProcesses() {
-		assertThat(this.starter.start("g1", LONG, this::register).isWon()).isTrue();
-		ClaimResult second = this.starter.start("g2", LONG, this::register);
-		assertThat(second.member()).satisfies((member) -> assertThat(member.id()).isEqualTo("g2"));
-		this.claims.claim("about-to-start", "a:1");
-		this.starter.start("g3", LONG, this::register);
-		assertThat(this.launchedAt).containsExactly("a:1", "b:1", "b:1");
-		assertThat(this.starter.loads()).extracting(ServerLoad::running).containsExactly(1, 2);
-		assertThat(this.starter.loads()).extracting(ServerLoad::starting).containsExactly(1, 0);
+		assertThat(this.starter.start("g1", LONG, this::register)).isPresent();
+		assertThat(this.starter.start("g2", LONG, this::register)).map(ClusterMember::id).contains("g2");
+		this.starter.start("about-to-start", LONG, (start) -> {
+			this.starter.start("g3", LONG, this::register);
+			assertThat(this.launchedAt).containsExactly("a:1", "b:1", "b:1");
+			assertThat(this.starter.loads()).extracting(ServerLoad::running).containsExactly(1, 2);
+			assertThat(this.starter.loads()).extracting(ServerLoad::starting).containsExactly(1, 0);
+			register(start);
+		});
 	}
 
 	@Test
 	void secondChoiceIsTakenWhenTheFirstFails() {
-		ClaimResult result = this.starter.start("g", LONG, (claim) -> {
-			if (claim.server().equals("a:1")) {
-				this.launchedAt.add(claim.server());
+		Optional<ClusterMember> result = this.starter.start("g", LONG, (start) -> {
+			if (start.server().equals("a:1")) {
+				this.launchedAt.add(start.server());
 				throw new IOException("no room");
 			}
-			register(claim);
+			register(start);
 		});
-		assertThat(result.isWon()).isTrue();
+		assertThat(result).isPresent();
 		assertThat(this.launchedAt).containsExactly("a:1", "b:1");
 	}
 
 	@Test
 	void secondChoiceIsTakenWhenTheProcessDoesNotRegisterInTime() {
-		List<Claim> late = new ArrayList<>();
-		ClaimResult result = this.starter.start("g", Duration.ofSeconds(1), (claim) -> {
-			if (claim.server().equals("a:1")) {
-				late.add(claim);
+		List<InterpreterStart> late = new ArrayList<>();
+		Optional<ClusterMember> result = this.starter.start("g", Duration.ofSeconds(1), (start) -> {
+			if (start.server().equals("a:1")) {
+				late.add(start);
 			}
 			else {
-				register(claim);
+				assertThat(this.client.state().get(late.get(0).id())).isNull();
+				assertThat(start.token()).isGreaterThan(late.get(0).token());
+				register(start);
 			}
 		});
-		assertThat(result.claim()).satisfies((claim) -> assertThat(claim.server()).isEqualTo("b:1"));
-		assertThat(this.claims.release(late.get(0))).isFalse();
+		assertThat(result).isPresent();
+		assertThat(this.launchedAt).containsExactly("b:1");
 	}
 
 	@Test
-	void claimIsGivenBackWhenNoServerCanStartIt() {
-		assertThatNotApplied(Reason.SERVER_UNAVAILABLE).isThrownBy(() -> this.starter.start("g", LONG, (claim) -> {
-			throw new IOException("no room at " + claim.server());
+	void processThatRegistersAsTheLastAttemptFailsCounts() {
+		assertThat(this.starter.start("g", LONG, (start) -> {
+			if (start.server().equals("b:1")) {
+				register(start);
+			}
+			throw new IOException("no answer");
+		})).isPresent();
+	}
+
+	@Test
+	void lockIsReleasedWhenNoServerCanStartIt() {
+		assertThatNotApplied(Reason.SERVER_UNAVAILABLE).isThrownBy(() -> this.starter.start("g", LONG, (start) -> {
+			throw new IOException("no room at " + start.server());
 		}))
 			.withMessageContaining("failed on 2 servers")
 			.withMessageContaining("no room at b:1")
@@ -113,19 +129,20 @@ class InterpreterStarterTests {
 				assertThat(failure.getCause()).hasMessage("no room at b:1");
 				assertThat(failure.getSuppressed()[0]).hasMessage("no room at a:1");
 			});
-		assertThat(this.claims.all()).isEmpty();
+		assertThat(this.starter.starts()).isEmpty();
 	}
 
 	@Test
 	void groupThatRunsOrIsStartedElsewhereIsNotStarted() {
-		Claim other = this.claims.claim("claimed", "b:1").claim();
-		this.registrations.joinInterpreter("running");
-		ClaimResult claimed = this.starter.start("claimed", LONG, this::register);
-		assertThat(claimed.outcome()).isEqualTo(ClaimResult.Outcome.CLAIMED);
-		assertThat(claimed.claim()).isEqualTo(other);
-		assertThat(this.starter.start("running", LONG, this::register).outcome())
-			.isEqualTo(ClaimResult.Outcome.RUNNING);
-		assertThat(this.launchedAt).isEmpty();
+		long running = this.registrations.joinInterpreter("running");
+		assertThat(this.starter.start("running", LONG, this::register)).map(ClusterMember::incarnation)
+			.contains(running);
+		this.starter.start("g", LONG, (start) -> {
+			assertThat(this.starter.start("g", LONG, this::register)).isEmpty();
+			assertThat(this.starter.starts()).containsExactly(start);
+			register(start);
+		});
+		assertThat(this.launchedAt).hasSize(1);
 	}
 
 	@Test

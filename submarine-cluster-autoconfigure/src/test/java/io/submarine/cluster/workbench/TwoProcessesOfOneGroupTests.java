@@ -10,11 +10,17 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CyclicBarrier;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 
+import io.submarine.cluster.ClusterRole;
 import io.submarine.cluster.discovery.LivingMember;
 import io.submarine.cluster.discovery.ThreeServers;
 import io.submarine.cluster.internal.client.RoutedClusterClient;
+import io.submarine.cluster.internal.lock.TicketLocks;
 import io.submarine.cluster.internal.monitor.MemberRecord;
+import io.submarine.cluster.lock.ClusterLock;
+import io.submarine.cluster.lock.ClusterLocks;
+import io.submarine.cluster.metadata.ClusterMetadataTemplate;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -24,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * The predecessors' mistake 2: placement was "look, then start" without a claim, so one
+ * The predecessors' mistake 2: placement was "look, then start" without a lock, so one
  * group had two processes, and the orphan kept the record alive.
  */
 class TwoProcessesOfOneGroupTests {
@@ -38,7 +44,7 @@ class TwoProcessesOfOneGroupTests {
 
 	private final List<LivingMember> members = new CopyOnWriteArrayList<>();
 
-	private final List<LeasedClusterClaims> claims = new ArrayList<>();
+	private final List<TicketLocks> locks = new ArrayList<>();
 
 	@BeforeEach
 	void start() {
@@ -48,9 +54,18 @@ class TwoProcessesOfOneGroupTests {
 			LivingMember member = LivingMember.of(this.cluster.client(i),
 					MemberRecord.server(this.cluster.servers().get(i).address()).build(Map.of()));
 			this.members.add(member);
-			this.claims
-				.add(new LeasedClusterClaims(this.cluster.client(i), () -> id, member::leaseId, ThreeServers.PATIENCE));
+			this.locks.add(locks(this.cluster.client(i), id));
 		}
+	}
+
+	private static TicketLocks locks(RoutedClusterClient client, String id) {
+		return new TicketLocks(client, () -> id, ThreeServers.PATIENCE, ThreeServers.PATIENCE, (event) -> {
+		});
+	}
+
+	private InterpreterStart attempt(ClusterLocks of) {
+		ClusterLock lock = of.acquire("interpreter/python-1");
+		return new InterpreterStart("python-1", this.cluster.address(0), lock.key(), lock.token());
 	}
 
 	@AfterEach
@@ -60,15 +75,18 @@ class TwoProcessesOfOneGroupTests {
 	}
 
 	@Test
-	void oneOfTwoClaimersWinsHoweverTheyRace() throws Exception {
+	void oneOfTwoServersGetsTheLockHoweverTheyRace() throws Exception {
 		SplittableRandom random = new SplittableRandom(SEED);
+		// The leader would be faster than either of them.
+		int[] followers = IntStream.range(0, 3)
+			.filter((i) -> this.cluster.servers().get(i).view().role() != ClusterRole.LEADER)
+			.toArray();
 		int firstWon = 0;
 		for (int round = 0; round < 100; round++) {
 			CyclicBarrier together = new CyclicBarrier(2);
-			List<CompletableFuture<ClaimResult>> results = new ArrayList<>();
+			List<CompletableFuture<ClusterLock>> results = new ArrayList<>();
 			for (int i = 0; i < 2; i++) {
-				ClusterClaims claimer = this.claims.get(i);
-				String server = this.cluster.address(i);
+				ClusterLocks server = this.locks.get(followers[i]);
 				String group = "g" + round;
 				int spins = random.nextInt(3) * 20_000;
 				results.add(CompletableFuture.supplyAsync(() -> {
@@ -76,15 +94,13 @@ class TwoProcessesOfOneGroupTests {
 					for (int spin = 0; spin < spins; spin++) {
 						Thread.onSpinWait();
 					}
-					return claimer.claim(group, server);
+					return server.tryAcquire("interpreter/" + group, Duration.ZERO);
 				}));
 			}
-			ClaimResult first = results.get(0).get(60, TimeUnit.SECONDS);
-			ClaimResult second = results.get(1).get(60, TimeUnit.SECONDS);
-			assertThat(first.isWon()).as("seed %s, round %s", SEED, round).isNotEqualTo(second.isWon());
-			assertThat(first.claim()).isEqualTo(second.claim());
-			assertThat(first.claim().claimedBy()).isEqualTo(this.cluster.address(first.isWon() ? 0 : 1));
-			firstWon += first.isWon() ? 1 : 0;
+			ClusterLock first = results.get(0).get(60, TimeUnit.SECONDS);
+			ClusterLock second = results.get(1).get(60, TimeUnit.SECONDS);
+			assertThat(first != null).as("seed %s, round %s", SEED, round).isNotEqualTo(second != null);
+			firstWon += (first != null) ? 1 : 0;
 		}
 		assertThat(firstWon).as("seed %s", SEED).isBetween(1, 99);
 	}
@@ -100,43 +116,32 @@ class TwoProcessesOfOneGroupTests {
 
 	@Test
 	void serversThatStartOneGroupAtOnceEndWithOneProcess() throws Exception {
-		List<CompletableFuture<ClaimResult>> starts = new ArrayList<>();
-		List<Claim> launched = new CopyOnWriteArrayList<>();
+		List<CompletableFuture<?>> starts = new ArrayList<>();
+		List<InterpreterStart> launched = new CopyOnWriteArrayList<>();
 		RoutedClusterClient process = this.cluster.newClient("python-1");
 		for (int i = 0; i < 3; i++) {
-			InterpreterStarter starter = new InterpreterStarter(this.cluster.directory(i), this.claims.get(i),
-					PlacementStrategy.leastProcesses());
-			starts.add(CompletableFuture.supplyAsync(() -> starter.start("python-1", ThreeServers.PATIENCE, (claim) -> {
-				launched.add(claim);
-				this.members.add(LivingMember.startedFor(process, claim));
+			InterpreterStarter starter = new InterpreterStarter(this.cluster.directory(i), this.locks.get(i),
+					new ClusterMetadataTemplate(this.cluster.client(i)), PlacementStrategy.leastProcesses());
+			starts.add(CompletableFuture.supplyAsync(() -> starter.start("python-1", ThreeServers.PATIENCE, (start) -> {
+				launched.add(start);
+				this.members.add(LivingMember.startedFor(process, start));
 			})));
 		}
-		int won = 0;
-		for (CompletableFuture<ClaimResult> start : starts) {
-			won += start.get(60, TimeUnit.SECONDS).isWon() ? 1 : 0;
-		}
-		assertThat(won).isEqualTo(1);
+		CompletableFuture.allOf(starts.toArray(CompletableFuture[]::new)).get(60, TimeUnit.SECONDS);
 		assertThat(launched).hasSize(1);
-		assertThat(this.claims.get(0).all()).isEmpty();
+		Awaitility.await().until(() -> this.locks.get(0).tickets("", false).isEmpty());
 		assertThat(this.cluster.directory(2).await("python-1", ThreeServers.PATIENCE).orElseThrow().port())
 			.isEqualTo(9000);
 	}
 
 	@Test
-	void claimOfAClaimerThatDiedIsReleasedAndItsProcessStaysOut() {
+	void lockOfAStarterThatEndedIsReleasedAndItsProcessStaysOut() {
 		RoutedClusterClient doomed = this.cluster.newClient("doomed");
-		LivingMember claimer = LivingMember.of(doomed, MemberRecord.interpreter("doomed").build(Map.of()));
-		this.members.add(claimer);
-		Claim dead = new LeasedClusterClaims(doomed, () -> "doomed", claimer::leaseId, ThreeServers.PATIENCE)
-			.claim("python-1", this.cluster.address(0))
-			.claim();
-		assertThat(this.claims.get(1).claim("python-1", this.cluster.address(1)).isWon()).isFalse();
+		InterpreterStart dead = attempt(locks(doomed, "doomed"));
+		assertThat(this.locks.get(1).tryAcquire("interpreter/python-1", Duration.ZERO)).isNull();
 		doomed.stop();
-		Claim next = Awaitility.await()
-			.atMost(ThreeServers.PATIENCE)
-			.until(() -> this.claims.get(1).claim("python-1", this.cluster.address(1)), ClaimResult::isWon)
-			.claim();
-		assertThat(next.fencing()).isGreaterThan(dead.fencing());
+		InterpreterStart next = attempt(this.locks.get(1));
+		assertThat(next.token()).isGreaterThan(dead.token());
 		RoutedClusterClient process = this.cluster.newClient("process");
 		LivingMember late = LivingMember.startedFor(process, dead);
 		this.members.add(late);
@@ -148,7 +153,7 @@ class TwoProcessesOfOneGroupTests {
 			.atMost(Duration.ofSeconds(30))
 			.until(() -> InterpreterMeta.find(this.cluster.directory(0), "python-1").orElse(null),
 					(found) -> found != null);
-		assertThat(meta.intpFencing()).isEqualTo(next.fencing());
+		assertThat(meta.intpFencing()).isEqualTo(next.token());
 	}
 
 }

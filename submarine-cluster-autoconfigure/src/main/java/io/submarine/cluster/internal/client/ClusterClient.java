@@ -131,6 +131,18 @@ public interface ClusterClient extends AutoCloseable {
 	CompletableFuture<QueryReply> query(String what, Query query, Duration timeout);
 
 	/**
+	 * As {@link #query}, but also a local query goes to the leader first, which has each
+	 * write before the followers do.
+	 * @param what the operation and its object, for messages
+	 * @param query what to read, and how new it must be
+	 * @param timeout how long to try
+	 * @return the answer of any server
+	 */
+	default CompletableFuture<QueryReply> queryLeader(String what, Query query, Duration timeout) {
+		return query(what, query, timeout);
+	}
+
+	/**
 	 * Renews leases. Many calls travel in one message.
 	 * @param leaseIds the leases
 	 * @param timeout how long to try

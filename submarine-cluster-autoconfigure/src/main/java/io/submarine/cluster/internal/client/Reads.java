@@ -56,8 +56,8 @@ final class Reads {
 		this.views = views;
 	}
 
-	CompletableFuture<QueryReply> submit(String what, Query query, Duration limit) {
-		PendingQuery read = new PendingQuery(what, query, limit);
+	CompletableFuture<QueryReply> submit(String what, Query query, boolean leaderFirst, Duration limit) {
+		PendingQuery read = new PendingQuery(what, query, leaderFirst, limit);
 		this.thread.add(read);
 		sendOrWait(read);
 		return read.result;
@@ -114,8 +114,8 @@ final class Reads {
 			return this.router.other();
 		}
 		ServerRoute used = this.router.used();
-		boolean preferLeader = read.query.getConsistency() != Query.Consistency.LOCAL
-				&& (used == null || !used.isLocal());
+		boolean preferLeader = read.leaderFirst
+				|| (read.query.getConsistency() != Query.Consistency.LOCAL && (used == null || !used.isLocal()));
 		ServerRoute leader = preferLeader ? this.router.leader() : null;
 		return (leader != null) ? leader : used;
 	}
@@ -147,6 +147,8 @@ final class Reads {
 
 		private final Query query;
 
+		private final boolean leaderFirst;
+
 		/** Null while the query waits for the next attempt. */
 		private final AtomicReference<@Nullable Attempt> latest = new AtomicReference<>();
 
@@ -154,10 +156,11 @@ final class Reads {
 
 		private volatile @Nullable String problem;
 
-		PendingQuery(String what, Query query, Duration limit) {
+		PendingQuery(String what, Query query, boolean leaderFirst, Duration limit) {
 			super(Reads.this.thread, limit);
 			this.what = what;
 			this.query = query;
+			this.leaderFirst = leaderFirst;
 		}
 
 		void send(ServerRoute server) {

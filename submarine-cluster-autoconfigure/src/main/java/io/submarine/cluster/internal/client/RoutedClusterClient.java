@@ -259,9 +259,19 @@ public final class RoutedClusterClient implements ClusterClient {
 
 	@Override
 	public CompletableFuture<QueryReply> query(String what, Query query, Duration timeout) {
+		return read(what, query, false, timeout);
+	}
+
+	@Override
+	public CompletableFuture<QueryReply> queryLeader(String what, Query query, Duration timeout) {
+		return read(what, query, true, timeout);
+	}
+
+	private CompletableFuture<QueryReply> read(String what, Query query, boolean leaderFirst, Duration timeout) {
 		RunningClient running = begun();
-		return (running != null) ? running.called(running.reads.submit(what, query, timeout)) : CompletableFuture
-			.failedFuture(new ReadFailedException("%s failed: %s".formatted(what, NOT_RUNNING), null));
+		return (running != null) ? running.called(running.reads.submit(what, query, leaderFirst, timeout))
+				: CompletableFuture
+					.failedFuture(new ReadFailedException("%s failed: %s".formatted(what, NOT_RUNNING), null));
 	}
 
 	@Override

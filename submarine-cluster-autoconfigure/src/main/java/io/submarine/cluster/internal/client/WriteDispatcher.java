@@ -88,7 +88,7 @@ final class WriteDispatcher {
 			return CompletableFuture.failedFuture(new OutcomeUnknownException(
 					"request %s is no longer known: its session has ended, or later changes have replaced it"
 						.formatted(id),
-					id, null));
+					null, null));
 		}
 		this.thread.add(write);
 		flushAfter(0);

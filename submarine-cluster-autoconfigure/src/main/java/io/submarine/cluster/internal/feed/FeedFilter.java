@@ -34,6 +34,14 @@ public final class FeedFilter {
 	}
 
 	/**
+	 * Spares the reader the puts of its entries, as far as the server can.
+	 * @return a changed copy
+	 */
+	public FeedFilter withoutPuts() {
+		return new FeedFilter(this.wanted.toBuilder().setWithoutPuts(true));
+	}
+
+	/**
 	 * Selects all events, whatever member they are addressed to.
 	 * @return a changed copy
 	 */

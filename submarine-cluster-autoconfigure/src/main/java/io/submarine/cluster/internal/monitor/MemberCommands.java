@@ -4,7 +4,6 @@ import java.time.Duration;
 
 import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.Compare;
-import io.submarine.cluster.internal.protocol.Delete;
 import io.submarine.cluster.internal.protocol.Get;
 import io.submarine.cluster.internal.protocol.LeaseGrant;
 import io.submarine.cluster.internal.protocol.LeaseRevoke;
@@ -16,8 +15,8 @@ import io.submarine.cluster.internal.protocol.TransactionResult;
 /** The commands that register and remove a member. */
 final class MemberCommands {
 
-	/** Returned in place of a lease: the claim of the process no longer exists. */
-	static final long CLAIM_MISSING = -1;
+	/** Returned in place of a lease: the start of the process was given up. */
+	static final long TOO_LATE = -1;
 
 	private MemberCommands() {
 	}
@@ -31,8 +30,8 @@ final class MemberCommands {
 	}
 
 	/**
-	 * Writes a record, unless another process has registered later, or the claim that
-	 * this process was started for no longer exists.
+	 * Writes a record, unless another process has registered later. A process that was
+	 * started under a lock needs that lock, and replaces no record.
 	 * @param record the record
 	 * @param lease the lease that the entry gets
 	 * @param rank the highest lease of a record that may be replaced
@@ -44,13 +43,10 @@ final class MemberCommands {
 			.addSuccess(Operation.newBuilder()
 				.setPut(Put.newBuilder().setKey(record.key()).setValue(record.json()).setLeaseId(lease)))
 			.addFailure(Operation.newBuilder().setGet(Get.newBuilder().setKey(record.key())));
-		if (record.fencing() > 0) {
-			transaction
-				.addCompare(Compare.newBuilder()
-					.setKey(record.claim())
-					.setRelation(Compare.Relation.EQUAL)
-					.setModRevision(record.fencing()))
-				.addSuccess(Operation.newBuilder().setDelete(Delete.newBuilder().setKey(record.claim())));
+		if (record.lockKey() != null) {
+			transaction.addCompare(
+					Compare.newBuilder().setKey(record.lockKey()).setRelation(Compare.Relation.NOT_EQUAL).setVersion(0))
+				.addCompare(Compare.newBuilder().setKey(record.key()).setVersion(0));
 		}
 		return Command.newBuilder().setReservedKeys(true).setTransaction(transaction).build();
 	}
@@ -59,15 +55,15 @@ final class MemberCommands {
 	 * Returns the lease of the process that has registered later.
 	 * @param result the result of {@link #register}
 	 * @param rank the same as for {@link #register}
-	 * @return the lease; 0 if the record was written; {@link #CLAIM_MISSING} if it was
-	 * not written although no other process has registered
+	 * @return the lease; 0 if the record was written; {@link #TOO_LATE} if it was not
+	 * written although no other process has registered later
 	 */
 	static long newer(TransactionResult result, long rank) {
 		if (result.getSucceeded()) {
 			return 0;
 		}
 		long found = result.getResults(0).getGet().getEntry().getLeaseId();
-		return (found >= rank) ? found : CLAIM_MISSING;
+		return (found >= rank) ? found : TOO_LATE;
 	}
 
 }

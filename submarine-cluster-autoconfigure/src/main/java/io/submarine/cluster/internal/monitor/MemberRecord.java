@@ -28,10 +28,9 @@ import tools.jackson.databind.node.ObjectNode;
  *
  * @param key the key, under one of {@link MemberKeys#PREFIXES}; the same each time
  * @param json all fields
- * @param fencing the revision of the claim that the process was started for; 0 if it was
- * started without a claim
+ * @param lockKey the key of the lock that the process was started under, if any
  */
-public record MemberRecord(String key, ByteString json, long fencing) {
+public record MemberRecord(String key, ByteString json, @Nullable String lockKey) {
 
 	/** The field with the server that an interpreter was started for. */
 	public static final String STARTED_FOR = "INTP_SERVER";
@@ -150,11 +149,6 @@ public record MemberRecord(String key, ByteString json, long fencing) {
 			.substring((key.startsWith(MemberKeys.SERVERS) ? MemberKeys.SERVERS : MemberKeys.INTERPRETERS).length());
 	}
 
-	/** Returns the key of the claim, which the first registration deletes. */
-	String claim() {
-		return MemberKeys.CLAIMS + id(this.key);
-	}
-
 	/** Collects the fields of a record. Used by one thread. */
 	public static final class Builder {
 
@@ -162,7 +156,7 @@ public record MemberRecord(String key, ByteString json, long fencing) {
 
 		private final ObjectNode fields = JsonMapper.shared().createObjectNode();
 
-		private long fencing;
+		private @Nullable String lockKey;
 
 		private Builder(String key) {
 			this.key = key;
@@ -225,15 +219,15 @@ public record MemberRecord(String key, ByteString json, long fencing) {
 		}
 
 		/**
-		 * Adds the claim that an interpreter was started for.
+		 * Adds the attempt that an interpreter was started by.
 		 * @param server the server that the interpreter was started for
-		 * @param startId the id of the start
-		 * @param claim the claim's fencing number
+		 * @param startId the key of its lock
+		 * @param token the token of its lock
 		 * @return this
 		 */
-		public Builder startedFor(@Nullable String server, @Nullable String startId, long claim) {
-			this.fencing = claim;
-			this.fields.put(STARTED_FOR, server).put("INTP_START_ID", startId).put("INTP_FENCING", claim);
+		public Builder startedFor(@Nullable String server, @Nullable String startId, @Nullable Long token) {
+			this.lockKey = startId;
+			this.fields.put(STARTED_FOR, server).put("INTP_START_ID", startId).put("INTP_FENCING", token);
 			return this;
 		}
 
@@ -247,7 +241,7 @@ public record MemberRecord(String key, ByteString json, long fencing) {
 			ObjectNode others = all.putObject(ATTRIBUTES);
 			new TreeMap<>(attributes).forEach(others::put);
 			return new MemberRecord(this.key, ByteString.copyFrom(JsonMapper.shared().writeValueAsBytes(all)),
-					this.fencing);
+					this.lockKey);
 		}
 
 	}

@@ -95,7 +95,7 @@ public final class MemberRegistration {
 	/** The record has to be written. */
 	private boolean unwritten;
 
-	/** The first registration was successful, and has deleted the claim. */
+	/** The first registration was successful. */
 	private boolean fulfilled;
 
 	/** A call is in flight. */
@@ -246,8 +246,8 @@ public final class MemberRegistration {
 	}
 
 	private void write(MemberRecord described) {
-		// The first registration has deleted the claim.
-		MemberRecord fields = this.fulfilled ? new MemberRecord(described.key(), described.json(), 0) : described;
+		// The lock of the start ends after the first registration.
+		MemberRecord fields = this.fulfilled ? new MemberRecord(described.key(), described.json(), null) : described;
 		if (this.key.isEmpty()) {
 			this.key = fields.key();
 		}
@@ -266,9 +266,9 @@ public final class MemberRegistration {
 	}
 
 	private void written(long with, long newer) {
-		if (newer == MemberCommands.CLAIM_MISSING) {
+		if (newer == MemberCommands.TOO_LATE) {
 			leaveForGood(with,
-					"The claim that this process was started for no longer exists: another process is or will be '%s' in cluster '%s'. This one does not join"
+					"The start of this process was given up: another process is or will be '%s' in cluster '%s'. This one does not join"
 						.formatted(this.key, this.client.cluster()));
 			return;
 		}

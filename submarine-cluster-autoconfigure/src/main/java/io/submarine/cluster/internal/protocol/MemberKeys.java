@@ -11,12 +11,6 @@ public final class MemberKeys {
 	/** Clients, by their id. */
 	public static final String INTERPRETERS = "_cluster/interpreters/";
 
-	/**
-	 * Claims of servers that are about to start a client, by the client's id. These
-	 * entries are not members.
-	 */
-	public static final String CLAIMS = "_cluster/claims/";
-
 	/** The prefixes of members, in the order of keys. */
 	public static final List<String> PREFIXES = List.of(INTERPRETERS, SERVERS);
 

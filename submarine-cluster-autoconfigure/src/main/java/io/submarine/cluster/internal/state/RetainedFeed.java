@@ -192,7 +192,7 @@ final class RetainedFeed {
 
 	private static boolean wants(FeedRequest request, FeedItem item) {
 		return switch (item.getItemCase()) {
-			case PUT -> wantsKey(request, item.getPut().getKey());
+			case PUT -> !request.getWithoutPuts() && wantsKey(request, item.getPut().getKey());
 			case DELETION -> wantsKey(request, item.getDeletion().getKey());
 			case EVENT -> request.getEvents() && isAddressedTo(request, item.getEvent());
 			case MEMBER -> request.getMemberChanges();

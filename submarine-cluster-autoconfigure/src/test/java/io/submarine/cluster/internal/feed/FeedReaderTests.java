@@ -13,6 +13,7 @@ import com.google.protobuf.ByteString;
 import io.submarine.cluster.FeedGap;
 import io.submarine.cluster.internal.client.StateMachineClient;
 import io.submarine.cluster.internal.protocol.Command;
+import io.submarine.cluster.internal.protocol.Delete;
 import io.submarine.cluster.internal.protocol.Operation;
 import io.submarine.cluster.internal.protocol.Put;
 import io.submarine.cluster.internal.protocol.Query;
@@ -50,6 +51,15 @@ class FeedReaderTests {
 		assertThat(recorder.revisions()).containsExactly(1L, 2L, 3L, 4L, 5L, 6L, 7L, 8L, 9L, 10L, 11L, 12L, 13L, 14L,
 				15L);
 		assertThat(recorder.threads).allMatch((name) -> name.startsWith(StateMachineClient.CALLBACK));
+	}
+
+	@Test
+	void readerCanGoWithoutPuts() {
+		Recorder recorder = new Recorder();
+		this.client.apply(Command.newBuilder().setPut(Put.newBuilder().setKey("a")).build());
+		this.client.apply(Command.newBuilder().setDelete(Delete.newBuilder().setKey("a")).build());
+		this.reader.subscribe(ALL.withoutPuts(), FeedCursor.from(1), recorder);
+		await().untilAsserted(() -> assertThat(recorder.revisions()).containsExactly(2L));
 	}
 
 	@Test

@@ -198,7 +198,7 @@ class MemberRegistrationTests extends RegistrationFixture {
 	void recordOfAnotherKeyIsRefused(CapturedOutput output) {
 		AtomicInteger asked = new AtomicInteger();
 		MemberRegistration registration = started(registration(
-				() -> new MemberRecord(KEY + ((asked.getAndIncrement() == 1) ? "x" : ""), ByteString.EMPTY, 0),
+				() -> new MemberRecord(KEY + ((asked.getAndIncrement() == 1) ? "x" : ""), ByteString.EMPTY, null),
 				NO_USAGE));
 		registration.refresh();
 		await().until(() -> asked.get() > 2);
@@ -246,7 +246,7 @@ class MemberRegistrationTests extends RegistrationFixture {
 
 	@Test
 	void keyOfNoMemberIsRefused() {
-		assertThatIllegalArgumentException().isThrownBy(() -> new MemberRecord("notes/7", ByteString.EMPTY, 0))
+		assertThatIllegalArgumentException().isThrownBy(() -> new MemberRecord("notes/7", ByteString.EMPTY, null))
 			.withMessageContaining("'notes/7' is not the key of a member");
 	}
 

@@ -63,7 +63,7 @@ abstract class RegistrationFixture {
 	}
 
 	MemberRecord fields() {
-		return new MemberRecord(KEY, ByteString.copyFromUtf8(this.fields), 0);
+		return new MemberRecord(KEY, ByteString.copyFromUtf8(this.fields), null);
 	}
 
 	static MemberRegistration started(MemberRegistration registration) {

@@ -59,7 +59,7 @@ class RegistrationInClusterTests {
 
 	private MemberRegistration presence(ClusterClient client, String key, HeartbeatSettings settings) {
 		MemberRegistration presence = new MemberRegistration(client,
-				() -> new MemberRecord(key, ByteString.copyFromUtf8(FIELDS), 0), settings, () -> {
+				() -> new MemberRecord(key, ByteString.copyFromUtf8(FIELDS), null), settings, () -> {
 					this.beats.incrementAndGet();
 					return "{}".getBytes(StandardCharsets.UTF_8);
 				}, new MemberRegistration.Listener() {

@@ -185,7 +185,7 @@ public final class Liveness {
 	}
 
 	/** The time in which something is measured, or before it is asked again. */
-	private static void pause(Duration time) {
+	static void pause(Duration time) {
 		try {
 			TimeUnit.NANOSECONDS.sleep(time.toNanos());
 		}

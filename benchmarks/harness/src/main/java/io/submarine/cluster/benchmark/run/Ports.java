@@ -9,7 +9,8 @@ import java.util.concurrent.ThreadLocalRandom;
 
 /**
  * Free ports of the loopback address, below the range for outgoing connections. So the
- * port of a killed server is still free when it starts again.
+ * port of a killed server is still free when it starts again. The two ports after each
+ * are free, too: ZooKeeper and etcd need them.
  */
 final class Ports {
 
@@ -23,8 +24,8 @@ final class Ports {
 	static List<Integer> free(int count) {
 		List<Integer> ports = new ArrayList<>();
 		while (ports.size() < count) {
-			int port = ThreadLocalRandom.current().nextInt(FIRST, END);
-			if (!ports.contains(port) && isFree(port)) {
+			int port = ThreadLocalRandom.current().nextInt(FIRST, END) / 3 * 3;
+			if (!ports.contains(port) && isFree(port) && isFree(port + 1) && isFree(port + 2)) {
 				ports.add(port);
 			}
 		}

@@ -53,6 +53,18 @@ record SystemUnderTest(String name, Path module, String serverMain, String clien
 				base + "EventClients", List.of());
 	}
 
+	/** The product first. */
+	static List<SystemUnderTest> withLocks(Path benchmarks) {
+		String base = "io.submarine.cluster.benchmark.";
+		Path others = benchmarks.resolve("other-locks");
+		return List.of(
+				new SystemUnderTest("product", benchmarks.resolve("product"), base + "product.ProductServer",
+						base + "product.LockClient", List.of()),
+				new SystemUnderTest("zookeeper", others, base + "other.ZooKeeperServer", base + "other.CuratorClient",
+						List.of()),
+				new SystemUnderTest("etcd", others, base + "other.EtcdServer", base + "other.JetcdClient", List.of()));
+	}
+
 	List<String> command(String main, List<String> arguments) throws IOException {
 		String dependencies = Files.readString(this.module.resolve("target/class-path.txt")).strip();
 		return Stream.of(Stream.of(Path.of(System.getProperty("java.home"), "bin", "java").toString()),

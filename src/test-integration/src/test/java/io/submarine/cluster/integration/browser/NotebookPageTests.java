@@ -160,6 +160,7 @@ class NotebookPageTests {
 		NotebookWindow cluster = new NotebookWindow(chromium, page(1) + "cluster.html");
 		assertThat(cluster.find(".member[data-state=DOWN] h3").getText()).isEqualTo(servers.address(0));
 		cluster.find("#peers .badge.bad");
+		assertThat(cluster.find("#locks").getText()).contains("scheduled-tasks");
 		cluster.takeScreenshot("server-down");
 		cluster.press("Stop interpreter-1");
 		cluster.find("dialog .primary").click();

@@ -79,7 +79,7 @@ class AllDataLostTests extends ClusterUnderLoad {
 			await(name + " is a member again").atMost(ClusterProcesses.LIMIT)
 				.until(() -> this.client.get("_cluster/interpreters/" + name, Object.class).isPresent());
 			witness.send("new data");
-			awaitPrinted(name, "watched new data", "received ", "claim GONE");
+			awaitPrinted(name, "watched new data", "received ", "lock lost");
 		});
 
 	}

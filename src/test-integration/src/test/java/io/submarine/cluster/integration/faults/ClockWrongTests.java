@@ -45,6 +45,12 @@ class ClockWrongTests {
 		return library().isPresent() || "true".equals(System.getenv("CI"));
 	}
 
+	/** What the command line of a process with a wrong wall clock begins with. */
+	static List<String> withClock(String offset) throws IOException {
+		return List.of("env", "LD_PRELOAD=" + library().orElseThrow(), "FAKETIME=" + offset,
+				"FAKETIME_DONT_FAKE_MONOTONIC=1", "FAKETIME_FORCE_MONOTONIC_FIX=0");
+	}
+
 	private static Optional<Path> library() throws IOException {
 		Path libraries = Path.of("/usr/lib");
 		if (!Files.isDirectory(libraries)) {
@@ -60,8 +66,7 @@ class ClockWrongTests {
 	@Test
 	void leaseLastsAndOthersExpireOnTime() throws IOException {
 		ClusterMetadataTemplate client = this.cluster.client("client");
-		this.cluster.startClient(List.of("env", "LD_PRELOAD=" + library().orElseThrow(), "FAKETIME=+5h",
-				"FAKETIME_DONT_FAKE_MONOTONIC=1"), LeaseHolderMain.class, "wrong-clock", KEY);
+		this.cluster.startClient(withClock("+5h"), LeaseHolderMain.class, "wrong-clock", KEY);
 		await("the entry").atMost(LIMIT).until(() -> leaseOf(client, KEY) != 0);
 		assertThat(clockOfHolder() - System.currentTimeMillis()).isBetween(HOURS - 600_000, HOURS + 600_000);
 		long lease = leaseOf(client, KEY);

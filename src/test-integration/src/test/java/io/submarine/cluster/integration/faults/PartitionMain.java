@@ -54,6 +54,14 @@ final class PartitionMain {
 	}
 
 	private void run(Scenario scenario) throws InterruptedException {
+		switch (scenario) {
+			case LOCK_HOLDER_IS_CUT_OFF -> new LockPartitions(this.network, this.cluster).cutOffAHolder();
+			case LOCK_HISTORY -> new LockPartitions(this.network, this.cluster).checkHistory();
+			default -> cutUnderLoad(scenario);
+		}
+	}
+
+	private void cutUnderLoad(Scenario scenario) throws InterruptedException {
 		ClusterMetadataTemplate client = this.cluster.client("client");
 		Workload load = new Workload().start(client, 3, 2);
 		load.awaitProgress(CALLS);
@@ -77,7 +85,7 @@ final class PartitionMain {
 		load.endAndCheck(client);
 	}
 
-	/** Which messages between servers are lost. Clients reach every server. */
+	/** Which messages between the hosts of servers are lost. */
 	enum Scenario {
 
 		/** All between the leader and its followers. */
@@ -87,7 +95,13 @@ final class PartitionMain {
 		LEADER_CANNOT_SEND,
 
 		/** Those from the other servers to one follower. */
-		FOLLOWER_RECEIVES_NOTHING
+		FOLLOWER_RECEIVES_NOTHING,
+
+		/** All of a host with a follower and the holder of a lock. */
+		LOCK_HOLDER_IS_CUT_OFF,
+
+		/** Those of one host after the other, between kills and pauses. */
+		LOCK_HISTORY
 
 	}
 

@@ -29,7 +29,7 @@ import static org.awaitility.Awaitility.await;
 @EnabledIf(value = "namespacesAreAllowed", disabledReason = "needs root, the command ip and network namespaces")
 class PartitionTests {
 
-	private static final Duration LIMIT = Duration.ofMinutes(4);
+	private static final Duration LIMIT = Duration.ofMinutes(FaultForm.choose(4, 9));
 
 	private static final NetworkNamespaces network = new NetworkNamespaces("smq" + ProcessHandle.current().pid());
 
@@ -47,10 +47,14 @@ class PartitionTests {
 	}
 
 	@AfterAll
-	static void end() {
+	static void end() throws IOException {
 		if (runner != null && runner.isAlive()) {
 			runner.send("");
 			assertThat(runner.awaitEnd(LIMIT)).hasValue(0);
+			Files.readAllLines(folder.resolve("runner.log"))
+				.stream()
+				.filter((line) -> line.startsWith("Measured"))
+				.forEach(System.out::println);
 		}
 		network.remove();
 	}
@@ -70,6 +74,17 @@ class PartitionTests {
 		run(Scenario.FOLLOWER_RECEIVES_NOTHING);
 	}
 
+	@Test
+	void holderThatIsCutOffIsToldBeforeTheNextGetsTheLock() throws IOException {
+		run(Scenario.LOCK_HOLDER_IS_CUT_OFF);
+	}
+
+	@Test
+	@LongFormOnly
+	void noLockHasTwoHoldersThroughKillsPausesAndPartitions() throws IOException {
+		run(Scenario.LOCK_HISTORY);
+	}
+
 	private static void run(Scenario scenario) throws IOException {
 		Path log = folder.resolve("runner.log");
 		OwnedProcess running = runner(log);
@@ -86,6 +101,7 @@ class PartitionTests {
 			network.make();
 			List<String> command = new ArrayList<>(network.clientPrefix());
 			command.addAll(Jvm.command(PartitionMain.class, network.name()));
+			command.add(command.indexOf("-cp"), "-Dfaults.long=" + FaultForm.choose(false, true));
 			present = OwnedProcess.start(command, Path.of("").toAbsolutePath(), log);
 			runner = present;
 		}

@@ -26,7 +26,9 @@ class QuietLogTests {
 	@Test
 	void startLogsAFewLinesAndADeadServerOne() {
 		int leader = this.servers.leader();
-		int killed = (leader + 1) % 3;
+		await().atMost(LIMIT).until(() -> IntStream.range(0, 3).anyMatch(this::runsTheTasks));
+		// Tasks that move to another server are news of their own.
+		int killed = (leader + (runsTheTasks((leader + 1) % 3) ? 2 : 1)) % 3;
 		for (int server = 0; server < 3; server++) {
 			LogLines start = lines(server);
 			// A server that started a little later may be reported as unreachable.
@@ -44,8 +46,12 @@ class QuietLogTests {
 			.atMost(LIMIT)
 			.until(() -> lines(leader).after(told).ofTheCluster().lines().isEmpty());
 		assertThat(lines(leader).after(before.get(leader)).ofTheCluster().lines()).hasSize(1);
-		int other = (leader + 2) % 3;
+		int other = 3 - leader - killed;
 		assertThat(lines(other).after(before.get(other)).ofTheCluster().lines()).hasSizeLessThan(2);
+	}
+
+	private boolean runsTheTasks(int server) {
+		return lines(server).contain("This process leads election");
 	}
 
 	private LogLines lines(int server) {

@@ -9,12 +9,11 @@ import java.time.Duration;
 import io.submarine.cluster.Cluster;
 import io.submarine.cluster.FeedGap;
 import io.submarine.cluster.autoconfigure.ClusterAutoConfiguration;
+import io.submarine.cluster.lock.ClusterLock;
 import io.submarine.cluster.metadata.ClusterLease;
 import io.submarine.cluster.metadata.MetadataChange;
 import io.submarine.cluster.metadata.WatchListener;
 import io.submarine.cluster.metadata.WatchOptions;
-import io.submarine.cluster.workbench.Claim;
-import io.submarine.cluster.workbench.ClusterClaims;
 
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
@@ -27,8 +26,8 @@ import static org.awaitility.Awaitility.await;
 
 /**
  * A Boot application that is a client and a member. It has a watch, a listener, a lease
- * and a claim, and prints what becomes of them. Arguments: servers, name. It ends with
- * the test's JVM.
+ * and a lock, and prints what becomes of them. Arguments: servers, name. It ends with the
+ * test's JVM.
  */
 @Configuration(proxyBeanMethods = false)
 @ImportAutoConfiguration(ClusterAutoConfiguration.class)
@@ -47,15 +46,14 @@ public class WitnessMain {
 		ClusterLease lease = cluster.metadata().leases().hold(Duration.ofHours(1));
 		lease.onLost(() -> System.out.println("lease lost"));
 		await().atMost(ClusterProcesses.LIMIT).until(() -> cluster.self().isPresent());
-		ClusterClaims claims = context.getBean(ClusterClaims.class);
-		Claim claim = claims.claim("of-" + name, name).claim();
+		ClusterLock lock = cluster.locks().acquire("of-" + name);
 		cluster.metadata().put("lease/" + name, lease.id());
 		System.out.println("witness ready");
 		BufferedReader in = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
 		for (String line = in.readLine(); line != null; line = in.readLine()) {
 			cluster.metadata().put("witnessed/" + name, line);
 			cluster.events().publish(new ListeningServerMain.Numbered(1));
-			System.out.println("claim " + claims.move(claim, line).outcome());
+			System.out.println(lock.isHeld() ? "lock held" : "lock lost");
 		}
 		Runtime.getRuntime().halt(1);
 	}

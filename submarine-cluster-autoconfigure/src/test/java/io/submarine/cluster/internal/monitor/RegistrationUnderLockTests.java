@@ -17,12 +17,10 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** Registrations of processes that were started for a claim. */
-class ClaimedRegistrationTests {
+/** Registrations of processes that were started under a lock. */
+class RegistrationUnderLockTests {
 
 	private static final String KEY = "_cluster/interpreters/python-1";
-
-	private static final String CLAIM = "_cluster/claims/python-1";
 
 	private final StateMachineClient client = new StateMachineClient();
 
@@ -41,18 +39,17 @@ class ClaimedRegistrationTests {
 			.getId();
 	}
 
-	private long claim(long lease) {
-		return this.client
-			.apply(Command.newBuilder()
-				.setReservedKeys(true)
-				.setPut(Put.newBuilder().setKey(CLAIM).setValue(ByteString.copyFromUtf8("{}")).setLeaseId(lease))
-				.build())
-			.getPut()
-			.getModRevision();
+	private String lock(long lease) {
+		String key = "_cluster/locks/interpreter/python-1/!" + lease + "-1";
+		this.client.apply(Command.newBuilder()
+			.setReservedKeys(true)
+			.setPut(Put.newBuilder().setKey(key).setValue(ByteString.copyFromUtf8("{}")).setLeaseId(lease))
+			.build());
+		return key;
 	}
 
-	private MemberRegistration registration(long fencing) {
-		MemberRecord record = new MemberRecord(KEY, ByteString.copyFromUtf8("{\"n\":" + fencing + "}"), fencing);
+	private MemberRegistration registration(String key) {
+		MemberRecord record = new MemberRecord(KEY, ByteString.copyFromUtf8("{}"), key);
 		MemberRegistration registration = new MemberRegistration(this.client, () -> record,
 				new HeartbeatSettings(Duration.ofMillis(20), Duration.ofMinutes(1), Duration.ofSeconds(5)),
 				() -> new byte[0], (lease, replaced) -> {
@@ -66,32 +63,33 @@ class ClaimedRegistrationTests {
 	}
 
 	@Test
-	void registrationTakesThePlaceOfTheClaim() {
-		MemberRegistration registration = registration(claim(lease()));
+	void oneProcessRegistersUnderALock() {
+		String key = lock(lease());
+		MemberRegistration registration = registration(key);
 		start(registration);
-		assertThat(this.client.state().get(CLAIM)).isNull();
+		assertThat(registration(key).start().toCompletableFuture()).failsWithin(Duration.ofSeconds(20));
 		assertThat(this.client.state().get(KEY).getLeaseId()).isEqualTo(registration.leaseId());
 	}
 
 	@Test
-	void processWhoseClaimIsGoneStaysOut() {
-		long claimer = lease();
-		long fencing = claim(claimer);
-		this.client.expire(claimer);
-		MemberRegistration registration = registration(fencing);
+	void processWhoseLockIsGoneStaysOut() {
+		long starter = lease();
+		String key = lock(starter);
+		this.client.expire(starter);
+		MemberRegistration registration = registration(key);
 		assertThat(registration.start().toCompletableFuture()).failsWithin(Duration.ofSeconds(20))
 			.withThrowableThat()
-			.withMessageContaining("The claim that this process was started for no longer exists");
+			.withMessageContaining("The start of this process was given up");
 		assertThat(this.client.state().get(KEY)).isNull();
 		assertThat(registration.leaseId()).isZero();
 	}
 
 	@Test
-	void lateProcessOfAnEarlierClaimReplacesNobody() {
+	void lateProcessOfAnEarlierLockReplacesNobody() {
 		long dead = lease();
-		long first = claim(dead);
+		String first = lock(dead);
 		this.client.expire(dead);
-		long second = claim(lease());
+		String second = lock(lease());
 		MemberRegistration late = registration(first);
 		assertThat(late.start().toCompletableFuture()).failsWithin(Duration.ofSeconds(20));
 		MemberRegistration right = registration(second);
@@ -102,8 +100,8 @@ class ClaimedRegistrationTests {
 	}
 
 	@Test
-	void registrationWhoseAnswerWasLostIsNotTakenForALostClaim() {
-		long fencing = claim(lease());
+	void registrationWhoseAnswerWasLostIsNotTakenForALostLock() {
+		String key = lock(lease());
 		this.client.beforeApply((command) -> {
 			if (command.hasTransaction()) {
 				this.client.beforeApply(null);
@@ -111,15 +109,17 @@ class ClaimedRegistrationTests {
 				throw new OutcomeUnknownException("register may be applied", null, null);
 			}
 		});
-		MemberRegistration registration = registration(fencing);
+		MemberRegistration registration = registration(key);
 		start(registration);
 		assertThat(this.client.state().get(KEY).getLeaseId()).isEqualTo(registration.leaseId());
 	}
 
 	@Test
-	void registersAgainWithoutTheClaimWhenItWasExpelledWhileAlive() {
-		MemberRegistration registration = registration(claim(lease()));
+	void registersAgainWithoutTheLockWhenItWasExpelledWhileAlive() {
+		long starter = lease();
+		MemberRegistration registration = registration(lock(starter));
 		start(registration);
+		this.client.expire(starter);
 		long first = registration.leaseId();
 		this.client.expire(first);
 		await().until(() -> registration.leaseId() > first);

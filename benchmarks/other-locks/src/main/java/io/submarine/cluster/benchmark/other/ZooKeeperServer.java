@@ -1,0 +1,39 @@
+package io.submarine.cluster.benchmark.other;
+
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+import io.submarine.cluster.benchmark.CommandLoop;
+import org.apache.zookeeper.server.quorum.QuorumPeerMain;
+
+/**
+ * A server of ZooKeeper with the times of its sample configuration. Arguments: own
+ * address, all addresses, data folder. It also uses the two ports after its own.
+ */
+public final class ZooKeeperServer {
+
+	private ZooKeeperServer() {
+	}
+
+	public static void main(String[] arguments) throws IOException {
+		List<String> all = List.of(arguments[1].split(","));
+		Path folder = Files.createDirectories(Path.of(arguments[2])).toAbsolutePath();
+		Files.writeString(folder.resolve("myid"), Integer.toString(all.indexOf(arguments[0]) + 1));
+		List<String> settings = new ArrayList<>(List.of("tickTime=2000", "initLimit=10", "syncLimit=5",
+				"admin.enableServer=false", "dataDir=" + folder));
+		for (String address : all) {
+			int port = URI.create("//" + address).getPort();
+			settings
+				.add("server.%s=127.0.0.1:%s:%s;%s".formatted(all.indexOf(address) + 1, port + 1, port + 2, address));
+		}
+		Path file = Files.write(folder.resolve("zoo.cfg"), settings);
+		new Thread(() -> QuorumPeerMain.main(new String[] { file.toString() })).start();
+		CommandLoop.run(Map.of());
+	}
+
+}

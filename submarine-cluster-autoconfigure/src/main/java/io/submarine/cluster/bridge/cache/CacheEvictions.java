@@ -1,0 +1,207 @@
+package io.submarine.cluster.bridge.cache;
+
+import java.lang.reflect.Modifier;
+import java.util.List;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.function.Supplier;
+
+import io.submarine.cluster.Cluster;
+import io.submarine.cluster.FeedGap;
+import io.submarine.cluster.event.ClusterEvent;
+import io.submarine.cluster.event.ClusterEventTemplate;
+import io.submarine.cluster.metadata.WatchListener;
+import io.submarine.cluster.metadata.WatchOptions;
+import org.aopalliance.intercept.MethodInterceptor;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import org.springframework.aop.framework.ProxyFactory;
+import org.springframework.beans.factory.DisposableBean;
+import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.cache.Cache;
+import org.springframework.cache.CacheManager;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.util.ClassUtils;
+
+/**
+ * Connects the cache managers of this process with those of the others: sends the
+ * evictions of the listed caches, and applies those that it receives. Thread-safe.
+ */
+final class CacheEvictions implements BeanPostProcessor, SmartInitializingSingleton, DisposableBean,
+		WatchListener<ClusterEvent<Eviction.Batch>> {
+
+	private static final Logger logger = LoggerFactory.getLogger(CacheEvictions.class);
+
+	private static final boolean TRANSACTIONS = ClassUtils.isPresent(
+			"org.springframework.transaction.support.TransactionSynchronizationManager",
+			CacheEvictions.class.getClassLoader());
+
+	/** One manager may use the caches of another. They must not send an eviction back. */
+	private static final ThreadLocal<Boolean> localOnly = new ThreadLocal<>();
+
+	private final String sender = UUID.randomUUID().toString();
+
+	private final Set<String> names;
+
+	private final Supplier<Cluster> cluster;
+
+	private final List<CacheManager> managers = new CopyOnWriteArrayList<>();
+
+	private final EvictionOutbox outbox = new EvictionOutbox();
+
+	/** Counts the evictions received, by their hash codes. */
+	private final AtomicLongArray received = new AtomicLongArray(1024);
+
+	private final Set<String> warned = ConcurrentHashMap.newKeySet();
+
+	CacheEvictions(Set<String> names, Supplier<Cluster> cluster) {
+		this.names = names;
+		this.cluster = cluster;
+	}
+
+	/** Returns a subclass, because applications inject managers by their classes. */
+	@Override
+	public Object postProcessAfterInitialization(Object bean, String beanName) {
+		if (!(bean instanceof CacheManager manager)) {
+			return bean;
+		}
+		this.managers.add(manager);
+		ProxyFactory proxy = new ProxyFactory(manager);
+		proxy.setProxyTargetClass(!Modifier.isFinal(manager.getClass().getModifiers()));
+		proxy.addAdvice((MethodInterceptor) (call) -> {
+			Object result = call.proceed();
+			if (call.getMethod().getName().equals("resetCaches")) {
+				this.names.stream().map(Eviction::ofAll).forEach(this::send);
+			}
+			return (result instanceof Cache cache && call.getMethod().getReturnType() == Cache.class
+					&& this.names.contains(cache.getName())) ? new SharedCache(cache, this) : result;
+		});
+		return proxy.getProxy();
+	}
+
+	@Override
+	public void afterSingletonsInstantiated() {
+		if (this.managers.isEmpty()) {
+			logger.warn(
+					"submarine.cluster.caches lists {}, but there is no CacheManager bean yet. Only the caches of such beans are evicted on other instances",
+					this.names);
+		}
+		// A mock of the cluster has no events.
+		if (this.cluster.get().events() instanceof ClusterEventTemplate events) {
+			// From the beginning: caches may be filled before the cluster answers.
+			events.subscribe(Eviction.Batch.class, this, WatchOptions.after(0));
+			this.outbox.start((evictions) -> events.publish(new Eviction.Batch(this.sender, evictions)));
+		}
+	}
+
+	@Override
+	public void destroy() throws InterruptedException {
+		this.outbox.stop();
+	}
+
+	void send(String cache, Object key) {
+		Eviction eviction = Eviction.of(cache, key);
+		if (eviction.key() == null && this.warned.add(cache)) {
+			logger.warn(
+					"A change of a key of {} clears all of cache '{}' on the other instances."
+							+ " To evict single entries, use short keys made of String, Long, Integer, Boolean or UUID",
+					key.getClass(), cache);
+		}
+		send(eviction);
+	}
+
+	void send(Eviction eviction) {
+		if (localOnly.get() == null) {
+			this.outbox.add(eviction);
+			// Until the commit, other instances can load the old value again.
+			afterTransaction(() -> this.outbox.add(eviction));
+		}
+	}
+
+	/** Does nothing outside of a transaction. */
+	static void afterTransaction(Runnable task) {
+		if (TRANSACTIONS) {
+			AfterTransaction.register(task);
+		}
+	}
+
+	/** A number that changes when an eviction of the key is received. */
+	long version(String cache, Object key) {
+		return this.received.get(slot(Eviction.of(cache, key))) + this.received.get(slot(Eviction.ofAll(cache)));
+	}
+
+	private int slot(Eviction eviction) {
+		return Math.floorMod(eviction.hashCode(), this.received.length());
+	}
+
+	@Override
+	public void onNext(ClusterEvent<Eviction.Batch> event) {
+		if (!this.sender.equals(event.payload().sender())) {
+			event.payload()
+				.evictions()
+				.stream()
+				.filter((eviction) -> this.names.contains(eviction.cache()))
+				.forEach(this::apply);
+		}
+	}
+
+	@Override
+	public void onGap(FeedGap gap) {
+		clearAll();
+	}
+
+	@Override
+	public void onError(Throwable error) {
+		logger.warn("An eviction of another instance failed here, so the caches {} are cleared", this.names, error);
+		clearAll();
+	}
+
+	private void clearAll() {
+		this.names.stream().map(Eviction::ofAll).forEach(this::apply);
+	}
+
+	private void apply(Eviction eviction) {
+		this.received.incrementAndGet(slot(eviction));
+		for (CacheManager manager : this.managers) {
+			// Asking for an unknown cache would create it.
+			Cache cache = manager.getCacheNames().contains(eviction.cache()) ? manager.getCache(eviction.cache())
+					: null;
+			if (cache != null) {
+				locally(() -> eviction.applyTo(cache));
+			}
+		}
+	}
+
+	static void locally(Runnable change) {
+		localOnly.set(true);
+		try {
+			change.run();
+		}
+		finally {
+			localOnly.remove();
+		}
+	}
+
+	/** A class of its own, because its library is optional. */
+	private record AfterTransaction(Runnable task) implements TransactionSynchronization {
+
+		static void register(Runnable task) {
+			if (TransactionSynchronizationManager.isSynchronizationActive()) {
+				TransactionSynchronizationManager.registerSynchronization(new AfterTransaction(task));
+			}
+		}
+
+		@Override
+		public void afterCompletion(int status) {
+			this.task.run();
+		}
+
+	}
+
+}

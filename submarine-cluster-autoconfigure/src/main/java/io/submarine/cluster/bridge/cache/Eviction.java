@@ -1,0 +1,88 @@
+package io.submarine.cluster.bridge.cache;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.Function;
+
+import io.submarine.cluster.event.ClusterEventType;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.beans.DirectFieldAccessor;
+import org.springframework.cache.Cache;
+import org.springframework.cache.interceptor.SimpleKey;
+
+/**
+ * What other instances remove from a cache. A key is sent only if they can create an
+ * equal one without a class name from the network. Any other key clears the cache.
+ *
+ * @param cache the name of the cache
+ * @param key the parts of the key, as in {@code long:7}; null for all entries
+ * @param composite whether the parts form a {@link SimpleKey}
+ */
+record Eviction(String cache, @Nullable List<String> key, boolean composite) {
+
+	private static final int MAX_KEY_LENGTH = 500;
+
+	private static final List<KeyType> TYPES = List.of(new KeyType("string:", String.class, (text) -> text),
+			new KeyType("long:", Long.class, Long::valueOf), new KeyType("int:", Integer.class, Integer::valueOf),
+			new KeyType("boolean:", Boolean.class, Boolean::valueOf),
+			new KeyType("uuid:", UUID.class, UUID::fromString));
+
+	static Eviction ofAll(String cache) {
+		return new Eviction(cache, null, false);
+	}
+
+	static Eviction of(String cache, Object key) {
+		boolean composite = key.getClass() == SimpleKey.class;
+		List<String> parts = new ArrayList<>();
+		for (Object part : composite ? partsOf(key) : new Object[] { key }) {
+			Optional<KeyType> type = TYPES.stream().filter((known) -> known.type().isInstance(part)).findAny();
+			if (type.isEmpty()) {
+				return ofAll(cache);
+			}
+			parts.add(type.get().prefix() + part);
+		}
+		Eviction eviction = new Eviction(cache, parts, composite);
+		return (eviction.length() <= MAX_KEY_LENGTH) ? eviction : ofAll(cache);
+	}
+
+	/**
+	 * Spring has no method for them. Without its field, the key is of an unknown type.
+	 */
+	private static Object[] partsOf(Object simpleKey) {
+		DirectFieldAccessor fields = new DirectFieldAccessor(simpleKey);
+		return (fields.isReadableProperty("params") && fields.getPropertyValue("params") instanceof Object[] parts)
+				? parts : new Object[] { simpleKey };
+	}
+
+	/** Roughly the number of characters in an event. */
+	int length() {
+		return toString().length();
+	}
+
+	void applyTo(Cache local) {
+		if (this.key == null) {
+			local.invalidate();
+		}
+		else {
+			Object[] parts = this.key.stream().map(Eviction::parse).toArray();
+			local.evictIfPresent(this.composite ? new SimpleKey(parts) : parts[0]);
+		}
+	}
+
+	private static Object parse(String part) {
+		KeyType type = TYPES.stream().filter((known) -> part.startsWith(known.prefix())).findAny().orElseThrow();
+		return type.parser().apply(part.substring(type.prefix().length()));
+	}
+
+	private record KeyType(String prefix, Class<?> type, Function<String, Object> parser) {
+	}
+
+	/** The event. The sender differs from start to start, unlike the id of a member. */
+	@ClusterEventType("cluster.cache-evictions")
+	record Batch(String sender, List<Eviction> evictions) {
+	}
+
+}

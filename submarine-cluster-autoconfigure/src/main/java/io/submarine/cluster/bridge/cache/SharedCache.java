@@ -1,0 +1,152 @@
+package io.submarine.cluster.bridge.cache;
+
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
+
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.cache.Cache;
+
+/**
+ * A local cache that has other instances evict what is evicted or updated in it.
+ * <p>
+ * A load must evict nothing, or two instances would take an entry from each other for
+ * ever. But {@code @Cacheable} and {@code @CachePut} both call {@link #put}. Spring asks
+ * the manager for the cache anew for each annotation and call, and gets a new object of
+ * this class. So a put is a load if the only call before it was a miss of the same key.
+ */
+final class SharedCache implements Cache {
+
+	final Cache local;
+
+	private final CacheEvictions evictions;
+
+	private volatile boolean used;
+
+	private final AtomicReference<@Nullable Load> miss = new AtomicReference<>();
+
+	SharedCache(Cache local, CacheEvictions evictions) {
+		this.local = local;
+		this.evictions = evictions;
+	}
+
+	@Override
+	public String getName() {
+		return this.local.getName();
+	}
+
+	@Override
+	public Object getNativeCache() {
+		return this.local.getNativeCache();
+	}
+
+	@Override
+	public @Nullable ValueWrapper get(Object key) {
+		return found(key, this.local.get(key));
+	}
+
+	@Override
+	public <T> @Nullable T get(Object key, @Nullable Class<T> type) {
+		return found(key, this.local.get(key, type));
+	}
+
+	@Override
+	public @Nullable CompletableFuture<?> retrieve(Object key) {
+		return found(key, this.local.retrieve(key));
+	}
+
+	private <T> @Nullable T found(Object key, @Nullable T value) {
+		this.miss.set((value == null && !this.used) ? beginLoad(key) : null);
+		this.used = true;
+		return value;
+	}
+
+	@Override
+	public <T> @Nullable T get(Object key, Callable<T> loader) {
+		AtomicReference<@Nullable Load> load = new AtomicReference<>();
+		T value = this.local.get(key, () -> {
+			load.set(beginLoad(key));
+			return loader.call();
+		});
+		endLoad(load.get());
+		return value;
+	}
+
+	@Override
+	public <T> CompletableFuture<T> retrieve(Object key, Supplier<CompletableFuture<T>> loader) {
+		AtomicReference<@Nullable Load> load = new AtomicReference<>();
+		return this.local.retrieve(key, () -> {
+			load.set(beginLoad(key));
+			return loader.get();
+		}).whenComplete((value, failure) -> endLoad(load.get()));
+	}
+
+	@Override
+	public void put(Object key, @Nullable Object value) {
+		this.used = true;
+		Load load = this.miss.getAndSet(null);
+		this.local.put(key, value);
+		if (load != null && load.key().equals(key)) {
+			endLoad(load);
+		}
+		else {
+			this.evictions.send(getName(), key);
+		}
+	}
+
+	@Override
+	public @Nullable ValueWrapper putIfAbsent(Object key, @Nullable Object value) {
+		return this.local.putIfAbsent(key, value);
+	}
+
+	private Load beginLoad(Object key) {
+		return new Load(key, this.evictions.version(getName(), key));
+	}
+
+	/** A value may be outdated if an eviction arrived while it was loaded. */
+	private void endLoad(@Nullable Load load) {
+		if (load != null) {
+			evictIfChanged(load);
+			// A cache that knows of transactions stores the value only at the commit.
+			CacheEvictions.afterTransaction(() -> evictIfChanged(load));
+		}
+	}
+
+	private void evictIfChanged(Load load) {
+		if (load.version() != this.evictions.version(getName(), load.key())) {
+			CacheEvictions.locally(() -> this.local.evictIfPresent(load.key()));
+		}
+	}
+
+	@Override
+	public void evict(Object key) {
+		this.local.evict(key);
+		this.evictions.send(getName(), key);
+	}
+
+	@Override
+	public boolean evictIfPresent(Object key) {
+		boolean present = this.local.evictIfPresent(key);
+		this.evictions.send(getName(), key);
+		return present;
+	}
+
+	@Override
+	public void clear() {
+		this.local.clear();
+		this.evictions.send(Eviction.ofAll(getName()));
+	}
+
+	@Override
+	public boolean invalidate() {
+		boolean present = this.local.invalidate();
+		this.evictions.send(Eviction.ofAll(getName()));
+		return present;
+	}
+
+	private record Load(Object key, long version) {
+	}
+
+}

@@ -1,0 +1,80 @@
+package io.submarine.cluster.bridge.cache;
+
+import java.util.Objects;
+import java.util.Set;
+
+import io.micrometer.core.instrument.Tag;
+import io.micrometer.core.instrument.binder.MeterBinder;
+import io.submarine.cluster.Cluster;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.cache.metrics.CacheMeterBinderProvider;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.util.LambdaSafe;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Condition;
+import org.springframework.context.annotation.ConditionContext;
+import org.springframework.context.annotation.Conditional;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.core.env.Environment;
+import org.springframework.core.type.AnnotatedTypeMetadata;
+
+/** Auto-configuration for the caches in {@code submarine.cluster.caches}. */
+@AutoConfiguration(afterName = "io.submarine.cluster.autoconfigure.ClusterAutoConfiguration")
+@ConditionalOnBean(Cluster.class)
+@Conditional(SharedCacheAutoConfiguration.CachesAreListed.class)
+final class SharedCacheAutoConfiguration {
+
+	@Bean("submarine.cacheEvictions")
+	static CacheEvictions cacheEvictions(Environment environment, ObjectProvider<Cluster> cluster) {
+		return new CacheEvictions(names(environment), cluster::getObject);
+	}
+
+	private static Set<String> names(Environment environment) {
+		return Binder.get(environment)
+			.bind("submarine.cluster.caches", Bindable.setOf(String.class))
+			.orElseGet(Set::of);
+	}
+
+	static final class CachesAreListed implements Condition {
+
+		@Override
+		public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
+			return !names(context.getEnvironment()).isEmpty();
+		}
+
+	}
+
+	@Configuration(proxyBeanMethods = false)
+	@ConditionalOnClass({ CacheMeterBinderProvider.class, MeterBinder.class })
+	static final class MetricsConfiguration {
+
+		@Bean("submarine.sharedCacheMeters")
+		SharedCacheMeters sharedCacheMeters(ObjectProvider<CacheMeterBinderProvider<?>> providers) {
+			return new SharedCacheMeters(providers);
+		}
+
+	}
+
+	/** Boot chooses meters by the class of a cache, which a shared one hides. */
+	record SharedCacheMeters(
+			ObjectProvider<CacheMeterBinderProvider<?>> providers) implements CacheMeterBinderProvider<SharedCache> {
+
+		@Override
+		@SuppressWarnings("unchecked")
+		public @Nullable MeterBinder getMeterBinder(SharedCache cache, Iterable<Tag> tags) {
+			return LambdaSafe.callbacks(CacheMeterBinderProvider.class, this.providers.stream().toList(), cache.local)
+				.invokeAnd((provider) -> provider.getMeterBinder(cache.local, tags))
+				.filter(Objects::nonNull)
+				.findFirst()
+				.orElse(null);
+		}
+
+	}
+
+}

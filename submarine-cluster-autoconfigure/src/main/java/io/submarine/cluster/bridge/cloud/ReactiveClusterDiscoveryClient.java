@@ -1,0 +1,37 @@
+package io.submarine.cluster.bridge.cloud;
+
+import java.util.List;
+import java.util.function.Supplier;
+
+import reactor.core.publisher.Flux;
+import reactor.core.scheduler.Schedulers;
+
+import org.springframework.cloud.client.ServiceInstance;
+import org.springframework.cloud.client.discovery.ReactiveDiscoveryClient;
+
+/**
+ * For {@code WebClient} and gateways. The first look-up may block, so none runs on the
+ * caller's thread.
+ */
+record ReactiveClusterDiscoveryClient(ClusterDiscoveryClient blocking) implements ReactiveDiscoveryClient {
+
+	@Override
+	public String description() {
+		return this.blocking.description();
+	}
+
+	@Override
+	public Flux<ServiceInstance> getInstances(String serviceId) {
+		return later(() -> this.blocking.getInstances(serviceId));
+	}
+
+	@Override
+	public Flux<String> getServices() {
+		return later(this.blocking::getServices);
+	}
+
+	private static <T> Flux<T> later(Supplier<List<T>> lookUp) {
+		return Flux.defer(() -> Flux.fromIterable(lookUp.get())).subscribeOn(Schedulers.boundedElastic());
+	}
+
+}

@@ -1,0 +1,115 @@
+package io.submarine.cluster.bridge.shedlock;
+
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Optional;
+
+import io.submarine.cluster.ClusterException;
+import io.submarine.cluster.ConditionFailedException;
+import io.submarine.cluster.lock.ClusterLock;
+import io.submarine.cluster.lock.ClusterLocks;
+import io.submarine.cluster.metadata.ClusterMetadataOperations;
+import io.submarine.cluster.metadata.Transaction;
+import io.submarine.cluster.metadata.WriteOptions;
+import net.javacrumbs.shedlock.core.AbstractSimpleLock;
+import net.javacrumbs.shedlock.core.ClockProvider;
+import net.javacrumbs.shedlock.core.ExtensibleLockProvider;
+import net.javacrumbs.shedlock.core.LockConfiguration;
+import net.javacrumbs.shedlock.core.SimpleLock;
+import net.javacrumbs.shedlock.support.LockException;
+
+/**
+ * Holds a lock of the cluster while a task runs. {@code lockAtMostFor} is ignored: the
+ * lock ends with its process. The end of {@code lockAtLeastFor} is stored before the task
+ * begins, in an entry with the name of the lock, so that it also holds after a crash.
+ */
+final class ClusterLockProvider implements ExtensibleLockProvider {
+
+	/** An entry stays so much longer, for instances whose clocks are behind. */
+	private static final Duration CLOCK_MARGIN = Duration.ofHours(1);
+
+	private final ClusterLocks locks;
+
+	private final ClusterMetadataOperations metadata;
+
+	ClusterLockProvider(ClusterLocks locks, ClusterMetadataOperations metadata) {
+		this.locks = locks;
+		this.metadata = metadata;
+	}
+
+	@Override
+	public Optional<SimpleLock> lock(LockConfiguration configuration) {
+		ClusterLock lock = null;
+		Optional<SimpleLock> locked = Optional.empty();
+		try {
+			lock = this.locks.tryAcquire(name(configuration), Duration.ZERO);
+			if (lock != null && isDue(configuration)) {
+				if (!configuration.getLockAtLeastFor().isZero()) {
+					storeEnd(lock, configuration);
+				}
+				locked = Optional.of(new TaskLock(lock, configuration));
+			}
+			return locked;
+		}
+		catch (ClusterException ex) {
+			throw new LockException("Task '%s' does not run: %s".formatted(configuration.getName(), ex.getMessage()),
+					ex);
+		}
+		finally {
+			if (lock != null && locked.isEmpty()) {
+				lock.close();
+			}
+		}
+	}
+
+	private static String name(LockConfiguration configuration) {
+		return "shedlock/" + URLEncoder.encode(configuration.getName(), StandardCharsets.UTF_8);
+	}
+
+	private boolean isDue(LockConfiguration configuration) {
+		return this.metadata.get(name(configuration), Long.class).orElse(0L) <= ClockProvider.now().toEpochMilli();
+	}
+
+	private void storeEnd(ClusterLock lock, LockConfiguration configuration) {
+		this.metadata.commit(Transaction.when(lock.key())
+			.isPresent()
+			.thenPut(name(configuration), configuration.getLockAtLeastUntil().toEpochMilli(),
+					WriteOptions.expireAfter(configuration.getLockAtLeastFor().plus(CLOCK_MARGIN))));
+	}
+
+	private final class TaskLock extends AbstractSimpleLock {
+
+		private final ClusterLock lock;
+
+		TaskLock(ClusterLock lock, LockConfiguration configuration) {
+			super(configuration);
+			this.lock = lock;
+		}
+
+		@Override
+		protected void doUnlock() {
+			this.lock.close();
+		}
+
+		@Override
+		protected Optional<SimpleLock> doExtend(LockConfiguration extended) {
+			if (!this.lock.isHeld()) {
+				return Optional.empty();
+			}
+			try {
+				storeEnd(this.lock, extended);
+				return Optional.of(new TaskLock(this.lock, extended));
+			}
+			catch (ConditionFailedException ex) {
+				return Optional.empty();
+			}
+			catch (ClusterException ex) {
+				throw new LockException(
+						"Lock '%s' may not be extended: %s".formatted(extended.getName(), ex.getMessage()), ex);
+			}
+		}
+
+	}
+
+}

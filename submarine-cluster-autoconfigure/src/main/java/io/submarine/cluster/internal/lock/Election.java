@@ -1,0 +1,173 @@
+package io.submarine.cluster.internal.lock;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+
+import io.submarine.cluster.internal.client.EngineTimer;
+import io.submarine.cluster.internal.client.SerialExecutor;
+import io.submarine.cluster.lock.LeaderElection;
+import io.submarine.cluster.lock.LeadershipEvent;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Waits for a lock again and again, and tells a listener when this process has it. The
+ * steps run one at a time on threads for user code. So the lock is released, and asked
+ * for again, only when the listener has returned.
+ */
+final class Election implements LeaderElection {
+
+	private static final Logger logger = LoggerFactory.getLogger(LeaderElection.class);
+
+	private static final String PURPOSE = "election";
+
+	private final String name;
+
+	private final TicketLocks locks;
+
+	private final Executor steps;
+
+	private final Duration pause;
+
+	private final Consumer<LeadershipEvent> listener;
+
+	/**
+	 * Written with the lock on "this", so that no leadership begins after a resignation.
+	 */
+	private volatile boolean candidate;
+
+	private volatile @Nullable HeldLock leadership;
+
+	private volatile @Nullable Waiter waiter;
+
+	// The fields below are confined to the steps.
+
+	/** Listeners of the library, which take the place of the application. */
+	private final List<Consumer<LeadershipEvent>> internal = new ArrayList<>();
+
+	private @Nullable LeadershipEvent published;
+
+	Election(String name, TicketLocks locks, Executor callbacks, Duration pause, Consumer<LeadershipEvent> listener) {
+		this.name = name;
+		this.locks = locks;
+		this.steps = new SerialExecutor(callbacks);
+		this.pause = pause;
+		this.listener = listener;
+	}
+
+	@Override
+	public boolean isLeader() {
+		return token() != 0;
+	}
+
+	@Override
+	public long token() {
+		HeldLock lock = this.leadership;
+		return (lock != null && lock.isHeld()) ? lock.token() : 0;
+	}
+
+	@Override
+	public Optional<String> leader() {
+		if (isLeader()) {
+			return Optional.of(this.locks.self());
+		}
+		// A ticket with the own id is one that was lost, or is of a killed predecessor.
+		return Optional.ofNullable(this.waiter)
+			.map((waiting) -> waiting.holder)
+			.map((ticket) -> Ticket.of(ticket).holder())
+			.filter((id) -> !id.equals(this.locks.self()));
+	}
+
+	/** Adds a listener of the library, and repeats the last event. */
+	void listen(Consumer<LeadershipEvent> next) {
+		this.steps.execute(() -> {
+			this.internal.add(next);
+			if (this.published != null) {
+				publish(this.published.token());
+			}
+		});
+	}
+
+	synchronized void join() {
+		this.candidate = true;
+		this.steps.execute(this::campaign);
+	}
+
+	/** Completes when the listener has returned and the lock is released. */
+	synchronized CompletableFuture<Void> resign() {
+		this.candidate = false;
+		this.leadership = null;
+		return CompletableFuture.runAsync(this::stepDown, this.steps);
+	}
+
+	private void campaign() {
+		if (!this.candidate || this.waiter != null) {
+			return;
+		}
+		Waiter waiting = this.locks.enqueue(this.name, Waiter.Kind.CANDIDATE, PURPOSE);
+		this.waiter = waiting;
+		var unused = waiting.answered.thenRunAsync(() -> {
+			if (this.published == null && !waiting.result.isDone()) {
+				publish(0);
+			}
+		}, this.steps);
+		unused = waiting.result.thenAcceptAsync((lock) -> elected(waiting, lock), this.steps);
+	}
+
+	private void elected(Waiter waiting, @Nullable HeldLock lock) {
+		synchronized (this) {
+			if (lock == null || this.waiter != waiting || !this.candidate) {
+				return;
+			}
+			this.leadership = lock;
+		}
+		lock.onLost(() -> this.steps.execute(() -> {
+			if (this.waiter == waiting) {
+				stepDown();
+				campaign();
+			}
+		}));
+		if (lock.isHeld()) {
+			logger.info("This process leads election '{}', with token {}", this.name, lock.token());
+			publish(lock.token());
+		}
+	}
+
+	private void stepDown() {
+		Waiter waiting = this.waiter;
+		this.waiter = null;
+		this.leadership = null;
+		if (this.published != null && this.published.leader()) {
+			logger.info("This process no longer leads election '{}'", this.name);
+			publish(0);
+		}
+		if (waiting != null) {
+			this.locks.cancel(waiting);
+		}
+	}
+
+	private void publish(long token) {
+		LeadershipEvent event = new LeadershipEvent(this.name, token != 0, token);
+		this.published = event;
+		try {
+			(this.internal.isEmpty() ? List.of(this.listener) : this.internal).forEach((each) -> each.accept(event));
+		}
+		catch (Throwable ex) {
+			if (!event.leader()) {
+				logger.error("A listener failed on {}. Check that its work has stopped", event, ex);
+				return;
+			}
+			logger.error("A listener failed on {}. This process resigns, and is a candidate again in {} ms", event,
+					this.pause.toMillis(), ex);
+			stepDown();
+			EngineTimer.after(this.pause, this.steps).execute(this::campaign);
+		}
+	}
+
+}

@@ -1,0 +1,130 @@
+package io.submarine.cluster.internal.lock;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
+
+import io.submarine.cluster.lock.ClusterLock;
+import io.submarine.cluster.lock.ClusterLocks;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** A lock in the hands of its caller. */
+final class HeldLock implements ClusterLock {
+
+	private static final Logger logger = LoggerFactory.getLogger(ClusterLocks.class);
+
+	private final LockCalls calls;
+
+	private final LockLease lease;
+
+	private final String key;
+
+	private final long token;
+
+	private final Supplier<Future<?>> release;
+
+	private final CompletableFuture<Void> lost = new CompletableFuture<>();
+
+	/** The ends of the tasks for the loss that have begun. Guarded by "this". */
+	private final Map<Thread, Future<?>> begun = new HashMap<>();
+
+	private volatile boolean closed;
+
+	HeldLock(LockCalls calls, LockLease lease, String key, long token, Supplier<Future<?>> release) {
+		this.calls = calls;
+		this.lease = lease;
+		this.key = key;
+		this.token = token;
+		this.release = release;
+	}
+
+	@Override
+	public long token() {
+		return this.token;
+	}
+
+	@Override
+	public String key() {
+		return this.key;
+	}
+
+	@Override
+	public boolean isHeld() {
+		return !this.closed && this.lease.isHeld();
+	}
+
+	@Override
+	public void onLost(Runnable task) {
+		var unused = this.lost.thenRunAsync(() -> run(task), this.calls.client.callbacks());
+	}
+
+	void lost() {
+		this.lost.complete(null);
+	}
+
+	private void run(Runnable task) {
+		CompletableFuture<Void> ended = new CompletableFuture<>();
+		synchronized (this) {
+			if (this.closed) {
+				return;
+			}
+			this.begun.put(Thread.currentThread(), ended);
+		}
+		try {
+			task.run();
+		}
+		catch (Throwable ex) {
+			logger.error("The task for the loss of {} failed", this, ex);
+		}
+		ended.complete(null);
+	}
+
+	@Override
+	public void close() {
+		List<Future<?>> tasks;
+		synchronized (this) {
+			if (this.closed) {
+				return;
+			}
+			this.closed = true;
+			this.begun.remove(Thread.currentThread());
+			tasks = List.copyOf(this.begun.values());
+		}
+		long deadline = System.nanoTime() + this.calls.timeout.toNanos();
+		tasks.forEach((task) -> await(task, deadline));
+		if (!await(this.release.get(), deadline) && this.lease.isHeld()) {
+			logger.info("The cluster has not confirmed the release of {}. It is repeated in the background", this);
+		}
+	}
+
+	/**
+	 * Also waits if interrupted, which is how a task for the loss may stop the holder.
+	 */
+	private static boolean await(Future<?> done, long deadline) {
+		try {
+			done.get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
+			return true;
+		}
+		catch (ExecutionException | TimeoutException ex) {
+			return false;
+		}
+		catch (InterruptedException ex) {
+			boolean inTime = await(done, deadline);
+			Thread.currentThread().interrupt();
+			return inTime;
+		}
+	}
+
+	@Override
+	public String toString() {
+		return "lock '%s', token %s".formatted(Ticket.nameOf(this.key), this.token);
+	}
+
+}

@@ -1,0 +1,175 @@
+package io.submarine.cluster.internal.lock;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
+import java.util.function.Consumer;
+
+import com.google.protobuf.ByteString;
+import io.submarine.cluster.OutcomeUnknownException;
+import io.submarine.cluster.RequestId;
+import io.submarine.cluster.internal.client.BackOff;
+import io.submarine.cluster.internal.client.ClusterClient;
+import io.submarine.cluster.internal.client.EngineTimer;
+import io.submarine.cluster.internal.client.SerialExecutor;
+import io.submarine.cluster.internal.feed.FeedCursor;
+import io.submarine.cluster.internal.protocol.Command;
+import io.submarine.cluster.internal.protocol.Delete;
+import io.submarine.cluster.internal.protocol.Entry;
+import io.submarine.cluster.internal.protocol.LeaseGrant;
+import io.submarine.cluster.internal.protocol.ListQuery;
+import io.submarine.cluster.internal.protocol.Put;
+import io.submarine.cluster.internal.protocol.Query;
+import io.submarine.cluster.internal.protocol.QueryReply;
+import io.submarine.cluster.internal.protocol.Reply;
+import io.submarine.cluster.lock.ClusterLocks;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The requests that locks are made of, and the executor that handles their answers. */
+final class LockCalls implements Executor {
+
+	private static final Logger logger = LoggerFactory.getLogger(ClusterLocks.class);
+
+	private static final Duration PAUSE = Duration.ofMillis(100);
+
+	final ClusterClient client;
+
+	final Duration timeout;
+
+	private final Executor steps;
+
+	LockCalls(ClusterClient client, Duration timeout) {
+		this.client = client;
+		this.timeout = timeout;
+		this.steps = new SerialExecutor(client.ownTasks());
+	}
+
+	@Override
+	public void execute(Runnable step) {
+		this.steps.execute(() -> {
+			try {
+				step.run();
+			}
+			catch (Throwable ex) {
+				logger.error("A step of a lock failed. This is a bug in the library: please report it", ex);
+			}
+		});
+	}
+
+	Future<?> schedule(Runnable step, Duration delay) {
+		return EngineTimer.schedule(() -> execute(step), delay);
+	}
+
+	/** Handles the outcome of a request on this executor. */
+	<T> void when(CompletableFuture<T> answer, Consumer<T> answered, Consumer<Throwable> failed) {
+		var unused = answer.whenComplete((value, failure) -> execute(() -> {
+			if (failure == null) {
+				answered.accept(value);
+			}
+			else {
+				Throwable cause = failure.getCause();
+				failed.accept((failure instanceof CompletionException && cause != null) ? cause : failure);
+			}
+		}));
+	}
+
+	CompletableFuture<Reply> grant(Duration ttl) {
+		return submit("grant a lease for locks",
+				Command.newBuilder().setLeaseGrant(LeaseGrant.newBuilder().setTtlMillis(ttl.toMillis())));
+	}
+
+	/** Stores a ticket. After a failure it may exist, but cannot appear later. */
+	void put(String key, ByteString value, long lease, Consumer<Reply> done, Consumer<Throwable> failed) {
+		settle(submit("put '" + key + "'",
+				Command.newBuilder().setPut(Put.newBuilder().setKey(key).setValue(value).setLeaseId(lease))), done,
+				failed);
+	}
+
+	private void settle(CompletableFuture<Reply> put, Consumer<Reply> done, Consumer<Throwable> failed) {
+		when(put, done, (failure) -> {
+			RequestId request = (failure instanceof OutcomeUnknownException unknown) ? unknown.request() : null;
+			if (request != null) {
+				var unused = schedule(() -> settle(this.client.resubmit(request, this.timeout), done, failed), PAUSE);
+			}
+			else {
+				failed.accept(failure);
+			}
+		});
+	}
+
+	/**
+	 * Deletes a ticket, and repeats that until it is answered or the client has stopped.
+	 * @param done called then
+	 * @param failed called after each attempt that has failed
+	 */
+	void delete(String key, Runnable done, Consumer<Throwable> failed) {
+		delete(key, done, failed, backOff());
+	}
+
+	private void delete(String key, Runnable done, Consumer<Throwable> failed, BackOff backOff) {
+		when(submit("delete '" + key + "'", Command.newBuilder().setDelete(Delete.newBuilder().setKey(key))),
+				(reply) -> done.run(), (failure) -> {
+					failed.accept(failure);
+					if (this.client.isRunning()) {
+						retry(() -> delete(key, done, failed, backOff), backOff);
+					}
+					else {
+						done.run();
+					}
+				});
+	}
+
+	static BackOff backOff() {
+		return new BackOff(Duration.ofSeconds(1), new SplittableRandom());
+	}
+
+	void retry(Runnable step, BackOff backOff) {
+		var unused = schedule(step, PAUSE.plusNanos(backOff.pause(System.nanoTime())));
+	}
+
+	private CompletableFuture<Reply> submit(String what, Command.Builder command) {
+		return this.client.submit(what, command.setReservedKeys(true).build(), this.timeout);
+	}
+
+	/** Lists tickets. One that exists from the first page to the last is among them. */
+	CompletableFuture<Listing> list(String prefix, Query.Consistency consistency) {
+		return list(prefix, Query.newBuilder().setConsistency(consistency), "", new ArrayList<>());
+	}
+
+	/**
+	 * Lists at any revision from one on, for which the leader need not ask its followers.
+	 */
+	CompletableFuture<Listing> listFrom(String prefix, long revision) {
+		return list(prefix, Query.newBuilder().setConsistency(Query.Consistency.LOCAL).setMinRevision(revision), "",
+				new ArrayList<>());
+	}
+
+	private CompletableFuture<Listing> list(String prefix, Query.Builder how, String after, List<Entry> found) {
+		String what = "list '" + prefix + "'";
+		Query query = how.setList(ListQuery.newBuilder().setPrefix(prefix).setAfter(after)).build();
+		CompletableFuture<QueryReply> answer = (query.getMinRevision() > 0)
+				? this.client.queryLeader(what, query, this.timeout) : this.client.query(what, query, this.timeout);
+		return answer.thenCompose((page) -> {
+			found.addAll(page.getList().getEntriesList());
+			Listing all = new Listing(found, FeedCursor.after(page.getRevision()).in(page.getDataSet()));
+			if (page.getList().getMore()) {
+				return list(prefix, how.setMinRevision(page.getRevision()), found.get(found.size() - 1).getKey(), found)
+					.thenApply((rest) -> all);
+			}
+			found.sort(Comparator.comparingLong(Entry::getCreateRevision));
+			return CompletableFuture.completedFuture(all);
+		});
+	}
+
+	/** Tickets, the oldest first, and where the feed has their later deletions. */
+	record Listing(List<Entry> tickets, FeedCursor cursor) {
+	}
+
+}

@@ -1,0 +1,389 @@
+package io.submarine.cluster.internal.lock;
+
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.function.Supplier;
+
+import com.google.protobuf.ByteString;
+import io.submarine.cluster.ClusterStatus;
+import io.submarine.cluster.NotAppliedException;
+import io.submarine.cluster.NotAppliedException.Reason;
+import io.submarine.cluster.internal.client.BackOff;
+import io.submarine.cluster.internal.lock.LockCalls.Listing;
+import io.submarine.cluster.internal.protocol.Entry;
+import io.submarine.cluster.internal.protocol.Query;
+import io.submarine.cluster.lock.ClusterLocks;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The callers in this process that want one lock, and the one ticket that they share. It
+ * takes the steps that the package describes. Confined to the executor of
+ * {@link LockCalls}.
+ */
+final class LockQueue {
+
+	private static final Logger logger = LoggerFactory.getLogger(ClusterLocks.class);
+
+	private final String name;
+
+	private final TicketLocks locks;
+
+	private final LockCalls calls;
+
+	private final Set<Waiter> waiters = new LinkedHashSet<>();
+
+	private final BackOff backOff = LockCalls.backOff();
+
+	/** Whether a step without a ticket is under way. */
+	private boolean preparing;
+
+	private @Nullable Turn turn;
+
+	private boolean warned;
+
+	LockQueue(String name, TicketLocks locks, LockCalls calls) {
+		this.name = name;
+		this.locks = locks;
+		this.calls = calls;
+	}
+
+	void add(Waiter waiter) {
+		this.waiters.add(waiter);
+		Entry holder = (this.turn != null) ? this.turn.holder() : null;
+		if (holder != null) {
+			waiter.taken(holder);
+		}
+		advance();
+	}
+
+	void remove(Waiter waiter) {
+		this.waiters.remove(waiter);
+		advance();
+	}
+
+	void failAll(Throwable failure) {
+		this.waiters.forEach((waiter) -> waiter.result.completeExceptionally(failure));
+	}
+
+	void leaseLost(LockLease lease, String why) {
+		Turn lost = this.turn;
+		if (lost != null && lost.lease == lease) {
+			lost.lose(why);
+			lost.end();
+		}
+	}
+
+	private @Nullable Waiter first() {
+		for (Iterator<Waiter> all = this.waiters.iterator(); all.hasNext(); all.remove()) {
+			Waiter next = all.next();
+			if (!next.result.isDone()) {
+				return next;
+			}
+		}
+		return null;
+	}
+
+	/** Takes the next step, unless one is under way. */
+	private void advance() {
+		if (this.turn != null) {
+			this.turn.decide();
+			return;
+		}
+		if (this.preparing) {
+			return;
+		}
+		Waiter first = first();
+		if (first == null) {
+			this.locks.forget(this.name);
+			return;
+		}
+		this.preparing = true;
+		if (first.kind == Waiter.Kind.NOW) {
+			lookFirst();
+		}
+		else {
+			begin();
+		}
+	}
+
+	/** So a caller that does not wait costs no log entry if the lock is taken. */
+	private void lookFirst() {
+		this.calls.when(listTickets(), (listing) -> {
+			if (listing.tickets().isEmpty()) {
+				begin();
+			}
+			else {
+				taken(listing.tickets().get(0));
+				resume();
+			}
+		}, this::pause);
+	}
+
+	private CompletableFuture<Listing> listTickets() {
+		return this.calls.list(Ticket.prefixOf(this.name), Query.Consistency.LINEARIZABLE);
+	}
+
+	private void begin() {
+		this.calls.when(this.locks.lease(), (lease) -> {
+			Waiter first = first();
+			if (first != null && lease.isHeld()) {
+				this.turn = new Turn(lease, first.purpose);
+				this.turn.put();
+			}
+			resume();
+		}, this::pause);
+	}
+
+	private void pause(Throwable failure) {
+		failed(failure);
+		this.preparing = first() != null;
+		if (this.preparing) {
+			this.calls.retry(this::resume, this.backOff);
+		}
+		else {
+			advance();
+		}
+	}
+
+	private void resume() {
+		this.preparing = false;
+		advance();
+	}
+
+	private void taken(Entry holder) {
+		this.waiters.forEach((waiter) -> waiter.taken(holder));
+	}
+
+	private void failed(Throwable failure) {
+		this.waiters.forEach((waiter) -> waiter.failed(failure));
+		// A cluster that does not answer is logged elsewhere, with the reason.
+		if (!this.warned && first() != null && failure instanceof NotAppliedException rejected
+				&& rejected.reason() != Reason.NO_QUORUM
+				&& this.calls.client.view().status() == ClusterStatus.AVAILABLE) {
+			this.warned = true;
+			logger.warn("This process cannot queue for lock '{}', and keeps trying: {}", this.name,
+					failure.getMessage());
+		}
+	}
+
+	private enum State {
+
+		STORING, LISTING, WAITING, HELD, DELETING
+
+	}
+
+	/**
+	 * One ticket from its put to its deletion. If its lease is lost, the queue goes on
+	 * with the next turn while this one cleans up.
+	 */
+	private final class Turn implements TicketFeed.Reader {
+
+		private final LockLease lease;
+
+		private final String key;
+
+		private final String purpose;
+
+		/** The tickets from the holder's up to this one, by their keys. */
+		private final Map<String, Entry> line = new LinkedHashMap<>();
+
+		/** Deletions that the next list may not know of. */
+		private final Set<String> deleted = new HashSet<>();
+
+		private final CompletableFuture<Void> released = new CompletableFuture<>();
+
+		private State state = State.STORING;
+
+		private @Nullable HeldLock lock;
+
+		Turn(LockLease lease, String purpose) {
+			this.lease = lease;
+			this.key = lease.nextKey(LockQueue.this.name);
+			this.purpose = purpose;
+		}
+
+		void put() {
+			ByteString value = Ticket.value(LockQueue.this.locks.self(), this.purpose);
+			this.lease.feed.add(LockQueue.this.name, this);
+			LockQueue.this.calls.put(this.key, value, this.lease.id, (reply) -> list(
+					() -> LockQueue.this.calls.listFrom(Ticket.prefixOf(LockQueue.this.name), reply.getRevision())),
+					this::notPut);
+		}
+
+		private void notPut(Throwable failure) {
+			this.lease.feed.remove(LockQueue.this.name, this);
+			if (!(failure instanceof NotAppliedException rejected)) {
+				delete();
+			}
+			else if (rejected.reason() == Reason.LEASE_NOT_FOUND) {
+				this.lease.lose(LockLease.ENDED);
+			}
+			else if (isCurrent()) {
+				LockQueue.this.turn = null;
+				pause(failure);
+			}
+		}
+
+		@Override
+		public void list() {
+			list(LockQueue.this::listTickets);
+		}
+
+		private void list(Supplier<CompletableFuture<Listing>> request) {
+			if (first() == null || !this.lease.isHeld()) {
+				delete();
+				return;
+			}
+			this.state = State.LISTING;
+			LockQueue.this.calls.when(request.get(), this::listed, (failure) -> {
+				report(failure);
+				LockQueue.this.calls.retry(this::list, LockQueue.this.backOff);
+			});
+		}
+
+		private void listed(Listing listing) {
+			this.line.clear();
+			for (Entry ticket : listing.tickets()) {
+				this.line.put(ticket.getKey(), ticket);
+				if (ticket.getKey().equals(this.key)) {
+					break;
+				}
+			}
+			this.deleted.forEach(this.line::remove);
+			this.deleted.clear();
+			LockQueue.this.backOff.succeeded();
+			LockQueue.this.warned = false;
+			this.state = State.WAITING;
+			lineChanged();
+			if (isWaiting() && !this.lease.feed.follow(listing.cursor())) {
+				list();
+			}
+		}
+
+		@Override
+		public boolean isWaiting() {
+			return this.state == State.WAITING;
+		}
+
+		@Override
+		public void deleted(String ticket) {
+			if (!isWaiting()) {
+				this.deleted.add(ticket);
+			}
+			else if (this.line.remove(ticket) != null) {
+				lineChanged();
+			}
+		}
+
+		private void lineChanged() {
+			if (!this.line.containsKey(this.key)) {
+				this.lease.lose(LockLease.ENDED);
+			}
+			else if (this.line.size() > 1 && isCurrent()) {
+				taken(oldest());
+			}
+			decide();
+		}
+
+		/** Grants the lock, gives up the ticket, or goes on waiting. */
+		void decide() {
+			while (isWaiting()) {
+				Waiter first = first();
+				if (first == null || !first.purpose.equals(this.purpose) || !this.lease.isHeld()) {
+					delete();
+				}
+				else if (this.line.size() == 1) {
+					offer(first);
+				}
+				else {
+					return;
+				}
+			}
+		}
+
+		private void offer(Waiter waiter) {
+			HeldLock offered = new HeldLock(LockQueue.this.calls, this.lease, this.key, oldest().getCreateRevision(),
+					this::release);
+			LockQueue.this.locks.held.incrementAndGet();
+			if (waiter.result.complete(offered)) {
+				this.state = State.HELD;
+				this.lock = offered;
+				this.lease.feed.remove(LockQueue.this.name, this);
+				taken(oldest());
+			}
+			else {
+				LockQueue.this.locks.held.decrementAndGet();
+			}
+		}
+
+		/** Called on the thread that closes the lock. */
+		private Future<?> release() {
+			LockQueue.this.calls.execute(() -> {
+				if (isCurrent()) {
+					LockQueue.this.locks.held.decrementAndGet();
+				}
+				delete();
+			});
+			return this.released;
+		}
+
+		/** A request in flight deletes the ticket when it is answered. */
+		void lose(String why) {
+			if (this.state == State.HELD && this.lock != null) {
+				logger.warn("Lock '{}' is lost: {}", LockQueue.this.name, why);
+				LockQueue.this.locks.held.decrementAndGet();
+				LockQueue.this.locks.lost.incrementAndGet();
+				this.lock.lost();
+			}
+			decide();
+		}
+
+		private void delete() {
+			this.state = State.DELETING;
+			this.lease.feed.remove(LockQueue.this.name, this);
+			LockQueue.this.calls.delete(this.key, () -> {
+				this.released.complete(null);
+				end();
+			}, (failure) -> {
+				this.released.completeExceptionally(failure);
+				report(failure);
+			});
+		}
+
+		void end() {
+			if (isCurrent()) {
+				LockQueue.this.turn = null;
+				advance();
+			}
+		}
+
+		private void report(Throwable failure) {
+			if (isCurrent()) {
+				failed(failure);
+			}
+		}
+
+		/** The ticket that holds the lock; null if that is not known. */
+		@Nullable Entry holder() {
+			return ((isWaiting() || this.state == State.HELD) && this.lease.isHeld()) ? oldest() : null;
+		}
+
+		private Entry oldest() {
+			return this.line.values().iterator().next();
+		}
+
+		private boolean isCurrent() {
+			return LockQueue.this.turn == this;
+		}
+
+	}
+
+}

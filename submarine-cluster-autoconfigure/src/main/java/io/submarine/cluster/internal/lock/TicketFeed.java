@@ -1,0 +1,124 @@
+package io.submarine.cluster.internal.lock;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+
+import io.submarine.cluster.FeedGap;
+import io.submarine.cluster.internal.feed.EntryDeleted;
+import io.submarine.cluster.internal.feed.FeedCursor;
+import io.submarine.cluster.internal.feed.FeedFilter;
+import io.submarine.cluster.internal.feed.FeedItem;
+import io.submarine.cluster.internal.feed.FeedListener;
+import io.submarine.cluster.internal.feed.FeedReader;
+import io.submarine.cluster.internal.feed.FeedSubscription;
+import io.submarine.cluster.lock.ClusterLocks;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reports deleted tickets to all that wait under one lease. It is one subscription,
+ * because a connection has few streams, and is open only while it is needed. Confined to
+ * the executor of {@link LockCalls}.
+ */
+final class TicketFeed implements FeedListener {
+
+	private static final Logger logger = LoggerFactory.getLogger(ClusterLocks.class);
+
+	private final LockCalls calls;
+
+	private final Consumer<String> loseLease;
+
+	/** By the names of their locks. */
+	private final Map<String, Reader> readers = new HashMap<>();
+
+	private @Nullable FeedSubscription subscription;
+
+	/** The subscription misses no deletion from this revision on. */
+	private long completeFrom;
+
+	TicketFeed(LockCalls calls, Consumer<String> loseLease) {
+		this.calls = calls;
+		this.loseLease = loseLease;
+	}
+
+	/** Call this before the put: the list may be older than deletions that follow it. */
+	void add(String name, Reader reader) {
+		this.readers.put(name, reader);
+	}
+
+	void remove(String name, Reader reader) {
+		this.readers.remove(name, reader);
+	}
+
+	/** Reports the deletions after a list. Returns false if a newer list is needed. */
+	boolean follow(FeedCursor listed) {
+		if (this.subscription == null) {
+			this.completeFrom = listed.nextRevision();
+			this.subscription = new FeedReader(this.calls.client)
+				.subscribe(FeedFilter.nothing().withEntries(Ticket.PREFIX).withoutPuts(), listed, this, this.calls);
+		}
+		return listed.nextRevision() >= this.completeFrom;
+	}
+
+	void closeIfIdle() {
+		if (this.readers.values().stream().noneMatch(Reader::isWaiting)) {
+			close();
+		}
+	}
+
+	void close() {
+		if (this.subscription != null) {
+			this.subscription.close();
+			this.subscription = null;
+		}
+	}
+
+	@Override
+	public void onItems(List<FeedItem> items) {
+		for (FeedItem item : items) {
+			if (item instanceof EntryDeleted deleted) {
+				Reader reader = this.readers.get(Ticket.nameOf(deleted.key()));
+				if (reader != null) {
+					reader.deleted(deleted.key());
+				}
+			}
+		}
+	}
+
+	@Override
+	public void onGap(FeedGap gap) {
+		this.completeFrom = gap.toRevision() + 1;
+		this.readers.values().stream().filter(Reader::isWaiting).toList().forEach(Reader::list);
+	}
+
+	@Override
+	public void onReplaced(FeedGap gap, FeedCursor cursor) {
+		this.loseLease.accept(LockLease.REPLACED);
+	}
+
+	@Override
+	public void onError(Throwable error, FeedCursor cursor) {
+		logger.error("The release of a lock was not handled. This is a bug in the library: please report it", error);
+	}
+
+	@Override
+	public void onEnd(FeedCursor cursor) {
+		this.loseLease.accept(LockLease.STOPPED);
+	}
+
+	/** A ticket that may have to wait for others. */
+	interface Reader {
+
+		boolean isWaiting();
+
+		void deleted(String key);
+
+		/** Lists the tickets again, because deletions were missed. */
+		void list();
+
+	}
+
+}

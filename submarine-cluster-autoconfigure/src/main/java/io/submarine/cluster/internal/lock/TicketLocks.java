@@ -1,0 +1,393 @@
+package io.submarine.cluster.internal.lock;
+
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+import io.submarine.cluster.ClusterView;
+import io.submarine.cluster.NotAppliedException;
+import io.submarine.cluster.NotAppliedException.Reason;
+import io.submarine.cluster.internal.client.ClusterClient;
+import io.submarine.cluster.internal.client.ReplyReader;
+import io.submarine.cluster.internal.protocol.Query;
+import io.submarine.cluster.lock.ClusterLock;
+import io.submarine.cluster.lock.ClusterLocks;
+import io.submarine.cluster.lock.LeaderElection;
+import io.submarine.cluster.lock.LeadershipEvent;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The locks and elections of this process in one cluster. Sends nothing until one is
+ * used. Thread-safe.
+ */
+public final class TicketLocks implements ClusterLocks {
+
+	private static final Logger logger = LoggerFactory.getLogger(ClusterLocks.class);
+
+	private static final Duration FOREVER = Duration.ofNanos(Long.MAX_VALUE);
+
+	final AtomicInteger held = new AtomicInteger();
+
+	final AtomicLong lost = new AtomicLong();
+
+	private final LockCalls calls;
+
+	private final Supplier<String> self;
+
+	private final Duration ttl;
+
+	private final Consumer<LeadershipEvent> events;
+
+	private volatile @Nullable Observer observer;
+
+	private volatile boolean stopped;
+
+	// These two are guarded by "this".
+
+	private final Map<String, Election> elections = new LinkedHashMap<>();
+
+	private boolean candidate;
+
+	// The fields below are confined to the executor of the calls.
+
+	private final Map<String, LockQueue> queues = new HashMap<>();
+
+	private @Nullable LockLease lease;
+
+	private @Nullable CompletableFuture<LockLease> granting;
+
+	/**
+	 * Creates locks that can be used at once.
+	 * @param client the client of the cluster
+	 * @param self the id of this process as a member
+	 * @param ttl the time after which the cluster frees the locks of a silent process
+	 * @param timeout the time limit of a request
+	 * @param events receives the events of elections, and may block
+	 */
+	public TicketLocks(ClusterClient client, Supplier<String> self, Duration ttl, Duration timeout,
+			Consumer<LeadershipEvent> events) {
+		this.calls = new LockCalls(client, timeout);
+		this.self = self;
+		this.ttl = ttl;
+		this.events = events;
+	}
+
+	/**
+	 * Returns the implementation of locks.
+	 * @param locks the locks
+	 * @return the same object
+	 * @throws IllegalArgumentException if it was not created by this library
+	 */
+	public static TicketLocks of(ClusterLocks locks) {
+		if (locks instanceof TicketLocks own) {
+			return own;
+		}
+		throw new IllegalArgumentException("%s is not supported: use the locks of a Cluster bean".formatted(locks));
+	}
+
+	@Override
+	public ClusterLock acquire(String name) {
+		return Objects.requireNonNull(tryAcquire(name, FOREVER));
+	}
+
+	@Override
+	public @Nullable ClusterLock tryAcquire(String name, Duration patience) {
+		return tryAcquire(name, patience, "");
+	}
+
+	/**
+	 * Acquires a lock for the library itself.
+	 * @param name the name of the lock
+	 * @param patience how long to wait for other holders
+	 * @param purpose what other processes read in the ticket
+	 * @return as {@link #tryAcquire(String, Duration)}
+	 */
+	public @Nullable ClusterLock tryAcquire(String name, Duration patience, String purpose) {
+		Ticket.checkName(name);
+		if (!this.calls.client.isRunning()) {
+			// The first call starts the client and the server, which may block or throw.
+			var unused = this.calls.client.keepAlive(List.of(), this.calls.timeout);
+		}
+		long begun = System.nanoTime();
+		long nanos = Math.max(0, TimeUnit.NANOSECONDS.convert(patience));
+		Outcome outcome = Outcome.FAILED;
+		try {
+			HeldLock lock = await(enqueue(name, (nanos == 0) ? Waiter.Kind.NOW : Waiter.Kind.PATIENT, purpose),
+					begun + nanos);
+			outcome = (lock != null) ? Outcome.ACQUIRED : Outcome.TAKEN;
+			return lock;
+		}
+		finally {
+			Observer observing = this.observer;
+			if (observing != null) {
+				observing.waited(outcome, System.nanoTime() - begun);
+			}
+		}
+	}
+
+	private @Nullable HeldLock await(Waiter waiter, long deadline) {
+		try {
+			if (!isDoneWithin(waiter.answered, this.calls.timeout.toNanos())) {
+				cancel(waiter);
+				ClusterView view = this.calls.client.view();
+				throw notAcquired(waiter, Reason.NO_QUORUM,
+						"no answer within %s ms: %s".formatted(this.calls.timeout.toMillis(),
+								Objects.requireNonNullElse(view.detail(), "the cluster is slow or cannot be reached")),
+						null);
+			}
+			HeldLock lock = isDoneWithin(waiter.result, deadline - System.nanoTime()) ? waiter.result.get() : null;
+			return (lock != null) ? lock : withdraw(waiter);
+		}
+		catch (InterruptedException ex) {
+			cancel(waiter);
+			Thread.currentThread().interrupt();
+			throw notAcquired(waiter, Reason.INTERRUPTED, "this thread was interrupted", ex);
+		}
+		catch (ExecutionException ex) {
+			cancel(waiter);
+			Throwable cause = Objects.requireNonNullElse(ex.getCause(), ex);
+			throw notAcquired(waiter,
+					(cause instanceof NotAppliedException rejected) ? rejected.reason() : Reason.NO_QUORUM,
+					cause.getMessage(), cause);
+		}
+	}
+
+	private static boolean isDoneWithin(Future<?> future, long nanos) throws InterruptedException, ExecutionException {
+		try {
+			future.get(nanos, TimeUnit.NANOSECONDS);
+			return true;
+		}
+		catch (TimeoutException ex) {
+			return false;
+		}
+	}
+
+	private static NotAppliedException notAcquired(Waiter waiter, Reason reason, @Nullable String why,
+			@Nullable Throwable cause) {
+		return new NotAppliedException(reason, "lock '%s' not acquired: %s".formatted(waiter.name, why), cause);
+	}
+
+	Waiter enqueue(String name, Waiter.Kind kind, String purpose) {
+		Waiter waiter = new Waiter(name, kind, purpose);
+		this.calls.execute(() -> {
+			if (this.stopped) {
+				waiter.result.completeExceptionally(stoppedFailure());
+			}
+			else {
+				this.queues.computeIfAbsent(name, (absent) -> new LockQueue(name, this, this.calls)).add(waiter);
+			}
+		});
+		return waiter;
+	}
+
+	/** Ends a wait. Returns the lock if it was granted before. */
+	private @Nullable HeldLock withdraw(Waiter waiter) {
+		HeldLock lock = waiter.giveUp();
+		this.calls.execute(() -> {
+			LockQueue queue = this.queues.get(waiter.name);
+			if (queue != null) {
+				queue.remove(waiter);
+			}
+		});
+		return lock;
+	}
+
+	/** Ends a wait, and releases the lock if it was granted before. */
+	void cancel(Waiter waiter) {
+		HeldLock lock = withdraw(waiter);
+		if (lock != null) {
+			lock.close();
+		}
+	}
+
+	void forget(String name) {
+		this.queues.remove(name);
+	}
+
+	String self() {
+		return this.self.get();
+	}
+
+	/** The present lease, or a new one if it is lost. */
+	CompletableFuture<LockLease> lease() {
+		if (this.lease != null && this.lease.isHeld()) {
+			return CompletableFuture.completedFuture(this.lease);
+		}
+		if (this.granting == null || this.granting.isDone()) {
+			long sentAt = System.nanoTime();
+			this.granting = this.calls.grant(this.ttl).thenApplyAsync((reply) -> {
+				LockLease granted = new LockLease(this.calls, reply.getLease().getId(), this.ttl, sentAt,
+						this::leaseLost);
+				this.lease = granted;
+				granted.start();
+				return granted;
+			}, this.calls);
+		}
+		return this.granting;
+	}
+
+	private void leaseLost(LockLease ended, String why) {
+		List.copyOf(this.queues.values()).forEach((queue) -> queue.leaseLost(ended, why));
+	}
+
+	@Override
+	public LeaderElection election(String name) {
+		return findOrAdd(name, this.events);
+	}
+
+	/**
+	 * Joins an election of the library itself.
+	 * @param name the name of the election
+	 * @param listener receives its events in place of the application; an event may come
+	 * twice
+	 * @return the election
+	 */
+	public LeaderElection election(String name, Consumer<LeadershipEvent> listener) {
+		Election election = findOrAdd(name, (event) -> {
+		});
+		election.listen(listener);
+		return election;
+	}
+
+	private synchronized Election findOrAdd(String name, Consumer<LeadershipEvent> listener) {
+		Election election = this.elections.get(name);
+		if (election == null) {
+			Ticket.checkName(name);
+			election = new Election(name, this, this.calls.client.callbacks(), this.ttl.dividedBy(3), listener);
+			this.elections.put(name, election);
+			Observer observing = this.observer;
+			if (observing != null) {
+				observing.electionAdded(name, election);
+			}
+			if (this.candidate) {
+				election.join();
+			}
+		}
+		return election;
+	}
+
+	/** Makes this process a candidate in its present and later elections. */
+	public synchronized void joinElections() {
+		this.candidate = true;
+		this.elections.values().forEach(Election::join);
+	}
+
+	/**
+	 * Leaves all elections. Other locks stay.
+	 * @return completes when the listeners have returned and other processes can lead
+	 */
+	public synchronized CompletableFuture<Void> resign() {
+		this.candidate = false;
+		return CompletableFuture
+			.allOf(this.elections.values().stream().map(Election::resign).toArray(CompletableFuture[]::new));
+	}
+
+	/** Allows locks again after a stop. */
+	public void start() {
+		this.stopped = false;
+	}
+
+	/**
+	 * Ends all waits, and loses the locks that are not closed. Call it before the client
+	 * stops, which then revokes the lease only if there were none.
+	 */
+	public void stop() {
+		this.stopped = true;
+		if (this.calls.client.isRunning()) {
+			CompletableFuture.runAsync(this::endAll, this.calls).join();
+		}
+	}
+
+	/** Ends the present waits, so that the threads of beans can end. Later calls work. */
+	public void endWaits() {
+		this.calls.execute(this::failWaiters);
+	}
+
+	private void failWaiters() {
+		this.queues.values().forEach((queue) -> queue.failAll(stoppedFailure()));
+	}
+
+	private void endAll() {
+		failWaiters();
+		if (this.lease != null && this.held.get() > 0) {
+			logger.warn("This process stops with locks that are not closed. Other processes get them within {} ms",
+					this.ttl.toMillis());
+			this.lease.lose(LockLease.STOPPED);
+		}
+		else if (this.lease != null) {
+			this.lease.end(LockLease.STOPPED);
+		}
+	}
+
+	private static NotAppliedException stoppedFailure() {
+		return new NotAppliedException(Reason.SERVER_UNAVAILABLE, LockLease.STOPPED, null);
+	}
+
+	/**
+	 * Reads the queues of all processes. Blocks.
+	 * @param prefix what the names of the locks begin with
+	 * @param local whether the state of one server is enough, which needs no quorum
+	 * @return the tickets by the names of their locks, the holder's first
+	 */
+	public NavigableMap<String, List<Ticket>> tickets(String prefix, boolean local) {
+		return ReplyReader
+			.ofRead("list locks",
+					this.calls.list(Ticket.PREFIX + prefix,
+							local ? Query.Consistency.LOCAL : Query.Consistency.LINEARIZABLE),
+					LockCalls.Listing::tickets)
+			.await()
+			.stream()
+			.map(Ticket::of)
+			.collect(Collectors.groupingBy(Ticket::name, TreeMap::new, Collectors.toList()));
+	}
+
+	/** The number of locks that this process holds, those of elections included. */
+	public int heldCount() {
+		return this.held.get();
+	}
+
+	/** The number of locks that this process has lost. */
+	public long lostCount() {
+		return this.lost.get();
+	}
+
+	/** Replaces the observer, and tells the new one of the present elections. */
+	public synchronized void observe(Observer next) {
+		this.observer = next;
+		this.elections.forEach(next::electionAdded);
+	}
+
+	/** How a call for a lock has ended. */
+	public enum Outcome {
+
+		ACQUIRED, TAKEN, FAILED
+
+	}
+
+	/** Measures locks. Its methods do not block. */
+	public interface Observer {
+
+		void waited(Outcome outcome, long nanos);
+
+		void electionAdded(String name, LeaderElection election);
+
+	}
+
+}

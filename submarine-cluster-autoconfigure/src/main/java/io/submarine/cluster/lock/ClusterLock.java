@@ -1,0 +1,58 @@
+package io.submarine.cluster.lock;
+
+/**
+ * An acquired lock. It is held until it is closed or lost. Thread-safe: any thread may
+ * close it.
+ * <p>
+ * A lock is lost when this process has had no answer from the cluster for two thirds of
+ * {@code heartbeat-timeout}. The cluster passes it on only after the whole timeout, so
+ * the holder has the last third to stop its work. A lock is also lost when the
+ * application ends, or the data of the cluster is replaced.
+ * <p>
+ * A process can pause between a check of {@link #isHeld()} and its next step, for any
+ * length of time. Where a late write would do harm, let the receiver check the
+ * {@link #token()} or the {@link #key()}.
+ */
+public interface ClusterLock extends AutoCloseable {
+
+	/**
+	 * The fencing token. Send it with each write to another system, which rejects tokens
+	 * that are smaller than one it has seen.
+	 * @return a positive number, larger than that of every earlier holder of this lock
+	 * since the data of the cluster was last replaced
+	 */
+	long token();
+
+	/**
+	 * Whether this lock is still held. Reads a monotonic clock and sends no message. It
+	 * is never true for two holders at once, unless the clock of a server runs 1.5 times
+	 * as fast as that of this process, or the data of the cluster is replaced.
+	 * @return false once the lock is closed or lost, and never true again
+	 */
+	boolean isHeld();
+
+	/**
+	 * Runs a task once when this lock is lost, or now if it is lost already. No task
+	 * begins after {@link #close()}.
+	 * @param task runs on another thread and may block; what it throws is logged
+	 */
+	void onLost(Runnable task);
+
+	/**
+	 * The key of an entry that proves this lock: while it exists, no other caller holds
+	 * the lock. Use it as a condition, {@code Transaction.when(lock.key()).isPresent()}.
+	 * @return a key that is never used again
+	 */
+	String key();
+
+	/**
+	 * Releases this lock. Close a lost lock, too: the next holder then gets it sooner.
+	 * <p>
+	 * Waits for {@link #onLost} tasks on other threads and for the answer of the cluster,
+	 * together at most for the operation timeout. Without an answer, the release
+	 * continues in the background. Never throws, and does nothing the second time.
+	 */
+	@Override
+	void close();
+
+}

@@ -1,0 +1,171 @@
+package io.submarine.cluster.autoconfigure;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.FutureTask;
+
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.submarine.cluster.Cluster;
+import io.submarine.cluster.NotAppliedException.Reason;
+import io.submarine.cluster.endpoint.ClusterEndpoint;
+import io.submarine.cluster.lock.ClusterLock;
+import io.submarine.cluster.lock.ClusterLocks;
+import io.submarine.cluster.lock.LeaderElection;
+import io.submarine.cluster.lock.LeadershipEvent;
+import io.submarine.cluster.metrics.ClusterMetrics;
+import io.submarine.cluster.testing.Instances;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+import org.springframework.beans.factory.DisposableBean;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.event.EventListener;
+import org.springframework.core.annotation.Order;
+
+import static io.submarine.cluster.NotApplied.assertThatNotApplied;
+import static io.submarine.cluster.testing.Instances.await;
+import static org.assertj.core.api.Assertions.assertThat;
+
+class LockAutoConfigurationTests {
+
+	@RegisterExtension
+	final Instances instances = new Instances();
+
+	@Test
+	void locksWorkInConstructorsAndDestroyMethodsButWaitsEndBefore() {
+		ConfigurableApplicationContext context = this.instances.start(EarlyAndLate.class);
+		EarlyAndLate bean = context.getBean(EarlyAndLate.class);
+		await().until(() -> bean.worker.getState() == Thread.State.TIMED_WAITING);
+		context.close();
+		assertThat(bean.waitHasEnded).isTrue();
+		assertThat(bean.heldAtTheEnd).isTrue();
+	}
+
+	@Test
+	void leadershipMovesAtADrainAndAtAStop() {
+		ConfigurableApplicationContext server = candidate(true);
+		ConfigurableApplicationContext client = candidate(false);
+		Imports ofClient = client.getBean(Imports.class);
+		server.getBean(Cluster.class).drain(Duration.ofSeconds(30));
+		assertThat(server.getBean(Imports.class).leading).containsExactly(true, false);
+		await().until(() -> ofClient.leading.contains(true));
+		server.getBean(Cluster.class).undrain();
+		await().until(() -> server.getBean(LeaderElection.class).leader().equals(Optional.of("client-1")));
+		client.close();
+		assertThat(ofClient.leading).containsExactly(false, true, false);
+		await().until(server.getBean(LeaderElection.class)::isLeader);
+	}
+
+	@Test
+	void contextThatIsStartedAgainIsACandidateAgain() {
+		ConfigurableApplicationContext context = candidate(true);
+		context.stop();
+		assertThatNotApplied(Reason.SERVER_UNAVAILABLE)
+			.isThrownBy(() -> context.getBean(ClusterLocks.class).acquire("x"));
+		context.start();
+		await().until(() -> context.getBean(Imports.class).leading.equals(List.of(true, false, true)));
+	}
+
+	@Test
+	void callWithoutAQuorumSaysSo() {
+		ConfigurableApplicationContext server = this.instances.start();
+		ClusterLocks locks = this.instances.start(Object.class, "submarine.cluster.operation-timeout=500ms")
+			.getBean(ClusterLocks.class);
+		server.close();
+		assertThatNotApplied(Reason.NO_QUORUM).isThrownBy(() -> locks.acquire("x"))
+			.withMessageStartingWith("lock 'x' not acquired: ");
+		assertThatNotApplied(Reason.NO_QUORUM).isThrownBy(() -> locks.tryAcquire("y", Duration.ZERO));
+	}
+
+	@Test
+	void operatorsSeeWhoHoldsAndWhoWaits() {
+		Cluster server = candidate(true).getBean(Cluster.class);
+		Cluster client = candidate(false).getBean(Cluster.class);
+		SimpleMeterRegistry meters = new SimpleMeterRegistry();
+		new ClusterMetrics(List.of(server), null).bindTo(meters);
+		ClusterLock lock = server.locks().acquire("orders/7");
+		assertThat(server.locks().tryAcquire("orders/7", Duration.ZERO)).isNull();
+		for (Cluster cluster : List.of(server, client)) {
+			JsonNode page = locks(cluster, null);
+			assertThat(page.get("total").asInt()).isEqualTo(2);
+			assertThat(page.get("locks").toString()).contains(
+					"\"name\":\"imports\",\"purpose\":\"election\",\"holder\":\"" + server.view().self(),
+					"\"waiting\":1,\"waiters\":[\"client-1\"]");
+			assertThat(locks(cluster, page.get("next").asString()).at("/locks/0/token").asLong())
+				.isEqualTo(lock.token());
+		}
+		assertThat(meters.get("submarine.cluster.locks.held").gauge().value()).isEqualTo(2);
+		assertThat(meters.get("submarine.cluster.election.leading").tag("election", "imports").gauge().value()).isOne();
+		assertThat(meters.get("submarine.cluster.locks.wait").tag("outcome", "TAKEN").timer().count()).isOne();
+		this.instances.endLeaseOf("imports");
+		await().until(() -> meters.get("submarine.cluster.locks.lost").functionCounter().count() == 2);
+		assertThat(meters.get("submarine.cluster.election.leading").gauge().value()).isZero();
+	}
+
+	private static JsonNode locks(Cluster cluster, String after) {
+		return JsonMapper.shared()
+			.valueToTree(new ClusterEndpoint(List.of(cluster), ClusterEndpoint.ShowEntries.NONE).look(cluster.name(),
+					"locks", 1, after, null));
+	}
+
+	private ConfigurableApplicationContext candidate(boolean leads) {
+		ConfigurableApplicationContext context = this.instances.start(Imports.class);
+		await().until(() -> context.getBean(Imports.class).leading.equals(List.of(leads)));
+		return context;
+	}
+
+	static class Imports {
+
+		final List<Boolean> leading = new CopyOnWriteArrayList<>();
+
+		@Bean
+		LeaderElection election(ClusterLocks locks) {
+			return locks.election("imports");
+		}
+
+		@Order(1)
+		@EventListener(condition = "!#event.leader()")
+		void failToStop(LeadershipEvent event) {
+			throw new IllegalStateException("keeps the event from no other listener");
+		}
+
+		@Order(2)
+		@EventListener
+		void on(LeadershipEvent event) {
+			this.leading.add(event.leader());
+		}
+
+	}
+
+	static class EarlyAndLate implements DisposableBean {
+
+		private final ClusterLock lock;
+
+		final Thread worker;
+
+		boolean heldAtTheEnd;
+
+		boolean waitHasEnded;
+
+		EarlyAndLate(ClusterLocks locks) {
+			this.lock = locks.acquire("migration");
+			this.worker = new Thread(new FutureTask<>(() -> locks.acquire("migration")));
+			this.worker.start();
+		}
+
+		@Override
+		public void destroy() throws InterruptedException {
+			this.worker.join(10_000);
+			this.waitHasEnded = !this.worker.isAlive();
+			this.heldAtTheEnd = this.lock.isHeld();
+			this.lock.close();
+		}
+
+	}
+
+}

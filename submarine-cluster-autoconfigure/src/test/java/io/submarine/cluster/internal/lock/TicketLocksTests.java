@@ -1,0 +1,354 @@
+package io.submarine.cluster.internal.lock;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+
+import io.submarine.cluster.NotAppliedException;
+import io.submarine.cluster.NotAppliedException.Reason;
+import io.submarine.cluster.internal.client.StateMachineClient;
+import io.submarine.cluster.internal.protocol.Command;
+import io.submarine.cluster.internal.protocol.Put;
+import io.submarine.cluster.internal.state.DefaultLimits;
+import io.submarine.cluster.lock.ClusterLock;
+import io.submarine.cluster.metadata.ClusterMetadataTemplate;
+import io.submarine.cluster.metadata.Transaction;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+import static io.submarine.cluster.NotApplied.assertThatNotApplied;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+/** Each {@link TicketLocks} is a process. They share one state machine. */
+class TicketLocksTests {
+
+	private static final Duration LONG = Duration.ofSeconds(30);
+
+	private final StateMachineClient client = new StateMachineClient(
+			DefaultLimits.limits().toBuilder().setFeedMaxItems(50).build());
+
+	private final ExecutorService threads = Executors.newCachedThreadPool();
+
+	private final TicketLocks a = process("a", Duration.ofHours(1));
+
+	private final TicketLocks b = process("b", Duration.ofHours(1));
+
+	@AfterEach
+	void stop() {
+		this.threads.shutdownNow();
+		this.client.stop();
+	}
+
+	private TicketLocks process(String id, Duration ttl) {
+		return new TicketLocks(this.client, () -> id, ttl, LONG, (event) -> {
+		});
+	}
+
+	private List<String> queue(String name) {
+		return this.a.tickets(name, false).getOrDefault(name, List.of()).stream().map(Ticket::holder).toList();
+	}
+
+	/** Returns when the process knows that it has to wait. */
+	private CompletableFuture<HeldLock> waiting(TicketLocks locks, String name) {
+		Waiter waiter = locks.enqueue(name, Waiter.Kind.PATIENT, "");
+		assertThat(waiter.answered).succeedsWithin(LONG);
+		assertThat(waiter.result).isNotDone();
+		return waiter.result;
+	}
+
+	private long leaseOf(String key) {
+		return this.client.state().get(key).getLeaseId();
+	}
+
+	@Test
+	void lockHasOneHolderAndTheNextHasALargerToken() {
+		ClusterLock first = this.a.acquire("x");
+		assertThat(first.isHeld()).isTrue();
+		assertThat(this.b.tryAcquire("x", Duration.ZERO)).isNull();
+		assertThat(this.a.tryAcquire("x", Duration.ZERO)).as("not reentrant").isNull();
+		first.close();
+		assertThat(first.isHeld()).isFalse();
+		ClusterLock second = this.b.tryAcquire("x", Duration.ZERO);
+		assertThat(second.token()).isGreaterThan(first.token());
+		first.close();
+		assertThat(queue("x")).containsExactly("b");
+	}
+
+	@Test
+	void lockAndReleaseCostOneCommandEachAndALookNone() {
+		this.a.acquire("other");
+		List<Command.OperationCase> commands = new CopyOnWriteArrayList<>();
+		this.client.beforeApply((command) -> commands.add(command.getOperationCase()));
+		ClusterLock lock = this.a.acquire("x");
+		assertThat(this.b.tryAcquire("x", Duration.ZERO)).isNull();
+		lock.close();
+		assertThat(commands).containsExactly(Command.OperationCase.PUT, Command.OperationCase.DELETE);
+		assertThat(this.client.openFeeds()).isZero();
+	}
+
+	@Test
+	void threadsOfAProcessShareOneTicketAndProcessesTakeTurns() {
+		ClusterLock holder = this.a.acquire("x");
+		var b1 = waiting(this.b, "x");
+		var b2 = waiting(this.b, "x");
+		var b3 = waiting(this.b, "x");
+		var c = waiting(process("c", LONG), "x");
+		assertThat(queue("x")).containsExactly("a", "b", "c");
+		List<CompletableFuture<HeldLock>> order = new ArrayList<>(List.of(b1, c, b2, b3));
+		while (!order.isEmpty()) {
+			holder.close();
+			holder = order.remove(0).join();
+			assertThat(order).noneMatch(Future::isDone);
+		}
+	}
+
+	@Test
+	void waiterThatLeavesFromTheMiddleLetsNobodyIn() {
+		ClusterLock holder = this.a.acquire("x");
+		Waiter middle = this.b.enqueue("x", Waiter.Kind.PATIENT, "");
+		middle.answered.join();
+		var last = waiting(process("c", LONG), "x");
+		this.b.cancel(middle);
+		await().until(() -> queue("x").equals(List.of("a", "c")));
+		assertThat(last).isNotDone();
+		int reads = this.client.queries().size();
+		holder.close();
+		assertThat(last).succeedsWithin(LONG);
+		assertThat(this.client.queries()).as("a hand-over needs no read").hasSize(reads);
+	}
+
+	@Test
+	void ticketPassesToTheNextThreadWhenTheFirstGivesUp() {
+		ClusterLock holder = this.a.acquire("x");
+		Waiter first = this.b.enqueue("x", Waiter.Kind.PATIENT, "");
+		var second = waiting(this.b, "x");
+		var later = waiting(process("c", LONG), "x");
+		this.b.cancel(first);
+		holder.close();
+		assertThat(second).succeedsWithin(LONG);
+		assertThat(later).isNotDone();
+	}
+
+	@Test
+	void patienceCountsOnlyForOtherHolders() {
+		assertThat(this.a.tryAcquire("x", Duration.ofNanos(1))).isNotNull();
+		assertThat(this.a.tryAcquire("y", Duration.ofSeconds(Long.MAX_VALUE))).isNotNull();
+		assertThat(this.b.tryAcquire("x", Duration.ofSeconds(Long.MIN_VALUE))).isNull();
+		long begun = System.nanoTime();
+		assertThat(this.b.tryAcquire("x", Duration.ofMillis(100))).isNull();
+		assertThat(System.nanoTime() - begun).isGreaterThanOrEqualTo(100_000_000);
+		await().until(() -> queue("x").equals(List.of("a")));
+	}
+
+	@Test
+	void namesThatBeginAlikeAreOtherLocks() {
+		this.a.acquire("a/b");
+		assertThat(List.of("a", "a/b/c", "a/bc", "a/b!", "x".repeat(400)))
+			.allMatch((name) -> this.b.tryAcquire(name, Duration.ZERO) != null);
+	}
+
+	@Test
+	void invalidNameIsRefusedWithItsRule() {
+		Map.of("", "at least one character", "a//b", "empty segment", "!a", "'!'", "a/!1-1", "'!'", "a\n", "control",
+				"é".repeat(201), "402 bytes")
+			.forEach((name, rule) -> {
+				assertThatNotApplied(Reason.INVALID_REQUEST).isThrownBy(() -> this.a.acquire(name))
+					.withMessageContainingAll("'" + name + "'", rule);
+				assertThatNotApplied(Reason.INVALID_REQUEST).isThrownBy(() -> this.a.election(name));
+			});
+		assertThat(this.client.state().revision()).isZero();
+	}
+
+	@Test
+	void keyIsAConditionThatEndsWithTheLock() {
+		ClusterMetadataTemplate metadata = new ClusterMetadataTemplate(this.client);
+		ClusterLock lock = this.a.acquire("x");
+		metadata.commit(Transaction.when(lock.key()).isPresent().thenPut("k", 1));
+		lock.close();
+		this.a.acquire("x");
+		assertThatNotApplied(Reason.CONDITION_FAILED)
+			.isThrownBy(() -> metadata.commit(Transaction.when(lock.key()).isPresent().thenPut("k", 2)));
+	}
+
+	@Test
+	void lockInDoubtIsLostForGoodAndKeepsItsTicketUntilItIsClosed() {
+		TicketLocks quick = process("quick", Duration.ofSeconds(2));
+		ClusterLock lock = quick.acquire("x");
+		var sameProcess = waiting(quick, "x");
+		CompletableFuture<Void> told = new CompletableFuture<>();
+		lock.onLost(() -> told.complete(null));
+		// The cluster confirms each renewal, but too late.
+		this.client.beforeKeepAlive(told::join);
+		assertThat(told).succeedsWithin(LONG);
+		await().until(() -> queue("x").equals(List.of("quick", "quick")));
+		assertThat(lock.isHeld()).isFalse();
+		assertThat(sameProcess).isNotDone();
+		assertThat(quick.lostCount()).isOne();
+		assertThat(quick.heldCount()).isZero();
+		lock.close();
+		assertThat(sameProcess.join().token()).isGreaterThan(lock.token());
+	}
+
+	@Test
+	void goodNewsThatWaitedDuringAPauseGrantsNothing() {
+		TicketLocks paused = process("paused", Duration.ofSeconds(2));
+		ClusterLock witness = paused.acquire("witness");
+		ClusterLock holder = this.a.acquire("x");
+		var waiter = waiting(paused, "x");
+		var next = waiting(this.b, "x");
+		CompletableFuture<Void> resumed = new CompletableFuture<>();
+		this.client.ownTasks().execute(resumed::join);
+		this.client.expire(leaseOf(holder.key()));
+		await().until(() -> !witness.isHeld());
+		resumed.complete(null);
+		assertThat(next).succeedsWithin(LONG);
+		assertThat(waiter).isNotDone();
+		next.join().close();
+		assertThat(waiter).succeedsWithin(LONG);
+	}
+
+	@Test
+	void waiterWhoseLeaseEndsQueuesAgain() {
+		ClusterLock other = this.b.acquire("other");
+		ClusterLock holder = this.a.acquire("x");
+		var waiter = waiting(this.b, "x");
+		this.client.expire(leaseOf(other.key()));
+		await().until(() -> queue("x").equals(List.of("a", "b")));
+		assertThat(other.isHeld()).isFalse();
+		holder.close();
+		assertThat(waiter.join().isHeld()).isTrue();
+	}
+
+	@Test
+	void releaseInAGapOfTheFeedIsFound() {
+		ClusterLock first = this.a.acquire("x");
+		ClusterLock other = process("c", LONG).acquire("other");
+		var waiter = waiting(this.b, "x");
+		await().until(() -> this.client.openFeeds() == 1);
+		CompletableFuture<Void> resumed = new CompletableFuture<>();
+		this.client.ownTasks().execute(resumed::join);
+		// The subscription has asked for one chunk, which this uses up.
+		this.client.expire(leaseOf(other.key()));
+		ClusterMetadataTemplate metadata = new ClusterMetadataTemplate(this.client);
+		metadata.put("k", 0);
+		this.client.expire(leaseOf(first.key()));
+		IntStream.range(0, 1000).forEach((i) -> metadata.put("k", i));
+		int reads = this.client.queries().size();
+		resumed.complete(null);
+		assertThat(waiter).succeedsWithin(LONG);
+		assertThat(this.client.queries()).hasSize(reads + 1);
+	}
+
+	@Test
+	void olderTicketOnALaterPageCounts() {
+		long lease = new ClusterMetadataTemplate(this.client).leases().grant(LONG);
+		IntStream.range(0, 1500)
+			.forEach((i) -> this.client.apply(Command.newBuilder()
+				.setReservedKeys(true)
+				.setPut(Put.newBuilder()
+					.setKey(Ticket.prefixOf("x") + "0-" + i)
+					.setValue(Ticket.value("many", ""))
+					.setLeaseId(lease))
+				.build()));
+		var first = waiting(this.a, "x");
+		var second = waiting(this.b, "x");
+		this.client.expire(lease);
+		assertThat(first).succeedsWithin(LONG);
+		assertThat(queue("x")).containsExactly("a", "b");
+		assertThat(second).isNotDone();
+	}
+
+	@Test
+	void oneSubscriptionServesAllWaitsAndEndsAfterThem() {
+		TicketLocks waiter = process("waiter", Duration.ofSeconds(6));
+		List<ClusterLock> held = IntStream.range(0, 300).mapToObj((i) -> this.a.acquire("x" + i)).toList();
+		var waits = IntStream.range(0, 300).mapToObj((i) -> waiting(waiter, "x" + i)).toList();
+		assertThat(this.client.openFeeds()).isOne();
+		held.forEach(ClusterLock::close);
+		await().until(() -> waits.stream().allMatch(Future::isDone) && this.client.openFeeds() == 0);
+	}
+
+	@Test
+	void closeWaitsForATaskOfTheLossButNotForItsOwnCaller() {
+		ClusterLock slow = this.a.acquire("slow");
+		ClusterLock own = this.a.acquire("own");
+		ClusterLock closed = this.a.acquire("closed");
+		List<String> ran = new CopyOnWriteArrayList<>();
+		CompletableFuture<Void> finish = new CompletableFuture<>();
+		slow.onLost(() -> {
+			ran.add("slow");
+			finish.join();
+		});
+		own.onLost(() -> {
+			throw new IllegalStateException("stops no other task");
+		});
+		own.onLost(() -> {
+			own.close();
+			ran.add("own");
+		});
+		closed.onLost(() -> ran.add("closed"));
+		closed.close();
+		this.a.stop();
+		await().until(() -> ran.size() == 2);
+		Future<?> closing = this.threads.submit(slow::close);
+		assertThat(closing).failsWithin(Duration.ofMillis(100));
+		assertThat(queue("slow")).hasSize(1);
+		own.onLost(() -> ran.add("after close"));
+		finish.complete(null);
+		assertThat(closing).succeedsWithin(LONG);
+		assertThat(ran).containsExactlyInAnyOrder("slow", "own");
+	}
+
+	@Test
+	void interruptedThreadStillReleases() {
+		ClusterLock lock = this.a.acquire("x");
+		Thread.currentThread().interrupt();
+		lock.close();
+		assertThat(Thread.interrupted()).isTrue();
+		assertThat(this.client.state().get(lock.key())).isNull();
+	}
+
+	@Test
+	void stopEndsWaitsAndRevokesTheLeaseOnlyIfAllLocksAreClosed() {
+		ClusterLock open = this.a.acquire("x");
+		long kept = leaseOf(open.key());
+		var waiter = waiting(this.b, "x");
+		this.a.stop();
+		this.b.stop();
+		assertThat(waiter).isCompletedExceptionally();
+		assertThat(open.isHeld()).isFalse();
+		assertThatNotApplied(Reason.SERVER_UNAVAILABLE).isThrownBy(() -> this.b.acquire("y"));
+		this.client.stop();
+		assertThat(this.client.state().leaseIds()).containsExactly(kept);
+		assertThat(this.client.state().get(open.key())).isNotNull();
+	}
+
+	@Test
+	void newCallFailsWithTheReasonButAWaiterKeepsTrying() {
+		ClusterLock holder = this.a.acquire("x");
+		var waiter = waiting(this.a, "x");
+		AtomicInteger refused = new AtomicInteger();
+		this.client.beforeApply((command) -> {
+			if (command.hasPut()) {
+				refused.incrementAndGet();
+				throw new NotAppliedException(Reason.STORE_FULL, "the store is full", null);
+			}
+		});
+		assertThatNotApplied(Reason.STORE_FULL).isThrownBy(() -> this.a.acquire("y"))
+			.withMessage("lock 'y' not acquired: the store is full");
+		holder.close();
+		await().until(() -> refused.get() > 2);
+		this.client.beforeApply(null);
+		assertThat(waiter).succeedsWithin(LONG);
+	}
+
+}

@@ -1,0 +1,83 @@
+package io.submarine.cluster.testing;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.UUID;
+
+import io.submarine.cluster.Cluster;
+import io.submarine.cluster.autoconfigure.ClusterAutoConfiguration;
+import io.submarine.cluster.internal.lock.TicketLocks;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionFactory;
+import org.junit.jupiter.api.extension.AfterEachCallback;
+import org.junit.jupiter.api.extension.ExtensionContext;
+
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.context.annotation.Configurations;
+import org.springframework.boot.test.util.TestPropertyValues;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.AnnotationConfigApplicationContext;
+import org.springframework.util.FileSystemUtils;
+
+/**
+ * Instances of an application in this JVM: the first is the server, the others are
+ * clients.
+ */
+public final class Instances implements AfterEachCallback {
+
+	private final Deque<ConfigurableApplicationContext> started = new ArrayDeque<>();
+
+	private final int port = FreePorts.next();
+
+	private final Path folder = Path.of(System.getProperty("java.io.tmpdir"), "instances-" + UUID.randomUUID());
+
+	private final List<Class<?>> autoConfigurations = new ArrayList<>(List.of(ClusterAutoConfiguration.class));
+
+	public Instances(Class<?>... autoConfigurations) {
+		this.autoConfigurations.addAll(List.of(autoConfigurations));
+	}
+
+	public ConfigurableApplicationContext start() {
+		return start(Object.class);
+	}
+
+	public ConfigurableApplicationContext start(Class<?> beans, String... properties) {
+		AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext();
+		TestPropertyValues
+			.of("submarine.server.addr=127.0.0.1:" + this.port, "submarine.cluster.data-dir=" + this.folder,
+					"submarine.cluster.role=" + (this.started.isEmpty() ? "server" : "client"),
+					"submarine.interpreter.group-id=client-" + this.started.size(),
+					"submarine.cluster.operation-timeout=30s")
+			.and(properties)
+			.applyTo(context);
+		context.register(beans);
+		context.register(
+				Configurations.getClasses(AutoConfigurations.of(this.autoConfigurations.toArray(Class<?>[]::new))));
+		this.started.push(context);
+		context.refresh();
+		return context;
+	}
+
+	/** Ends the lease of the process that holds a lock. */
+	public void endLeaseOf(String lock) {
+		Cluster cluster = this.started.getLast().getBean(Cluster.class);
+		String key = TicketLocks.of(cluster.locks()).tickets(lock, false).get(lock).get(0).key();
+		cluster.metadata().leases().revoke(cluster.metadata().getEntry(key, byte[].class).orElseThrow().leaseId());
+	}
+
+	public static ConditionFactory await() {
+		return Awaitility.await().atMost(Duration.ofSeconds(30)).pollInterval(Duration.ofMillis(20));
+	}
+
+	@Override
+	public void afterEach(ExtensionContext context) throws IOException {
+		this.started.forEach(ConfigurableApplicationContext::close);
+		FileSystemUtils.deleteRecursively(this.folder);
+	}
+
+}
