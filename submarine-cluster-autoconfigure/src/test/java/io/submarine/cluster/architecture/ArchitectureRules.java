@@ -40,8 +40,10 @@ import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.sli
 /** The rules, for a library whose packages are below {@code base}. */
 final class ArchitectureRules {
 
-	private static final String[] WIRING = { "autoconfigure", "health", "metrics", "endpoint", "bridge.cache",
-			"bridge.cloud", "bridge.integration", "bridge.scheduling", "bridge.shedlock" };
+	private static final String[] WIRING = { "autoconfigure", "health", "metrics", "endpoint" };
+
+	private static final String[] BRIDGES = { "bridge.cache", "bridge.cloud", "bridge.integration", "bridge.scheduling",
+			"bridge.shedlock" };
 
 	private static final Set<String> JDK_TIMED = Set.of("delayedExecutor", "orTimeout", "completeOnTimeout");
 
@@ -117,6 +119,9 @@ final class ArchitectureRules {
 
 	ArchRule bootIsWiringOnly() {
 		return noClasses().that(not(inWiring()))
+			.and(not(this.layers.in(BRIDGES)
+				.and(DescribedPredicate.describe("are auto-configurations",
+						(type) -> type.getName().matches(".*AutoConfiguration(\\$.*)?")))))
 			.should()
 			.dependOnClassesThat(resideInAnyPackage("org.springframework.boot.."))
 			.because(
@@ -126,6 +131,7 @@ final class ArchitectureRules {
 
 	ArchRule engineDoesNotKnowSpring() {
 		return noClasses().that(not(inWiring()))
+			.and(not(this.layers.in(BRIDGES)))
 			.and(not(this.layers.in("metadata", "event", "discovery", "workbench")))
 			.should()
 			.dependOnClassesThat(resideInAnyPackage("org.springframework.."))
