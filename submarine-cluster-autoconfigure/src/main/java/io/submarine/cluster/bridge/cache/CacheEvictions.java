@@ -2,6 +2,7 @@ package io.submarine.cluster.bridge.cache;
 
 import java.lang.reflect.Modifier;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
@@ -16,6 +17,7 @@ import io.submarine.cluster.event.ClusterEventTemplate;
 import io.submarine.cluster.metadata.WatchListener;
 import io.submarine.cluster.metadata.WatchOptions;
 import org.aopalliance.intercept.MethodInterceptor;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -133,11 +135,11 @@ final class CacheEvictions implements BeanPostProcessor, SmartInitializingSingle
 
 	/** A number that changes when an eviction of the key is received. */
 	long version(String cache, Object key) {
-		return this.received.get(slot(Eviction.of(cache, key))) + this.received.get(slot(Eviction.ofAll(cache)));
+		return this.received.get(slot(cache, key)) + this.received.get(slot(cache, null));
 	}
 
-	private int slot(Eviction eviction) {
-		return Math.floorMod(eviction.hashCode(), this.received.length());
+	private int slot(String cache, @Nullable Object key) {
+		return Math.floorMod(Objects.hash(cache, key), this.received.length());
 	}
 
 	@Override
@@ -158,7 +160,7 @@ final class CacheEvictions implements BeanPostProcessor, SmartInitializingSingle
 
 	@Override
 	public void onError(Throwable error) {
-		logger.warn("An eviction of another instance failed here, so the caches {} are cleared", this.names, error);
+		logger.warn("An eviction of another instance cannot be read, so the caches {} are cleared", this.names, error);
 		clearAll();
 	}
 
@@ -167,14 +169,24 @@ final class CacheEvictions implements BeanPostProcessor, SmartInitializingSingle
 	}
 
 	private void apply(Eviction eviction) {
-		this.received.incrementAndGet(slot(eviction));
+		Object key = eviction.toKey();
+		this.received.incrementAndGet(slot(eviction.cache(), key));
 		for (CacheManager manager : this.managers) {
-			// Asking for an unknown cache would create it.
-			Cache cache = manager.getCacheNames().contains(eviction.cache()) ? manager.getCache(eviction.cache())
-					: null;
-			if (cache != null) {
-				locally(() -> eviction.applyTo(cache));
+			try {
+				evict(manager, eviction.cache(), key);
 			}
+			catch (RuntimeException ex) {
+				logger.error("Cache '{}' of {} may serve old values: an eviction of another instance failed",
+						eviction.cache(), manager, ex);
+			}
+		}
+	}
+
+	private static void evict(CacheManager manager, String name, @Nullable Object key) {
+		// Asking for an unknown cache would create it.
+		Cache cache = manager.getCacheNames().contains(name) ? manager.getCache(name) : null;
+		if (cache != null) {
+			locally((key != null) ? () -> cache.evictIfPresent(key) : cache::invalidate);
 		}
 	}
 

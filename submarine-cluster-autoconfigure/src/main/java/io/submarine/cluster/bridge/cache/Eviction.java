@@ -10,7 +10,6 @@ import io.submarine.cluster.event.ClusterEventType;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.beans.DirectFieldAccessor;
-import org.springframework.cache.Cache;
 import org.springframework.cache.interceptor.SimpleKey;
 
 /**
@@ -62,14 +61,13 @@ record Eviction(String cache, @Nullable List<String> key, boolean composite) {
 		return toString().length();
 	}
 
-	void applyTo(Cache local) {
+	/** The key as a cache has it; null for all entries. */
+	@Nullable Object toKey() {
 		if (this.key == null) {
-			local.invalidate();
+			return null;
 		}
-		else {
-			Object[] parts = this.key.stream().map(Eviction::parse).toArray();
-			local.evictIfPresent(this.composite ? new SimpleKey(parts) : parts[0]);
-		}
+		Object[] parts = this.key.stream().map(Eviction::parse).toArray();
+		return this.composite ? new SimpleKey(parts) : parts[0];
 	}
 
 	private static Object parse(String part) {

@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 
-import io.submarine.cluster.ClusterException;
 import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.NotAppliedException.Reason;
 import org.jspecify.annotations.Nullable;
@@ -94,13 +93,15 @@ final class EvictionOutbox {
 				publisher.accept(next);
 				return;
 			}
-			catch (ClusterException ex) {
+			catch (RuntimeException ex) {
 				logger.atLevel(level)
 					.log("Other instances serve old values until evictions can be published: {}", ex.getMessage());
 				if (ex instanceof NotAppliedException rejected && (rejected.reason() == Reason.LIMIT_EXCEEDED
 						|| rejected.reason() == Reason.INVALID_REQUEST)) {
 					next = wholeCaches(batch);
 				}
+				// Without a quorum an attempt fails at once. Later evictions must wait
+				// anyway.
 				Thread.sleep(PAUSE.toMillis());
 			}
 		}

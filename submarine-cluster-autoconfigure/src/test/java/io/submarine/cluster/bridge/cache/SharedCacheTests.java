@@ -1,10 +1,13 @@
 package io.submarine.cluster.bridge.cache;
 
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntSupplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -31,6 +34,7 @@ import org.springframework.cache.interceptor.SimpleKey;
 import org.springframework.cache.transaction.TransactionAwareCacheManagerProxy;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.DependsOn;
 import org.springframework.context.annotation.Primary;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
@@ -197,6 +201,33 @@ class SharedCacheTests {
 		assertThat(a.keys("prices")).containsOnly("tea");
 	}
 
+	@Test
+	void managerThatFailsKeepsNoEvictionFromAnother() {
+		Instance a = start(Prices.class);
+		Instance b = start(BrokenManager.class);
+		b.prices().find("tea", () -> 1);
+		a.prices().remove("tea");
+		await().until(() -> b.keys("prices").isEmpty());
+	}
+
+	@Test
+	void outboxGoesOnAfterAnyFailureAndKeepsTheOrder() throws InterruptedException {
+		List<Eviction> sent = IntStream.range(0, 1000).mapToObj((i) -> Eviction.of("prices", i)).toList();
+		List<Eviction> published = new CopyOnWriteArrayList<>();
+		AtomicInteger attempts = new AtomicInteger();
+		EvictionOutbox outbox = new EvictionOutbox();
+		sent.forEach(outbox::add);
+		outbox.start((batch) -> {
+			if (attempts.incrementAndGet() == 2) {
+				throw new IllegalStateException("an observation handler failed");
+			}
+			published.addAll(batch);
+		});
+		outbox.stop();
+		assertThat(attempts).hasValueGreaterThan(2);
+		assertThat(published).isEqualTo(sent);
+	}
+
 	private record Instance(ConfigurableApplicationContext context) {
 
 		Prices prices() {
@@ -257,6 +288,34 @@ class SharedCacheTests {
 		@Bean
 		static CacheManager manager() {
 			return new TransactionAwareCacheManagerProxy(new CaffeineCacheManager());
+		}
+
+	}
+
+	static class BrokenManager extends Prices {
+
+		@Bean
+		static CacheManager broken() {
+			return new Unreachable();
+		}
+
+		@Bean
+		@Primary
+		@DependsOn("broken")
+		static CacheManager working() {
+			return new CaffeineCacheManager();
+		}
+
+	}
+
+	static class Unreachable extends CaffeineCacheManager {
+
+		@Override
+		public Collection<String> getCacheNames() {
+			if (Thread.currentThread().getName().startsWith("cluster-")) {
+				throw new IllegalStateException("cannot be reached");
+			}
+			return List.of();
 		}
 
 	}
