@@ -26,7 +26,8 @@ public interface ClusterLock extends AutoCloseable {
 	/**
 	 * Whether this lock is still held. Reads a monotonic clock and sends no message. It
 	 * is never true for two holders at once, unless the clock of a server runs 1.5 times
-	 * as fast as that of this process, or the data of the cluster is replaced.
+	 * as fast as that of this process, someone revokes the lease of its {@link #key()},
+	 * or the data of the cluster is replaced.
 	 * @return false once the lock is closed or lost, and never true again
 	 */
 	boolean isHeld();

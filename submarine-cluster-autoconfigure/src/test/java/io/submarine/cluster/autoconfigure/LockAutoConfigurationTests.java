@@ -22,6 +22,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 import org.springframework.beans.factory.DisposableBean;
+import org.springframework.boot.LazyInitializationBeanFactoryPostProcessor;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.event.EventListener;
@@ -69,6 +70,12 @@ class LockAutoConfigurationTests {
 			.isThrownBy(() -> context.getBean(ClusterLocks.class).acquire("x"));
 		context.start();
 		await().until(() -> context.getBean(Imports.class).leading.equals(List.of(true, false, true)));
+	}
+
+	@Test
+	void lazyApplicationIsACandidateAndResignsWhenItsListenerThrows() {
+		FailsOnce listener = this.instances.start(FailsOnce.class).getBean(FailsOnce.class);
+		await().until(() -> listener.leading.equals(List.of(true, false, true)));
 	}
 
 	@Test
@@ -138,6 +145,23 @@ class LockAutoConfigurationTests {
 		@EventListener
 		void on(LeadershipEvent event) {
 			this.leading.add(event.leader());
+		}
+
+	}
+
+	static class FailsOnce extends Imports {
+
+		@Bean
+		static LazyInitializationBeanFactoryPostProcessor lazy() {
+			return new LazyInitializationBeanFactoryPostProcessor();
+		}
+
+		@Order(3)
+		@EventListener
+		void failToStart(LeadershipEvent event) {
+			if (this.leading.size() == 1) {
+				throw new IllegalStateException("cannot start");
+			}
 		}
 
 	}

@@ -3,6 +3,7 @@ package io.submarine.cluster.internal.lock;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
@@ -12,6 +13,7 @@ import java.util.function.Supplier;
 
 import io.submarine.cluster.lock.ClusterLock;
 import io.submarine.cluster.lock.ClusterLocks;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -99,26 +101,32 @@ final class HeldLock implements ClusterLock {
 		}
 		long deadline = System.nanoTime() + this.calls.timeout.toNanos();
 		tasks.forEach((task) -> await(task, deadline));
-		if (!await(this.release.get(), deadline) && this.lease.isHeld()) {
-			logger.info("The cluster has not confirmed the release of {}. It is repeated in the background", this);
+		String problem = await(this.release.get(), deadline);
+		if (problem != null && this.lease.isHeld()) {
+			logger.info("The cluster has not confirmed the release of {}, which is repeated in the background: {}",
+					this, problem);
 		}
 	}
 
 	/**
 	 * Also waits if interrupted, which is how a task for the loss may stop the holder.
+	 * Returns what went wrong, if anything.
 	 */
-	private static boolean await(Future<?> done, long deadline) {
+	private static @Nullable String await(Future<?> done, long deadline) {
 		try {
 			done.get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
-			return true;
+			return null;
 		}
-		catch (ExecutionException | TimeoutException ex) {
-			return false;
+		catch (ExecutionException ex) {
+			return Objects.requireNonNullElse(ex.getCause(), ex).getMessage();
+		}
+		catch (TimeoutException ex) {
+			return "no answer within the operation timeout";
 		}
 		catch (InterruptedException ex) {
-			boolean inTime = await(done, deadline);
+			String problem = await(done, deadline);
 			Thread.currentThread().interrupt();
-			return inTime;
+			return problem;
 		}
 	}
 

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 import org.springframework.boot.autoconfigure.task.TaskSchedulingAutoConfiguration;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Bean;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.annotation.SchedulingConfigurer;
@@ -99,6 +100,22 @@ class ClusterSchedulingTests {
 		assertThat(tasks.ran.get("rate")).startsWith("own-");
 		Tasks second = this.instances.start(OwnScheduler.class).getBean(Tasks.class);
 		await().during(Duration.ofMillis(200)).until(() -> second.ran.keySet().equals(Set.of("plain")));
+	}
+
+	@Test
+	void withoutAClusterABeanOfThatNameRunsTheTasks() {
+		Tasks tasks = this.instances.start(NamedScheduler.class, "submarine.cluster.enabled=false")
+			.getBean(Tasks.class);
+		await().until(() -> tasks.ran.keySet().equals(ALL));
+	}
+
+	static class NamedScheduler extends Tasks {
+
+		@Bean
+		static SimpleAsyncTaskScheduler clusterScheduler() {
+			return new SimpleAsyncTaskScheduler();
+		}
+
 	}
 
 	@EnableScheduling

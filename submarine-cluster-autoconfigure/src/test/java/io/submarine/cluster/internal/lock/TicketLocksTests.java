@@ -2,8 +2,11 @@ package io.submarine.cluster.internal.lock;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
@@ -23,6 +26,12 @@ import io.submarine.cluster.metadata.ClusterMetadataTemplate;
 import io.submarine.cluster.metadata.Transaction;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 
 import static io.submarine.cluster.NotApplied.assertThatNotApplied;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -275,6 +284,54 @@ class TicketLocksTests {
 		assertThat(this.client.openFeeds()).isOne();
 		held.forEach(ClusterLock::close);
 		await().until(() -> waits.stream().allMatch(Future::isDone) && this.client.openFeeds() == 0);
+	}
+
+	/** Compares random steps of three processes with a plain queue. */
+	@ParameterizedTest
+	@ValueSource(longs = { 1, 2, 3, 4, 5, 6, 7, 8, 9, 10 })
+	void whateverHappensOnlyTheFirstInLineHolds(long seed) {
+		SplittableRandom random = new SplittableRandom(seed);
+		Map<String, TicketLocks> processes = new HashMap<>();
+		Map<String, Waiter> line = new LinkedHashMap<>();
+		HeldLock last = null;
+		for (int step = 0; step < 200; step++) {
+			String id = "p" + random.nextInt(3);
+			TicketLocks locks = processes.computeIfAbsent(id, (absent) -> process(id, Duration.ofHours(1)));
+			Waiter leaving = line.remove(id);
+			if (leaving == null) {
+				line.put(id, locks.enqueue("x", Waiter.Kind.PATIENT, ""));
+				line.get(id).answered.join();
+			}
+			else if (random.nextBoolean()) {
+				locks.cancel(leaving);
+			}
+			else {
+				long lease = leaseOf(locks.tickets("x", false).get("x").get(queue("x").indexOf(id)).key());
+				processes.remove(id).stop();
+				this.client.expire(lease);
+			}
+			await("step " + step).pollInSameThread()
+				.pollDelay(Duration.ZERO)
+				.pollInterval(Duration.ofMillis(1))
+				.until(() -> queue("x").equals(List.copyOf(line.keySet())));
+			HeldLock holder = line.isEmpty() ? last : line.values().iterator().next().result.join();
+			assertThat(line.values().stream().skip(1)).noneMatch((waiter) -> waiter.result.isDone());
+			if (last != null && holder != last) {
+				assertThat(last.isHeld()).isFalse();
+				assertThat(holder.token()).isGreaterThan(last.token());
+			}
+			last = holder;
+		}
+	}
+
+	@Test
+	@ExtendWith(OutputCaptureExtension.class)
+	void releaseThatFailsSaysWhyAndIsRepeated(CapturedOutput log) {
+		ClusterLock lock = this.a.acquire("x");
+		this.client.failNext(() -> new NotAppliedException(Reason.SERVER_UNAVAILABLE, "the disk is full", null));
+		lock.close();
+		assertThat(log).containsPattern("release of lock 'x'.*: the disk is full");
+		await().until(() -> queue("x").isEmpty());
 	}
 
 	@Test

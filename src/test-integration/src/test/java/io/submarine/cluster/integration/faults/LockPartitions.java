@@ -53,8 +53,7 @@ record LockPartitions(NetworkNamespaces network, ClusterProcesses cluster) {
 		for (; System.nanoTime() < end; faults++) {
 			awaitTurnOfEach(running);
 			int client = random.nextInt(running.size());
-			// Shorter than the time that a holder trusts its lease, or up to longer than
-			// the lease.
+			// The time is the fault: some end before a lease does, some after it.
 			long millis = random.nextLong(3_000, 15_000);
 			switch (faults % 6) {
 				case 0 -> pause(running.get(client).process(), millis);

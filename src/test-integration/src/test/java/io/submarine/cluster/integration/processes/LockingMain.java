@@ -109,6 +109,7 @@ public class LockingMain {
 		System.out.println(REPORT + what + " " + name + " " + token + " " + System.nanoTime() + " .");
 	}
 
+	/** Stands for work, and paces samples and retries. Tests wait for reports. */
 	private static void sleep(long millis) {
 		try {
 			Thread.sleep(millis);
