@@ -33,8 +33,6 @@
 		<project.build.outputTimestamp>2026-11-24T00:00:00Z</project.build.outputTimestamp>
 		<spring-boot.version>4.1.2</spring-boot.version>
 		<jraft.version>1.4.1</jraft.version>
-		<!-- As JRaft asks for. -->
-		<rocksdb.version>8.8.1</rocksdb.version>
 		<pcollections.version>5.0.0</pcollections.version>
 		<!-- As Boot manages it; the plugin needs it as a property. -->
 		<protobuf-java.version>4.36.2</protobuf-java.version>
@@ -84,17 +82,16 @@
 						<groupId>com.alipay.sofa.common</groupId>
 						<artifactId>sofa-common-tools</artifactId>
 					</exclusion>
-					<!-- Only for a kind of log storage that is not used here. -->
+					<!-- For JRaft's own log storages, which are not used here. -->
+					<exclusion>
+						<groupId>org.rocksdb</groupId>
+						<artifactId>rocksdbjni</artifactId>
+					</exclusion>
 					<exclusion>
 						<groupId>net.java.dev.jna</groupId>
 						<artifactId>jna</artifactId>
 					</exclusion>
 				</exclusions>
-			</dependency>
-			<dependency>
-				<groupId>org.rocksdb</groupId>
-				<artifactId>rocksdbjni</artifactId>
-				<version>${rocksdb.version}</version>
 			</dependency>
 			<dependency>
 				<groupId>org.pcollections</groupId>
@@ -285,13 +282,14 @@
 									</excludes>
 								</requireUpperBoundDeps>
 								<bannedDependencies>
-									<message>The cluster port speaks gRPC with protobuf and nothing else, and no netty jar may differ by platform.</message>
+									<message>The cluster port speaks gRPC with protobuf and nothing else, and no jar may have native code or differ by platform.</message>
 									<excludes>
 										<exclude>com.alipay.sofa:bolt</exclude>
 										<exclude>com.alipay.sofa:hessian</exclude>
 										<exclude>com.alipay.sofa.common:sofa-common-tools</exclude>
 										<exclude>com.caucho:hessian</exclude>
 										<exclude>io.netty:netty-all</exclude>
+										<exclude>org.rocksdb</exclude>
 										<exclude>net.jqwik</exclude>
 										<exclude>junit:junit</exclude>
 									</excludes>

@@ -25,10 +25,6 @@
 			<groupId>com.alipay.sofa</groupId>
 			<artifactId>jraft-core</artifactId>
 		</dependency>
-		<dependency>
-			<groupId>org.rocksdb</groupId>
-			<artifactId>rocksdbjni</artifactId>
-		</dependency>
 		<!-- No optional ones: Spring's context needs them, too. -->
 		<dependency>
 			<groupId>io.micrometer</groupId>

@@ -14,6 +14,7 @@
 
 	<properties>
 		<bolt.version>1.6.12</bolt.version>
+		<rocksdb.version>8.8.1</rocksdb.version>
 	</properties>
 
 	<dependencies>
@@ -30,7 +31,13 @@
 			<groupId>com.alipay.sofa</groupId>
 			<artifactId>jraft-core</artifactId>
 		</dependency>
-		<!-- As JRaft itself depends on it. The parent keeps it out of every other module. -->
+		<!-- These two as JRaft itself depends on them. The parent keeps them out of every other module. -->
+		<dependency>
+			<groupId>org.rocksdb</groupId>
+			<artifactId>rocksdbjni</artifactId>
+			<version>${rocksdb.version}</version>
+			<scope>runtime</scope>
+		</dependency>
 		<dependency>
 			<groupId>com.alipay.sofa</groupId>
 			<artifactId>bolt</artifactId>
@@ -65,7 +72,7 @@
 						<id>default</id>
 						<configuration>
 							<rules>
-								<!-- Here Bolt is the point. -->
+								<!-- Here Bolt and RocksDB are the point. -->
 								<bannedDependencies>
 									<excludes combine.self="override">
 										<exclude>io.netty:netty-all</exclude>

@@ -148,7 +148,6 @@ final class ClusterFactory implements SmartInitializingSingleton {
 	}
 
 	private JRaftClusterServer server(EngineSettings settings, Path directory) {
-		JRaftClusterServer.prepare();
 		return this.last.add(new JRaftClusterServer(settings.server(directory), settings.transport()));
 	}
 

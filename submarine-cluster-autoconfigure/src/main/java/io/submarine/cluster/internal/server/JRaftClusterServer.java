@@ -26,7 +26,6 @@ import io.submarine.cluster.internal.server.raft.Membership;
 import io.submarine.cluster.internal.server.raft.NodeHandle;
 import io.submarine.cluster.internal.server.storage.DataDirectory;
 import io.submarine.cluster.internal.server.storage.DiskMonitor;
-import io.submarine.cluster.internal.server.storage.NativeLibrary;
 import io.submarine.cluster.internal.server.storage.ServerStartException;
 import io.submarine.cluster.internal.stats.MembershipView;
 import io.submarine.cluster.internal.stats.MonitoredServer;
@@ -81,14 +80,6 @@ public final class JRaftClusterServer implements MonitoredServer {
 		this.settings = settings;
 		this.transport = transport;
 		this.freeSpace = freeSpace;
-	}
-
-	/**
-	 * Loads RocksDB's native library on another thread, which is the slowest part of the
-	 * first start in a process.
-	 */
-	public static void prepare() {
-		NativeLibrary.loadAhead();
 	}
 
 	@Override

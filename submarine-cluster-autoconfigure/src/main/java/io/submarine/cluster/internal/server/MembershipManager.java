@@ -219,7 +219,7 @@ final class MembershipManager {
 			.setTerm(status.term())
 			.setStartedMillis(this.startedMillis)
 			.setIndexAtStart(this.server.directory.lastIndex())
-			.setDurableIndex(Math.min(this.server.replica.appliedIndex(), this.server.logEnd.index()))
+			.setDurableIndex(Math.min(this.server.replica.appliedIndex(), this.server.directory.durableIndex()))
 			.addAllListed(texts(this.listed))
 			.addAllVoters(texts(present.voters()));
 		if (this.server.node.isLeader()) {

@@ -35,7 +35,6 @@ import io.submarine.cluster.internal.server.read.StateReader;
 import io.submarine.cluster.internal.server.storage.DataDirectory;
 import io.submarine.cluster.internal.server.storage.DiskMonitor;
 import io.submarine.cluster.internal.server.storage.IdentityFile;
-import io.submarine.cluster.internal.server.storage.LogEnd;
 import io.submarine.cluster.internal.server.storage.RaftMetaFile;
 import io.submarine.cluster.internal.server.storage.RaftStorageFactory;
 import io.submarine.cluster.internal.server.storage.ServerStartException;
@@ -122,8 +121,6 @@ final class ServerRuntime {
 
 	final LeadershipTransfer transfer;
 
-	final LogEnd logEnd;
-
 	final MembershipManager membership;
 
 	private final RaftEvents events;
@@ -149,7 +146,6 @@ final class ServerRuntime {
 		this.snapshotFiles = new SnapshotFiles(settings.cluster());
 		IdentityFile identity = this.directory.check(settings.cluster(), settings.self(), settings.peers(),
 				this.address, this.snapshotFiles);
-		this.logEnd = new LogEnd(this.directory.root());
 
 		this.replica = new Replica(ClusterState.empty(settings.cluster(), DefaultLimits.limits()));
 		DiskMonitor disk = new DiskMonitor(settings.dataDirectory(), settings.minFreeDisk(),
@@ -253,7 +249,7 @@ final class ServerRuntime {
 		timer.every(SECOND_NANOS, peers::check);
 		this.directory.updateUsage();
 		timer.every(SECOND_NANOS, () -> this.threads.background.execute(this.directory::updateUsage));
-		timer.every(SECOND_NANOS, () -> this.threads.background.execute(this.logEnd::note));
+		timer.every(SECOND_NANOS, () -> this.threads.background.execute(this.directory::tidyLog));
 	}
 
 	private ServerReport report() {
@@ -265,8 +261,8 @@ final class ServerRuntime {
 	 * @param founder this server, if it founds a cluster
 	 */
 	void startNode(@Nullable PeerId founder) {
-		RaftStorageFactory storage = new RaftStorageFactory(this.instrumentation::begin,
-				this.instrumentation::logForced, this.logEnd);
+		RaftStorageFactory storage = new RaftStorageFactory(this.directory, this.instrumentation::begin,
+				this.instrumentation::logForced);
 		NodeOptions options = RaftSettings.nodeOptions(this.node, this.settings.electionTimeout(),
 				this.settings.writes().maxBatchBytes(), founder, this.directory, this.events, storage);
 		this.settings.nodeOptions().accept(options);

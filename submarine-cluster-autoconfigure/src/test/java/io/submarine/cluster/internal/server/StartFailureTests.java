@@ -3,9 +3,11 @@ package io.submarine.cluster.internal.server;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.ByteBuffer;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -13,7 +15,6 @@ import java.util.function.Consumer;
 import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.server.storage.CheckedProperties;
-import io.submarine.cluster.internal.server.storage.RaftLogFiles;
 import io.submarine.cluster.internal.server.storage.ServerStartException;
 import io.submarine.cluster.internal.server.storage.ServerStartException.Problem;
 import io.submarine.cluster.internal.transport.TransportSettings;
@@ -22,7 +23,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.rocksdb.RocksDBException;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
@@ -204,51 +204,60 @@ class StartFailureTests {
 				Files.delete(file);
 			}
 		}
-		assertDamaged("CURRENT");
+		assertDamaged("control");
 	}
 
 	@Test
-	void missingWriteAheadLog() throws IOException {
+	void missingLogFile() throws IOException {
 		runOnce(1);
-		Files.delete(only(this.directory.resolve("log"), "*.log"));
-		assertDamaged("*.log");
+		Files.delete(lastLogFile());
+		assertDamaged("is missing: a part of the Raft log");
 	}
 
 	@Test
-	void missingNewestWriteAheadLog() throws IOException {
+	void emptiedLogFile() throws IOException {
 		runOnce(10);
-		Path log = this.directory.resolve("log");
-		Path newest = only(log, "*.log");
-		Files.delete(newest);
-		// As if an older file were still there.
-		Files.createFile(newest);
-		assertDamaged("its newest part is lost");
+		Files.write(lastLogFile(), new byte[0]);
+		assertDamaged("ends at offset 0");
 	}
 
 	@Test
 	void damageInTheMiddleOfTheLog() throws IOException {
-		runOnce(200);
-		Path log = only(this.directory.resolve("log"), "*.log");
-		flip(log, (int) Files.size(log) / 2);
-		assertDamaged("log");
+		runOnce(20);
+		flip(lastLogFile(), 1_000);
+		assertDamaged(lastLogFile() + " is damaged at offset");
 	}
 
 	@Test
 	void damageInAnOlderPartOfTheLog() throws IOException {
-		runOnce(200);
-		// The next start moves the entries from the write-ahead log to a table.
+		assertStartsAgain();
+		// A start would merge a small file into the next one.
+		for (int i = 0; i < 6; i++) {
+			TestClient.of(this.server).apply(TestClient.put("large", "x".repeat(60_000)));
+		}
+		this.server.stop();
+		Path older = lastLogFile();
 		runOnce(1);
-		Path log = this.directory.resolve("log");
-		Path table = only(log, "*.sst");
-		flip(table, 500);
-		assertDamaged("log");
+		assertThat(lastLogFile()).isNotEqualTo(older);
+		flip(older, 1_000);
+		assertDamaged(older + " is damaged at offset");
 	}
 
 	@Test
-	void entriesMissingInTheMiddleOfTheLog() throws RocksDBException {
-		runOnce(20);
-		RaftLogFiles.loseEntries(this.directory.resolve("log"), 10, 12);
-		assertDamaged("entries 10 to 11");
+	void logOfABuildWithRocksDb() throws IOException {
+		runOnce(1);
+		Path identity = this.directory.resolve("identity");
+		Map<String, String> properties = CheckedProperties.read(identity);
+		properties.put("format", "2");
+		CheckedProperties.write(identity, properties);
+		ServerStartException failure = failure(Problem.EARLIER_BUILD, this.server);
+		assertThat(failure).hasMessageContaining(this.directory + " was written by an earlier build");
+		assertThat(failure.action()).contains("one at a time", "backup");
+	}
+
+	private Path lastLogFile() {
+		String files = CheckedProperties.read(this.directory.resolve("log/control")).get("files");
+		return this.directory.resolve("log/log-" + files.replaceAll(".*,|:\\d+$", ""));
 	}
 
 	@Test
@@ -271,12 +280,12 @@ class StartFailureTests {
 	@Test
 	void tornEndOfTheLogIsRepaired() throws IOException {
 		runOnce(50);
-		Path log = only(this.directory.resolve("log"), "*.log");
-		byte[] content = Files.readAllBytes(log);
-		byte[] torn = new byte[content.length + 20];
-		System.arraycopy(content, 0, torn, 0, content.length);
-		System.arraycopy(content, 0, torn, content.length, 20);
-		Files.write(log, torn);
+		byte[] content = Files.readAllBytes(lastLogFile());
+		// The second sector of a frame has reached the disk, and its first one has not.
+		int end = (int) ByteBuffer.wrap(Files.readAllBytes(this.directory.resolve("log/end"))).getLong(Long.BYTES);
+		byte[] torn = Arrays.copyOf(content, Math.max(content.length, end + 1024));
+		System.arraycopy(content, 0, torn, end + 512, 512);
+		Files.write(lastLogFile(), torn);
 		assertStartsAgain();
 		assertThat(TestClient.of(this.server).read("key/49")).isEqualTo("value");
 	}

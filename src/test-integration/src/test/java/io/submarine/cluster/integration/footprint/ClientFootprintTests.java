@@ -54,12 +54,11 @@ class ClientFootprintTests {
 		// store.
 		assertThat(loaded.stream().filter(ClientFootprintTests::isOfAServer)).isEmpty();
 		assertThat(files(home)).isEmpty();
-		assertThat(files(temporary)).noneMatch((file) -> file.toString().contains("rocksdb"));
+		assertThat(files(temporary)).isEmpty();
 	}
 
 	private static boolean isOfAServer(String line) {
-		return line.contains(" org.rocksdb.") || line.contains(" com.alipay.sofa.jraft.core.")
-				|| line.contains(" com.alipay.sofa.jraft.storage.")
+		return line.contains(" com.alipay.sofa.jraft.core.") || line.contains(" com.alipay.sofa.jraft.storage.")
 				|| line.contains(" io.submarine.cluster.internal.server.ServerRuntime ");
 	}
 

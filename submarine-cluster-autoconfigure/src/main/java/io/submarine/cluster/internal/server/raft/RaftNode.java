@@ -105,7 +105,6 @@ public final class RaftNode {
 		}
 		catch (RuntimeException ex) {
 			logger.debug("A node that did not start could not be stopped completely", ex);
-			storage.closeAfterFailedStart();
 		}
 		throw new ServerStartException(Problem.NODE_REFUSED,
 				"the Raft node did not start: " + ((cause != null) ? cause : "JRaft gives no reason"), cause);

@@ -77,9 +77,8 @@ public final class RaftSettings {
 		options.setSync(true);
 		// Also if a customizer switches the other one off.
 		options.setSyncMeta(true);
-		// JRaft computes its checksum byte by byte, five times for each entry. RocksDB
-		// and
-		// the transport have checksums of their own.
+		// JRaft computes its checksum byte by byte, five times for each entry. The log
+		// and the transport have checksums of their own.
 		options.setEnableLogEntryChecksum(false);
 		options.setOpenStatistics(false);
 		options.setDisruptorBufferSize(RING_SIZE);

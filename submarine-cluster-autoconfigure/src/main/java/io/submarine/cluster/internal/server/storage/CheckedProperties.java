@@ -1,6 +1,7 @@
 package io.submarine.cluster.internal.server.storage;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -28,18 +29,34 @@ public final class CheckedProperties {
 	 * Replaces a file, which is on disk when this returns. Values have no line breaks.
 	 */
 	public static void write(Path file, Map<String, String> properties) throws IOException {
+		DurableFile.write(file, encode(properties));
+	}
+
+	static byte[] encode(Map<String, String> properties) {
 		StringBuilder text = new StringBuilder();
 		properties.forEach((name, value) -> text.append(name).append('=').append(value).append('\n'));
 		String checksum = checksum(text.toString());
 		text.append(CHECKSUM).append('=').append(checksum).append('\n');
-		DurableFile.write(file, text.toString().getBytes(StandardCharsets.UTF_8));
+		return text.toString().getBytes(StandardCharsets.UTF_8);
 	}
 
 	/**
 	 * Reads a file. Throws a {@link ServerStartException} if it is missing or damaged.
 	 */
 	public static Map<String, String> read(Path file) {
-		String text = text(file);
+		try {
+			return decode(file, Files.readAllBytes(file));
+		}
+		catch (NoSuchFileException ex) {
+			throw ServerStartException.damaged(file, "is missing", ex);
+		}
+		catch (IOException ex) {
+			throw ServerStartException.damaged(file, "cannot be read: " + ex.getMessage(), ex);
+		}
+	}
+
+	static Map<String, String> decode(Path file, byte[] content) {
+		String text = text(file, content);
 		int last = text.lastIndexOf(CHECKSUM + "=");
 		if (last < 0 || !text.substring(last).equals(CHECKSUM + "=" + checksum(text.substring(0, last)) + "\n")) {
 			throw ServerStartException.damaged(file, "is damaged: its checksum is wrong", null);
@@ -54,18 +71,12 @@ public final class CheckedProperties {
 		return properties;
 	}
 
-	private static String text(Path file) {
+	private static String text(Path file, byte[] content) {
 		try {
-			return Files.readString(file);
-		}
-		catch (NoSuchFileException ex) {
-			throw ServerStartException.damaged(file, "is missing", ex);
+			return StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(content)).toString();
 		}
 		catch (CharacterCodingException ex) {
 			throw ServerStartException.damaged(file, "is damaged: it does not contain text", ex);
-		}
-		catch (IOException ex) {
-			throw ServerStartException.damaged(file, "cannot be read: " + ex.getMessage(), ex);
 		}
 	}
 

@@ -46,6 +46,8 @@ public final class DataDirectory implements AutoCloseable {
 
 	private final FileChannel lock;
 
+	private volatile @Nullable RaftLog log;
+
 	private volatile boolean hasData;
 
 	private volatile long lastIndex;
@@ -132,12 +134,10 @@ public final class DataDirectory implements AutoCloseable {
 			IdentityFile identity = IdentityFile.read(this.root);
 			identity.check(this.root, cluster, self, listed);
 			RaftMetaFile.read(metaFolder());
-			LogCheck.requirePresent(logFolder());
-			LogCheck log = LogCheck.open(logFolder());
-			log.requireUpTo(logFolder(), new LogEnd(this.root).read());
+			RaftLog log = log();
 			snapshots.check(snapshotFolder(), log.firstIndex());
 			this.lastIndex = log.lastIndex();
-			this.hasData = !log.empty() || SnapshotFiles.newest(snapshotFolder()) != null;
+			this.hasData = !log.isEmpty() || SnapshotFiles.newest(snapshotFolder()) != null;
 			this.replaced = this.hasData && Files.exists(this.root.resolve(REPLACED));
 			if (self.port() != 0 && !self.equals(identity.server())) {
 				logger.warn(
@@ -155,10 +155,10 @@ public final class DataDirectory implements AutoCloseable {
 	private IdentityFile create(IdentityFile identity) throws IOException {
 		Files.createDirectories(metaFolder());
 		Files.createDirectories(logFolder());
-		LogCheck log = LogCheck.open(logFolder());
+		RaftLog log = openLog(true);
 		boolean voted = Files.exists(metaFolder().resolve(RaftMetaFile.NAME))
 				&& RaftMetaFile.read(metaFolder()).term() > 0;
-		if (voted || !log.empty() || log.firstIndex() > 1) {
+		if (voted || !log.isEmpty() || log.firstIndex() > 1) {
 			throw ServerStartException.damaged(this.root.resolve(IdentityFile.NAME),
 					"is missing, but the other files belong to a server that has been part of a cluster", null);
 		}
@@ -168,6 +168,40 @@ public final class DataDirectory implements AutoCloseable {
 		identity.write(this.root);
 		logger.debug("Created the identity {}", identity);
 		return identity;
+	}
+
+	/** The Raft log, which is checked and opened at the first call. */
+	synchronized RaftLog log() {
+		RaftLog open = this.log;
+		return (open != null) ? open : openLog(false);
+	}
+
+	private RaftLog openLog(boolean create) {
+		requireLocked();
+		if (!Files.isDirectory(logFolder())) {
+			throw ServerStartException.damaged(logFolder(), "is missing: the Raft log", null);
+		}
+		try {
+			RaftLog opened = RaftLog.open(new DiskLogFolder(logFolder()), create, RaftLog.FILE_BYTES);
+			this.log = opened;
+			return opened;
+		}
+		catch (IOException ex) {
+			throw ServerStartException.directoryUnusable(this.root, "its Raft log cannot be opened: " + ex, ex);
+		}
+	}
+
+	private void requireLocked() {
+		if (!this.lock.isOpen()) {
+			throw new IllegalStateException("the server of %s has stopped".formatted(this.root));
+		}
+	}
+
+	private void closeLog() {
+		RaftLog open = this.log;
+		if (open != null) {
+			open.close();
+		}
 	}
 
 	/** Makes the stopped server the only voter of a data set that replaces its own. */
@@ -189,9 +223,12 @@ public final class DataDirectory implements AutoCloseable {
 	}
 
 	/** Begins a data set with a state. The Raft node must not run. */
-	public void replace(IdentityFile identity, ClusterState state) {
+	public synchronized void replace(IdentityFile identity, ClusterState state) {
+		requireLocked();
 		try {
 			DataReplacement.prepare(this.root, identity, state);
+			closeLog();
+			this.log = null;
 			Path old = Objects.requireNonNull(DataReplacement.complete(this.root));
 			if (this.hasData) {
 				logger.info("The earlier files of this server are in {}. Delete them when the cluster works", old);
@@ -208,7 +245,7 @@ public final class DataDirectory implements AutoCloseable {
 
 	/** Gives a stopped server a new id, unless it has received data meanwhile. */
 	public void forgetCluster() {
-		if (LogCheck.open(logFolder()).empty() && SnapshotFiles.newest(snapshotFolder()) == null) {
+		if (log().isEmpty() && SnapshotFiles.newest(snapshotFolder()) == null) {
 			IdentityFile identity = IdentityFile.read(this.root);
 			change(IdentityFile.create(identity.cluster(), identity.server()));
 		}
@@ -245,6 +282,23 @@ public final class DataDirectory implements AutoCloseable {
 	/** The end of the log that {@link #check} has found. */
 	public long lastIndex() {
 		return this.lastIndex;
+	}
+
+	/** The present end of the log on disk; 0 while the log is not open. */
+	public long durableIndex() {
+		RaftLog open = this.log;
+		return (open != null) ? open.lastIndex() : 0;
+	}
+
+	/**
+	 * Notes where the log ends, and deletes what a snapshot has replaced. Called about
+	 * once a second, in the background.
+	 */
+	public void tidyLog() {
+		RaftLog open = this.log;
+		if (open != null) {
+			open.tidy();
+		}
 	}
 
 	/** Stores a changed identity. It is on disk when this returns. */
@@ -285,7 +339,7 @@ public final class DataDirectory implements AutoCloseable {
 
 	private long logBytes() throws IOException {
 		try (Stream<Path> files = Files.list(logFolder())) {
-			// RocksDB may delete a file meanwhile, whose length is then 0.
+			// The log may delete a file meanwhile, whose length is then 0.
 			return files.mapToLong((file) -> file.toFile().length()).sum();
 		}
 	}
@@ -306,9 +360,10 @@ public final class DataDirectory implements AutoCloseable {
 		return this.root.resolve(SNAPSHOT);
 	}
 
-	/** Unlocks the directory. */
+	/** Closes the log, and unlocks the directory. The Raft node must have stopped. */
 	@Override
-	public void close() {
+	public synchronized void close() {
+		closeLog();
 		try {
 			this.lock.close();
 		}

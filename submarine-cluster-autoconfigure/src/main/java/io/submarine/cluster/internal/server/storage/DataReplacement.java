@@ -35,7 +35,7 @@ final class DataReplacement {
 
 	/** The identity is moved last: while it is in the folder, there is work left. */
 	static final List<String> FILES = List.of(DataDirectory.META, DataDirectory.LOG, DataDirectory.SNAPSHOT,
-			LogEnd.NAME, IdentityFile.NAME);
+			IdentityFile.NAME);
 
 	/**
 	 * JRaft gives a vote to a server that lacks less than 1,000 entries. With a lower
@@ -66,8 +66,8 @@ final class DataReplacement {
 
 	private static void write(Path next, IdentityFile identity, ClusterState state) throws IOException {
 		new RaftMetaFile(1, PeerId.emptyPeer()).write(Files.createDirectories(next.resolve(DataDirectory.META)));
-		LogCheck.open(Files.createDirectory(next.resolve(DataDirectory.LOG)));
-		Files.createFile(next.resolve(LogEnd.NAME));
+		LogFolder log = new DiskLogFolder(Files.createDirectory(next.resolve(DataDirectory.LOG)));
+		RaftLog.open(log, true, RaftLog.FILE_BYTES).close();
 		new SnapshotFiles(identity.cluster()).writeFirst(state, next.resolve(DataDirectory.SNAPSHOT), FIRST_INDEX,
 				identity.peer());
 		DurableFile.force(next);

@@ -1,104 +1,74 @@
 package io.submarine.cluster.internal.server.storage;
 
+import java.io.Closeable;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
+import java.util.Arrays;
 import java.util.zip.CRC32C;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A file with the index of the last entry in the Raft log, written about once a second.
- * RocksDB does not notice when its newest write-ahead file is missing. A server that has
- * lost acknowledged changes in this way could elect a leader without them.
- * <p>
- * The index in the file is never higher than that of the last entry on disk. The file is
- * not forced to disk, because an older index or a missing file does no harm. Thread-safe.
+ * The file that says how far the last log file was written, a second ago or less. Without
+ * it, a file that has lost its end would look like one that a crash has cut off. It is
+ * not forced to disk, because an older or missing one does no harm.
  */
-public final class LogEnd {
+final class LogEnd implements Closeable {
 
 	private static final Logger logger = LoggerFactory.getLogger(LogEnd.class);
 
-	static final String NAME = "log-end";
+	static final String NAME = "end";
 
-	private static final int BYTES = Long.BYTES + Integer.BYTES;
+	private static final int BYTES = 2 * Long.BYTES + Integer.BYTES;
 
-	private final Path file;
+	private final LogFolder.Handle file;
 
-	/** The index of the last entry; negative until it is known. */
-	private volatile long reached = -1;
+	private byte[] written = new byte[0];
 
-	private long noted = -1;
-
-	public LogEnd(Path directory) {
-		this.file = directory.resolve(NAME);
+	/** Replaces the file with an empty one. */
+	LogEnd(LogFolder folder) throws IOException {
+		folder.delete(NAME);
+		this.file = folder.create(NAME);
 	}
 
-	/** The index in the file; 0 if the file is missing or damaged. */
-	long read() {
+	/** Up to where a log file was on disk; 0 if that is not known. */
+	static long read(LogFolder folder, long number) throws IOException {
+		try (LogFolder.Handle file = folder.open(NAME)) {
+			byte[] content = new byte[BYTES];
+			if (file.length() == BYTES) {
+				file.read(0, content);
+			}
+			long end = ByteBuffer.wrap(content).getLong(Long.BYTES);
+			return Arrays.equals(content, encode(number, end)) ? end : 0;
+		}
+	}
+
+	void write(LogFile last) {
+		byte[] content = encode(last.number(), last.end());
 		try {
-			ByteBuffer note = ByteBuffer.wrap(Files.exists(this.file) ? Files.readAllBytes(this.file) : new byte[0]);
-			return (note.remaining() == BYTES && note.equals(note(note.getLong(0)))) ? note.getLong(0) : 0;
-		}
-		catch (IOException ex) {
-			throw ServerStartException.damaged(this.file, "cannot be read: " + ex.getMessage(), ex);
-		}
-	}
-
-	/** Entries up to this index are on disk. */
-	void reached(long index) {
-		this.reached = index;
-	}
-
-	/** The index of the last entry on disk; 0 until this run has written one. */
-	public long index() {
-		return Math.max(0, this.reached);
-	}
-
-	/** Writes the file if the index has changed. */
-	public synchronized void note() {
-		try {
-			write(this.reached, false);
-		}
-		catch (IOException ex) {
-			logger.debug("The index of the last log entry could not be written", ex);
-		}
-	}
-
-	/** Entries after this index are about to be deleted intentionally. */
-	synchronized void cut(long index) {
-		this.reached = index;
-		try {
-			write(index, true);
-		}
-		catch (IOException ex) {
-			throw new UncheckedIOException("the new index of the last log entry could not be written", ex);
-		}
-	}
-
-	private void write(long index, boolean force) throws IOException {
-		if (index < 0 || index == this.noted) {
-			return;
-		}
-		try (FileChannel channel = FileChannel.open(this.file, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
-			channel.write(note(index), 0);
-			if (force) {
-				channel.force(true);
+			if (!Arrays.equals(content, this.written)) {
+				this.file.write(0, content, BYTES);
+				this.written = content;
 			}
 		}
-		this.noted = index;
+		catch (IOException ex) {
+			logger.debug("The end of {} could not be noted", last, ex);
+		}
 	}
 
-	private static ByteBuffer note(long index) {
-		ByteBuffer note = ByteBuffer.allocate(BYTES).putLong(index);
+	private static byte[] encode(long number, long end) {
+		byte[] content = new byte[BYTES];
+		ByteBuffer buffer = ByteBuffer.wrap(content).putLong(number).putLong(end);
 		CRC32C checksum = new CRC32C();
-		checksum.update(note.array(), 0, Long.BYTES);
-		return note.putInt((int) checksum.getValue()).flip();
+		checksum.update(content, 0, buffer.position());
+		buffer.putInt((int) checksum.getValue());
+		return content;
+	}
+
+	@Override
+	public void close() throws IOException {
+		this.file.close();
 	}
 
 }

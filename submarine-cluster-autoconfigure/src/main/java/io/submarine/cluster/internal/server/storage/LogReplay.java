@@ -3,14 +3,8 @@ package io.submarine.cluster.internal.server.storage;
 import java.io.IOException;
 import java.nio.file.Path;
 
-import com.alipay.sofa.jraft.conf.ConfigurationManager;
 import com.alipay.sofa.jraft.entity.EnumOutter.EntryType;
 import com.alipay.sofa.jraft.entity.LogEntry;
-import com.alipay.sofa.jraft.entity.codec.v2.LogEntryV2CodecFactory;
-import com.alipay.sofa.jraft.option.LogStorageOptions;
-import com.alipay.sofa.jraft.option.RaftOptions;
-import com.alipay.sofa.jraft.storage.LogStorage;
-import com.alipay.sofa.jraft.storage.impl.RocksDBLogStorage;
 import io.submarine.cluster.internal.protocol.CommandBatch;
 import io.submarine.cluster.internal.protocol.FormatLevel;
 import io.submarine.cluster.internal.state.ClusterState;
@@ -31,26 +25,12 @@ final class LogReplay {
 		Path snapshot = SnapshotFiles.newest(directory.snapshotFolder());
 		ClusterState state = (snapshot != null) ? snapshots.read(snapshot)
 				: ClusterState.empty(cluster, DefaultLimits.limits());
-		LogStorageOptions options = new LogStorageOptions();
-		options.setGroupId(cluster);
-		options.setConfigurationManager(new ConfigurationManager());
-		options.setLogEntryCodecFactory(LogEntryV2CodecFactory.getInstance());
-		RaftOptions raft = new RaftOptions();
-		raft.setOpenStatistics(false);
-		LogStorage log = new RocksDBLogStorage(directory.logFolder().toString(), raft);
-		if (!log.init(options)) {
-			throw new IOException("the Raft log in %s cannot be opened".formatted(directory.logFolder()));
+		RaftLog log = directory.log();
+		long first = (snapshot != null) ? SnapshotFiles.index(snapshot) + 1 : 1;
+		for (long index = first; index <= log.lastIndex(); index++) {
+			state = apply(state, index, log.get(index));
 		}
-		try {
-			long last = log.getLastLogIndex();
-			for (long index = (snapshot != null) ? SnapshotFiles.index(snapshot) + 1 : 1; index <= last; index++) {
-				state = apply(state, index, log.getEntry(index));
-			}
-			return state;
-		}
-		finally {
-			log.shutdown();
-		}
+		return state;
 	}
 
 	private static ClusterState apply(ClusterState state, long index, @Nullable LogEntry entry) throws IOException {

@@ -1,7 +1,6 @@
 package io.submarine.cluster.internal.server.storage;
 
 import java.nio.file.Path;
-import java.util.Objects;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 
@@ -16,25 +15,21 @@ import org.jspecify.annotations.Nullable;
 /** Replaces JRaft's storage of the log, and that of term and vote. */
 public final class RaftStorageFactory extends DefaultJRaftServiceFactory {
 
-	private final LongSupplier clock;
+	private final JRaftLogStorage log;
 
-	private final LongConsumer written;
-
-	private final LogEnd end;
-
-	private volatile @Nullable RecentLog log;
-
-	public RaftStorageFactory(LongSupplier clock, LongConsumer written, LogEnd end) {
-		this.clock = clock;
-		this.written = written;
-		this.end = end;
+	/**
+	 * Creates one.
+	 * @param directory has been checked, and stays open while the node runs
+	 * @param clock read before each append to the log
+	 * @param written receives that time after the append
+	 */
+	public RaftStorageFactory(DataDirectory directory, LongSupplier clock, LongConsumer written) {
+		this.log = new JRaftLogStorage(directory.log(), directory.logFolder(), clock, written);
 	}
 
 	@Override
 	public LogStorage createLogStorage(String uri, RaftOptions options) {
-		RecentLog storage = new RecentLog(uri, options, this.clock, this.written, this.end);
-		this.log = storage;
-		return storage;
+		return this.log;
 	}
 
 	@Override
@@ -47,22 +42,12 @@ public final class RaftStorageFactory extends DefaultJRaftServiceFactory {
 	 * snapshot takes it over from the log. Called under the lock of the running node.
 	 */
 	public @Nullable ConfigurationEntry lastConfiguration() {
-		return Objects.requireNonNull(this.log).configurations().getLastConfiguration();
+		return this.log.configurations().getLastConfiguration();
 	}
 
 	/** The last entry on disk. Called under the lock of the running node. */
 	public LogId lastLogId() {
-		return Objects.requireNonNull(this.log).lastId();
-	}
-
-	/**
-	 * Closes the log of a node that did not start. JRaft would leave it open and locked.
-	 */
-	public void closeAfterFailedStart() {
-		LogStorage storage = this.log;
-		if (storage != null) {
-			storage.shutdown();
-		}
+		return this.log.lastId();
 	}
 
 }

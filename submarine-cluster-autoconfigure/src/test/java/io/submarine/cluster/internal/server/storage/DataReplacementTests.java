@@ -17,6 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatRuntimeException;
 
 /** A start finds the old data or the new, whole, wherever a replacement has stopped. */
@@ -80,6 +81,15 @@ class DataReplacementTests {
 		}
 		assertHolds(this.root, this.next);
 		assertHolds(kept, this.old);
+	}
+
+	@Test
+	void serverThatHasStoppedMeanwhileChangesNoFile() {
+		DataDirectory directory = DataDirectory.open(this.root, 0);
+		directory.close();
+		assertThatIllegalStateException().isThrownBy(() -> directory.replace(this.next, state(this.next)))
+			.withMessageContaining("has stopped");
+		assertThatIllegalStateException().isThrownBy(directory::log).withMessageContaining("has stopped");
 	}
 
 	@Test

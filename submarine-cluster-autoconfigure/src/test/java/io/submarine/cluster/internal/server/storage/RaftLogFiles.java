@@ -1,35 +1,48 @@
 package io.submarine.cluster.internal.server.storage;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 
-import com.alipay.sofa.jraft.util.Bits;
-import org.rocksdb.ColumnFamilyHandle;
-import org.rocksdb.ColumnFamilyOptions;
-import org.rocksdb.DBOptions;
-import org.rocksdb.RocksDB;
-import org.rocksdb.RocksDBException;
+import com.alipay.sofa.jraft.JRaftServiceFactory;
+import com.alipay.sofa.jraft.core.DefaultJRaftServiceFactory;
+import com.alipay.sofa.jraft.option.RaftOptions;
+import com.alipay.sofa.jraft.storage.LogStorage;
 
-/** Damages the Raft log of a stopped server. */
-public final class RaftLogFiles {
+/** The Raft log of a node that runs without a server. */
+public final class RaftLogFiles implements AutoCloseable {
 
-	private RaftLogFiles() {
+	private final Path folder;
+
+	private final RaftLog log;
+
+	public RaftLogFiles(Path folder) {
+		try {
+			this.folder = Files.createDirectories(folder);
+			this.log = RaftLog.open(new DiskLogFolder(folder), true, RaftLog.FILE_BYTES);
+		}
+		catch (IOException ex) {
+			throw new UncheckedIOException(ex);
+		}
 	}
 
-	public static void loseEntries(Path folder, long from, long until) throws RocksDBException {
-		List<ColumnFamilyHandle> handles = new ArrayList<>();
-		try (DBOptions options = LogOptions.database();
-				ColumnFamilyOptions columnFamily = LogOptions.columnFamilyAsOpened();
-				RocksDB log = RocksDB.open(options, folder.toString(), LogOptions.columnFamilies(columnFamily),
-						handles)) {
-			for (long index = from; index < until; index++) {
-				byte[] key = new byte[Long.BYTES];
-				Bits.putLong(key, 0, index);
-				log.delete(handles.get(1), key);
+	public JRaftServiceFactory services() {
+		LogStorage storage = new JRaftLogStorage(this.log, this.folder, () -> 0, (begin) -> {
+		});
+		return new DefaultJRaftServiceFactory() {
+
+			@Override
+			public LogStorage createLogStorage(String uri, RaftOptions options) {
+				return storage;
 			}
-			handles.forEach(ColumnFamilyHandle::close);
-		}
+
+		};
+	}
+
+	@Override
+	public void close() {
+		this.log.close();
 	}
 
 }

@@ -19,6 +19,7 @@ import com.alipay.sofa.jraft.entity.Task;
 import com.alipay.sofa.jraft.option.NodeOptions;
 import com.alipay.sofa.jraft.rpc.RaftRpcServerFactory;
 import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.server.storage.RaftLogFiles;
 import io.submarine.cluster.internal.transport.ClusterPort;
 import io.submarine.cluster.internal.transport.Loopback;
 
@@ -38,6 +39,8 @@ final class RaftMember implements AutoCloseable {
 	private ClusterPort port;
 
 	private RaftTransport raft;
+
+	private RaftLogFiles log;
 
 	private RaftGroupService service;
 
@@ -70,6 +73,8 @@ final class RaftMember implements AutoCloseable {
 		options.setRpcConnectTimeoutMs(300);
 		options.setRpcDefaultTimeout(2000);
 		options.setSnapshotIntervalSecs(3600);
+		this.log = new RaftLogFiles(this.folder.resolve("log"));
+		options.setServiceFactory(this.log.services());
 		options.setLogUri(this.folder.resolve("log").toString());
 		options.setRaftMetaUri(this.folder.resolve("meta").toString());
 		options.setSnapshotUri(this.folder.resolve("snapshot").toString());
@@ -136,6 +141,7 @@ final class RaftMember implements AutoCloseable {
 			catch (InterruptedException ex) {
 				Thread.currentThread().interrupt();
 			}
+			this.log.close();
 			this.service = null;
 			this.node = null;
 		}

@@ -1,0 +1,116 @@
+package io.submarine.cluster.internal.server.storage;
+
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.List;
+import java.util.stream.Stream;
+
+import io.submarine.cluster.internal.file.DurableFile;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The log's folder on a real disk. An interrupt would close a file channel for all
+ * threads. So only {@code forceContent} uses one, which only JRaft's log thread calls.
+ */
+record DiskLogFolder(Path folder) implements LogFolder {
+
+	@Override
+	public Path path(String name) {
+		return this.folder.resolve(name);
+	}
+
+	@Override
+	public List<String> names() throws IOException {
+		try (Stream<Path> files = Files.list(this.folder)) {
+			return files.map((file) -> file.getFileName().toString()).toList();
+		}
+	}
+
+	@Override
+	public Handle open(String name) throws IOException {
+		return new OpenFile(path(name));
+	}
+
+	@Override
+	public Handle create(String name) throws IOException {
+		return new OpenFile(Files.createFile(path(name)));
+	}
+
+	@Override
+	public void rename(String from, String to) throws IOException {
+		Files.move(path(from), path(to), StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+	}
+
+	@Override
+	public void delete(String name) throws IOException {
+		Files.deleteIfExists(path(name));
+	}
+
+	@Override
+	public void force() throws IOException {
+		DurableFile.force(this.folder);
+	}
+
+	private static final class OpenFile implements Handle {
+
+		private final Path path;
+
+		private final RandomAccessFile reader;
+
+		private @Nullable RandomAccessFile writer;
+
+		OpenFile(Path path) throws IOException {
+			this.path = path;
+			this.reader = new RandomAccessFile(path.toFile(), "r");
+		}
+
+		@Override
+		public synchronized long length() throws IOException {
+			return this.reader.length();
+		}
+
+		@Override
+		public synchronized void read(long offset, byte[] bytes) throws IOException {
+			this.reader.seek(offset);
+			this.reader.readFully(bytes);
+		}
+
+		@Override
+		public void write(long offset, byte[] bytes, int length) throws IOException {
+			RandomAccessFile file = writer();
+			file.seek(offset);
+			file.write(bytes, 0, length);
+		}
+
+		@Override
+		public void force() throws IOException {
+			writer().getFD().sync();
+		}
+
+		@Override
+		public void forceContent() throws IOException {
+			writer().getChannel().force(false);
+		}
+
+		private RandomAccessFile writer() throws IOException {
+			if (this.writer == null) {
+				this.writer = new RandomAccessFile(this.path.toFile(), "rw");
+			}
+			return this.writer;
+		}
+
+		@Override
+		public synchronized void close() throws IOException {
+			try (this.reader) {
+				if (this.writer != null) {
+					this.writer.close();
+				}
+			}
+		}
+
+	}
+
+}

@@ -1,0 +1,79 @@
+package io.submarine.cluster.internal.server.storage;
+
+import java.util.Arrays;
+
+import io.submarine.cluster.internal.server.storage.LogFormat.Stored;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Where consecutive entries of the Raft log are. It uses arrays, because a log has some
+ * hundred thousand entries. Not thread-safe.
+ */
+final class LogIndex {
+
+	private final long first;
+
+	private int size;
+
+	private LogFile[] files = new LogFile[0];
+
+	private long[] offsets = new long[0];
+
+	private int[] lengths = new int[0];
+
+	/** Creates an empty one, whose next entry has this index. */
+	LogIndex(long first) {
+		this.first = first;
+	}
+
+	long first() {
+		return this.first;
+	}
+
+	/** One less than the first index if there is no entry. */
+	long last() {
+		return this.first + this.size - 1;
+	}
+
+	/** Adds the entry that follows the last one. */
+	void add(LogFile file, Stored entry) {
+		if (this.size == this.files.length) {
+			int capacity = this.size + this.size / 2 + 16;
+			this.files = Arrays.copyOf(this.files, capacity);
+			this.offsets = Arrays.copyOf(this.offsets, capacity);
+			this.lengths = Arrays.copyOf(this.lengths, capacity);
+		}
+		this.files[this.size] = file;
+		this.offsets[this.size] = entry.offset();
+		this.lengths[this.size++] = entry.length();
+	}
+
+	void removeAfter(long index) {
+		this.size = (int) Math.max(0, Math.min(this.size, index + 1 - this.first));
+	}
+
+	/** A copy that begins at an index, which is not below the first. */
+	LogIndex from(long index) {
+		LogIndex copy = new LogIndex(index);
+		if (index <= last()) {
+			int skipped = (int) (index - this.first);
+			copy.size = this.size - skipped;
+			copy.files = Arrays.copyOfRange(this.files, skipped, this.size);
+			copy.offsets = Arrays.copyOfRange(this.offsets, skipped, this.size);
+			copy.lengths = Arrays.copyOfRange(this.lengths, skipped, this.size);
+		}
+		return copy;
+	}
+
+	@Nullable Position find(long index) {
+		if (index < this.first || index > last()) {
+			return null;
+		}
+		int at = (int) (index - this.first);
+		return new Position(this.files[at], this.offsets[at], this.lengths[at]);
+	}
+
+	record Position(LogFile file, long offset, int length) {
+	}
+
+}

@@ -1,0 +1,298 @@
+package io.submarine.cluster.internal.server.storage;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+import com.alipay.sofa.jraft.entity.EnumOutter.EntryType;
+import com.alipay.sofa.jraft.entity.LogEntry;
+import com.alipay.sofa.jraft.entity.LogId;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
+
+class RaftLogTests {
+
+	private static final long FILE_BYTES = 8_000;
+
+	private final ExecutorService threads = Executors.newCachedThreadPool();
+
+	@TempDir
+	private Path folder;
+
+	private volatile RaftLog log;
+
+	@BeforeEach
+	void open() throws IOException {
+		this.log = RaftLog.open(new DiskLogFolder(this.folder), true, FILE_BYTES);
+	}
+
+	@AfterEach
+	void close() throws IOException {
+		this.threads.shutdownNow();
+		this.log.close();
+	}
+
+	private void restart() throws IOException {
+		this.log.close();
+		open();
+	}
+
+	private List<String> files() throws IOException {
+		return new DiskLogFolder(this.folder).names();
+	}
+
+	@Test
+	void behavesLikeAListWhileOtherThreadsRead() throws Exception {
+		long seed = Long.getLong("log.seed", ThreadLocalRandom.current().nextLong(1_000_000_000));
+		System.out.println("-Dlog.seed=" + seed);
+		Random random = new Random(seed);
+		LogModel model = LogModel.EMPTY;
+		long term = 1;
+		for (int run = 0; run < 8; run++) {
+			AtomicBoolean done = new AtomicBoolean();
+			List<Future<?>> readers = List.of(read(done), read(done));
+			for (int step = 0; step < 40; step++) {
+				long inside = model.first() + random.nextInt(model.entries().size() + 1);
+				switch (random.nextInt(20)) {
+					case 0, 1 -> {
+						this.log.removeBefore(inside);
+						model = model.removeBefore(inside);
+					}
+					case 2 -> {
+						model = model.removeBefore(model.last() + 3);
+						this.log.removeBefore(model.first());
+					}
+					case 3 -> {
+						model = new LogModel(model.last() + 1, List.of());
+						this.log.reset(model.first());
+					}
+					case 4, 5, 6 -> {
+						term++;
+						this.log.removeAfter(inside - 1);
+						model = model.removeAfter(inside - 1);
+					}
+					default -> this.log.tidy();
+				}
+				assertThat(LogModel.of(this.log)).isEqualTo(model);
+				List<LogEntry> entries = LogModel.entries(model.last() + 1, model.last() + 1 + random.nextInt(8), term);
+				this.log.append(entries);
+				model = model.append(entries);
+			}
+			done.set(true);
+			for (Future<?> reader : readers) {
+				reader.get();
+			}
+			restart();
+			assertThat(LogModel.ofOpened(this.log)).isEqualTo(model);
+		}
+	}
+
+	private Future<?> read(AtomicBoolean done) {
+		return this.threads.submit(() -> {
+			while (!done.get() && !Thread.currentThread().isInterrupted()) {
+				long index = Math.max(1, this.log.lastIndex() - ThreadLocalRandom.current().nextInt(30));
+				LogEntry entry = this.log.get(index);
+				if (entry != null) {
+					assertThat(entry).isEqualTo(LogModel.entry(index, entry.getId().getTerm()));
+				}
+			}
+			return null;
+		});
+	}
+
+	@Test
+	void readDoesNotWaitForAnAppend() throws Exception {
+		SimulatedFolder disk = new SimulatedFolder();
+		RaftLog slow = RaftLog.open(disk, true, RaftLog.FILE_BYTES);
+		slow.append(LogModel.entries(1, 10, 1));
+		CountDownLatch writing = new CountDownLatch(1);
+		CompletableFuture<Void> written = new CompletableFuture<>();
+		disk.before = (step) -> {
+			writing.countDown();
+			written.join();
+		};
+		Future<?> append = this.threads.submit(() -> {
+			slow.append(LogModel.entries(11, 11, 1));
+			return null;
+		});
+		try {
+			writing.await();
+			assertThat(this.threads.submit(() -> LogModel.of(slow)).get(1, TimeUnit.MINUTES).last()).isEqualTo(10);
+		}
+		finally {
+			written.complete(null);
+		}
+		append.get();
+	}
+
+	@Test
+	void lastEntriesComeFromMemory() throws IOException {
+		List<LogEntry> entries = LogModel.entries(1, 10, 1);
+		this.log.append(entries);
+		assertThat(this.log.get(6)).isEqualTo(entries.get(5)).isNotSameAs(entries.get(5));
+		assertThat(this.log.get(7)).isSameAs(entries.get(6));
+	}
+
+	@Test
+	void removedEntriesStayReadableUntilTheirFilesAreDeletedByTheNextRoll() throws IOException {
+		this.log.append(LogModel.entries(1, 10, 1));
+		this.log.removeBefore(11);
+		assertThat(this.log.get(1)).isEqualTo(LogModel.entry(1, 1));
+		this.log.append(LogModel.entries(11, 12, 1));
+		this.log.removeBefore(12);
+		assertThat(this.log.get(1)).isNull();
+		assertThat(files()).containsExactlyInAnyOrder("control", "end", "log-2", "log-3");
+	}
+
+	@Test
+	void removedEntriesFreeTheirSpaceAlsoIfNothingIsWritten() throws IOException {
+		this.log.append(LogModel.entries(1, 10, 1));
+		this.log.removeBefore(11);
+		this.log.tidy();
+		assertThat(this.log.get(1)).isEqualTo(LogModel.entry(1, 1));
+		this.log.tidy();
+		assertThat(this.log.get(1)).isNull();
+		assertThat(files()).containsExactlyInAnyOrder("control", "end", "log-2");
+	}
+
+	@Test
+	void removalOfNothingChangesNoFile() throws IOException {
+		this.log.append(LogModel.entries(1, 10, 1));
+		this.log.removeBefore(5);
+		List<String> before = files();
+		this.log.removeBefore(5);
+		this.log.removeBefore(4);
+		assertThat(files()).containsExactlyInAnyOrderElementsOf(before);
+		assertThat(this.log.firstIndex()).isEqualTo(5);
+	}
+
+	@Test
+	void shortRunsAddNoFilesAndTakeLittleSpace() throws IOException {
+		for (int index = 1; index <= 10; index++) {
+			restart();
+			this.log.append(List.of(data(index, 50)));
+		}
+		assertThat(files()).containsExactlyInAnyOrder("control", "end", "log-11");
+		assertThat(Files.size(this.folder.resolve("log-11"))).isLessThan(32 << 10);
+	}
+
+	@Test
+	@EnabledOnOs(OS.LINUX)
+	void noFileStaysOpenAfterItsDeletionOrTheEnd() throws IOException {
+		for (int index = 1; index <= 10; index++) {
+			this.log.append(LogModel.entries(index, index, 1));
+			this.log.removeBefore(index + 1);
+		}
+		assertThat(openFiles()).isNotEmpty().allMatch(Files::exists);
+		this.log.close();
+		assertThat(openFiles()).isEmpty();
+	}
+
+	private List<Path> openFiles() throws IOException {
+		List<Path> open = new ArrayList<>();
+		for (String descriptor : new DiskLogFolder(Path.of("/proc/self/fd")).names()) {
+			Path file = Path.of("/proc/self/fd", descriptor);
+			try {
+				open.add(Files.readSymbolicLink(file));
+			}
+			catch (NoSuchFileException ex) {
+				// Closed since it was listed.
+			}
+		}
+		Path real = this.folder.toRealPath();
+		return open.stream().filter((file) -> file.startsWith(real)).toList();
+	}
+
+	@Test
+	void smallAndLargeEntriesFollowEachOther() throws IOException {
+		this.log.close();
+		this.log = RaftLog.open(new DiskLogFolder(this.folder), false, RaftLog.FILE_BYTES);
+		LogModel model = LogModel.EMPTY;
+		for (int size : new int[] { 0, 100_000, 10, 3 << 20, 10, 1_000_000, 60_000, 70_000, 1 }) {
+			LogEntry entry = data(model.last() + 1, size);
+			this.log.append(List.of(entry));
+			assertThat(entry.getData().remaining()).as("JRaft still needs the data").isEqualTo(size);
+			model = model.append(List.of(entry));
+		}
+		restart();
+		assertThat(LogModel.ofOpened(this.log)).isEqualTo(model);
+	}
+
+	private static LogEntry data(long index, int size) {
+		byte[] data = new byte[size];
+		new Random(index).nextBytes(data);
+		LogEntry entry = new LogEntry(EntryType.ENTRY_TYPE_DATA);
+		entry.setId(new LogId(index, 1));
+		entry.setData(ByteBuffer.wrap(data));
+		return entry;
+	}
+
+	@Test
+	void onlyTheRemainingBytesOfABufferAreStored() throws IOException {
+		LogEntry entry = data(1, 0);
+		entry.setData(ByteBuffer.wrap(new byte[] { 1, 2, 3, 4 }, 1, 2).asReadOnlyBuffer());
+		this.log.append(List.of(entry));
+		restart();
+		assertThat(this.log.get(1).getData()).isEqualTo(ByteBuffer.wrap(new byte[] { 2, 3 }));
+	}
+
+	@Test
+	void interruptedThreadOpensReadsAndCloses() throws IOException {
+		this.log.append(LogModel.entries(1, 10, 1));
+		RaftLog killed = this.log;
+		Thread.currentThread().interrupt();
+		try (killed) {
+			Path copy = Files.createDirectory(this.folder.resolve("copy"));
+			for (String name : List.of("control", "log-1")) {
+				Files.copy(this.folder.resolve(name), copy.resolve(name));
+			}
+			this.log = RaftLog.open(new DiskLogFolder(copy), false, FILE_BYTES);
+			assertThat(LogModel.ofOpened(this.log).entries()).isEqualTo(LogModel.entries(1, 10, 1));
+		}
+		finally {
+			assertThat(Thread.interrupted()).isTrue();
+		}
+		this.log.append(LogModel.entries(11, 11, 1));
+	}
+
+	@Test
+	void closedLogIsNotChanged() throws IOException {
+		this.log.close();
+		assertThatIOException().isThrownBy(() -> this.log.reset(7)).withMessage("it is closed");
+	}
+
+	/** These files are never written again: they are what servers of 0.1 have on disk. */
+	@Test
+	void logOfTheFirstReleaseIsRead() throws IOException {
+		SimulatedFolder released = new SimulatedFolder();
+		for (String name : List.of("control", "log-1", "log-2")) {
+			try (InputStream in = getClass().getResourceAsStream("log-of-0.1/" + name)) {
+				released.replace(name, in.readAllBytes());
+			}
+		}
+		assertThat(LogModel.ofOpened(RaftLog.open(released, false, FILE_BYTES)))
+			.isEqualTo(new LogModel(3, LogModel.entries(3, 20, 1)).append(LogModel.entries(21, 30, 2)));
+	}
+
+}
