@@ -43,11 +43,10 @@ public final class Benchmark {
 		Files.createDirectories(this.options.folder());
 		List<TestCluster> clusters = new ArrayList<>();
 		try {
-			for (SystemUnderTest system : SystemUnderTest.all(this.options.benchmarks())) {
-				if (this.options.systems().contains(system.name())) {
-					progress("starting " + system.name());
-					clusters.add(TestCluster.start(system, this.options.folder()));
-				}
+			for (String name : this.options.systems()) {
+				SystemUnderTest system = SystemUnderTest.named(name, this.options.benchmarks());
+				progress("starting " + system.name());
+				clusters.add(TestCluster.start(system, this.options.folder()));
 			}
 			runLoads(clusters);
 			if (this.options.extras()) {

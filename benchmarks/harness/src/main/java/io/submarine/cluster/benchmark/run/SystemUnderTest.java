@@ -22,13 +22,25 @@ record SystemUnderTest(String name, Path module, String serverMain, String clien
 	private static final List<String> JVM_OPTIONS = List.of("-Xms256m", "-Xmx1g",
 			"-Dcom.google.protobuf.use_unsafe_pre22_gencode=true", "-Dsofa.middleware.log.disable=true");
 
-	static List<SystemUnderTest> all(Path benchmarks) {
-		String base = "io.submarine.cluster.benchmark.";
-		return List.of(
-				new SystemUnderTest("plain", benchmarks.resolve("plain-jraft"), base + "plain.PlainServer",
-						base + "plain.PlainClient", List.of()),
-				product(benchmarks, "product", "none"), product(benchmarks, "secret", "secret"),
-				product(benchmarks, "mtls", "mtls"));
+	/** A system by its name, or the product of another checkout by its folder. */
+	static SystemUnderTest named(String name, Path benchmarks) {
+		String base = "io.submarine.cluster.benchmark.plain.";
+		return switch (name) {
+			case "plain" -> new SystemUnderTest(name, benchmarks.resolve("plain-jraft"), base + "PlainServer",
+					base + "PlainClient", List.of());
+			case "product" -> product(benchmarks, name, "none");
+			case "secret", "mtls" -> product(benchmarks, name, name);
+			default -> otherCheckout(Path.of(name).toAbsolutePath().normalize());
+		};
+	}
+
+	private static SystemUnderTest otherCheckout(Path folder) {
+		if (!Files.exists(folder.resolve("benchmarks/product/target/class-path.txt"))) {
+			throw new IllegalArgumentException(
+					"%s is neither a system nor a checkout in which 'mvn compile' has run; see docs/benchmarks.md"
+						.formatted(folder));
+		}
+		return product(folder.resolve("benchmarks"), folder.getFileName().toString(), "none");
 	}
 
 	private static SystemUnderTest product(Path benchmarks, String name, String security) {

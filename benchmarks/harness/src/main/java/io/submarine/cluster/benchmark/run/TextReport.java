@@ -3,6 +3,7 @@ package io.submarine.cluster.benchmark.run;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.ToDoubleFunction;
 
 import org.jspecify.annotations.Nullable;
@@ -37,7 +38,7 @@ final class TextReport {
 		add(LINE, "load", "system", "ops/s", "p50 ms", "p99 ms", "cpu µs", "alloc B", "x rate", "x cpu");
 		this.results.cells().keySet().forEach((cell) -> {
 			Measurement first = null;
-			for (String system : List.of("plain", "product", "secret", "mtls")) {
+			for (String system : Objects.requireNonNull(this.results.cells().get(cell)).keySet()) {
 				Measurement measured = this.results.median(cell, system);
 				if (measured != null) {
 					addCell(cell, system, measured, first);
