@@ -45,7 +45,10 @@ final class ServerRoutes {
 		this.dataSet = dataSet;
 		this.connector = connector;
 		this.local = (local != null) ? ServerRoute.within(local, dataSet) : null;
-		this.configured = configured;
+		// A server on a free port is listed before that port is known.
+		this.configured = configured.stream()
+			.map((server) -> (local != null && server.port() == 0) ? local.address() : server)
+			.toList();
 		this.position = position;
 	}
 
