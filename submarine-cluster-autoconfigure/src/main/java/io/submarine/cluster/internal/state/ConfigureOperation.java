@@ -32,12 +32,14 @@ final class ConfigureOperation {
 		if (configure.getFormatLevel() < 0) {
 			throw RefusedException.invalid("format_level", "format level " + configure.getFormatLevel());
 		}
-		wanted.getAllFields().forEach((field, limit) -> {
-			if (((Number) limit).longValue() < 0) {
-				throw RefusedException.invalid(field.getName(),
-						field.getName() + " of " + limit + ": a bound is at least 1");
-			}
-		});
+		// Not by protobuf's reflection, whose first use delays the start of a server.
+		refuseNegative("max_value_bytes", wanted.getMaxValueBytes());
+		refuseNegative("max_store_bytes", wanted.getMaxStoreBytes());
+		refuseNegative("max_transaction_operations", wanted.getMaxTransactionOperations());
+		refuseNegative("feed_max_items", wanted.getFeedMaxItems());
+		refuseNegative("feed_max_bytes", wanted.getFeedMaxBytes());
+		refuseNegative("max_leases", wanted.getMaxLeases());
+		refuseNegative("max_session_window", wanted.getMaxSessionWindow());
 		draft.limits = draft.limits.toBuilder()
 			.mergeFrom(wanted)
 			.setUnknownFields(UnknownFieldSet.getDefaultInstance())
@@ -48,6 +50,12 @@ final class ConfigureOperation {
 			draft.dataSet = configure.getDataSet();
 			// Processes may still hold leases and sessions of earlier data.
 			draft.nextLeaseId = Math.max(draft.nextLeaseId, Math.min(draft.timeMillis, MAX_MILLIS) * 1000);
+		}
+	}
+
+	private static void refuseNegative(String field, long limit) {
+		if (limit < 0) {
+			throw RefusedException.invalid(field, field + " of " + limit + ": a bound is at least 1");
 		}
 	}
 
