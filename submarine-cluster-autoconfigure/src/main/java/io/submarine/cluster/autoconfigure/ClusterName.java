@@ -65,11 +65,20 @@ enum ClusterName {
 		return ServerAddresses.areIn(environment, this.addressProperty);
 	}
 
+	/** Cheaper than {@link #bind}, for conditions. */
+	boolean isEnabled(Environment environment) {
+		return binder(environment).bind(property("enabled"), Boolean.class).orElse(true);
+	}
+
+	ClusterProperties bind(Environment environment) {
+		return binder(environment).bindOrCreate(this.prefix, ClusterProperties.class);
+	}
+
 	/**
 	 * Properties that are not set for the workbench cluster are taken from the submarine
 	 * cluster, except for its backup and the address that this process has in it.
 	 */
-	ClusterProperties bind(Environment environment) {
+	private Binder binder(Environment environment) {
 		List<ConfigurationPropertySource> sources = new ArrayList<>();
 		ConfigurationPropertySources.get(environment).forEach(sources::add);
 		if (this == WORKBENCH) {
@@ -77,8 +86,7 @@ enum ClusterName {
 			boolean foreign = SUBMARINE.isWanted(environment) && !isListed(environment, self);
 			sources.addAll(sources.stream().map((source) -> inherited(source, foreign)).toList());
 		}
-		return new Binder(sources, new PropertySourcesPlaceholdersResolver(environment)).bindOrCreate(this.prefix,
-				ClusterProperties.class);
+		return new Binder(sources, new PropertySourcesPlaceholdersResolver(environment));
 	}
 
 	private static ConfigurationPropertySource inherited(ConfigurationPropertySource source, boolean withoutSelf) {

@@ -1,6 +1,7 @@
 package io.submarine.cluster.autoconfigure;
 
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -43,8 +44,10 @@ record ClusterPlacement(String cluster, List<ServerAddress> servers, @Nullable S
 
 	static ClusterPlacement of(ClusterName name, Environment environment, ClusterProperties properties) {
 		List<ServerAddress> servers = ServerAddresses.read(environment, name.addressProperty());
+		List<?> inputs = Arrays.asList(name, servers, properties.role(), properties.self(), properties.dataDir(),
+				properties.bindAddress());
 		return DECIDED.computeIfAbsent(environment, (key) -> new ConcurrentHashMap<>())
-			.computeIfAbsent(List.of(name, servers, properties),
+			.computeIfAbsent(inputs,
 					(key) -> new ClusterPlacementResolver(name, LocalAddresses.ofThisMachine(), properties.dataDir(),
 							properties.bindAddress(), NAME_TIMEOUT)
 						.resolve(servers, properties.role(), properties.self()));

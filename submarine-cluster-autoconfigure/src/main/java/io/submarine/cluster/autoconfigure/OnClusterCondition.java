@@ -31,9 +31,8 @@ class OnClusterCondition extends SpringBootCondition implements ConfigurationCon
 				reasons.add(message.because("no servers are listed for it"));
 				continue;
 			}
-			ClusterProperties properties = name.bind(context.getEnvironment());
-			if (properties.enabled()) {
-				return annotation.getBoolean("server") ? server(name, properties, context, message)
+			if (name.isEnabled(context.getEnvironment())) {
+				return annotation.getBoolean("server") ? server(name, context, message)
 						: ConditionOutcome.match(message.because("this process belongs to it"));
 			}
 			reasons.add(message.because(name.property("enabled") + " is false"));
@@ -41,13 +40,14 @@ class OnClusterCondition extends SpringBootCondition implements ConfigurationCon
 		return ConditionOutcome.noMatch(ConditionMessage.of(reasons));
 	}
 
-	private static ConditionOutcome server(ClusterName name, ClusterProperties properties, ConditionContext context,
+	private static ConditionOutcome server(ClusterName name, ConditionContext context,
 			ConditionMessage.Builder message) {
 		if (Boolean.getBoolean(AbstractAotProcessor.AOT_PROCESSING)) {
 			// Where the application will run is not known yet: ClusterFactory decides.
 			return ConditionOutcome.match(message.because("it is processed ahead of time"));
 		}
-		ClusterPlacement placement = ClusterPlacement.of(name, context.getEnvironment(), properties);
+		ClusterPlacement placement = ClusterPlacement.of(name, context.getEnvironment(),
+				name.bind(context.getEnvironment()));
 		return new ConditionOutcome(placement.server(),
 				message.because("%s: %s".formatted(placement.server() ? "server" : "client", placement.reason())));
 	}
