@@ -3,6 +3,8 @@ package io.submarine.cluster.autoconfigure;
 import java.util.ArrayList;
 import java.util.List;
 
+import io.submarine.cluster.internal.server.Preloader;
+
 import org.springframework.boot.autoconfigure.condition.ConditionMessage;
 import org.springframework.boot.autoconfigure.condition.ConditionOutcome;
 import org.springframework.boot.autoconfigure.condition.SpringBootCondition;
@@ -48,6 +50,10 @@ class OnClusterCondition extends SpringBootCondition implements ConfigurationCon
 		}
 		ClusterPlacement placement = ClusterPlacement.of(name, context.getEnvironment(),
 				name.bind(context.getEnvironment()));
+		if (placement.server()) {
+			// This is the earliest moment at which a process knows that it is a server.
+			Preloader.start();
+		}
 		return new ConditionOutcome(placement.server(),
 				message.because("%s: %s".formatted(placement.server() ? "server" : "client", placement.reason())));
 	}

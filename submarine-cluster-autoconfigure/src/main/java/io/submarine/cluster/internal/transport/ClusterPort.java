@@ -10,7 +10,15 @@ import java.util.concurrent.TimeUnit;
 import io.grpc.Server;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.netty.NettyServerBuilder;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.PooledByteBufAllocator;
+import io.netty.channel.DefaultChannelId;
+import io.netty.channel.DefaultChannelPipeline;
 import io.netty.channel.EventLoop;
+import io.netty.channel.SingleThreadIoEventLoop;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.netty.util.concurrent.GlobalEventExecutor;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.protocol.ClusterService;
 import io.submarine.cluster.internal.protocol.Connection;
@@ -63,6 +71,16 @@ public final class ClusterPort implements AutoCloseable {
 		this.settings = settings;
 		this.guard = new PortGuard(settings.limits(), settings.links().silence(), settings.security(),
 				(name) -> name.equals(cluster) ? this.member : null);
+	}
+
+	/**
+	 * Returns the classes of Netty and gRPC that take longest to initialize.
+	 * @return public classes that every port needs, in the order of their use
+	 */
+	public static List<Class<?>> slowClasses() {
+		return List.of(GlobalEventExecutor.class, NioIoHandler.class, SingleThreadIoEventLoop.class,
+				NettyServerBuilder.class, PooledByteBufAllocator.class, NioServerSocketChannel.class,
+				DefaultChannelId.class, DefaultChannelPipeline.class, ByteBufAllocator.class);
 	}
 
 	/**

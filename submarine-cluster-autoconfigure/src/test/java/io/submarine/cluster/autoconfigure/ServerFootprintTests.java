@@ -1,0 +1,82 @@
+package io.submarine.cluster.autoconfigure;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+import io.submarine.cluster.Cluster;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import org.springframework.context.annotation.AnnotationConfigApplicationContext;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** Which classes a new process loads as a cluster of its own, and when. */
+class ServerFootprintTests {
+
+	private static List<String> loaded;
+
+	@BeforeAll
+	static void runServer(@TempDir Path folder) throws IOException, InterruptedException {
+		Path output = folder.resolve("output");
+		Process process = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+				"-XX:TieredStopAtLevel=1", "-Xlog:class+load:file=classes:none:filecount=0",
+				"-Dsubmarine.cluster.data-dir=data", "-cp", System.getProperty("java.class.path"), Main.class.getName())
+			.directory(folder.toFile())
+			.redirectErrorStream(true)
+			.redirectOutput(output.toFile())
+			.start();
+		try {
+			assertThat(process.waitFor(2, TimeUnit.MINUTES) && process.exitValue() == 0)
+				.as("the process succeeds: %s", Files.readString(output))
+				.isTrue();
+		}
+		finally {
+			process.destroyForcibly();
+		}
+		loaded = Files.readAllLines(folder.resolve("classes")).stream().map((line) -> line.split(" ", 2)[0]).toList();
+		assertThat(loaded).contains(Main.class.getName());
+	}
+
+	@Test
+	void librariesAreLoadedBeforeTheClusterIsCreated() {
+		assertThat(loaded.subList(0, loaded.indexOf(EngineSettings.class.getName())))
+			.contains("com.alipay.sofa.jraft.core.NodeImpl", "io.grpc.netty.NettyServerBuilder");
+	}
+
+	@Test
+	void clientReachesItsServerWithoutAConnection() {
+		assertThat(loaded.stream().filter((name) -> name.equals("io.grpc.netty.NettyChannelBuilder"))).isEmpty();
+	}
+
+	@Test
+	void messagesAreNotReadByReflection() {
+		assertThat(loaded.stream().filter((name) -> name.endsWith("$SingularFieldAccessor"))).isEmpty();
+	}
+
+	static final class Main {
+
+		public static void main(String[] arguments) {
+			try (AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext()) {
+				context.register(ClusterAutoConfiguration.class);
+				context.addBeanFactoryPostProcessor((beans) -> Awaitility.await().forever().until(Main::isPreloaded));
+				context.refresh();
+				context.getBean(Cluster.class).metadata().put("key", "value");
+			}
+		}
+
+		private static boolean isPreloaded() {
+			return Thread.getAllStackTraces()
+				.keySet()
+				.stream()
+				.noneMatch((thread) -> thread.getName().equals("submarine-cluster-preloader"));
+		}
+
+	}
+
+}
