@@ -21,61 +21,101 @@ import static org.awaitility.Awaitility.await;
 @LongFormOnly
 class UpgradeTests extends ClusterUnderLoad {
 
-	/** Knows format level 2. After the first release, this is the last release. */
-	private static final String OLDER_COMMIT = "06e631e32f562197d7a572a5b6a1a9361e29bbaf";
+	/** Has the present files. After the first release, this is the last release. */
+	private static final String OLDER_COMMIT = "25f4c769b3c9d9e0eced61fcb7daa08496c7e259";
+
+	/** Knows format level 2, and keeps its log in RocksDB. */
+	private static final String LOWER_LEVEL_COMMIT = "06e631e32f562197d7a572a5b6a1a9361e29bbaf";
 
 	private static final String RAISED = "now uses format level";
 
 	private static List<String> older;
 
+	private static List<String> lowerLevel;
+
 	@BeforeAll
 	static void build() throws IOException {
 		older = OlderBuild.command(OLDER_COMMIT);
+		lowerLevel = OlderBuild.command(LOWER_LEVEL_COMMIT);
 	}
 
 	@Test
-	void formatLevelRisesOnlyWhenTheLastOldServerIsUpgraded() throws Exception {
-		discardCluster();
-		for (int server = 0; server < 3; server++) {
-			this.cluster.launch(server, older);
-			// One at a time: these have no archive of their classes, and start slowly.
-			await().atMost(ClusterProcesses.LIMIT).until(this.cluster.dataDirectory(server).toFile()::exists);
-		}
-		startLoad();
-		finishChange(0, 1, 2);
+	void serversKeepTheirFilesInAnUpgradeAndOnTheWayBack() throws Exception {
+		foundWith(older);
 		int changes = changesOfVoters();
 		for (int server = 0; server < 2; server++) {
 			this.cluster.launch(server);
 			finishChange(0, 1, 2);
 		}
 
+		// The old build reads the log and a snapshot of the new one, and is needed for a
+		// majority.
+		this.cluster.kill(2);
+		this.cluster.takeSnapshot(1);
+		this.cluster.launch(1, older);
+		this.cluster.awaitStatus(1, "AVAILABLE");
+		awaitProgress();
+
+		this.cluster.launch(2);
+		finishChange(0, 1, 2);
+		assertThat(changesOfVoters()).as("each server has kept its files").isEqualTo(changes);
+	}
+
+	/**
+	 * These builds cannot read each other's files, so the other servers copy the data.
+	 */
+	@Test
+	void formatLevelRisesOnlyWhenTheLastOldServerIsUpgraded() throws Exception {
+		foundWith(lowerLevel);
+		this.cluster.launch(0);
+		awaitCrash(0, "a start with the old files");
+		assertThat(this.cluster.log(0)).contains("was written by an earlier build");
+		for (int server = 0; server < 2; server++) {
+			loseDisk(server);
+			finishChange(0, 1, 2);
+		}
+		this.cluster.takeSnapshot(0);
+		this.cluster.takeSnapshot(1);
 		this.cluster.kill(2);
 		this.cluster.awaitAnswer(0, "waiting", "the new release also runs on <2>.");
 		await("longer than a report counts").during(Duration.ofSeconds(5)).until(() -> !logs().contains(RAISED));
 		awaitProgress();
 		assertThat(storedFailure()).endsWith("not found");
+		this.cluster.launch(2, lowerLevel);
+		finishChange(0, 1, 2);
 
-		// The old build reads the log and a snapshot of the new one, and is needed for a
-		// majority.
-		this.cluster.takeSnapshot(1);
-		this.cluster.launch(1, older);
-		this.cluster.awaitStatus(1, "AVAILABLE");
+		// The old build gets the data of the new one, and is needed for a majority.
+		this.cluster.wipe(1);
+		this.cluster.launch(1, lowerLevel);
+		finishChange(0, 1, 2);
+		this.cluster.wipe(2);
 		awaitProgress();
-		this.cluster.launch(2);
+		this.cluster.restart(2);
 		finishChange(0, 1, 2);
 		assertThat(logs()).doesNotContain(RAISED);
 
-		this.cluster.launch(1);
+		loseDisk(1);
 		await().atMost(ClusterProcesses.LIMIT).until(() -> logs().contains(RAISED + " " + FormatLevel.NEWEST));
 		finishChange(0, 1, 2);
 		assertThat(storedFailure()).endsWith("Continue with a new lease");
 		assertThat(logs()).doesNotContain("is FAILED", "needs a newer release");
 
-		this.cluster.launch(2, older);
-		this.cluster.awaitLogged(2, "for which this server needs a newer release");
-		this.cluster.launch(2);
+		this.cluster.wipe(2);
+		this.cluster.launch(2, lowerLevel);
+		this.cluster.awaitLogged(2, "needs a newer release");
+		loseDisk(2);
 		finishChange(0, 1, 2);
-		assertThat(changesOfVoters()).as("each server has kept its files").isEqualTo(changes);
+	}
+
+	private void foundWith(List<String> build) throws Exception {
+		discardCluster();
+		for (int server = 0; server < 3; server++) {
+			this.cluster.launch(server, build);
+			// One at a time: these have no archive of their classes, and start slowly.
+			await().atMost(ClusterProcesses.LIMIT).until(this.cluster.dataDirectory(server).toFile()::exists);
+		}
+		startLoad();
+		finishChange(0, 1, 2);
 	}
 
 	private int changesOfVoters() throws IOException {
