@@ -86,7 +86,7 @@ final class PeerLink {
 		}
 	}
 
-	/** Calls the callback once, on the executor. */
+	/** Calls the callback once, on the executor unless it cannot block. */
 	void invoke(RaftRequestType type, Message request, InvokeCallback callback, Executor executor, long timeoutMillis) {
 		if (!isUp()) {
 			RaftCallbacks.fail(callback, executor, this.address, this.channel.failure());

@@ -1,0 +1,113 @@
+package io.submarine.cluster.internal.transport.raft;
+
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+
+import com.alipay.sofa.jraft.entity.EnumOutter.EntryType;
+import com.alipay.sofa.jraft.entity.RaftOutter.EntryMeta;
+import com.alipay.sofa.jraft.rpc.InvokeCallback;
+import com.alipay.sofa.jraft.rpc.RpcClient;
+import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesResponse;
+import io.submarine.cluster.internal.transport.Loopback;
+import io.submarine.cluster.internal.transport.guard.PortGuard;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** Only responses that cannot block are handled on the event loop. */
+class ResponseThreadTests {
+
+	private static final AppendEntriesRequest NEWEST = TwoPorts.entries(7, 10)
+		.toBuilder()
+		.setCommittedIndex(7)
+		.addEntries(EntryMeta.newBuilder().setTerm(1).setType(EntryType.ENTRY_TYPE_DATA).setDataLen(10))
+		.build();
+
+	private static final AppendEntriesResponse ACCEPTED = TwoPorts.appended(NEWEST);
+
+	private final TwoPorts ports = new TwoPorts();
+
+	/** The tasks of JRaft's executor, which run only when a test runs them. */
+	private final BlockingQueue<Runnable> tasks = new LinkedBlockingQueue<>();
+
+	private final BlockingQueue<String> threads = new LinkedBlockingQueue<>();
+
+	private final RpcClient client = this.ports.connected();
+
+	@AfterEach
+	void closeAll() {
+		this.ports.close();
+	}
+
+	@Test
+	void acceptedEntriesAreHandledOnTheEventLoop() throws Exception {
+		for (int i = 0; i < 3; i++) {
+			send(NEWEST, ACCEPTED);
+			assertThat(this.threads.poll(60, TimeUnit.SECONDS)).startsWith(PortGuard.THREADS);
+		}
+	}
+
+	@Test
+	void responseToAHeartbeatIsHandledOnTheExecutor() throws Exception {
+		send(NEWEST.toBuilder().clearEntries().clearData().build(), ACCEPTED);
+		runOnExecutor(1);
+	}
+
+	@Test
+	void rejectionIsHandledOnTheExecutor() throws Exception {
+		send(NEWEST, ACCEPTED.toBuilder().setSuccess(false).build());
+		runOnExecutor(1);
+	}
+
+	@Test
+	void responseOfAnotherTermIsHandledOnTheExecutor() throws Exception {
+		send(NEWEST, ACCEPTED.toBuilder().setTerm(2).build());
+		runOnExecutor(1);
+	}
+
+	@Test
+	void responseOfAFollowerThatIsBehindIsHandledOnTheExecutor() throws Exception {
+		send(NEWEST.toBuilder().setCommittedIndex(9).build(), ACCEPTED);
+		runOnExecutor(1);
+	}
+
+	@Test
+	void responseDoesNotOvertakeOneThatWaitsForTheExecutor() throws Exception {
+		send(NEWEST.toBuilder().clearEntries().build(), ACCEPTED);
+		send(NEWEST, ACCEPTED);
+		runOnExecutor(2);
+		send(NEWEST, ACCEPTED);
+		assertThat(this.threads.poll(60, TimeUnit.SECONDS)).startsWith(PortGuard.THREADS);
+	}
+
+	private void runOnExecutor(int count) {
+		Loopback.soon().until(() -> this.tasks.size() == count);
+		for (int i = 0; i < count; i++) {
+			this.tasks.remove().run();
+			assertThat(this.threads.remove()).isEqualTo(Thread.currentThread().getName());
+		}
+	}
+
+	private void send(AppendEntriesRequest request, AppendEntriesResponse response) throws Exception {
+		this.ports.process(AppendEntriesRequest.class, (context, received) -> context.sendResponse(response));
+		this.client.invokeAsync(this.ports.endpoint(), request, new InvokeCallback() {
+
+			@Override
+			public void complete(@Nullable Object result, @Nullable Throwable failure) {
+				ResponseThreadTests.this.threads.add(Thread.currentThread().getName());
+			}
+
+			@Override
+			public Executor executor() {
+				return ResponseThreadTests.this.tasks::add;
+			}
+
+		}, 60_000);
+	}
+
+}
