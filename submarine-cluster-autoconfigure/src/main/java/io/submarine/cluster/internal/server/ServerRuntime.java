@@ -29,6 +29,7 @@ import io.submarine.cluster.internal.server.raft.PeerMonitor;
 import io.submarine.cluster.internal.server.raft.RaftEnvironment;
 import io.submarine.cluster.internal.server.raft.RaftNode;
 import io.submarine.cluster.internal.server.raft.RaftSettings;
+import io.submarine.cluster.internal.server.raft.Replicators;
 import io.submarine.cluster.internal.server.raft.ServerReports;
 import io.submarine.cluster.internal.server.read.Replica;
 import io.submarine.cluster.internal.server.read.StateReader;
@@ -160,13 +161,17 @@ final class ServerRuntime {
 				RaftMetaFile.read(this.directory.metaFolder()).term(), this.replica, this.node, this.reports, listeners,
 				this.threads.listeners, before, this.reader::quorumLost);
 		CommitNotifier followers = new CommitNotifier(this.threads.timer::after, System::nanoTime,
-				this.node::sendHeartbeats);
+				new Replicators(this.node, this.raft::replicators));
+		this.raft.afterResponseToEntries(followers::sendHeartbeats);
 		this.commits = new GroupCommit(settings.writes(), this.node::apply, this.clock,
-				() -> RequestRefusals.notLeader(this.status.leader()), (idle) -> {
+				() -> RequestRefusals.notLeader(this.status.leader()), () -> {
 					if (this.status.peers().size() > 1) {
-						followers.committed(idle);
+						followers.committed(this.replica.appliedIndex());
 					}
-				}, (session) -> this.replica.state().hasLeaseEnded(session), instrumentation::proposed);
+				}, (session) -> this.replica.state().hasLeaseEnded(session), (commands) -> {
+					followers.proposed();
+					instrumentation.proposed(commands);
+				});
 		this.maxCommandBytes = transport.limits().messageBytes() - MESSAGE_OVERHEAD
 				- Math.toIntExact(settings.writes().maxBatchBytes());
 		this.liveness = new Liveness(this.address, this.status::leader, () -> this.status.now().renewalRefusal(),

@@ -1,67 +1,143 @@
 package io.submarine.cluster.internal.server.raft;
 
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.BooleanSupplier;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 
+import com.alipay.sofa.jraft.entity.PeerId;
+
 /**
- * Informs followers soon after an entry was committed, so that their watches and reads
- * see it. JRaft does that with the next entry or heartbeat, which on an idle cluster may
- * be a fifth of an election timeout later. If no entry follows within a millisecond, the
- * leader sends heartbeats. Under load no heartbeat is added.
+ * Informs followers that an entry is committed, so that their watches and reads see it.
+ * JRaft does that with the next entry or heartbeat, which on an idle cluster may be a
+ * fifth of an election timeout later.
+ * <p>
+ * After a single entry, the leader sends heartbeats at once. In a series, each entry
+ * informs the followers of the one before, and one timer finds the end of the series. So
+ * under load no heartbeat is added. Thread-safe.
  */
 public final class CommitNotifier {
 
-	private static final long DELAY_NANOS = 1_000_000;
+	/** A pause of this length ends a series of entries. */
+	private static final long PAUSE_NANOS = 1_000_000;
+
+	/** The longer a series lasts, the less often the timer looks for its end. */
+	private static final long MAX_DELAY_NANOS = 8 * PAUSE_NANOS;
 
 	private final Scheduler scheduler;
 
 	private final LongSupplier nanoTime;
 
-	private final Runnable heartbeats;
+	private final Followers followers;
 
-	private final AtomicBoolean scheduled = new AtomicBoolean();
+	/** The followers that still need a heartbeat, with the committed index. */
+	private final Map<PeerId, Long> uninformed = new ConcurrentHashMap<>();
 
-	private volatile long lastCommit;
+	/** Whether no entry was proposed since the last commit. Guarded by this, as below. */
+	private boolean paused = true;
+
+	private long committedNanos;
+
+	private long committedIndex;
+
+	/** Whether the last entry was proposed without a pause before it. */
+	private boolean inSeries;
+
+	private boolean scheduled;
+
+	private long delayNanos = PAUSE_NANOS;
 
 	/**
 	 * Creates one.
 	 * @param nanoTime a clock like {@link System#nanoTime()}
-	 * @param heartbeats sends heartbeats to all followers; must not block
 	 */
-	public CommitNotifier(Scheduler scheduler, LongSupplier nanoTime, Runnable heartbeats) {
+	public CommitNotifier(Scheduler scheduler, LongSupplier nanoTime, Followers followers) {
 		this.scheduler = scheduler;
 		this.nanoTime = nanoTime;
-		this.heartbeats = heartbeats;
+		this.followers = followers;
+		this.committedNanos = nanoTime.getAsLong() - PAUSE_NANOS;
+	}
+
+	/** An entry is proposed, which informs the followers of all entries before it. */
+	public synchronized void proposed() {
+		this.inSeries = !hasPaused();
+		this.paused = false;
+		this.uninformed.clear();
+		if (!this.inSeries) {
+			this.delayNanos = PAUSE_NANOS;
+		}
+	}
+
+	private boolean hasPaused() {
+		return this.paused && this.nanoTime.getAsLong() - this.committedNanos >= PAUSE_NANOS;
+	}
+
+	/** The log is committed up to an index, and no entry is in flight. */
+	public void committed(long index) {
+		synchronized (this) {
+			this.paused = true;
+			this.committedNanos = this.nanoTime.getAsLong();
+			this.committedIndex = index;
+			if (this.inSeries) {
+				schedule();
+			}
+			else {
+				addFollowers();
+			}
+		}
+		sendHeartbeats();
+	}
+
+	private void schedule() {
+		if (!this.scheduled) {
+			this.scheduled = this.scheduler.after(this.delayNanos, this::checkSeries);
+			this.delayNanos = Math.min(2 * this.delayNanos, MAX_DELAY_NANOS);
+		}
+	}
+
+	private void checkSeries() {
+		synchronized (this) {
+			this.scheduled = false;
+			// An entry in flight calls committed() again.
+			if (!this.inSeries || !this.paused) {
+				return;
+			}
+			if (hasPaused()) {
+				addFollowers();
+			}
+			else {
+				schedule();
+			}
+		}
+		sendHeartbeats();
+	}
+
+	private void addFollowers() {
+		this.followers.all().forEach((follower) -> this.uninformed.put(follower, this.committedIndex));
 	}
 
 	/**
-	 * An entry was committed, and no other is in flight.
-	 * @param idle whether that is still so
+	 * Sends the heartbeats that are due. A heartbeat commits only what its follower has
+	 * confirmed, so this is also called after each response to entries.
 	 */
-	public void committed(BooleanSupplier idle) {
-		this.lastCommit = this.nanoTime.getAsLong();
-		notifyAfter(DELAY_NANOS, idle);
+	public void sendHeartbeats() {
+		this.uninformed.forEach((follower, index) -> {
+			if (this.followers.confirmedIndex(follower) >= index && this.uninformed.remove(follower, index)) {
+				this.followers.sendHeartbeat(follower);
+			}
+		});
 	}
 
-	private void notifyAfter(long nanos, BooleanSupplier idle) {
-		if (this.scheduled.compareAndSet(false, true)) {
-			this.scheduler.after(nanos, () -> notifyFollowers(idle));
-		}
-	}
+	/** The other voters, as their leader knows them. No method blocks or throws. */
+	public interface Followers {
 
-	private void notifyFollowers(BooleanSupplier idle) {
-		this.scheduled.set(false);
-		// An entry in flight informs the followers, and calls committed() again.
-		if (idle.getAsBoolean()) {
-			long left = this.lastCommit + DELAY_NANOS - this.nanoTime.getAsLong();
-			if (left > 0) {
-				notifyAfter(left, idle);
-			}
-			else {
-				this.heartbeats.run();
-			}
-		}
+		List<PeerId> all();
+
+		/** The last log index that a follower has confirmed; negative if unknown. */
+		long confirmedIndex(PeerId follower);
+
+		void sendHeartbeat(PeerId follower);
+
 	}
 
 }

@@ -24,7 +24,6 @@ import com.alipay.sofa.jraft.option.NodeOptions;
 import com.alipay.sofa.jraft.rpc.RpcRequests.ReadIndexRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.ReadIndexResponse;
 import com.alipay.sofa.jraft.rpc.RpcResponseClosure;
-import com.alipay.sofa.jraft.rpc.RpcResponseClosureAdapter;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.server.storage.DiskMonitor;
 import io.submarine.cluster.internal.server.storage.RaftStorageFactory;
@@ -269,11 +268,6 @@ public final class RaftNode {
 		}
 	}
 
-	/** Has the leader send heartbeats now, which tell followers what is committed. */
-	public void sendHeartbeats() {
-		readIndex(new IgnoredResponse());
-	}
-
 	public void snapshot(Closure done) {
 		try {
 			this.node.snapshot(done);
@@ -361,15 +355,6 @@ public final class RaftNode {
 	/** When the last message of a leader arrived, or when this node was created. */
 	public long lastContactNanos() {
 		return this.node.lastContactNanos();
-	}
-
-	/** For requests that are sent for their effect, and repeated soon. */
-	private static final class IgnoredResponse extends RpcResponseClosureAdapter<ReadIndexResponse> {
-
-		@Override
-		public void run(Status outcome) {
-		}
-
 	}
 
 }

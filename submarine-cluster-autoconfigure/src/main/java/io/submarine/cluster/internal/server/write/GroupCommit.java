@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import java.util.function.LongPredicate;
@@ -48,7 +47,7 @@ public final class GroupCommit {
 
 	private final Supplier<Refusal> notLeader;
 
-	private final Consumer<BooleanSupplier> idle;
+	private final Runnable idle;
 
 	private final IntConsumer proposed;
 
@@ -79,13 +78,12 @@ public final class GroupCommit {
 	 * @param log proposes an entry to the Raft node
 	 * @param clock the time that entries carry, in milliseconds
 	 * @param notLeader the refusal while this server does not lead
-	 * @param idle called when all commands have been answered; tells whether that is
-	 * still so
+	 * @param idle called when all commands have been answered
 	 * @param sessionEnded whether a session has certainly ended
 	 * @param proposed receives the number of commands in each proposed entry
 	 */
 	public GroupCommit(Limits limits, Consumer<Task> log, LongSupplier clock, Supplier<Refusal> notLeader,
-			Consumer<BooleanSupplier> idle, LongPredicate sessionEnded, IntConsumer proposed) {
+			Runnable idle, LongPredicate sessionEnded, IntConsumer proposed) {
 		this.limits = limits;
 		this.log = log;
 		this.clock = clock;
@@ -349,7 +347,7 @@ public final class GroupCommit {
 
 		private void notifyIfIdle() {
 			if (isIdle()) {
-				GroupCommit.this.idle.accept(GroupCommit.this::isIdle);
+				GroupCommit.this.idle.run();
 			}
 		}
 

@@ -130,7 +130,18 @@ final class GrpcRaftClient implements RpcClient {
 		if (type == null) {
 			throw new RemotingException(request.getClass().getSimpleName() + " is not offered by any cluster port");
 		}
-		link(PeerIds.address(endpoint)).invoke(type, (Message) request, callback, executor, timeoutMillis);
+		link(PeerIds.address(endpoint)).invoke(type, (Message) request,
+				(type == RaftRequestType.APPEND_ENTRIES) ? notifying(callback) : callback, executor, timeoutMillis);
+	}
+
+	private InvokeCallback notifying(InvokeCallback callback) {
+		return (response, failure) -> {
+			callback.complete(response, failure);
+			RaftTransport present = this.transport;
+			if (present != null && failure == null) {
+				present.handledResponseToEntries();
+			}
+		};
 	}
 
 	private PeerLink link(ServerAddress peer) throws ConnectionFailureException {

@@ -56,6 +56,9 @@ public final class RaftTransport {
 
 	private volatile Function<ServerAddress, @Nullable PeerId> voters = PeerIds::of;
 
+	private volatile Runnable afterResponseToEntries = () -> {
+	};
+
 	/**
 	 * Creates the transport of a node.
 	 * @param port the node's cluster port, not started yet
@@ -202,6 +205,18 @@ public final class RaftTransport {
 	public @Nullable ReplicatorGroup replicators() {
 		GrpcRaftClient present = this.client;
 		return (present != null) ? present.replicators() : null;
+	}
+
+	/**
+	 * Sets what runs each time that JRaft has handled a follower's response to entries.
+	 * @param task must not block, because it may run on an event loop
+	 */
+	public void afterResponseToEntries(Runnable task) {
+		this.afterResponseToEntries = task;
+	}
+
+	void handledResponseToEntries() {
+		this.afterResponseToEntries.run();
 	}
 
 	void started(GrpcRaftClient newClient) {

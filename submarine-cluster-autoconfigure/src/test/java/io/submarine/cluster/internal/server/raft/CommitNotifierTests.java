@@ -1,70 +1,164 @@
 package io.submarine.cluster.internal.server.raft;
 
-import java.util.ArrayDeque;
-import java.util.Queue;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 
+import com.alipay.sofa.jraft.entity.PeerId;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-class CommitNotifierTests {
+class CommitNotifierTests implements CommitNotifier.Followers {
 
-	private static final long MILLISECOND = 1_000_000;
+	private static final PeerId FAST = new PeerId("fast", 1);
 
-	private final Queue<Runnable> due = new ArrayDeque<>();
+	private static final PeerId SLOW = new PeerId("slow", 1);
 
-	private final Queue<Long> waits = new ArrayDeque<>();
+	private final Map<PeerId, Long> confirmed = new HashMap<>();
 
-	private long now;
+	private final List<PeerId> heartbeats = new ArrayList<>();
 
-	private boolean idle = true;
+	private long micros;
 
-	private int heartbeats;
+	private long index;
 
-	private final CommitNotifier followers = new CommitNotifier((nanos, task) -> {
-		this.waits.add(nanos);
-		return this.due.add(task);
-	}, () -> this.now, () -> this.heartbeats++);
+	private @Nullable Runnable timer;
 
-	@Test
-	void followersAreNotifiedOfASingleEntryAfterAMillisecond() {
-		this.followers.committed(() -> this.idle);
-		assertThat(this.waits).containsExactly(MILLISECOND);
-		runDueAt(MILLISECOND);
-		assertThat(this.heartbeats).isEqualTo(1);
-		assertThat(this.due).isEmpty();
-	}
+	private long timerMicros;
 
-	@Test
-	void noHeartbeatIsSentWhileAnEntryIsInFlight() {
-		this.followers.committed(() -> this.idle);
-		this.idle = false;
-		runDueAt(MILLISECOND);
-		assertThat(this.heartbeats).isZero();
-		assertThat(this.due).isEmpty();
-		this.idle = true;
-		this.followers.committed(() -> this.idle);
-		runDueAt(2 * MILLISECOND);
-		assertThat(this.heartbeats).isEqualTo(1);
-	}
+	private int timers;
+
+	private final CommitNotifier notifier = new CommitNotifier((nanos, task) -> {
+		assertThat(this.timer).isNull();
+		this.timer = task;
+		this.timerMicros = this.micros + nanos / 1000;
+		this.timers++;
+		return true;
+	}, () -> this.micros * 1000, this);
 
 	@Test
-	void noHeartbeatIsSentUnderLoad() {
-		for (int entry = 0; entry < 100; entry++) {
-			this.now = entry * MILLISECOND * 9 / 10;
-			this.followers.committed(() -> this.idle);
-			runDueAt(this.now);
+	void singleEntriesAreFollowedByHeartbeatsAtOnceWithoutATimer() {
+		for (int i = 0; i < 100; i++) {
+			write(700, FAST, SLOW);
+			assertThat(this.heartbeats).containsExactlyInAnyOrder(FAST, SLOW);
+			this.heartbeats.clear();
+			pass(50_000);
 		}
-		assertThat(this.heartbeats).isZero();
-		assertThat(this.due).hasSize(1);
-		runDueAt(this.now + MILLISECOND);
-		assertThat(this.heartbeats).isEqualTo(1);
+		assertThat(this.timers).isZero();
 	}
 
-	private void runDueAt(long time) {
-		this.now = time;
-		Runnable task = this.due.remove();
-		task.run();
+	@Test
+	void slowFollowerGetsOneHeartbeatAfterItHasConfirmedTheEntry() {
+		write(700, FAST);
+		assertThat(this.heartbeats).containsExactly(FAST);
+		confirm(SLOW);
+		confirm(SLOW);
+		assertThat(this.heartbeats).containsExactly(FAST, SLOW);
+	}
+
+	@Test
+	void nextEntryReplacesTheHeartbeatOfASlowFollower() {
+		write(700, FAST);
+		this.notifier.proposed();
+		confirm(SLOW);
+		assertThat(this.heartbeats).containsExactly(FAST);
+	}
+
+	@Test
+	void callerInALoopCausesNoHeartbeatsAndFewTimers() {
+		writeInALoop(1000, 500);
+		assertThat(this.heartbeats).isEmpty();
+		assertThat(this.timers).isLessThan(100);
+		pass(9000);
+		assertThat(this.heartbeats).containsExactlyInAnyOrder(FAST, SLOW);
+		assertThat(this.timer).isNull();
+	}
+
+	@Test
+	void callerInALoopCausesNoHeartbeatsOnSlowDisksEither() {
+		writeInALoop(100, 20_000);
+		assertThat(this.heartbeats).isEmpty();
+	}
+
+	@Test
+	void busyLeaderSendsNoHeartbeatsWhenItIsIdleForAMoment() {
+		for (int i = 0; i < 100; i++) {
+			this.notifier.proposed();
+			pass(5000);
+			write(700, FAST, SLOW);
+			pass(200);
+		}
+		assertThat(this.heartbeats).isEmpty();
+	}
+
+	@Test
+	void shortSeriesEndsAfterAMillisecondAlsoAfterALongOne() {
+		writeInALoop(100, 500);
+		pass(50_000);
+		writeInALoop(1, 500);
+		pass(1000);
+		assertThat(this.heartbeats).containsExactlyInAnyOrder(FAST, SLOW);
+	}
+
+	@Test
+	void timerOfASeriesDoesNotRepeatTheHeartbeatsOfALaterEntry() {
+		writeInALoop(100, 500);
+		pass(1000);
+		this.heartbeats.clear();
+		write(100, FAST, SLOW);
+		pass(50_000);
+		assertThat(this.heartbeats).containsExactlyInAnyOrder(FAST, SLOW);
+	}
+
+	/** The first entry of a series looks like a single one, and is not counted. */
+	private void writeInALoop(int entries, long commitMicros) {
+		write(commitMicros, FAST, SLOW);
+		this.heartbeats.clear();
+		for (int i = 0; i < entries; i++) {
+			pass(200);
+			write(commitMicros, FAST, SLOW);
+		}
+	}
+
+	private void write(long commitMicros, PeerId... confirming) {
+		this.notifier.proposed();
+		this.index++;
+		pass(commitMicros);
+		List.of(confirming).forEach(this::confirm);
+		this.notifier.committed(this.index);
+	}
+
+	private void confirm(PeerId follower) {
+		this.confirmed.put(follower, this.index);
+		this.notifier.sendHeartbeats();
+	}
+
+	private void pass(long time) {
+		long end = this.micros + time;
+		for (Runnable due = this.timer; due != null && this.timerMicros <= end; due = this.timer) {
+			this.micros = this.timerMicros;
+			this.timer = null;
+			due.run();
+		}
+		this.micros = end;
+	}
+
+	@Override
+	public List<PeerId> all() {
+		return List.of(FAST, SLOW);
+	}
+
+	@Override
+	public long confirmedIndex(PeerId follower) {
+		return this.confirmed.getOrDefault(follower, -1L);
+	}
+
+	@Override
+	public void sendHeartbeat(PeerId follower) {
+		this.heartbeats.add(follower);
 	}
 
 }

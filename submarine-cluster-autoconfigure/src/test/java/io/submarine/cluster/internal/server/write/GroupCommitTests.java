@@ -29,7 +29,7 @@ class GroupCommitTests {
 
 	private GroupCommit commits(GroupCommit.Limits limits) {
 		GroupCommit commits = new GroupCommit(limits, this.log::add, () -> 77, () -> RequestRefusals.notLeader(null),
-				(idle) -> this.idle++, (session) -> false, (commands) -> {
+				() -> this.idle++, (session) -> false, (commands) -> {
 				});
 		commits.startLeading(3);
 		return commits;
