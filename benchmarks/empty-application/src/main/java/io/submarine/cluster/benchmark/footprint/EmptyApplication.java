@@ -26,7 +26,13 @@ public class EmptyApplication {
 	/** The time in which a cluster elects its leader and reads its members. */
 	private static final Duration IDLE = Duration.ofSeconds(4);
 
-	public static void main(String[] arguments) throws IOException {
+	/**
+	 * The system property with the seconds for which idle processor time is measured,
+	 * after as many for the JVM's compilers.
+	 */
+	static final String IDLE_SECONDS = "footprint.idle-seconds";
+
+	public static void main(String[] arguments) throws IOException, InterruptedException {
 		SpringApplication application = new SpringApplication(EmptyApplication.class);
 		application.addListeners((ApplicationStartedEvent event) -> started());
 		ConfigurableApplicationContext context = application.run(arguments);
@@ -35,13 +41,23 @@ public class EmptyApplication {
 		figure(Figure.HEAP, ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed() >> 20);
 		figure(Figure.RESIDENT, residentMebibytes());
 		figure(Figure.THREADS, ManagementFactory.getThreadMXBean().getThreadCount());
+		long seconds = Long.getLong(IDLE_SECONDS, 0);
+		if (seconds > 0) {
+			TimeUnit.SECONDS.sleep(seconds);
+			long before = processorNanos();
+			TimeUnit.SECONDS.sleep(seconds);
+			figure(Figure.IDLE, TimeUnit.NANOSECONDS.toMicros(processorNanos() - before) / seconds);
+		}
 		context.close();
+	}
+
+	private static long processorNanos() {
+		return ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getProcessCpuTime();
 	}
 
 	private static void started() {
 		figure(Figure.START, System.currentTimeMillis() - ManagementFactory.getRuntimeMXBean().getStartTime());
-		figure(Figure.PROCESSOR, TimeUnit.NANOSECONDS
-			.toMillis(ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getProcessCpuTime()));
+		figure(Figure.PROCESSOR, TimeUnit.NANOSECONDS.toMillis(processorNanos()));
 	}
 
 	private static void figure(Figure name, long value) {

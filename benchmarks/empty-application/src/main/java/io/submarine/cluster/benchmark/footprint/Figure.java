@@ -21,6 +21,9 @@ enum Figure {
 	/** Including those of the JVM. */
 	THREADS("threads"),
 
+	/** Of all threads, the JVM's compilers among them; 10,000 is 1 % of a core. */
+	IDLE("us of processor per idle second"),
+
 	/** Level INFO and above. */
 	LINES("lines of log"),
 

@@ -15,12 +15,15 @@ import java.util.stream.Stream;
 
 /**
  * Starts the same application with and without the starter in turn, and prints medians
- * and what the starter adds. Arguments: the folder with the built application, and the
- * number of starts.
+ * and what the starter adds. Arguments: the folder with the built application, the number
+ * of starts, and the seconds for which idle processor time is measured (0 for not at
+ * all).
  */
 public final class Footprint {
 
 	private static final int ROUNDS = 5;
+
+	private static final int IDLE_SECONDS = 60;
 
 	/** The options for a small container. */
 	private static final List<String> JVM = List.of("-Xmx256m", "-XX:+UseSerialGC");
@@ -49,6 +52,11 @@ public final class Footprint {
 			footprint.without.add(footprint.run("class-path-without.txt"));
 			footprint.with.add(footprint.run("class-path.txt"));
 		}
+		int idleSeconds = (arguments.length > 2) ? Integer.parseInt(arguments[2]) : IDLE_SECONDS;
+		if (idleSeconds > 0) {
+			footprint.addIdle(footprint.without, "class-path-without.txt", idleSeconds);
+			footprint.addIdle(footprint.with, "class-path.txt", idleSeconds);
+		}
 		delete(caches);
 		footprint.print();
 	}
@@ -64,6 +72,14 @@ public final class Footprint {
 					start(classPathFile, List.of("-XX:AOTCache=" + cache)).getOrDefault(Figure.START, 0L));
 		}
 		return figures;
+	}
+
+	/** Takes minutes, so one measurement counts for all runs. */
+	private void addIdle(List<Map<Figure, Long>> runs, String classPathFile, int seconds)
+			throws IOException, InterruptedException {
+		long idle = start(classPathFile, List.of("-D%s=%s".formatted(EmptyApplication.IDLE_SECONDS, seconds)))
+			.getOrDefault(Figure.IDLE, 0L);
+		runs.forEach((run) -> run.put(Figure.IDLE, idle));
 	}
 
 	private Map<Figure, Long> start(String classPathFile, List<String> options)
