@@ -58,8 +58,11 @@ public final class DiskMonitor {
 
 	/** The free space as the operating system reports it. */
 	public static long freeSpace(Path directory) {
+		// To find the file store reads the table of all mounts. But only it tells a
+		// failure from a full disk.
+		long free = directory.toFile().getUsableSpace();
 		try {
-			return Files.getFileStore(directory).getUsableSpace();
+			return (free > 0) ? free : Files.getFileStore(directory).getUsableSpace();
 		}
 		catch (IOException ex) {
 			throw new UncheckedIOException(ex);
