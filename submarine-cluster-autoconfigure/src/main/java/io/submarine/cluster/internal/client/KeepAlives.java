@@ -58,7 +58,8 @@ final class KeepAlives {
 	}
 
 	/**
-	 * Renews one lease with the next message, or alone after a while.
+	 * Renews one lease with the next message, or alone after a while. Until then, neither
+	 * its time limit nor a stop of the client completes the result.
 	 * @return the remaining time to live in milliseconds; 0 if the lease has ended
 	 */
 	CompletableFuture<Long> renewWithOthers(long lease, Duration limit, Duration patience) {
@@ -74,14 +75,20 @@ final class KeepAlives {
 
 	private CompletableFuture<KeepAliveReply> add(KeepAlive.Builder request, Duration limit, Duration patience) {
 		Renewal renewal = new Renewal(this.thread, request.build(), limit);
-		this.thread.add(renewal);
+		if (patience.isZero()) {
+			this.thread.add(renewal);
+		}
 		this.thread.execute(() -> {
 			this.waiting.add(renewal);
 			if (patience.isZero()) {
 				send();
 			}
 			else {
-				this.thread.schedule(this::send, patience.toNanos());
+				// To watch its time limit before would wake the thread every 10 ms.
+				this.thread.schedule(() -> {
+					this.thread.add(renewal);
+					send();
+				}, patience.toNanos());
 			}
 		});
 		return renewal.result;
