@@ -7,6 +7,7 @@ import java.util.function.LongSupplier;
 
 import com.alipay.sofa.jraft.util.SPI;
 import com.alipay.sofa.jraft.util.timer.DefaultRaftTimerFactory;
+import com.alipay.sofa.jraft.util.timer.DefaultTimer;
 import com.alipay.sofa.jraft.util.timer.Timeout;
 import com.alipay.sofa.jraft.util.timer.Timer;
 import com.alipay.sofa.jraft.util.timer.TimerTask;
@@ -179,6 +180,15 @@ final class ElectionTimer implements Timer {
 			Timer timer = super.getElectionTimer(shared, name);
 			JRaftNode node = STARTING.get();
 			return (node != null) ? node.electionTimer(timer) : timer;
+		}
+
+		/**
+		 * JRaft's shared timer has a thread for each core, and wakes two for each task.
+		 */
+		@Override
+		public Timer getStepDownTimer(boolean shared, String name) {
+			return (STARTING.get() != null) ? new DefaultTimer(1, "JRaft-StepDownTimer")
+					: super.getStepDownTimer(shared, name);
 		}
 
 	}

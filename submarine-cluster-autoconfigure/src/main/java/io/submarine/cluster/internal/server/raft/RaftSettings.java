@@ -58,7 +58,6 @@ public final class RaftSettings {
 		options.setDisableCli(true);
 		options.setSharedElectionTimer(true);
 		options.setSharedVoteTimer(true);
-		options.setSharedStepDownTimer(true);
 		options.setSharedSnapshotTimer(true);
 		options.setSharedTimerPool(true);
 		options.setRpcProcessorThreadPoolSize(RESPONSE_THREADS);
