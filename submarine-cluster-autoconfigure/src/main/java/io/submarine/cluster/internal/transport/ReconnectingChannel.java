@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
@@ -19,7 +20,6 @@ import io.grpc.netty.NettyChannelBuilder;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.socket.nio.NioSocketChannel;
-import io.netty.util.concurrent.Future;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.security.Identity;
 import io.submarine.cluster.internal.transport.guard.CallMetadata;
@@ -78,7 +78,10 @@ public final class ReconnectingChannel {
 	/** The gRPC channel of the latest attempt. */
 	private volatile ManagedChannel channel;
 
-	private volatile @Nullable Future<?> ticks;
+	/** Whether a tick is scheduled. None is while the connection is up and unused. */
+	private final AtomicBoolean ticking = new AtomicBoolean();
+
+	private volatile long openedNanos;
 
 	private List<ReconnectingStream<?, ?, ?>> streams = List.of();
 
@@ -148,18 +151,41 @@ public final class ReconnectingChannel {
 	 */
 	public void open(ReconnectingStream<?, ?, ?>... opened) {
 		this.streams = List.of(opened);
-		long begin = System.nanoTime();
-		long interval = this.settings.links().reconnectInterval().toNanos();
+		this.openedNanos = System.nanoTime();
 		later(this::startStreams);
-		// All connections of an event loop tick at the same moments, so that they wake it
-		// up together.
-		this.ticks = this.loop.scheduleAtFixedRate(() -> tick(begin), interval - Math.floorMod(begin, interval),
-				interval, TimeUnit.NANOSECONDS);
+		scheduleTick();
 	}
 
-	private void tick(long begin) {
+	/**
+	 * Makes sure that a tick follows, for a new attempt or the time limit of a request.
+	 */
+	void scheduleTick() {
+		if (this.ticking.get() || !this.ticking.compareAndSet(false, true)) {
+			return;
+		}
+		// All connections of an event loop tick at the same moments, so that they wake it
+		// up together.
+		long interval = this.settings.links().reconnectInterval().toNanos();
+		try {
+			var unused = this.loop.schedule(this::tick, interval - Math.floorMod(System.nanoTime(), interval),
+					TimeUnit.NANOSECONDS);
+		}
+		catch (RejectedExecutionException ex) {
+			log.trace("{}: the event loop has ended", this.server, ex);
+		}
+	}
+
+	private void tick() {
+		this.ticking.set(false);
+		if (this.state == State.CLOSED) {
+			return;
+		}
+		// A request that is added from here on schedules a tick itself.
+		if (this.state != State.UP || this.streams.stream().anyMatch(ReconnectingStream::hasPending)) {
+			scheduleTick();
+		}
 		Duration timeout = this.settings.links().connectTimeout();
-		if (this.state == State.FIRST_ATTEMPT && System.nanoTime() - begin > timeout.toNanos()) {
+		if (this.state == State.FIRST_ATTEMPT && System.nanoTime() - this.openedNanos > timeout.toNanos()) {
 			down(State.DOWN, Status.UNAVAILABLE.withDescription("no answer within " + timeout));
 		}
 		if (this.lost && --this.ticksLeft <= 0 && renew()) {
@@ -215,6 +241,7 @@ public final class ReconnectingChannel {
 			this.lost = true;
 			down(State.DOWN, reason);
 			this.ticksLeft = isRejectedAsServer() ? TICKS_AFTER_REJECTION : 1;
+			scheduleTick();
 			from.shutdownNow();
 		}
 	}
@@ -337,10 +364,6 @@ public final class ReconnectingChannel {
 
 	/** Closes the connection, and fails all calls on it. */
 	public void close() {
-		Future<?> ticking = this.ticks;
-		if (ticking != null) {
-			ticking.cancel(false);
-		}
 		down(State.CLOSED, Status.CANCELLED.withDescription("closed by this process"));
 		this.channel.shutdownNow();
 	}

@@ -110,7 +110,12 @@ public abstract class ReconnectingStream<Q, R, A> {
 			this.pendingBytes.addAndGet(-request.bytes);
 			throw new IllegalArgumentException("a request with id %s is in flight already".formatted(request.id));
 		}
+		this.channel.scheduleTick();
 		return true;
+	}
+
+	final boolean hasPending() {
+		return !this.pending.isEmpty();
 	}
 
 	final boolean isPending(PendingRequest<A> request) {
