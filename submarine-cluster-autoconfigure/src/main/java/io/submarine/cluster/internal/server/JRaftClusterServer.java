@@ -217,6 +217,7 @@ public final class JRaftClusterServer implements MonitoredServer {
 			throw new IllegalStateException("this server is not running");
 		}
 		server.transfer.avoidLeadership(avoid);
+		server.ticker.tickSoon();
 	}
 
 	@Override

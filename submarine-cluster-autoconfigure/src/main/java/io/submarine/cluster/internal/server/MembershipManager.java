@@ -299,15 +299,14 @@ final class MembershipManager {
 
 	/**
 	 * Called periodically. A voter asks nobody while it knows a leader, which decides.
+	 * @return the nanoseconds until the next call is needed
 	 */
-	void tick() {
+	long tick() {
 		if (hasFreePort() || (this.others.isEmpty() && this.confirmed.size() == 1)) {
-			return;
+			return Long.MAX_VALUE;
 		}
 		ServerStatus status = this.server.status.now();
-		// The log tells a server that its vote comes or goes before the leader confirms
-		// it.
-		boolean calm = status.leader() != null && this.role == (this.identity.isVoter() ? Role.VOTER : Role.CLIENT);
+		boolean calm = isCalm(status);
 		long now = System.nanoTime();
 		this.askedBack.clear();
 		if (now - this.roundNanos >= (calm ? CALM_NANOS : WAITING_NANOS)) {
@@ -317,9 +316,21 @@ final class MembershipManager {
 			}
 			decideSoon();
 		}
-		else if (this.undecided || now - this.changedNanos < WAITING_NANOS) {
+		else if (needsDecision()) {
 			decideSoon();
 		}
+		return calm ? this.roundNanos + CALM_NANOS - now : 0;
+	}
+
+	/**
+	 * The log tells a server that its vote comes or goes before the leader confirms it.
+	 */
+	private boolean isCalm(ServerStatus status) {
+		return status.leader() != null && this.role == (this.identity.isVoter() ? Role.VOTER : Role.CLIENT);
+	}
+
+	private boolean needsDecision() {
+		return this.undecided || System.nanoTime() - this.changedNanos < WAITING_NANOS;
 	}
 
 	private void ask(Collection<ServerAddress> servers) {
@@ -344,6 +355,7 @@ final class MembershipManager {
 			if (other.toString().equals(caller.getAddress()) && this.server.reports.isNews(other, caller)
 					&& this.askedBack.add(other)) {
 				ask(List.of(other));
+				this.server.ticker.tickSoon();
 			}
 		}
 		return this.server.reports.answer(caller);
@@ -372,6 +384,9 @@ final class MembershipManager {
 				show(this.overview.toBuilder().setWaitingFor(reason).build());
 			}
 			this.deciding.set(false);
+			if (needsDecision() || !isCalm(this.server.status.now())) {
+				this.server.ticker.tickSoon();
+			}
 		});
 	}
 

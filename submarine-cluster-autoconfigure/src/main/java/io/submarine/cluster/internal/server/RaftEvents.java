@@ -324,14 +324,18 @@ final class RaftEvents extends StateMachineAdapter {
 		});
 	}
 
-	/** A failure of what follows a change must not stop the Raft node. */
-	private static void guarded(Runnable reaction) {
+	/**
+	 * A failure of what follows a change must not stop the Raft node. Any change may make
+	 * something due.
+	 */
+	private void guarded(Runnable reaction) {
 		try {
 			reaction.run();
 		}
 		catch (RuntimeException ex) {
 			logger.error("The server could not react to a change of its Raft node", ex);
 		}
+		this.server.ticker.tickSoon();
 	}
 
 }

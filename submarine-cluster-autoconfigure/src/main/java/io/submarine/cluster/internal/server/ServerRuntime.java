@@ -14,6 +14,7 @@ import java.util.function.ToLongFunction;
 import com.alipay.sofa.jraft.Closure;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.option.NodeOptions;
+import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.ClusterView;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.protocol.ClusterService;
@@ -64,8 +65,6 @@ final class ServerRuntime {
 
 	private static final long SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-	private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
-
 	private static final long DISK_CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
 	private static final long WRITES_BEFORE_STOP_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
@@ -87,6 +86,8 @@ final class ServerRuntime {
 	private final Deque<Runnable> open;
 
 	final Threads threads;
+
+	final Ticker ticker;
 
 	final ClusterPort port;
 
@@ -135,6 +136,8 @@ final class ServerRuntime {
 		this.open = open;
 		this.threads = new Threads(settings.cluster() + "@" + settings.self());
 		open.push(this.threads::close);
+		this.ticker = new Ticker(this.threads.timer::after, System::nanoTime, Liveness.TICK_NANOS,
+				Liveness.IDLE_TICK_NANOS);
 		this.port = new ClusterPort(settings.cluster(), settings.bind(), transport);
 		open.push(this.port::close);
 		this.raft = new RaftTransport(this.port);
@@ -151,7 +154,7 @@ final class ServerRuntime {
 		this.replica = new Replica(ClusterState.empty(settings.cluster(), DefaultLimits.limits()));
 		DiskMonitor disk = new DiskMonitor(settings.dataDirectory(), settings.minFreeDisk(),
 				() -> this.replica.state().snapshotBytes(), freeSpace);
-		this.reports = new ServerReports(this.address, disk, settings.storeShare(), this::report, this.raft::exchange);
+		this.reports = new ServerReports(this.address, disk, settings.storeShare(), this::report, this::exchange);
 		this.node = new RaftNode(settings.cluster(), identity.peer(), disk, this.threads.raft);
 		Executor retry = (read) -> this.threads.timer.after(READ_RETRY_NANOS, read);
 		this.reader = new StateReader(this.replica, this.node, retry, this.threads.readers, settings.electionTimeout());
@@ -180,7 +183,7 @@ final class ServerRuntime {
 						(reply) -> ((reply.getFailure().getCode() == Failure.Code.INTERNAL) ? failed : applied).run(),
 						(refusal) -> failed.run()),
 				(server) -> this.port.connect(this.address, server), this.clock, settings.reportInterval(),
-				instrumentation::heartbeatsReceived, instrumentation::leasesExpired);
+				instrumentation::heartbeatsReceived, instrumentation::leasesExpired, this.ticker::tickSoon);
 		open.push(this.liveness::close);
 		this.snapshots = new SnapshotPolicy(settings.snapshots(), this.snapshotFiles::bytes,
 				(done) -> snapshot(done, BATCH_CHECKS), this.threads.background);
@@ -229,7 +232,7 @@ final class ServerRuntime {
 
 	private void start() {
 		this.reports.disk().check();
-		this.threads.disk.every(DISK_CHECK_NANOS, this.reports.disk()::check);
+		this.threads.disk.every(DISK_CHECK_NANOS, this::checkDisk);
 		this.open.push(this.node::stop);
 		this.raft.serveReports(this.membership::answer, this.threads.raft);
 		this.membership.start();
@@ -238,23 +241,40 @@ final class ServerRuntime {
 		PeerMonitor peers = new PeerMonitor(this.address, () -> PeerIds.addresses(this.node.voters()),
 				this.node::alive);
 		Threads.Timer timer = this.threads.timer;
-		timer.every(TICK_NANOS, this::tick);
-		timer.every(TICK_NANOS, this.events::catchUp);
-		timer.every(Liveness.TICK_NANOS, this.liveness::tick);
-		timer.every(TICK_NANOS, () -> {
-			ServerStatus now = this.status.now();
-			probe.check((now.leading() || now.client()) ? null : now.leader());
-		});
-		timer.every(SECOND_NANOS, () -> this.threads.raft.execute(() -> {
+		this.ticker.start(List.of(this.reader::tick, this::tick, this.membership::tick, this.liveness::tick,
+				() -> checkLeader(probe)));
+		this.directory.updateUsage();
+		timer.every(SECOND_NANOS, () -> {
+			this.threads.background.execute(this.directory::tidyLog);
+			this.threads.background.execute(this.directory::updateUsage);
+			peers.check();
 			if (this.status.now().leading()) {
 				this.events.configure();
 			}
-		}));
+		});
+	}
 
-		timer.every(SECOND_NANOS, peers::check);
-		this.directory.updateUsage();
-		timer.every(SECOND_NANOS, () -> this.threads.background.execute(this.directory::updateUsage));
-		timer.every(SECOND_NANOS, () -> this.threads.background.execute(this.directory::tidyLog));
+	private long checkLeader(LeaderProbe probe) {
+		ServerStatus now = this.status.now();
+		ServerAddress leader = (now.leading() || now.client()) ? null : now.leader();
+		// Half a tick more, so that a heartbeat that is a little late causes no probe.
+		return (leader != null) ? probe.check(leader) + Liveness.TICK_NANOS / 2 : Long.MAX_VALUE;
+	}
+
+	private void checkDisk() {
+		this.reports.disk().check();
+		if (this.reports.disk().problem() != null) {
+			this.ticker.tickSoon();
+		}
+	}
+
+	private void exchange(ServerAddress other, ServerReport own, Consumer<ServerReport> answer) {
+		this.raft.exchange(other, own, (report) -> {
+			answer.accept(report);
+			if (!report.getDiskProblem().isEmpty()) {
+				this.ticker.tickSoon();
+			}
+		});
 	}
 
 	private ServerReport report() {
@@ -294,13 +314,17 @@ final class ServerRuntime {
 		}
 	}
 
-	private void tick() {
-		this.reader.tick();
+	/** Returns the nanoseconds until the next call is needed. */
+	private long tick() {
 		this.snapshots.tick();
 		this.reports.check(this.status.peers().size(), this.node::alive);
 		this.status.update();
-		this.membership.tick();
-		this.transfer.check(System.nanoTime(), this.status.now().leading());
+		this.events.catchUp();
+		ServerStatus now = this.status.now();
+		this.transfer.check(System.nanoTime(), now.leading());
+		boolean settled = now.status() == ClusterStatus.AVAILABLE && now.leader() != null
+				&& this.reports.allHaveDiskSpace() && !(now.leading() && this.transfer.avoidsLeadership());
+		return settled ? Long.MAX_VALUE : 0;
 	}
 
 	/** Transfers leadership to another server, and closes everything. */

@@ -13,7 +13,8 @@
  * <li>{@code storage}: the data directory, the Raft log and snapshots</li>
  * </ul>
  * Threads: JRaft's state machine thread applies the log and must not block. One timer
- * thread runs periodic tasks. A small pool runs streams, and reads that had to wait.
+ * thread runs periodic tasks: {@code Ticker} lets it rest while nothing waits. A small
+ * pool runs streams, and reads that had to wait.
  * <p>
  * A server that cannot apply a log entry stops before it and reports that in its status.
  * It never continues with another state than its peers.

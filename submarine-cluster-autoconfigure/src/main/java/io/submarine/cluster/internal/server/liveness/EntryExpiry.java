@@ -1,5 +1,6 @@
 package io.submarine.cluster.internal.server.liveness;
 
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -42,6 +43,13 @@ final class EntryExpiry {
 				expire();
 			}, () -> this.inFlight.set(false));
 		}
+	}
+
+	/** The time until the next entry expires; not positive if one has. */
+	long nanosUntilDue() {
+		ClusterState present = this.state.get();
+		return TimeUnit.MILLISECONDS
+			.toNanos(present.nextExpiryMillis() - Math.max(present.timeMillis(), this.clock.getAsLong()));
 	}
 
 }

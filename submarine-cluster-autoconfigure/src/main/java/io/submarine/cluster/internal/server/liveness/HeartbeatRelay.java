@@ -63,6 +63,10 @@ final class HeartbeatRelay {
 		this.waiting.add(request);
 	}
 
+	boolean isEmpty() {
+		return this.waiting.isEmpty();
+	}
+
 	/** Sends the requests that wait, if a leader is known. */
 	void tick(long nowNanos) {
 		if (this.waiting.isEmpty()) {

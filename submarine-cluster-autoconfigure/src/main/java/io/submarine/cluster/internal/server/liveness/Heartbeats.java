@@ -69,6 +69,10 @@ final class Heartbeats {
 		}
 	}
 
+	boolean isEmpty() {
+		return this.waiting.isEmpty();
+	}
+
 	/** Begins to confirm the requests that wait. */
 	void tick(long nowNanos) {
 		List<PendingKeepAlive> all = PendingKeepAlive.takeAll(this.waiting);

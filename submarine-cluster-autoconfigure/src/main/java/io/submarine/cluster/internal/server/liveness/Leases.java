@@ -35,6 +35,8 @@ final class Leases {
 	 */
 	private static final Long IN_DOUBT = Long.MIN_VALUE;
 
+	private static final long SOON_NANOS = TimeUnit.SECONDS.toNanos(1);
+
 	private final Supplier<ClusterState> state;
 
 	private final RunningTime time;
@@ -48,6 +50,8 @@ final class Leases {
 	 * leadership has a new map, which late answers of an earlier one do not change.
 	 */
 	private volatile @Nullable Map<Long, Long> ends;
+
+	private volatile boolean endsSoon;
 
 	/**
 	 * Creates one for a server that does not lead.
@@ -73,7 +77,19 @@ final class Leases {
 	}
 
 	private long endAfter(long ttlMillis) {
-		return this.time.upperBound() + TimeUnit.MILLISECONDS.toNanos(ttlMillis);
+		long nanos = TimeUnit.MILLISECONDS.toNanos(ttlMillis);
+		if (nanos < SOON_NANOS) {
+			this.endsSoon = true;
+		}
+		return this.time.upperBound() + nanos;
+	}
+
+	/**
+	 * Whether a lease has less than a second left. Then even a short pause of this
+	 * process has to be noticed.
+	 */
+	boolean endsSoon() {
+		return this.endsSoon && this.ends != null;
 	}
 
 	/**
@@ -107,7 +123,11 @@ final class Leases {
 		}
 		long now = this.time.now();
 		List<Long> over = new ArrayList<>();
+		this.endsSoon = false;
 		all.forEach((id, end) -> {
+			if (end < now + SOON_NANOS) {
+				this.endsSoon = true;
+			}
 			if (end <= now) {
 				if (this.state.get().leaseTtlMillis(id) == 0) {
 					all.remove(id, end);

@@ -25,8 +25,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Liveness {
 
-	/** How often {@link #tick} has to be called. */
+	/** How often {@link #tick} has to be called while something waits. */
 	public static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+
+	/** How often {@link #tick} has to be called at least. */
+	public static final long IDLE_TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
 	private static final long EXPIRE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
@@ -46,6 +49,8 @@ public final class Liveness {
 
 	private final HeartbeatRelay relay;
 
+	private final Runnable tickSoon;
+
 	private long expiredNanos = System.nanoTime();
 
 	/**
@@ -62,11 +67,14 @@ public final class Liveness {
 	 * @param reportInterval how often members are reported
 	 * @param heartbeatsReceived receives the number of members in each answered request
 	 * @param leasesExpired receives the number of leases that a command has ended
+	 * @param tickSoon has {@link #tick} called within {@link #TICK_NANOS}
 	 */
 	public Liveness(ServerAddress self, Supplier<@Nullable ServerAddress> leader,
 			Supplier<@Nullable Refusal> notLeading, Supplier<ClusterState> state,
 			Consumer<PendingRead> confirmLeadership, CommandLog log, Function<ServerAddress, Connection> connect,
-			LongSupplier clock, Duration reportInterval, IntConsumer heartbeatsReceived, IntConsumer leasesExpired) {
+			LongSupplier clock, Duration reportInterval, IntConsumer heartbeatsReceived, IntConsumer leasesExpired,
+			Runnable tickSoon) {
+		this.tickSoon = tickSoon;
 		this.self = self;
 		this.leader = leader;
 		this.leases = new Leases(state, this.time, log, leasesExpired);
@@ -78,6 +86,7 @@ public final class Liveness {
 
 	/** Gives every lease and every member its full time. */
 	public void startLeading() {
+		this.time.raiseUpperBound(System.nanoTime());
 		this.leases.startLeading();
 		this.members.startLeading();
 	}
@@ -89,6 +98,7 @@ public final class Liveness {
 
 	/** The time of a new lease begins. */
 	public void granted(long lease) {
+		this.time.raiseUpperBound(System.nanoTime());
 		this.leases.renew(List.of(lease));
 	}
 
@@ -106,11 +116,17 @@ public final class Liveness {
 		else {
 			this.relay.take(pending);
 		}
+		this.tickSoon.run();
 	}
 
-	/** Sends and confirms the requests that wait, and ends and reports what is due. */
-	public void tick() {
+	/**
+	 * Sends and confirms the requests that wait, and ends and reports what is due.
+	 * @return the nanoseconds until the next call is needed
+	 */
+	public long tick() {
 		long now = System.nanoTime();
+		// The next tick follows up on them: it repeats them, or reports their members.
+		boolean requests = !this.relay.isEmpty() || !this.heartbeats.isEmpty();
 		this.time.tick(now);
 		this.relay.tick(now);
 		this.heartbeats.tick(now);
@@ -118,10 +134,15 @@ public final class Liveness {
 			this.expiredNanos = now;
 			this.leases.expire();
 		}
+		long delay = IDLE_TICK_NANOS;
 		if (this.self.equals(this.leader.get())) {
 			this.entries.expire();
+			delay = Math.min(this.expiredNanos + EXPIRE_NANOS - now, this.entries.nanosUntilDue());
 		}
 		this.members.tick();
+		delay = (requests || this.leases.endsSoon()) ? 0 : Math.min(delay, this.members.nanosUntilDue());
+		this.time.expectTickAfter(delay);
+		return delay;
 	}
 
 	/** Closes the connection to the leader. */

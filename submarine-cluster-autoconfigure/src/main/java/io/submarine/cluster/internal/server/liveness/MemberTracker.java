@@ -139,6 +139,16 @@ final class MemberTracker {
 		}
 	}
 
+	/** The time until {@link #tick} may have something to report. */
+	long nanosUntilDue() {
+		if (!this.leading) {
+			return Long.MAX_VALUE;
+		}
+		long now = this.time.now();
+		return (this.reportInFlight || this.changed) ? 0
+				: Math.min(this.nextSuspectAt - now, this.intervalNanos - (now - this.reportedAt));
+	}
+
 	/** First the members whose state has changed, then those with new heartbeats. */
 	private List<Tracked> findReportable(long now, boolean due) {
 		List<Tracked> found = new ArrayList<>();

@@ -11,30 +11,54 @@ final class RunningTime {
 
 	private volatile long time;
 
+	private volatile long upperBound;
+
 	private long lastTick;
+
+	/** The maximum time until the next tick; more is a pause. */
+	private long maxStepNanos;
 
 	/**
 	 * Creates one.
-	 * @param tickNanos how often {@link #tick} is called
+	 * @param tickNanos how often {@link #tick} is called while the server is not idle
 	 */
 	RunningTime(long tickNanos, long nowNanos) {
 		this.tickNanos = tickNanos;
 		this.lastTick = nowNanos;
+		this.upperBound = tickNanos;
+		expectTickAfter(tickNanos);
 	}
 
-	void tick(long nowNanos) {
-		long now = this.time + Math.min(nowNanos - this.lastTick, 4 * this.tickNanos);
-		this.time = now;
+	synchronized void tick(long nowNanos) {
+		this.time = timeAt(nowNanos);
+		this.upperBound = this.time + this.tickNanos;
 		this.lastTick = nowNanos;
+	}
+
+	private long timeAt(long nowNanos) {
+		return this.time + Math.min(nowNanos - this.lastTick, this.maxStepNanos);
+	}
+
+	/** An idle server ticks less often, which is no pause. */
+	synchronized void expectTickAfter(long nanos) {
+		this.maxStepNanos = Math.max(4 * this.tickNanos, nanos + this.tickNanos);
 	}
 
 	long now() {
 		return this.time;
 	}
 
-	/** A time that has certainly not passed yet. */
+	/** A time that had not passed at the last tick or {@link #raiseUpperBound}. */
 	long upperBound() {
-		return this.time + this.tickNanos;
+		return this.upperBound;
+	}
+
+	/**
+	 * For a lease that begins between the ticks of an idle server. The time itself stays:
+	 * it must not pass while the thread that ticks answers no heartbeats.
+	 */
+	synchronized void raiseUpperBound(long nowNanos) {
+		this.upperBound = Math.max(this.upperBound, timeAt(nowNanos));
 	}
 
 }

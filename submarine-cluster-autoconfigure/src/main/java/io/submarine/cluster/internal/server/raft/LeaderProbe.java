@@ -10,7 +10,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 import io.submarine.cluster.ServerAddress;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Notices soon that the process of the leader has died: its machine then refuses
@@ -36,13 +35,16 @@ public final class LeaderProbe {
 		this.silenceNanos = electionTimeout.toNanos() / PROBES;
 	}
 
-	/** Probes another server that leads, if it is silent. Called periodically. */
-	public void check(@Nullable ServerAddress leader) {
-		if (leader != null && !this.node.isLeaderDown()
-				&& System.nanoTime() - this.node.lastContactNanos() > this.silenceNanos
-				&& this.probing.compareAndSet(false, true)) {
+	/**
+	 * Probes another server that leads, if it is silent. Called periodically.
+	 * @return the nanoseconds until it counts as silent; negative if it does
+	 */
+	public long check(ServerAddress leader) {
+		long left = this.node.lastContactNanos() + this.silenceNanos - System.nanoTime();
+		if (left < 0 && !this.node.isLeaderDown() && this.probing.compareAndSet(false, true)) {
 			this.background.execute(() -> probe(leader));
 		}
+		return left;
 	}
 
 	private void probe(ServerAddress leader) {

@@ -226,6 +226,11 @@ public final class ServerReports {
 		return received == null || received.report.getDiskProblem().isEmpty();
 	}
 
+	/** Whether neither this server nor one that has reported is short of disk space. */
+	public boolean allHaveDiskSpace() {
+		return this.disk.problem() == null && this.others.keySet().stream().allMatch(this::hasDiskSpace);
+	}
+
 	/**
 	 * Checks whether a majority has disk space. Called periodically.
 	 * @param servers the number of servers
@@ -237,8 +242,7 @@ public final class ServerReports {
 		this.others.values().removeIf((received) -> now - received.askedNanos > VALID_NANOS);
 		this.misdirected.values().removeIf((received) -> now - received.askedNanos > VALID_NANOS);
 		String problem = this.disk.problem();
-		boolean allHaveSpace = problem == null && this.others.keySet().stream().allMatch(this::hasDiskSpace);
-		List<ServerAddress> answering = allHaveSpace ? List.of() : alive.get();
+		List<ServerAddress> answering = allHaveDiskSpace() ? List.of() : alive.get();
 		this.refusal = answering.isEmpty() ? null : refusal(servers, answering, problem);
 	}
 

@@ -67,7 +67,9 @@ final class ApplyWaiters {
 	}
 
 	boolean isEmpty() {
-		return this.lowestTarget == Long.MAX_VALUE;
+		synchronized (this.waiters) {
+			return this.waiters.isEmpty();
+		}
 	}
 
 	/** Everything up to this number has been applied. */

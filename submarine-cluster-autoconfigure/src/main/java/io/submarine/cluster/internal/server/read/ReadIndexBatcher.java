@@ -169,6 +169,12 @@ final class ReadIndexBatcher {
 		}
 	}
 
+	boolean isEmpty() {
+		synchronized (this.waiting) {
+			return this.round == null && this.waiting.isEmpty();
+		}
+	}
+
 	/** Refuses reads whose callers do not wait any longer, and repeats a lost round. */
 	void expire(long nowNanos) {
 		List<PendingRead> late;

@@ -137,15 +137,23 @@ public final class StateReader {
 		}
 	}
 
-	/** Ends what has waited too long. Called periodically. */
-	public void tick() {
+	/**
+	 * Ends what has waited too long. Called periodically.
+	 * @return the nanoseconds until the next call is needed
+	 */
+	public long tick() {
 		long now = System.nanoTime();
+		this.scans.expire(now);
+		if (this.indexes.isEmpty() && this.revisions.isEmpty() && this.reads.isEmpty()
+				&& this.confirmations.isEmpty()) {
+			return Long.MAX_VALUE;
+		}
 		advanced();
 		this.indexes.expire(now);
 		this.revisions.expire(now);
 		this.reads.expire(now);
 		this.confirmations.expire(now);
-		this.scans.expire(now);
+		return 0;
 	}
 
 	/**

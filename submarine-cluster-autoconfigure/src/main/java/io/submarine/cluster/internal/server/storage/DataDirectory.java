@@ -323,7 +323,7 @@ public final class DataDirectory implements AutoCloseable {
 	/** Reads the sizes of the files. Called in the background: the disk may be slow. */
 	public void updateUsage() {
 		try {
-			long free = Files.getFileStore(this.root).getUsableSpace();
+			long free = DiskMonitor.freeSpace(this.root);
 			Path snapshot = SnapshotFiles.newest(snapshotFolder());
 			Path state = (snapshot != null) ? snapshot.resolve(SnapshotFiles.STATE) : null;
 			this.usage = (state == null) ? new Disk(free, logBytes(), 0, null)

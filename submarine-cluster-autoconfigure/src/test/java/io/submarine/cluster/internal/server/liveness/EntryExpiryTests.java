@@ -63,6 +63,15 @@ class EntryExpiryTests {
 	}
 
 	@Test
+	void nextTickIsDueWhenTheFirstEntryExpires() {
+		assertThat(this.expiries.nanosUntilDue()).isEqualTo(Long.MAX_VALUE);
+		put("late", 5_000);
+		put("early", 1_000);
+		this.clock.addAndGet(900);
+		assertThat(this.expiries.nanosUntilDue()).isEqualTo(100_000_000);
+	}
+
+	@Test
 	void leaderWhoseClockIsBehindContinuesTheTimeOfTheLog() {
 		put("code", 1_000);
 		this.clock.addAndGet(1_000);

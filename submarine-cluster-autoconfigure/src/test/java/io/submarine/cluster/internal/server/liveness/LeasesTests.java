@@ -127,6 +127,41 @@ class LeasesTests {
 	}
 
 	@Test
+	void rareTicksOfAnIdleServerAreNoPause() {
+		long id = grant();
+		this.time.expectTickAfter(6 * TICK);
+		for (int i = 0; i < 2; i++) {
+			assertThat(this.expired).isEmpty();
+			this.now += 6 * TICK;
+			tick();
+		}
+		assertThat(this.expired).containsExactly(id);
+	}
+
+	@Test
+	void leaseThatBeginsBetweenRareTicksHasItsFullTime() {
+		this.time.expectTickAfter(6 * TICK);
+		this.now += 5 * TICK;
+		this.time.raiseUpperBound(this.now);
+		long id = grant();
+		pass(TTL_MILLIS - 100);
+		assertThat(this.expired).isEmpty();
+		pass(100);
+		assertThat(this.expired).containsExactly(id);
+	}
+
+	@Test
+	void leaseEndsSoonInItsLastSecond() {
+		grant();
+		tick();
+		assertThat(this.leases.endsSoon()).isFalse();
+		pass(200);
+		assertThat(this.leases.endsSoon()).isTrue();
+		pass(2000);
+		assertThat(this.leases.endsSoon()).isFalse();
+	}
+
+	@Test
 	void pauseOfThisProcessDoesNotCount() {
 		grant();
 		pass(500);

@@ -118,6 +118,17 @@ class MemberTrackerTests {
 	}
 
 	@Test
+	void nextTickIsDueWhenAMemberIsNewOrWouldBecomeSuspect() {
+		pass(TICK);
+		assertThat(this.tracker.nanosUntilDue()).isEqualTo(INTERVAL.minus(TICK).toNanos());
+		heartbeat(KEY, join(KEY), "usage");
+		assertThat(this.tracker.nanosUntilDue()).isZero();
+		pass(TICK);
+		assertThat(this.tracker.nanosUntilDue())
+			.isEqualTo(HEARTBEAT.multipliedBy(5).dividedBy(2).minus(TICK).toNanos());
+	}
+
+	@Test
 	void heartbeatsAreReportedOncePerIntervalInOneCommand() {
 		List<String> keys = IntStream.range(0, 50).mapToObj((i) -> KEY + i).toList();
 		List<Long> leases = keys.stream().map(this::join).toList();

@@ -1,0 +1,112 @@
+package io.submarine.cluster.internal.server;
+
+import java.util.List;
+import java.util.function.LongSupplier;
+
+import io.submarine.cluster.internal.server.raft.Scheduler;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs the periodic checks of a server together: often while something waits, seldom
+ * while the server is idle. A check that nobody has asked for is late by at most the
+ * maximum delay. Thread-safe.
+ */
+final class Ticker {
+
+	private static final Logger logger = LoggerFactory.getLogger(Ticker.class);
+
+	private final Scheduler scheduler;
+
+	private final LongSupplier nanoTime;
+
+	private final long minNanos;
+
+	private final long maxNanos;
+
+	private volatile List<LongSupplier> checks = List.of();
+
+	/** Whether {@link #tickSoon} was called since the last tick began. */
+	private volatile boolean requested;
+
+	/**
+	 * Whether the next tick has more than the minimum delay. Guarded by this, as below.
+	 */
+	private boolean resting;
+
+	private long endedNanos;
+
+	/** The number of the next tick. A scheduled tick with another number is obsolete. */
+	private long next;
+
+	/**
+	 * Creates one that is not started.
+	 * @param nanoTime a clock like {@link System#nanoTime()}
+	 * @param minNanos the minimum delay between two ticks
+	 * @param maxNanos the maximum delay
+	 */
+	Ticker(Scheduler scheduler, LongSupplier nanoTime, long minNanos, long maxNanos) {
+		this.scheduler = scheduler;
+		this.nanoTime = nanoTime;
+		this.minNanos = minNanos;
+		this.maxNanos = maxNanos;
+	}
+
+	/**
+	 * Begins to tick. Each check returns the nanoseconds until it needs the next tick.
+	 */
+	synchronized void start(List<LongSupplier> all) {
+		this.checks = all;
+		schedule(0);
+	}
+
+	/** Has the next tick follow the last one with the minimum delay, or now. */
+	void tickSoon() {
+		if (this.requested) {
+			return;
+		}
+		synchronized (this) {
+			this.requested = true;
+			if (this.resting) {
+				schedule(Math.max(0, this.endedNanos + this.minNanos - this.nanoTime.getAsLong()));
+				this.resting = false;
+			}
+		}
+	}
+
+	private void schedule(long nanos) {
+		long number = ++this.next;
+		this.scheduler.after(nanos, () -> tick(number));
+	}
+
+	private void tick(long number) {
+		synchronized (this) {
+			if (number != this.next) {
+				return;
+			}
+			this.resting = false;
+			this.requested = false;
+		}
+		long delay = this.maxNanos;
+		for (LongSupplier check : this.checks) {
+			delay = Math.min(delay, run(check));
+		}
+		synchronized (this) {
+			this.endedNanos = this.nanoTime.getAsLong();
+			this.resting = !this.requested && delay > this.minNanos;
+			schedule(this.resting ? delay : this.minNanos);
+		}
+	}
+
+	private static long run(LongSupplier check) {
+		try {
+			return check.getAsLong();
+		}
+		catch (Throwable ex) {
+			// Even after an error, leases and time limits must be watched.
+			logger.error("A periodic check failed, and will run again", ex);
+			return 0;
+		}
+	}
+
+}
