@@ -79,6 +79,20 @@ class PeerLinkTests {
 		TwoPorts.assertFails(this.ports.invoke(client, TwoPorts.vote(), 100), InvokeTimeoutException.class);
 	}
 
+	/**
+	 * The ticks of the connection end while the vote waits, which is a call of its own.
+	 */
+	@Test
+	void requestTimesOutOnAConnectionThatWasIdle() {
+		this.ports.process(AppendEntriesRequest.class, (context, request) -> {
+		});
+		this.ports.process(RequestVoteRequest.class, (context, request) -> {
+		});
+		RpcClient client = this.ports.connected();
+		TwoPorts.assertFails(this.ports.invoke(client, TwoPorts.vote(), 500), InvokeTimeoutException.class);
+		TwoPorts.assertFails(this.ports.invoke(client, TwoPorts.entries(1, 10), 100), InvokeTimeoutException.class);
+	}
+
 	@Test
 	void lostConnectionFailsPendingRequests() {
 		RecordingProcessor<AppendEntriesRequest> silent = this.ports.process(AppendEntriesRequest.class,
