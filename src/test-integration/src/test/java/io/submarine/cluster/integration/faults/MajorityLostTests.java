@@ -17,8 +17,8 @@ class MajorityLostTests extends ClusterUnderLoad {
 
 	private static final String RECOVERED = "The cluster continues";
 
-	/** Five files and folders move out of the way, and five take their place. */
-	private static final int RENAMES = 10;
+	/** Four files and folders move out of the way, and four take their place. */
+	private static final int RENAMES = 8;
 
 	@Test
 	void emptyServersFoundNothingAndJoinEachSurvivor() throws IOException {
