@@ -102,7 +102,7 @@ class UpgradeTests extends ClusterUnderLoad {
 
 		this.cluster.wipe(2);
 		this.cluster.launch(2, lowerLevel);
-		this.cluster.awaitLogged(2, "needs a newer release");
+		this.cluster.awaitLogged(2, "for which this server needs a newer release");
 		loseDisk(2);
 		finishChange(0, 1, 2);
 	}
