@@ -147,6 +147,23 @@ class RaftLogTests {
 	}
 
 	@Test
+	void readerWhoseFileIsDeletedMeanwhileDoesNotStopTheLog() throws IOException {
+		SimulatedFolder disk = new SimulatedFolder();
+		RaftLog overtaking = RaftLog.open(disk, true, RaftLog.FILE_BYTES);
+		overtaking.append(LogModel.entries(1, 20, 1));
+		disk.beforeRead = (step) -> {
+			overtaking.removeAfter(5);
+			overtaking.removeBefore(6);
+			overtaking.append(LogModel.entries(6, 6, 2));
+			overtaking.removeBefore(7);
+			throw new IOException("Stream Closed");
+		};
+		assertThat(overtaking.get(10)).isNull();
+		overtaking.append(LogModel.entries(7, 7, 2));
+		assertThat(overtaking.lastIndex()).isEqualTo(7);
+	}
+
+	@Test
 	void lastEntriesComeFromMemory() throws IOException {
 		List<LogEntry> entries = LogModel.entries(1, 10, 1);
 		this.log.append(entries);

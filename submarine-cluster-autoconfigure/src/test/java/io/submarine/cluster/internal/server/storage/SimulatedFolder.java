@@ -37,6 +37,10 @@ final class SimulatedFolder implements LogFolder {
 	Step before = (step) -> {
 	};
 
+	/** Called before each read, which fails if this does. */
+	Step beforeRead = (step) -> {
+	};
+
 	/** A write beyond this length is written in part, and fails. */
 	long maxLength = Long.MAX_VALUE;
 
@@ -187,6 +191,7 @@ final class SimulatedFolder implements LogFolder {
 
 		@Override
 		public void read(long offset, byte[] bytes) throws IOException {
+			this.folder.beforeRead.run("read");
 			if (offset + bytes.length > this.length) {
 				throw new EOFException();
 			}
