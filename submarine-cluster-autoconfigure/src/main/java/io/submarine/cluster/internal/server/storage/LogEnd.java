@@ -10,7 +10,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The file that says how far the last log file was written, a second ago or less. Without
+ * The file that says how far the last log file was written, usually a second ago. Without
  * it, a file that has lost its end would look like one that a crash has cut off. It is
  * not forced to disk, because an older or missing one does no harm.
  */
