@@ -102,7 +102,8 @@ class UpgradeTests extends ClusterUnderLoad {
 
 		this.cluster.wipe(2);
 		this.cluster.launch(2, lowerLevel);
-		this.cluster.awaitLogged(2, "for which this server needs a newer release");
+		this.cluster.awaitLogged(2, "waits until the leader of the other servers adds it: " + this.cluster.address(2)
+				+ " needs a newer release: the cluster uses format level " + FormatLevel.NEWEST);
 		loseDisk(2);
 		finishChange(0, 1, 2);
 	}
