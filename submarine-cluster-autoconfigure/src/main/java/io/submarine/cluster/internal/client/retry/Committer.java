@@ -130,8 +130,13 @@ final class Committer {
 	}
 
 	private boolean mayRetry(ClusterException failure) {
-		return !this.stopped && ((this.marker != null && failure instanceof OutcomeUnknownException)
+		return !isEnding() && ((this.marker != null && failure instanceof OutcomeUnknownException)
 				|| (failure instanceof NotAppliedException ex && RETRIED.contains(ex.reason())));
+	}
+
+	/** An interrupted thread can wait neither for an answer nor between two attempts. */
+	private boolean isEnding() {
+		return this.stopped || Thread.currentThread().isInterrupted();
 	}
 
 	private void pause(long nanos) {
@@ -210,7 +215,7 @@ final class Committer {
 	}
 
 	private void fail(Batch batch, ClusterException failure) {
-		boolean left = this.stopped;
+		boolean left = isEnding();
 		if (batch.submissions().size() > 1 && !left && !(failure instanceof OutcomeUnknownException)) {
 			batch.split().forEach(this::commit);
 			return;

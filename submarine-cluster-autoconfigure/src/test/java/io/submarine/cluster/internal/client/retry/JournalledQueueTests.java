@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 
 import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.NotAppliedException.Reason;
@@ -82,6 +83,21 @@ class JournalledQueueTests {
 		this.cluster.applyUntil(() -> next.view().depth() == 0);
 		assertThat(value("a")).isEqualTo("1");
 		assertThat(value("b")).isEqualTo("2");
+	}
+
+	@Test
+	void interruptEndsTheAttemptsAndTheJournalKeepsTheSubmission() throws Exception {
+		CompletableFuture<Long> submitted = put(process(first()), "a", "1");
+		this.cluster.dropHeld();
+		this.threads.get(0).shutdownNow();
+		assertThat(this.threads.get(0).awaitTermination(30, TimeUnit.SECONDS)).isTrue();
+		assertThat(this.cluster.seen).hasSize(1);
+		assertThat(submitted).failsWithin(Duration.ZERO)
+			.withThrowableThat()
+			.withCauseInstanceOf(OutcomeUnknownException.class);
+		RetryQueue next = process(killed("second"));
+		this.cluster.applyUntil(() -> next.view().depth() == 0);
+		assertThat(value("a")).isEqualTo("1");
 	}
 
 	@Test
