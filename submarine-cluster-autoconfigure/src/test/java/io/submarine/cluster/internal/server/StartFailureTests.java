@@ -251,7 +251,8 @@ class StartFailureTests {
 		properties.put("format", "2");
 		CheckedProperties.write(identity, properties);
 		ServerStartException failure = failure(Problem.EARLIER_BUILD, this.server);
-		assertThat(failure).hasMessageContaining(this.directory + " was written by an earlier build");
+		assertThat(failure).hasMessageContaining(this.directory + " was written by an earlier build")
+			.hasMessageContaining("identity has format 2");
 		assertThat(failure.action()).contains("one at a time", "backup");
 	}
 

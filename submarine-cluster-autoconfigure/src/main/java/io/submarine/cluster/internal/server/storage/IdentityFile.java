@@ -126,8 +126,8 @@ public record IdentityFile(String cluster, ServerAddress server, int id, long da
 		String format = properties.getOrDefault("format", "");
 		if (format.equals(ROCKSDB_FORMAT)) {
 			throw new ServerStartException(Problem.EARLIER_BUILD,
-					"data directory %s was written by an earlier build, whose Raft log (RocksDB) this one cannot read"
-						.formatted(directory),
+					"data directory %s was written by an earlier build, whose Raft log (RocksDB) this one cannot read: %s has format %s"
+						.formatted(directory, file, format),
 					null);
 		}
 		if (!format.equals(FORMAT)) {
