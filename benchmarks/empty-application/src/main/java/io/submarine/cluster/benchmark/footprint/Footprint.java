@@ -86,9 +86,7 @@ public final class Footprint {
 			throws IOException, InterruptedException {
 		String classPath = Files.readString(this.home.resolve(classPathFile)).strip();
 		Path data = Files.createTempDirectory("footprint");
-		List<String> command = new ArrayList<>();
-		command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-		command.addAll(JVM);
+		List<String> command = java();
 		command.addAll(options);
 		command.addAll(List.of("-cp", application() + File.pathSeparator + classPath, EmptyApplication.class.getName(),
 				"--server.port=0", "--server.address=127.0.0.1", "--spring.main.banner-mode=off",
@@ -106,6 +104,14 @@ public final class Footprint {
 		}
 		delete(data);
 		return figures;
+	}
+
+	/** The beginning of a command that runs the application. */
+	static List<String> java() {
+		List<String> command = new ArrayList<>();
+		command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+		command.addAll(JVM);
+		return command;
 	}
 
 	/** A cache only supports jars. */
@@ -134,7 +140,7 @@ public final class Footprint {
 				/ 1_000_000;
 	}
 
-	private static void delete(Path folder) throws IOException {
+	static void delete(Path folder) throws IOException {
 		try (Stream<Path> files = Files.walk(folder)) {
 			for (Path file : files.sorted((one, other) -> other.compareTo(one)).toList()) {
 				Files.delete(file);
