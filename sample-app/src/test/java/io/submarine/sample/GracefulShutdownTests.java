@@ -3,7 +3,6 @@ package io.submarine.sample;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -27,14 +26,11 @@ class GracefulShutdownTests {
 
 	@Test
 	void leavesTheDirectoryThenDrainsRequestsThenHandsOverThenStops() throws Exception {
-		List<String> addresses = FreePorts.next(3).stream().map((port) -> "127.0.0.1:" + port).toList();
-		List<SampleServer> servers = new ArrayList<>();
+		List<Integer> ports = FreePorts.next(3);
+		List<SampleServer> servers = SampleServer.startTogether(SlowRequest.class, ports,
+				"submarine.server.addr=127.0.0.1:%s,127.0.0.1:%s,127.0.0.1:%s".formatted(ports.toArray()),
+				"submarine.cluster.election-timeout=4s");
 		try {
-			for (String address : addresses) {
-				servers.add(SampleServer.startWith(SlowRequest.class,
-						"submarine.server.addr=" + String.join(",", addresses), "submarine.cluster.self=" + address,
-						"submarine.cluster.election-timeout=4s"));
-			}
 			SampleServer leader = await().until(() -> leaderOf(servers), (found) -> found != null);
 			SampleServer other = servers.get((servers.indexOf(leader) + 1) % 3);
 			String id = server(leader).address().toString();

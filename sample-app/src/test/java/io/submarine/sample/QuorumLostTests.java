@@ -48,8 +48,8 @@ class QuorumLostTests {
 		assertThat(status()).as("without a quorum since the start").isEqualTo("STARTING");
 		assertThat(server.get("/actuator/health/readiness").statusCode()).isEqualTo(503);
 		answerBeforeThereWasALeader = ForeignPagesTests.answer(server, "GET /api/cluster", "localhost");
-		try (SampleServer second = SampleServer.start(list, "submarine.cluster.self=127.0.0.1:" + ports.get(1));
-				SampleServer third = SampleServer.start(list, "submarine.cluster.self=127.0.0.1:" + ports.get(2))) {
+		List<SampleServer> others = SampleServer.startTogether(SampleApplication.class, ports.subList(1, 3), list);
+		try (SampleServer second = others.get(0); SampleServer third = others.get(1)) {
 			Awaitility.await()
 				.atMost(Duration.ofSeconds(60))
 				.until(() -> third.put("/api/metadata/kept", "1").statusCode() < 300);

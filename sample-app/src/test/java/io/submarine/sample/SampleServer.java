@@ -1,6 +1,8 @@
 package io.submarine.sample;
 
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -11,10 +13,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 
 import io.submarine.cluster.Cluster;
 import io.submarine.sample.cluster.Clusters;
 import io.submarine.sample.note.Notes;
+import org.awaitility.Awaitility;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -75,6 +80,32 @@ public final class SampleServer implements AutoCloseable {
 		}
 		catch (IOException ex) {
 			throw new IllegalStateException(ex);
+		}
+	}
+
+	/**
+	 * Starts servers of a new cluster. Each begins once the one before has opened its
+	 * cluster port, since a server without a cluster would hold up the start for seconds.
+	 */
+	static List<SampleServer> startTogether(Class<?> extra, List<Integer> ports, String... properties) {
+		List<CompletableFuture<SampleServer>> starts = new ArrayList<>();
+		for (int port : ports) {
+			String[] own = Stream.concat(Stream.of(properties), Stream.of("submarine.cluster.self=127.0.0.1:" + port))
+				.toArray(String[]::new);
+			CompletableFuture<SampleServer> start = CompletableFuture.supplyAsync(() -> startWith(extra, own),
+					(task) -> new Thread(task, "start-" + port).start());
+			starts.add(start);
+			Awaitility.await().atMost(Duration.ofSeconds(60)).until(() -> start.isDone() || isOpen(port));
+		}
+		return starts.stream().map(CompletableFuture::join).toList();
+	}
+
+	private static boolean isOpen(int port) {
+		try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
+			return socket.isConnected();
+		}
+		catch (IOException ex) {
+			return false;
 		}
 	}
 
