@@ -34,6 +34,7 @@ class ChangeOfVotersTests extends ClusterUnderLoad {
 			this.cluster.faults(0).haltAt(point);
 			roll(0);
 			restartAfterCrash(0, point);
+			awaitLeaderAfterStartOf(0);
 			finishChange(0);
 		}
 	}
@@ -45,6 +46,17 @@ class ChangeOfVotersTests extends ClusterUnderLoad {
 		changeList(0, 1, 2);
 		changeList(0, 1, 2, 3, 4, 5);
 		changeList(3, 4, 5);
+		assertThat(this.load.failed()).isEmpty();
+	}
+
+	@Test
+	@LongFormOnly
+	void singleServerGrowsToFiveAndShrinksAgainWithoutAFailedCall() {
+		changeList(0);
+		changeList(0, 1, 2);
+		changeList(0, 1, 2, 3, 4);
+		changeList(0, 1, 2);
+		changeList(0);
 		assertThat(this.load.failed()).isEmpty();
 	}
 

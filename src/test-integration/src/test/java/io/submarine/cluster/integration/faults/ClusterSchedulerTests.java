@@ -41,12 +41,12 @@ class ClusterSchedulerTests {
 		first.process().send("next-run " + FaultForm.choose(2000, 5000));
 		first.awaitFirst("begun", "long");
 		assertThat(first.process().terminate(ClusterProcesses.LIMIT)).isTrue();
-		LockingProcess.assertWithin(Duration.ofSeconds(1), "next leader after the last run",
+		FaultForm.assertWithin(Duration.ofSeconds(1), "next leader after the last run",
 				first.awaitFirst("ended", "long").at(), second.awaitFirst("begun", "delayed").at());
 
 		second.awaitFirst("begun", "cron");
 		second.process().kill();
-		LockingProcess.assertWithin(Duration.ofSeconds(10), "next leader after a kill", System.nanoTime(),
+		FaultForm.assertWithin(Duration.ofSeconds(10), "next leader after a kill", System.nanoTime(),
 				third.awaitFirst("begun", "delayed").at());
 		third.awaitFirst("begun", "cron");
 		assertThat(LockingProcess.inOrder(all, "begun|ended")).extracting((report) -> all.indexOf(report.by()))

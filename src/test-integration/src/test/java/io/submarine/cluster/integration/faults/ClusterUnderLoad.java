@@ -1,6 +1,7 @@
 package io.submarine.cluster.integration.faults;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 
@@ -85,6 +86,16 @@ abstract class ClusterUnderLoad {
 
 	void awaitCrash(int server, Object point) {
 		assertThat(this.cluster.process(server).awaitEnd(ClusterProcesses.LIMIT)).as("%s", point).hasValue(1);
+	}
+
+	/** Requires a leader within five seconds after the JVMs of these servers are up. */
+	void awaitLeaderAfterStartOf(int... servers) throws IOException {
+		for (int server : servers) {
+			this.cluster.ask(server, "waiting");
+		}
+		long started = System.nanoTime();
+		this.cluster.leader();
+		FaultForm.assertWithin(Duration.ofSeconds(5), "a leader after a restart", started, System.nanoTime());
 	}
 
 	void changeList(int... list) {

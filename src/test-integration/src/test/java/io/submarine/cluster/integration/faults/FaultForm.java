@@ -1,5 +1,11 @@
 package io.submarine.cluster.integration.faults;
 
+import java.time.Duration;
+
+import io.submarine.cluster.integration.processes.ClusterProcesses;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
 /**
  * Each build runs a fault in a short form. The profile {@code long-faults} repeats it
  * more often, or lets it last longer.
@@ -13,6 +19,13 @@ final class FaultForm {
 
 	static <T> T choose(T inShortForm, T inLongForm) {
 		return LONG ? inLongForm : inShortForm;
+	}
+
+	/** Checks a time in the long form only: other builds run on busy machines. */
+	static void assertWithin(Duration limit, String what, long from, long to) {
+		Duration taken = Duration.ofNanos(to - from);
+		System.out.println("Measured: " + what + " " + taken.toMillis() + " ms");
+		assertThat(taken).as(what).isBetween(Duration.ZERO, choose(ClusterProcesses.LIMIT, limit));
 	}
 
 }

@@ -1,6 +1,5 @@
 package io.submarine.cluster.integration.faults;
 
-import java.io.IOException;
 import java.util.HashSet;
 import java.util.Random;
 import java.util.Set;
@@ -10,12 +9,9 @@ import java.util.stream.IntStream;
 import io.submarine.cluster.integration.processes.ClusterProcesses;
 import io.submarine.cluster.integration.processes.CrashPoint;
 import io.submarine.cluster.integration.processes.SharedCluster;
-import io.submarine.cluster.metadata.ClusterMetadataTemplate;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
-
-import static org.assertj.core.api.Assertions.assertThat;
 
 /** Servers that are killed while they found a cluster, at any moment of that. */
 @ExtendWith(SharedCluster.class)
@@ -24,6 +20,8 @@ class FoundingTests {
 	private static final int ROUNDS = FaultForm.choose(1, 30);
 
 	private static final int KILLS = 3;
+
+	private static final int CALLS = 20;
 
 	/** A server process needs about half of this to start, and then to get its vote. */
 	private static final int FOUNDED_MILLIS = 3000;
@@ -37,9 +35,10 @@ class FoundingTests {
 	@Test
 	void killedServersAreInOneClusterInTheEnd() throws Exception {
 		long seed = ThreadLocalRandom.current().nextLong();
+		System.out.println("Seed of the kills: " + seed);
 		Random random = new Random(seed);
 		for (int round = 0; round < ROUNDS; round++) {
-			beginWithoutData();
+			Workload load = beginWithoutData();
 			for (int kill = 0; kill < KILLS; kill++) {
 				// Any moment will do, so there is no condition to wait for.
 				Thread.sleep(random.nextInt(FOUNDED_MILLIS));
@@ -50,21 +49,19 @@ class FoundingTests {
 			for (int server = 0; server < 3; server++) {
 				this.cluster.awaitStatus(server, "AVAILABLE");
 			}
-			ClusterMetadataTemplate client = this.cluster.client("client-" + round);
-			client.put("founded", round);
-			assertThat(client.get("founded", Integer.class)).as("seed %s", seed).contains(round);
+			check(load);
 		}
 	}
 
 	@Test
 	@LongFormOnly
-	void foundingEndsWhereverAllServersCrash() throws IOException {
+	void foundingEndsWhereverAllServersCrash() throws Exception {
 		for (CrashPoint point : CrashPoint.ofChangeTo(3).toList()) {
 			for (int server = 0; server < 3; server++) {
 				this.cluster.process(server).kill();
 				this.cluster.faults(server).haltAt(point);
 			}
-			beginWithoutData();
+			Workload load = beginWithoutData();
 			Set<Integer> crashed = new HashSet<>();
 			Awaitility.await(point.toString()).atMost(ClusterProcesses.LIMIT).until(() -> {
 				IntStream.range(0, 3)
@@ -73,13 +70,20 @@ class FoundingTests {
 				return crashed.size() == 3;
 			});
 			this.cluster.awaitVoters(0, 1, 2);
-			assertThat(this.cluster.client("client").put("founded", true).version()).isEqualTo(1);
+			check(load);
 		}
 	}
 
-	private void beginWithoutData() {
+	private Workload beginWithoutData() {
 		this.cluster.wipe(0, 1, 2);
 		this.cluster.launch(0, 1, 2);
+		return new Workload().start(this.cluster.client("client"), 1, 1);
+	}
+
+	private void check(Workload load) throws InterruptedException {
+		load.awaitProgress(CALLS);
+		load.endAndCheck(this.cluster.client("checker"));
+		this.cluster.closeClients();
 	}
 
 }

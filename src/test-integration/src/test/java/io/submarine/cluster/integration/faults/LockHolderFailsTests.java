@@ -30,7 +30,7 @@ class LockHolderFailsTests {
 		assertThat(next.acquire("of-paused").token()).isGreaterThan(ofPaused);
 		long passedAt = System.nanoTime();
 		assertThat(next.acquire("of-killed").token()).isGreaterThan(ofKilled);
-		LockingProcess.assertWithin(Duration.ofMillis(9500), "next holder after kill and pause", failedAt,
+		FaultForm.assertWithin(Duration.ofMillis(9500), "next holder after kill and pause", failedAt,
 				System.nanoTime());
 		paused.process().resume();
 		paused.awaitFirst("told", "of-paused");

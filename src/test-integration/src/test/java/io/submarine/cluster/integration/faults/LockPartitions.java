@@ -31,7 +31,7 @@ record LockPartitions(NetworkNamespaces network, ClusterProcesses cluster) {
 		long cutAt = System.nanoTime();
 		assertThat(next.acquire("cut-off").token()).isGreaterThan(token);
 		long passedAt = System.nanoTime();
-		LockingProcess.assertWithin(Duration.ofMillis(9500), "next holder after a partition", cutAt, passedAt);
+		FaultForm.assertWithin(Duration.ofMillis(9500), "next holder after a partition", cutAt, passedAt);
 		Duration toStop = Duration.ofNanos(passedAt - holder.awaitFirst("told", "cut-off").at());
 		System.out.println("Measured: time to stop " + toStop.toMillis() + " ms");
 		assertThat(toStop).isGreaterThan(Duration.ofMillis(FaultForm.choose(0, 2500)));

@@ -44,13 +44,6 @@ record LockingProcess(OwnedProcess process, Path log) {
 		});
 	}
 
-	/** Checks a time in the long form only: other builds run on busy machines. */
-	static void assertWithin(Duration limit, String what, long from, long to) {
-		Duration taken = Duration.ofNanos(to - from);
-		System.out.println("Measured: " + what + " " + taken.toMillis() + " ms");
-		assertThat(taken).as(what).isBetween(Duration.ZERO, FaultForm.choose(ClusterProcesses.LIMIT, limit));
-	}
-
 	/**
 	 * Checks that no lock was held by two at once, and that tokens rose.
 	 * @return the first report of each holder

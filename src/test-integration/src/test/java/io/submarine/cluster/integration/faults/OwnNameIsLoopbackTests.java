@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 import io.submarine.cluster.integration.processes.ClusterProcesses;
 import io.submarine.cluster.integration.processes.Jvm;
@@ -26,6 +27,10 @@ import static org.awaitility.Awaitility.await;
 		disabledReason = "needs root, the command ip and network namespaces")
 class OwnNameIsLoopbackTests {
 
+	private static final String SECRET = "only-for-this-test";
+
+	private static final List<String> WITH_HOSTS_FILE = List.of("env", "JDK_JAVA_OPTIONS=-Djdk.net.hosts.file=hosts");
+
 	private final NetworkNamespaces network = new NetworkNamespaces("smqname" + ProcessHandle.current().pid());
 
 	private final List<OwnedProcess> processes = new ArrayList<>();
@@ -42,23 +47,37 @@ class OwnNameIsLoopbackTests {
 	@Test
 	void serversReachEachOther() throws IOException {
 		this.network.make();
+		WorkloadProcess load = WorkloadProcess.start(
+				Stream.concat(this.network.clientPrefix().stream(), WITH_HOSTS_FILE.stream()).toList(),
+				machine("client", -1), "n0,n1,n2", SECRET);
+		this.processes.add(load.process());
 		List<Path> logs = List.of(start(0), start(1), start(2));
 		await().atMost(ClusterProcesses.LIMIT)
 			.untilAsserted(() -> logs
 				.forEach((log) -> assertThat(log).content().contains("listens on all interfaces", "is AVAILABLE")));
+		load.awaitProgress();
+		load.endAndCheck();
 	}
 
-	private Path start(int server) throws IOException {
-		Path machine = Files.createDirectory(this.folder.resolve("machine-" + server));
+	/**
+	 * Makes a folder with a hosts file, in which the name of one server means loopback.
+	 */
+	private Path machine(String name, int server) throws IOException {
+		Path machine = Files.createDirectory(this.folder.resolve(name));
 		Files.write(machine.resolve("hosts"),
 				IntStream.range(0, 3)
 					.mapToObj((each) -> "%s n%2$s N%2$s"
 						.formatted((each == server) ? "127.0.1.1" : this.network.addresses(3).get(each).host(), each))
 					.toList());
+		return machine;
+	}
+
+	private Path start(int server) throws IOException {
+		Path machine = machine("server-" + server, server);
 		List<String> command = new ArrayList<>(this.network.prefix(server));
-		command.addAll(List.of("env", "JDK_JAVA_OPTIONS=-Djdk.net.hosts.file=hosts"));
+		command.addAll(WITH_HOSTS_FILE);
 		command.addAll(Jvm.quickCommand(ListeningServerMain.class, "", "n0,n1,n2", "data",
-				"--submarine.cluster.security.secret=only-for-this-test"));
+				"--submarine.cluster.security.secret=" + SECRET));
 		Path log = machine.resolve("server.log");
 		this.processes.add(OwnedProcess.start(command, machine, log));
 		return log;

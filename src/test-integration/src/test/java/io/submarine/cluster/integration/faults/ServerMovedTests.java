@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.stream.Stream;
 
 import io.submarine.cluster.integration.processes.ClusterProcesses;
-import io.submarine.cluster.integration.processes.CountingMain;
 import io.submarine.cluster.integration.processes.Jvm;
 import io.submarine.cluster.integration.processes.ListeningServerMain;
 import io.submarine.cluster.integration.processes.LoopbackPorts;
@@ -30,6 +29,9 @@ class ServerMovedTests {
 
 	private static final String NAME = "a.test";
 
+	private static final List<String> WITH_HOSTS_FILE = List.of("env",
+			"JDK_JAVA_OPTIONS=-Djdk.net.hosts.file=hosts -Dsun.net.inetaddr.ttl=0 -Djava.security.properties=security");
+
 	private final List<OwnedProcess> processes = new ArrayList<>();
 
 	@TempDir
@@ -50,12 +52,13 @@ class ServerMovedTests {
 		String address = NAME + ":" + LoopbackPorts.free(1).get(0);
 		name("127.0.0.2");
 		OwnedProcess server = start(ServerMain.class, address, address, "data");
-		start(CountingMain.class, address);
-		long before = awaitMoreThan(10);
+		WorkloadProcess load = startLoad(address);
+		load.awaitProgress();
 		server.kill();
 		name("127.0.0.3");
 		start(ServerMain.class, address, address, "data");
-		awaitMoreThan(before + 10);
+		load.awaitProgress();
+		load.endAndCheck();
 	}
 
 	/** The client starts before the server's name is in the DNS. */
@@ -63,21 +66,26 @@ class ServerMovedTests {
 	void clientFindsAServerWhoseNameIsAddedLater() throws IOException {
 		String address = NAME + ":" + LoopbackPorts.free(1).get(0);
 		Files.createFile(this.folder.resolve("hosts"));
-		start(CountingMain.class, address);
+		WorkloadProcess load = startLoad(address);
 		await("a failure").atMost(ClusterProcesses.LIMIT)
-			.until(() -> Files.readString(log(CountingMain.class)).contains("no such host: " + NAME));
+			.until(() -> Files.readString(load.log()).contains("no such host: " + NAME));
 		name("127.0.0.2");
 		start(ServerMain.class, address, address, "data");
-		awaitMoreThan(10);
+		load.awaitProgress();
+		load.endAndCheck();
 	}
 
 	@Test
 	void serverWaitsForItsOwnName() throws IOException {
 		Files.createFile(this.folder.resolve("hosts"));
-		start(ListeningServerMain.class, "", NAME + ":" + LoopbackPorts.free(1).get(0), "data");
+		String address = NAME + ":" + LoopbackPorts.free(1).get(0);
+		WorkloadProcess load = startLoad(address);
+		start(ListeningServerMain.class, "", address, "data");
 		awaitLogged("Waiting for unknown names that may belong to this machine: " + NAME);
 		name("127.0.0.2");
 		awaitLogged(ListeningServerMain.LISTENING);
+		load.awaitProgress();
+		load.endAndCheck();
 	}
 
 	/** Nothing is bound: the start ends before that. */
@@ -106,9 +114,7 @@ class ServerMovedTests {
 	}
 
 	private OwnedProcess start(Class<?> main, String... arguments) {
-		List<String> command = new ArrayList<>(
-				List.of("env", "JDK_JAVA_OPTIONS=-Djdk.net.hosts.file=hosts -Dsun.net.inetaddr.ttl=0"
-						+ " -Djava.security.properties=security"));
+		List<String> command = new ArrayList<>(WITH_HOSTS_FILE);
 		command.addAll(Jvm.quickCommand(main, arguments));
 		OwnedProcess started = OwnedProcess.start(command, this.folder, log(main));
 		this.processes.add(started);
@@ -119,9 +125,10 @@ class ServerMovedTests {
 		return this.folder.resolve(main.getSimpleName() + ".log");
 	}
 
-	private long awaitMoreThan(long count) {
-		return await("more than %s puts".formatted(count)).atMost(ClusterProcesses.LIMIT)
-			.until(() -> CountingMain.counted(log(CountingMain.class)), (counted) -> counted > count);
+	private WorkloadProcess startLoad(String address) {
+		WorkloadProcess load = WorkloadProcess.start(WITH_HOSTS_FILE, this.folder, address);
+		this.processes.add(load.process());
+		return load;
 	}
 
 }

@@ -2,6 +2,7 @@ package io.submarine.cluster.integration.faults;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.time.Duration;
 import java.util.stream.IntStream;
 
 import io.submarine.cluster.integration.processes.ClusterProcesses;
@@ -40,6 +41,24 @@ class WrongListTests extends ClusterUnderLoad {
 		this.cluster.list(0, 1, 2, 3, 4);
 		this.cluster.launch(3, 4);
 		this.cluster.awaitStatus(2, "AVAILABLE");
+	}
+
+	/** The leader and one more of five voters die, so the sleeper's vote is needed. */
+	@Test
+	void voterThatSleptThroughAChangeHelpsToReplaceTheLeaderInTime() {
+		this.cluster.process(2).pause();
+		this.cluster.list(0, 1, 2, 3, 4);
+		this.cluster.launch(0, 1, 3, 4);
+		IntStream.of(0, 1, 3, 4).forEach((server) -> this.cluster.awaitStatus(server, "AVAILABLE"));
+		awaitProgress();
+		int leader = this.cluster.leader();
+		assertThat(identity(2).voters()).hasSize(3);
+		this.cluster.kill(leader, (leader == 0) ? 1 : 0);
+		long killed = System.nanoTime();
+		this.cluster.process(2).resume();
+		this.cluster.leader();
+		FaultForm.assertWithin(Duration.ofMillis(1400), "a leader within two election timeouts", killed,
+				System.nanoTime());
 	}
 
 	@Test
@@ -111,6 +130,7 @@ class WrongListTests extends ClusterUnderLoad {
 		this.cluster.launch(1, 2);
 		finishChange(0, 1, 2);
 		this.cluster.launch(0, 1, 2);
+		awaitLeaderAfterStartOf(0, 1, 2);
 		finishChange(0, 1, 2);
 		assertThat(this.client.get("server", Integer.class)).contains(0);
 	}
