@@ -65,7 +65,7 @@
 				<groupId>org.apache.maven.plugins</groupId>
 				<artifactId>maven-surefire-plugin</artifactId>
 				<configuration>
-					<forkCount>2</forkCount>
+					<forkCount>3</forkCount>
 				</configuration>
 			</plugin>
 			<plugin>

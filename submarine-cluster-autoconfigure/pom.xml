@@ -370,8 +370,11 @@
 				<groupId>org.apache.maven.plugins</groupId>
 				<artifactId>maven-surefire-plugin</artifactId>
 				<configuration>
-					<!-- Most tests wait for elections and timeouts, so three JVMs share two cores well. -->
-					<forkCount>3</forkCount>
+					<!-- Most tests wait for elections and timeouts, so five JVMs share two cores well. -->
+					<forkCount>5</forkCount>
+					<!-- Mixes the packages whose tests wait with those whose tests compute. -->
+					<runOrder>random</runOrder>
+					<runOrderRandomSeed>1</runOrderRandomSeed>
 				</configuration>
 			</plugin>
 			<plugin>

@@ -30,7 +30,8 @@ final class Chromium implements AutoCloseable {
 
 	Chromium() {
 		ChromeOptions options = new ChromeOptions();
-		options.setBinary(program("chromium").orElseThrow().toFile());
+		// The same engine without the browser around it, which costs more than the pages.
+		options.setBinary(program("chromium-headless-shell").or(() -> program("chromium")).orElseThrow().toFile());
 		options.addArguments("--headless=new", "--disable-gpu", "--disable-quic", "--no-first-run", "--no-proxy-server",
 				"--disable-background-networking", "--disable-component-update", "--disable-sync",
 				"--disable-dev-shm-usage", "--disable-background-timer-throttling", "--disable-renderer-backgrounding",
