@@ -23,6 +23,9 @@ public final class PeerMonitor {
 
 	private final Supplier<List<ServerAddress>> alive;
 
+	/** The servers that the last check missed. */
+	private Set<ServerAddress> missed = Set.of();
+
 	private Set<ServerAddress> silent = Set.of();
 
 	/**
@@ -38,15 +41,22 @@ public final class PeerMonitor {
 		this.alive = alive;
 	}
 
-	/** Returns the servers that do not answer, as far as this server knows. */
+	/**
+	 * Returns the servers that this check and the one before have missed. One check alone
+	 * may miss a server that is just getting its vote.
+	 */
 	public Set<ServerAddress> check() {
 		List<ServerAddress> answering = this.alive.get();
 		Set<ServerAddress> before = this.silent;
-		Set<ServerAddress> now = new TreeSet<>();
+		Set<ServerAddress> missing = new TreeSet<>();
+		Set<ServerAddress> now = new TreeSet<>(this.missed);
 		if (!answering.isEmpty()) {
-			now.addAll(this.peers.get());
-			now.removeAll(answering);
-			now.remove(this.self);
+			missing.addAll(this.peers.get());
+			missing.removeAll(answering);
+			missing.remove(this.self);
+		}
+		now.retainAll(missing);
+		if (!answering.isEmpty()) {
 			now.stream()
 				.filter((server) -> !before.contains(server))
 				.forEach((server) -> logger.warn("Server {} does not answer; {} of {} servers answer", server,
@@ -55,6 +65,7 @@ public final class PeerMonitor {
 				.filter((server) -> !now.contains(server))
 				.forEach((server) -> logger.info("Server {} answers again", server));
 		}
+		this.missed = missing;
 		this.silent = now;
 		return now;
 	}

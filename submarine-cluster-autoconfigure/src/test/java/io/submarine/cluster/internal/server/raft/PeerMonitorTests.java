@@ -22,19 +22,35 @@ class PeerMonitorTests {
 		PeerMonitor monitor = new PeerMonitor(A, () -> List.of(A, B, C), () -> alive);
 		assertThat(monitor.check()).isEmpty();
 		alive.remove(C);
+		monitor.check();
 		assertThat(monitor.check()).containsExactly(C);
 		alive.add(C);
 		assertThat(monitor.check()).isEmpty();
 	}
 
 	@Test
+	void serverThatOneCheckMissesIsNotReported() {
+		List<ServerAddress> alive = new ArrayList<>(List.of(A));
+		PeerMonitor monitor = new PeerMonitor(A, () -> List.of(A, B), () -> alive);
+		assertThat(monitor.check()).isEmpty();
+		alive.add(B);
+		assertThat(monitor.check()).isEmpty();
+		alive.remove(B);
+		assertThat(monitor.check()).isEmpty();
+	}
+
+	@Test
 	void singleServerWithAnotherPortBeforeDoesNotMissItself() {
-		assertThat(new PeerMonitor(A, () -> List.of(A), () -> List.of(B)).check()).isEmpty();
+		PeerMonitor monitor = new PeerMonitor(A, () -> List.of(A), () -> List.of(B));
+		monitor.check();
+		assertThat(monitor.check()).isEmpty();
 	}
 
 	@Test
 	void followerReportsNoSilentServer() {
-		assertThat(new PeerMonitor(A, () -> List.of(A, B, C), List::of).check()).isEmpty();
+		PeerMonitor monitor = new PeerMonitor(A, () -> List.of(A, B, C), List::of);
+		monitor.check();
+		assertThat(monitor.check()).isEmpty();
 	}
 
 }
