@@ -15,7 +15,6 @@
 
 	<properties>
 		<faults.long>false</faults.long>
-		<faults.jvms>3</faults.jvms>
 	</properties>
 
 	<dependencies>
@@ -177,8 +176,8 @@
 				<groupId>org.apache.maven.plugins</groupId>
 				<artifactId>maven-surefire-plugin</artifactId>
 				<configuration>
-					<!-- A test keeps a core busy for about two thirds of the time. -->
-					<forkCount>${faults.jvms}</forkCount>
+					<!-- Each test keeps a core busy for two thirds of the time, so two of them share two cores well. -->
+					<forkCount>2</forkCount>
 					<systemPropertyVariables>
 						<faults.long>${faults.long}</faults.long>
 						<maven.home>${maven.home}</maven.home>
@@ -201,8 +200,6 @@
 			<id>long-faults</id>
 			<properties>
 				<faults.long>true</faults.long>
-				<!-- Its tests have more processes, and check times. -->
-				<faults.jvms>2</faults.jvms>
 				<tests.timeout>30 m</tests.timeout>
 				<tests.jvm-seconds>5400</tests.jvm-seconds>
 			</properties>

@@ -28,7 +28,13 @@ final class Workload {
 
 	private static final int KEYS = 5;
 
-	private static final long PAUSE = Duration.ofMillis(FaultForm.choose(10, 2)).toNanos();
+	private static final long PAUSE = Duration.ofMillis(FaultForm.choose(5, 2)).toNanos();
+
+	/** While the test waits for something else, mostly for a process that starts. */
+	private static final long CALM_PAUSE = Duration.ofMillis(FaultForm.choose(40, 2)).toNanos();
+
+	/** Tests cause their faults right after some progress. They meet the full load. */
+	private static final long BUSY_NANOS = Duration.ofMillis(300).toNanos();
 
 	private static final long PAUSE_AFTER_FAILURE = Duration.ofMillis(10).toNanos();
 
@@ -51,6 +57,8 @@ final class Workload {
 	private final Queue<Throwable> unexpected = new ConcurrentLinkedQueue<>();
 
 	private final List<Thread> threads = new ArrayList<>();
+
+	private volatile long awaitedNanos = System.nanoTime();
 
 	private volatile boolean ending;
 
@@ -83,9 +91,11 @@ final class Workload {
 	void awaitProgress(int calls) {
 		long writes = this.history.acknowledged();
 		long reads = this.history.reads();
-		await("%s more writes and reads".formatted(calls)).atMost(LIMIT)
-			.until(() -> !this.unexpected.isEmpty()
-					|| (this.history.acknowledged() >= writes + calls && this.history.reads() >= reads + calls));
+		await("%s more writes and reads".formatted(calls)).atMost(LIMIT).until(() -> {
+			this.awaitedNanos = System.nanoTime();
+			return !this.unexpected.isEmpty()
+					|| (this.history.acknowledged() >= writes + calls && this.history.reads() >= reads + calls);
+		});
 	}
 
 	/** Ends all threads and checks the recorded history. */
@@ -124,7 +134,7 @@ final class Workload {
 			try {
 				for (int count = 0; !this.ending; count++) {
 					step.run(number, count);
-					LockSupport.parkNanos(PAUSE);
+					LockSupport.parkNanos((System.nanoTime() - this.awaitedNanos < BUSY_NANOS) ? PAUSE : CALM_PAUSE);
 				}
 			}
 			catch (Throwable ex) {
