@@ -9,9 +9,12 @@ import java.util.stream.IntStream;
 import io.submarine.cluster.integration.processes.ClusterProcesses;
 import io.submarine.cluster.integration.processes.CrashPoint;
 import io.submarine.cluster.integration.processes.SharedCluster;
+import io.submarine.cluster.metadata.ClusterMetadataTemplate;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+
+import static org.assertj.core.api.Assertions.assertThat;
 
 /** Servers that are killed while they found a cluster, at any moment of that. */
 @ExtendWith(SharedCluster.class)
@@ -82,7 +85,10 @@ class FoundingTests {
 
 	private void check(Workload load) throws InterruptedException {
 		load.awaitProgress(CALLS);
-		load.endAndCheck(this.cluster.client("checker"));
+		ClusterMetadataTemplate client = this.cluster.client("checker");
+		load.endAndCheck(client);
+		assertThat(client.put("founded", true).version()).as("nothing is left of an earlier cluster").isEqualTo(1);
+		assertThat(client.get("founded", Boolean.class)).contains(true);
 		this.cluster.closeClients();
 	}
 

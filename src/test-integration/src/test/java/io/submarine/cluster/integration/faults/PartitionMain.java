@@ -21,7 +21,7 @@ final class PartitionMain {
 	/** Printed after a scenario that passed, followed by its name. */
 	static final String PASSED = "passed: ";
 
-	private static final int CALLS = FaultForm.choose(100, 200);
+	private static final int CALLS = 200;
 
 	private final NetworkNamespaces network;
 
