@@ -7,6 +7,8 @@ import java.util.stream.IntStream;
 
 import io.submarine.cluster.integration.processes.ClusterProcesses;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -43,17 +45,25 @@ class WrongListTests extends ClusterUnderLoad {
 		this.cluster.awaitStatus(2, "AVAILABLE");
 	}
 
-	/** The leader and one more of five voters die, so the sleeper's vote is needed. */
-	@Test
-	void voterThatSleptThroughAChangeHelpsToReplaceTheLeaderInTime() {
+	/**
+	 * The leader and one more of five voters die, so the sleeper's vote is needed. It
+	 * wakes up to old messages of the founder, and votes for nobody while it trusts that
+	 * one: longest if the founder is alive.
+	 */
+	@ParameterizedTest
+	@CsvSource({ "0, 1", "3, 0", "3, 1" })
+	void voterThatSleptThroughAChangeHelpsToReplaceTheLeaderInTime(int leader, int other) throws IOException {
 		this.cluster.process(2).pause();
 		this.cluster.list(0, 1, 2, 3, 4);
 		this.cluster.launch(0, 1, 3, 4);
 		IntStream.of(0, 1, 3, 4).forEach((server) -> this.cluster.awaitStatus(server, "AVAILABLE"));
+		if (this.cluster.leader() != leader) {
+			assertThat(this.cluster.ask(this.cluster.leader(), "transfer " + this.cluster.address(leader)))
+				.isEqualTo("transferred");
+		}
 		awaitProgress();
-		int leader = this.cluster.leader();
 		assertThat(identity(2).voters()).hasSize(3);
-		this.cluster.kill(leader, (leader == 0) ? 1 : 0);
+		this.cluster.kill(leader, other);
 		long killed = System.nanoTime();
 		this.cluster.process(2).resume();
 		this.cluster.leader();

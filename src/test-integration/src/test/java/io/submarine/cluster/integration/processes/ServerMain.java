@@ -74,6 +74,9 @@ public final class ServerMain {
 				case "snapshot" -> server.takeSnapshot()
 					.handle((done, failure) -> (failure != null) ? "snapshot failed: " + failure : SNAPSHOT_TAKEN)
 					.join();
+				case "transfer" -> server.transferLeadership(ServerAddress.parse(request[1]), Duration.ofSeconds(10))
+					.handle((done, failure) -> (failure != null) ? "transfer failed: " + failure : "transferred")
+					.join();
 				case "waiting" -> String.valueOf(server.membership().waitingFor());
 				case "servers" -> server.membership().servers().toString();
 				case "recover" ->

@@ -55,19 +55,17 @@ final class ElectionTimer implements Timer {
 	}
 
 	/**
-	 * Ends the present timeout after this time, unless a leader sends a message until
+	 * Ends the timeout that runs after this time, unless a leader sends a message until
 	 * then.
 	 */
 	void expireAfter(long nanos) {
 		long start = this.startNanos.getAsLong();
-		ElectionTimeout present = this.last;
-		if (present != null) {
-			this.timer.newTimeout((timeout) -> {
-				if (this.startNanos.getAsLong() == start) {
-					present.expire();
-				}
-			}, nanos, TimeUnit.NANOSECONDS);
-		}
+		this.timer.newTimeout((timeout) -> {
+			ElectionTimeout present = this.last;
+			if (present != null && this.startNanos.getAsLong() == start) {
+				present.expire();
+			}
+		}, nanos, TimeUnit.NANOSECONDS);
 	}
 
 	@Override

@@ -115,7 +115,7 @@ final class JRaftNode extends NodeImpl {
 		this.holdsElections = hold;
 		if (released
 				&& System.nanoTime() - Math.max(this.startedNanos, this.lastContactNanos) > this.electionTimeoutNanos) {
-			electSoon();
+			electAfter(ownDelayNanos());
 		}
 	}
 
@@ -147,10 +147,15 @@ final class JRaftNode extends NodeImpl {
 	 * The process of the leader is down, so its silence need not last for an election
 	 * timeout. All followers notice that at the same moment. Two candidates at once would
 	 * split the vote and lose an election timeout, so each server has its own delay.
+	 * <p>
+	 * A voter that has just woken up to old messages refuses its vote for up to an
+	 * election timeout. So the node asks twice more, if nothing has happened by then.
 	 */
 	void leaderDown() {
 		this.leaderDownNanos = System.nanoTime();
-		electSoon();
+		for (int attempt = 0; attempt < 3; attempt++) {
+			electAfter(ownDelayNanos() + attempt * this.electionTimeoutNanos / 2);
+		}
 	}
 
 	/**
@@ -162,8 +167,8 @@ final class JRaftNode extends NodeImpl {
 		electAfter(Math.max(0, this.startedNanos + this.electionTimeoutNanos / 3 - System.nanoTime()));
 	}
 
-	private void electSoon() {
-		electAfter((1 + Math.max(0, this.voters.indexOf(getServerId()))) * this.electionTimeoutNanos / 8);
+	private long ownDelayNanos() {
+		return (1 + Math.max(0, this.voters.indexOf(getServerId()))) * this.electionTimeoutNanos / 8;
 	}
 
 	private void electAfter(long nanos) {

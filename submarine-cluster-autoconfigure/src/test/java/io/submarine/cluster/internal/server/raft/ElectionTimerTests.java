@@ -95,6 +95,19 @@ class ElectionTimerTests {
 	}
 
 	@Test
+	void laterAttemptEndsTheTimeoutThatFollowsAFailedOne() throws Exception {
+		begin();
+		this.timer.take();
+		this.election.expireAfter(TimeUnit.MILLISECONDS.toNanos(50));
+		this.election.expireAfter(TimeUnit.MILLISECONDS.toNanos(400));
+		this.timer.expire();
+		Timeout next = begin();
+		this.timer.expire();
+		assertThat(this.elections).isEqualTo(2);
+		assertThat(next.isExpired()).isTrue();
+	}
+
+	@Test
 	void beginsNoEarlyElectionAfterAMessageOfALeader() throws Exception {
 		begin();
 		this.election.expireAfter(TimeUnit.MILLISECONDS.toNanos(50));
