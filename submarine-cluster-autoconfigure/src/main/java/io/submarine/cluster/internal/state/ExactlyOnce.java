@@ -59,7 +59,7 @@ final class ExactlyOnce {
 					RefusedException.of(Failure.Code.RESULT_FORGOTTEN, Long.toString(number), "request number " + number
 							+ ": all below " + session.acknowledgedBelow() + " were acknowledged and are forgotten"));
 		}
-		Reply first = session.replies().get(number);
+		Reply first = session.reply(number);
 		int limit = before.limits().getMaxSessionWindow();
 		if (first == null && session.size() < limit) {
 			return null;

@@ -1,18 +1,79 @@
 package io.submarine.cluster.internal.state;
 
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+
 import io.submarine.cluster.internal.protocol.Reply;
-import org.pcollections.TreePMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The results of a client's commands, by request number, until the client acknowledges
- * them; and their encoded size. With them a retry is recognized.
+ * them. With them a retry is recognized. Immutable.
+ * <p>
+ * Nearly always a result is added at the end, and dropped at the beginning. So a session
+ * is a range of a sorted array, which it shares with the sessions before and after it: a
+ * slot never changes once it is used. Only one thread at a time may add to sessions that
+ * share an array.
  */
-record Session(long acknowledgedBelow, TreePMap<Long, Reply> replies, long bytes) {
+final class Session {
 
-	static final Session NEW = new Session(1, TreePMap.empty(), 0);
+	static final Session NEW = new Session(1, new Result[0], 0, 0, 0, 0);
+
+	private static final Comparator<Result> BY_NUMBER = Comparator.comparingLong(Result::number);
+
+	private final long acknowledgedBelow;
+
+	private final Result[] slots;
+
+	private final int from;
+
+	private final int to;
+
+	private final long bytes;
+
+	/** The encoded size of the acknowledged results that the array still holds. */
+	private final long droppedBytes;
+
+	private Session(long acknowledgedBelow, Result[] slots, int from, int to, long bytes, long droppedBytes) {
+		this.acknowledgedBelow = acknowledgedBelow;
+		this.slots = slots;
+		this.from = from;
+		this.to = to;
+		this.bytes = bytes;
+		this.droppedBytes = droppedBytes;
+	}
+
+	long acknowledgedBelow() {
+		return this.acknowledgedBelow;
+	}
 
 	int size() {
-		return this.replies.size();
+		return this.to - this.from;
+	}
+
+	/** The encoded size of all results. */
+	long bytes() {
+		return this.bytes;
+	}
+
+	/** In the order of their numbers. */
+	List<Result> results() {
+		return List.of(Arrays.copyOfRange(this.slots, this.from, this.to));
+	}
+
+	@Nullable Reply reply(long number) {
+		int slot = search(number);
+		return (slot >= 0) ? this.slots[slot].reply() : null;
+	}
+
+	/** Answers as {@link Arrays#binarySearch} does. */
+	private int search(long number) {
+		if (size() == 0 || number > this.slots[this.to - 1].number()) {
+			return -this.to - 1;
+		}
+		return Arrays.binarySearch(this.slots, this.from, this.to, new Result(number, Reply.getDefaultInstance()),
+				BY_NUMBER);
 	}
 
 	/** Drops the results below a number. A lower number than before changes nothing. */
@@ -20,18 +81,48 @@ record Session(long acknowledgedBelow, TreePMap<Long, Reply> replies, long bytes
 		if (below <= this.acknowledgedBelow) {
 			return this;
 		}
-		TreePMap<Long, Reply> left = this.replies;
-		long leftBytes = this.bytes;
-		while (!left.isEmpty() && left.firstKey() < below) {
-			leftBytes -= left.firstEntry().getValue().getSerializedSize();
-			left = left.minusFirstEntry();
+		int first = this.from;
+		long left = this.bytes;
+		for (; first < this.to && this.slots[first].number() < below; first++) {
+			left -= this.slots[first].reply().getSerializedSize();
 		}
-		return new Session(below, left, leftBytes);
+		long dropped = this.droppedBytes + this.bytes - left;
+		// The limit of the store counts only what is left, so the rest must not outweigh
+		// it.
+		return (dropped > left)
+				? new Session(below, Arrays.copyOfRange(this.slots, first, this.to), 0, this.to - first, left, 0)
+				: new Session(below, this.slots, first, this.to, left, dropped);
 	}
 
+	/** Adds the result of a number that has none. */
 	Session remember(long number, Reply reply) {
-		return new Session(this.acknowledgedBelow, this.replies.plus(number, reply),
-				this.bytes + reply.getSerializedSize());
+		int slot = -search(number) - 1;
+		long size = this.bytes + reply.getSerializedSize();
+		if (slot == this.to && slot < this.slots.length && this.slots[slot] == null) {
+			this.slots[slot] = new Result(number, reply);
+			return new Session(this.acknowledgedBelow, this.slots, this.from, this.to + 1, size, this.droppedBytes);
+		}
+		Result[] copy = new Result[2 * size() + 1];
+		int before = slot - this.from;
+		System.arraycopy(this.slots, this.from, copy, 0, before);
+		copy[before] = new Result(number, reply);
+		System.arraycopy(this.slots, slot, copy, before + 1, this.to - slot);
+		return new Session(this.acknowledgedBelow, copy, 0, size() + 1, size, 0);
+	}
+
+	@Override
+	public boolean equals(@Nullable Object other) {
+		return other instanceof Session session && session.acknowledgedBelow == this.acknowledgedBelow
+				&& session.results().equals(results());
+	}
+
+	@Override
+	public int hashCode() {
+		return Long.hashCode(this.acknowledgedBelow);
+	}
+
+	/** The reply to the command with a number. */
+	record Result(long number, Reply reply) {
 	}
 
 }

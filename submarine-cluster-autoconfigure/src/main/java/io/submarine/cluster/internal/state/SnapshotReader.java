@@ -158,7 +158,7 @@ public final class SnapshotReader {
 		Session present = this.draft.sessions.getOrDefault(record.getId(), Session.NEW);
 		Session next = present.acknowledge(record.getAcknowledgedBelow());
 		for (CachedReply cached : record.getRepliesList()) {
-			check(!next.replies().containsKey(cached.getNumber()), "result " + cached.getNumber() + " comes twice");
+			check(next.reply(cached.getNumber()) == null, "result " + cached.getNumber() + " comes twice");
 			next = next.remember(cached.getNumber(), cached.getReply());
 		}
 		this.draft.replace(record.getId(), present, next);

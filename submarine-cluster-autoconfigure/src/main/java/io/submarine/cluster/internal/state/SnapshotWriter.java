@@ -8,14 +8,12 @@ import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Iterator;
-import java.util.Map;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 
 import io.submarine.cluster.internal.protocol.CachedReply;
 import io.submarine.cluster.internal.protocol.LeaseRecord;
-import io.submarine.cluster.internal.protocol.Reply;
 import io.submarine.cluster.internal.protocol.SessionRecord;
 import io.submarine.cluster.internal.protocol.SnapshotEnd;
 import io.submarine.cluster.internal.protocol.SnapshotHead;
@@ -151,14 +149,14 @@ public final class SnapshotWriter {
 			.setAcknowledgedBelow(session.acknowledgedBelow());
 		SessionRecord.Builder part = head.clone();
 		long bytes = 0;
-		for (Map.Entry<Long, Reply> reply : session.replies().entrySet()) {
+		for (Session.Result result : session.results()) {
 			if (bytes > BLOCK_BYTES) {
 				parts.add(SnapshotRecord.newBuilder().setSession(part));
 				part = head.clone();
 				bytes = 0;
 			}
-			part.addReplies(CachedReply.newBuilder().setNumber(reply.getKey()).setReply(reply.getValue()));
-			bytes += reply.getValue().getSerializedSize();
+			part.addReplies(CachedReply.newBuilder().setNumber(result.number()).setReply(result.reply()));
+			bytes += result.reply().getSerializedSize();
 		}
 		return parts.add(SnapshotRecord.newBuilder().setSession(part)).build();
 	}

@@ -106,7 +106,7 @@ class FormatsOf01Tests {
 			.forEach((id, lease) -> lines.add("lease %s, %s ms, %s".formatted(id, lease.ttlMillis(), lease.keys())));
 		state.sessions.forEach((id, session) -> {
 			lines.add("session %s, acknowledged below %s".formatted(id, session.acknowledgedBelow()));
-			session.replies().forEach((number, reply) -> lines.add("result " + number + " " + text(reply)));
+			session.results().forEach((result) -> lines.add("result " + result.number() + " " + text(result.reply())));
 		});
 		for (long revision = state.feedFirstRevision(); revision <= state.revision(); revision++) {
 			lines.add("feed " + text(state.feed.get(revision)));

@@ -135,7 +135,9 @@ class ReferenceModelTests {
 		});
 		assertThat(state.sessions.keySet()).as(where).isEqualTo(new TreeSet<>(model.results.keySet()));
 		state.sessions.forEach((id, session) -> {
-			assertThat(new TreeMap<>(session.replies())).as(where).isEqualTo(new TreeMap<>(model.results.get(id)));
+			assertThat(session.results()).as(where)
+				.map((result) -> Map.entry(result.number(), result.reply()))
+				.containsExactlyElementsOf(new TreeMap<>(model.results.get(id)).entrySet());
 			assertThat(session.acknowledgedBelow()).as(where).isEqualTo(model.acknowledged.get(id));
 		});
 		List<FeedItem> feed = LongStream.rangeClosed(state.feedFirstRevision(), state.revision())
