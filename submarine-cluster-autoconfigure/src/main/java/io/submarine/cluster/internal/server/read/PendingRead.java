@@ -41,6 +41,10 @@ public final class PendingRead {
 		return this.deadlineNanos - nowNanos < 0;
 	}
 
+	boolean hasEnded() {
+		return this.ended.get();
+	}
+
 	public void proceed() {
 		end(this.onReady);
 	}

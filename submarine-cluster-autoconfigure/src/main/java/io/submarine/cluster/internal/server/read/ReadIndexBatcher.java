@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.rpc.RpcRequests.ReadIndexResponse;
@@ -156,7 +157,9 @@ final class ReadIndexBatcher {
 	 */
 	private void repeat(List<PendingRead> reads) {
 		for (int i = reads.size() - 1; i >= 0; i--) {
-			this.waiting.addFirst(reads.get(i));
+			if (!reads.get(i).hasEnded()) {
+				this.waiting.addFirst(reads.get(i));
+			}
 		}
 		if (!this.retryScheduled) {
 			this.retryScheduled = true;
@@ -184,7 +187,8 @@ final class ReadIndexBatcher {
 				this.round = null;
 				repeat(lost);
 			}
-			late = this.waiting.stream().filter((read) -> read.isLate(nowNanos)).toList();
+			Stream<PendingRead> inFlight = (this.round != null) ? this.round.stream() : Stream.empty();
+			late = Stream.concat(inFlight, this.waiting.stream()).filter((read) -> read.isLate(nowNanos)).toList();
 			this.waiting.removeIf((read) -> read.isLate(nowNanos));
 		}
 		late.forEach((read) -> read.refuse(RequestRefusals.timedOut("no leader with a quorum answered in time")));

@@ -1,9 +1,9 @@
 package io.submarine.cluster.internal.server.read;
 
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
+import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 
 import com.alipay.sofa.jraft.Status;
@@ -11,8 +11,6 @@ import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.rpc.RpcRequests.ReadIndexResponse;
 import com.alipay.sofa.jraft.rpc.RpcResponseClosure;
 import io.submarine.cluster.internal.protocol.RequestRefusals;
-import org.awaitility.Awaitility;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -21,7 +19,7 @@ class ReadIndexBatcherTests {
 
 	private static final long TIMEOUT = TimeUnit.SECONDS.toNanos(1);
 
-	private final ExecutorService retry = Executors.newSingleThreadExecutor();
+	private final Queue<Runnable> retries = new ArrayDeque<>();
 
 	private final List<RpcResponseClosure<ReadIndexResponse>> rounds = new ArrayList<>();
 
@@ -31,25 +29,8 @@ class ReadIndexBatcherTests {
 
 	private final ApplyWaiters waiters = new ApplyWaiters("log index", (index) -> this.applied >= index, Runnable::run);
 
-	private final ReadIndexBatcher reads = new ReadIndexBatcher(this::round, this.waiters, this.retry, Runnable::run,
-			TIMEOUT);
-
-	@AfterEach
-	void stop() {
-		this.retry.shutdownNow();
-	}
-
-	private void round(RpcResponseClosure<ReadIndexResponse> done) {
-		synchronized (this.rounds) {
-			this.rounds.add(done);
-		}
-	}
-
-	private int count() {
-		synchronized (this.rounds) {
-			return this.rounds.size();
-		}
-	}
+	private final ReadIndexBatcher reads = new ReadIndexBatcher(this.rounds::add, this.waiters, this.retries::add,
+			Runnable::run, TIMEOUT);
 
 	private void read(String name) {
 		read(name, System.nanoTime() + TimeUnit.MINUTES.toNanos(1));
@@ -68,7 +49,7 @@ class ReadIndexBatcherTests {
 	@Test
 	void singleReadStartsARoundAtOnce() {
 		read("a");
-		assertThat(count()).isOne();
+		assertThat(this.rounds).hasSize(1);
 		answer(0, 100);
 		assertThat(this.outcomes).containsExactly("a");
 	}
@@ -77,20 +58,20 @@ class ReadIndexBatcherTests {
 	void readsThatArriveDuringARoundShareTheNextOne() {
 		read("a");
 		List.of("b", "c", "d").forEach(this::read);
-		assertThat(count()).isOne();
+		assertThat(this.rounds).hasSize(1);
 		answer(0, 100);
 		assertThat(this.outcomes).containsExactly("a");
-		assertThat(count()).isEqualTo(2);
+		assertThat(this.rounds).hasSize(2);
 		answer(1, 100);
 		assertThat(this.outcomes).containsExactly("a", "b", "c", "d");
-		assertThat(count()).isEqualTo(2);
+		assertThat(this.rounds).hasSize(2);
 	}
 
 	@Test
 	void manyReadsContinueOnAnotherThread() {
 		List<Runnable> otherThread = new ArrayList<>();
-		ReadIndexBatcher batcher = new ReadIndexBatcher(this::round, this.waiters, this.retry, otherThread::add,
-				TIMEOUT);
+		ReadIndexBatcher batcher = new ReadIndexBatcher(this.rounds::add, this.waiters, this.retries::add,
+				otherThread::add, TIMEOUT);
 		for (int i = 0; i < 66; i++) {
 			String name = "read " + i;
 			batcher.await(new PendingRead(System.nanoTime() + TimeUnit.MINUTES.toNanos(1),
@@ -118,7 +99,7 @@ class ReadIndexBatcherTests {
 	void failedRoundIsRepeated() {
 		read("a");
 		this.rounds.get(0).run(new Status(RaftError.EAGAIN, "no entry of this term yet"));
-		Awaitility.await().until(() -> count() == 2);
+		this.retries.remove().run();
 		answer(1, 1);
 		assertThat(this.outcomes).containsExactly("a");
 	}
@@ -132,10 +113,19 @@ class ReadIndexBatcherTests {
 	}
 
 	@Test
+	void lateReadIsRefusedWhileItsRoundIsInFlightAndNotRepeated() {
+		read("a", System.nanoTime() - 1);
+		this.reads.expire(System.nanoTime());
+		assertThat(this.outcomes).containsExactly("a TIMED_OUT");
+		this.rounds.get(0).run(new Status(RaftError.EPERM, "no leader"));
+		assertThat(this.reads.isEmpty()).isTrue();
+	}
+
+	@Test
 	void roundWithoutAnAnswerIsRepeatedAndALateAnswerIgnored() {
 		read("a");
 		this.reads.expire(System.nanoTime() + 2 * TIMEOUT);
-		Awaitility.await().until(() -> count() == 2);
+		this.retries.remove().run();
 		answer(0, 1);
 		assertThat(this.outcomes).isEmpty();
 		answer(1, 1);
@@ -157,7 +147,7 @@ class ReadIndexBatcherTests {
 		ReadIndexBatcher single = new ReadIndexBatcher((done) -> {
 			done.setResponse(ReadIndexResponse.newBuilder().setIndex(1).setSuccess(true).build());
 			done.run(Status.OK());
-		}, this.waiters, this.retry, Runnable::run, TIMEOUT);
+		}, this.waiters, this.retries::add, Runnable::run, TIMEOUT);
 		single.await(new PendingRead(Long.MAX_VALUE, () -> {
 			single.await(new PendingRead(Long.MAX_VALUE, () -> order.add("inner"), (refusal) -> {
 			}));
