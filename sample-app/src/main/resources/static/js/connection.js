@@ -20,8 +20,8 @@ export class RequestError extends Error {
  */
 export class Connection extends EventTarget {
 
-	/** The last status from the server, with "connected". */
-	cluster = { status: 'CONNECTING', connected: false, pages: {} };
+	/** The last status from the server, with "connected"; "loading" until the first attempt has ended. */
+	cluster = { status: 'CONNECTING', connected: false, loading: true, pages: {} };
 
 	#addresses = [location.host];
 	#link = null;
@@ -72,6 +72,9 @@ export class Connection extends EventTarget {
 				this.#addresses = [...this.#addresses.filter((address) => address !== link.address), link.address];
 			}
 			else {
+				if (this.cluster.loading) {
+					this.#know({ ...this.cluster, loading: false });
+				}
 				await new Promise((resolve) => setTimeout(resolve, PAUSE));
 			}
 		}

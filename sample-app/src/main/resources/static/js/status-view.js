@@ -12,11 +12,11 @@ export function showStatus(connection) {
 	const pill = document.getElementById('status');
 	const banner = document.getElementById('banner');
 	const show = () => {
-		const { status, self } = connection.cluster;
+		const { status, self, loading } = connection.cluster;
 		pill.dataset.status = status;
 		pill.textContent = { AVAILABLE: self, READ_ONLY: 'READ_ONLY', CONNECTING: 'Connecting' }[status] ?? status;
 		pill.title = connection.address ? `Connected to ${connection.address}` : 'Not connected';
-		banner.textContent = TEXTS[status] ?? status;
+		banner.textContent = loading ? '' : TEXTS[status] ?? status;
 		banner.hidden = !banner.textContent;
 		document.documentElement.classList.toggle('read-only', !connection.canWrite);
 		disableWrites(connection);
