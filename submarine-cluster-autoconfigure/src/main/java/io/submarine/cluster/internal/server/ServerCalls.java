@@ -5,13 +5,13 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 
-import com.google.protobuf.InvalidProtocolBufferException;
 import io.submarine.cluster.ClusterView;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.protocol.CallReply;
 import io.submarine.cluster.internal.protocol.CallRequest;
 import io.submarine.cluster.internal.protocol.ClusterService;
 import io.submarine.cluster.internal.protocol.Command;
+import io.submarine.cluster.internal.protocol.CommandText;
 import io.submarine.cluster.internal.protocol.Configure;
 import io.submarine.cluster.internal.protocol.Entry;
 import io.submarine.cluster.internal.protocol.FeedChunk;
@@ -245,25 +245,11 @@ class ServerCalls implements ClusterService {
 
 		@Override
 		public void call(CallRequest request, ReplyReceiver receiver) {
-			if (request.hasCommand() && !isEncodable(request.getCommand())) {
+			if (request.hasCommand() && !CommandText.isValid(request.getCommand())) {
 				refuse(request, NOT_UNICODE, receiver);
 			}
 			else {
 				super.call(request, receiver);
-			}
-		}
-
-		/**
-		 * Whether the bytes in the log say the same as this object. Half a surrogate pair
-		 * becomes a question mark in the log, so this server would apply another command
-		 * than its peers. Commands that came over the network are made of such bytes.
-		 */
-		private static boolean isEncodable(Command command) {
-			try {
-				return Command.parseFrom(command.toByteString()).equals(command);
-			}
-			catch (InvalidProtocolBufferException ex) {
-				return false;
 			}
 		}
 
