@@ -20,6 +20,9 @@ interface FeedBlock {
 
 	FeedItem get(int slot);
 
+	/** Writes the encoded item, which takes {@link #size} bytes. */
+	void write(int slot, CodedOutputStream target) throws IOException;
+
 	/** The encoded size of an item. */
 	int size(int slot);
 
@@ -56,6 +59,11 @@ interface FeedBlock {
 		@Override
 		public FeedItem get(int slot) {
 			return Objects.requireNonNull(this.items[slot]);
+		}
+
+		@Override
+		public void write(int slot, CodedOutputStream target) throws IOException {
+			get(slot).writeTo(target);
 		}
 
 		@Override
@@ -122,6 +130,11 @@ interface FeedBlock {
 			catch (InvalidProtocolBufferException ex) {
 				throw new UncheckedIOException(ex);
 			}
+		}
+
+		@Override
+		public void write(int slot, CodedOutputStream target) throws IOException {
+			target.writeRawBytes(this.bytes, begin(slot), size(slot));
 		}
 
 		@Override

@@ -77,7 +77,7 @@ final class RetainedFeed {
 		return block(revision).get((int) revision & MASK);
 	}
 
-	private FeedBlock block(long revision) {
+	FeedBlock block(long revision) {
 		long index = revision >> SHIFT;
 		return (index == this.last >> SHIFT) ? this.tail : Objects.requireNonNull(this.full.get(index));
 	}

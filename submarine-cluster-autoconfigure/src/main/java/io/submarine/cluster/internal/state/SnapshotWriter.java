@@ -8,10 +8,11 @@ import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Iterator;
-import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 
+import com.google.protobuf.CodedOutputStream;
+import com.google.protobuf.WireFormat;
 import io.submarine.cluster.internal.protocol.CachedReply;
 import io.submarine.cluster.internal.protocol.LeaseRecord;
 import io.submarine.cluster.internal.protocol.SessionRecord;
@@ -40,9 +41,14 @@ public final class SnapshotWriter {
 	/** A block ends when it has reached this size. */
 	private static final int BLOCK_BYTES = 64 << 10;
 
+	/** The records before the feed. */
 	private final Iterator<SnapshotRecord.Builder> remaining;
 
+	private final RetainedFeed feed;
+
 	private final ByteArrayOutputStream block = new ByteArrayOutputStream(2 * BLOCK_BYTES);
+
+	private long nextRevision;
 
 	private long blocks;
 
@@ -52,6 +58,8 @@ public final class SnapshotWriter {
 
 	private SnapshotWriter(ClusterState state) {
 		this.remaining = records(state).iterator();
+		this.feed = state.feed;
+		this.nextRevision = state.feedFirstRevision();
 	}
 
 	/**
@@ -135,10 +143,8 @@ public final class SnapshotWriter {
 		Stream<SnapshotRecord.Builder> members = state.statuses.values()
 			.stream()
 			.map((status) -> SnapshotRecord.newBuilder().setMember(status));
-		Stream<SnapshotRecord.Builder> feed = LongStream.rangeClosed(state.feedFirstRevision(), state.revision())
-			.mapToObj((revision) -> SnapshotRecord.newBuilder().setFeedItem(state.feed.get(revision)));
 		// The iterator of flatMap would hold all records of a kind in memory.
-		return Stream.of(leases, sessions, entries, members, feed).reduce(head, Stream::concat);
+		return Stream.of(leases, sessions, entries, members).reduce(head, Stream::concat);
 	}
 
 	/** Splits a session whose results are too large for one message. */
@@ -163,20 +169,42 @@ public final class SnapshotWriter {
 
 	private byte[] nextBlock() throws IOException {
 		this.block.reset();
-		while (!this.ended && this.block.size() < BLOCK_BYTES) {
-			this.ended = !this.remaining.hasNext();
-			SnapshotRecord.Builder record = this.ended
-					? SnapshotRecord.newBuilder().setEnd(SnapshotEnd.newBuilder().setRecords(this.records))
-					: this.remaining.next();
-			record.build().writeDelimitedTo(this.block);
+		CodedOutputStream out = CodedOutputStream.newInstance(this.block);
+		while (!this.ended && out.getTotalBytesWritten() < BLOCK_BYTES) {
+			if (this.remaining.hasNext()) {
+				out.writeMessageNoTag(this.remaining.next().build());
+			}
+			else if (this.nextRevision <= this.feed.last()) {
+				writeFeedItem(this.nextRevision++, out);
+			}
+			else {
+				out.writeMessageNoTag(
+						SnapshotRecord.newBuilder().setEnd(SnapshotEnd.newBuilder().setRecords(this.records)).build());
+				this.ended = true;
+			}
 			this.records++;
 		}
+		out.flush();
 		byte[] content = this.block.toByteArray();
 		return ByteBuffer.allocate(2 * Integer.BYTES + content.length)
 			.putInt(content.length)
 			.putInt(checksum(this.blocks++, content))
 			.put(content)
 			.array();
+	}
+
+	/**
+	 * The feed holds most items encoded, so this copies them without building a record.
+	 */
+	private void writeFeedItem(long revision, CodedOutputStream out) throws IOException {
+		FeedBlock items = this.feed.block(revision);
+		int slot = (int) (revision % FeedBlock.SLOTS);
+		int size = items.size(slot);
+		int field = SnapshotRecord.FEED_ITEM_FIELD_NUMBER;
+		out.writeUInt32NoTag(CodedOutputStream.computeUInt32Size(field, size) + size);
+		out.writeTag(field, WireFormat.WIRETYPE_LENGTH_DELIMITED);
+		out.writeUInt32NoTag(size);
+		items.write(slot, out);
 	}
 
 }

@@ -5,6 +5,7 @@ import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 
 import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.Configure;
@@ -82,6 +83,17 @@ class SnapshotTests {
 		assertThat(read.sessions).isEqualTo(state.sessions);
 		assertThat(read.storeBytes()).isEqualTo(state.storeBytes()).isGreaterThan(4_000_000);
 		assertThat(Snapshots.of(read)).isEqualTo(Snapshots.of(state));
+	}
+
+	@Test
+	void holdsTheOldPartOfTheFeedThatIsKeptEncoded() {
+		ClusterState state = Commands.applied(
+				IntStream.range(0, 3_000).mapToObj((i) -> Commands.put("k" + i % 7, i % 300)).toArray(Command[]::new));
+		assertThat(state.feed.block(1)).isInstanceOf(FeedBlock.Packed.class);
+		ClusterState read = Snapshots.reloaded(state);
+		for (long revision = 1; revision <= 3_000; revision++) {
+			assertThat(read.feed.get(revision)).isEqualTo(state.feed.get(revision));
+		}
 	}
 
 	@Test

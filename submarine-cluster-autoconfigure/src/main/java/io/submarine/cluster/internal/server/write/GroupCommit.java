@@ -203,10 +203,10 @@ public final class GroupCommit {
 	 * propose. Empty if there are none, or if this thread may not propose now.
 	 */
 	private List<PendingCommand> takeBatch(List<PendingCommand> late) {
-		List<PendingCommand> batch = new ArrayList<>(Math.min(this.queue.size(), 64));
 		if (this.proposing || this.inFlight >= this.limits.maxInFlight()) {
-			return batch;
+			return List.of();
 		}
+		List<PendingCommand> batch = new ArrayList<>(Math.min(this.queue.size(), 64));
 		long now = this.queue.isEmpty() ? 0 : System.nanoTime();
 		long bytes = 0;
 		for (PendingCommand next = this.queue.peek(); next != null; next = this.queue.peek()) {
