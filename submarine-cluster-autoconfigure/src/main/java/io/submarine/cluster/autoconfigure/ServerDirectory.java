@@ -72,15 +72,24 @@ final class ServerDirectory implements AutoCloseable {
 			return claim(embedded(root, application), application);
 		}
 		Path path = root.resolve(fileName(self.toString()));
-		if (placement.servers().size() == 1 && !Files.exists(path)) {
-			stored(placement.cluster(), null).stream()
-				.filter(StoredServer::wasAlone)
-				.forEach((old) -> log.warn(
-						"Server {} starts without data. If its address was {} before, its data is in {}. To"
-								+ " continue with that data, stop this server and replace {} by that directory",
-						self, old.address(), old.directory(), path));
+		if (!Files.exists(path)) {
+			String grow = (placement.servers().size() == 1) ? ""
+					: ". Start it once as the only listed server, and then add the others with empty data directories";
+			ranAlone(placement.cluster(), application).forEach((old) -> log.warn(
+					"Server {} starts without data. If it ran alone before, its data is in {}. To continue with"
+							+ " that data, stop this server and replace {} by that directory{}",
+					self, old, path, grow));
 		}
 		return new ServerDirectory(path, null, false);
+	}
+
+	/**
+	 * The default directories of single servers, and of this application without an
+	 * address.
+	 */
+	private static Stream<Path> ranAlone(String cluster, String application) {
+		return Stream.concat(stored(cluster, null).stream().filter(StoredServer::wasAlone).map(StoredServer::directory),
+				Stream.of(embedded(defaultRoot(cluster), application)).filter(Files::exists));
 	}
 
 	private static Path defaultRoot(String cluster) {

@@ -47,6 +47,20 @@ class AddressChangedTests {
 			.contains("replace " + directory(this.after));
 	}
 
+	@Test
+	void warningSaysHowToGrowAClusterThatHadNoAddress(CapturedOutput log) throws IOException {
+		write(withoutAddress());
+		ApplicationContextRunner grown = server(this.after).withPropertyValues(
+				"submarine.server.addr=127.0.0.1:%s,127.0.0.1:%s".formatted(this.after, this.before),
+				"submarine.cluster.self=127.0.0.1:" + this.after);
+		grown.run((context) -> assertThat(context).hasNotFailed());
+		Path embedded = directory(this.after).resolveSibling("embedded-shop");
+		assertThat(log).contains("its data is in " + embedded, "Start it once as the only listed server");
+		FileSystemUtils.deleteRecursively(directory(this.after));
+		Files.move(embedded, directory(this.after));
+		assertKept(server(this.after));
+	}
+
 	private static void write(ApplicationContextRunner server) {
 		server.run((context) -> context.getBean(ClusterMetadataOperations.class).put("a", "kept"));
 	}
@@ -61,9 +75,13 @@ class AddressChangedTests {
 	}
 
 	private ApplicationContextRunner server(int port) {
+		return withoutAddress().withPropertyValues("submarine.server.addr=127.0.0.1:" + port);
+	}
+
+	private ApplicationContextRunner withoutAddress() {
 		return new ApplicationContextRunner().withConfiguration(AutoConfigurations.of(ClusterAutoConfiguration.class))
 			.withSystemProperties("user.home=" + this.home)
-			.withPropertyValues("submarine.server.addr=127.0.0.1:" + port, "submarine.cluster.operation-timeout=30s");
+			.withPropertyValues("spring.application.name=shop", "submarine.cluster.operation-timeout=30s");
 	}
 
 }
