@@ -1,5 +1,6 @@
 package io.submarine.cluster.integration.faults;
 
+import java.io.IOException;
 import java.util.HashSet;
 import java.util.Random;
 import java.util.Set;
@@ -31,8 +32,11 @@ class FoundingTests {
 
 	private final ClusterProcesses cluster;
 
+	private final LeaderLog leaders;
+
 	FoundingTests(ClusterProcesses cluster) {
 		this.cluster = cluster;
+		this.leaders = new LeaderLog(cluster);
 	}
 
 	@Test
@@ -77,18 +81,20 @@ class FoundingTests {
 		}
 	}
 
-	private Workload beginWithoutData() {
+	private Workload beginWithoutData() throws IOException {
 		this.cluster.wipe(0, 1, 2);
+		this.leaders.check();
 		this.cluster.launch(0, 1, 2);
 		return new Workload().start(this.cluster.client("client"), 1, 1);
 	}
 
-	private void check(Workload load) throws InterruptedException {
+	private void check(Workload load) throws InterruptedException, IOException {
 		load.awaitProgress(CALLS);
 		ClusterMetadataTemplate client = this.cluster.client("checker");
 		load.endAndCheck(client);
 		assertThat(client.put("founded", true).version()).as("nothing is left of an earlier cluster").isEqualTo(1);
 		assertThat(client.get("founded", Boolean.class)).contains(true);
+		assertThat(this.leaders.check()).isNotEmpty();
 		this.cluster.closeClients();
 	}
 

@@ -1,8 +1,11 @@
 package io.submarine.cluster.integration.faults;
 
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -34,18 +37,31 @@ final class LeaderLog {
 
 	/** Returns the terms since the last call. A new data set counts them from 1 again. */
 	Set<String> check() throws IOException {
-		Map<String, Set<String>> leaders = new HashMap<>();
+		StringBuilder news = new StringBuilder();
 		for (int server = 0; server < this.cluster.size(); server++) {
-			if (this.excluded.contains(server)) {
-				continue;
+			if (!this.excluded.contains(server)) {
+				String log = this.cluster.log(server);
+				news.append(log.substring(this.checked.getOrDefault(server, 0))).append('\n');
+				this.checked.put(server, log.length());
 			}
-			String log = this.cluster.log(server);
-			LEADER.matcher(log.substring(this.checked.getOrDefault(server, 0)))
-				.results()
-				.forEach(
-						(line) -> leaders.computeIfAbsent(line.group(2), (term) -> new HashSet<>()).add(line.group(1)));
-			this.checked.put(server, log.length());
 		}
+		return check(news);
+	}
+
+	/** Checks the logs of servers that had a leader. */
+	static void checkFiles(List<Path> logs) throws IOException {
+		StringBuilder all = new StringBuilder();
+		for (Path log : logs) {
+			all.append(Files.readString(log)).append('\n');
+		}
+		assertThat(check(all)).isNotEmpty();
+	}
+
+	private static Set<String> check(CharSequence logs) {
+		Map<String, Set<String>> leaders = new HashMap<>();
+		LEADER.matcher(logs)
+			.results()
+			.forEach((line) -> leaders.computeIfAbsent(line.group(2), (term) -> new HashSet<>()).add(line.group(1)));
 		assertThat(leaders).allSatisfy((term, servers) -> assertThat(servers).as("term " + term).hasSize(1));
 		return leaders.keySet();
 	}

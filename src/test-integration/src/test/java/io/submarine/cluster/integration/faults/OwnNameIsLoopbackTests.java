@@ -57,6 +57,7 @@ class OwnNameIsLoopbackTests {
 				.forEach((log) -> assertThat(log).content().contains("listens on all interfaces", "is AVAILABLE")));
 		load.awaitProgress();
 		load.endAndCheck();
+		LeaderLog.checkFiles(logs);
 	}
 
 	/**

@@ -5,6 +5,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -82,6 +83,7 @@ class PodOrderTests {
 			awaitReady();
 			this.load.endAndCheck(metadata);
 			assertThat(this.load.failed()).isEmpty();
+			LeaderLog.checkFiles(IntStream.range(0, MAX_PODS).mapToObj(this::log).toList());
 		}
 	}
 
@@ -111,9 +113,11 @@ class PodOrderTests {
 				// Pods that start take the processors from the others.
 				"--submarine.cluster.election-timeout=3s", "--submarine.cluster.data-dir=data-" + pod,
 				"--server.port=" + this.ports.get(MAX_PODS + pod)));
-		return new Pod(
-				OwnedProcess.start(command, this.folder.path(), this.folder.path().resolve("pod-" + pod + ".log")),
-				listed);
+		return new Pod(OwnedProcess.start(command, this.folder.path(), log(pod)), listed);
+	}
+
+	private Path log(int pod) {
+		return this.folder.path().resolve("pod-" + pod + ".log");
 	}
 
 	private void stop(int pod) {
