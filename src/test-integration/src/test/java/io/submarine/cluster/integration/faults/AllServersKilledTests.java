@@ -46,9 +46,10 @@ class AllServersKilledTests {
 	}
 
 	@Test
-	void submissionsDuringTheOutageAreCommittedOnceAndInOrder() {
+	void submissionsAreCommittedOnceAndInOrderAndTimesToLiveGoOn() {
 		ClusterMetadataTemplate client = this.cluster.client("client");
-		client.put("before", "x");
+		client.put("life/hour", "x", WriteOptions.expireAfter(Duration.ofHours(1)));
+		client.put("life/second", "x", WriteOptions.expireAfter(Duration.ofSeconds(1)));
 		IntStream.range(0, 3).mapToObj(this.cluster::process).parallel().forEach(OwnedProcess::kill);
 		List<CompletableFuture<Long>> submitted = IntStream.range(0, CALLS)
 			.mapToObj((number) -> client.submit("submitted-meanwhile/" + number, "x"))
@@ -60,15 +61,6 @@ class AllServersKilledTests {
 		assertThat(revisions).isSorted().doesNotHaveDuplicates();
 		assertThat(client.list("submitted-meanwhile/", String.class).entries()).hasSize(CALLS)
 			.allMatch((entry) -> entry.version() == 1);
-	}
-
-	@Test
-	void entriesWithATimeToLiveEndThenAndNotBefore() {
-		ClusterMetadataTemplate client = this.cluster.client("client");
-		client.put("life/hour", "x", WriteOptions.expireAfter(Duration.ofHours(1)));
-		client.put("life/second", "x", WriteOptions.expireAfter(Duration.ofSeconds(1)));
-		IntStream.range(0, 3).mapToObj(this.cluster::process).parallel().forEach(OwnedProcess::kill);
-		IntStream.range(0, 3).forEach(this.cluster::restart);
 		Awaitility.await()
 			.atMost(ClusterProcesses.LIMIT)
 			.ignoreExceptionsInstanceOf(ReadFailedException.class)

@@ -9,7 +9,7 @@
  * <caption>Mistakes and tests</caption>
  * <tr>
  * <td>2: two processes of one interpreter group</td>
- * <td>{@code TwoProcessesOfOneGroupTests}, {@code InterpretersTests}</td>
+ * <td>{@code TwoProcessesOfOneGroupTests}, {@code SampleClusterTests}</td>
  * </tr>
  * <tr>
  * <td>3: a lost quorum looked like "no data"</td>

@@ -13,9 +13,6 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 import com.jayway.jsonpath.JsonPath;
-import org.junit.jupiter.api.extension.AfterEachCallback;
-import org.junit.jupiter.api.extension.BeforeEachCallback;
-import org.junit.jupiter.api.extension.ExtensionContext;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -24,7 +21,7 @@ import static org.awaitility.Awaitility.await;
  * Three servers of the sample application, started from its jar, and HTTP requests to
  * them.
  */
-public final class SampleServers implements BeforeEachCallback, AfterEachCallback {
+public final class SampleServers {
 
 	/** Status if there was no answer. */
 	public static final int NO_ANSWER = 0;
@@ -53,13 +50,8 @@ public final class SampleServers implements BeforeEachCallback, AfterEachCallbac
 		this.properties = List.of(properties);
 	}
 
-	@Override
-	public void beforeEach(ExtensionContext context) throws IOException {
-		start(TestFolder.create(context));
-	}
-
 	/**
-	 * Starts them for several tests, and waits until they are ready.
+	 * Starts them, and waits until they are ready.
 	 * @param forThese where they keep their files
 	 */
 	public void start(TestFolder forThese) {
@@ -67,11 +59,6 @@ public final class SampleServers implements BeforeEachCallback, AfterEachCallbac
 		this.ports = LoopbackPorts.free(2 * SERVERS);
 		IntStream.range(0, SERVERS).forEach((server) -> this.processes.add(startProcess(server)));
 		IntStream.range(0, SERVERS).forEach(this::awaitReady);
-	}
-
-	@Override
-	public void afterEach(ExtensionContext context) throws IOException {
-		stop(context.getExecutionException().isPresent());
 	}
 
 	/**

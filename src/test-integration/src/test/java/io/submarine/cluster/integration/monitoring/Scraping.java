@@ -9,9 +9,6 @@ import java.util.stream.IntStream;
 
 import com.jayway.jsonpath.JsonPath;
 import io.submarine.cluster.integration.processes.SampleServers;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIf;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 import org.springframework.util.StringUtils;
 
@@ -19,23 +16,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * Prometheus scrapes three servers with the shipped configuration. Skipped where it is
- * not installed, but not in continuous integration.
+ * Prometheus scrapes three servers with the shipped configuration.
+ *
+ * @param servers they must have a listener, or its panels stay empty
  */
-@EnabledIf(value = "io.submarine.cluster.integration.monitoring.Prometheus#isThereOrMustBe",
-		disabledReason = "needs Prometheus, of Debian's package prometheus")
-class PrometheusTests {
+public record Scraping(SampleServers servers) {
 
 	private static final Duration LIMIT = Duration.ofSeconds(60);
 
 	/**
-	 * With this permission a server listens to events and has the meters of a listener.
+	 * Checks targets, rules and the dashboard's panels.
+	 * @throws IOException if a shipped file cannot be read
 	 */
-	@RegisterExtension
-	final SampleServers servers = new SampleServers("submarine.cluster.events.allow-shutdown=true");
-
-	@Test
-	void serversAreScrapedRulesAreLoadedAndNoPanelOfTheDashboardIsEmpty() throws IOException {
+	public void check() throws IOException {
 		int leader = this.servers.leader();
 		for (int i = 0; i < 20; i++) {
 			String path = "/api/metadata/scraped/" + i;

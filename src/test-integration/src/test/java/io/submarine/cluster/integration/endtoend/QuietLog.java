@@ -1,4 +1,4 @@
-package io.submarine.cluster.integration.footprint;
+package io.submarine.cluster.integration.endtoend;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -7,28 +7,20 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 import io.submarine.cluster.integration.processes.SampleServers;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Limits on what three servers log. */
-class QuietLogTests {
+record QuietLog(SampleServers servers) {
 
 	private static final Duration LIMIT = Duration.ofSeconds(60);
 
 	private static final Duration DEAD = Duration.ofSeconds(8);
 
-	@RegisterExtension
-	final SampleServers servers = new SampleServers(LogLines.PROPERTY);
-
-	@Test
-	void startLogsAFewLinesAndADeadServerOne() {
-		int leader = this.servers.leader();
-		await().atMost(LIMIT).until(() -> IntStream.range(0, 3).anyMatch(this::runsTheTasks));
-		// Tasks that move to another server are news of their own.
-		int killed = (leader + (runsTheTasks((leader + 1) % 3) ? 2 : 1)) % 3;
+	/** For servers that have only just started. */
+	void checkStart() {
+		awaitScheduledTasks();
 		for (int server = 0; server < 3; server++) {
 			LogLines start = lines(server);
 			// A server that started a little later may be reported as unreachable.
@@ -37,6 +29,13 @@ class QuietLogTests {
 				.allMatch((line) -> line.contains(others[0]) || line.contains(others[1]));
 			assertThat(start.ofTheCluster().lines()).as("lines of server %s", server).hasSizeBetween(1, 10);
 		}
+	}
+
+	void killAFollower() {
+		int leader = this.servers.leader();
+		awaitScheduledTasks();
+		// Tasks that move to another server are news of their own.
+		int killed = (leader + (runsTheTasks((leader + 1) % 3) ? 2 : 1)) % 3;
 		List<LogLines> before = IntStream.range(0, 3).mapToObj(this::lines).toList();
 		this.servers.process(killed).kill();
 		await("the leader says so").atMost(LIMIT)
@@ -48,6 +47,10 @@ class QuietLogTests {
 		assertThat(lines(leader).after(before.get(leader)).ofTheCluster().lines()).hasSize(1);
 		int other = 3 - leader - killed;
 		assertThat(lines(other).after(before.get(other)).ofTheCluster().lines()).hasSizeLessThan(2);
+	}
+
+	private void awaitScheduledTasks() {
+		await().atMost(LIMIT).until(() -> IntStream.range(0, 3).anyMatch(this::runsTheTasks));
 	}
 
 	private boolean runsTheTasks(int server) {

@@ -1,4 +1,4 @@
-package io.submarine.cluster.integration.faults;
+package io.submarine.cluster.integration.endtoend;
 
 import java.time.Duration;
 import java.util.List;
@@ -6,33 +6,18 @@ import java.util.List;
 import com.jayway.jsonpath.JsonPath;
 import io.submarine.cluster.integration.processes.SampleServers;
 import io.submarine.cluster.integration.processes.SampleServers.Answer;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Operations of the actuator endpoint {@code cluster} on three servers. */
-class OperatedClusterTests {
+record Operator(SampleServers servers) {
 
 	private static final Duration LIMIT = Duration.ofSeconds(60);
 
 	private static final String PATH = "/actuator/cluster/submarine-server/";
 
-	@RegisterExtension
-	final SampleServers servers = new SampleServers("management.endpoint.cluster.access=unrestricted",
-			"submarine.cluster.election-timeout=3s", "submarine.cluster.heartbeat-interval=1s");
-
-	@Test
-	void leadershipIsMovedServersAreDrainedAndMembersExpelled() {
-		leadershipGoesWhereItIsSent();
-		drainedLeaderLeavesLeadershipAndDirectory();
-		expelledMemberComesAgainAsAnother();
-		wrongRequestsAreRejected();
-		assertThat(operate(0, "snapshot", "{}").read("$.outcome")).isEqualTo("a snapshot is on disk");
-	}
-
-	private void leadershipGoesWhereItIsSent() {
+	void transferLeadership() {
 		int leader = this.servers.leader();
 		int target = (leader + 1) % 3;
 		await("the leader hears the other").atMost(LIMIT).until(() -> reachable(leader).contains(address(target)));
@@ -42,7 +27,7 @@ class OperatedClusterTests {
 		await("the other leads").atMost(LIMIT).until(() -> leads(target));
 	}
 
-	private void drainedLeaderLeavesLeadershipAndDirectory() {
+	void drainTheLeader() {
 		int drained = this.servers.leader();
 		int other = (drained + 1) % 3;
 		await("all are members").atMost(LIMIT).until(() -> members(other).size() == 3);
@@ -58,7 +43,7 @@ class OperatedClusterTests {
 		assertThat(show(drained, "status").read("$.drained")).isEqualTo("false");
 	}
 
-	private void expelledMemberComesAgainAsAnother() {
+	void expelAMember() {
 		String id = address(2);
 		await("it is a member").atMost(LIMIT).until(() -> members(0).contains(id));
 		long incarnation = incarnation(id);
@@ -69,7 +54,11 @@ class OperatedClusterTests {
 			.until(() -> members(0).contains(id) && incarnation(id) > incarnation);
 	}
 
-	private void wrongRequestsAreRejected() {
+	void takeSnapshot() {
+		assertThat(operate(0, "snapshot", "{}").read("$.outcome")).isEqualTo("a snapshot is on disk");
+	}
+
+	void sendWrongRequests() {
 		int leader = this.servers.leader();
 		int follower = (leader + 1) % 3;
 		assertProblem(operate(follower, "transfer-leadership", "{}"), 409, address(leader));

@@ -1,4 +1,4 @@
-package io.submarine.cluster.integration.faults;
+package io.submarine.cluster.integration.endtoend;
 
 import java.time.Duration;
 import java.util.List;
@@ -10,8 +10,6 @@ import io.submarine.cluster.integration.processes.SampleJar;
 import io.submarine.cluster.integration.processes.SampleServers;
 import io.submarine.cluster.integration.processes.SampleServers.Answer;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -19,7 +17,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * Interpreter processes run paragraphs while a server and an interpreter are killed. R2,
  * R3, R16.
  */
-class InterpretersTests {
+record Interpreters(SampleServers servers) {
 
 	private static final Duration PATIENCE = Duration.ofMinutes(3);
 
@@ -29,17 +27,18 @@ class InterpretersTests {
 
 	private static final String SECRET = "known-to-members-only";
 
-	@RegisterExtension
-	final SampleServers servers = new SampleServers("submarine.cluster.security.secret=" + SECRET,
-			"sample.interpreter.arguments=" + QUICK
-					+ ",--submarine.cluster.heartbeat-timeout=3s,--logging.level.root=warn",
-			"sample.interpreter.java-options=-Xmx64m",
-			// Starts quickly. The tests of the pages use the standard command.
-			"sample.interpreter.command="
-					+ String.join(",", SampleJar.command(List.of("--spring.profiles.active=interpreter"))));
+	/** What the servers need to be started with. */
+	static List<String> properties() {
+		return List.of("submarine.cluster.security.secret=" + SECRET,
+				"sample.interpreter.arguments=" + QUICK
+						+ ",--submarine.cluster.heartbeat-timeout=3s,--logging.level.root=warn",
+				"sample.interpreter.java-options=-Xmx64m",
+				// Starts quickly. The tests of the pages use the standard command.
+				"sample.interpreter.command="
+						+ String.join(",", SampleJar.command(List.of("--spring.profiles.active=interpreter"))));
+	}
 
-	@Test
-	void runsContinueWithoutTheServerThatStartedThemAndALostInterpreterIsReplaced() {
+	void runThroughKills() {
 		String note = create("int answer = 42;");
 		ProcessHandle interpreter = startEverywhereAtOnce(note);
 		assertThat(await(0, note, (status) -> status.equals("FINISHED"))).isNotNull();
