@@ -126,11 +126,12 @@ final class MembershipManager {
 
 	private boolean warned;
 
-	MembershipManager(ServerRuntime server, IdentityFile identity) {
+	MembershipManager(ServerRuntime server, ServerSettings settings, IdentityFile identity) {
 		this.server = server;
 		this.identity = identity;
 		// With port 0, the files name the port of the first run.
-		this.listed = hasFreePort() ? List.of(identity.server()) : server.settings.peers().stream().sorted().toList();
+		this.listed = (settings.self().port() == 0) ? List.of(identity.server())
+				: settings.peers().stream().sorted().toList();
 		this.voters = Voters.of(identity.voters());
 		this.role = identity.isVoter() ? Role.VOTER : Role.JOINING;
 	}

@@ -189,7 +189,8 @@ final class ServerRuntime {
 				(done) -> snapshot(done, BATCH_CHECKS), this.threads.background);
 		this.transfer = new LeadershipTransfer(this.address, this.node, this.reports, this.threads.timer::after,
 				settings.electionTimeout());
-		this.membership = new MembershipManager(this, identity);
+		// These two only store the reference; they use it from start() on.
+		this.membership = new MembershipManager(this, settings, identity);
 		this.events = new RaftEvents(this);
 	}
 
