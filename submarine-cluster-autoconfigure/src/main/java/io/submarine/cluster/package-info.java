@@ -20,7 +20,7 @@
  * packs the waiting writes into one entry of the Raft log. When a majority has it on
  * disk, {@code internal.state.ClusterStateMachine} applies it on every server, and the
  * leader answers. {@code internal.protocol} describes what a client may conclude from
- * each answer.
+ * each answer, what follows a lost one, and how to add a command.
  * <p>
  * <b>An event</b> is a write, too. Applied changes and events form the feed, one sequence
  * by revision ({@code internal.state.RetainedFeed}).

@@ -179,7 +179,7 @@ final class ClusterFactory implements SmartInitializingSingleton {
 	}
 
 	/**
-	 * Ends a process whose start was given up: its group has another process, or will
+	 * Ends a process whose start was abandoned: its group has another process, or will
 	 * have one. On a separate thread, because the caller's ends with the context.
 	 */
 	private void closeOrphan() {

@@ -87,8 +87,8 @@ record ClusterProperties(@DefaultValue("true") boolean enabled, @DefaultValue("a
 	/**
 	 * Connection of this process to the cluster.
 	 *
-	 * @param maxPending Maximum number of writes in flight: of this process, and in the
-	 * leader of all processes.
+	 * @param maxPending Maximum number of writes in flight for each process; the value of
+	 * the leader limits all processes.
 	 */
 	record Client(@DefaultValue("1024") int maxPending) {
 

@@ -28,7 +28,7 @@ public interface LeaderElection {
 	long token();
 
 	/**
-	 * The leader as this process last heard, for example to forward requests to it.
+	 * The last leader that this process knows of, for example to forward requests to it.
 	 * @return its id as a member, which is that of this process only while it leads;
 	 * empty if no leader is known, or this process is not a candidate at present
 	 */

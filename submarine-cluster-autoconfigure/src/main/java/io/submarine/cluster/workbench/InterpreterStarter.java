@@ -75,8 +75,8 @@ public final class InterpreterStarter {
 	}
 
 	/**
-	 * Reads the attempts that are under way in the whole cluster. A server that is asked
-	 * to start a process can check them first.
+	 * Reads the attempts in progress in the whole cluster. A server that is asked to
+	 * start a process can check them first.
 	 * @return the attempts in the order of their groups
 	 * @throws io.submarine.cluster.ReadFailedException if the cluster does not answer
 	 */

@@ -42,7 +42,7 @@ final class LockQueue {
 
 	private final BackOff backOff = LockCalls.backOff();
 
-	/** Whether a step without a ticket is under way. */
+	/** Whether a step without a ticket is in flight. */
 	private boolean preparing;
 
 	private @Nullable Turn turn;
@@ -91,7 +91,7 @@ final class LockQueue {
 		return null;
 	}
 
-	/** Takes the next step, unless one is under way. */
+	/** Takes the next step, unless one is in flight. */
 	private void advance() {
 		if (this.turn != null) {
 			this.turn.decide();

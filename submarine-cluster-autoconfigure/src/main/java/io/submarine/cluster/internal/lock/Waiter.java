@@ -20,7 +20,7 @@ final class Waiter {
 	/** The lock; null if the caller goes without it. */
 	final CompletableFuture<@Nullable HeldLock> result = new CompletableFuture<>();
 
-	/** The ticket that holds the lock, as last heard. */
+	/** The ticket that holds the lock, as last reported. */
 	volatile @Nullable Entry holder;
 
 	Waiter(String name, Kind kind, String purpose) {

@@ -13,7 +13,8 @@
  * <li>List the tickets of the lock, at any revision from that of the put on.</li>
  * <li>Wait until the {@code TicketFeed} has reported the deletion of all older ones.
  * After a gap in the feed, list again.</li>
- * <li>Give the caller a {@code HeldLock}, if the lease is held by the clock.</li>
+ * <li>Give the caller a {@code HeldLock}, if the last renewal of the lease is recent
+ * enough.</li>
  * <li>Delete the ticket when the lock is closed, or no caller is left: one log
  * entry.</li>
  * </ol>
@@ -23,9 +24,10 @@
  * <li><b>No key is written twice.</b> So the tickets that are older than a given one only
  * become fewer, a deletion is final however late it is reported, and a repeated deletion
  * releases no other lock.</li>
- * <li><b>A ticket exists while its lease is held by the clock</b>, unless this process
- * deletes it. Answers do not prove that: they may have waited during a pause.</li>
- * <li><b>A lease in doubt is lost for good.</b> Its holders are told, and its waiters
+ * <li><b>A ticket exists while the last renewal of its lease is recent enough</b>, unless
+ * this process deletes it. Only this process's clock proves that, since answers may have
+ * waited during a pause.</li>
+ * <li><b>A lease in doubt is lost for good.</b> Its holders are notified, and its waiters
  * queue again under a new one.</li>
  * <li><b>A ticket is deleted only when its put can no longer be applied.</b> A late put
  * would block the lock as long as this process lives.</li>

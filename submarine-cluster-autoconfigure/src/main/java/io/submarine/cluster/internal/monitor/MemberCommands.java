@@ -15,7 +15,7 @@ import io.submarine.cluster.internal.protocol.TransactionResult;
 /** The commands that register and remove a member. */
 final class MemberCommands {
 
-	/** Returned in place of a lease: the start of the process was given up. */
+	/** Returned in place of a lease: the start of the process was abandoned. */
 	static final long TOO_LATE = -1;
 
 	private MemberCommands() {

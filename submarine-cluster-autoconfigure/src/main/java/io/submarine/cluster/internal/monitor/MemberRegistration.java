@@ -268,7 +268,7 @@ public final class MemberRegistration {
 	private void written(long with, long newer) {
 		if (newer == MemberCommands.TOO_LATE) {
 			leaveForGood(with,
-					"The start of this process was given up: another process is or will be '%s' in cluster '%s'. This one does not join"
+					"The start of this process was abandoned: another process is or will be '%s' in cluster '%s'. This one does not join"
 						.formatted(this.key, this.client.cluster()));
 			return;
 		}
