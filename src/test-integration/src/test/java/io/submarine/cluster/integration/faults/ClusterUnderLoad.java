@@ -107,7 +107,12 @@ abstract class ClusterUnderLoad {
 	void roll(int... list) {
 		List<Integer> old = running();
 		this.cluster.list(list);
-		IntStream.of(list).filter((server) -> !old.contains(server)).forEach(this.cluster::restart);
+		int[] added = IntStream.of(list).filter((server) -> !old.contains(server)).toArray();
+		IntStream.of(added).forEach(this.cluster::restart);
+		if (old.size() == 1) {
+			// Calls wait while the only server restarts. Other starts would prolong that.
+			IntStream.of(added).forEach(this.cluster::awaitStarted);
+		}
 		for (int i = 0; i < old.size(); i++) {
 			if (i > 0) {
 				this.cluster.awaitServerOrClient(old.get(i - 1));

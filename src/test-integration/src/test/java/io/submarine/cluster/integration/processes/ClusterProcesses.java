@@ -180,6 +180,14 @@ public final class ClusterProcesses implements BeforeEachCallback, AfterEachCall
 		awaitReply(server, (status) -> status.getStatus().equals("AVAILABLE") || status.getRole().equals("CLIENT"));
 	}
 
+	/**
+	 * Waits until a server answers, whatever its status.
+	 * @param server its number
+	 */
+	public void awaitStarted(int server) {
+		awaitReply(server, (status) -> true);
+	}
+
 	private void awaitReply(int server, Predicate<StatusReply> expected) {
 		await("server " + server).atMost(LIMIT)
 			.until(() -> reply(server), (reply) -> reply.filter(expected).isPresent());
