@@ -4,18 +4,20 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 
 import io.submarine.cluster.benchmark.Message;
 
 /**
- * Measures the cost of monitoring many members: a cluster of three servers, members with
- * the default heartbeat interval, watchers, two failures of the leader, and a thousand
- * members that are killed at once.
+ * Measures what a large cluster costs its three servers. It adds members with the default
+ * heartbeat interval, then watchers, then data. Then the leader fails twice, a thousand
+ * members are killed at once, and the store is filled until it refuses.
  */
 public final class Liveness {
 
@@ -24,6 +26,11 @@ public final class Liveness {
 	private static final String KEY = "bench-watched/time";
 
 	private static final int PUTS = 20;
+
+	private static final long MEGABYTE = 1_000_000;
+
+	/** In megabytes: a server's whole heap. */
+	private static final int MORE_THAN_FITS = 1_000;
 
 	private final LivenessPlan plan;
 
@@ -57,11 +64,16 @@ public final class Liveness {
 	}
 
 	private void run(TestCluster cluster) throws IOException {
+		sayHeaps(cluster, "nothing");
 		startMembers(cluster);
-		measureQuiet(cluster);
+		measureMembers(cluster);
 		measureWatches(cluster);
+		measureIdle(cluster, "watchers");
+		store(cluster, this.plan.megabytes());
+		measureIdle(cluster, "data");
 		loseLeaders(cluster);
 		killMembers(cluster);
+		store(cluster, MORE_THAN_FITS);
 	}
 
 	private void startMembers(TestCluster cluster) throws IOException {
@@ -82,29 +94,69 @@ public final class Liveness {
 		say("members registered", "%s in %.1f s", registered(), seconds(start));
 	}
 
-	private void measureQuiet(TestCluster cluster) {
-		Benchmark.progress("measuring for " + this.plan.quiet());
+	private void measureMembers(TestCluster cluster) {
+		Benchmark.progress("warming up for " + this.plan.warming());
 		cluster.askLeader(Message.of("heartbeats"));
 		pause(this.plan.warming());
-		List<Duration> before = cluster.processorTimes();
-		Message countsBefore = cluster.askLeader(Message.of("heartbeats"));
+		Message before = cluster.askLeader(Message.of("heartbeats"));
 		long entriesBefore = cluster.askLeader(Message.of("status")).number("applied");
 		long start = System.nanoTime();
-		pause(this.plan.quiet());
-		double seconds = seconds(start);
-		List<Duration> after = cluster.processorTimes();
+		measureIdle(cluster, "members");
 		Message counts = cluster.askLeader(Message.of("heartbeats"));
 		long entries = cluster.askLeader(Message.of("status")).number("applied") - entriesBefore;
-		for (int i = 0; i < after.size(); i++) {
-			say((i == 0) ? "processor of the leader" : "processor of a follower", "%.1f %% of a core",
-					(after.get(i).toNanos() - before.get(i).toNanos()) / 1e7 / seconds);
-		}
+		double seconds = seconds(start);
 		say("messages to the leader", "%.0f/s with %.0f heartbeats/s",
-				(counts.number("messages") - countsBefore.number("messages")) / seconds,
-				(counts.number("heartbeats") - countsBefore.number("heartbeats")) / seconds);
+				(counts.number("messages") - before.number("messages")) / seconds,
+				(counts.number("heartbeats") - before.number("heartbeats")) / seconds);
 		say("log entries", "%.2f/s", entries / seconds);
-		for (Message heap : cluster.askServers(Message.of("heap"))) {
-			say("live heap of a server", "%.0f MiB", heap.number("bytes") / 1048576.0);
+	}
+
+	private void measureIdle(TestCluster cluster, String added) {
+		Benchmark.progress("measuring for " + this.plan.quiet());
+		List<Duration> before = cluster.processorTimes();
+		long start = System.nanoTime();
+		pause(this.plan.quiet());
+		double[] millis = millisSince(before, cluster);
+		double percentPerMilli = 0.1 / seconds(start);
+		say("processor with " + added, "leader %.1f %% of a core, followers %.1f and %.1f %%",
+				millis[0] * percentPerMilli, millis[1] * percentPerMilli, millis[2] * percentPerMilli);
+		sayHeaps(cluster, added);
+	}
+
+	/** The processor time of each server, the leader's first. */
+	private static double[] millisSince(List<Duration> before, TestCluster cluster) {
+		List<Duration> after = cluster.processorTimes();
+		return IntStream.range(0, after.size())
+			.mapToDouble((i) -> after.get(i).minus(before.get(i)).toMillis())
+			.toArray();
+	}
+
+	private static void sayHeaps(TestCluster cluster, String added) {
+		say("live heap with " + added, "leader %.0f MiB, followers %.0f and %.0f MiB",
+				cluster.askServers(Message.of("heap"))
+					.stream()
+					.map((heap) -> heap.number("bytes") / 1048576.0)
+					.toArray());
+	}
+
+	private void store(TestCluster cluster, int megabytes) {
+		Benchmark.progress("storing up to %s MB".formatted(megabytes));
+		long lostBefore = cluster.askClient(Message.of("members")).number("lost");
+		List<Duration> before = cluster.processorTimes();
+		long start = System.nanoTime();
+		long bytes = 0;
+		String refusal = null;
+		while (refusal == null && bytes < megabytes * MEGABYTE) {
+			Message stored = cluster.askClient(Message.of("store").with("bytes", 10 * MEGABYTE));
+			bytes += stored.number("bytes");
+			refusal = stored.fields().get("refusal");
+			Benchmark.progress(bytes / MEGABYTE + " MB");
+		}
+		say("stored", "%s MB in %.1f s, with %.1f s of processor on all servers; %s members removed", bytes / MEGABYTE,
+				seconds(start), Arrays.stream(millisSince(before, cluster)).sum() / 1000,
+				cluster.askClient(Message.of("members")).number("lost") - lostBefore);
+		if (refusal != null) {
+			say("then refused", "%s", refusal);
 		}
 	}
 
@@ -114,8 +166,11 @@ public final class Liveness {
 			swarm.ask(Message.of("watch").with("key", KEY).with("watchers", each), LIMIT);
 		}
 		pause(Duration.ofSeconds(3));
+		List<Duration> before = cluster.processorTimes();
 		cluster.askClient(Message.of("put").with("key", KEY).with("count", PUTS).with("pause", 250));
 		await("watchers", () -> sum("seen") >= (long) PUTS * each * this.swarms.size());
+		say("processor for a watched put", "%.0f ms on all servers, heartbeats included",
+				Arrays.stream(millisSince(before, cluster)).sum() / PUTS);
 		List<Message> states = this.swarms.stream().map(Liveness::state).toList();
 		say("put sent until a watcher has it", "p50 %.1f ms, p99 %.1f ms (worst process; %s watchers)",
 				states.stream().mapToDouble((state) -> state.decimal("median")).max().orElse(0),

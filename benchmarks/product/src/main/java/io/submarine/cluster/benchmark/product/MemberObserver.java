@@ -4,11 +4,17 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
 
 import io.submarine.cluster.FeedGap;
+import io.submarine.cluster.NotAppliedException;
+import io.submarine.cluster.NotAppliedException.Reason;
 import io.submarine.cluster.benchmark.CommandLoop;
 import io.submarine.cluster.benchmark.Message;
 import io.submarine.cluster.internal.client.RoutedClusterClient;
@@ -21,14 +27,23 @@ import io.submarine.cluster.internal.feed.MemberChanged;
 import io.submarine.cluster.internal.protocol.MemberChange;
 import io.submarine.cluster.metadata.ClusterMetadataTemplate;
 
-/** A client that counts changes of members in the feed, and writes the watched keys. */
+/**
+ * A client that counts changes of members in the feed, and writes the watched keys and
+ * the data.
+ */
 public final class MemberObserver implements FeedListener {
+
+	private static final int VALUE_BYTES = 4_000;
+
+	private static final int AT_ONCE = 50;
 
 	private final Map<MemberChange.Kind, AtomicLong> counts = new ConcurrentHashMap<>();
 
 	private final AtomicLong missed = new AtomicLong();
 
 	private volatile long lastLostAt;
+
+	private final AtomicLong keys = new AtomicLong();
 
 	private MemberObserver() {
 		for (MemberChange.Kind kind : MemberChange.Kind.values()) {
@@ -46,7 +61,8 @@ public final class MemberObserver implements FeedListener {
 		new FeedReader(client).subscribe(FeedFilter.nothing().withMemberChanges(), FeedCursor.from(1), observer);
 		ClusterMetadataTemplate metadata = new ClusterMetadataTemplate(client);
 		CommandLoop
-			.run(Map.of("members", (request) -> observer.state(), "put", (request) -> observer.put(metadata, request)));
+			.run(Map.of("members", (request) -> observer.state(), "put", (request) -> observer.put(metadata, request),
+					"store", (request) -> observer.store(metadata, request.number("bytes"))));
 	}
 
 	/** Pauses between puts: each is measured on a cluster that has handled the last. */
@@ -56,6 +72,28 @@ public final class MemberObserver implements FeedListener {
 			TimeUnit.MILLISECONDS.sleep(request.number("pause"));
 		}
 		return Message.of("done");
+	}
+
+	/** Adds entries until they have that size, or the store is full. */
+	private Message store(ClusterMetadataTemplate metadata, long bytes) {
+		byte[] value = new byte[VALUE_BYTES];
+		ThreadLocalRandom.current().nextBytes(value);
+		long stored = 0;
+		try {
+			for (; stored < bytes; stored += AT_ONCE * VALUE_BYTES) {
+				IntStream.range(0, AT_ONCE)
+					.mapToObj((i) -> metadata.async().put("bench-data/" + this.keys.incrementAndGet(), value))
+					.toList()
+					.forEach(CompletableFuture::join);
+			}
+			return Message.of("done").with("bytes", stored);
+		}
+		catch (CompletionException ex) {
+			if (ex.getCause() instanceof NotAppliedException refused && refused.reason() == Reason.STORE_FULL) {
+				return Message.of("done").with("bytes", stored).with("refusal", refused);
+			}
+			throw ex;
+		}
 	}
 
 	private Message state() {
