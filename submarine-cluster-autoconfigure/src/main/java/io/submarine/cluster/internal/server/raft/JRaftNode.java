@@ -148,8 +148,8 @@ final class JRaftNode extends NodeImpl {
 	 * timeout. All followers notice that at the same moment. Two candidates at once would
 	 * split the vote and lose an election timeout, so each server has its own delay.
 	 * <p>
-	 * A voter that has just woken up to old messages refuses its vote for up to an
-	 * election timeout. So the node asks twice more, if nothing has happened by then.
+	 * A voter that has just woken up to old messages refuses its vote for a while. So the
+	 * node asks twice more, if nothing has happened by then.
 	 */
 	void leaderDown() {
 		this.leaderDownNanos = System.nanoTime();
@@ -197,6 +197,13 @@ final class JRaftNode extends NodeImpl {
 	@Override
 	public Message handlePreVoteRequest(RequestVoteRequest request) {
 		Message response = preVote(trustingOnlyVoter(request));
+		if (response instanceof RequestVoteResponse vote && !vote.getGranted()
+				&& request.getLastLogTerm() > vote.getTerm() && !isLeader(false)) {
+			// The candidate has entries of a later leader. So the one that this node
+			// trusts has been replaced, and its messages were old.
+			this.leaderDownNanos = System.nanoTime();
+			response = preVote(request);
+		}
 		if (response instanceof RequestVoteResponse vote && vote.getGranted()) {
 			long now = System.nanoTime();
 			if (now - this.yieldedNanos > YIELD_INTERVAL * this.electionTimeoutNanos) {

@@ -6,6 +6,7 @@ import java.util.List;
 
 import com.alipay.sofa.jraft.NodeManager;
 import com.alipay.sofa.jraft.entity.PeerId;
+import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteResponse;
 import io.submarine.cluster.internal.server.JRaftClusterServer;
@@ -98,6 +99,23 @@ class JRaftNodeTests {
 		this.node.leaderDown();
 		assertThat(this.node.isLeaderDown()).isTrue();
 		assertThat(this.node.getOptions().getElectionTimeoutMs()).isEqualTo(15_000);
+	}
+
+	@Test
+	void leaderCountsAsDownWhenACandidateHasEntriesOfALaterOne() {
+		this.node.handleAppendEntriesRequest(AppendEntriesRequest.newBuilder()
+			.setGroupId(this.node.getGroupId())
+			.setServerId(this.others.get(0).toString())
+			.setPeerId(this.node.getServerId().toString())
+			.setTerm(50)
+			.setPrevLogIndex(0)
+			.setPrevLogTerm(0)
+			.setCommittedIndex(0)
+			.build(), null);
+		preVote(this.others.get(1), 0);
+		assertThat(this.node.isLeaderDown()).isFalse();
+		preVote(this.others.get(1), 1000);
+		assertThat(this.node.isLeaderDown()).isTrue();
 	}
 
 	@Test
