@@ -61,6 +61,9 @@ final class MembershipManager {
 
 	private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
+	/** How often a recovery asks for reports, if one of them lacks its log. */
+	private static final int RECOVERY_ROUNDS = 5;
+
 	private static final String REPLACED = "the cluster was recovered without the data of this server. To make it a"
 			+ " server again, stop it, move its data directory away, and start it";
 
@@ -278,13 +281,22 @@ final class MembershipManager {
 		if (diskProblem != null) {
 			return "a recovery needs disk space for a copy of the data: " + diskProblem;
 		}
+		Map<ServerAddress, ServerReport> reports = awaitNewReports();
+		for (int round = 1; round < RECOVERY_ROUNDS
+				&& reports.values().stream().anyMatch(Recovery::lacksLog); round++) {
+			LockSupport.parkNanos(POLL_NANOS);
+			reports = awaitNewReports();
+		}
+		return Recovery.refusal(own(reports), rules(readVoters(), reports), reports.values(), lost);
+	}
+
+	private Map<ServerAddress, ServerReport> awaitNewReports() {
 		long begin = System.nanoTime();
 		ask(this.others);
 		while (!isAnswered(this.others, begin)) {
 			LockSupport.parkNanos(POLL_NANOS);
 		}
-		Map<ServerAddress, ServerReport> reports = this.server.reports.since(this.createdNanos);
-		return Recovery.refusal(own(reports), rules(readVoters(), reports), reports.values(), lost);
+		return this.server.reports.since(this.createdNanos);
 	}
 
 	/**

@@ -55,7 +55,7 @@ public final class Recovery {
 			if (!survivor.getLeader().isEmpty()) {
 				return "the cluster needs no recovery: %s is its leader".formatted(survivor.getLeader());
 			}
-			if (survivor.getLastLogIndex() == 0) {
+			if (lacksLog(survivor)) {
 				return "the log of %s cannot be read now: try again, and see its health"
 					.formatted(survivor.getAddress());
 			}
@@ -74,6 +74,14 @@ public final class Recovery {
 		return Set.copyOf(missing).equals(Set.copyOf(lost)) ? null
 				: "'lost' is %s, but the voters that do not run with their data are %s: start those that still have it, and name all others"
 					.formatted(lost, missing);
+	}
+
+	/**
+	 * Whether a report should name the end of its log, but does not. A node without a
+	 * leader is locked for a moment whenever it asks for votes.
+	 */
+	public static boolean lacksLog(ServerReport report) {
+		return report.getHasData() && report.getLeader().isEmpty() && report.getLastLogIndex() == 0;
 	}
 
 	/** The same server for everyone who has the same reports. */
