@@ -56,6 +56,7 @@ public final class SampleServers {
 	 */
 	public void start(TestFolder forThese) {
 		this.folder = forThese;
+		this.processes.clear();
 		this.ports = LoopbackPorts.free(2 * SERVERS);
 		IntStream.range(0, SERVERS).forEach((server) -> this.processes.add(startProcess(server)));
 		IntStream.range(0, SERVERS).forEach(this::awaitReady);
