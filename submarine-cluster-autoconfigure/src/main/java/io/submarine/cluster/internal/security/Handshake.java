@@ -24,6 +24,15 @@ record Handshake(Greeting client, Greeting server) {
 
 	private static final String ALGORITHM = "HmacSHA256";
 
+	/**
+	 * Loads the JDK's cryptography. Otherwise the first handshake would do so on an event
+	 * loop, within its time limit.
+	 */
+	static void prepare() {
+		Greeting greeting = Greeting.of(new Identity("", "", false));
+		new Handshake(greeting, greeting).clientProof(ALGORITHM);
+	}
+
 	byte[] clientProof(String secret) {
 		return proof(secret, (byte) 'c');
 	}

@@ -62,6 +62,7 @@ public final class SharedSecret implements ConnectionSecurity {
 	 */
 	public SharedSecret(Supplier<List<String>> secrets) {
 		this.secrets = secrets;
+		Handshake.prepare();
 	}
 
 	@Override

@@ -1,11 +1,14 @@
 package io.submarine.cluster.integration.processes;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.channels.FileChannel;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -51,15 +54,24 @@ public final class SampleServers {
 	}
 
 	/**
-	 * Starts them, and waits until they are ready.
+	 * Starts them, and waits until they are ready. JVMs that test side by side take
+	 * turns: if six servers start on two cores, their first handshakes miss the time
+	 * limit.
 	 * @param forThese where they keep their files
 	 */
 	public void start(TestFolder forThese) {
 		this.folder = forThese;
 		this.processes.clear();
 		this.ports = LoopbackPorts.free(2 * SERVERS);
-		IntStream.range(0, SERVERS).forEach((server) -> this.processes.add(startProcess(server)));
-		IntStream.range(0, SERVERS).forEach(this::awaitReady);
+		try (FileChannel turn = FileChannel.open(Path.of("target/sample-start.lock"), StandardOpenOption.CREATE,
+				StandardOpenOption.WRITE)) {
+			var unused = turn.lock();
+			IntStream.range(0, SERVERS).forEach((server) -> this.processes.add(startProcess(server)));
+			IntStream.range(0, SERVERS).forEach(this::awaitReady);
+		}
+		catch (IOException ex) {
+			throw new UncheckedIOException(ex);
+		}
 	}
 
 	/**
