@@ -54,8 +54,14 @@ final class JRaftNode extends NodeImpl {
 
 	private volatile long lastContactNanos = this.createdNanos;
 
+	/** The term of the last leader whose message this node has accepted. */
+	private volatile long followedTerm;
+
 	/** When it last let another candidate go first; long ago if never. */
 	private volatile long yieldedNanos = this.createdNanos - TimeUnit.HOURS.toNanos(1);
+
+	/** Whether that candidate also goes first if both have asked for pre-votes. */
+	private volatile boolean yieldedToLowerName;
 
 	/** When the process of its leader was found to be down. */
 	private volatile long leaderDownNanos = this.createdNanos;
@@ -208,9 +214,23 @@ final class JRaftNode extends NodeImpl {
 			long now = System.nanoTime();
 			if (now - this.yieldedNanos > YIELD_INTERVAL * this.electionTimeoutNanos) {
 				this.yieldedNanos = now;
+				this.yieldedToLowerName = request.getServerId().compareTo(getServerId().toString()) < 0;
 			}
 		}
 		return response;
+	}
+
+	/**
+	 * Two nodes that ask at the same time grant each other's pre-votes, and would split
+	 * the vote. So the one with the higher name ignores the answers that it gets.
+	 */
+	@Override
+	public void handlePreVoteResponse(PeerId voter, long term, RequestVoteResponse response) {
+		boolean yields = this.yieldedToLowerName
+				&& System.nanoTime() - this.yieldedNanos < this.electionTimeoutNanos / 2;
+		if (!yields || !response.getGranted()) {
+			super.handlePreVoteResponse(voter, term, response);
+		}
 	}
 
 	@Override

@@ -4,7 +4,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 
-import com.alipay.sofa.jraft.NodeManager;
+import com.alipay.sofa.jraft.core.State;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
@@ -18,6 +18,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -42,8 +44,7 @@ class JRaftNodeTests {
 	@BeforeEach
 	void start() {
 		server.start();
-		this.node = (JRaftNode) NodeManager.getInstance()
-			.get(server.node().getGroupId(), server.node().getNodeId().getPeerId());
+		this.node = JRaftNodes.of(server.node());
 		this.others = this.node.voters().stream().filter((voter) -> !voter.equals(this.node.getServerId())).toList();
 		// The election timeout does not run before the others are found to be down.
 		long started = System.nanoTime();
@@ -76,6 +77,16 @@ class JRaftNodeTests {
 		assertThat(yielded - start).isPositive();
 		assertThat(preVote(this.others.get(1), 1000)).isTrue();
 		assertThat(this.node.timeoutStartNanos()).isEqualTo(yielded);
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "127.0.0.0, STATE_FOLLOWER", "127.0.0.9, STATE_CANDIDATE" })
+	void ofTwoThatGrantEachOthersPreVotesOnlyTheLowerNameBecomesACandidate(String rival, State expected) {
+		assertThat(preVote(new PeerId(rival, 1, 5), 1000)).isTrue();
+		long term = server.view().term();
+		this.node.handlePreVoteResponse(this.others.get(0), term,
+				RequestVoteResponse.newBuilder().setTerm(term).setGranted(true).build());
+		assertThat(this.node.getNodeState()).isEqualTo(expected);
 	}
 
 	@Test

@@ -1,14 +1,38 @@
 package io.submarine.cluster.internal.server.raft;
 
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 
 import com.alipay.sofa.jraft.Node;
+import com.alipay.sofa.jraft.NodeManager;
 import org.awaitility.Awaitility;
 
 /** Simulates for a Raft node what it detects itself. */
 public final class JRaftNodes {
 
 	private JRaftNodes() {
+	}
+
+	static JRaftNode of(Node node) {
+		return (JRaftNode) NodeManager.getInstance().get(node.getGroupId(), node.getNodeId().getPeerId());
+	}
+
+	/** Runs a task while another thread has the node's lock. */
+	static void whileLocked(JRaftNode node, Runnable task) {
+		CompletableFuture<Void> locked = new CompletableFuture<>();
+		CompletableFuture<Void> done = new CompletableFuture<>();
+		CompletableFuture<Void> holder = CompletableFuture.runAsync(() -> node.readLocked(() -> {
+			locked.complete(null);
+			done.join();
+		}));
+		locked.join();
+		try {
+			task.run();
+		}
+		finally {
+			done.complete(null);
+			holder.join();
+		}
 	}
 
 	/** Waits until the leader was silent for a while, and reports its process as down. */
