@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -68,6 +69,8 @@ final class ServerRuntime {
 	private static final long DISK_CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
 	private static final long WRITES_BEFORE_STOP_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+	private static final long TRANSFER_CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
 	private static final long BATCH_CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
@@ -331,9 +334,7 @@ final class ServerRuntime {
 	/** Transfers leadership to another server, and closes everything. */
 	void stop() {
 		this.commits.close(RequestRefusals.unavailable("this server is stopping"));
-		// Without a majority, no other server could take over.
-		if (this.status.now().leading() && this.raft.connected() >= this.status.peers().size() / 2
-				&& this.status.peers().size() > 1) {
+		if (this.status.now().leading() && canBeReplaced()) {
 			transferLeadership();
 		}
 		this.status.stopping();
@@ -341,10 +342,21 @@ final class ServerRuntime {
 		closeAll(this.open);
 	}
 
+	/** Without a majority, no other server could take over. */
+	private boolean canBeReplaced() {
+		int voters = this.status.peers().size();
+		return voters > 1 && this.raft.connected() >= voters / 2;
+	}
+
 	private void transferLeadership() {
 		try {
 			this.commits.awaitIdle(WRITES_BEFORE_STOP_NANOS);
-			this.transfer.begin(null, this.settings.electionTimeout()).join();
+			CompletableFuture<?> transferred = this.transfer.begin(null, this.settings.electionTimeout());
+			// The other servers may be stopping, too.
+			while (!transferred.isDone() && canBeReplaced()) {
+				TimeUnit.NANOSECONDS.sleep(TRANSFER_CHECK_NANOS);
+			}
+			transferred.getNow(null);
 		}
 		catch (InterruptedException ex) {
 			Thread.currentThread().interrupt();
