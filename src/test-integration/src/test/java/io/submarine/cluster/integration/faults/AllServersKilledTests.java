@@ -33,34 +33,37 @@ class AllServersKilledTests {
 	}
 
 	@Test
-	void nothingAcknowledgedIsLost() throws InterruptedException {
+	void nothingAcknowledgedIsLostSubmissionsAreCommittedAndTimesToLiveGoOn() throws InterruptedException {
 		ClusterMetadataTemplate client = this.cluster.client("client");
 		Workload load = new Workload().start(client, 4, 1);
 		for (int time = 0; time < TIMES; time++) {
+			String prefix = "submitted-meanwhile-%s/".formatted(time);
 			load.awaitProgress(CALLS);
+			client.put("life/hour", "x", WriteOptions.expireAfter(Duration.ofHours(1)));
+			client.put("life/second", "x", WriteOptions.expireAfter(Duration.ofSeconds(1)));
 			IntStream.range(0, 3).mapToObj(this.cluster::process).parallel().forEach(OwnedProcess::kill);
+			List<CompletableFuture<Long>> submitted = IntStream.range(0, CALLS)
+				.mapToObj((number) -> client.submit(prefix + number, "x"))
+				.toList();
 			IntStream.range(0, 3).forEach(this.cluster::restart);
 			load.awaitProgress(CALLS);
+			assertCommittedOnceAndInOrder(client, prefix, submitted);
+			assertTimesToLiveGoOn(client);
 		}
 		load.endAndCheck(client);
 	}
 
-	@Test
-	void submissionsAreCommittedOnceAndInOrderAndTimesToLiveGoOn() {
-		ClusterMetadataTemplate client = this.cluster.client("client");
-		client.put("life/hour", "x", WriteOptions.expireAfter(Duration.ofHours(1)));
-		client.put("life/second", "x", WriteOptions.expireAfter(Duration.ofSeconds(1)));
-		IntStream.range(0, 3).mapToObj(this.cluster::process).parallel().forEach(OwnedProcess::kill);
-		List<CompletableFuture<Long>> submitted = IntStream.range(0, CALLS)
-			.mapToObj((number) -> client.submit("submitted-meanwhile/" + number, "x"))
-			.toList();
-		IntStream.range(0, 3).forEach(this.cluster::restart);
+	private static void assertCommittedOnceAndInOrder(ClusterMetadataTemplate client, String prefix,
+			List<CompletableFuture<Long>> submitted) {
 		List<Long> revisions = submitted.stream()
 			.map((result) -> result.orTimeout(90, TimeUnit.SECONDS).join())
 			.toList();
 		assertThat(revisions).isSorted().doesNotHaveDuplicates();
-		assertThat(client.list("submitted-meanwhile/", String.class).entries()).hasSize(CALLS)
+		assertThat(client.list(prefix, String.class).entries()).hasSize(CALLS)
 			.allMatch((entry) -> entry.version() == 1);
+	}
+
+	private static void assertTimesToLiveGoOn(ClusterMetadataTemplate client) {
 		Awaitility.await()
 			.atMost(ClusterProcesses.LIMIT)
 			.ignoreExceptionsInstanceOf(ReadFailedException.class)
