@@ -44,6 +44,7 @@
 		<!-- The newest of each that run on JDK 17. -->
 		<error-prone.version>2.42.0</error-prone.version>
 		<nullaway.version>0.13.1</nullaway.version>
+		<error-prone.excluded>.*/target/generated-sources/.*</error-prone.excluded>
 		<!-- Every warning but two kinds: nothing here is serialized by Java, and annotations that no processor claims are normal. -->
 		<compiler.lint>all,-processing,-serial</compiler.lint>
 		<!-- For the JVMs of tests, which end before optimized code has paid for its compilation. Only Linux knows huge pages. -->
@@ -189,7 +190,7 @@
 									<arg>-Xdoclint:reference,syntax,html</arg>
 									<arg>-XDcompilePolicy=simple</arg>
 									<arg>--should-stop=ifError=FLOW</arg>
-									<arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/target/generated-sources/.* -Xep:DefaultLocale:ERROR -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=io.submarine</arg>
+									<arg>-Xplugin:ErrorProne -XepExcludedPaths:${error-prone.excluded} -Xep:DefaultLocale:ERROR -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=io.submarine</arg>
 								</compilerArgs>
 							</configuration>
 						</execution>
