@@ -144,7 +144,7 @@ final class ServerRuntime {
 		this.port = new ClusterPort(settings.cluster(), settings.bind(), transport);
 		open.push(this.port::close);
 		this.raft = new RaftTransport(this.port);
-		RaftEnvironment.registerProcessors(this.raft.server(), this.threads.raft);
+		RaftEnvironment.registerProcessors(this.raft.server(), this.threads.raft, this.threads.entries);
 		this.port.serve(calls);
 		this.address = bind(this.port, settings);
 		this.raft.identify(this.address);
@@ -169,7 +169,8 @@ final class ServerRuntime {
 		CommitNotifier followers = new CommitNotifier(this.threads.timer::after, System::nanoTime,
 				new Replicators(this.node, this.raft::replicators));
 		this.raft.afterResponseToEntries(followers::sendHeartbeats);
-		this.commits = new GroupCommit(settings.writes(), this.node::apply, this.clock,
+		this.commits = new GroupCommit(settings.writes(),
+				(settings.writes().maxInFlight() == 1) ? this.node::applyAlone : this.node::apply, this.clock,
 				() -> RequestRefusals.notLeader(this.status.leader()), () -> {
 					if (this.status.peers().size() > 1) {
 						followers.committed(this.replica.appliedIndex());

@@ -34,6 +34,9 @@ final class Threads implements AutoCloseable {
 	/** For requests of peers, which may wait for the disk. */
 	final ExecutorService raft;
 
+	/** For entries of the leader that an event loop cannot take, in their order. */
+	final ExecutorService entries;
+
 	/** For streams, and for reads that had to wait. */
 	final ExecutorService readers;
 
@@ -48,6 +51,7 @@ final class Threads implements AutoCloseable {
 		this.disk = new Timer(name + "-disk");
 		// When the queue is full, the sender handles its message itself: no vote is lost.
 		this.raft = pool(name + "-raft", 8, 4096, new ThreadPoolExecutor.CallerRunsPolicy());
+		this.entries = pool(name + "-entries", 1, Integer.MAX_VALUE, new ThreadPoolExecutor.DiscardPolicy());
 		// When the server has stopped, the caller itself refuses what it begins: a reader
 		// without an answer would not look for another server.
 		this.readers = pool(name + "-readers", 2, Integer.MAX_VALUE, (task, stopped) -> task.run());
@@ -76,8 +80,8 @@ final class Threads implements AutoCloseable {
 	public void close() {
 		this.timer.close();
 		this.disk.close();
-		List<ExecutorService> all = List.of(this.timer.executor, this.disk.executor, this.raft, this.readers,
-				this.background, this.listeners);
+		List<ExecutorService> all = List.of(this.timer.executor, this.disk.executor, this.raft, this.entries,
+				this.readers, this.background, this.listeners);
 		all.forEach(ExecutorService::shutdown);
 		long deadline = System.nanoTime() + CLOSE_TIMEOUT.toNanos();
 		all.forEach((executor) -> await(executor, deadline - System.nanoTime()));

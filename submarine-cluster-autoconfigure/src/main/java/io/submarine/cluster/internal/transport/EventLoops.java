@@ -16,7 +16,7 @@ final class EventLoops implements AutoCloseable {
 
 	private static final long CLOSE_SECONDS = 5;
 
-	private static final int THREADS = Math.max(2, Math.min(4, Runtime.getRuntime().availableProcessors() / 2));
+	private static final int THREADS = Math.max(1, Math.min(4, Runtime.getRuntime().availableProcessors() / 2));
 
 	private final EventLoopGroup group = new MultiThreadIoEventLoopGroup(THREADS,
 			new DefaultThreadFactory(PortGuard.THREADS, true), NioIoHandler.newFactory());

@@ -69,7 +69,7 @@ public final class TestCluster implements AutoCloseable {
 		}
 	}
 
-	TestCluster start() {
+	public TestCluster start() {
 		this.servers.forEach(JRaftClusterServer::start);
 		this.servers.forEach((server) -> awaitStatus(server, ClusterStatus.AVAILABLE));
 		return this;
@@ -109,7 +109,7 @@ public final class TestCluster implements AutoCloseable {
 	/**
 	 * Waits until a running server leads and a majority follows it.
 	 */
-	JRaftClusterServer leader() {
+	public JRaftClusterServer leader() {
 		return Awaitility.await()
 			.atMost(TIMEOUT)
 			.pollInterval(Duration.ofMillis(10))
@@ -156,7 +156,7 @@ public final class TestCluster implements AutoCloseable {
 			.getId();
 	}
 
-	List<JRaftClusterServer> followers() {
+	public List<JRaftClusterServer> followers() {
 		JRaftClusterServer leader = leader();
 		return this.servers.stream().filter((server) -> server != leader && server.isRunning()).toList();
 	}

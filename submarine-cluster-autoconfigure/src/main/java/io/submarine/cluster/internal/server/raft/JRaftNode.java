@@ -8,6 +8,7 @@ import java.util.concurrent.locks.Lock;
 import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.conf.ConfigurationEntry;
 import com.alipay.sofa.jraft.core.NodeImpl;
+import com.alipay.sofa.jraft.core.State;
 import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.error.RaftError;
@@ -30,10 +31,11 @@ import io.submarine.cluster.internal.server.storage.RaftStorageFactory;
 import org.jspecify.annotations.Nullable;
 
 /**
- * JRaft's node with four changes: elections begin sooner after the loss of the leader and
- * seldom split the vote, a follower without disk space takes no log entries instead of
- * failing, a server votes for a candidate that it does not know yet, and reads stay
- * linearizable while voters are removed.
+ * JRaft's node with these changes: elections begin sooner after the loss of the leader
+ * and seldom split the vote, a follower without disk space takes no log entries instead
+ * of failing, requests that cannot block may run on an event loop, a server votes for a
+ * candidate that it does not know yet, and reads stay linearizable while voters are
+ * removed.
  */
 final class JRaftNode extends NodeImpl {
 
@@ -339,11 +341,39 @@ final class JRaftNode extends NodeImpl {
 		if (response == null
 				|| (response instanceof AppendEntriesResponse answer && answer.getTerm() == request.getTerm())) {
 			this.lastContactNanos = System.nanoTime();
+			this.followedTerm = request.getTerm();
 		}
 		// Only that question has data, which is empty; a heartbeat has none. A negative
 		// answer is sent, because the leader has to know where this log ends.
 		return (full && request.hasData() && response instanceof AppendEntriesResponse answer && answer.getSuccess())
 				? noDiskSpace(AppendEntriesResponse.getDefaultInstance()) : response;
+	}
+
+	/**
+	 * Runs the handler of a leader's request under the node's lock, unless it could
+	 * block. JRaft writes a file for a new term, and reads one for an older entry.
+	 * @return whether it has run
+	 */
+	boolean tryWithoutBlocking(AppendEntriesRequest request, Runnable handler) {
+		if (request.getTerm() != this.followedTerm || !tryLock(this.writeLock)) {
+			return false;
+		}
+		try {
+			if (getNodeState() != State.STATE_FOLLOWER) {
+				return false;
+			}
+			long last = getLastLogIndex();
+			// A heartbeat does not count the entry that is in flight.
+			long oldest = (request.getEntriesCount() == 0) ? last - 1 : last;
+			if (request.getPrevLogIndex() < oldest) {
+				return false;
+			}
+			handler.run();
+			return true;
+		}
+		finally {
+			this.writeLock.unlock();
+		}
 	}
 
 	@Override
@@ -391,13 +421,7 @@ final class JRaftNode extends NodeImpl {
 	}
 
 	private static boolean tryLocked(Lock lock, Runnable task) {
-		try {
-			if (!lock.tryLock(LOCK_WAIT_NANOS, TimeUnit.NANOSECONDS)) {
-				return false;
-			}
-		}
-		catch (InterruptedException ex) {
-			Thread.currentThread().interrupt();
+		if (!tryLock(lock)) {
 			return false;
 		}
 		try {
@@ -407,6 +431,16 @@ final class JRaftNode extends NodeImpl {
 			lock.unlock();
 		}
 		return true;
+	}
+
+	private static boolean tryLock(Lock lock) {
+		try {
+			return lock.tryLock(LOCK_WAIT_NANOS, TimeUnit.NANOSECONDS);
+		}
+		catch (InterruptedException ex) {
+			Thread.currentThread().interrupt();
+			return false;
+		}
 	}
 
 	/** Waits for the node's lock and runs a task that changes nothing. */

@@ -11,7 +11,6 @@ import java.util.concurrent.TimeUnit;
 import com.alipay.sofa.jraft.rpc.ProtobufMsgFactory;
 import com.alipay.sofa.jraft.rpc.RpcServer;
 import com.alipay.sofa.jraft.rpc.impl.PingRequestProcessor;
-import com.alipay.sofa.jraft.rpc.impl.core.AppendEntriesRequestProcessor;
 import com.alipay.sofa.jraft.rpc.impl.core.GetFileRequestProcessor;
 import com.alipay.sofa.jraft.rpc.impl.core.InstallSnapshotRequestProcessor;
 import com.alipay.sofa.jraft.rpc.impl.core.ReadIndexRequestProcessor;
@@ -91,12 +90,11 @@ public final class RaftEnvironment {
 
 	/**
 	 * Registers what peers may request. Changes of membership are not among it.
-	 * @param executor handles the requests
+	 * @param executor handles requests that may block
+	 * @param inOrder does so for a leader's entries, one request at a time
 	 */
-	public static void registerProcessors(RpcServer server, Executor executor) {
-		AppendEntriesRequestProcessor append = new AppendEntriesRequestProcessor(executor);
-		server.registerConnectionClosedEventListener(append);
-		server.registerProcessor(append);
+	public static void registerProcessors(RpcServer server, Executor executor, Executor inOrder) {
+		server.registerProcessor(new AppendEntriesProcessor(executor, inOrder));
 		server.registerProcessor(new RequestVoteRequestProcessor(executor));
 		server.registerProcessor(new TimeoutNowRequestProcessor(executor));
 		server.registerProcessor(new ReadIndexRequestProcessor(executor));
@@ -110,7 +108,16 @@ public final class RaftEnvironment {
 
 		private static final ThreadPoolExecutor POOL = new ThreadPoolExecutor(CLOSURE_THREADS, CLOSURE_THREADS, 2,
 				TimeUnit.SECONDS, new LinkedBlockingQueue<>(CLOSURE_QUEUE),
-				new NamedThreadFactory("raft-closures-", true), new ThreadPoolExecutor.CallerRunsPolicy());
+				new NamedThreadFactory("raft-closures-", true), new ThreadPoolExecutor.CallerRunsPolicy()) {
+
+			@Override
+			public void execute(Runnable task) {
+				if (!DirectApply.defer(task)) {
+					super.execute(task);
+				}
+			}
+
+		};
 
 		static {
 			POOL.allowCoreThreadTimeOut(true);

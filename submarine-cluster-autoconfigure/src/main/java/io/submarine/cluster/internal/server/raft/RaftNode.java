@@ -218,8 +218,19 @@ public final class RaftNode {
 		return this.node;
 	}
 
+	/** Proposes an entry, which enters the log after those of earlier calls. */
 	public void apply(Task task) {
 		this.node.apply(task);
+	}
+
+	/**
+	 * Proposes an entry faster than {@link #apply}. No other entry may be in flight,
+	 * because this one could overtake it.
+	 */
+	public void applyAlone(Task task) {
+		if (!DirectApply.tryApply(this.node, task)) {
+			apply(task);
+		}
 	}
 
 	/**

@@ -4,6 +4,9 @@
  * votes is decided by three sets of rules: {@code Founding} for a server without data,
  * {@code Membership} for changes of the voters, and {@code Recovery} for a lost majority.
  * <p>
+ * While all followers keep up, a write avoids three of JRaft's threads: see
+ * {@code DirectApply} for the leader, and {@code AppendEntriesProcessor} for a follower.
+ * <p>
  * JRaft locks its node while it writes a vote to disk or connects to a dead peer. No
  * method here waits for that lock, except those that start and stop the node, or read its
  * voters. After a failure, the node has to be started again.

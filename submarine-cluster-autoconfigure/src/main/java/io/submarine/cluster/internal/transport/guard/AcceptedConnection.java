@@ -1,9 +1,6 @@
 package io.submarine.cluster.internal.transport.guard;
 
 import java.net.SocketAddress;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 
 import io.grpc.Attributes;
@@ -36,10 +33,6 @@ public final class AcceptedConnection implements AuthenticationContext {
 	private final PortGuard guard;
 
 	private final Ends ends;
-
-	private final Map<String, Object> attributes = new ConcurrentHashMap<>();
-
-	private final AtomicReference<@Nullable Runnable> onLost = new AtomicReference<>();
 
 	private volatile boolean called;
 
@@ -81,14 +74,6 @@ public final class AcceptedConnection implements AuthenticationContext {
 	 */
 	public EventLoop loop() {
 		return this.channel.eventLoop();
-	}
-
-	/**
-	 * Returns what other parts of the server store with the connection.
-	 * @return attributes by name; any thread may change them
-	 */
-	public Map<String, Object> attributes() {
-		return this.attributes;
 	}
 
 	@Override
@@ -142,10 +127,8 @@ public final class AcceptedConnection implements AuthenticationContext {
 	 * Makes this the only connection over which a server sends its Raft messages. Closes
 	 * the server's other ones.
 	 * @param headers the headers of a call by that server
-	 * @param whenLost run once, when this connection is closed or replaced
 	 */
-	public void becomePeer(Metadata headers, Runnable whenLost) {
-		this.onLost.set(whenLost);
+	public void becomePeer(Metadata headers) {
 		this.peer = headers.get(CallMetadata.MEMBER);
 		this.guard.closeOthersOf(this);
 	}
@@ -153,13 +136,6 @@ public final class AcceptedConnection implements AuthenticationContext {
 	boolean isSamePeer(AcceptedConnection other) {
 		String present = this.peer;
 		return present != null && present.equals(other.peer);
-	}
-
-	void lost() {
-		Runnable task = this.onLost.getAndSet(null);
-		if (task != null) {
-			task.run();
-		}
 	}
 
 	void onClose(Runnable task) {

@@ -166,13 +166,14 @@ public final class PortGuard {
 			var unused = loop.schedule(() -> {
 				if (!connection.isAuthenticated()) {
 					connection.refuse(ConnectionRefusal.UNPROVEN,
-							"not authenticated within " + this.limits.handshake());
+							"not authenticated within %s ms".formatted(this.limits.handshake().toMillis()));
 				}
 			}, this.limits.handshake().toMillis(), TimeUnit.MILLISECONDS);
 		}
 		var firstCall = loop.schedule(() -> {
 			if (!connection.hasCalled()) {
-				connection.refuse(ConnectionRefusal.HOSTILE, "no valid call within " + this.limits.firstCall());
+				connection.refuse(ConnectionRefusal.HOSTILE,
+						"no valid call within %s ms".formatted(this.limits.firstCall().toMillis()));
 			}
 		}, this.limits.firstCall().toMillis(), TimeUnit.MILLISECONDS);
 		connection.onClose(() -> {
@@ -184,12 +185,11 @@ public final class PortGuard {
 	private void leave(AcceptedConnection connection) {
 		this.quota.leave(connection);
 		this.connections.remove(connection.ends(), connection);
-		connection.lost();
 	}
 
 	private void silent(AcceptedConnection connection) {
 		if (connection.hasCalled()) {
-			count(ConnectionRefusal.SILENT, connection, "no answer for " + this.silence);
+			count(ConnectionRefusal.SILENT, connection, "no answer for %s ms".formatted(this.silence.toMillis()));
 		}
 	}
 
@@ -210,7 +210,6 @@ public final class PortGuard {
 		for (AcceptedConnection other : this.connections.values()) {
 			if (other != survivor && other.isSamePeer(survivor)) {
 				other.close();
-				other.lost();
 			}
 		}
 	}

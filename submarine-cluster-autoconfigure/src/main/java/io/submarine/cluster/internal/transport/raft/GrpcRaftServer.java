@@ -3,8 +3,6 @@ package io.submarine.cluster.internal.transport.raft;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 
@@ -12,8 +10,6 @@ import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.rpc.Connection;
 import com.alipay.sofa.jraft.rpc.RpcContext;
 import com.alipay.sofa.jraft.rpc.RpcProcessor;
-import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
-import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequestHeader;
 import com.alipay.sofa.jraft.rpc.RpcResponseFactory;
 import com.alipay.sofa.jraft.rpc.RpcServer;
 import com.alipay.sofa.jraft.rpc.impl.ConnectionClosedEventListener;
@@ -25,13 +21,14 @@ import io.grpc.ServerServiceDefinition;
 import io.submarine.cluster.internal.transport.ClusterPort;
 import io.submarine.cluster.internal.transport.RequestListener;
 import io.submarine.cluster.internal.transport.RequestStreamHandler;
+import io.submarine.cluster.internal.transport.guard.AcceptedConnection;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Passes requests of other Raft nodes to JRaft's processors, on their executors. Each
- * request gets a response in any case: JRaft sends its responses in order, and a missing
+ * request gets a response in any case: a leader handles responses in order, and a missing
  * one would block all that follow.
  */
 final class GrpcRaftServer implements RpcServer {
@@ -44,20 +41,15 @@ final class GrpcRaftServer implements RpcServer {
 
 	private final Map<String, RpcProcessor<?>> processors = new ConcurrentHashMap<>();
 
-	private final List<ConnectionClosedEventListener> listeners = new CopyOnWriteArrayList<>();
-
 	GrpcRaftServer(ClusterPort port) {
 		this.port = port;
 	}
 
 	@Override
 	public void registerConnectionClosedEventListener(ConnectionClosedEventListener listener) {
-		this.listeners.add(listener);
+		throw new UnsupportedOperationException("processors keep nothing for a connection");
 	}
 
-	/**
-	 * Also takes the processors of JRaft's command line tool, which never get a request.
-	 */
 	@Override
 	public void registerProcessor(RpcProcessor<?> processor) {
 		this.processors.put(processor.interest(), processor);
@@ -70,8 +62,7 @@ final class GrpcRaftServer implements RpcServer {
 		for (RaftRequestType type : RaftRequestType.values()) {
 			if (!type.streamed()) {
 				// To gRPC a stream, which may end without a message. Of other calls it
-				// would
-				// log an internal error then.
+				// would log an internal error then.
 				MethodDescriptor<Message, Message> method = type.method()
 					.toBuilder()
 					.setType(MethodDescriptor.MethodType.BIDI_STREAMING)
@@ -83,19 +74,11 @@ final class GrpcRaftServer implements RpcServer {
 	}
 
 	private RequestListener<RaftFrame, RaftFrame> startEntries(ServerCall<?, RaftFrame> call, Metadata headers) {
-		PeerConnection connection = PeerConnection.of(call);
-		connection.accepted().becomePeer(headers, () -> closed(connection));
+		AcceptedConnection.of(call).becomePeer(headers);
 		return new StreamHandler(call);
 	}
 
-	/** JRaft's listeners block until the threads of the connection have ended. */
-	private void closed(PeerConnection connection) {
-		for (ConnectionClosedEventListener listener : this.listeners) {
-			RaftCallbacks.runShared(() -> listener.onClosed(connection.remoteAddress(), connection));
-		}
-	}
-
-	private void dispatch(RaftRequestType type, Message request, PeerConnection connection,
+	private void dispatch(RaftRequestType type, Message request, AcceptedConnection connection,
 			Consumer<Message> receiver) {
 		RpcProcessor<?> processor = this.processors.get(type.interest());
 		if (processor == null) {
@@ -103,8 +86,7 @@ final class GrpcRaftServer implements RpcServer {
 			return;
 		}
 		try {
-			executor(type, processor, request)
-				.execute(() -> handle(type, processor, request, new Context(connection, receiver)));
+			processor.executor().execute(() -> handle(type, processor, request, new Context(connection, receiver)));
 		}
 		catch (RejectedExecutionException ex) {
 			receiver.accept(error(type, RaftError.EBUSY, "too many requests are pending"));
@@ -128,25 +110,6 @@ final class GrpcRaftServer implements RpcServer {
 	private void fail(RaftRequestType type, Consumer<Message> receiver, RuntimeException failure) {
 		log.error("A {} request failed", type, failure);
 		receiver.accept(error(type, RaftError.EINTERNAL, "the request failed"));
-	}
-
-	/** JRaft has a thread for the entries of each peer, which keeps their order. */
-	private static Executor executor(RaftRequestType type, RpcProcessor<?> processor, Message request) {
-		RpcProcessor.ExecutorSelector selector = processor.executorSelector();
-		Executor executor = null;
-		if (type == RaftRequestType.APPEND_ENTRIES && selector != null
-				&& request instanceof AppendEntriesRequest entries) {
-			executor = selector.select(type.interest(),
-					AppendEntriesRequestHeader.newBuilder()
-						.setGroupId(entries.getGroupId())
-						.setServerId(entries.getServerId())
-						.setPeerId(entries.getPeerId())
-						.build());
-		}
-		if (executor == null) {
-			executor = processor.executor();
-		}
-		return (executor != null) ? executor : RaftCallbacks.SHARED;
 	}
 
 	private Message error(RaftRequestType type, RaftError code, String message) {
@@ -179,11 +142,11 @@ final class GrpcRaftServer implements RpcServer {
 		/** As many requests with entries as JRaft sends without an answer. */
 		private static final int MAX_UNANSWERED = 256;
 
-		private final PeerConnection connection;
+		private final AcceptedConnection connection;
 
 		private StreamHandler(ServerCall<?, RaftFrame> call) {
 			super(call, MAX_UNANSWERED, 0, (response) -> 1);
-			this.connection = PeerConnection.of(call);
+			this.connection = AcceptedConnection.of(call);
 		}
 
 		@Override
@@ -205,12 +168,12 @@ final class GrpcRaftServer implements RpcServer {
 
 		private final RaftRequestType type;
 
-		private final PeerConnection connection;
+		private final AcceptedConnection connection;
 
 		private CallHandler(RaftRequestType type, ServerCall<?, Message> call) {
 			super(call, 1, 0, (response) -> 1);
 			this.type = type;
-			this.connection = PeerConnection.of(call);
+			this.connection = AcceptedConnection.of(call);
 		}
 
 		@Override
@@ -227,7 +190,7 @@ final class GrpcRaftServer implements RpcServer {
 	}
 
 	/** What JRaft's processors know of a request's origin. */
-	private record Context(PeerConnection connection, Consumer<Message> receiver) implements RpcContext {
+	private record Context(AcceptedConnection connection, Consumer<Message> receiver) implements RpcContext {
 
 		@Override
 		public void sendResponse(Object response) {
@@ -236,12 +199,12 @@ final class GrpcRaftServer implements RpcServer {
 
 		@Override
 		public Connection getConnection() {
-			return this.connection;
+			throw new UnsupportedOperationException("processors keep nothing for a connection");
 		}
 
 		@Override
 		public String getRemoteAddress() {
-			return this.connection.remoteAddress();
+			return this.connection.toString();
 		}
 
 	}

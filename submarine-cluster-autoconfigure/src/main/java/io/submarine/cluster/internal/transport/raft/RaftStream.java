@@ -31,12 +31,13 @@ final class RaftStream extends ReconnectingStream<RaftFrame, RaftFrame, Message>
 	}
 
 	/**
-	 * Calls the callback once: on the event loop if a follower that keeps up has accepted
-	 * entries, otherwise on the executor.
+	 * Calls the callback once: on the event loop if it cannot block, otherwise on the
+	 * executor.
 	 */
 	void invoke(RaftRequestType type, Message request, InvokeCallback callback, Executor executor, long timeoutMillis) {
 		long number = this.numbers.incrementAndGet();
-		long term = termOfNewestEntries(request);
+		long term = (request instanceof AppendEntriesRequest append) ? append.getTerm() : 0;
+		boolean keepsUp = request instanceof AppendEntriesRequest append && keepsUp(append);
 		this.unfinished.incrementAndGet();
 		InvokeCallback counted = (response, failure) -> {
 			try {
@@ -49,7 +50,8 @@ final class RaftStream extends ReconnectingStream<RaftFrame, RaftFrame, Message>
 		PendingRequest<Message> pending = new PendingRequest<>(number, request.getSerializedSize(), timeoutMillis) {
 			@Override
 			protected void onAnswer(Message response) {
-				if (cannotBlock(term, response)) {
+				// After a rejection, JRaft may lock its node and write a file.
+				if (isAccepted(response, term) && keepsUp && (type == RaftRequestType.HEARTBEAT || isAlone(number))) {
 					counted.complete(response, null);
 				}
 				else {
@@ -67,24 +69,28 @@ final class RaftStream extends ReconnectingStream<RaftFrame, RaftFrame, Message>
 		}
 	}
 
-	/**
-	 * The term of a request whose entries reach the end of the committed log; 0 for any
-	 * other request.
-	 */
-	private static long termOfNewestEntries(Message request) {
-		return (request instanceof AppendEntriesRequest entries && entries.getEntriesCount() > 0
-				&& entries.getPrevLogIndex() + entries.getEntriesCount() >= entries.getCommittedIndex())
-						? entries.getTerm() : 0;
+	private static boolean isAccepted(Message response, long term) {
+		return response instanceof AppendEntriesResponse answer && answer.getSuccess() && answer.getTerm() == term;
 	}
 
 	/**
-	 * Whether JRaft handles a response without blocking. After a rejection it may lock
-	 * its node and write a file. For a follower that is behind, or has more requests in
-	 * flight, it may read the next entries from disk.
+	 * Whether a request is for a follower that keeps up. For any other, JRaft reads
+	 * entries from disk: after a response, and under a lock that each response needs.
 	 */
-	private boolean cannotBlock(long term, Message response) {
-		return term != 0 && response instanceof AppendEntriesResponse answer && answer.getSuccess()
-				&& answer.getTerm() == term && this.unfinished.get() == 1;
+	private static boolean keepsUp(AppendEntriesRequest request) {
+		if (request.getEntriesCount() > 0) {
+			return request.getPrevLogIndex() + request.getEntriesCount() >= request.getCommittedIndex();
+		}
+		// A probe has data. A heartbeat does not count the entry that is in flight.
+		return !request.hasData() && request.getPrevLogIndex() + 1 >= request.getCommittedIndex();
+	}
+
+	/**
+	 * Whether no other request is in flight or was sent later. JRaft keeps a response
+	 * that comes too early, and handles it together with the one before.
+	 */
+	private boolean isAlone(long number) {
+		return this.unfinished.get() == 1 && this.numbers.get() == number;
 	}
 
 	@Override

@@ -6,10 +6,10 @@
  * are in {@link io.submarine.cluster.internal.transport.raft.RaftRequestType}.
  * <p>
  * Messages are read and written on the port's event loops. JRaft's own code may block, so
- * it runs on the executor that JRaft names for each request and response. The exception
- * is the response that a write waits for: a follower that keeps up has accepted entries.
- * Each request gets one response or one failure: a timeout, a lost connection, or an
- * error of the other node.
+ * it runs on the executor that JRaft names for each request and response. The exceptions
+ * are what writes and reads wait for: entries and heartbeats for a follower that keeps
+ * up, and its responses. Each request gets one response or one failure: a timeout, a lost
+ * connection, or an error of the other node.
  */
 @NullMarked
 package io.submarine.cluster.internal.transport.raft;

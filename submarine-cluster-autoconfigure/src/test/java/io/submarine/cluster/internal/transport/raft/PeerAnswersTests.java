@@ -12,7 +12,6 @@ import com.alipay.sofa.jraft.error.ConnectionFailureException;
 import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.error.RemotingException;
 import com.alipay.sofa.jraft.rpc.CliRequests.GetLeaderRequest;
-import com.alipay.sofa.jraft.rpc.RaftRpcServerFactory;
 import com.alipay.sofa.jraft.rpc.RpcClient;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesResponse;
@@ -21,6 +20,7 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.PingRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteResponse;
 import com.alipay.sofa.jraft.util.Endpoint;
+import io.submarine.cluster.internal.server.raft.RaftEnvironment;
 import io.submarine.cluster.internal.transport.Loopback;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -85,7 +85,7 @@ class PeerAnswersTests {
 
 	@Test
 	void commandLineToolOfJraftIsNotOffered() {
-		RaftRpcServerFactory.addRaftRequestProcessors(this.ports.server, this.ports.executor, this.ports.executor);
+		this.ports.process(GetLeaderRequest.class, (context, request) -> context.sendResponse(request));
 		RpcClient client = this.ports.connected();
 		GetLeaderRequest request = GetLeaderRequest.newBuilder().setGroupId("lines").build();
 		assertThatExceptionOfType(RemotingException.class)
@@ -95,7 +95,7 @@ class PeerAnswersTests {
 
 	@Test
 	void pingIsAnsweredOverANewConnection() {
-		RaftRpcServerFactory.addRaftRequestProcessors(this.ports.server, this.ports.executor, this.ports.executor);
+		RaftEnvironment.registerProcessors(this.ports.server, this.ports.executor, this.ports.executor);
 		RpcClient client = this.ports.client();
 		Loopback.soon().ignoreExceptions().until(() -> {
 			ErrorResponse answer = (ErrorResponse) client.invokeSync(this.ports.endpoint(), PING, 1_000);

@@ -3,7 +3,6 @@ package io.submarine.cluster.internal.transport.raft;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
@@ -110,14 +109,15 @@ class PeerLinkTests {
 	}
 
 	@Test
-	void closedConnectionIsReportedAndOpenedAgain() {
-		CountDownLatch reported = new CountDownLatch(1);
-		this.ports.server.registerConnectionClosedEventListener((address, connection) -> reported.countDown());
-		this.ports.process(AppendEntriesRequest.class, (context, request) -> context.getConnection().close());
+	void closedConnectionIsOpenedAgain() {
+		RecordingProcessor<AppendEntriesRequest> silent = this.ports.process(AppendEntriesRequest.class,
+				(context, request) -> {
+				});
 		RpcClient client = this.ports.connected();
-		TwoPorts.assertFails(this.ports.invoke(client, TwoPorts.entries(1, 10), 60_000),
-				ConnectionFailureException.class);
-		Loopback.soon().until(() -> reported.getCount() == 0);
+		CompletableFuture<Object> answer = this.ports.invoke(client, TwoPorts.entries(1, 10), 60_000);
+		Loopback.soon().until(() -> silent.requests.size() == 1);
+		this.ports.replaceConnection();
+		TwoPorts.assertFails(answer, ConnectionFailureException.class);
 		Loopback.soon().until(() -> client.checkConnection(this.ports.endpoint()));
 	}
 

@@ -17,8 +17,8 @@ import com.alipay.sofa.jraft.conf.Configuration;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.entity.Task;
 import com.alipay.sofa.jraft.option.NodeOptions;
-import com.alipay.sofa.jraft.rpc.RaftRpcServerFactory;
 import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.server.raft.RaftEnvironment;
 import io.submarine.cluster.internal.server.storage.RaftLogFiles;
 import io.submarine.cluster.internal.transport.ClusterPort;
 import io.submarine.cluster.internal.transport.Loopback;
@@ -35,6 +35,8 @@ final class RaftMember implements AutoCloseable {
 	private ServerAddress address;
 
 	private ExecutorService executor;
+
+	private ExecutorService inOrder;
 
 	private ClusterPort port;
 
@@ -56,9 +58,10 @@ final class RaftMember implements AutoCloseable {
 	/** Binds any free port the first time, and later the same. */
 	ServerAddress bind() {
 		this.executor = Executors.newFixedThreadPool(4);
+		this.inOrder = Executors.newSingleThreadExecutor();
 		this.port = new ClusterPort(GROUP, this.address, Loopback.settings(this.links));
 		this.raft = new RaftTransport(this.port);
-		RaftRpcServerFactory.addRaftRequestProcessors(this.raft.server(), this.executor, this.executor);
+		RaftEnvironment.registerProcessors(this.raft.server(), this.executor, this.inOrder);
 		this.address = this.port.start();
 		return this.address;
 	}
@@ -147,6 +150,7 @@ final class RaftMember implements AutoCloseable {
 		}
 		this.port.close();
 		this.executor.shutdownNow();
+		this.inOrder.shutdownNow();
 	}
 
 }

@@ -9,6 +9,7 @@ import com.alipay.sofa.jraft.entity.EnumOutter.EntryType;
 import com.alipay.sofa.jraft.entity.RaftOutter.EntryMeta;
 import com.alipay.sofa.jraft.rpc.InvokeCallback;
 import com.alipay.sofa.jraft.rpc.RpcClient;
+import com.alipay.sofa.jraft.rpc.RpcContext;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesResponse;
 import io.submarine.cluster.internal.transport.Loopback;
@@ -29,6 +30,8 @@ class ResponseThreadTests {
 		.build();
 
 	private static final AppendEntriesResponse ACCEPTED = TwoPorts.appended(NEWEST);
+
+	private static final AppendEntriesRequest HEARTBEAT = NEWEST.toBuilder().clearEntries().clearData().build();
 
 	private final TwoPorts ports = new TwoPorts();
 
@@ -53,27 +56,30 @@ class ResponseThreadTests {
 	}
 
 	@Test
-	void responseToAHeartbeatIsHandledOnTheExecutor() throws Exception {
-		send(NEWEST.toBuilder().clearEntries().clearData().build(), ACCEPTED);
-		runOnExecutor(1);
+	void acceptedHeartbeatIsHandledOnTheEventLoop() throws Exception {
+		send(HEARTBEAT, ACCEPTED);
+		assertThat(this.threads.poll(60, TimeUnit.SECONDS)).startsWith(PortGuard.THREADS);
 	}
 
 	@Test
 	void rejectionIsHandledOnTheExecutor() throws Exception {
 		send(NEWEST, ACCEPTED.toBuilder().setSuccess(false).build());
-		runOnExecutor(1);
+		send(HEARTBEAT, ACCEPTED.toBuilder().setSuccess(false).build());
+		runOnExecutor(2);
 	}
 
 	@Test
 	void responseOfAnotherTermIsHandledOnTheExecutor() throws Exception {
 		send(NEWEST, ACCEPTED.toBuilder().setTerm(2).build());
-		runOnExecutor(1);
+		send(HEARTBEAT, ACCEPTED.toBuilder().setTerm(2).build());
+		runOnExecutor(2);
 	}
 
 	@Test
 	void responseOfAFollowerThatIsBehindIsHandledOnTheExecutor() throws Exception {
 		send(NEWEST.toBuilder().setCommittedIndex(9).build(), ACCEPTED);
-		runOnExecutor(1);
+		send(HEARTBEAT.toBuilder().setCommittedIndex(9).build(), ACCEPTED);
+		runOnExecutor(2);
 	}
 
 	@Test
@@ -83,6 +89,20 @@ class ResponseThreadTests {
 		runOnExecutor(2);
 		send(NEWEST, ACCEPTED);
 		assertThat(this.threads.poll(60, TimeUnit.SECONDS)).startsWith(PortGuard.THREADS);
+	}
+
+	/** JRaft has kept the rejection, and handles it with the response before it. */
+	@Test
+	void responseThatARejectionHasOvertakenIsHandledOnTheExecutor() throws Exception {
+		BlockingQueue<RpcContext> received = new LinkedBlockingQueue<>();
+		this.ports.process(AppendEntriesRequest.class, (context, request) -> received.add(context));
+		send(NEWEST);
+		send(NEWEST);
+		RpcContext first = received.poll(60, TimeUnit.SECONDS);
+		received.poll(60, TimeUnit.SECONDS).sendResponse(ACCEPTED.toBuilder().setSuccess(false).build());
+		runOnExecutor(1);
+		first.sendResponse(ACCEPTED);
+		runOnExecutor(1);
 	}
 
 	@Test
@@ -103,6 +123,10 @@ class ResponseThreadTests {
 
 	private void send(AppendEntriesRequest request, AppendEntriesResponse response) throws Exception {
 		this.ports.process(AppendEntriesRequest.class, (context, received) -> context.sendResponse(response));
+		send(request);
+	}
+
+	private void send(AppendEntriesRequest request) throws Exception {
 		this.client.invokeAsync(this.ports.endpoint(), request, new InvokeCallback() {
 
 			@Override

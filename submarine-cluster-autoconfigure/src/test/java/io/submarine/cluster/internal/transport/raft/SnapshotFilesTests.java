@@ -6,13 +6,13 @@ import java.util.concurrent.TimeUnit;
 
 import com.alipay.sofa.jraft.entity.LocalFileMetaOutter.LocalFileMeta;
 import com.alipay.sofa.jraft.option.RaftOptions;
-import com.alipay.sofa.jraft.rpc.RaftRpcServerFactory;
 import com.alipay.sofa.jraft.rpc.RpcClient;
 import com.alipay.sofa.jraft.rpc.RpcRequests.GetFileRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.GetFileResponse;
 import com.alipay.sofa.jraft.storage.FileService;
 import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotMetaTable;
 import com.alipay.sofa.jraft.storage.snapshot.local.SnapshotFileReader;
+import io.submarine.cluster.internal.server.raft.RaftEnvironment;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -43,7 +43,7 @@ class SnapshotFilesTests {
 		SnapshotFileReader opened = new SnapshotFileReader(snapshot.toString(), null);
 		opened.setMetaTable(listed);
 		this.reader = FileService.getInstance().addReader(opened);
-		RaftRpcServerFactory.addRaftRequestProcessors(this.ports.server, this.ports.executor, this.ports.executor);
+		RaftEnvironment.registerProcessors(this.ports.server, this.ports.executor, this.ports.executor);
 	}
 
 	@AfterEach

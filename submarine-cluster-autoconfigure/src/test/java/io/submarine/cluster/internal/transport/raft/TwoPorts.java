@@ -1,5 +1,7 @@
 package io.submarine.cluster.internal.transport.raft;
 
+import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
@@ -102,6 +104,15 @@ final class TwoPorts implements AutoCloseable {
 		client.init(options);
 		this.loopback.atEnd(client::shutdown);
 		return client;
+	}
+
+	/** Makes the asked port close the connection, by a newer one of the same server. */
+	void replaceConnection() {
+		RaftTransport twin = new RaftTransport(port());
+		twin.identify(Loopback.address(this.asking));
+		twin.keepConnected(List.of(Loopback.address(this.asked)));
+		Loopback.soon().pollInterval(Duration.ofMillis(1)).until(() -> twin.connected() == 1);
+		twin.keepConnected(List.of());
 	}
 
 	private ClusterPort port() {

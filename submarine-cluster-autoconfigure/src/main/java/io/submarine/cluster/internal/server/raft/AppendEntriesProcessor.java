@@ -1,0 +1,92 @@
+package io.submarine.cluster.internal.server.raft;
+
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
+
+import com.alipay.sofa.jraft.Status;
+import com.alipay.sofa.jraft.error.RaftError;
+import com.alipay.sofa.jraft.rpc.RaftServerService;
+import com.alipay.sofa.jraft.rpc.RpcRequestClosure;
+import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesResponse;
+import com.alipay.sofa.jraft.rpc.impl.core.NodeRequestProcessor;
+import com.google.protobuf.Message;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Passes a leader's entries and heartbeats to a follower's node: on the event loop if
+ * that cannot block, otherwise on an executor. Entries keep their order, and heartbeats
+ * do not wait behind them. Responses may be out of order, because the leader sorts them.
+ */
+final class AppendEntriesProcessor extends NodeRequestProcessor<AppendEntriesRequest> {
+
+	private static final Logger logger = LoggerFactory.getLogger(AppendEntriesProcessor.class);
+
+	private final Executor blocking;
+
+	private final Executor inOrder;
+
+	/** The requests that {@link #inOrder} has not finished. */
+	private final AtomicInteger unfinished = new AtomicInteger();
+
+	AppendEntriesProcessor(Executor blocking, Executor inOrder) {
+		super(Runnable::run, AppendEntriesResponse.getDefaultInstance());
+		this.blocking = blocking;
+		this.inOrder = inOrder;
+	}
+
+	@Override
+	protected @Nullable Message processRequest0(RaftServerService node, AppendEntriesRequest request,
+			RpcRequestClosure done) {
+		Runnable handle = () -> handle(node, request, done);
+		if (request.getEntriesCount() == 0 && !request.hasData()) {
+			if (!tryNow(node, request, handle)) {
+				this.blocking.execute(handle);
+			}
+		}
+		else if (this.unfinished.get() > 0 || !tryNow(node, request, handle)) {
+			this.unfinished.incrementAndGet();
+			this.inOrder.execute(() -> {
+				handle.run();
+				this.unfinished.decrementAndGet();
+			});
+		}
+		return null;
+	}
+
+	private static boolean tryNow(RaftServerService service, AppendEntriesRequest request, Runnable handle) {
+		return service instanceof JRaftNode node && node.tryWithoutBlocking(request, handle);
+	}
+
+	private static void handle(RaftServerService node, AppendEntriesRequest request, RpcRequestClosure done) {
+		try {
+			// Null means that the entries are answered when they are on disk.
+			Message response = node.handleAppendEntriesRequest(request, done);
+			if (response != null) {
+				done.sendResponse(response);
+			}
+		}
+		catch (Throwable ex) {
+			logger.error("A request of leader {} failed", request.getServerId(), ex);
+			done.run(new Status(RaftError.EINTERNAL, "the request failed"));
+		}
+	}
+
+	@Override
+	protected String getPeerId(AppendEntriesRequest request) {
+		return request.getPeerId();
+	}
+
+	@Override
+	protected String getGroupId(AppendEntriesRequest request) {
+		return request.getGroupId();
+	}
+
+	@Override
+	public String interest() {
+		return AppendEntriesRequest.class.getName();
+	}
+
+}
