@@ -105,7 +105,7 @@ class SecuredClusterTests {
 			Files.writeString(file, "the new secret of the cluster\nthe old secret of the cluster\n");
 			await().until(() -> isServed(NEW));
 			Files.writeString(file, "the new secret of the cluster\n");
-			await().until(() -> !isServed(OLD));
+			await().until(() -> isRejectedByAll(OLD));
 			load.assertNoneFailed();
 		}
 	}
@@ -125,7 +125,7 @@ class SecuredClusterTests {
 			Certificates.write(client, next.client(), next);
 			Certificates.write(server, next.server(), next);
 			String[] straggler = Certificates.write(this.directory.resolve("late"), old.client(), old, next);
-			await().until(() -> !isServed(straggler));
+			await().until(() -> isRejectedByAll(straggler));
 			assertThat(isServed(newcomer)).isTrue();
 			load.assertNoneFailed();
 		}
@@ -146,6 +146,21 @@ class SecuredClusterTests {
 		}
 		finally {
 			this.contexts.remove(this.contexts.size() - 1).close();
+		}
+	}
+
+	/**
+	 * Does not write: if only the leader rejects a client, a write waits for its whole
+	 * timeout.
+	 */
+	private boolean isRejectedByAll(String... properties) {
+		try {
+			start(properties, "submarine.cluster.role=client", "submarine.cluster.await-quorum=20s").close();
+			return false;
+		}
+		catch (RuntimeException ex) {
+			assertThat(ex).hasStackTraceContaining("all servers reject this process");
+			return true;
 		}
 	}
 
