@@ -1,4 +1,4 @@
-package io.submarine.cluster.integration.footprint;
+package io.submarine.cluster.integration.endtoend;
 
 import java.io.IOException;
 import java.nio.file.Files;

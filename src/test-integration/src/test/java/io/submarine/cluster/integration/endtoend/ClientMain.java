@@ -1,4 +1,4 @@
-package io.submarine.cluster.integration.footprint;
+package io.submarine.cluster.integration.endtoend;
 
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
