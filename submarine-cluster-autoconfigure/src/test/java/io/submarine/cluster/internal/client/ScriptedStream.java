@@ -37,7 +37,8 @@ abstract class ScriptedStream<T> implements StreamCall {
 	@Override
 	public synchronized void request(int parts) {
 		this.demand += parts;
-		if (this.server != null) {
+		// A request may cross a cancellation, and must not undo it.
+		if (this.server != null && !this.over) {
 			this.server.follow(this);
 		}
 	}
