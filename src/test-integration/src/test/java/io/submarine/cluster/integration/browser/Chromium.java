@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -92,9 +93,22 @@ final class Chromium implements AutoCloseable {
 		}
 	}
 
+	/**
+	 * WebDriver ends only the process that it has started. Debian's headless shell is a
+	 * script, whose children would live on.
+	 */
 	@Override
 	public void close() {
-		this.driver.quit();
+		List<ProcessHandle> processes = ProcessHandle.current()
+			.descendants()
+			.filter((process) -> process.info().commandLine().orElse("").contains("chromium"))
+			.toList();
+		try {
+			this.driver.quit();
+		}
+		finally {
+			processes.forEach(ProcessHandle::destroyForcibly);
+		}
 	}
 
 }
