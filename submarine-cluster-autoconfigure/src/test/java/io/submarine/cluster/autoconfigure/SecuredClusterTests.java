@@ -106,6 +106,7 @@ class SecuredClusterTests {
 			await().until(() -> isServed(NEW));
 			Files.writeString(file, "the new secret of the cluster\n");
 			await().until(() -> isRejectedByAll(OLD));
+			assertThat(isServed(OLD)).isFalse();
 			load.assertNoneFailed();
 		}
 	}
@@ -126,6 +127,7 @@ class SecuredClusterTests {
 			Certificates.write(server, next.server(), next);
 			String[] straggler = Certificates.write(this.directory.resolve("late"), old.client(), old, next);
 			await().until(() -> isRejectedByAll(straggler));
+			assertThat(isServed(straggler)).isFalse();
 			assertThat(isServed(newcomer)).isTrue();
 			load.assertNoneFailed();
 		}

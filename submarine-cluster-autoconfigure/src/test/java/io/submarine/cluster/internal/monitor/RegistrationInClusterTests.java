@@ -109,7 +109,7 @@ class RegistrationInClusterTests {
 		}
 		JRaftClusterServer leader = this.cluster.leader();
 		long applied = leader.view().appliedIndex();
-		for (int round = 0; round < 20; round++) {
+		for (int round = 0; round < 100; round++) {
 			List<CompletableFuture<HeartbeatReply>> replies = this.presences.stream()
 				.map((presence) -> client.heartbeat(Heartbeat.newBuilder()
 					.setKey(KEY + this.presences.indexOf(presence))
