@@ -101,7 +101,7 @@ final class Chromium implements AutoCloseable {
 	public void close() {
 		List<ProcessHandle> processes = ProcessHandle.current()
 			.descendants()
-			.filter((process) -> process.info().commandLine().orElse("").contains("chromium"))
+			.filter((process) -> process.info().command().orElse("").matches(".*/chromium[^/]*"))
 			.toList();
 		try {
 			this.driver.quit();
