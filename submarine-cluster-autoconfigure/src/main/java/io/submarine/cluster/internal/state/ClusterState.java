@@ -85,16 +85,6 @@ public final class ClusterState {
 		return new ClusterState(draft);
 	}
 
-	/** Returns the same state at a later time. An earlier time changes nothing. */
-	ClusterState at(long time) {
-		if (time <= this.timeMillis) {
-			return this;
-		}
-		Draft draft = new Draft(this);
-		draft.timeMillis = time;
-		return new ClusterState(draft);
-	}
-
 	/**
 	 * Returns the state with which a new data set begins, after a restore or a recovery.
 	 * Leases, sessions, their entries and the feed are left out. Revisions and lease ids

@@ -7,7 +7,6 @@ import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.CommandBatch;
 import io.submarine.cluster.internal.protocol.Failure;
 import io.submarine.cluster.internal.protocol.Reply;
-import io.submarine.cluster.internal.state.ExactlyOnce.Outcome;
 
 /**
  * Applies the commands of the log to the state of the cluster. The same state and batch
@@ -27,25 +26,28 @@ public final class ClusterStateMachine {
 	 * @return the state after, and one reply per command
 	 */
 	public static Applied apply(ClusterState state, CommandBatch batch) {
-		ClusterState current = state.at(batch.getTimeMillis());
+		Draft draft = new Draft(state);
+		draft.timeMillis = Math.max(draft.timeMillis, batch.getTimeMillis());
 		List<Reply> replies = new ArrayList<>(batch.getCommandsCount());
 		List<RuntimeException> faults = new ArrayList<>(0);
 		for (Command command : batch.getCommandsList()) {
-			Outcome outcome;
+			// What the old limits drop must not stay because it came in this batch.
+			if (command.hasConfigure()) {
+				draft.updateFeed();
+			}
+			draft.begin();
 			try {
-				outcome = ExactlyOnce.apply(current, command);
+				replies.add(ExactlyOnce.apply(draft, command));
 			}
 			catch (RuntimeException ex) {
 				faults.add(ex);
 				// The reply must be the same on all servers: it says nothing of the
 				// exception.
-				outcome = ExactlyOnce.refuse(current, command, RefusedException.of(Failure.Code.INTERNAL,
-						command.getOperationCase().name(), "the command failed in an unforeseen way"));
+				replies.add(ExactlyOnce.refuse(draft, command, RefusedException.of(Failure.Code.INTERNAL,
+						command.getOperationCase().name(), "the command failed in an unforeseen way")));
 			}
-			current = outcome.state();
-			replies.add(outcome.reply());
 		}
-		return new Applied(current, replies, faults);
+		return new Applied(draft.toState(), replies, faults);
 	}
 
 	/**

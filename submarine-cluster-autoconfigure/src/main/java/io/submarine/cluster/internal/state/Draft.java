@@ -2,6 +2,7 @@ package io.submarine.cluster.internal.state;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.UnaryOperator;
 
 import com.google.protobuf.MessageLite;
@@ -14,9 +15,10 @@ import org.pcollections.TreePMap;
 import org.pcollections.TreePSet;
 
 /**
- * The next state while one command makes it. It becomes that state as a whole, or it is
- * dropped and nothing has happened. Its parts are persistent collections, so neither
- * copies anything. Used by one thread.
+ * The next state while a batch of commands makes it. Its parts are persistent
+ * collections, so neither a new state nor the {@linkplain #rollBack rollback} of a
+ * command copies anything. The feed and the session in use are updated once, at the end.
+ * Used by one thread.
  */
 final class Draft {
 
@@ -40,7 +42,13 @@ final class Draft {
 
 	long nextLeaseId;
 
+	/** Up to date after {@link #toState}. Commands use {@link #session}. */
 	TreePMap<Long, Session> sessions;
+
+	private long changedSessionId;
+
+	/** The session that was changed last, until it is put into {@link #sessions}. */
+	private @Nullable Session changedSession;
 
 	TreePMap<String, MemberStatus> statuses;
 
@@ -57,9 +65,13 @@ final class Draft {
 	 */
 	boolean needsSpace;
 
-	private final List<FeedItem> items = new ArrayList<>(1);
+	/** The items that are not in the feed yet. */
+	private final List<FeedItem> items = new ArrayList<>();
 
 	private FeedItem.@Nullable Builder last;
+
+	/** This draft as it was before the present command. */
+	private @Nullable Draft before;
 
 	/** Begins with nothing. */
 	Draft(String cluster) {
@@ -91,6 +103,40 @@ final class Draft {
 		this.feed = before.feed;
 		this.encodedBytes = before.encodedBytes;
 		this.results = before.results;
+	}
+
+	/** Begins a command. */
+	void begin() {
+		if (this.before == null) {
+			this.before = new Draft(this.cluster);
+		}
+		this.before.copy(this);
+		this.needsSpace = false;
+	}
+
+	/** Undoes all changes since {@link #begin}. */
+	void rollBack() {
+		copy(Objects.requireNonNull(this.before));
+		this.needsSpace = false;
+		this.last = null;
+		this.items.subList((int) (this.revision - this.feed.last()), this.items.size()).clear();
+	}
+
+	private void copy(Draft source) {
+		this.revision = source.revision;
+		this.formatLevel = source.formatLevel;
+		this.dataSet = source.dataSet;
+		this.limits = source.limits;
+		this.entries = source.entries;
+		this.expiries = source.expiries;
+		this.leases = source.leases;
+		this.nextLeaseId = source.nextLeaseId;
+		this.sessions = source.sessions;
+		this.changedSessionId = source.changedSessionId;
+		this.changedSession = source.changedSession;
+		this.statuses = source.statuses;
+		this.encodedBytes = source.encodedBytes;
+		this.results = source.results;
 	}
 
 	/** Adds an item with the next revision to the feed. The caller says what changed. */
@@ -152,11 +198,33 @@ final class Draft {
 		this.statuses = (next != null) ? this.statuses.plus(key, next) : this.statuses.minus(key);
 	}
 
+	@Nullable Session session(long id) {
+		return (this.changedSession != null && id == this.changedSessionId) ? this.changedSession
+				: this.sessions.get(id);
+	}
+
 	/** Replaces the results that a session holds. */
 	void replace(long session, Session present, Session next) {
-		this.sessions = this.sessions.plus(session, next);
+		if (session != this.changedSessionId) {
+			updateSessions();
+		}
+		this.changedSessionId = session;
+		this.changedSession = next;
 		this.encodedBytes += next.bytes() - present.bytes();
 		this.results += next.size() - present.size();
+	}
+
+	void removeSession(long id, Session present) {
+		replace(id, present, Session.NEW);
+		this.changedSession = null;
+		this.sessions = this.sessions.minus(id);
+	}
+
+	private void updateSessions() {
+		if (this.changedSession != null) {
+			this.sessions = this.sessions.plus(this.changedSessionId, this.changedSession);
+			this.changedSession = null;
+		}
 	}
 
 	/** The bytes that count towards the limit of the store. */
@@ -170,9 +238,15 @@ final class Draft {
 		return StoreCost.of(this.formatLevel, message.getSerializedSize(), 1);
 	}
 
-	ClusterState toState() {
-		endPiece();
+	/** Adds the new items to the feed, and trims it. Only between two commands. */
+	void updateFeed() {
 		this.feed = this.feed.append(this.items).trim(this.limits.getFeedMaxItems(), this.limits.getFeedMaxBytes());
+		this.items.clear();
+	}
+
+	ClusterState toState() {
+		updateFeed();
+		updateSessions();
 		return new ClusterState(this);
 	}
 

@@ -15,52 +15,56 @@ final class ExactlyOnce {
 	private ExactlyOnce() {
 	}
 
-	static Outcome apply(ClusterState before, Command command) {
-		Outcome known = (command.getSession() != 0) ? lookUp(before, command) : null;
+	/** Applies a command to a draft on which it has {@linkplain Draft#begin begun}. */
+	static Reply apply(Draft draft, Command command) {
+		Reply known = (command.getSession() != 0) ? lookUp(draft, command) : null;
 		if (known != null) {
 			return known;
 		}
+		long bytesBefore = draft.storeBytes();
 		try {
-			Draft draft = new Draft(before);
 			Reply reply = Operations.apply(draft, command).setRevision(draft.revision).build();
-			return finish(before, draft, command, reply);
+			draft.endPiece();
+			return finish(draft, bytesBefore, command, reply);
 		}
 		catch (RefusedException ex) {
-			return refuse(before, command, ex);
+			return refuse(draft, command, ex);
 		}
 	}
 
-	/** Changes nothing but the session, which keeps the reply. */
-	static Outcome refuse(ClusterState before, Command command, RefusedException refusal) {
-		Draft draft = new Draft(before);
+	/** Undoes a command. Only the session changes, which keeps the reply. */
+	static Reply refuse(Draft draft, Command command, RefusedException refusal) {
+		draft.rollBack();
+		long bytesBefore = draft.storeBytes();
 		draft.needsSpace = refusal.failure().hasFound();
 		try {
-			return finish(before, draft, command, reply(before, refusal));
+			return finish(draft, bytesBefore, command, reply(draft, refusal));
 		}
 		catch (RefusedException ex) {
-			return finish(before, new Draft(before), command, reply(before, ex));
+			draft.rollBack();
+			return finish(draft, bytesBefore, command, reply(draft, ex));
 		}
 	}
 
-	/** Returns the outcome of a command that must not be applied, or null. */
-	private static @Nullable Outcome lookUp(ClusterState before, Command command) {
-		Session session = before.sessions.get(command.getSession());
+	/** Returns the reply to a command that must not be applied, or null. */
+	private static @Nullable Reply lookUp(Draft draft, Command command) {
+		Session session = draft.session(command.getSession());
 		if (session == null) {
-			return refused(before, RefusedException.of(Failure.Code.SESSION_NOT_FOUND,
-					Long.toString(command.getSession()), "session " + command.getSession() + " not found"));
+			return reply(draft, RefusedException.of(Failure.Code.SESSION_NOT_FOUND, Long.toString(command.getSession()),
+					"session " + command.getSession() + " not found"));
 		}
 		long number = command.getNumber();
 		if (number < 1 || command.getAcknowledgedBelow() > number) {
-			return refused(before, RefusedException.invalid(Long.toString(number), "request number " + number
+			return reply(draft, RefusedException.invalid(Long.toString(number), "request number " + number
 					+ ": numbers count from 1 and are not acknowledged before they are answered"));
 		}
 		if (number < session.acknowledgedBelow()) {
-			return refused(before,
+			return reply(draft,
 					RefusedException.of(Failure.Code.RESULT_FORGOTTEN, Long.toString(number), "request number " + number
 							+ ": all below " + session.acknowledgedBelow() + " were acknowledged and are forgotten"));
 		}
 		Reply first = session.reply(number);
-		int limit = before.limits().getMaxSessionWindow();
+		int limit = draft.limits.getMaxSessionWindow();
 		if (first == null && session.size() < limit) {
 			return null;
 		}
@@ -68,45 +72,31 @@ final class ExactlyOnce {
 		if (first == null && left.size() < limit) {
 			return null;
 		}
-		ClusterState after = before;
-		if (left.acknowledgedBelow() != session.acknowledgedBelow()) {
-			Draft draft = new Draft(before);
-			draft.replace(command.getSession(), session, left);
-			after = draft.toState();
-		}
-		return (first != null) ? new Outcome(after, first)
-				: refused(after,
+		draft.replace(command.getSession(), session, left);
+		return (first != null) ? first
+				: reply(draft,
 						RefusedException.aboveLimit(Failure.Code.WINDOW_FULL, Long.toString(command.getSession()),
 								"session holds %s unacknowledged results", left.size(), limit,
 								DefaultLimits.MAX_PENDING));
 	}
 
 	/** Keeps the reply in the session, unless that has ended, and checks the space. */
-	private static Outcome finish(ClusterState before, Draft draft, Command command, Reply reply) {
-		Session session = (command.getSession() != 0) ? draft.sessions.get(command.getSession()) : null;
+	private static Reply finish(Draft draft, long bytesBefore, Command command, Reply reply) {
+		Session session = (command.getSession() != 0) ? draft.session(command.getSession()) : null;
 		if (session != null) {
 			draft.replace(command.getSession(), session,
 					session.acknowledge(command.getAcknowledgedBelow()).remember(command.getNumber(), reply));
 		}
 		long limit = draft.limits.getMaxStoreBytes();
 		long bytes = draft.storeBytes();
-		if (draft.needsSpace && bytes > limit && bytes > before.storeBytes()) {
+		if (draft.needsSpace && bytes > limit && bytes > bytesBefore) {
 			throw RefusedException.storeFull(draft.formatLevel, bytes, limit);
 		}
-		return new Outcome(draft.toState(), reply);
+		return reply;
 	}
 
-	private static Outcome refused(ClusterState state, RefusedException refusal) {
-		return new Outcome(state, reply(state, refusal));
-	}
-
-	private static Reply reply(ClusterState state, RefusedException refusal) {
-		return Reply.newBuilder().setRevision(state.revision()).setFailure(refusal.failure()).build();
-	}
-
-	/** The result of one command. */
-	record Outcome(ClusterState state, Reply reply) {
-
+	private static Reply reply(Draft draft, RefusedException refusal) {
+		return Reply.newBuilder().setRevision(draft.revision).setFailure(refusal.failure()).build();
 	}
 
 }

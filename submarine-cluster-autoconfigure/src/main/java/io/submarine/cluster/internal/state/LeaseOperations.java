@@ -32,7 +32,7 @@ final class LeaseOperations {
 
 	static LeaseResult openSession(Draft draft, long ttlMillis) {
 		LeaseResult lease = grant(draft, ttlMillis);
-		draft.sessions = draft.sessions.plus(lease.getId(), Session.NEW);
+		draft.replace(lease.getId(), Session.NEW, Session.NEW);
 		return lease;
 	}
 
@@ -66,10 +66,9 @@ final class LeaseOperations {
 			return;
 		}
 		draft.leases = draft.leases.minus(id);
-		Session session = draft.sessions.get(id);
+		Session session = draft.session(id);
 		if (session != null) {
-			draft.replace(id, session, Session.NEW);
-			draft.sessions = draft.sessions.minus(id);
+			draft.removeSession(id, session);
 		}
 		for (String key : lease.keys()) {
 			Entry entry = Objects.requireNonNull(draft.entries.get(key));

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Objects;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.submarine.cluster.internal.protocol.CachedReply;
@@ -65,7 +66,7 @@ public final class SnapshotReader {
 		long last = this.draft.feed.last();
 		check(last == this.draft.revision && (this.draft.feed.size() == 0 || !this.draft.feed.get(last).getMore()),
 				"its feed ends at revision " + last + ", its state at " + this.draft.revision);
-		return new ClusterState(this.draft);
+		return this.draft.toState();
 	}
 
 	private void readHeader() throws IOException {
@@ -155,7 +156,7 @@ public final class SnapshotReader {
 
 	private void add(SessionRecord record) throws SnapshotFormatException {
 		check(this.draft.leases.containsKey(record.getId()), "session " + record.getId() + " has no lease");
-		Session present = this.draft.sessions.getOrDefault(record.getId(), Session.NEW);
+		Session present = Objects.requireNonNullElse(this.draft.session(record.getId()), Session.NEW);
 		Session next = present.acknowledge(record.getAcknowledgedBelow());
 		for (CachedReply cached : record.getRepliesList()) {
 			check(next.reply(cached.getNumber()) == null, "result " + cached.getNumber() + " comes twice");

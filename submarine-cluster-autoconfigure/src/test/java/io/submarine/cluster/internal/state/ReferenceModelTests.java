@@ -115,7 +115,7 @@ class ReferenceModelTests {
 			state = (random.nextInt(5) == 0) ? Snapshots.reloaded(applied.state()) : applied.state();
 			next = end;
 		}
-		return state.at(batch.getTimeMillis());
+		return ClusterStateMachine.apply(state, batch.toBuilder().clearCommands().build()).state();
 	}
 
 	private static void compare(ClusterState state, ReferenceModel model, String where) {
