@@ -64,6 +64,12 @@ final class RaftLog implements Closeable {
 	/** The files that the last roll has left out, which threads may still read. */
 	private final List<LogFile> obsolete = new ArrayList<>();
 
+	/** The files that nobody reads any more. {@link #tidy} deletes them. */
+	private final List<LogFile> unused = new ArrayList<>();
+
+	/** Held while files are deleted, and taken before the lock of the log. */
+	private final Object deleting = new Object();
+
 	/** Whether there was a roll since the last {@link #tidy}. */
 	private boolean rolled;
 
@@ -131,7 +137,8 @@ final class RaftLog implements Closeable {
 		}
 		List<LogEntry> repeated = takeRepeated();
 		roll(this.index.from(this.index.first()), repeated);
-		deleteObsolete();
+		retireObsolete();
+		delete(takeUnused());
 		for (String name : names) {
 			long number = LogFile.number(name);
 			if (number != 0 && this.files.stream().noneMatch((file) -> file.number() == number)) {
@@ -350,7 +357,7 @@ final class RaftLog implements Closeable {
 	 * @param repeated follow those, and are written to the new file
 	 */
 	private void roll(LogIndex kept, List<LogEntry> repeated) throws IOException {
-		deleteObsolete();
+		retireObsolete();
 		this.rolled = true;
 		Position first = kept.find(kept.first());
 		for (LogFile file : this.files) {
@@ -397,27 +404,46 @@ final class RaftLog implements Closeable {
 
 	/**
 	 * Notes where the log ends, and deletes files that were left out before the last
-	 * call. Called about once a second.
+	 * call. Called about once a second. Changes do not wait for the deletion, which takes
+	 * milliseconds for each megabyte on some disks.
 	 */
-	synchronized void tidy() {
-		if (!this.closed && !this.changing && !this.unreadable) {
-			Objects.requireNonNull(this.end).write(lastFile());
-			if (!this.rolled) {
-				deleteObsolete();
+	void tidy() {
+		synchronized (this.deleting) {
+			List<LogFile> taken;
+			synchronized (this) {
+				if (this.closed || this.changing || this.unreadable) {
+					return;
+				}
+				Objects.requireNonNull(this.end).write(lastFile());
+				if (!this.rolled) {
+					retireObsolete();
+				}
+				this.rolled = false;
+				taken = takeUnused();
 			}
-			this.rolled = false;
+			delete(taken);
 		}
 	}
 
-	private void deleteObsolete() {
+	private void retireObsolete() {
 		synchronized (this.memory) {
 			this.previous = new LogIndex(1);
 		}
-		for (LogFile file : this.obsolete) {
+		this.unused.addAll(this.obsolete);
+		this.obsolete.clear();
+	}
+
+	private List<LogFile> takeUnused() {
+		List<LogFile> taken = List.copyOf(this.unused);
+		this.unused.clear();
+		return taken;
+	}
+
+	private void delete(List<LogFile> taken) {
+		for (LogFile file : taken) {
 			close(file);
 			delete(LogFile.name(file.number()));
 		}
-		this.obsolete.clear();
 	}
 
 	private void delete(String name) {
@@ -431,16 +457,22 @@ final class RaftLog implements Closeable {
 	}
 
 	@Override
-	public synchronized void close() {
-		this.rolled = false;
-		tidy();
-		this.closed = true;
-		closeFiles();
+	public void close() {
+		// Nothing is deleted after this, when the folder may have another log.
+		synchronized (this.deleting) {
+			synchronized (this) {
+				this.rolled = false;
+				tidy();
+				this.closed = true;
+				closeFiles();
+			}
+		}
 	}
 
 	private void closeFiles() {
 		this.files.forEach(RaftLog::close);
 		this.obsolete.forEach(RaftLog::close);
+		this.unused.forEach(RaftLog::close);
 		if (this.end != null) {
 			close(this.end);
 		}

@@ -1,13 +1,15 @@
 package io.submarine.cluster.internal.server.storage;
 
 import java.io.BufferedInputStream;
-import java.io.BufferedOutputStream;
+import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
@@ -53,8 +55,9 @@ public final class SnapshotFiles {
 	/** Writes a state. The file is on disk when this returns. */
 	public void write(ClusterState state, Path folder) throws IOException {
 		Path file = folder.resolve(STATE);
-		try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(file), BUFFER)) {
-			SnapshotWriter.write(state, out);
+		try (FileChannel channel = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE,
+				StandardOpenOption.TRUNCATE_EXISTING)) {
+			SnapshotWriter.write(state, new ForcingStream(channel));
 		}
 		DurableFile.force(file);
 		this.bytes = Files.size(file);
@@ -157,6 +160,35 @@ public final class SnapshotFiles {
 
 	static long index(Path folder) {
 		return Long.parseLong(folder.getFileName().toString().substring(Snapshot.JRAFT_SNAPSHOT_PREFIX.length()));
+	}
+
+	/**
+	 * Forces a file in parts. Appends to the log would wait while the disk writes a whole
+	 * snapshot at once.
+	 */
+	private static final class ForcingStream extends FilterOutputStream {
+
+		private static final int PART_BYTES = 4 << 20;
+
+		private final FileChannel channel;
+
+		private long unforced;
+
+		ForcingStream(FileChannel channel) {
+			super(Channels.newOutputStream(channel));
+			this.channel = channel;
+		}
+
+		@Override
+		public void write(byte[] bytes, int offset, int length) throws IOException {
+			this.out.write(bytes, offset, length);
+			this.unforced += length;
+			if (this.unforced >= PART_BYTES) {
+				this.channel.force(false);
+				this.unforced = 0;
+			}
+		}
+
 	}
 
 }

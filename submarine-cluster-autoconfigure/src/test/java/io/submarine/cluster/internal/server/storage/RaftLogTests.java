@@ -21,6 +21,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import com.alipay.sofa.jraft.entity.EnumOutter.EntryType;
 import com.alipay.sofa.jraft.entity.LogEntry;
 import com.alipay.sofa.jraft.entity.LogId;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -147,6 +148,40 @@ class RaftLogTests {
 	}
 
 	@Test
+	void appendDoesNotWaitForADeletionButCloseDoes() throws Exception {
+		SimulatedFolder disk = new SimulatedFolder();
+		RaftLog slow = RaftLog.open(disk, true, RaftLog.FILE_BYTES);
+		slow.append(LogModel.entries(1, 10, 1));
+		slow.removeBefore(11);
+		slow.tidy();
+		CountDownLatch deleting = new CountDownLatch(1);
+		CompletableFuture<Void> deleted = new CompletableFuture<>();
+		disk.before = (step) -> {
+			if (step.equals("delete")) {
+				deleting.countDown();
+				deleted.join();
+			}
+		};
+		Future<?> tidy = this.threads.submit(slow::tidy);
+		Thread closing = new Thread(slow::close);
+		try {
+			deleting.await();
+			this.threads.submit(() -> {
+				slow.append(LogModel.entries(11, 11, 1));
+				return null;
+			}).get(1, TimeUnit.MINUTES);
+			closing.start();
+			Awaitility.await().until(() -> closing.getState() == Thread.State.BLOCKED);
+		}
+		finally {
+			deleted.complete(null);
+		}
+		tidy.get();
+		closing.join();
+		assertThat(disk.names()).doesNotContain("log-1");
+	}
+
+	@Test
 	void readerWhoseFileIsDeletedMeanwhileDoesNotStopTheLog() throws IOException {
 		SimulatedFolder disk = new SimulatedFolder();
 		RaftLog overtaking = RaftLog.open(disk, true, RaftLog.FILE_BYTES);
@@ -172,13 +207,14 @@ class RaftLogTests {
 	}
 
 	@Test
-	void removedEntriesStayReadableUntilTheirFilesAreDeletedByTheNextRoll() throws IOException {
+	void removedEntriesStayReadableUntilTheNextRoll() throws IOException {
 		this.log.append(LogModel.entries(1, 10, 1));
 		this.log.removeBefore(11);
 		assertThat(this.log.get(1)).isEqualTo(LogModel.entry(1, 1));
 		this.log.append(LogModel.entries(11, 12, 1));
 		this.log.removeBefore(12);
 		assertThat(this.log.get(1)).isNull();
+		this.log.tidy();
 		assertThat(files()).containsExactlyInAnyOrder("control", "end", "log-2", "log-3");
 	}
 
