@@ -15,6 +15,7 @@
 
 	<properties>
 		<faults.long>false</faults.long>
+		<faults.watchdog>${faults.long}</faults.watchdog>
 	</properties>
 
 	<dependencies>
@@ -185,6 +186,7 @@
 					<forkCount>2</forkCount>
 					<systemPropertyVariables>
 						<faults.long>${faults.long}</faults.long>
+						<faults.watchdog>${faults.watchdog}</faults.watchdog>
 						<maven.home>${maven.home}</maven.home>
 					</systemPropertyVariables>
 				</configuration>

@@ -202,6 +202,7 @@ public final class ClusterProcesses implements BeforeEachCallback, AfterEachCall
 	/** Ends all clients and empties the servers' logs, for the next test. */
 	void reset() throws IOException {
 		closeClients();
+		assertThat(EventLoopWatchdog.reported(this.folder.path())).as("event loops that were blocked").isEmpty();
 		for (int server = 0; server < SERVERS; server++) {
 			assertThat(process(server).isAlive()).as("server %s runs after the test", server).isTrue();
 			Files.write(logFile(server), new byte[0]);
@@ -213,15 +214,17 @@ public final class ClusterProcesses implements BeforeEachCallback, AfterEachCall
 	 * @param keepLogs whether the logs are of interest
 	 */
 	public void stop(boolean keepLogs) {
+		String blocked = EventLoopWatchdog.reported(this.folder.path());
 		try {
 			closeClients();
 			this.probing.close();
 		}
 		finally {
 			this.processes.forEach(OwnedProcess::kill);
-			this.folder.close(keepLogs);
+			this.folder.close(keepLogs || !blocked.isEmpty());
 		}
 		assertThat(this.processes).noneMatch(OwnedProcess::isAlive);
+		assertThat(blocked).as("event loops that were blocked").isEmpty();
 	}
 
 	/** Ends the clients that have been started so far. */

@@ -61,6 +61,7 @@ public final class ServerMain {
 
 	/** Serves requests of the test until its JVM ends. */
 	static void obey(JRaftClusterServer server) throws IOException {
+		EventLoopWatchdog.startIfEnabled();
 		BufferedReader in = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
 		for (String line = in.readLine(); line != null; line = in.readLine()) {
 			System.out.println(ANSWER + answer(server, line.split(" ", 2)));

@@ -1,0 +1,109 @@
+package io.submarine.cluster.integration.processes;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
+
+import io.submarine.cluster.internal.transport.guard.PortGuard;
+
+/**
+ * Reports an event loop of this process that waits for 50 ms, for a lock or for a file.
+ * All connections of a server wait with it. A loop that computes, loads classes or gets
+ * no processor is not reported: on a busy machine, that happens to every thread.
+ */
+final class EventLoopWatchdog {
+
+	/** The system property that switches it on. */
+	static final String ENABLED = "faults.watchdog";
+
+	/** The file with the stacks of blocked loops, in the folder of the test. */
+	static final String REPORT = "blocked-event-loops.log";
+
+	private static final Duration INTERVAL = Duration.ofMillis(10);
+
+	/** Samples are counted, so that a pause of the whole process is one interval. */
+	private static final int INTERVALS = 5;
+
+	private static final List<String> FILE_ACCESS = List.of("java.io.RandomAccessFile", "java.io.FileDescriptor",
+			"java.io.FileOutputStream", "sun.nio.ch.FileChannelImpl");
+
+	private final Path report;
+
+	private final Map<Thread, Wait> waits = new HashMap<>();
+
+	EventLoopWatchdog(Path folder) {
+		this.report = folder.resolve(REPORT);
+	}
+
+	/** Watches until the process ends, which runs in the folder of its test. */
+	static void startIfEnabled() {
+		if (Boolean.getBoolean(ENABLED)) {
+			EventLoopWatchdog watchdog = new EventLoopWatchdog(Path.of(""));
+			Thread thread = new Thread(() -> {
+				while (!Thread.interrupted()) {
+					LockSupport.parkNanos(INTERVAL.toNanos());
+					watchdog.sample();
+				}
+			}, "watchdog");
+			thread.setDaemon(true);
+			thread.start();
+		}
+	}
+
+	void sample() {
+		Thread[] threads = new Thread[2 * Thread.activeCount()];
+		Arrays.stream(threads, 0, Thread.enumerate(threads))
+			.filter((thread) -> thread.getName().startsWith(PortGuard.THREADS))
+			.forEach(this::sample);
+	}
+
+	private void sample(Thread loop) {
+		List<StackTraceElement> stack = List.of(loop.getStackTrace());
+		Wait before = this.waits.remove(loop);
+		if (stack.isEmpty() || (loop.getState() == Thread.State.RUNNABLE && !accessesFile(stack))) {
+			return;
+		}
+		int intervals = (before != null && before.stack().equals(stack)) ? before.intervals() + 1 : 0;
+		this.waits.put(loop, new Wait(stack, intervals));
+		if (intervals == INTERVALS) {
+			write(stack.stream().map(String::valueOf).collect(Collectors.joining("\n\tat ", loop + "\n\tat ", "\n")));
+		}
+	}
+
+	private static boolean accessesFile(List<StackTraceElement> stack) {
+		return stack.stream().anyMatch((frame) -> FILE_ACCESS.contains(frame.getClassName()))
+				&& stack.stream().noneMatch((frame) -> frame.getMethodName().equals("loadClass"));
+	}
+
+	private void write(String text) {
+		try {
+			Files.writeString(this.report, text, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+		}
+		catch (IOException ex) {
+			throw new UncheckedIOException(ex);
+		}
+	}
+
+	/** The stacks that the processes of a test have reported; empty if none has. */
+	static String reported(Path folder) {
+		try {
+			return Files.exists(folder.resolve(REPORT)) ? Files.readString(folder.resolve(REPORT)) : "";
+		}
+		catch (IOException ex) {
+			throw new UncheckedIOException(ex);
+		}
+	}
+
+	private record Wait(List<StackTraceElement> stack, int intervals) {
+	}
+
+}

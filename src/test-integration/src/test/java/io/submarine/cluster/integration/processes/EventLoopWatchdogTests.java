@@ -1,0 +1,36 @@
+package io.submarine.cluster.integration.processes;
+
+import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
+
+import io.submarine.cluster.internal.transport.guard.PortGuard;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+class EventLoopWatchdogTests {
+
+	@Test
+	void loopIsReportedAfterFiveIntervalsOfWaiting(@TempDir Path folder) throws InterruptedException {
+		EventLoopWatchdog watchdog = new EventLoopWatchdog(folder);
+		CompletableFuture<Void> done = new CompletableFuture<>();
+		Thread loop = new Thread(done::join, PortGuard.THREADS + "-blocked");
+		loop.start();
+		try {
+			Awaitility.await().until(() -> loop.getState() == Thread.State.WAITING);
+			for (int i = 0; i < 5; i++) {
+				watchdog.sample();
+			}
+			assertThat(EventLoopWatchdog.reported(folder)).doesNotContain(loop.getName());
+			watchdog.sample();
+			assertThat(EventLoopWatchdog.reported(folder)).contains(loop.getName(), "CompletableFuture.join");
+		}
+		finally {
+			done.complete(null);
+			loop.join();
+		}
+	}
+
+}
