@@ -50,7 +50,7 @@ public final class ClusterOptions {
 
 	@Nullable DataSize maxPendingWriteSize;
 
-	int maxLogEntriesInFlight = 1;
+	int maxLogEntriesInFlight = 4;
 
 	Duration snapshotInterval = Duration.ofMinutes(10);
 
@@ -205,9 +205,9 @@ public final class ClusterOptions {
 	}
 
 	/**
-	 * Sets how many log entries the leader replicates at the same time. More than one
-	 * pays off where a round trip between servers takes longer than a write to disk.
-	 * @param entries 1 by default
+	 * Sets how many log entries the leader replicates at the same time at most. It uses
+	 * one, and one more for each millisecond of the round trip to its nearest follower.
+	 * @param entries 4 by default
 	 */
 	public void setMaxLogEntriesInFlight(int entries) {
 		this.maxLogEntriesInFlight = entries;

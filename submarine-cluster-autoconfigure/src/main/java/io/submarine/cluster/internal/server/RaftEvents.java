@@ -155,7 +155,10 @@ final class RaftEvents extends StateMachineAdapter {
 	@Override
 	public void onSnapshotSave(SnapshotWriter writer, Closure done) {
 		ClusterState state = this.server.replica.state();
-		this.server.threads.background.execute(() -> done.run(save(state, writer)));
+		this.server.threads.background.execute(() -> {
+			done.run(save(state, writer));
+			this.server.directory.updateUsage();
+		});
 	}
 
 	private Status save(ClusterState state, SnapshotWriter writer) {

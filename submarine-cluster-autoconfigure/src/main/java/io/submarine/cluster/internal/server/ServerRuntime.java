@@ -66,6 +66,8 @@ final class ServerRuntime {
 
 	private static final long SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+	private static final long USAGE_NANOS = TimeUnit.SECONDS.toNanos(10);
+
 	private static final long DISK_CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
 	private static final long WRITES_BEFORE_STOP_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
@@ -160,7 +162,8 @@ final class ServerRuntime {
 		this.reports = new ServerReports(this.address, disk, settings.storeShare(), this::report, this::exchange);
 		this.node = new RaftNode(settings.cluster(), identity.peer(), disk, this.threads.raft);
 		Executor retry = (read) -> this.threads.timer.after(READ_RETRY_NANOS, read);
-		this.reader = new StateReader(this.replica, this.node, retry, this.threads.readers, settings.electionTimeout());
+		this.reader = new StateReader(this.replica, this.node, retry, this.threads.readers, this.threads.streams,
+				settings.electionTimeout());
 		List<ServerAddress> peers = (settings.self().port() == 0) ? List.of(this.address) : identity.isVoter()
 				? PeerIds.addresses(identity.voters()) : settings.peers().stream().sorted().toList();
 		this.status = new StatusTracker(settings, this.address, peers,
@@ -169,8 +172,7 @@ final class ServerRuntime {
 		CommitNotifier followers = new CommitNotifier(this.threads.timer::after, System::nanoTime,
 				new Replicators(this.node, this.raft::replicators));
 		this.raft.afterResponseToEntries(followers::sendHeartbeats);
-		this.commits = new GroupCommit(settings.writes(),
-				(settings.writes().maxInFlight() == 1) ? this.node::applyAlone : this.node::apply, this.clock,
+		this.commits = new GroupCommit(settings.writes(), this.node::apply, this.clock,
 				() -> RequestRefusals.notLeader(this.status.leader()), () -> {
 					if (this.status.peers().size() > 1) {
 						followers.committed(this.replica.appliedIndex());
@@ -249,9 +251,9 @@ final class ServerRuntime {
 		this.ticker.start(List.of(this.reader::tick, this::tick, this.membership::tick, this.liveness::tick,
 				() -> checkLeader(probe)));
 		this.directory.updateUsage();
+		timer.every(USAGE_NANOS, () -> this.threads.background.execute(this.directory::updateUsage));
 		timer.every(SECOND_NANOS, () -> {
 			this.threads.background.execute(this.directory::tidyLog);
-			this.threads.background.execute(this.directory::updateUsage);
 			peers.check();
 			if (this.status.now().leading()) {
 				this.events.configure();
@@ -322,6 +324,7 @@ final class ServerRuntime {
 	/** Returns the nanoseconds until the next call is needed. */
 	private long tick() {
 		this.snapshots.tick();
+		this.commits.setRoundTrip(this.raft.roundTripNanos());
 		this.reports.check(this.status.peers().size(), this.node::alive);
 		this.status.update();
 		this.events.catchUp();

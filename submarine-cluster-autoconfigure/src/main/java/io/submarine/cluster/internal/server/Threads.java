@@ -37,8 +37,11 @@ final class Threads implements AutoCloseable {
 	/** For entries of the leader that an event loop cannot take, in their order. */
 	final ExecutorService entries;
 
-	/** For streams, and for reads that had to wait. */
+	/** For reads that had to wait. */
 	final ExecutorService readers;
+
+	/** For feeds and scans, which may keep their threads busy for long. */
+	final ExecutorService streams;
 
 	/** For snapshots and other slow tasks. */
 	final ExecutorService background;
@@ -55,6 +58,7 @@ final class Threads implements AutoCloseable {
 		// When the server has stopped, the caller itself refuses what it begins: a reader
 		// without an answer would not look for another server.
 		this.readers = pool(name + "-readers", 2, Integer.MAX_VALUE, (task, stopped) -> task.run());
+		this.streams = pool(name + "-streams", 2, Integer.MAX_VALUE, (task, stopped) -> task.run());
 		this.background = pool(name + "-background", 1, Integer.MAX_VALUE, new ThreadPoolExecutor.DiscardPolicy());
 		this.listeners = pool(name + "-listeners", 1, Integer.MAX_VALUE, new ThreadPoolExecutor.DiscardPolicy());
 	}
@@ -81,7 +85,7 @@ final class Threads implements AutoCloseable {
 		this.timer.close();
 		this.disk.close();
 		List<ExecutorService> all = List.of(this.timer.executor, this.disk.executor, this.raft, this.entries,
-				this.readers, this.background, this.listeners);
+				this.readers, this.streams, this.background, this.listeners);
 		all.forEach(ExecutorService::shutdown);
 		long deadline = System.nanoTime() + CLOSE_TIMEOUT.toNanos();
 		all.forEach((executor) -> await(executor, deadline - System.nanoTime()));

@@ -44,8 +44,8 @@ final class ClusterMethods {
 	static ServerServiceDefinition definition(ClusterService service) {
 		return ServerServiceDefinition.builder(SERVICE)
 			.addMethod(RequestListener.method(CALL, (call, headers) -> new CallStreamHandler(call, service)))
-			.addMethod(RequestListener.method(SCAN, (call, headers) -> new ServerStreamHandler<>(call, service::scan)))
-			.addMethod(RequestListener.method(FEED, (call, headers) -> new ServerStreamHandler<>(call, service::feed)))
+			.addMethod(ServerStreamHandler.of(SCAN, service::scan))
+			.addMethod(ServerStreamHandler.of(FEED, service::feed))
 			.build();
 	}
 

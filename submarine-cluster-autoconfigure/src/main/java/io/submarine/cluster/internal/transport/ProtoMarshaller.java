@@ -16,6 +16,7 @@ import io.grpc.Drainable;
 import io.grpc.KnownLength;
 import io.grpc.MethodDescriptor.Marshaller;
 import io.grpc.Status;
+import io.submarine.cluster.internal.protocol.Done;
 
 /**
  * Writes and reads protobuf messages for gRPC, which has checked their size before.
@@ -41,7 +42,16 @@ public final class ProtoMarshaller<T extends MessageLite> implements Marshaller<
 
 	@Override
 	public InputStream stream(T value) {
-		return new MessageStream(NOTHING, value, false);
+		return of(value);
+	}
+
+	static InputStream of(MessageLite message) {
+		return new MessageStream(NOTHING, message, false);
+	}
+
+	/** Writes a message that is encoded already, as the head of an empty one. */
+	static InputStream of(byte[] encoded) {
+		return new MessageStream(encoded, Done.getDefaultInstance(), false);
 	}
 
 	/**

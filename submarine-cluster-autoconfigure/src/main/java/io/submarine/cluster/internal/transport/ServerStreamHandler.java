@@ -1,9 +1,15 @@
 package io.submarine.cluster.internal.transport;
 
+import java.io.InputStream;
 import java.util.function.BiFunction;
+import java.util.function.Supplier;
 
+import com.google.protobuf.MessageLite;
 import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.MethodDescriptor.Marshaller;
 import io.grpc.ServerCall;
+import io.grpc.ServerMethodDefinition;
 import io.grpc.Status;
 import io.submarine.cluster.internal.protocol.LinkException;
 import io.submarine.cluster.internal.protocol.StreamCall;
@@ -17,9 +23,10 @@ import org.jspecify.annotations.Nullable;
  * @param <Q> the request
  * @param <P> a part of the answer: a page or a chunk
  */
-final class ServerStreamHandler<Q, P> extends RequestListener<Q, P> implements StreamReceiver<P> {
+final class ServerStreamHandler<Q, P extends MessageLite> extends RequestListener<Q, InputStream>
+		implements StreamReceiver<P> {
 
-	private final ServerCall<?, P> call;
+	private final ServerCall<?, InputStream> call;
 
 	private final BiFunction<Q, StreamReceiver<P>, StreamCall> service;
 
@@ -31,11 +38,18 @@ final class ServerStreamHandler<Q, P> extends RequestListener<Q, P> implements S
 	/** Whether a thread is requesting parts. The part may come before it has returned. */
 	private boolean requesting;
 
-	ServerStreamHandler(ServerCall<?, P> call, BiFunction<Q, StreamReceiver<P>, StreamCall> service) {
+	private ServerStreamHandler(ServerCall<?, InputStream> call, BiFunction<Q, StreamReceiver<P>, StreamCall> service) {
 		super(call);
 		this.call = call;
 		this.service = service;
 		call.request(2);
+	}
+
+	/** Combines a method with its service. The handler encodes the parts itself. */
+	static <Q, P extends MessageLite> ServerMethodDefinition<?, ?> of(MethodDescriptor<Q, P> method,
+			BiFunction<Q, StreamReceiver<P>, StreamCall> service) {
+		return RequestListener.method(method.toBuilder(method.getRequestMarshaller(), new Encoded()).build(),
+				(call, headers) -> new ServerStreamHandler<>(call, service));
 	}
 
 	@Override
@@ -61,6 +75,15 @@ final class ServerStreamHandler<Q, P> extends RequestListener<Q, P> implements S
 
 	@Override
 	public void onNext(P part) {
+		send(ProtoMarshaller.of(part));
+	}
+
+	@Override
+	public void onNext(P part, Supplier<byte[]> encoded) {
+		send(ProtoMarshaller.of(encoded.get()));
+	}
+
+	private void send(InputStream part) {
 		synchronized (this) {
 			this.requested = false;
 			if (!isEnded()) {
@@ -104,6 +127,20 @@ final class ServerStreamHandler<Q, P> extends RequestListener<Q, P> implements S
 	private synchronized @Nullable StreamCall next() {
 		this.requesting = false;
 		return begin();
+	}
+
+	private static final class Encoded implements Marshaller<InputStream> {
+
+		@Override
+		public InputStream stream(InputStream part) {
+			return part;
+		}
+
+		@Override
+		public InputStream parse(InputStream stream) {
+			throw new UnsupportedOperationException("a server receives no parts");
+		}
+
 	}
 
 }

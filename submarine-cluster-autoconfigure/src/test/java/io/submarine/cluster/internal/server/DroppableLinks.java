@@ -1,8 +1,12 @@
 package io.submarine.cluster.internal.server;
 
+import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 
 import io.grpc.CallOptions;
 import io.grpc.Channel;
@@ -12,6 +16,7 @@ import io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
 import io.grpc.ForwardingClientCallListener.SimpleForwardingClientCallListener;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
+import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.Status;
 import io.submarine.cluster.ServerAddress;
 
@@ -22,6 +27,16 @@ public final class DroppableLinks {
 
 	/** The open streams with Raft entries, each with its two servers. */
 	private final Map<ClientCall<?, ?>, String> raft = new ConcurrentHashMap<>();
+
+	/** Delivers delayed responses, in their order. */
+	private volatile Executor distance = Runnable::run;
+
+	/** Delays the responses on the streams between servers. Call it before they start. */
+	void delay(Duration delay, ScheduledExecutorService oneThread) {
+		this.distance = (task) -> {
+			var unused = oneThread.schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
+		};
+	}
 
 	/** Cuts all links of a server. */
 	public void isolate(ServerAddress server) {
@@ -45,7 +60,8 @@ public final class DroppableLinks {
 			@Override
 			public <Q, A> ClientCall<Q, A> interceptCall(MethodDescriptor<Q, A> method, CallOptions options,
 					Channel next) {
-				ClientCall<Q, A> call = new DroppableCall<>(next.newCall(method, options), from, next.authority());
+				ClientCall<Q, A> call = new DroppableCall<>(next.newCall(method, options), from, next.authority(),
+						(method.getType() == MethodType.BIDI_STREAMING) ? DroppableLinks.this.distance : Runnable::run);
 				if (method.getFullMethodName().equals("submarine.cluster.v1.Raft/STREAM")) {
 					DroppableLinks.this.raft.put(call, from + " -> " + next.authority());
 				}
@@ -66,10 +82,13 @@ public final class DroppableLinks {
 
 		private final String to;
 
-		private DroppableCall(ClientCall<Q, A> call, ServerAddress from, String to) {
+		private final Executor responses;
+
+		private DroppableCall(ClientCall<Q, A> call, ServerAddress from, String to, Executor responses) {
 			super(call);
 			this.from = from;
 			this.to = to;
+			this.responses = responses;
 		}
 
 		@Override
@@ -79,7 +98,7 @@ public final class DroppableLinks {
 				@Override
 				public void onMessage(A message) {
 					if (!isCut(DroppableCall.this.from, DroppableCall.this.to)) {
-						super.onMessage(message);
+						DroppableCall.this.responses.execute(() -> listener.onMessage(message));
 					}
 				}
 

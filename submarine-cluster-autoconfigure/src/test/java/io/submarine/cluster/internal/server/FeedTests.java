@@ -4,8 +4,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.stream.IntStream;
 
+import io.submarine.cluster.internal.protocol.CallReply;
+import io.submarine.cluster.internal.protocol.CallRequest;
+import io.submarine.cluster.internal.protocol.FeedChunk;
+import io.submarine.cluster.internal.protocol.FeedRequest;
 import io.submarine.cluster.internal.protocol.LinkException;
 import io.submarine.cluster.internal.protocol.Query;
 import io.submarine.cluster.internal.protocol.ScanPage;
@@ -14,6 +20,7 @@ import io.submarine.cluster.internal.protocol.StreamCall;
 import io.submarine.cluster.internal.protocol.StreamReceiver;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -23,6 +30,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 class FeedTests {
 
 	private static TestCluster cluster;
+
+	private final List<Runnable> cancellations = new ArrayList<>();
 
 	@BeforeAll
 	static void start(@TempDir Path root) {
@@ -34,16 +43,31 @@ class FeedTests {
 		cluster.close();
 	}
 
+	// Readers of another test could displace a shared chunk.
+	@AfterEach
+	void cancelReaders() {
+		this.cancellations.forEach(Runnable::run);
+	}
+
+	private TestReader open(JRaftClusterServer server, String prefix, long fromRevision) {
+		TestReader reader = TestReader.open(server, prefix, fromRevision);
+		this.cancellations.add(reader::cancel);
+		return reader;
+	}
+
+	private TestReader openSlow(JRaftClusterServer server, String prefix, long fromRevision) {
+		TestReader reader = TestReader.openSlow(server, prefix, fromRevision);
+		this.cancellations.add(reader::cancel);
+		return reader;
+	}
+
 	private static long put(String key) {
 		return cluster.put(key, "v").getRevision();
 	}
 
 	@Test
 	void readersOfEveryServerSeeTheSameOrder() {
-		List<TestReader> readers = cluster.servers()
-			.stream()
-			.map((server) -> TestReader.open(server, "order/", 1))
-			.toList();
+		List<TestReader> readers = cluster.servers().stream().map((server) -> open(server, "order/", 1)).toList();
 		List<String> keys = IntStream.range(0, 100).mapToObj((i) -> "order/" + i).toList();
 		keys.forEach(FeedTests::put);
 		Awaitility.await()
@@ -54,7 +78,7 @@ class FeedTests {
 	@Test
 	void fromNowOnBeginsAfterWhatWasAcknowledgedBefore() {
 		put("now/before");
-		TestReader reader = TestReader.open(cluster.followers().get(0), "now/", 0);
+		TestReader reader = open(cluster.followers().get(0), "now/", 0);
 		Awaitility.await().until(() -> !reader.chunks().isEmpty());
 		put("now/after");
 		Awaitility.await().until(() -> !reader.items().isEmpty());
@@ -64,7 +88,7 @@ class FeedTests {
 	@Test
 	void readerReceivesOnlyWhatItHasRequested() {
 		long first = put("slow/0");
-		TestReader reader = TestReader.openSlow(cluster.leader(), "slow/", first);
+		TestReader reader = openSlow(cluster.leader(), "slow/", first);
 		put("slow/1");
 		assertThat(reader.chunks()).isEmpty();
 		reader.ask(1);
@@ -80,11 +104,11 @@ class FeedTests {
 	@Test
 	void readerContinuesAtAnotherServer() {
 		long first = put("resume/0");
-		TestReader one = TestReader.open(cluster.servers().get(0), "resume/", first);
+		TestReader one = open(cluster.servers().get(0), "resume/", first);
 		Awaitility.await().until(() -> one.keys().contains("resume/0"));
 		one.cancel();
 		put("resume/1");
-		TestReader two = TestReader.open(cluster.servers().get(1), "resume/",
+		TestReader two = open(cluster.servers().get(1), "resume/",
 				one.chunks().get(one.chunks().size() - 1).getReadTo() + 1);
 		Awaitility.await().until(() -> !two.items().isEmpty());
 		assertThat(two.keys()).containsExactly("resume/1");
@@ -92,7 +116,7 @@ class FeedTests {
 
 	@Test
 	void readerWithoutMatchingChangesReceivesItsPosition() {
-		TestReader reader = TestReader.open(cluster.leader(), "no/such/key/", 1);
+		TestReader reader = open(cluster.leader(), "no/such/key/", 1);
 		TestClient leader = TestClient.of(cluster.leader());
 		for (int i = 0; i < 1100; i++) {
 			leader.apply(TestClient.put("busy/" + i % 10, "v"));
@@ -104,9 +128,7 @@ class FeedTests {
 
 	@Test
 	void manyReadersReceiveAChangeSoonAfterItsAcknowledgement() {
-		List<TestReader> readers = IntStream.range(0, 100)
-			.mapToObj((i) -> TestReader.open(cluster.leader(), "many/", 0))
-			.toList();
+		List<TestReader> readers = IntStream.range(0, 100).mapToObj((i) -> open(cluster.leader(), "many/", 0)).toList();
 		Awaitility.await().until(() -> readers.stream().noneMatch((reader) -> reader.chunks().isEmpty()));
 		put("many/a");
 		long acknowledged = System.nanoTime();
@@ -115,7 +137,80 @@ class FeedTests {
 			.until(() -> readers.stream().allMatch((reader) -> reader.keys().contains("many/a")));
 		// About a millisecond on an idle machine.
 		assertThat(Duration.ofNanos(System.nanoTime() - acknowledged)).isLessThan(Duration.ofMillis(500));
-		readers.forEach(TestReader::cancel);
+	}
+
+	@Test
+	void readersShareAChunkOnlyWithTheSameFilterAndPosition() {
+		long first = put("shared/0");
+		List<TestReader> same = List.of(pausedAfterFirstChunk("shared/", first),
+				pausedAfterFirstChunk("shared/", first));
+		TestReader otherFilter = pausedAfterFirstChunk("shared/2", first);
+		put("shared/1");
+		TestReader otherPosition = pausedAfterFirstChunk("shared/", first);
+		put("shared/2");
+		for (TestReader reader : List.of(same.get(0), same.get(1), otherFilter, otherPosition)) {
+			reader.ask(1);
+			Awaitility.await().until(() -> reader.chunks().size() == 2);
+		}
+		assertThat(same.get(1).chunks().get(1)).isSameAs(same.get(0).chunks().get(1));
+		assertThat(same.get(1).keys()).containsExactly("shared/0", "shared/1", "shared/2");
+		assertThat(otherPosition.keys()).containsExactly("shared/0", "shared/1", "shared/2");
+		assertThat(otherFilter.keys()).containsExactly("shared/2");
+	}
+
+	private TestReader pausedAfterFirstChunk(String prefix, long fromRevision) {
+		TestReader reader = openSlow(cluster.leader(), prefix, fromRevision);
+		reader.ask(1);
+		Awaitility.await().until(() -> reader.chunks().size() == 1);
+		return reader;
+	}
+
+	@Test
+	void readDoesNotWaitForTheThreadsOfStreams() throws InterruptedException {
+		CountDownLatch busy = new CountDownLatch(2);
+		CompletableFuture<Void> done = new CompletableFuture<>();
+		long revision = put("occupied/0");
+		try {
+			for (int i = 0; i < 2; i++) {
+				StreamCall feed = cluster.leader()
+					.local()
+					.feed(FeedRequest.newBuilder().setFromRevision(revision).build(), blocking(busy, done));
+				this.cancellations.add(feed::cancel);
+				feed.request(1);
+			}
+			busy.await();
+			CompletableFuture<CallReply> waiting = TestClient.of(cluster.leader())
+				.send(CallRequest.newBuilder()
+					.setQuery(TestClient.get("occupied/1", Query.Consistency.LOCAL)
+						.getQueryBuilder()
+						.setMinRevision(revision + 1)));
+			put("occupied/1");
+			assertThat(TestClient.await(waiting).hasQuery()).isTrue();
+		}
+		finally {
+			done.complete(null);
+		}
+	}
+
+	private static StreamReceiver<FeedChunk> blocking(CountDownLatch busy, CompletableFuture<Void> done) {
+		return new StreamReceiver<>() {
+
+			@Override
+			public void onNext(FeedChunk part) {
+				busy.countDown();
+				done.join();
+			}
+
+			@Override
+			public void onEnd() {
+			}
+
+			@Override
+			public void onFailure(LinkException failure) {
+				throw failure;
+			}
+
+		};
 	}
 
 	@Test

@@ -2,11 +2,17 @@ package io.submarine.cluster.internal.server;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.stream.LongStream;
 
 import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.internal.protocol.CallReply;
+import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.Query;
 import io.submarine.cluster.internal.protocol.Refusal;
 import io.submarine.cluster.internal.protocol.Reply;
@@ -24,9 +30,12 @@ class LeaderLossTests {
 
 	private TestCluster cluster;
 
+	private final ScheduledExecutorService distance = Executors.newSingleThreadScheduledExecutor();
+
 	@AfterEach
 	void stop() {
 		this.cluster.close();
+		this.distance.shutdownNow();
 	}
 
 	private void start(int servers) {
@@ -54,6 +63,32 @@ class LeaderLossTests {
 			TestCluster.awaitStatus(leader, ClusterStatus.AVAILABLE);
 			assertThat(TestClient.of(leader).read("round/" + round)).isEqualTo("v");
 		}
+	}
+
+	@Test
+	void writesInFlightToDistantFollowersKeepTheirOrderWhenTheLeaderIsCutOff() {
+		this.cluster = new TestCluster(this.root, 3);
+		this.cluster.links().delay(Duration.ofMillis(50), this.distance);
+		long session = this.cluster.start().openSession();
+		JRaftClusterServer leader = this.cluster.leader();
+		List<Command> sent = new ArrayList<>();
+		Awaitility.await()
+			.pollInSameThread()
+			.pollInterval(Duration.ofMillis(5))
+			.atMost(Duration.ofSeconds(30))
+			.until(() -> {
+				Command next = TestClient.put("far", "v")
+					.toBuilder()
+					.setSession(session)
+					.setNumber(sent.size() + 1L)
+					.build();
+				sent.add(next);
+				var unused = TestClient.of(leader).submit(next);
+				return leader.node().getLastLogIndex() - leader.node().getLastCommittedIndex() >= 3;
+			});
+		this.cluster.links().isolate(leader.address());
+		assertThat(sent.stream().map((command) -> this.cluster.apply(command).getPut().getVersion()))
+			.containsExactlyElementsOf(LongStream.rangeClosed(1, sent.size()).boxed().toList());
 	}
 
 	@Test

@@ -218,19 +218,17 @@ public final class RaftNode {
 		return this.node;
 	}
 
-	/** Proposes an entry, which enters the log after those of earlier calls. */
-	public void apply(Task task) {
-		this.node.apply(task);
-	}
-
 	/**
-	 * Proposes an entry faster than {@link #apply}. No other entry may be in flight,
-	 * because this one could overtake it.
+	 * Proposes an entry.
+	 * @return true if the node has accepted or refused it; false if JRaft's thread does
+	 * that later, and the entry of a further call could overtake this one
 	 */
-	public void applyAlone(Task task) {
-		if (!DirectApply.tryApply(this.node, task)) {
-			apply(task);
+	public boolean apply(Task task) {
+		if (DirectApply.tryApply(this.node, task)) {
+			return true;
 		}
+		this.node.apply(task);
+		return false;
 	}
 
 	/**

@@ -8,6 +8,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 
+import com.google.protobuf.ByteString;
 import io.submarine.cluster.internal.protocol.FeedChunk;
 import io.submarine.cluster.internal.protocol.FeedRequest;
 import io.submarine.cluster.internal.protocol.Refusal;
@@ -38,6 +39,8 @@ final class FeedStreams {
 	private final Set<FeedStream> open = ConcurrentHashMap.newKeySet();
 
 	private final Set<FeedStream> parked = ConcurrentHashMap.newKeySet();
+
+	private final SharedChunks chunks = new SharedChunks();
 
 	private final AtomicBoolean waking = new AtomicBoolean();
 
@@ -85,6 +88,11 @@ final class FeedStreams {
 
 		private final FeedRequest request;
 
+		/**
+		 * The request without its position. As a message, it would hash by reflection.
+		 */
+		private final ByteString filter;
+
 		private final LongSupplier dataSet;
 
 		private volatile boolean begun;
@@ -103,6 +111,7 @@ final class FeedStreams {
 		private FeedStream(FeedRequest request, LongSupplier dataSet, StreamReceiver<FeedChunk> receiver) {
 			super(receiver, FeedStreams.this.executor);
 			this.request = request;
+			this.filter = request.toBuilder().clearFromRevision().clearFromDataSet().build().toByteString();
 			this.dataSet = dataSet;
 			this.position = request.getFromRevision();
 		}
@@ -144,21 +153,25 @@ final class FeedStreams {
 			}
 			Replica replica = FeedStreams.this.replica;
 			ClusterState state = replica.state();
-			if (state.revision() < this.position && this.sentTo >= 0) {
+			if (this.sentTo < 0) {
+				FeedChunk first = Objects.requireNonNullElseGet(this.replaced, () -> read(state));
+				this.position = first.getReadTo() + 1;
+				this.sentTo = first.getReadTo();
+				send(first.toBuilder().setDataSet(this.dataSet.getAsLong()).build());
+				return true;
+			}
+			if (state.revision() < this.position) {
 				FeedStreams.this.parked.add(this);
 				// A state that was published just before has not woken this reader.
 				return replica.state().revision() >= this.position;
 			}
-			FeedChunk chunk = (this.sentTo >= 0) ? read(state)
-					: Objects.requireNonNullElseGet(this.replaced, () -> read(state))
-						.toBuilder()
-						.setDataSet(this.dataSet.getAsLong())
-						.build();
+			SharedChunks.Shared shared = FeedStreams.this.chunks.get(this.filter, this.position, () -> read(state));
+			FeedChunk chunk = shared.chunk;
 			this.position = chunk.getReadTo() + 1;
-			if (chunk.getItemsCount() > 0 || chunk.hasGap() || this.sentTo < 0
+			if (chunk.getItemsCount() > 0 || chunk.hasGap()
 					|| chunk.getReadTo() - this.sentTo >= MAX_SILENT_REVISIONS) {
 				this.sentTo = chunk.getReadTo();
-				send(chunk);
+				send(chunk, shared::encoded);
 			}
 			return true;
 		}

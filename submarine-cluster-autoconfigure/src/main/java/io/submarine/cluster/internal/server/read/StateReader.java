@@ -44,10 +44,12 @@ public final class StateReader {
 	 * @param replica the state
 	 * @param node finds out how far the log is committed
 	 * @param retry runs a task a few milliseconds later
-	 * @param executor runs streams, and reads that had to wait
+	 * @param executor runs reads that had to wait
+	 * @param streams runs feeds and scans
 	 * @param electionTimeout after which time the node is asked again
 	 */
-	public StateReader(Replica replica, RaftNode node, Executor retry, Executor executor, Duration electionTimeout) {
+	public StateReader(Replica replica, RaftNode node, Executor retry, Executor executor, Executor streams,
+			Duration electionTimeout) {
 		this.replica = replica;
 		this.node = node;
 		this.indexes = new ApplyWaiters("log index",
@@ -56,8 +58,8 @@ public final class StateReader {
 		this.reads = new ReadIndexBatcher(node::readIndex, this.indexes, retry, executor, electionTimeout.toNanos());
 		this.confirmations = new ReadIndexBatcher(node::confirmLeadership, this.indexes, retry, executor,
 				electionTimeout.toNanos());
-		this.feeds = new FeedStreams(replica, executor);
-		this.scans = new ScanStreams(executor);
+		this.feeds = new FeedStreams(replica, streams);
+		this.scans = new ScanStreams(streams);
 	}
 
 	/**

@@ -11,6 +11,7 @@ import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 import com.alipay.sofa.jraft.Closure;
@@ -28,7 +29,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Turns commands into entries of the Raft log, on the leader. While no entry is in
  * flight, a command is proposed at once, on its caller's thread. Otherwise commands wait,
- * and the next entry takes all of them.
+ * and the next entry takes all of them. Only if the followers are far away, several
+ * entries are in flight: between near servers, smaller entries cost more than they gain.
  * <p>
  * Commands enter the log in the order in which they were submitted: one thread at a time
  * proposes, and the others leave their commands to it. After a refused command, the rest
@@ -41,7 +43,7 @@ public final class GroupCommit {
 
 	private final Limits limits;
 
-	private final Consumer<Task> log;
+	private final Predicate<Task> log;
 
 	private final LongSupplier clock;
 
@@ -65,6 +67,15 @@ public final class GroupCommit {
 	/** Log entries in flight. */
 	private int inFlight;
 
+	/** How many may be in flight. */
+	private int window = 1;
+
+	/**
+	 * Whether the last entry was left to JRaft's thread. No other follows while it is in
+	 * flight: that one could overtake it, or be accepted after it was refused.
+	 */
+	private boolean queued;
+
 	private boolean proposing;
 
 	/** The term in which this server takes commands; 0 while it does not lead. */
@@ -75,14 +86,15 @@ public final class GroupCommit {
 	/**
 	 * Creates one that refuses commands until {@link #startLeading}.
 	 * @param limits limits of the queue and of log entries
-	 * @param log proposes an entry to the Raft node
+	 * @param log proposes an entry to the Raft node, and returns whether the node has
+	 * already accepted or refused it
 	 * @param clock the time that entries carry, in milliseconds
 	 * @param notLeader the refusal while this server does not lead
 	 * @param idle called when all commands have been answered
 	 * @param sessionEnded whether a session has certainly ended
 	 * @param proposed receives the number of commands in each proposed entry
 	 */
-	public GroupCommit(Limits limits, Consumer<Task> log, LongSupplier clock, Supplier<Refusal> notLeader,
+	public GroupCommit(Limits limits, Predicate<Task> log, LongSupplier clock, Supplier<Refusal> notLeader,
 			Runnable idle, LongPredicate sessionEnded, IntConsumer proposed) {
 		this.limits = limits;
 		this.log = log;
@@ -97,6 +109,16 @@ public final class GroupCommit {
 	public void startLeading(long newTerm) {
 		synchronized (this.lock) {
 			this.term = newTerm;
+		}
+	}
+
+	/**
+	 * Allows one more entry in flight for each millisecond of the round trip to the
+	 * nearest follower, up to the limit.
+	 */
+	public void setRoundTrip(long nanos) {
+		synchronized (this.lock) {
+			this.window = (int) Math.min(1 + TimeUnit.NANOSECONDS.toMillis(nanos), this.limits.maxInFlight());
 		}
 	}
 
@@ -191,8 +213,9 @@ public final class GroupCommit {
 			if (commands.isEmpty()) {
 				return;
 			}
-			propose(commands, inTerm);
+			boolean decided = propose(commands, inTerm);
 			synchronized (this.lock) {
+				this.queued = !decided;
 				this.proposing = false;
 			}
 		}
@@ -203,7 +226,7 @@ public final class GroupCommit {
 	 * propose. Empty if there are none, or if this thread may not propose now.
 	 */
 	private List<PendingCommand> takeBatch(List<PendingCommand> late) {
-		if (this.proposing || this.inFlight >= this.limits.maxInFlight()) {
+		if (this.proposing || this.inFlight >= (this.queued ? 1 : this.window)) {
 			return List.of();
 		}
 		List<PendingCommand> batch = new ArrayList<>(Math.min(this.queue.size(), 64));
@@ -230,16 +253,17 @@ public final class GroupCommit {
 		return batch;
 	}
 
-	private void propose(List<PendingCommand> commands, long inTerm) {
+	private boolean propose(List<PendingCommand> commands, long inTerm) {
 		CommandBatch.Builder content = CommandBatch.newBuilder().setTimeMillis(this.clock.getAsLong());
 		commands.forEach((command) -> content.addCommands(command.command()));
 		this.proposed.accept(commands.size());
 		LogEntry entry = new LogEntry(content.build(), commands);
 		try {
-			this.log.accept(new Task(ByteBuffer.wrap(entry.content.toByteArray()), entry, inTerm));
+			return this.log.test(new Task(ByteBuffer.wrap(entry.content.toByteArray()), entry, inTerm));
 		}
 		catch (RuntimeException ex) {
 			entry.run(new Status(RaftError.ENODESHUTDOWN, "%s", ex.getMessage()));
+			return false;
 		}
 	}
 
@@ -374,16 +398,16 @@ public final class GroupCommit {
 	 * @param maxPendingBytes their total size
 	 * @param maxBatchBytes the size of the changes in one log entry; a larger change has
 	 * an entry of its own
-	 * @param maxInFlight how many log entries may be in flight
+	 * @param maxInFlight how many log entries may be in flight to distant followers
 	 */
 	public record Limits(int maxPending, long maxPendingBytes, long maxBatchBytes, int maxInFlight) {
 
 		/**
 		 * 10,000 changes, a sixteenth of the heap but at most 64 MiB, 512 KiB in a log
-		 * entry, one entry in flight.
+		 * entry, four entries in flight.
 		 */
 		public static final Limits DEFAULT = new Limits(10_000,
-				Math.min(64L << 20, Runtime.getRuntime().maxMemory() / 16), 512L << 10, 1);
+				Math.min(64L << 20, Runtime.getRuntime().maxMemory() / 16), 512L << 10, 4);
 
 		public Limits {
 			if (maxPending < 1 || maxPendingBytes < 1 || maxBatchBytes < 1 || maxInFlight < 1) {

@@ -77,6 +77,13 @@ final class PeerLink {
 	}
 
 	/**
+	 * Of the fastest heartbeat, which has waited least for processors, and for no disk.
+	 */
+	long roundTripNanos() {
+		return this.heartbeats.minRoundTripNanos();
+	}
+
+	/**
 	 * Waits for the first attempt to connect, and only the first time: a dead peer must
 	 * not block JRaft's node again.
 	 */

@@ -24,6 +24,9 @@ final class RaftStream extends ReconnectingStream<RaftFrame, RaftFrame, Message>
 	/** The requests whose callbacks have not returned yet. */
 	private final AtomicInteger unfinished = new AtomicInteger();
 
+	/** Written by the event loop only. */
+	private volatile long minRoundTripNanos = Long.MAX_VALUE;
+
 	RaftStream(ServerAddress peer, ReconnectingChannel channel, MethodDescriptor<RaftFrame, RaftFrame> method,
 			long maximumPendingBytes) {
 		super(channel, method, maximumPendingBytes);
@@ -36,6 +39,7 @@ final class RaftStream extends ReconnectingStream<RaftFrame, RaftFrame, Message>
 	 */
 	void invoke(RaftRequestType type, Message request, InvokeCallback callback, Executor executor, long timeoutMillis) {
 		long number = this.numbers.incrementAndGet();
+		long sentNanos = System.nanoTime();
 		long term = (request instanceof AppendEntriesRequest append) ? append.getTerm() : 0;
 		boolean keepsUp = request instanceof AppendEntriesRequest append && keepsUp(append);
 		this.unfinished.incrementAndGet();
@@ -50,6 +54,7 @@ final class RaftStream extends ReconnectingStream<RaftFrame, RaftFrame, Message>
 		PendingRequest<Message> pending = new PendingRequest<>(number, request.getSerializedSize(), timeoutMillis) {
 			@Override
 			protected void onAnswer(Message response) {
+				noteRoundTrip(System.nanoTime() - sentNanos);
 				// After a rejection, JRaft may lock its node and write a file.
 				if (isAccepted(response, term) && keepsUp && (type == RaftRequestType.HEARTBEAT || isAlone(number))) {
 					counted.complete(response, null);
@@ -67,6 +72,15 @@ final class RaftStream extends ReconnectingStream<RaftFrame, RaftFrame, Message>
 		if (add(pending) && !send(new RaftFrame(number, type, request))) {
 			fail(pending, channel().failure());
 		}
+	}
+
+	private void noteRoundTrip(long nanos) {
+		this.minRoundTripNanos = Math.min(this.minRoundTripNanos, nanos);
+	}
+
+	/** The shortest time until a response so far; the largest long before the first. */
+	long minRoundTripNanos() {
+		return this.minRoundTripNanos;
 	}
 
 	private static boolean isAccepted(Message response, long term) {

@@ -169,6 +169,18 @@ public final class RaftTransport {
 	}
 
 	/**
+	 * Returns the round trip to the nearest server that has answered a heartbeat.
+	 * @return nanoseconds; 0 if no server has
+	 */
+	public long roundTripNanos() {
+		long nearest = Long.MAX_VALUE;
+		for (PeerLink link : this.links.values()) {
+			nearest = Math.min(nearest, link.roundTripNanos());
+		}
+		return (nearest != Long.MAX_VALUE) ? nearest : 0;
+	}
+
+	/**
 	 * Returns whether a server is known to be down or out of reach.
 	 * @param peer the server
 	 * @return false also during the first attempt to connect

@@ -27,9 +27,12 @@ class GroupCommitTests {
 
 	private int idle;
 
+	/** Whether the node decides on an entry before the call returns. */
+	private boolean direct = true;
+
 	private GroupCommit commits(GroupCommit.Limits limits) {
-		GroupCommit commits = new GroupCommit(limits, this.log::add, () -> 77, () -> RequestRefusals.notLeader(null),
-				() -> this.idle++, (session) -> false, (commands) -> {
+		GroupCommit commits = new GroupCommit(limits, (task) -> this.log.add(task) && this.direct, () -> 77,
+				() -> RequestRefusals.notLeader(null), () -> this.idle++, (session) -> false, (commands) -> {
 				});
 		commits.startLeading(3);
 		return commits;
@@ -99,11 +102,31 @@ class GroupCommitTests {
 		assertThat(keys(this.log.get(0))).containsExactly("present");
 	}
 
+	@ParameterizedTest
+	@CsvSource({ "0, 1", "999, 1", "1000, 2", "2500, 3", "80000, 4" })
+	void eachMillisecondOfTheRoundTripAllowsOneMoreEntryInFlight(long micros, int entries) {
+		GroupCommit commits = commits(GroupCommit.Limits.DEFAULT);
+		commits.setRoundTrip(TimeUnit.MICROSECONDS.toNanos(micros));
+		List.of("a", "b", "c", "d", "e").forEach((key) -> submit(commits, key));
+		assertThat(this.log).hasSize(entries);
+	}
+
+	// JRaft could refuse that entry, and accept the next.
 	@Test
-	void severalEntriesMayBeInFlightIfAllowed() {
-		GroupCommit commits = commits(new GroupCommit.Limits(100, 1 << 20, 1 << 16, 2));
-		List.of("a", "b", "c").forEach((key) -> submit(commits, key));
+	void noEntryFollowsOneThatWaitsForJRaftsThread() {
+		GroupCommit commits = commits(GroupCommit.Limits.DEFAULT);
+		commits.setRoundTrip(TimeUnit.SECONDS.toNanos(1));
+		submit(commits, "a");
+		this.direct = false;
+		submit(commits, "b");
+		this.direct = true;
+		submit(commits, "c");
+		apply(this.log.get(0));
 		assertThat(this.log).hasSize(2);
+		apply(this.log.get(1));
+		submit(commits, "d");
+		assertThat(this.log).map(GroupCommitTests::keys)
+			.containsExactly(List.of("a"), List.of("b"), List.of("c"), List.of("d"));
 	}
 
 	@Test
