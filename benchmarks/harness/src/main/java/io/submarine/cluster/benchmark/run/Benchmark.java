@@ -84,6 +84,10 @@ public final class Benchmark {
 	}
 
 	private static Measurement measure(TestCluster cluster, Cell cell, Plan plan) {
+		// A read gets what the last load has written, which may be larger.
+		if (cell.isRead()) {
+			cluster.askClient(Message.of("fill").with("bytes", cell.bytes()));
+		}
 		long before = cluster.allocated();
 		Message done = cluster
 			.askClient(loadRequest(cell, plan.warmMillis(), plan.measureMillis()).with("pids", cluster.pids()));

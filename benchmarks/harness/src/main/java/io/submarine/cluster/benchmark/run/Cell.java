@@ -16,6 +16,10 @@ record Cell(String operation, int bytes, int callers) {
 		return !this.operation.equals("TRANSACTION") || !system.equals("plain");
 	}
 
+	boolean isRead() {
+		return this.operation.endsWith("READ");
+	}
+
 	@Override
 	public String toString() {
 		return "%s %s B x%s".formatted(this.operation.toLowerCase(Locale.ROOT).replace('_', ' '), this.bytes,

@@ -4,6 +4,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -22,14 +24,21 @@ record SystemUnderTest(String name, Path module, String serverMain, String clien
 	private static final List<String> JVM_OPTIONS = List.of("-Xms256m", "-Xmx1g",
 			"-Dcom.google.protobuf.use_unsafe_pre22_gencode=true", "-Dsofa.middleware.log.disable=true");
 
+	private static final Pattern DELAYED = Pattern.compile("([0-9]+)ms(-serial)?");
+
 	/** A system by its name, or the product of another checkout by its folder. */
 	static SystemUnderTest named(String name, Path benchmarks) {
 		String base = "io.submarine.cluster.benchmark.plain.";
+		Matcher delayed = DELAYED.matcher(name);
+		if (delayed.matches()) {
+			return product(benchmarks, name, "-Dbenchmark.delay=" + delayed.group(1),
+					"-Dbenchmark.serial=" + (delayed.group(2) != null));
+		}
 		return switch (name) {
 			case "plain" -> new SystemUnderTest(name, benchmarks.resolve("plain-jraft"), base + "PlainServer",
 					base + "PlainClient", List.of());
-			case "product" -> product(benchmarks, name, "none");
-			case "secret", "mtls" -> product(benchmarks, name, name);
+			case "product" -> product(benchmarks, name);
+			case "secret", "mtls" -> product(benchmarks, name, "-Dbenchmark.security=" + name);
 			default -> otherCheckout(Path.of(name).toAbsolutePath().normalize());
 		};
 	}
@@ -40,13 +49,13 @@ record SystemUnderTest(String name, Path module, String serverMain, String clien
 					"%s is neither a system nor a checkout in which 'mvn compile' has run; see docs/benchmarks.md"
 						.formatted(folder));
 		}
-		return product(folder.resolve("benchmarks"), folder.getFileName().toString(), "none");
+		return product(folder.resolve("benchmarks"), folder.getFileName().toString());
 	}
 
-	private static SystemUnderTest product(Path benchmarks, String name, String security) {
+	private static SystemUnderTest product(Path benchmarks, String name, String... options) {
 		String base = "io.submarine.cluster.benchmark.product.";
 		return new SystemUnderTest(name, benchmarks.resolve("product"), base + "ProductServer", base + "ProductClient",
-				List.of("-Dbenchmark.security=" + security));
+				List.of(options));
 	}
 
 	/** The product, with a client that counts changes of members. */

@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
+import io.grpc.ClientInterceptor;
 import io.submarine.cluster.ClusterRole;
 import io.submarine.cluster.ClusterView;
 import io.submarine.cluster.ServerAddress;
@@ -13,6 +14,7 @@ import io.submarine.cluster.internal.client.ClientSettings;
 import io.submarine.cluster.internal.client.RoutedClusterClient;
 import io.submarine.cluster.internal.server.JRaftClusterServer;
 import io.submarine.cluster.internal.server.ServerSettings;
+import io.submarine.cluster.internal.server.write.GroupCommit;
 import io.submarine.cluster.internal.transport.GrpcConnector;
 import io.submarine.cluster.internal.transport.LinkSettings;
 import io.submarine.cluster.internal.transport.TransportSettings;
@@ -33,8 +35,10 @@ public final class ProductServer {
 		ServerAddress self = ServerAddress.parse(arguments[0]);
 		List<ServerAddress> peers = ProductClient.addresses(arguments[1]);
 		JRaftClusterServer server = new JRaftClusterServer(
-				ServerSettings.builder(ProductClient.CLUSTER, self, peers, Path.of(arguments[2])).build(),
-				new TransportSettings(limits(), LinkSettings.DEFAULT, Secured.transport().security()));
+				ServerSettings.builder(ProductClient.CLUSTER, self, peers, Path.of(arguments[2]))
+					.writes(writes())
+					.build(),
+				new TransportSettings(limits(), LinkSettings.DEFAULT, Secured.transport().security(), distance()));
 		server.start();
 		RoutedClusterClient client = new RoutedClusterClient(
 				ClientSettings.of(ProductClient.CLUSTER, self.toString(), peers),
@@ -50,6 +54,17 @@ public final class ProductServer {
 	private static PortLimits limits() {
 		PortLimits usual = PortLimits.DEFAULT;
 		return new PortLimits(usual.messageBytes(), usual.connections(), usual.connections());
+	}
+
+	private static GroupCommit.Limits writes() {
+		GroupCommit.Limits usual = GroupCommit.Limits.DEFAULT;
+		return new GroupCommit.Limits(usual.maxPending(), usual.maxPendingBytes(), usual.maxBatchBytes(),
+				Boolean.getBoolean("benchmark.serial") ? 1 : usual.maxInFlight());
+	}
+
+	private static List<ClientInterceptor> distance() {
+		long millis = Long.getLong("benchmark.delay", 0);
+		return (millis > 0) ? List.of(new LateResponses(millis)) : List.of();
 	}
 
 	private static ServerProgram.Status status(ClusterView view) {
