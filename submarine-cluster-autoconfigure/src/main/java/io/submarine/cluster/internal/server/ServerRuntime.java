@@ -172,8 +172,8 @@ final class ServerRuntime {
 		CommitNotifier followers = new CommitNotifier(this.threads.timer::after, System::nanoTime,
 				new Replicators(this.node, this.raft::replicators));
 		this.raft.afterResponseToEntries(followers::sendHeartbeats);
-		this.commits = new GroupCommit(settings.writes(), this.node::apply, this.clock,
-				() -> RequestRefusals.notLeader(this.status.leader()), () -> {
+		this.commits = new GroupCommit(settings.writes(), this.node::apply, this.threads.timer::after, System::nanoTime,
+				this.clock, () -> RequestRefusals.notLeader(this.status.leader()), () -> {
 					if (this.status.peers().size() > 1) {
 						followers.committed(this.replica.appliedIndex());
 					}

@@ -17,6 +17,7 @@ import com.alipay.sofa.jraft.entity.LogEntry;
 import com.alipay.sofa.jraft.entity.Task;
 import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.util.ThreadId;
+import io.submarine.cluster.internal.server.storage.RaftStorageFactory;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,8 +33,8 @@ final class DirectApply {
 
 	private static final Logger logger = LoggerFactory.getLogger(DirectApply.class);
 
-	/** The entries that a follower may lack. The log keeps the last four in memory. */
-	private static final int MAX_BEHIND = 3;
+	/** The entries that a follower may lack. JRaft also reads the one before them. */
+	private static final int MAX_BEHIND = RaftStorageFactory.ENTRIES_IN_MEMORY - 1;
 
 	/** None if the application uses a version of JRaft that is built differently. */
 	private static final @Nullable PrivateApi API = PrivateApi.find();

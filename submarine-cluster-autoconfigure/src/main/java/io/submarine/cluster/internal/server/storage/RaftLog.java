@@ -44,7 +44,7 @@ final class RaftLog implements Closeable {
 	 * JRaft reads a whole entry to learn its term: on the leader for each round of reads,
 	 * on followers for each heartbeat. Those are the last entries, which stay in memory.
 	 */
-	private static final int RECENT = 4;
+	static final int RECENT = 8;
 
 	/**
 	 * A start merges a smaller last file into the next, or restarts would pile them up.

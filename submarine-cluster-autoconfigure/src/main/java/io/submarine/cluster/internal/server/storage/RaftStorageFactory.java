@@ -15,6 +15,9 @@ import org.jspecify.annotations.Nullable;
 /** Replaces JRaft's storage of the log, and that of term and vote. */
 public final class RaftStorageFactory extends DefaultJRaftServiceFactory {
 
+	/** How many of the last entries the log reads without the disk. */
+	public static final int ENTRIES_IN_MEMORY = RaftLog.RECENT;
+
 	private final JRaftLogStorage log;
 
 	/**

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import java.util.function.LongPredicate;
@@ -30,7 +31,8 @@ import org.jspecify.annotations.Nullable;
  * Turns commands into entries of the Raft log, on the leader. While no entry is in
  * flight, a command is proposed at once, on its caller's thread. Otherwise commands wait,
  * and the next entry takes all of them. Only if the followers are far away, several
- * entries are in flight: between near servers, smaller entries cost more than they gain.
+ * entries are in flight, spread evenly over the round trip. Between near servers, smaller
+ * entries cost more than they gain.
  * <p>
  * Commands enter the log in the order in which they were submitted: one thread at a time
  * proposes, and the others leave their commands to it. After a refused command, the rest
@@ -44,6 +46,10 @@ public final class GroupCommit {
 	private final Limits limits;
 
 	private final Predicate<Task> log;
+
+	private final BiPredicate<Long, Runnable> scheduler;
+
+	private final LongSupplier nanoTime;
 
 	private final LongSupplier clock;
 
@@ -70,6 +76,14 @@ public final class GroupCommit {
 	/** How many may be in flight. */
 	private int window = 1;
 
+	/** The time from one entry to the next. Otherwise a burst would fill the window. */
+	private long spacingNanos;
+
+	private long proposedNanos;
+
+	/** Whether the scheduler will propose what waits for that time. */
+	private boolean scheduled;
+
 	/**
 	 * Whether the last entry was left to JRaft's thread. No other follows while it is in
 	 * flight: that one could overtake it, or be accepted after it was refused.
@@ -88,16 +102,21 @@ public final class GroupCommit {
 	 * @param limits limits of the queue and of log entries
 	 * @param log proposes an entry to the Raft node, and returns whether the node has
 	 * already accepted or refused it
+	 * @param scheduler runs a task after some nanoseconds; false if it has stopped
+	 * @param nanoTime a clock like {@link System#nanoTime()}
 	 * @param clock the time that entries carry, in milliseconds
 	 * @param notLeader the refusal while this server does not lead
 	 * @param idle called when all commands have been answered
 	 * @param sessionEnded whether a session has certainly ended
 	 * @param proposed receives the number of commands in each proposed entry
 	 */
-	public GroupCommit(Limits limits, Predicate<Task> log, LongSupplier clock, Supplier<Refusal> notLeader,
-			Runnable idle, LongPredicate sessionEnded, IntConsumer proposed) {
+	public GroupCommit(Limits limits, Predicate<Task> log, BiPredicate<Long, Runnable> scheduler, LongSupplier nanoTime,
+			LongSupplier clock, Supplier<Refusal> notLeader, Runnable idle, LongPredicate sessionEnded,
+			IntConsumer proposed) {
 		this.limits = limits;
 		this.log = log;
+		this.scheduler = scheduler;
+		this.nanoTime = nanoTime;
 		this.clock = clock;
 		this.notLeader = notLeader;
 		this.idle = idle;
@@ -119,6 +138,7 @@ public final class GroupCommit {
 	public void setRoundTrip(long nanos) {
 		synchronized (this.lock) {
 			this.window = (int) Math.min(1 + TimeUnit.NANOSECONDS.toMillis(nanos), this.limits.maxInFlight());
+			this.spacingNanos = nanos / this.window;
 		}
 	}
 
@@ -170,7 +190,8 @@ public final class GroupCommit {
 
 	/** Submits a command of the leader itself. */
 	public void submit(Command command, Consumer<Reply> onApplied, Consumer<Refusal> onRefused) {
-		submit(new PendingCommand(command, 0, 0, System.nanoTime() + OWN_COMMAND_NANOS, onApplied, onRefused), null);
+		submit(new PendingCommand(command, 0, 0, this.nanoTime.getAsLong() + OWN_COMMAND_NANOS, onApplied, onRefused),
+				null);
 	}
 
 	private @Nullable Refusal refusal(PendingCommand command) {
@@ -226,11 +247,16 @@ public final class GroupCommit {
 	 * propose. Empty if there are none, or if this thread may not propose now.
 	 */
 	private List<PendingCommand> takeBatch(List<PendingCommand> late) {
-		if (this.proposing || this.inFlight >= (this.queued ? 1 : this.window)) {
+		if (this.proposing || this.queue.isEmpty() || this.inFlight >= (this.queued ? 1 : this.window)) {
+			return List.of();
+		}
+		long now = this.nanoTime.getAsLong();
+		long early = this.proposedNanos + this.spacingNanos - now;
+		if (this.inFlight > 0 && early > 0) {
+			this.scheduled = this.scheduled || this.scheduler.test(early, this::proposeScheduled);
 			return List.of();
 		}
 		List<PendingCommand> batch = new ArrayList<>(Math.min(this.queue.size(), 64));
-		long now = this.queue.isEmpty() ? 0 : System.nanoTime();
 		long bytes = 0;
 		for (PendingCommand next = this.queue.peek(); next != null; next = this.queue.peek()) {
 			if (next.deadlineNanos() - now < 0) {
@@ -248,9 +274,17 @@ public final class GroupCommit {
 		}
 		if (!batch.isEmpty()) {
 			this.proposing = true;
+			this.proposedNanos = now;
 			this.inFlight++;
 		}
 		return batch;
+	}
+
+	private void proposeScheduled() {
+		synchronized (this.lock) {
+			this.scheduled = false;
+		}
+		propose();
 	}
 
 	private boolean propose(List<PendingCommand> commands, long inTerm) {

@@ -11,6 +11,7 @@ import java.util.stream.IntStream;
 import com.alipay.sofa.jraft.entity.Task;
 import io.submarine.cluster.internal.protocol.CommandBatch;
 import io.submarine.cluster.internal.server.TestCluster;
+import io.submarine.cluster.internal.server.storage.RaftStorageFactory;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -79,8 +80,8 @@ class DirectApplyTests {
 	@Test
 	void followerThatIsBehindIsLeftToJRaftsThreadsUntilItHasCaughtUp() {
 		JRaftNodes.whileLocked(followers.get(0), () -> {
-			long behind = leader.getLastLogIndex() + 4;
-			IntStream.range(0, 4).forEach((i) -> leader.apply(task()));
+			long behind = leader.getLastLogIndex() + RaftStorageFactory.ENTRIES_IN_MEMORY;
+			IntStream.range(0, RaftStorageFactory.ENTRIES_IN_MEMORY).forEach((i) -> leader.apply(task()));
 			Awaitility.await().until(() -> leader.getLastCommittedIndex() >= behind);
 			assertThat(DirectApply.tryApply(leader, task())).isFalse();
 		});

@@ -202,8 +202,8 @@ class RaftLogTests {
 	void lastEntriesComeFromMemory() throws IOException {
 		List<LogEntry> entries = LogModel.entries(1, 10, 1);
 		this.log.append(entries);
-		assertThat(this.log.get(6)).isEqualTo(entries.get(5)).isNotSameAs(entries.get(5));
-		assertThat(this.log.get(7)).isSameAs(entries.get(6));
+		assertThat(this.log.get(2)).isEqualTo(entries.get(1)).isNotSameAs(entries.get(1));
+		assertThat(this.log.get(3)).isSameAs(entries.get(2));
 	}
 
 	@Test

@@ -1,7 +1,9 @@
 package io.submarine.cluster.internal.server.write;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
@@ -25,17 +27,37 @@ class GroupCommitTests {
 
 	private final List<String> outcomes = new ArrayList<>();
 
+	private final Map<Runnable, Long> scheduled = new HashMap<>();
+
+	private long now = System.nanoTime();
+
 	private int idle;
 
 	/** Whether the node decides on an entry before the call returns. */
 	private boolean direct = true;
 
 	private GroupCommit commits(GroupCommit.Limits limits) {
-		GroupCommit commits = new GroupCommit(limits, (task) -> this.log.add(task) && this.direct, () -> 77,
-				() -> RequestRefusals.notLeader(null), () -> this.idle++, (session) -> false, (commands) -> {
+		GroupCommit commits = new GroupCommit(limits, (task) -> this.log.add(task) && this.direct, this::schedule,
+				() -> this.now, () -> 77, () -> RequestRefusals.notLeader(null), () -> this.idle++, (session) -> false,
+				(commands) -> {
 				});
 		commits.startLeading(3);
 		return commits;
+	}
+
+	private boolean schedule(long nanos, Runnable task) {
+		this.scheduled.put(task, this.now + nanos);
+		return true;
+	}
+
+	private void advance(long millis) {
+		this.now += TimeUnit.MILLISECONDS.toNanos(millis);
+		List<Runnable> due = this.scheduled.keySet()
+			.stream()
+			.filter((task) -> this.scheduled.get(task) - this.now <= 0)
+			.toList();
+		due.forEach(this.scheduled::remove);
+		due.forEach(Runnable::run);
 	}
 
 	private GroupCommit commits() {
@@ -43,7 +65,7 @@ class GroupCommitTests {
 	}
 
 	private void submit(GroupCommit commits, String key) {
-		submit(commits, TestClient.put(key, "v"), System.nanoTime() + TimeUnit.MINUTES.toNanos(1));
+		submit(commits, TestClient.put(key, "v"), this.now + TimeUnit.MINUTES.toNanos(1));
 	}
 
 	private void submit(GroupCommit commits, Command command, long deadline) {
@@ -107,23 +129,43 @@ class GroupCommitTests {
 	void eachMillisecondOfTheRoundTripAllowsOneMoreEntryInFlight(long micros, int entries) {
 		GroupCommit commits = commits(GroupCommit.Limits.DEFAULT);
 		commits.setRoundTrip(TimeUnit.MICROSECONDS.toNanos(micros));
-		List.of("a", "b", "c", "d", "e").forEach((key) -> submit(commits, key));
+		for (String key : List.of("a", "b", "c", "d", "e")) {
+			submit(commits, key);
+			advance(20);
+		}
 		assertThat(this.log).hasSize(entries);
+	}
+
+	@Test
+	void entriesInFlightAreSpreadOverTheRoundTrip() {
+		GroupCommit commits = commits(GroupCommit.Limits.DEFAULT);
+		commits.setRoundTrip(TimeUnit.MILLISECONDS.toNanos(40));
+		List.of("a", "b", "c").forEach((key) -> submit(commits, key));
+		advance(9);
+		assertThat(this.log).hasSize(1);
+		advance(1);
+		submit(commits, "d");
+		advance(10);
+		assertThat(this.log).map(GroupCommitTests::keys).containsExactly(List.of("a"), List.of("b", "c"), List.of("d"));
+		assertThat(this.scheduled).isEmpty();
 	}
 
 	// JRaft could refuse that entry, and accept the next.
 	@Test
 	void noEntryFollowsOneThatWaitsForJRaftsThread() {
 		GroupCommit commits = commits(GroupCommit.Limits.DEFAULT);
-		commits.setRoundTrip(TimeUnit.SECONDS.toNanos(1));
+		commits.setRoundTrip(TimeUnit.MILLISECONDS.toNanos(4));
 		submit(commits, "a");
+		advance(1);
 		this.direct = false;
 		submit(commits, "b");
+		advance(1);
 		this.direct = true;
 		submit(commits, "c");
 		apply(this.log.get(0));
 		assertThat(this.log).hasSize(2);
 		apply(this.log.get(1));
+		advance(1);
 		submit(commits, "d");
 		assertThat(this.log).map(GroupCommitTests::keys)
 			.containsExactly(List.of("a"), List.of("b"), List.of("c"), List.of("d"));
@@ -166,7 +208,7 @@ class GroupCommitTests {
 	void lateCommandIsNotProposed() {
 		GroupCommit commits = commits();
 		submit(commits, "a");
-		submit(commits, TestClient.put("late", "v"), System.nanoTime() - 1);
+		submit(commits, TestClient.put("late", "v"), this.now - 1);
 		submit(commits, "c");
 		apply(this.log.get(0));
 		assertThat(keys(this.log.get(1))).containsExactly("c");

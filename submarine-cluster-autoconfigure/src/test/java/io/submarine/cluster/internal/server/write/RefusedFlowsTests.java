@@ -31,7 +31,7 @@ class RefusedFlowsTests {
 	private final List<String> outcomes = new ArrayList<>();
 
 	private final GroupCommit commits = new GroupCommit(new GroupCommit.Limits(100, 1 << 20, 1 << 16, 1), this.log::add,
-			() -> 77, () -> RequestRefusals.notLeader(null), () -> {
+			(nanos, task) -> false, System::nanoTime, () -> 77, () -> RequestRefusals.notLeader(null), () -> {
 			}, (session) -> false, (commands) -> {
 			});
 
