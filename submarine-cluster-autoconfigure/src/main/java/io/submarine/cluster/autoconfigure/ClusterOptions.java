@@ -206,7 +206,7 @@ public final class ClusterOptions {
 
 	/**
 	 * Sets how many log entries the leader replicates at the same time at most. It uses
-	 * one, and one more for each millisecond of the round trip to its nearest follower.
+	 * one, and one more for each millisecond of the round trip to a majority.
 	 * @param entries 4 by default
 	 */
 	public void setMaxLogEntriesInFlight(int entries) {

@@ -155,10 +155,7 @@ final class RaftEvents extends StateMachineAdapter {
 	@Override
 	public void onSnapshotSave(SnapshotWriter writer, Closure done) {
 		ClusterState state = this.server.replica.state();
-		this.server.threads.background.execute(() -> {
-			done.run(save(state, writer));
-			this.server.directory.updateUsage();
-		});
+		this.server.threads.background.execute(() -> done.run(save(state, writer)));
 	}
 
 	private Status save(ClusterState state, SnapshotWriter writer) {

@@ -317,14 +317,17 @@ final class ServerRuntime {
 		boolean waits = checks > 0 && this.node.lastApplied() < this.replica.appliedIndex() && this.threads.timer
 			.after(BATCH_CHECK_NANOS, () -> this.threads.background.execute(() -> snapshot(done, checks - 1)));
 		if (!waits) {
-			this.node.snapshot(done);
+			this.node.snapshot((status) -> {
+				this.threads.background.execute(this.directory::updateUsage);
+				done.run(status);
+			});
 		}
 	}
 
 	/** Returns the nanoseconds until the next call is needed. */
 	private long tick() {
 		this.snapshots.tick();
-		this.commits.setRoundTrip(this.raft.roundTripNanos());
+		this.commits.setRoundTrip(this.raft.quorumRoundTripNanos());
 		this.reports.check(this.status.peers().size(), this.node::alive);
 		this.status.update();
 		this.events.catchUp();

@@ -97,9 +97,11 @@ public final class DroppableLinks {
 
 				@Override
 				public void onMessage(A message) {
-					if (!isCut(DroppableCall.this.from, DroppableCall.this.to)) {
-						DroppableCall.this.responses.execute(() -> listener.onMessage(message));
-					}
+					DroppableCall.this.responses.execute(() -> {
+						if (!isCut(DroppableCall.this.from, DroppableCall.this.to)) {
+							listener.onMessage(message);
+						}
+					});
 				}
 
 				@Override

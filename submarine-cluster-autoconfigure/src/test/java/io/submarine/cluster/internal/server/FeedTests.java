@@ -140,7 +140,7 @@ class FeedTests {
 	}
 
 	@Test
-	void readersShareAChunkOnlyWithTheSameFilterAndPosition() {
+	void readersWithTheSameFilterAndPositionShareAChunk() {
 		long first = put("shared/0");
 		List<TestReader> same = List.of(pausedAfterFirstChunk("shared/", first),
 				pausedAfterFirstChunk("shared/", first));

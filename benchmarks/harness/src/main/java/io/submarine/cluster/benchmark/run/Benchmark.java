@@ -32,8 +32,13 @@ public final class Benchmark {
 	public static void main(String[] arguments) throws IOException {
 		Options options = Options.parse(arguments);
 		Benchmark benchmark = new Benchmark(options);
-		benchmark.run();
-		System.out.print(new TextReport(options, benchmark.results).text());
+		try {
+			benchmark.run();
+		}
+		finally {
+			// A late failure must not cost the figures of half an hour.
+			System.out.print(new TextReport(options, benchmark.results).text());
+		}
 		if (options.json() != null) {
 			Files.writeString(options.json(), new JsonReport(options, benchmark.results).text());
 		}

@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 record SystemUnderTest(String name, Path module, String serverMain, String clientMain, List<String> options) {
 
 	/** The same for all systems and processes. */
-	private static final List<String> JVM_OPTIONS = List.of("-Xms256m", "-Xmx1g",
+	private static final List<String> JVM_OPTIONS = List.of("-Xms256m", "-Xmx1g", "-XX:+ExitOnOutOfMemoryError",
 			"-Dcom.google.protobuf.use_unsafe_pre22_gencode=true", "-Dsofa.middleware.log.disable=true");
 
 	private static final Pattern DELAYED = Pattern.compile("([0-9]+)ms(-serial)?");
@@ -35,8 +35,9 @@ record SystemUnderTest(String name, Path module, String serverMain, String clien
 					"-Dbenchmark.serial=" + (delayed.group(2) != null));
 		}
 		return switch (name) {
+			// With values of 16 KiB, a server of plain JRaft has run out of 1 GiB.
 			case "plain" -> new SystemUnderTest(name, benchmarks.resolve("plain-jraft"), base + "PlainServer",
-					base + "PlainClient", List.of());
+					base + "PlainClient", List.of("-Xmx4g"));
 			case "product" -> product(benchmarks, name);
 			case "secret", "mtls" -> product(benchmarks, name, "-Dbenchmark.security=" + name);
 			default -> otherCheckout(Path.of(name).toAbsolutePath().normalize());

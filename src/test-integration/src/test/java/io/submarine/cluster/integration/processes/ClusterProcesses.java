@@ -202,7 +202,9 @@ public final class ClusterProcesses implements BeforeEachCallback, AfterEachCall
 	/** Ends all clients and empties the servers' logs, for the next test. */
 	void reset() throws IOException {
 		closeClients();
-		assertThat(EventLoopWatchdog.reported(this.folder.path())).as("event loops that were blocked").isEmpty();
+		String blocked = EventLoopWatchdog.reported(this.folder.path());
+		Files.deleteIfExists(this.folder.path().resolve(EventLoopWatchdog.REPORT));
+		assertThat(blocked).as("event loops that were blocked").isEmpty();
 		for (int server = 0; server < SERVERS; server++) {
 			assertThat(process(server).isAlive()).as("server %s runs after the test", server).isTrue();
 			Files.write(logFile(server), new byte[0]);

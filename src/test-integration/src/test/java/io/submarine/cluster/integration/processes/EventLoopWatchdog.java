@@ -69,7 +69,8 @@ final class EventLoopWatchdog {
 	private void sample(Thread loop) {
 		List<StackTraceElement> stack = List.of(loop.getStackTrace());
 		Wait before = this.waits.remove(loop);
-		if (stack.isEmpty() || (loop.getState() == Thread.State.RUNNABLE && !accessesFile(stack))) {
+		if (stack.isEmpty() || loadsClass(stack)
+				|| (loop.getState() == Thread.State.RUNNABLE && !accessesFile(stack))) {
 			return;
 		}
 		int intervals = (before != null && before.stack().equals(stack)) ? before.intervals() + 1 : 0;
@@ -80,8 +81,11 @@ final class EventLoopWatchdog {
 	}
 
 	private static boolean accessesFile(List<StackTraceElement> stack) {
-		return stack.stream().anyMatch((frame) -> FILE_ACCESS.contains(frame.getClassName()))
-				&& stack.stream().noneMatch((frame) -> frame.getMethodName().equals("loadClass"));
+		return stack.stream().anyMatch((frame) -> FILE_ACCESS.contains(frame.getClassName()));
+	}
+
+	private static boolean loadsClass(List<StackTraceElement> stack) {
+		return stack.stream().anyMatch((frame) -> frame.getMethodName().equals("loadClass"));
 	}
 
 	private void write(String text) {

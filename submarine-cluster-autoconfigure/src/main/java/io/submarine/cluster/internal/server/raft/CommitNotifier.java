@@ -58,7 +58,7 @@ public final class CommitNotifier {
 		this.committedNanos = nanoTime.getAsLong() - PAUSE_NANOS;
 	}
 
-	/** An entry is proposed, which informs the followers of all entries before it. */
+	/** An entry is proposed, which informs the followers of all commits so far. */
 	public synchronized void proposed() {
 		this.inSeries = !hasPaused();
 		this.paused = false;

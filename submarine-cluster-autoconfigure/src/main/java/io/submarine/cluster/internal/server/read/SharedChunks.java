@@ -16,7 +16,7 @@ final class SharedChunks {
 
 	private static final int SLOTS = 64;
 
-	/** Larger chunks are not kept. With {@link #SLOTS}, this limits the memory. */
+	/** The largest chunk that is kept, with its filter. This limits the memory. */
 	private static final int MAX_BYTES = 32 * 1024;
 
 	private final AtomicReferenceArray<@Nullable Shared> slots = new AtomicReferenceArray<>(SLOTS);
@@ -31,7 +31,7 @@ final class SharedChunks {
 		Shared shared = this.slots.get(slot);
 		if (shared == null || shared.position != position || !shared.filter.equals(filter)) {
 			shared = new Shared(filter, position, read.get());
-			if (shared.chunk.getSerializedSize() <= MAX_BYTES) {
+			if (filter.size() + shared.chunk.getSerializedSize() <= MAX_BYTES) {
 				this.slots.set(slot, shared);
 			}
 		}

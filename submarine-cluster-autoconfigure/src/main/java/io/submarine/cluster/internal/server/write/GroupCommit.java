@@ -132,8 +132,8 @@ public final class GroupCommit {
 	}
 
 	/**
-	 * Allows one more entry in flight for each millisecond of the round trip to the
-	 * nearest follower, up to the limit.
+	 * Allows one more entry in flight for each millisecond of the round trip to a
+	 * majority, up to the limit.
 	 */
 	public void setRoundTrip(long nanos) {
 		synchronized (this.lock) {

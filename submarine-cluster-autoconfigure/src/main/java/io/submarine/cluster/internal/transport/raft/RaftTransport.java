@@ -169,15 +169,14 @@ public final class RaftTransport {
 	}
 
 	/**
-	 * Returns the round trip to the nearest server that has answered a heartbeat.
-	 * @return nanoseconds; 0 if no server has
+	 * Returns the shortest time in which a majority, with this server, can answer
+	 * heartbeats.
+	 * @return nanoseconds; 0 if too few servers have answered one
 	 */
-	public long roundTripNanos() {
-		long nearest = Long.MAX_VALUE;
-		for (PeerLink link : this.links.values()) {
-			nearest = Math.min(nearest, link.roundTripNanos());
-		}
-		return (nearest != Long.MAX_VALUE) ? nearest : 0;
+	public long quorumRoundTripNanos() {
+		long[] nanos = this.links.values().stream().mapToLong(PeerLink::roundTripNanos).sorted().toArray();
+		long needed = (nanos.length > 0) ? nanos[(nanos.length - 1) / 2] : 0;
+		return (needed != Long.MAX_VALUE) ? needed : 0;
 	}
 
 	/**

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 
 import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.entity.Task;
@@ -138,6 +139,24 @@ class RefusedFlowsTests {
 		this.commits.startLeading(TERM + 2);
 		submit(command(TERM + 2, SESSION, 1, "b"));
 		assertThat(this.outcomes).containsExactly("a OUTCOME_UNKNOWN", "b NO_QUORUM");
+	}
+
+	@Test
+	void commandDoesNotOvertakeSeveralEntriesWithAnUnknownOutcome() {
+		AtomicLong now = new AtomicLong(System.nanoTime());
+		GroupCommit distant = new GroupCommit(new GroupCommit.Limits(100, 1 << 20, 1 << 16, 2), this.log::add,
+				(nanos, task) -> false, () -> now.addAndGet(1_000_000), () -> 77, () -> RequestRefusals.notLeader(null),
+				() -> {
+				}, (session) -> false, (commands) -> {
+				});
+		distant.startLeading(TERM);
+		distant.setRoundTrip(1_000_000);
+		List.of("a", "b", "c").forEach((key) -> distant.submit(command(SESSION, 1, key), null));
+		assertThat(this.log).hasSize(2);
+		List.copyOf(this.log)
+			.forEach((entry) -> entry.getDone().run(new Status(RaftError.EPERM, "Leader stepped down.")));
+		assertThat(this.outcomes).containsExactlyInAnyOrder("a OUTCOME_UNKNOWN", "b OUTCOME_UNKNOWN", "c NO_QUORUM");
+		assertThat(this.log).hasSize(2);
 	}
 
 	@Test
