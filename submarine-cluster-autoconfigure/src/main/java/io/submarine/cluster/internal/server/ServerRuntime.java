@@ -327,11 +327,13 @@ final class ServerRuntime {
 	/** Returns the nanoseconds until the next call is needed. */
 	private long tick() {
 		this.snapshots.tick();
-		this.commits.setRoundTrip(this.raft.quorumRoundTripNanos());
 		this.reports.check(this.status.peers().size(), this.node::alive);
 		this.status.update();
 		this.events.catchUp();
 		ServerStatus now = this.status.now();
+		if (now.leading() && this.status.peers().size() > 1) {
+			this.commits.setRoundTrip(this.raft.quorumRoundTripNanos());
+		}
 		this.transfer.check(System.nanoTime(), now.leading());
 		boolean settled = now.status() == ClusterStatus.AVAILABLE && now.leader() != null
 				&& this.reports.allHaveDiskSpace() && !(now.leading() && this.transfer.avoidsLeadership());

@@ -105,12 +105,20 @@ final class Draft {
 		this.results = before.results;
 	}
 
+	private Draft(Draft source) {
+		this.cluster = source.cluster;
+		this.feed = source.feed;
+		copy(source);
+	}
+
 	/** Begins a command. */
 	void begin() {
 		if (this.before == null) {
-			this.before = new Draft(this.cluster);
+			this.before = new Draft(this);
 		}
-		this.before.copy(this);
+		else {
+			this.before.copy(this);
+		}
 		this.needsSpace = false;
 	}
 
