@@ -66,8 +66,6 @@ final class ServerRuntime {
 
 	private static final long SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-	private static final long USAGE_NANOS = TimeUnit.SECONDS.toNanos(10);
-
 	private static final long DISK_CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
 	private static final long WRITES_BEFORE_STOP_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
@@ -251,9 +249,9 @@ final class ServerRuntime {
 		this.ticker.start(List.of(this.reader::tick, this::tick, this.membership::tick, this.liveness::tick,
 				() -> checkLeader(probe)));
 		this.directory.updateUsage();
-		timer.every(USAGE_NANOS, () -> this.threads.background.execute(this.directory::updateUsage));
 		timer.every(SECOND_NANOS, () -> {
 			this.threads.background.execute(this.directory::tidyLog);
+			this.threads.background.execute(this.directory::updateUsage);
 			peers.check();
 			if (this.status.now().leading()) {
 				this.events.configure();
@@ -317,10 +315,7 @@ final class ServerRuntime {
 		boolean waits = checks > 0 && this.node.lastApplied() < this.replica.appliedIndex() && this.threads.timer
 			.after(BATCH_CHECK_NANOS, () -> this.threads.background.execute(() -> snapshot(done, checks - 1)));
 		if (!waits) {
-			this.node.snapshot((status) -> {
-				this.threads.background.execute(this.directory::updateUsage);
-				done.run(status);
-			});
+			this.node.snapshot(done);
 		}
 	}
 
