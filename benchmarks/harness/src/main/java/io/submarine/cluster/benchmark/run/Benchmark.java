@@ -46,6 +46,23 @@ public final class Benchmark {
 
 	private void run() throws IOException {
 		Files.createDirectories(this.options.folder());
+		Extras extras = new Extras(this.options.plan(), this.results);
+		withNewClusters((clusters) -> {
+			runLoads(clusters);
+			if (this.options.extras()) {
+				extras.watchesAndLocalCalls(clusters);
+			}
+		});
+		if (this.options.extras()) {
+			// Plain JRaft has no snapshots: a restart would replay all the loads.
+			withNewClusters((clusters) -> {
+				extras.idle(clusters);
+				extras.failOvers(clusters);
+			});
+		}
+	}
+
+	private void withNewClusters(Phase phase) throws IOException {
 		List<TestCluster> clusters = new ArrayList<>();
 		try {
 			for (String name : this.options.systems()) {
@@ -53,10 +70,7 @@ public final class Benchmark {
 				progress("starting " + system.name());
 				clusters.add(TestCluster.start(system, this.options.folder()));
 			}
-			runLoads(clusters);
-			if (this.options.extras()) {
-				new Extras(this.options.plan(), this.results).run(clusters);
-			}
+			phase.run(clusters);
 		}
 		finally {
 			clusters.forEach(TestCluster::close);
@@ -110,6 +124,12 @@ public final class Benchmark {
 
 	static void progress(String what) {
 		System.err.println(what);
+	}
+
+	private interface Phase {
+
+		void run(List<TestCluster> clusters) throws IOException;
+
 	}
 
 }

@@ -1,12 +1,13 @@
 package io.submarine.cluster.benchmark.run;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 
 import io.submarine.cluster.benchmark.Message;
 
-/** Measurements other than load: watches, reads and puts inside a server, fail-overs. */
+/** Measurements other than load: watches, calls inside a server, idling, fail-overs. */
 final class Extras {
 
 	private static final int MANY = 100;
@@ -20,7 +21,7 @@ final class Extras {
 		this.results = results;
 	}
 
-	void run(List<TestCluster> clusters) throws IOException {
+	void watchesAndLocalCalls(List<TestCluster> clusters) {
 		for (TestCluster cluster : clusters) {
 			Benchmark.progress("watches of " + cluster.system().name());
 			watch(cluster, "follower", cluster.followerAddress());
@@ -30,6 +31,28 @@ final class Extras {
 				insideLeader(cluster);
 			}
 		}
+	}
+
+	/** Processor time of servers that have just been started and get no request. */
+	void idle(List<TestCluster> clusters) {
+		Duration wait = Duration.ofMillis(this.plan.idleMillis());
+		Benchmark.progress("idle for %s s".formatted(wait.toSeconds()));
+		TestCluster.sleep(wait);
+		Duration measured = wait.dividedBy(4);
+		List<Duration> before = clusters.stream().map(Extras::processorTime).toList();
+		TestCluster.sleep(measured);
+		for (int i = 0; i < clusters.size(); i++) {
+			Duration used = processorTime(clusters.get(i)).minus(before.get(i));
+			add("three idle servers after %s s, %% of a core".formatted(wait.toSeconds()), clusters.get(i),
+					100.0 * used.toNanos() / measured.toNanos());
+		}
+	}
+
+	private static Duration processorTime(TestCluster cluster) {
+		return cluster.processorTimes().stream().reduce(Duration.ZERO, Duration::plus);
+	}
+
+	void failOvers(List<TestCluster> clusters) throws IOException {
 		for (int kill = 1; kill <= this.plan.kills(); kill++) {
 			for (TestCluster cluster : clusters) {
 				Benchmark.progress("kill %s of the leader of %s".formatted(kill, cluster.system().name()));

@@ -7,7 +7,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
@@ -97,7 +96,7 @@ public final class Liveness {
 	private void measureMembers(TestCluster cluster) {
 		Benchmark.progress("warming up for " + this.plan.warming());
 		cluster.askLeader(Message.of("heartbeats"));
-		pause(this.plan.warming());
+		TestCluster.sleep(this.plan.warming());
 		Message before = cluster.askLeader(Message.of("heartbeats"));
 		long entriesBefore = cluster.askLeader(Message.of("status")).number("applied");
 		long start = System.nanoTime();
@@ -115,7 +114,7 @@ public final class Liveness {
 		Benchmark.progress("measuring for " + this.plan.quiet());
 		List<Duration> before = cluster.processorTimes();
 		long start = System.nanoTime();
-		pause(this.plan.quiet());
+		TestCluster.sleep(this.plan.quiet());
 		double[] millis = millisSince(before, cluster);
 		double percentPerMilli = 0.1 / seconds(start);
 		say("processor with " + added, "leader %.1f %% of a core, followers %.1f and %.1f %%",
@@ -165,7 +164,7 @@ public final class Liveness {
 		for (Child swarm : this.swarms) {
 			swarm.ask(Message.of("watch").with("key", KEY).with("watchers", each), LIMIT);
 		}
-		pause(Duration.ofSeconds(3));
+		TestCluster.sleep(Duration.ofSeconds(3));
 		List<Duration> before = cluster.processorTimes();
 		cluster.askClient(Message.of("put").with("key", KEY).with("count", PUTS).with("pause", 250));
 		await("watchers", () -> sum("seen") >= (long) PUTS * each * this.swarms.size());
@@ -181,11 +180,11 @@ public final class Liveness {
 	private void loseLeaders(TestCluster cluster) throws IOException {
 		Duration third = this.plan.unquiet().dividedBy(3);
 		for (int i = 1; i <= 2; i++) {
-			pause(third);
+			TestCluster.sleep(third);
 			Benchmark.progress("kill -9 of the leader, " + i);
 			cluster.replaceLeader();
 		}
-		pause(third);
+		TestCluster.sleep(third);
 		Message seen = cluster.askClient(Message.of("members"));
 		say("since the first member joined", "%s min", Math.round(seconds(this.begun) / 60));
 		say("two failures of the leader", "%s members removed wrongly, %s suspected; %s registered",
@@ -218,7 +217,8 @@ public final class Liveness {
 	}
 
 	static void await(String what, BooleanSupplier condition) {
-		for (long end = System.nanoTime() + LIMIT.toNanos(); System.nanoTime() < end; pause(Duration.ofMillis(200))) {
+		for (long end = System.nanoTime() + LIMIT.toNanos(); System.nanoTime() < end; TestCluster
+			.sleep(Duration.ofMillis(200))) {
 			if (condition.getAsBoolean()) {
 				return;
 			}
@@ -237,16 +237,6 @@ public final class Liveness {
 
 	private static double seconds(long start) {
 		return (System.nanoTime() - start) / 1e9;
-	}
-
-	/** The time in which something is measured, or before it is asked again. */
-	static void pause(Duration time) {
-		try {
-			TimeUnit.NANOSECONDS.sleep(time.toNanos());
-		}
-		catch (InterruptedException ex) {
-			throw new IllegalStateException("Interrupted", ex);
-		}
 	}
 
 }

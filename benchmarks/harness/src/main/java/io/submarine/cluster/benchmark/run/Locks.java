@@ -133,7 +133,7 @@ public final class Locks {
 		Message acquire = Message.of("acquire").with("name", "passed");
 		holder.ask(acquire, LIMIT);
 		CompletableFuture<Message> next = send(waiter, acquire);
-		Liveness.pause(Duration.ofMillis(500));
+		TestCluster.sleep(Duration.ofMillis(500));
 		if (next.isDone()) {
 			throw new IllegalStateException("The lock has two holders: " + next.join());
 		}

@@ -14,21 +14,24 @@ import java.util.stream.Stream;
  * @param warmMillis load before the measured time of a cell
  * @param measureMillis the measured time
  * @param puts how many puts a watch is measured with
+ * @param idleMillis how long new servers are idle before their processor time is
+ * measured, for a quarter of that time
  * @param kills how many fail-overs
  * @param cells the loads
  */
-record Plan(String name, long heatMillis, int rounds, long warmMillis, long measureMillis, int puts, int kills,
-		List<Cell> cells) {
+record Plan(String name, long heatMillis, int rounds, long warmMillis, long measureMillis, int puts, long idleMillis,
+		int kills, List<Cell> cells) {
 
-	static final Plan QUICK = new Plan("quick", 3_000, 3, 700, 2_500, 20, 3, allCells());
+	static final Plan QUICK = new Plan("quick", 3_000, 3, 700, 2_500, 20, 20_000, 3, allCells());
 
-	static final Plan FULL = new Plan("full", 10_000, 5, 1_500, 5_000, 100, 11, allCells());
+	static final Plan FULL = new Plan("full", 10_000, 5, 1_500, 5_000, 100, 120_000, 11, allCells());
 
 	/** Only the loads whose name has a match, as in "put 128" or "x(1|64)$". */
 	Plan only(String expression) {
 		Pattern pattern = Pattern.compile(expression);
 		return new Plan(this.name, this.heatMillis, this.rounds, this.warmMillis, this.measureMillis, this.puts,
-				this.kills, this.cells.stream().filter((cell) -> pattern.matcher(cell.toString()).find()).toList());
+				this.idleMillis, this.kills,
+				this.cells.stream().filter((cell) -> pattern.matcher(cell.toString()).find()).toList());
 	}
 
 	/**

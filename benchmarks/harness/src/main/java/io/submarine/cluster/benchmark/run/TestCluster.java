@@ -170,8 +170,12 @@ final class TestCluster implements AutoCloseable {
 	}
 
 	private static void pause() {
+		sleep(Duration.ofMillis(100));
+	}
+
+	static void sleep(Duration time) {
 		try {
-			TimeUnit.MILLISECONDS.sleep(100);
+			TimeUnit.NANOSECONDS.sleep(time.toNanos());
 		}
 		catch (InterruptedException ex) {
 			throw new IllegalStateException("Interrupted", ex);
