@@ -30,6 +30,12 @@ final class LogFile implements Closeable {
 	/** To write zeros first would cost such a frame more than to force the length. */
 	private static final int LARGE_FRAME = 64 << 10;
 
+	/**
+	 * After a large frame, this many get no zeros either. Under load, small and large
+	 * frames alternate, and the large ones would use up the zeros of the small ones.
+	 */
+	private static final int FRAMES_WITHOUT_ZEROS = 16;
+
 	private static final byte[] ZEROS = new byte[16 << 10];
 
 	private static final int READ_AHEAD = 256 << 10;
@@ -45,6 +51,9 @@ final class LogFile implements Closeable {
 
 	/** The length of the file that is on disk. */
 	private long forcedLength;
+
+	/** How many small frames must follow before zeros are written again. */
+	private int withoutZeros;
 
 	private LogFile(LogFolder folder, long number, LogFolder.Handle file) {
 		this.folder = folder;
@@ -94,7 +103,13 @@ final class LogFile implements Closeable {
 	/** Writes a frame at the end. It is on disk when this returns. */
 	void append(Frame frame) throws IOException {
 		long frameEnd = this.end + frame.length();
-		if (frameEnd > this.forcedLength && frame.length() < LARGE_FRAME) {
+		if (frame.length() >= LARGE_FRAME) {
+			this.withoutZeros = FRAMES_WITHOUT_ZEROS;
+		}
+		else if (this.withoutZeros > 0) {
+			this.withoutZeros--;
+		}
+		else if (frameEnd > this.forcedLength) {
 			grow(frameEnd + Math.min(frameEnd, MAX_AHEAD));
 		}
 		this.file.write(this.end, frame.bytes(), frame.length());

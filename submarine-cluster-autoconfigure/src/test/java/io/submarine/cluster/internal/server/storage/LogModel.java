@@ -56,6 +56,15 @@ record LogModel(long first, List<LogEntry> entries) {
 		return entry;
 	}
 
+	static LogEntry data(long index, int size) {
+		byte[] data = new byte[size];
+		new Random(index).nextBytes(data);
+		LogEntry entry = new LogEntry(EntryType.ENTRY_TYPE_DATA);
+		entry.setId(new LogId(index, 1));
+		entry.setData(ByteBuffer.wrap(data));
+		return entry;
+	}
+
 	static List<LogEntry> entries(long first, long last, long term) {
 		return LongStream.rangeClosed(first, last).mapToObj((index) -> entry(index, term)).toList();
 	}

@@ -37,6 +37,8 @@ class RaftLogCrashTests {
 
 	private SimulatedFolder folder = new SimulatedFolder();
 
+	private long fileBytes = FILE_BYTES;
+
 	private RaftLog log;
 
 	private LogModel model = LogModel.EMPTY;
@@ -142,6 +144,20 @@ class RaftLogCrashTests {
 		assertThat(RaftLog.open(this.folder.afterPowerLoss(() -> false), false, FILE_BYTES).lastIndex()).isEqualTo(5);
 	}
 
+	/** Such frames end beyond the zeros, so each one changes the length of the file. */
+	@Test
+	void smallFramesAfterALargeOneSurviveALossOfPower() throws IOException {
+		this.fileBytes = RaftLog.FILE_BYTES;
+		open();
+		append(1);
+		append(List.of(LogModel.data(2, 66_000)));
+		for (int i = 0; i < 16; i++) {
+			append(1);
+		}
+		open();
+		assertThat(this.log.lastIndex()).isEqualTo(18);
+	}
+
 	@Test
 	void entriesThatWereReplacedInADeletedFileLeaveNoGap() throws IOException {
 		open();
@@ -237,7 +253,7 @@ class RaftLogCrashTests {
 			this.lastStep = step;
 			this.fault.run(step);
 		};
-		this.log = RaftLog.open(this.folder, !this.created, FILE_BYTES);
+		this.log = RaftLog.open(this.folder, !this.created, this.fileBytes);
 		this.created = true;
 		LogModel found = LogModel.ofOpened(this.log);
 		assertThat(found).as("-Dlog.seed=%s", this.seed).isIn(this.allowed);
@@ -246,7 +262,10 @@ class RaftLogCrashTests {
 	}
 
 	private void append(int count) throws IOException {
-		List<LogEntry> entries = LogModel.entries(this.model.last() + 1, this.model.last() + count, this.term);
+		append(LogModel.entries(this.model.last() + 1, this.model.last() + count, this.term));
+	}
+
+	private void append(List<LogEntry> entries) throws IOException {
 		LogModel next = this.model.append(entries);
 		this.allowed.add(next);
 		this.log.append(entries);

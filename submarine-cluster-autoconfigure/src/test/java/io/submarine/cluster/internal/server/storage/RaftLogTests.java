@@ -244,7 +244,7 @@ class RaftLogTests {
 	void shortRunsAddNoFilesAndTakeLittleSpace() throws IOException {
 		for (int index = 1; index <= 10; index++) {
 			restart();
-			this.log.append(List.of(data(index, 50)));
+			this.log.append(List.of(LogModel.data(index, 50)));
 		}
 		assertThat(files()).containsExactlyInAnyOrder("control", "end", "log-11");
 		assertThat(Files.size(this.folder.resolve("log-11"))).isLessThan(32 << 10);
@@ -283,7 +283,7 @@ class RaftLogTests {
 		this.log = RaftLog.open(new DiskLogFolder(this.folder), false, RaftLog.FILE_BYTES);
 		LogModel model = LogModel.EMPTY;
 		for (int size : new int[] { 0, 100_000, 10, 3 << 20, 10, 1_000_000, 60_000, 70_000, 1 }) {
-			LogEntry entry = data(model.last() + 1, size);
+			LogEntry entry = LogModel.data(model.last() + 1, size);
 			this.log.append(List.of(entry));
 			assertThat(entry.getData().remaining()).as("JRaft still needs the data").isEqualTo(size);
 			model = model.append(List.of(entry));
@@ -292,18 +292,26 @@ class RaftLogTests {
 		assertThat(LogModel.ofOpened(this.log)).isEqualTo(model);
 	}
 
-	private static LogEntry data(long index, int size) {
-		byte[] data = new byte[size];
-		new Random(index).nextBytes(data);
-		LogEntry entry = new LogEntry(EntryType.ENTRY_TYPE_DATA);
-		entry.setId(new LogId(index, 1));
-		entry.setData(ByteBuffer.wrap(data));
-		return entry;
+	@Test
+	void zerosAreWrittenAheadOnlyWhileAllEntriesAreSmall() throws IOException {
+		SimulatedFolder disk = new SimulatedFolder();
+		List<String> steps = new ArrayList<>();
+		RaftLog mixed = RaftLog.open(disk, true, RaftLog.FILE_BYTES);
+		disk.before = steps::add;
+		for (int i = 0; i < 10; i++) {
+			mixed.append(List.of(LogModel.data(mixed.lastIndex() + 1, 100_000)));
+			mixed.append(List.of(LogModel.data(mixed.lastIndex() + 1, 100)));
+		}
+		assertThat(steps).doesNotContain("write zeros");
+		for (int i = 0; i < 20; i++) {
+			mixed.append(List.of(LogModel.data(mixed.lastIndex() + 1, 100)));
+		}
+		assertThat(steps).contains("write zeros");
 	}
 
 	@Test
 	void onlyTheRemainingBytesOfABufferAreStored() throws IOException {
-		LogEntry entry = data(1, 0);
+		LogEntry entry = LogModel.data(1, 0);
 		entry.setData(ByteBuffer.wrap(new byte[] { 1, 2, 3, 4 }, 1, 2).asReadOnlyBuffer());
 		this.log.append(List.of(entry));
 		restart();
