@@ -20,6 +20,7 @@ import io.submarine.cluster.internal.server.read.Replica;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Derives the {@link ServerStatus} from the events of the Raft node and the time that
@@ -332,8 +333,10 @@ final class StatusTracker {
 			}
 		}
 		else if (before.status() != now.status()) {
-			logger.info("{} at {} is {}{}", now.cluster(), now.self(), now.status(),
-					(now.detail() != null) ? ": " + now.detail() : "");
+			boolean impaired = now.status() == ClusterStatus.READ_ONLY || now.status() == ClusterStatus.UNAVAILABLE;
+			logger.atLevel(impaired ? Level.WARN : Level.INFO)
+				.log("{} at {} is {}{}", now.cluster(), now.self(), now.status(),
+						(now.detail() != null) ? ": " + now.detail() : "");
 		}
 		if (!Objects.equals(before.leader(), now.leader()) && now.leader() != null) {
 			logger.info("{} at {} is led by {} in term {}", now.cluster(), now.self(), now.leader(), now.term());

@@ -11,10 +11,15 @@ import io.submarine.cluster.internal.protocol.Refusal;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+@ExtendWith(OutputCaptureExtension.class)
 class QuorumLossTests {
 
 	@TempDir
@@ -45,11 +50,18 @@ class QuorumLossTests {
 		others.forEach(JRaftClusterServer::stop);
 	}
 
+	private void awaitWarning(CapturedOutput output, String status) {
+		Awaitility.await()
+			.untilAsserted(() -> assertThat(output)
+				.containsPattern("WARN .* at %s is %s".formatted(this.last.address(), status)));
+	}
+
 	@Test
-	void serverWithoutQuorumAnswersLocalReadsWithTheirStaleness() {
+	void serverWithoutQuorumAnswersLocalReadsWithTheirStaleness(CapturedOutput output) {
 		loseQuorum(true, true);
 		TestCluster.awaitStatus(this.last, ClusterStatus.READ_ONLY);
 		assertThat(this.last.view().detail()).contains("no leader");
+		awaitWarning(output, "READ_ONLY: no leader");
 		CallReply reply = TestClient.of(this.last).call(TestClient.get("kept", Query.Consistency.LOCAL));
 		assertThat(reply.getQuery().getGet().hasEntry()).isTrue();
 		assertThat(reply.getQuery().getStalenessMillis()).isGreaterThanOrEqualTo(1000);
@@ -61,9 +73,10 @@ class QuorumLossTests {
 	}
 
 	@Test
-	void serverMayRefuseAllReadsUntilTheQuorumIsBack() {
+	void serverMayRefuseAllReadsUntilTheQuorumIsBack(CapturedOutput output) {
 		loseQuorum(false, false);
 		TestCluster.awaitStatus(this.last, ClusterStatus.UNAVAILABLE);
+		awaitWarning(output, "UNAVAILABLE: no leader");
 		assertThat(TestClient.of(this.last).call(TestClient.get("kept", Query.Consistency.LOCAL)).getRefusal())
 			.satisfies((refusal) -> assertThat(refusal.getCode()).isEqualTo(Refusal.Code.NO_QUORUM));
 		assertThat(this.last.local().localReadRefusal()).isNotNull();
