@@ -10,6 +10,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import java.util.stream.LongStream;
 
 import com.alipay.sofa.jraft.ReplicatorGroup;
 import com.alipay.sofa.jraft.entity.PeerId;
@@ -174,7 +175,12 @@ public final class RaftTransport {
 	 * @return nanoseconds; 0 if too few servers have answered one
 	 */
 	public long quorumRoundTripNanos() {
-		long[] nanos = this.links.values().stream().mapToLong(PeerLink::roundTripNanos).sorted().toArray();
+		return quorumRoundTripNanos(this.links.values().stream().mapToLong(PeerLink::roundTripNanos));
+	}
+
+	/** A server that has not answered yet has {@link Long#MAX_VALUE}. */
+	static long quorumRoundTripNanos(LongStream toOtherServers) {
+		long[] nanos = toOtherServers.sorted().toArray();
 		long needed = (nanos.length > 0) ? nanos[(nanos.length - 1) / 2] : 0;
 		return (needed != Long.MAX_VALUE) ? needed : 0;
 	}

@@ -50,6 +50,16 @@ class PeerLinkTests {
 	}
 
 	@Test
+	void roundTripToAMajorityIsThatOfItsSlowestServer() {
+		long silent = Long.MAX_VALUE;
+		assertThat(RaftTransport.quorumRoundTripNanos(LongStream.of(9, 1))).isEqualTo(1);
+		assertThat(RaftTransport.quorumRoundTripNanos(LongStream.of(9, 1, 5))).isEqualTo(5);
+		assertThat(RaftTransport.quorumRoundTripNanos(LongStream.of(9, 1, silent, 5))).isEqualTo(5);
+		assertThat(RaftTransport.quorumRoundTripNanos(LongStream.of(silent, 1, silent, silent))).isZero();
+		assertThat(RaftTransport.quorumRoundTripNanos(LongStream.empty())).isZero();
+	}
+
+	@Test
 	void unansweredRequestsAreLimitedAndAllAreAnsweredInTheEnd() throws Exception {
 		LinkedBlockingQueue<Runnable> waiting = new LinkedBlockingQueue<>();
 		RecordingProcessor<AppendEntriesRequest> processor = this.ports.process(AppendEntriesRequest.class,
