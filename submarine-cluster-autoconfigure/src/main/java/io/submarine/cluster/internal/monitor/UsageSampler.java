@@ -33,8 +33,8 @@ import tools.jackson.databind.json.JsonMapper;
  * {@code CPU_CAPACITY} and {@code CPU_USED} are in cores, {@code MEMORY_CAPACITY} and
  * {@code MEMORY_USED} in bytes; the other names have their unit.
  * <p>
- * Thread-safe. A disk may not answer for minutes. So each source is read on a thread that
- * it may block, and is not read again before it has answered.
+ * Thread-safe. A disk may not answer for minutes. So each sample is taken on a thread
+ * that it may block, and a source is not read again before it has answered.
  */
 public final class UsageSampler implements Supplier<byte[]>, AutoCloseable {
 
@@ -88,12 +88,9 @@ public final class UsageSampler implements Supplier<byte[]>, AutoCloseable {
 		return JsonMapper.shared().writeValueAsBytes(usage);
 	}
 
+	/** If a source blocks, the next sample skips it, and reads those after it. */
 	private void sample() {
-		for (Source source : this.sources) {
-			if (source.begin()) {
-				this.executor.execute(source);
-			}
-		}
+		this.executor.execute(() -> this.sources.forEach(Source::read));
 	}
 
 	/**
@@ -142,7 +139,7 @@ public final class UsageSampler implements Supplier<byte[]>, AutoCloseable {
 	}
 
 	/** Gauges that are read together, with their samples. */
-	private static final class Source implements Runnable {
+	private static final class Source {
 
 		private final Supplier<Map<String, Double>> gauges;
 
@@ -163,7 +160,7 @@ public final class UsageSampler implements Supplier<byte[]>, AutoCloseable {
 		}
 
 		/** Returns whether the source may be read now. */
-		synchronized boolean begin() {
+		private synchronized boolean begin() {
 			if (this.reading) {
 				failed("has not answered since the last heartbeat", null);
 				return false;
@@ -172,8 +169,10 @@ public final class UsageSampler implements Supplier<byte[]>, AutoCloseable {
 			return true;
 		}
 
-		@Override
-		public void run() {
+		void read() {
+			if (!begin()) {
+				return;
+			}
 			try {
 				Map<String, Double> sample = this.gauges.get();
 				synchronized (this) {
