@@ -17,6 +17,7 @@ import io.submarine.cluster.internal.protocol.StatusReply;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * How this process sees its cluster, and who is notified of changes. A server in this
@@ -68,8 +69,10 @@ final class ClusterViews {
 			this.last = now;
 			// A server in this process logs its status itself.
 			if (before.status() != now.status() && now.role() == ClusterRole.CLIENT) {
-				logger.info("Client of cluster {}: the cluster is {}{}", now.cluster(), now.status(),
-						(now.detail() != null) ? ": " + now.detail() : "");
+				boolean impaired = now.status() == ClusterStatus.READ_ONLY || now.status() == ClusterStatus.UNAVAILABLE;
+				logger.atLevel(impaired ? Level.WARN : Level.INFO)
+					.log("Client of cluster {}: the cluster is {}{}", now.cluster(), now.status(),
+							(now.detail() != null) ? ": " + now.detail() : "");
 			}
 			if (!this.listeners.isEmpty()) {
 				this.executor.execute(() -> this.listeners.forEach((listener) -> notify(listener, before, now)));
@@ -158,7 +161,8 @@ final class ClusterViews {
 			case READ_ONLY ->
 				view((leads || this.settings.readsWithoutQuorum()) ? status : ClusterStatus.UNAVAILABLE, answer, router,
 						leads ? "the leader %s accepts no changes".formatted(server)
-								: "server %s has no leader: half or more of the servers are down or cannot be reached"
+								: ("server %s has no leader: half or more of the servers are down or cannot be reached;"
+										+ " start them, or check the network")
 									.formatted(server));
 		};
 	}

@@ -275,8 +275,8 @@ final class StatusTracker {
 
 	private ServerStatus withoutQuorum() {
 		String detail = "no leader for more than %s ms: half or more of the servers are down or cannot be reached"
-			.formatted(this.settings.quorumLossAfter().toMillis())
-				+ ((this.waiting != null) ? "; " + this.waiting : "");
+			.formatted(this.settings.quorumLossAfter().toMillis()) + "; "
+				+ Objects.requireNonNullElse(this.waiting, "start them, or check the network");
 		Refusal refusal = RequestRefusals.noQuorum(detail);
 		return this.settings.localReadsWithoutQuorum() ? status(ClusterStatus.READ_ONLY, detail, refusal, refusal, null)
 				: refusingAll(ClusterStatus.UNAVAILABLE, detail, refusal);

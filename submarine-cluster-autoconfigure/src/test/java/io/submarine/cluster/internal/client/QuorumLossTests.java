@@ -17,6 +17,10 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 
 import static io.submarine.cluster.NotApplied.notApplied;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -70,6 +74,15 @@ class QuorumLossTests {
 			.hasMessageContaining("put 'b' not applied: server")
 			.hasMessageContaining("half or more of the servers are down or cannot be reached");
 		assertThat(this.servers.state().revision()).isEqualTo(1);
+	}
+
+	@Test
+	@ExtendWith(OutputCaptureExtension.class)
+	void clientWarnsAndSaysWhatToDo(CapturedOutput output) {
+		loseQuorum();
+		Awaitility.await()
+			.untilAsserted(() -> assertThat(output)
+				.containsPattern("WARN .* the cluster is READ_ONLY: .*; start them, or check the network"));
 	}
 
 	@Test

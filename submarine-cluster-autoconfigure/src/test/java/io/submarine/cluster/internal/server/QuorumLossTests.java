@@ -61,7 +61,7 @@ class QuorumLossTests {
 		loseQuorum(true, true);
 		TestCluster.awaitStatus(this.last, ClusterStatus.READ_ONLY);
 		assertThat(this.last.view().detail()).contains("no leader");
-		awaitWarning(output, "READ_ONLY: no leader");
+		awaitWarning(output, "READ_ONLY: no leader .*; start them, or check the network");
 		CallReply reply = TestClient.of(this.last).call(TestClient.get("kept", Query.Consistency.LOCAL));
 		assertThat(reply.getQuery().getGet().hasEntry()).isTrue();
 		assertThat(reply.getQuery().getStalenessMillis()).isGreaterThanOrEqualTo(1000);
