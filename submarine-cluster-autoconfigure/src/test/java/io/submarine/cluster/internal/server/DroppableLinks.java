@@ -7,6 +7,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 
 import io.grpc.CallOptions;
 import io.grpc.Channel;
@@ -27,6 +28,8 @@ public final class DroppableLinks {
 
 	/** The open streams with Raft entries, each with its two servers. */
 	private final Map<ClientCall<?, ?>, String> raft = new ConcurrentHashMap<>();
+
+	private final AtomicInteger heartbeats = new AtomicInteger();
 
 	/** Delivers delayed responses, in their order. */
 	private volatile Executor distance = Runnable::run;
@@ -54,14 +57,19 @@ public final class DroppableLinks {
 		return Map.copyOf(this.raft);
 	}
 
+	/** How many heartbeats all servers have sent so far. */
+	int heartbeats() {
+		return this.heartbeats.get();
+	}
+
 	public ClientInterceptor of(ServerAddress from) {
 		return new ClientInterceptor() {
 
 			@Override
 			public <Q, A> ClientCall<Q, A> interceptCall(MethodDescriptor<Q, A> method, CallOptions options,
 					Channel next) {
-				ClientCall<Q, A> call = new DroppableCall<>(next.newCall(method, options), from, next.authority(),
-						(method.getType() == MethodType.BIDI_STREAMING) ? DroppableLinks.this.distance : Runnable::run);
+				ClientCall<Q, A> call = new DroppableCall<>(next.newCall(method, options), method, from,
+						next.authority());
 				if (method.getFullMethodName().equals("submarine.cluster.v1.Raft/STREAM")) {
 					DroppableLinks.this.raft.put(call, from + " -> " + next.authority());
 				}
@@ -84,11 +92,15 @@ public final class DroppableLinks {
 
 		private final Executor responses;
 
-		private DroppableCall(ClientCall<Q, A> call, ServerAddress from, String to, Executor responses) {
+		private final boolean ofHeartbeats;
+
+		private DroppableCall(ClientCall<Q, A> call, MethodDescriptor<Q, A> method, ServerAddress from, String to) {
 			super(call);
 			this.from = from;
 			this.to = to;
-			this.responses = responses;
+			this.responses = (method.getType() == MethodType.BIDI_STREAMING) ? DroppableLinks.this.distance
+					: Runnable::run;
+			this.ofHeartbeats = method.getFullMethodName().equals("submarine.cluster.v1.Raft/HEARTBEATS");
 		}
 
 		@Override
@@ -115,6 +127,9 @@ public final class DroppableLinks {
 
 		@Override
 		public void sendMessage(Q message) {
+			if (this.ofHeartbeats) {
+				DroppableLinks.this.heartbeats.incrementAndGet();
+			}
 			if (!isCut(this.from, this.to)) {
 				super.sendMessage(message);
 			}

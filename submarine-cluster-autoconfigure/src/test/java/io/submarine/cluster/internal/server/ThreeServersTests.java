@@ -5,6 +5,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.IntSupplier;
+import java.util.stream.Stream;
 
 import io.submarine.cluster.ClusterRole;
 import io.submarine.cluster.ServerAddress;
@@ -120,15 +122,55 @@ class ThreeServersTests {
 		for (int i = 0; i < 21; i++) {
 			long revision = TestClient.of(leader).apply(TestClient.put("prompt", "v" + i)).getRevision();
 			long acknowledged = System.nanoTime();
-			Awaitility.await()
-				.pollInSameThread()
-				.pollDelay(Duration.ZERO)
-				.pollInterval(Duration.ofNanos(100_000))
-				.until(() -> follower.local().localRevision() >= revision);
+			awaitApplied(follower, revision);
 			micros.add((System.nanoTime() - acknowledged) / 1000);
 		}
-		// Heartbeats are 400 ms apart.
+		// Heartbeats are 800 ms apart.
 		assertThat(micros.stream().sorted().toList().get(10)).isLessThan(50_000L);
+	}
+
+	// A heartbeat that began a chain of its own would be repeated within the last second.
+	@Test
+	void singleWriteCostsOneHeartbeatForEachFollower() {
+		JRaftClusterServer follower = cluster.followers().get(0);
+		TestClient leader = TestClient.of(cluster.leader());
+		IntSupplier extra = extraHeartbeats();
+		for (int i = 0; i < 100; i++) {
+			awaitApplied(follower, leader.apply(TestClient.put("single", "v" + i)).getRevision());
+		}
+		Awaitility.await()
+			.during(Duration.ofSeconds(1))
+			.untilAsserted(() -> assertThat(extra.getAsInt()).isBetween(50, 200));
+	}
+
+	@Test
+	void leaderWithWaitingWritesAddsFewHeartbeats() {
+		JRaftClusterServer leader = cluster.leader();
+		TestClient client = TestClient.of(leader);
+		Command put = TestClient.put("series", "v".repeat(300_000));
+		long index = leader.view().appliedIndex();
+		IntSupplier extra = extraHeartbeats();
+		List<CompletableFuture<CallReply>> replies = Stream.generate(() -> client.submit(put)).limit(30).toList();
+		assertThat(replies).allSatisfy((reply) -> assertThat(TestClient.await(reply).hasRefusal()).isFalse());
+		long entries = leader.view().appliedIndex() - index;
+		assertThat(entries).isGreaterThanOrEqualTo(15);
+		assertThat(extra.getAsInt()).isLessThan((int) entries / 2);
+	}
+
+	/** Counts from now on, without the regular heartbeats to both followers. */
+	private static IntSupplier extraHeartbeats() {
+		long start = System.nanoTime();
+		int before = cluster.links().heartbeats();
+		return () -> cluster.links().heartbeats() - before
+				- 2 * (1 + (int) (Duration.ofNanos(System.nanoTime() - start).toMillis() / 800));
+	}
+
+	private static void awaitApplied(JRaftClusterServer server, long revision) {
+		Awaitility.await()
+			.pollInSameThread()
+			.pollDelay(Duration.ZERO)
+			.pollInterval(Duration.ofNanos(100_000))
+			.until(() -> server.local().localRevision() >= revision);
 	}
 
 	@Test

@@ -144,18 +144,18 @@ class RaftLogCrashTests {
 		assertThat(RaftLog.open(this.folder.afterPowerLoss(() -> false), false, FILE_BYTES).lastIndex()).isEqualTo(5);
 	}
 
-	/** Such frames end beyond the zeros, so each one changes the length of the file. */
+	/** Sixteen frames end beyond the zeros. The next one gets new zeros behind them. */
 	@Test
 	void smallFramesAfterALargeOneSurviveALossOfPower() throws IOException {
 		this.fileBytes = RaftLog.FILE_BYTES;
 		open();
 		append(1);
 		append(List.of(LogModel.data(2, 66_000)));
-		for (int i = 0; i < 16; i++) {
+		for (int i = 0; i < 18; i++) {
 			append(1);
 		}
 		open();
-		assertThat(this.log.lastIndex()).isEqualTo(18);
+		assertThat(this.log.lastIndex()).isEqualTo(20);
 	}
 
 	@Test
