@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
 
 import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.OutcomeUnknownException;
@@ -20,6 +21,12 @@ final class CountingClient {
 	private static final Duration PUT_LIMIT = Duration.ofSeconds(20);
 
 	private static final Duration LIMIT = Duration.ofSeconds(60);
+
+	/**
+	 * Without a quorum, a put fails at once. Fifty threads that retried at once would
+	 * take the processors that the servers need for an election.
+	 */
+	private static final Duration PAUSE_AFTER_REFUSAL = Duration.ofMillis(100);
 
 	private final ClusterMetadataTemplate metadata;
 
@@ -90,6 +97,7 @@ final class CountingClient {
 		}
 		catch (NotAppliedException ex) {
 			// Not applied, as the version of the next one shows.
+			LockSupport.parkNanos(PAUSE_AFTER_REFUSAL.toNanos());
 		}
 	}
 

@@ -36,15 +36,19 @@ class FiftyClientsTests {
 			.mapToObj((number) -> new CountingClient(this.cluster.client("client-" + number), "counted/" + number))
 			.toList();
 		clients.forEach(CountingClient::start);
-		awaitProgress(clients);
-		for (int kill = 0; kill < KILLS; kill++) {
-			int leader = this.cluster.leader();
-			this.cluster.process(leader).kill();
+		try {
 			awaitProgress(clients);
-			this.cluster.restart(leader);
-			this.cluster.awaitCaughtUp(leader);
+			for (int kill = 0; kill < KILLS; kill++) {
+				int leader = this.cluster.leader();
+				this.cluster.process(leader).kill();
+				awaitProgress(clients);
+				this.cluster.restart(leader);
+				this.cluster.awaitCaughtUp(leader);
+			}
 		}
-		clients.forEach(CountingClient::end);
+		finally {
+			clients.forEach(CountingClient::end);
+		}
 		for (CountingClient client : clients) {
 			client.join();
 			assertThat(client.problems()).isEmpty();
