@@ -33,8 +33,8 @@ import org.slf4j.Marker;
 
 /**
  * Halts a server process, or cuts it off from the other servers, exactly at a
- * {@link CrashPoint}. The test and the servers share files for that, which also reach a
- * server before it has started.
+ * {@link CrashPoint}, or slows its votes down. The test and the servers share files for
+ * that, which also reach a server before it has started.
  *
  * @param folder the folder of the test
  * @param server the address of the server
@@ -49,7 +49,11 @@ public record ServerFaults(Path folder, String server) {
 
 	private static final String SPARED = "spared";
 
+	private static final String SLOW_VOTES = "slow-votes";
+
 	private static final Duration SLOW_WRITE = Duration.ofMillis(300);
+
+	private static final Duration SLOW_VOTE = Duration.ofMillis(200);
 
 	public void haltAt(CrashPoint point) throws IOException {
 		Files.createFile(file(HALT + point));
@@ -67,6 +71,14 @@ public record ServerFaults(Path folder, String server) {
 
 	public void isolateAt(CrashPoint point) throws IOException {
 		Files.createFile(file(ISOLATE + point));
+	}
+
+	/**
+	 * Delays each write of term and vote, during which JRaft's node is locked.
+	 * @throws IOException if the file cannot be written
+	 */
+	public void slowDownVotes() throws IOException {
+		Files.createFile(file(SLOW_VOTES));
 	}
 
 	public void isolate() throws IOException {
@@ -137,10 +149,20 @@ public record ServerFaults(Path folder, String server) {
 
 			@Override
 			public RaftMetaStorage createRaftMetaStorage(String uri, RaftOptions raft) {
-				return real.createRaftMetaStorage(uri, raft);
+				return slowed(real.createRaftMetaStorage(uri, raft));
 			}
 
 		});
+	}
+
+	private RaftMetaStorage slowed(RaftMetaStorage votes) {
+		return (RaftMetaStorage) Proxy.newProxyInstance(getClass().getClassLoader(),
+				new Class<?>[] { RaftMetaStorage.class }, (proxy, method, arguments) -> {
+					if (method.getName().startsWith("set") && Files.exists(file(SLOW_VOTES))) {
+						Thread.sleep(SLOW_VOTE.toMillis());
+					}
+					return method.invoke(votes, arguments);
+				});
 	}
 
 	private LogStorage watched(LogStorage log, PeerId self) {
