@@ -60,7 +60,10 @@ public sealed class NotAppliedException extends ClusterException permits Conditi
 		/** The member that an event is addressed to never registered, or has left. */
 		MEMBER_NOT_FOUND,
 
-		/** No leader with a majority of the servers accepted the request in time. */
+		/**
+		 * No leader with a majority of the servers accepted the request in time. Once the
+		 * loss of the quorum is known, calls fail at once, so pause before you try again.
+		 */
 		NO_QUORUM,
 
 		/** The server or this client is stopping or has failed, or a disk is full. */
