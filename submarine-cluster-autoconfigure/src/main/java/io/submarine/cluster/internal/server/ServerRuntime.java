@@ -37,6 +37,7 @@ import io.submarine.cluster.internal.server.read.Replica;
 import io.submarine.cluster.internal.server.read.StateReader;
 import io.submarine.cluster.internal.server.storage.DataDirectory;
 import io.submarine.cluster.internal.server.storage.DiskMonitor;
+import io.submarine.cluster.internal.server.storage.DiskUsage;
 import io.submarine.cluster.internal.server.storage.IdentityFile;
 import io.submarine.cluster.internal.server.storage.RaftMetaFile;
 import io.submarine.cluster.internal.server.storage.RaftStorageFactory;
@@ -100,6 +101,8 @@ final class ServerRuntime {
 
 	final DataDirectory directory;
 
+	final DiskUsage usage;
+
 	private final Consumer<ServerRuntime> restart;
 
 	final SnapshotFiles snapshotFiles;
@@ -150,6 +153,7 @@ final class ServerRuntime {
 		this.raft.identify(this.address);
 		this.directory = DataDirectory.open(settings.dataDirectory(), settings.minFreeDisk());
 		open.addLast(this.directory::close);
+		this.usage = new DiskUsage(this.directory);
 		this.snapshotFiles = new SnapshotFiles(settings.cluster());
 		IdentityFile identity = this.directory.check(settings.cluster(), settings.self(), settings.peers(),
 				this.address, this.snapshotFiles);
@@ -248,10 +252,12 @@ final class ServerRuntime {
 		Threads.Timer timer = this.threads.timer;
 		this.ticker.start(List.of(this.reader::tick, this::tick, this.membership::tick, this.liveness::tick,
 				() -> checkLeader(probe)));
-		this.directory.updateUsage();
+		this.usage.update();
 		timer.every(SECOND_NANOS, () -> {
-			this.threads.background.execute(this.directory::tidyLog);
-			this.threads.background.execute(this.directory::updateUsage);
+			this.threads.background.execute(() -> {
+				this.directory.tidyLog();
+				this.usage.update();
+			});
 			peers.check();
 			if (this.status.now().leading()) {
 				this.events.configure();
