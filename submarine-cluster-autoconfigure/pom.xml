@@ -375,7 +375,7 @@
 					<!-- Mixes the packages whose tests wait with those whose tests compute. The order also depends on the file system
 					     and on the number of classes: if a long class comes last and runs alone, try another seed. -->
 					<runOrder>random</runOrder>
-					<runOrderRandomSeed>6</runOrderRandomSeed>
+					<runOrderRandomSeed>19</runOrderRandomSeed>
 				</configuration>
 			</plugin>
 			<plugin>

@@ -37,7 +37,6 @@ import io.submarine.cluster.internal.server.read.Replica;
 import io.submarine.cluster.internal.server.read.StateReader;
 import io.submarine.cluster.internal.server.storage.DataDirectory;
 import io.submarine.cluster.internal.server.storage.DiskMonitor;
-import io.submarine.cluster.internal.server.storage.DiskUsage;
 import io.submarine.cluster.internal.server.storage.IdentityFile;
 import io.submarine.cluster.internal.server.storage.RaftMetaFile;
 import io.submarine.cluster.internal.server.storage.RaftStorageFactory;
@@ -101,8 +100,6 @@ final class ServerRuntime {
 
 	final DataDirectory directory;
 
-	final DiskUsage usage;
-
 	private final Consumer<ServerRuntime> restart;
 
 	final SnapshotFiles snapshotFiles;
@@ -153,7 +150,6 @@ final class ServerRuntime {
 		this.raft.identify(this.address);
 		this.directory = DataDirectory.open(settings.dataDirectory(), settings.minFreeDisk());
 		open.addLast(this.directory::close);
-		this.usage = new DiskUsage(this.directory);
 		this.snapshotFiles = new SnapshotFiles(settings.cluster());
 		IdentityFile identity = this.directory.check(settings.cluster(), settings.self(), settings.peers(),
 				this.address, this.snapshotFiles);
@@ -252,12 +248,10 @@ final class ServerRuntime {
 		Threads.Timer timer = this.threads.timer;
 		this.ticker.start(List.of(this.reader::tick, this::tick, this.membership::tick, this.liveness::tick,
 				() -> checkLeader(probe)));
-		this.usage.update();
+		this.directory.updateUsage();
 		timer.every(SECOND_NANOS, () -> {
-			this.threads.background.execute(() -> {
-				this.directory.tidyLog();
-				this.usage.update();
-			});
+			this.threads.background.execute(this.directory::tidyLog);
+			this.threads.background.execute(this.directory::updateUsage);
 			peers.check();
 			if (this.status.now().leading()) {
 				this.events.configure();

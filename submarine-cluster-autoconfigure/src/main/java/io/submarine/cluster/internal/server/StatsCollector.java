@@ -34,7 +34,7 @@ final class StatsCollector {
 				replicationLag(server, List.of()), server.commits.stats(), server.reader.feedStats(),
 				new Store(state.entryCount(), state.storeBytes(), state.limits().getMaxStoreBytes(), state.leaseCount(),
 						state.limits().getMaxLeases(), state.sessionCount()),
-				members(state), server.usage.sizes(), port.stats());
+				members(state), server.directory.usage(), port.stats());
 	}
 
 	/** How many entries the voters and further servers lack. Only a leader knows it. */

@@ -81,8 +81,7 @@ public record ServerStats(long lastIndex, long committedIndex, long appliedIndex
 	}
 
 	/**
-	 * The data directory, at most one second old, or ten while nothing is written.
-	 * Unknown sizes are -1.
+	 * The data directory, at most one second old. Unknown sizes are -1.
 	 *
 	 * @param freeBytes the free space of the disk
 	 * @param logBytes the size of the Raft log

@@ -6,15 +6,18 @@ import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
 
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.file.DurableFile;
 import io.submarine.cluster.internal.server.storage.ServerStartException.Problem;
 import io.submarine.cluster.internal.state.ClusterState;
+import io.submarine.cluster.internal.stats.ServerStats.Disk;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -53,6 +56,8 @@ public final class DataDirectory implements AutoCloseable {
 
 	/** What {@link #change} has found or written last. */
 	private @Nullable IdentityFile stored;
+
+	private volatile Disk usage = Disk.UNKNOWN;
 
 	private DataDirectory(Path root, FileChannel lock) {
 		this.root = root;
@@ -307,6 +312,35 @@ public final class DataDirectory implements AutoCloseable {
 		}
 		catch (IOException ex) {
 			throw new UncheckedIOException("the server's identity could not be stored", ex);
+		}
+	}
+
+	/** The sizes that {@link #updateUsage} has read. */
+	public Disk usage() {
+		return this.usage;
+	}
+
+	/** Reads the sizes of the files. Called in the background: the disk may be slow. */
+	public void updateUsage() {
+		try {
+			long free = DiskMonitor.freeSpace(this.root);
+			Path snapshot = SnapshotFiles.newest(snapshotFolder());
+			Path state = (snapshot != null) ? snapshot.resolve(SnapshotFiles.STATE) : null;
+			this.usage = (state == null) ? new Disk(free, logBytes(), 0, null)
+					: new Disk(free, logBytes(), Files.size(state), Files.getLastModifiedTime(state).toInstant());
+		}
+		catch (NoSuchFileException | UncheckedIOException ex) {
+			logger.trace("A file was deleted while its size was read", ex);
+		}
+		catch (IOException | ServerStartException ex) {
+			logger.debug("The sizes of the files at {} cannot be read", this.root, ex);
+		}
+	}
+
+	private long logBytes() throws IOException {
+		try (Stream<Path> files = Files.list(logFolder())) {
+			// The log may delete a file meanwhile, whose length is then 0.
+			return files.mapToLong((file) -> file.toFile().length()).sum();
 		}
 	}
 
