@@ -244,16 +244,13 @@ class StartFailureTests {
 	}
 
 	@Test
-	void logOfABuildWithRocksDb() throws IOException {
+	void directoryOfAnUnknownFormat() throws IOException {
 		runOnce(1);
 		Path identity = this.directory.resolve("identity");
 		Map<String, String> properties = CheckedProperties.read(identity);
-		properties.put("format", "2");
+		properties.put("format", "99");
 		CheckedProperties.write(identity, properties);
-		ServerStartException failure = failure(Problem.EARLIER_BUILD, this.server);
-		assertThat(failure).hasMessageContaining(this.directory + " was written by an earlier build")
-			.hasMessageContaining("identity has format 2");
-		assertThat(failure.action()).contains("one at a time", "backup");
+		assertThat(failure(Problem.WRONG_IDENTITY, this.server)).hasMessageContaining("format '99'");
 	}
 
 	private Path lastLogFile() {

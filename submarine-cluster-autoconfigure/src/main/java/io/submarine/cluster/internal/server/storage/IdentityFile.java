@@ -41,10 +41,7 @@ public record IdentityFile(String cluster, ServerAddress server, int id, long da
 	/**
 	 * The version of the whole directory, raised when older releases could not read it.
 	 */
-	private static final String FORMAT = "3";
-
-	/** The format of builds before the first release, with the Raft log in RocksDB. */
-	private static final String ROCKSDB_FORMAT = "2";
+	private static final String FORMAT = "1";
 
 	public IdentityFile {
 		replaces = List.copyOf(replaces);
@@ -124,12 +121,6 @@ public record IdentityFile(String cluster, ServerAddress server, int id, long da
 		Path file = directory.resolve(NAME);
 		Map<String, String> properties = CheckedProperties.read(file);
 		String format = properties.getOrDefault("format", "");
-		if (format.equals(ROCKSDB_FORMAT)) {
-			throw new ServerStartException(Problem.EARLIER_BUILD,
-					"data directory %s was written by an earlier build, whose Raft log (RocksDB) this one cannot read: %s has format %s"
-						.formatted(directory, file, format),
-					null);
-		}
 		if (!format.equals(FORMAT)) {
 			throw ServerStartException.wrongIdentity(file, "format", format, FORMAT);
 		}

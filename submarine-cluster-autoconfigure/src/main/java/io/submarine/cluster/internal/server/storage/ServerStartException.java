@@ -84,11 +84,6 @@ public final class ServerStartException extends IllegalStateException {
 		DAMAGED("Move the data directory away and start the server without it: the other servers copy the data to it, if a"
 				+ " majority has its data. A server that is alone needs a backup: see restore-from."),
 
-		/** The Raft log has a format that was never released. */
-		EARLIER_BUILD(
-				"With three or more servers, upgrade one at a time: move its data directory away, start it, and wait until"
-						+ " it votes. With fewer, take a backup with the earlier build, move the directories away, and set restore-from."),
-
 		/** JRaft did not start, for a reason that the checks before did not find. */
 		NODE_REFUSED("See the log messages of JRaft before this one.");
 
