@@ -187,7 +187,6 @@
 					<systemPropertyVariables>
 						<faults.long>${faults.long}</faults.long>
 						<faults.watchdog>${faults.watchdog}</faults.watchdog>
-						<maven.home>${maven.home}</maven.home>
 					</systemPropertyVariables>
 				</configuration>
 				<executions>

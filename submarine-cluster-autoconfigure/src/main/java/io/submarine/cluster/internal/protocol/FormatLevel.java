@@ -20,13 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 public enum FormatLevel {
 
-	FIRST(1, "0.1"),
-
-	/** The size of the store includes the measured overhead of each entry. */
-	MEASURED_STORE(2, "0.1"),
-
-	/** The failure for a lease that is not found says what to do. */
-	LEASE_ADVICE(3, "0.1");
+	FIRST(1, "0.1");
 
 	/** The newest level that this code can apply. */
 	public static final int NEWEST = values()[values().length - 1].number;

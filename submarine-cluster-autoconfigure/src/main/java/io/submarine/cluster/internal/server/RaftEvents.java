@@ -21,7 +21,6 @@ import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.CommandBatch;
 import io.submarine.cluster.internal.protocol.Configure;
-import io.submarine.cluster.internal.protocol.FormatLevel;
 import io.submarine.cluster.internal.protocol.Limits;
 import io.submarine.cluster.internal.protocol.OperationResult;
 import io.submarine.cluster.internal.protocol.Query;
@@ -106,7 +105,7 @@ final class RaftEvents extends StateMachineAdapter {
 			.forEach((fault) -> logger.error("A command of log entry {} failed unexpectedly, on every server",
 					entry.getIndex(), fault));
 		// From here on, newer releases apply commands that this one would reject.
-		if (applied.state().formatLevel() > FormatLevel.NEWEST) {
+		if (applied.state().formatLevel() > this.server.settings.formatLevel()) {
 			throw new IllegalStateException(
 					"the cluster now uses format level %s, for which this server needs a newer release"
 						.formatted(applied.state().formatLevel()));

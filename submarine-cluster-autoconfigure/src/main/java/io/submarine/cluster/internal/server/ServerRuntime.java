@@ -150,7 +150,7 @@ final class ServerRuntime {
 		this.raft.identify(this.address);
 		this.directory = DataDirectory.open(settings.dataDirectory(), settings.minFreeDisk());
 		open.addLast(this.directory::close);
-		this.snapshotFiles = new SnapshotFiles(settings.cluster());
+		this.snapshotFiles = new SnapshotFiles(settings.cluster(), settings.formatLevel());
 		IdentityFile identity = this.directory.check(settings.cluster(), settings.self(), settings.peers(),
 				this.address, this.snapshotFiles);
 
@@ -283,7 +283,7 @@ final class ServerRuntime {
 	}
 
 	private ServerReport report() {
-		return this.membership.report();
+		return this.membership.report().toBuilder().setFormatLevel(this.settings.formatLevel()).build();
 	}
 
 	/**

@@ -7,6 +7,7 @@ import java.util.function.Consumer;
 
 import com.alipay.sofa.jraft.option.NodeOptions;
 import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.protocol.FormatLevel;
 import io.submarine.cluster.internal.protocol.Limits;
 import io.submarine.cluster.internal.server.storage.SnapshotPolicy;
 import io.submarine.cluster.internal.server.write.GroupCommit;
@@ -25,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  * @param quorumLossAfter after which time without a leader the quorum counts as lost
  * @param localReadsWithoutQuorum whether local reads are answered without a quorum
  * @param reportInterval how often the leader reports the members that send heartbeats
+ * @param formatLevel the newest format level that this server can apply
  * @param limits the limits that this server, as leader, sets for the cluster; none to
  * keep those of the cluster
  * @param storeShare the largest store that fits this server's heap, beside a feed of a
@@ -38,8 +40,9 @@ import org.jspecify.annotations.Nullable;
  */
 public record ServerSettings(String cluster, ServerAddress self, List<ServerAddress> peers, Path dataDirectory,
 		ServerAddress bind, Duration electionTimeout, Duration quorumLossAfter, boolean localReadsWithoutQuorum,
-		Duration reportInterval, @Nullable Limits limits, long storeShare, SnapshotPolicy.Triggers snapshots,
-		GroupCommit.Limits writes, long minFreeDisk, @Nullable Path restoreFrom, Consumer<NodeOptions> nodeOptions) {
+		Duration reportInterval, int formatLevel, @Nullable Limits limits, long storeShare,
+		SnapshotPolicy.Triggers snapshots, GroupCommit.Limits writes, long minFreeDisk, @Nullable Path restoreFrom,
+		Consumer<NodeOptions> nodeOptions) {
 
 	/**
 	 * The rest of the heap is for the feed, the application, the garbage collector, and a
@@ -109,6 +112,8 @@ public record ServerSettings(String cluster, ServerAddress self, List<ServerAddr
 
 		private Duration reportInterval = Duration.ofSeconds(10);
 
+		private int formatLevel = FormatLevel.NEWEST;
+
 		private @Nullable Limits limits;
 
 		private long storeShare = Math.min(DefaultLimits.limits().getMaxStoreBytes(),
@@ -163,6 +168,15 @@ public record ServerSettings(String cluster, ServerAddress self, List<ServerAddr
 			return this;
 		}
 
+		/**
+		 * By default that of this release. With a higher one, the server stands for a
+		 * later release.
+		 */
+		Builder formatLevel(int level) {
+			this.formatLevel = level;
+			return this;
+		}
+
 		/** By default those of the cluster. */
 		public Builder limits(Limits limits) {
 			this.limits = limits;
@@ -213,8 +227,8 @@ public record ServerSettings(String cluster, ServerAddress self, List<ServerAddr
 			return new ServerSettings(this.cluster, this.self, this.peers, this.dataDirectory, this.bind,
 					this.electionTimeout,
 					(this.quorumLossAfter != null) ? this.quorumLossAfter : this.electionTimeout.multipliedBy(4),
-					this.localReadsWithoutQuorum, this.reportInterval, this.limits, this.storeShare, this.snapshots,
-					this.writes, this.minFreeDisk, this.restoreFrom, this.nodeOptions);
+					this.localReadsWithoutQuorum, this.reportInterval, this.formatLevel, this.limits, this.storeShare,
+					this.snapshots, this.writes, this.minFreeDisk, this.restoreFrom, this.nodeOptions);
 		}
 
 	}

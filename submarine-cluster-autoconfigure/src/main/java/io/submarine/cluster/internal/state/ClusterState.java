@@ -166,7 +166,7 @@ public final class ClusterState {
 	 * @return bytes
 	 */
 	public long storeBytes() {
-		return StoreCost.of(this.formatLevel, this.encodedBytes, storeSize());
+		return StoreCost.of(this.encodedBytes, storeSize());
 	}
 
 	private long storeSize() {

@@ -237,13 +237,12 @@ final class Draft {
 
 	/** The bytes that count towards the limit of the store. */
 	long storeBytes() {
-		return StoreCost.of(this.formatLevel, this.encodedBytes,
-				this.entries.size() + this.statuses.size() + this.results);
+		return StoreCost.of(this.encodedBytes, this.entries.size() + this.statuses.size() + this.results);
 	}
 
 	/** The bytes by which one more object would raise {@link #storeBytes()}. */
 	long cost(MessageLite message) {
-		return StoreCost.of(this.formatLevel, message.getSerializedSize(), 1);
+		return StoreCost.of(message.getSerializedSize(), 1);
 	}
 
 	/** Adds the new items to the feed, and trims it. Only between two commands. */

@@ -83,7 +83,7 @@ final class EntryOperations {
 		Entry before = (present != null) ? present : Entry.getDefaultInstance();
 		long lease = put.getKeepLease() ? before.getLeaseId() : put.getLeaseId();
 		if (lease != 0 && !draft.leases.containsKey(lease)) {
-			throw RefusedException.leaseNotFound(draft.formatLevel, lease);
+			throw RefusedException.leaseNotFound(lease);
 		}
 		long expiresAt = (put.getTtlMillis() != 0) ? draft.timeMillis + put.getTtlMillis() : 0;
 		long revision = draft.revision + 1;

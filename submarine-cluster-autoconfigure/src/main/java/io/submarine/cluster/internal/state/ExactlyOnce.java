@@ -90,7 +90,7 @@ final class ExactlyOnce {
 		long limit = draft.limits.getMaxStoreBytes();
 		long bytes = draft.storeBytes();
 		if (draft.needsSpace && bytes > limit && bytes > bytesBefore) {
-			throw RefusedException.storeFull(draft.formatLevel, bytes, limit);
+			throw RefusedException.storeFull(bytes, limit);
 		}
 		return reply;
 	}

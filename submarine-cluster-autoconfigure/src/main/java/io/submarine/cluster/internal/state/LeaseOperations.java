@@ -38,7 +38,7 @@ final class LeaseOperations {
 
 	static void revoke(Draft draft, long id) {
 		if (!draft.leases.containsKey(id)) {
-			throw RefusedException.leaseNotFound(draft.formatLevel, id);
+			throw RefusedException.leaseNotFound(id);
 		}
 		end(draft, id, Deletion.Cause.LEASE_REVOKED);
 	}

@@ -3,7 +3,6 @@ package io.submarine.cluster.internal.state;
 import io.submarine.cluster.internal.protocol.Entry;
 import io.submarine.cluster.internal.protocol.Failure;
 import io.submarine.cluster.internal.protocol.Failure.Code;
-import io.submarine.cluster.internal.protocol.FormatLevel;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,10 +49,9 @@ final class RefusedException extends RuntimeException {
 		return of(Code.UNSUPPORTED, what, "this server does not know the " + what + ", a newer one wrote it");
 	}
 
-	static RefusedException leaseNotFound(int formatLevel, long id) {
-		String advice = FormatLevel.LEASE_ADVICE.appliesAt(formatLevel)
-				? ": it has ended with all its entries, or never existed. Continue with a new lease" : "";
-		return of(Code.LEASE_NOT_FOUND, Long.toString(id), "lease " + id + " not found" + advice);
+	static RefusedException leaseNotFound(long id) {
+		return of(Code.LEASE_NOT_FOUND, Long.toString(id), "lease " + id
+				+ " not found: it has ended with all its entries, or never existed. Continue with a new lease");
 	}
 
 	static RefusedException tooLarge(String subject, String what, long actual, long limit, String property) {
@@ -69,11 +67,7 @@ final class RefusedException extends RuntimeException {
 					.setProperty(property));
 	}
 
-	static RefusedException storeFull(int formatLevel, long actual, long limit) {
-		if (!FormatLevel.MEASURED_STORE.appliesAt(formatLevel)) {
-			return aboveLimit(Code.STORE_FULL, "store", "the store would hold %s bytes", actual, limit,
-					DefaultLimits.MAX_STORE);
-		}
+	static RefusedException storeFull(long actual, long limit) {
 		Failure full = aboveLimit(Code.STORE_FULL, "store", "the store would take %s bytes of memory", actual, limit,
 				DefaultLimits.MAX_STORE)
 			.failure();

@@ -32,14 +32,17 @@ public final class SnapshotReader {
 
 	private final Draft draft;
 
+	private final int newestLevel;
+
 	private long blocks;
 
 	private long records;
 
 	private boolean ended;
 
-	private SnapshotReader(InputStream in, String expectedCluster) {
+	private SnapshotReader(InputStream in, String expectedCluster, int newestLevel) {
 		this.in = in;
+		this.newestLevel = newestLevel;
 		this.draft = new Draft(expectedCluster);
 	}
 
@@ -52,7 +55,15 @@ public final class SnapshotReader {
 	 * @throws IOException if the stream fails
 	 */
 	public static ClusterState read(InputStream in, String expectedCluster) throws IOException {
-		return new SnapshotReader(new BufferedInputStream(in), expectedCluster).read();
+		return read(in, expectedCluster, FormatLevel.NEWEST);
+	}
+
+	/**
+	 * As {@link #read(InputStream, String)}, for a server that knows the levels up to
+	 * this one.
+	 */
+	public static ClusterState read(InputStream in, String expectedCluster, int newestLevel) throws IOException {
+		return new SnapshotReader(new BufferedInputStream(in), expectedCluster, newestLevel).read();
 	}
 
 	private ClusterState read() throws IOException {
@@ -135,9 +146,9 @@ public final class SnapshotReader {
 			throw new SnapshotFormatException(
 					"belongs to cluster '" + head.getCluster() + "', not to '" + this.draft.cluster + "'");
 		}
-		if (head.getFormatLevel() > FormatLevel.NEWEST) {
+		if (head.getFormatLevel() > this.newestLevel) {
 			throw SnapshotFormatException.newer("has format level " + head.getFormatLevel()
-					+ ", this release reads levels up to " + FormatLevel.NEWEST);
+					+ ", this release reads levels up to " + this.newestLevel);
 		}
 		this.draft.revision = head.getRevision();
 		this.draft.timeMillis = head.getTimeMillis();

@@ -1,7 +1,5 @@
 package io.submarine.cluster.internal.state;
 
-import io.submarine.cluster.internal.protocol.FormatLevel;
-
 /**
  * What entries, member statuses and results of sessions count towards the limit of the
  * store: their encoded size, and a fixed amount each for the objects that hold them in
@@ -12,13 +10,11 @@ final class StoreCost {
 	/** The memory that a small entry takes beyond its encoded size, as measured. */
 	static final long OVERHEAD = 192;
 
-	private static final long FIRST_OVERHEAD = 64;
-
 	private StoreCost() {
 	}
 
-	static long of(int formatLevel, long encodedBytes, long count) {
-		return encodedBytes + count * (FormatLevel.MEASURED_STORE.appliesAt(formatLevel) ? OVERHEAD : FIRST_OVERHEAD);
+	static long of(long encodedBytes, long count) {
+		return encodedBytes + count * OVERHEAD;
 	}
 
 }

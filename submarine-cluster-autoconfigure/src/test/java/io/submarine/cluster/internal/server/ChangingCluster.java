@@ -16,7 +16,9 @@ import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.protocol.CallReply;
 import io.submarine.cluster.internal.protocol.Command;
+import io.submarine.cluster.internal.protocol.FormatLevel;
 import io.submarine.cluster.internal.protocol.Reply;
+import io.submarine.cluster.internal.state.ClusterState;
 import io.submarine.cluster.internal.transport.TransportSettings;
 import io.submarine.cluster.testing.FreePorts;
 import org.awaitility.core.ConditionFactory;
@@ -40,6 +42,9 @@ final class ChangingCluster implements BeforeEachCallback, AfterEachCallback {
 	/** Runs when a server has opened its port, and is about to start its Raft node. */
 	volatile Runnable beforeNodeStart = () -> {
 	};
+
+	/** The newest format level of the servers that start from now on. */
+	int formatLevel = FormatLevel.NEWEST;
 
 	private final List<ServerAddress> addresses = FreePorts.addresses(6).stream().sorted().toList();
 
@@ -79,6 +84,10 @@ final class ChangingCluster implements BeforeEachCallback, AfterEachCallback {
 		return this.running.get(server);
 	}
 
+	ClusterState state(char server) {
+		return ((ServerCalls) server(server).local()).running.get().replica.state();
+	}
+
 	void found(String servers) {
 		start(servers, servers);
 		awaitVoters(servers);
@@ -96,6 +105,7 @@ final class ChangingCluster implements BeforeEachCallback, AfterEachCallback {
 					ServerSettings.builder(TestCluster.NAME, address(name), addresses(list), directory(name))
 						.electionTimeout(Duration.ofMillis(500))
 						.minFreeDisk(0)
+						.formatLevel(this.formatLevel)
 						.customizeNodeOptions((options) -> this.beforeNodeStart.run())
 						.restoreFrom(backup)
 						.build(),

@@ -1,7 +1,6 @@
 package io.submarine.cluster.internal.server;
 
 import java.nio.file.Path;
-import java.time.Duration;
 
 import com.google.protobuf.UnknownFieldSet;
 import io.submarine.cluster.internal.protocol.CallRequest;
@@ -17,8 +16,8 @@ import io.submarine.cluster.internal.server.storage.ServerStartException;
 import io.submarine.cluster.internal.state.ClusterState;
 import io.submarine.cluster.internal.state.ClusterStateMachine;
 import io.submarine.cluster.internal.state.DefaultLimits;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -30,22 +29,35 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
  */
 class RollingUpgradeTests {
 
+	private static final int NEXT = FormatLevel.NEWEST + 1;
+
 	@TempDir
 	private Path root;
 
-	/** An entry of a few bytes counts for 64 more before format level 2, then for 192. */
-	private static boolean isUpgraded(JRaftClusterServer server) {
-		return server.stats().store().bytes() > 150;
-	}
+	@RegisterExtension
+	final ChangingCluster servers = new ChangingCluster();
 
 	@Test
-	void newerFormatIsUsedWhenEveryServerHasReportedIt() {
-		try (TestCluster cluster = new TestCluster(this.root, 3).start()) {
-			cluster.put("k", "v");
-			Awaitility.await()
-				.atMost(Duration.ofSeconds(30))
-				.until(() -> cluster.servers().stream().allMatch(RollingUpgradeTests::isUpgraded));
-		}
+	void levelRisesWhenTheLastVoterKnowsItAndThenKeepsOlderServersOut() {
+		this.servers.found("abc");
+		this.servers.formatLevel = NEXT;
+		this.servers.roll("ab", "abc");
+		this.servers.awaitWaiting('a', "the new release also runs on <c>.");
+		this.servers.put("while mixed");
+		assertThat(level('a')).isEqualTo(FormatLevel.NEWEST);
+
+		this.servers.roll("c", "abc");
+		ChangingCluster.eventually().until(() -> level('a') == NEXT && level('b') == NEXT && level('c') == NEXT);
+		assertThat(this.servers.has('c', "while mixed")).isTrue();
+
+		this.servers.wipe("c");
+		this.servers.formatLevel = FormatLevel.NEWEST;
+		this.servers.start("c", "abc");
+		this.servers.awaitWaiting('a', "<c> needs a newer release: the cluster uses format level " + NEXT);
+	}
+
+	private int level(char server) {
+		return this.servers.state(server).formatLevel();
 	}
 
 	/** Newer followers would apply the field, and this leader would not. */

@@ -209,13 +209,13 @@ final class RandomCommands {
 		Limits.Builder limits = Limits.newBuilder();
 		switch (this.random.nextInt(7)) {
 			case 0 -> limits.setMaxValueBytes(40 + this.random.nextInt(40));
-			case 1, 2 -> limits.setMaxStoreBytes(1_000 + this.random.nextInt(2_000));
+			case 1, 2 -> limits.setMaxStoreBytes(2_000 + this.random.nextInt(4_000));
 			case 3 -> limits.setMaxTransactionOperations(2 + this.random.nextInt(3));
 			case 4 -> limits.setFeedMaxItems(1 + this.random.nextInt(200));
 			case 5 -> limits.setFeedMaxBytes(100 + this.random.nextInt(8_000));
 			default -> limits.setMaxLeases(4 + this.random.nextInt(6)).setMaxSessionWindow(3 + this.random.nextInt(3));
 		}
-		return Configure.newBuilder().setLimits(limits).setFormatLevel(this.random.nextInt(3));
+		return Configure.newBuilder().setLimits(limits).setFormatLevel(this.random.nextInt(2));
 	}
 
 }

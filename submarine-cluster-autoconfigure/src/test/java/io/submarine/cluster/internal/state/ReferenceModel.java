@@ -142,8 +142,7 @@ final class ReferenceModel {
 		List<MessageLite> all = new ArrayList<>(this.entries.values());
 		all.addAll(this.reports.values());
 		this.results.values().forEach((session) -> all.addAll(session.values()));
-		long each = (this.formatLevel < 2) ? 64 : 192;
-		return all.stream().mapToLong((message) -> each + message.getSerializedSize()).sum();
+		return all.stream().mapToLong((message) -> 192 + message.getSerializedSize()).sum();
 	}
 
 	private ReferenceModel copy() {

@@ -13,7 +13,6 @@ import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 
 import io.submarine.cluster.ServerAddress;
-import io.submarine.cluster.internal.protocol.FormatLevel;
 import io.submarine.cluster.internal.protocol.Overview;
 import io.submarine.cluster.internal.protocol.ServerReport;
 import io.submarine.cluster.internal.server.storage.DiskMonitor;
@@ -92,7 +91,6 @@ public final class ServerReports {
 			.setAddress(this.self.toString())
 			.setStoreBytes(this.storeShare)
 			.setDiskProblem((problem != null) ? problem : "")
-			.setFormatLevel(FormatLevel.NEWEST)
 			.build();
 	}
 

@@ -23,6 +23,7 @@ import com.alipay.sofa.jraft.option.RaftOptions;
 import com.alipay.sofa.jraft.storage.snapshot.Snapshot;
 import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotMetaTable;
 import io.submarine.cluster.internal.file.DurableFile;
+import io.submarine.cluster.internal.protocol.FormatLevel;
 import io.submarine.cluster.internal.server.storage.ServerStartException.Problem;
 import io.submarine.cluster.internal.state.ClusterState;
 import io.submarine.cluster.internal.state.SnapshotFormatException;
@@ -43,13 +44,21 @@ public final class SnapshotFiles {
 
 	private final String cluster;
 
+	private final int newestLevel;
+
 	/** The state that {@link #check} has read, by its folder. */
 	private final Map<Path, ClusterState> checked = new HashMap<>();
 
 	private volatile long bytes;
 
 	public SnapshotFiles(String cluster) {
+		this(cluster, FormatLevel.NEWEST);
+	}
+
+	/** Creates one that reads the format levels up to the given one. */
+	public SnapshotFiles(String cluster, int newestLevel) {
 		this.cluster = cluster;
+		this.newestLevel = newestLevel;
 	}
 
 	/** Writes a state. The file is on disk when this returns. */
@@ -86,7 +95,7 @@ public final class SnapshotFiles {
 	/** Reads a backup, which has the format of a snapshot. */
 	public ClusterState readBackup(Path file) {
 		try (InputStream in = Files.newInputStream(file)) {
-			return SnapshotReader.read(in, this.cluster);
+			return SnapshotReader.read(in, this.cluster, this.newestLevel);
 		}
 		catch (IOException ex) {
 			throw new ServerStartException(Problem.BACKUP_UNUSABLE, "backup %s %s".formatted(file,
@@ -139,7 +148,7 @@ public final class SnapshotFiles {
 	private ClusterState load(Path folder) throws IOException {
 		Path file = folder.resolve(STATE);
 		try (InputStream in = new BufferedInputStream(Files.newInputStream(file), BUFFER)) {
-			ClusterState state = SnapshotReader.read(in, this.cluster);
+			ClusterState state = SnapshotReader.read(in, this.cluster, this.newestLevel);
 			this.bytes = Files.size(file);
 			return state;
 		}
