@@ -56,6 +56,18 @@ class TransactionsTests {
 		assertThat(result.get("results").get(1).get("get").isNull()).isTrue();
 	}
 
+	@ParameterizedTest
+	@ValueSource(strings = { "", ",\"failure\":[]" })
+	void failedCompareWithoutFailureStepsIsAnAnswer(String failure) {
+		JsonNode stored = json(this.server.put("/api/metadata/" + this.key, "1"));
+		JsonNode result = commit("""
+				{"compare":[{"key":"KEY","version":0}],"success":[{"delete":{"key":"KEY"}}]%s}""".formatted(failure));
+		assertThat(result.get("succeeded").asBoolean()).isFalse();
+		assertThat(result.get("revision").asLong()).isGreaterThanOrEqualTo(stored.get("modRevision").asLong());
+		assertThat(result.get("results").isEmpty()).isTrue();
+		assertThat(json(this.server.get("/api/metadata/" + this.key))).isEqualTo(stored);
+	}
+
 	@Test
 	void nullIsAValueAndEmptyBranchesDoNothing() {
 		JsonNode result = commit("""

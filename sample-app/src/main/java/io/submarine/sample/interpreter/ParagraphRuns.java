@@ -1,10 +1,13 @@
 package io.submarine.sample.interpreter;
 
 import java.util.Optional;
+import java.util.function.Supplier;
 
 import io.submarine.cluster.Cluster;
 import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.NotAppliedException.Reason;
+import io.submarine.cluster.OutcomeUnknownException;
+import io.submarine.cluster.ReadFailedException;
 import io.submarine.cluster.metadata.MetadataEntry;
 import io.submarine.sample.note.Paragraph;
 import io.submarine.sample.note.ParagraphStatus;
@@ -68,7 +71,7 @@ public class ParagraphRuns {
 		if (found.isPresent() && found.get().value().isWaiting()) {
 			runs.end(found.get(), ParagraphStatus.ABORT, null);
 			// Unless its interpreter has taken it meanwhile, there is none now.
-			found = runs.find(noteId, paragraphId);
+			found = readAfterChange(paragraphId, () -> runs.find(noteId, paragraphId));
 		}
 		found.ifPresent((run) -> {
 			try {
@@ -81,6 +84,18 @@ public class ParagraphRuns {
 				}
 			}
 		});
+	}
+
+	/** A failed read would be reported as a request that has changed nothing. */
+	static <T> T readAfterChange(String paragraphId, Supplier<T> read) {
+		try {
+			return read.get();
+		}
+		catch (ReadFailedException ex) {
+			throw new OutcomeUnknownException(
+					"The run of paragraph '%s' may have changed, but cannot be read now".formatted(paragraphId), null,
+					ex);
+		}
 	}
 
 }

@@ -31,7 +31,7 @@ class RunController {
 			Cluster cluster) {
 		return () -> {
 			this.runs.run(cluster, noteId, paragraphId);
-			return new Notes(cluster.metadata()).get(noteId);
+			return ParagraphRuns.readAfterChange(paragraphId, () -> new Notes(cluster.metadata()).get(noteId));
 		};
 	}
 
@@ -41,7 +41,7 @@ class RunController {
 			Cluster cluster) {
 		return () -> {
 			this.runs.cancel(cluster, noteId, paragraphId);
-			return new Notes(cluster.metadata()).get(noteId);
+			return ParagraphRuns.readAfterChange(paragraphId, () -> new Notes(cluster.metadata()).get(noteId));
 		};
 	}
 

@@ -20,7 +20,8 @@ record TransactionRequest(@Nullable List<Compare> compare, @Nullable List<Operat
 
 	Transaction toTransaction() {
 		Transaction transaction = Transaction.create();
-		for (Compare one : orEmpty(this.compare, "compare")) {
+		List<Compare> compares = orEmpty(this.compare, "compare");
+		for (Compare one : compares) {
 			transaction = transaction.and(required(one.key(), "compare: key"))
 				.hasVersion(atLeast(0, required(one.version(), "compare: version"), "compare: version"));
 		}
@@ -29,6 +30,10 @@ record TransactionRequest(@Nullable List<Compare> compare, @Nullable List<Operat
 		}
 		for (Operation one : failure()) {
 			transaction = one.otherwise(transaction);
+		}
+		if (failure().isEmpty() && !compares.isEmpty()) {
+			// Without an otherwise-step, a condition that does not hold is an exception.
+			transaction = transaction.otherwiseGet(required(compares.get(0).key(), "compare: key"));
 		}
 		return transaction;
 	}
