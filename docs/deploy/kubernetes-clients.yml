@@ -12,9 +12,12 @@ spec:
       # Not the servers' label: their disruption budget must not count these pods.
       labels: {app: workbench-client, web: workbench}
     spec:
-      terminationGracePeriodSeconds: 60
+      # The pause before the stop, then 30 s each for requests and jobs.
+      terminationGracePeriodSeconds: 70
       securityContext:
+        runAsNonRoot: true
         fsGroup: 10001
+        seccompProfile: {type: RuntimeDefault}
       containers:
         - name: workbench
           image: submarine-workbench
@@ -38,6 +41,13 @@ spec:
           resources:
             requests: {cpu: 500m, memory: 1Gi}
             limits: {memory: 1Gi}
+          securityContext:
+            allowPrivilegeEscalation: false
+            capabilities: {drop: [ALL]}
+          lifecycle:
+            # A stopping pod still gets requests until all proxies have removed its address.
+            preStop:
+              sleep: {seconds: 10}
           startupProbe:
             httpGet: {path: /actuator/health/liveness, port: http}
             periodSeconds: 2

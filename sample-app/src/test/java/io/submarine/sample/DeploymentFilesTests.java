@@ -98,6 +98,24 @@ class DeploymentFilesTests {
 	}
 
 	@Test
+	void podsAreRestrictedAndPauseBeforeTheyStop() throws IOException {
+		for (Map<String, Object> workload : List.of(documents("kubernetes.yml").get(3),
+				documents("kubernetes-clients.yml").get(0))) {
+			Map<String, Object> pod = at(template(workload), "spec");
+			assertThat(at(pod, "securityContext")).containsEntry("runAsNonRoot", true)
+				.containsEntry("seccompProfile", Map.of("type", "RuntimeDefault"));
+			assertThat(at(container(workload), "securityContext")).containsEntry("allowPrivilegeEscalation", false)
+				.containsEntry("capabilities", Map.of("drop", List.of("ALL")));
+			int pause = (int) at(at(at(container(workload), "lifecycle"), "preStop"), "sleep").get("seconds");
+			assertThat(pause).isPositive();
+			assertThat((int) pod.get("terminationGracePeriodSeconds")).isGreaterThanOrEqualTo(pause + 60);
+		}
+		assertThat(FILES.resolve("Dockerfile")).as("runAsNonRoot needs a numeric user")
+			.content()
+			.containsPattern("(?m)^USER [1-9]\\d*$");
+	}
+
+	@Test
 	void propertiesThatAreSetExist() throws IOException {
 		Set<String> existing = properties();
 		Set<String> set = new TreeSet<>();
