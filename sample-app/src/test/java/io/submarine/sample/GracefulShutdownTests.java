@@ -59,8 +59,10 @@ class GracefulShutdownTests {
 		assertThat(request.get(30, TimeUnit.SECONDS).statusCode()).isEqualTo(200);
 		closing.get(60, TimeUnit.SECONDS);
 		assertThat(node.isRunning()).isFalse();
-		await().until(() -> other.get("/api/cluster").body().contains("AVAILABLE"));
-		assertThat(server(other).view().leader()).isNotNull().doesNotHaveToString(id);
+		await().untilAsserted(() -> {
+			assertThat(other.get("/api/cluster").body()).contains("AVAILABLE");
+			assertThat(server(other).view().leader()).isNotNull().doesNotHaveToString(id);
+		});
 	}
 
 	private static SampleServer leaderOf(List<SampleServer> servers) {

@@ -43,7 +43,7 @@ class LeasesTests {
 
 	@Test
 	void leaseThatIsNotKeptAliveExpiresWithItsEntries() {
-		long lease = json(this.server.post("/api/leases", "{\"ttlMillis\":1000}")).get("id").asLong();
+		long lease = json(this.server.post("/api/leases", "{\"ttlMillis\":3000}")).get("id").asLong();
 		String entry = "/api/metadata/leased/" + UUID.randomUUID();
 		assertThat(this.server.put(entry + "?lease=" + lease, "1").statusCode()).isEqualTo(201);
 		Awaitility.await().atMost(Duration.ofSeconds(60)).until(() -> this.server.get(entry).statusCode() == 404);

@@ -37,6 +37,8 @@ final class NotebookClient implements AutoCloseable {
 			.header("Origin", origin.isEmpty() ? "http://" + uri.getAuthority() : origin)
 			.buildAsync(URI.create("ws://" + uri.getAuthority() + "/ws"), new Receiver())
 			.join();
+		// The server adds a browser after the handshake, and before its first message.
+		ask("GET_CLUSTER", "{}");
 	}
 
 	static NotebookClient connect(SampleServer server) {
@@ -88,9 +90,14 @@ final class NotebookClient implements AutoCloseable {
 		return next(this.answers);
 	}
 
-	/** Messages from the server that answer no request. */
-	JsonNode change(String op) {
+	/**
+	 * The next change of a note. Changes of other notes may come late from other tests.
+	 */
+	JsonNode change(String op, String noteId) {
 		JsonNode change = next(this.changes);
+		while (!change.at("/data/noteId").asString().equals(noteId)) {
+			change = next(this.changes);
+		}
 		assertThat(change.get("op").asString()).as("%s", change).isEqualTo(op);
 		return change.get("data");
 	}

@@ -34,15 +34,14 @@ class NotebookServerTests {
 			JsonNode answer = create(sender, "a");
 			assertThat(answer.propertyNames()).containsExactly("noteId", "revision", "note");
 			assertThat(answer.get("note").get("name").asString()).isEqualTo(this.folder + "/a");
-			assertThat(other.change("NEW_NOTE")).isEqualTo(answer).isEqualTo(sender.change("NEW_NOTE"));
 			String id = answer.get("noteId").asString();
+			assertThat(other.change("NEW_NOTE", id)).isEqualTo(answer).isEqualTo(sender.change("NEW_NOTE", id));
 			assertThat(other.ask("GET_NOTE", note(id)).get("note")).isEqualTo(answer.get("note"));
 			assertThat(
 					other.ask("LIST_NOTES", "{}").get("notes").valueStream().map((each) -> each.get("id").asString()))
 				.contains(id);
 			sender.ask("DEL_NOTE", note(id));
-			JsonNode deleted = other.change("DEL_NOTE");
-			assertThat(deleted.get("noteId").asString()).isEqualTo(id);
+			JsonNode deleted = other.change("DEL_NOTE", id);
 			assertThat(deleted.get("note").isNull()).isTrue();
 			assertThat(other.refused("GET_NOTE", note(id)).get("outcome").asString()).isEqualTo("NOT_APPLIED");
 		}
@@ -52,18 +51,18 @@ class NotebookServerTests {
 	void changeOfAParagraphCarriesNoOtherParagraph() {
 		try (NotebookClient browser = NotebookClient.connect(this.server)) {
 			JsonNode note = create(browser, "a").get("note");
-			browser.change("NEW_NOTE");
 			String id = note.get("id").asString();
+			browser.change("NEW_NOTE", id);
 			String first = note.get("paragraphs").get(0).get("id").asString();
 			browser.ask("INSERT_PARAGRAPH",
 					"{\"noteId\":\"%s\",\"paragraphId\":\"second\",\"index\":1,\"text\":\"1 + 1\"}".formatted(id));
-			JsonNode changed = browser.change("INSERT_PARAGRAPH").get("note");
+			JsonNode changed = browser.change("INSERT_PARAGRAPH", id).get("note");
 			assertThat(changed.get("partial").asBoolean()).isTrue();
 			assertThat(changed.get("order").valueStream().map(JsonNode::asString)).containsExactly(first, "second");
 			assertThat(changed.get("paragraphs").size()).isOne();
 			assertThat(changed.get("paragraphs").get(0).get("text").asString()).isEqualTo("1 + 1");
 			browser.ask("PARAGRAPH_REMOVE", "{\"noteId\":\"%s\",\"paragraphId\":\"second\"}".formatted(id));
-			JsonNode removed = browser.change("PARAGRAPH_REMOVE").get("note");
+			JsonNode removed = browser.change("PARAGRAPH_REMOVE", id).get("note");
 			assertThat(removed.get("order").size()).isOne();
 			assertThat(removed.get("paragraphs").isEmpty()).isTrue();
 		}
@@ -103,18 +102,17 @@ class NotebookServerTests {
 			String id = create(browser, "a").get("noteId").asString();
 			String folderData = "{\"folder\":\"%s\",\"name\":\"%s-2\"}".formatted(this.folder, this.folder);
 			assertThat(browser.ask("FOLDER_RENAME", folderData).get("notes").asInt()).isOne();
-			browser.change("NEW_NOTE");
-			assertThat(browser.change("FOLDER_RENAME").at("/note/name").asString()).isEqualTo(this.folder + "-2/a");
+			browser.change("NEW_NOTE", id);
+			assertThat(browser.change("FOLDER_RENAME", id).at("/note/name").asString()).isEqualTo(this.folder + "-2/a");
 			folderData = "{\"folder\":\"%s-2\"}".formatted(this.folder);
 			browser.ask("MOVE_FOLDER_TO_TRASH", folderData);
-			assertThat(browser.change("MOVE_FOLDER_TO_TRASH").at("/note/trashed").asBoolean()).isTrue();
+			assertThat(browser.change("MOVE_FOLDER_TO_TRASH", id).at("/note/trashed").asBoolean()).isTrue();
 			browser.ask("RESTORE_FOLDER", folderData);
-			assertThat(browser.change("RESTORE_FOLDER").at("/note/trashed").asBoolean()).isFalse();
+			assertThat(browser.change("RESTORE_FOLDER", id).at("/note/trashed").asBoolean()).isFalse();
 			browser.ask("REMOVE_NOTE_TO_TRASH", note(id));
-			assertThat(browser.change("REMOVE_NOTE_TO_TRASH").at("/note/trashed").asBoolean()).isTrue();
+			assertThat(browser.change("REMOVE_NOTE_TO_TRASH", id).at("/note/trashed").asBoolean()).isTrue();
 			browser.ask("REMOVE_FOLDER", folderData);
-			JsonNode removed = browser.change("REMOVE_FOLDER");
-			assertThat(removed.get("noteId").asString()).isEqualTo(id);
+			JsonNode removed = browser.change("REMOVE_FOLDER", id);
 			assertThat(removed.get("note").isNull()).isTrue();
 		}
 	}
@@ -157,8 +155,11 @@ class NotebookServerTests {
 						"{\"note\":{\"name\":\"%s\",\"paragraphs\":[%s]}}".formatted(this.folder, paragraphs))
 				.get("noteId")
 				.asString();
+			other.change("IMPORT_NOTE", id);
 			for (int i = 0; i < 30; i++) {
 				other.ask("RENAME_NOTE", "{\"noteId\":\"%s\",\"name\":\"%s-%s\"}".formatted(id, this.folder, i));
+				// A change that is sent after the deletion would be small.
+				other.change("RENAME_NOTE", id);
 			}
 			other.ask("DEL_NOTE", note(id));
 			slow.readOn();

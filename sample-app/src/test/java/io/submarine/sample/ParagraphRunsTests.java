@@ -1,8 +1,5 @@
 package io.submarine.sample;
 
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.List;
@@ -34,8 +31,8 @@ class ParagraphRunsTests {
 	private static SampleServer interpreter;
 
 	@BeforeAll
-	static void start() throws IOException {
-		address = "submarine.server.addr=127.0.0.1:" + freePort();
+	static void start() {
+		address = "submarine.server.addr=127.0.0.1:" + FreePorts.next();
 		server = SampleServer.start(address, "sample.interpreter.command=no-such-program");
 		interpreter = startInterpreter("interpreter-1", "20s");
 	}
@@ -217,12 +214,6 @@ class ParagraphRunsTests {
 		JsonNode note = json(server.post("/api/notes", body));
 		return new Note(note.get("id").asString(),
 				note.get("paragraphs").values().stream().map((one) -> one.get("id").asString()).toList());
-	}
-
-	private static String freePort() throws IOException {
-		try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-			return Integer.toString(socket.getLocalPort());
-		}
 	}
 
 	/** A note and the ids of its paragraphs. */

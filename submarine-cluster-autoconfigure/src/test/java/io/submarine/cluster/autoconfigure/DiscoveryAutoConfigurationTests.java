@@ -146,9 +146,11 @@ class DiscoveryAutoConfigurationTests {
 			String id = awaitSelf(first).id();
 			client(port).run((second) -> {
 				assertThat(awaitSelf(second).id()).isNotEqualTo(id);
-				assertThat(server.getBean(ClusterDirectory.class).all())
-					.filteredOn((member) -> member.kind() == ClusterMember.Kind.INTERPRETER)
-					.hasSize(2);
+				Awaitility.await()
+					.atMost(PATIENCE)
+					.untilAsserted(() -> assertThat(server.getBean(ClusterDirectory.class).all())
+						.filteredOn((member) -> member.kind() == ClusterMember.Kind.INTERPRETER)
+						.hasSize(2));
 			});
 		}));
 	}

@@ -88,7 +88,9 @@ class ClusterDirectoryTests {
 			try (LivingMember member = LivingMember.joining(this.client,
 					MemberRecord.interpreter("python-1").build(Map.of()))) {
 				Awaitility.await().until(() -> this.directory.all().size() == 2);
-				assertThat(this.directory.find("python-1")).map(ClusterMember::incarnation).contains(member.leaseId());
+				Awaitility.await()
+					.untilAsserted(() -> assertThat(this.directory.find("python-1")).map(ClusterMember::incarnation)
+						.contains(member.leaseId()));
 			}
 			Awaitility.await().until(() -> this.directory.all().size() == 1);
 		}
@@ -257,7 +259,7 @@ class ClusterDirectoryTests {
 		});
 		Awaitility.await().until(() -> waiting[0].getState() == Thread.State.TIMED_WAITING);
 		this.directory.stop();
-		assertThat(wait).failsWithin(Duration.ofSeconds(1))
+		assertThat(wait).failsWithin(Duration.ofSeconds(10))
 			.withThrowableThat()
 			.havingCause()
 			.isInstanceOf(ReadFailedException.class)

@@ -57,6 +57,8 @@ class OfflineRecordsAreRemovedTests {
 	void processThatLeavesIsRemovedAtOnce() {
 		RoutedClusterClient process = this.cluster.newClient("python-1");
 		RecordingListener listener = new RecordingListener();
+		// A member that comes and leaves before the first read is not reported.
+		assertThat(this.cluster.directory(1).all()).isEmpty();
 		this.cluster.directory(1).listen(listener);
 		LivingMember.of(process, MemberRecord.interpreter("python-1").build(Map.of())).close();
 		listener.awaitReceived("JOINED python-1", "LEFT python-1");

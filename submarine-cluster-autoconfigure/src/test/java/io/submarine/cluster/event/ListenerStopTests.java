@@ -73,7 +73,7 @@ class ListenerStopTests {
 		this.listeners.publish(3);
 		this.gate.awaitReached();
 		container.stop();
-		assertThat(thrown).hasSize(1);
+		TestListeners.await().untilAsserted(() -> assertThat(thrown).hasSize(1));
 		TestListeners.await().until(() -> threadsOf("stop.interrupts").isEmpty());
 		this.listeners.start("stop.interrupts", this.handler);
 		this.handler.awaitEvents(3);

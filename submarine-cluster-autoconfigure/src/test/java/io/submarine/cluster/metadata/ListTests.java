@@ -14,6 +14,7 @@ import static io.submarine.cluster.NotApplied.assertThatNotApplied;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.awaitility.Awaitility.await;
 
 /** Lists that need more than one answer. */
 class ListTests {
@@ -62,7 +63,7 @@ class ListTests {
 		assertThatExceptionOfType(ReadFailedException.class)
 			.isThrownBy(() -> this.metadata.withTimeout(Duration.ofMillis(50)).list("a/", Integer.class))
 			.withMessage("list 'a/' failed: not all entries arrived within its time limit");
-		assertThat(this.client.scansCancelled()).isOne();
+		await().untilAsserted(() -> assertThat(this.client.scansCancelled()).isOne());
 	}
 
 	@Test

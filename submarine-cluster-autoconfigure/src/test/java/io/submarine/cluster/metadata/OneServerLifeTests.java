@@ -62,8 +62,8 @@ class OneServerLifeTests {
 			firstPut(metadata);
 			List<MetadataChange<String>> seen = new CopyOnWriteArrayList<>();
 			try (Watch watch = metadata.watch("", String.class, seen::add, WatchOptions.fromNow());
-					ClusterLease held = metadata.leases().hold(Duration.ofSeconds(1))) {
-				long left = metadata.leases().grant(Duration.ofSeconds(1));
+					ClusterLease held = metadata.leases().hold(Duration.ofSeconds(3))) {
+				long left = metadata.leases().grant(Duration.ofSeconds(3));
 				metadata.put("held", "x", WriteOptions.lease(held.id()));
 				metadata.put("left", "x", WriteOptions.lease(left));
 				await().atMost(Duration.ofSeconds(60)).until(() -> seen.size() == 3);

@@ -6,6 +6,8 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 
 import io.submarine.cluster.internal.client.StateMachineClient;
 import org.junit.jupiter.api.AfterEach;
@@ -23,13 +25,16 @@ class WatchHistoryTests {
 
 	private final ClusterMetadataTemplate metadata = new ClusterMetadataTemplate(this.client);
 
+	private final ExecutorService listenerThread = Executors.newSingleThreadExecutor();
+
 	@AfterEach
 	void stop() {
 		this.client.stop();
+		this.listenerThread.shutdown();
 	}
 
 	@RepeatedTest(5)
-	void resumedWatchSeesEachChangeOnceAndRebuildsTheEntries() {
+	void resumedWatchSeesEachChangeOnceAndRebuildsTheEntries() throws Exception {
 		long seed = System.nanoTime();
 		Random random = new Random(seed);
 		List<MetadataChange<Integer>> seen = new CopyOnWriteArrayList<>();
@@ -39,8 +44,9 @@ class WatchHistoryTests {
 			last = Math.max(last, change(random, i));
 			if (random.nextInt(10) == 0) {
 				watch.close();
-				int handled = settled(seen, watch);
-				assertThat(handled).as("seed %s", seed).isEqualTo(seen.size());
+				// A call of the listener that is in progress still moves the revision.
+				this.listenerThread.submit(() -> {
+				}).get();
 				watch = watch(seen, watch.revision());
 			}
 		}
@@ -53,13 +59,8 @@ class WatchHistoryTests {
 	}
 
 	private Watch watch(List<MetadataChange<Integer>> seen, long revision) {
-		return this.metadata.watch("k/", Integer.class, seen::add, WatchOptions.after(revision));
-	}
-
-	/** A call of the listener may be in progress when the watch is closed. */
-	private static int settled(List<MetadataChange<Integer>> seen, Watch closed) {
-		await().until(() -> seen.isEmpty() || seen.get(seen.size() - 1).revision() <= closed.revision());
-		return seen.size();
+		return this.metadata.watch("k/", Integer.class, seen::add, WatchOptions.after(revision),
+				WatchOptions.executor(this.listenerThread));
 	}
 
 	private long change(Random random, int number) {

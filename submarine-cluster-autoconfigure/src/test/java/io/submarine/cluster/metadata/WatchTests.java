@@ -68,8 +68,7 @@ class WatchTests {
 		this.client.failNext(() -> new NotAppliedException(Reason.NO_QUORUM, "none", null));
 		Recorder recorder = new Recorder();
 		try (Watch watch = this.metadata.watch("a", Integer.class, recorder, WatchOptions.after(0))) {
-			await().until(() -> recorder.values().size() == 1);
-			assertThat(watch.revision()).isOne();
+			await().until(() -> recorder.values().size() == 1 && watch.revision() == 1);
 		}
 	}
 
@@ -261,8 +260,7 @@ class WatchTests {
 		this.metadata.put("a", 3);
 		Recorder recorder = new Recorder();
 		try (Watch watch = this.metadata.watch("a", Integer.class, recorder, WatchOptions.after(0))) {
-			await().until(() -> recorder.values().contains(3));
-			assertThat(watch.revision()).isEqualTo(3);
+			await().until(() -> watch.revision() == 3);
 		}
 		assertThat(recorder.values()).containsExactly(1, 3);
 		assertThat(recorder.errors).singleElement()
@@ -293,8 +291,7 @@ class WatchTests {
 		try (Watch watch = this.metadata.watch("a", Integer.class, recorder, WatchOptions.fromNow(),
 				WatchOptions.executor(own))) {
 			this.metadata.put("a", 1);
-			await().until(() -> recorder.values().size() == 1);
-			assertThat(watch.revision()).isPositive();
+			await().until(() -> recorder.values().size() == 1 && watch.revision() > 0);
 		}
 		finally {
 			own.shutdown();
@@ -326,8 +323,7 @@ class WatchTests {
 			seen.add(1);
 		})) {
 			this.metadata.put("from/a", 42);
-			await().until(() -> seen.size() == 1);
-			assertThat(watch.revision()).isPositive();
+			await().until(() -> seen.size() == 1 && watch.revision() > 0);
 		}
 		assertThat(this.metadata.get("to/copy", Integer.class)).contains(42);
 	}

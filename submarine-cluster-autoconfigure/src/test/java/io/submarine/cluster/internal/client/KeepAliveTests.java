@@ -54,9 +54,13 @@ class KeepAliveTests {
 	@Test
 	void manyRenewalsTravelInFewMessages() {
 		long lease = grant(10_000);
+		// No answer comes before the last call, however slow the caller is.
+		CompletableFuture<Fault> called = new CompletableFuture<>();
+		this.servers.script((server, request) -> request.hasKeepAlive() ? called.join() : Fault.NONE);
 		List<CompletableFuture<List<Long>>> renewals = LongStream.range(0, 1_000)
 			.mapToObj((i) -> this.client.keepAlive(List.of(lease), Calls.LIMIT))
 			.toList();
+		called.complete(Fault.NONE);
 		renewals.forEach(CompletableFuture::join);
 		assertThat(this.servers.keepAlives()).isLessThan(500);
 	}

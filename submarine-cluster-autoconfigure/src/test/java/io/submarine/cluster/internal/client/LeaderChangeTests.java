@@ -137,12 +137,14 @@ class LeaderChangeTests {
 	@Test
 	void searchForServersThatAreAllDownIsSlowAndEndsWhenOneIsBack() {
 		this.servers.addresses().forEach((address) -> this.servers.server(address).kill());
+		long begun = System.nanoTime();
 		this.client.start();
 		Awaitility.await()
 			.pollDelay(Duration.ofSeconds(2))
 			.atMost(Duration.ofSeconds(10))
 			.until(() -> this.servers.attempts.get() > 20);
-		assertThat(this.servers.attempts.get()).isLessThan(600);
+		assertThat(this.servers.attempts.get() * 1e9 / (System.nanoTime() - begun)).as("attempts a second")
+			.isLessThan(300);
 		assertThat(this.servers.connections()).hasSizeLessThanOrEqualTo(3);
 		this.servers.addresses().forEach((address) -> this.servers.server(address).revive());
 		Calls.put(this.client, "a");

@@ -22,13 +22,17 @@ class ScanTests {
 
 	private final ScriptedServers servers = new ScriptedServers(3);
 
-	private final RoutedClusterClient client = new RoutedClusterClient(
-			TestSettings.of("flock", "m", this.servers.addresses()).operationTimeout(Duration.ofMillis(500)).build(),
-			this.servers, null);
+	private RoutedClusterClient client = client(Duration.ofMinutes(1));
 
 	private final List<ScanPage> pages = new CopyOnWriteArrayList<>();
 
 	private final List<String> ends = new CopyOnWriteArrayList<>();
+
+	private RoutedClusterClient client(Duration operationTimeout) {
+		return new RoutedClusterClient(
+				TestSettings.of("flock", "m", this.servers.addresses()).operationTimeout(operationTimeout).build(),
+				this.servers, null);
+	}
 
 	@BeforeEach
 	void start() {
@@ -96,6 +100,9 @@ class ScanTests {
 
 	@Test
 	void scanThatNoServerAnswersFailsWithinTheOperationTimeout() {
+		this.client.close();
+		this.client = client(Duration.ofMillis(500));
+		this.client.start();
 		this.servers.addresses().forEach((address) -> this.servers.server(address).refusesStreams = true);
 		scan().request(1);
 		Awaitility.await().until(() -> this.ends.size() == 1);

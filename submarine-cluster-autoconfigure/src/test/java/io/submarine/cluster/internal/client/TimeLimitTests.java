@@ -129,6 +129,8 @@ class TimeLimitTests {
 
 	@Test
 	void readFailsWithTheLastRejectionWhenNoServerAnswersIt() {
+		Calls.get(this.client, "a");
+		this.begun = System.nanoTime();
 		this.servers.script((server, request) -> request.hasQuery() ? Fault.NO_QUORUM : Fault.NONE);
 		assertThat(failureInTime(Calls.get(this.client, "a", Consistency.LINEARIZABLE, LIMIT)))
 			.isInstanceOf(ReadFailedException.class)
@@ -151,6 +153,8 @@ class TimeLimitTests {
 
 	@Test
 	void renewalThatWasSentIsUnknown() {
+		this.client.keepAlive(List.of(5L), Calls.LIMIT).join();
+		this.begun = System.nanoTime();
 		this.servers.script((server, request) -> request.hasKeepAlive() ? Fault.SILENT : Fault.NONE);
 		assertThat(failureInTime(this.client.keepAlive(List.of(5L), LIMIT)))
 			.isInstanceOf(OutcomeUnknownException.class);

@@ -183,10 +183,10 @@ class FeedReaderTests {
 
 		};
 		try (FeedSubscription subscription = this.reader.subscribe(ALL, FeedCursor.from(1), recorder)) {
-			await().until(() -> recorder.items.size() == 3);
+			await().until(() -> recorder.errors.size() == 3);
 			assertThat(subscription.isOpen()).isTrue();
 		}
-		assertThat(recorder.errors).hasSize(3);
+		assertThat(recorder.items).hasSize(3);
 	}
 
 	@Test

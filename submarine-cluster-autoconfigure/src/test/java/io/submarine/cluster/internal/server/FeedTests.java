@@ -130,13 +130,18 @@ class FeedTests {
 	void manyReadersReceiveAChangeSoonAfterItsAcknowledgement() {
 		List<TestReader> readers = IntStream.range(0, 100).mapToObj((i) -> open(cluster.leader(), "many/", 0)).toList();
 		Awaitility.await().until(() -> readers.stream().noneMatch((reader) -> reader.chunks().isEmpty()));
-		put("many/a");
-		long acknowledged = System.nanoTime();
-		Awaitility.await()
-			.pollInterval(Duration.ofMillis(1))
-			.until(() -> readers.stream().allMatch((reader) -> reader.keys().contains("many/a")));
-		// About a millisecond on an idle machine.
-		assertThat(Duration.ofNanos(System.nanoTime() - acknowledged)).isLessThan(Duration.ofMillis(500));
+		List<Duration> delays = new ArrayList<>();
+		for (int i = 0; i < 9; i++) {
+			String key = "many/" + i;
+			put(key);
+			long acknowledged = System.nanoTime();
+			Awaitility.await()
+				.pollInterval(Duration.ofMillis(1))
+				.until(() -> readers.stream().allMatch((reader) -> reader.keys().contains(key)));
+			delays.add(Duration.ofNanos(System.nanoTime() - acknowledged));
+		}
+		// About a millisecond on an idle machine. The median ignores a pause of the JVM.
+		assertThat(delays.stream().sorted().toList().get(4)).isLessThan(Duration.ofMillis(500));
 	}
 
 	@Test

@@ -33,8 +33,11 @@ class LeaseHolderCutOffTests {
 			Command.Builder lock = TestClient.put("lock", "old holder").toBuilder();
 			lock.getPutBuilder().setLeaseId(lease);
 			TestClient.of(old).apply(lock.build());
-			Awaitility.await().until(() -> others.stream().noneMatch(LeaseHolderCutOffTests::isFree));
 			AtomicLong heldUntil = new AtomicLong(System.nanoTime());
+			Awaitility.await().pollInterval(Duration.ofMillis(10)).until(() -> {
+				renew(old, lease, heldUntil);
+				return others.stream().noneMatch(LeaseHolderCutOffTests::isFree);
+			});
 			renew(old, lease, heldUntil);
 			cluster.reject(old);
 			Awaitility.await().atMost(Duration.ofSeconds(30)).pollInterval(Duration.ofMillis(10)).until(() -> {

@@ -92,7 +92,7 @@ class MembersTests {
 		long before = System.currentTimeMillis();
 		long lease = leader.join(key, Duration.ofMinutes(1));
 		leader.heartbeat(key, lease, Duration.ofMinutes(1));
-		await().atMost(TIMEOUT).until(() -> member(key).hasStatus());
+		await().atMost(TIMEOUT).until(() -> !member(key).getStatus().getUsage().isEmpty());
 		assertThat(member(key).getStatus().getHeartbeatMillis()).isBetween(before, System.currentTimeMillis());
 		assertThat(member(key).getStatus().getUsage().toStringUtf8()).isEqualTo("{}");
 	}

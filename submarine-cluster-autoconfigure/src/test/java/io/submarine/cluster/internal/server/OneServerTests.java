@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -276,13 +277,16 @@ class OneServerTests {
 		JRaftClusterServer server = server("one");
 		started(server);
 		List<TestReader> readers = new ArrayList<>();
+		CountDownLatch opening = new CountDownLatch(1);
 		Thread reading = new Thread(() -> {
 			while (server.isRunning()) {
 				readers.add(TestReader.open(server, "", 1));
+				opening.countDown();
 				LockSupport.parkNanos(50_000);
 			}
 		});
 		reading.start();
+		opening.await();
 		server.stop();
 		reading.join();
 		Awaitility.await().until(() -> readers.stream().allMatch((reader) -> reader.failure() != null));

@@ -9,6 +9,7 @@ import java.util.function.IntSupplier;
 import java.util.stream.Stream;
 
 import io.submarine.cluster.ClusterRole;
+import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.protocol.CallReply;
 import io.submarine.cluster.internal.protocol.CallRequest;
@@ -205,6 +206,12 @@ class ThreeServersTests {
 		TestClient.await(before.transferLeadership(Duration.ofSeconds(10)));
 		JRaftClusterServer after = cluster.leader();
 		assertThat(after.address()).isNotEqualTo(address);
+		// A majority knows the new leader first. Other tests ask any server.
+		Awaitility.await()
+			.until(() -> cluster.servers()
+				.stream()
+				.map(JRaftClusterServer::view)
+				.allMatch((view) -> after.address().equals(view.leader()) && view.status() == ClusterStatus.AVAILABLE));
 		assertThat(before.view().role()).isEqualTo(ClusterRole.FOLLOWER);
 		TestClient.of(after).apply(TestClient.put("after/transfer", "v"));
 	}

@@ -2,6 +2,7 @@ package io.submarine.cluster.internal.transport;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.LongStream;
@@ -87,10 +88,29 @@ class CallsTests {
 		ClusterPort port = this.loopback.port(service);
 		Connection connection = this.loopback.connect(Loopback.address(port), Loopback.settings(counting));
 		Loopback.ask(connection);
+		// The connection's thread is busy until the last call, however slow the caller
+		// is.
+		CountDownLatch busy = new CountDownLatch(1);
+		CompletableFuture<Void> called = new CompletableFuture<>();
+		connection.call(Loopback.request(-1), new Inbox() {
+
+			@Override
+			public void onReply(CallReply reply) {
+				busy.countDown();
+				called.join();
+			}
+
+		});
+		busy.await();
 		counting.reset();
 		Inbox inbox = new Inbox();
-		for (long id = 0; id < 10_000; id++) {
-			connection.call(Loopback.request(id), inbox);
+		try {
+			for (long id = 0; id < 10_000; id++) {
+				connection.call(Loopback.request(id), inbox);
+			}
+		}
+		finally {
+			called.complete(null);
 		}
 		Loopback.soon().until(() -> inbox.size() == 10_000);
 		assertThat(inbox.failures).isEmpty();

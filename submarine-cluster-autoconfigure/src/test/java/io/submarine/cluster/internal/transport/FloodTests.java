@@ -2,6 +2,7 @@ package io.submarine.cluster.internal.transport;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -11,9 +12,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 /** A flood of control frames ends the connection. */
 class FloodTests {
 
-	private static final int FRAMES = 200_000;
+	/** More than the buffers of the sockets hold while the port does not read. */
+	private static final int FRAMES = 5_000_000;
 
-	private final AttackedPort attacked = new AttackedPort();
+	/** No time limit ends a connection, only the flood. */
+	private final AttackedPort attacked = new AttackedPort(
+			Loopback.limits(Duration.ofHours(1), Duration.ofHours(1), Duration.ofHours(1)));
 
 	private interface Step {
 

@@ -12,6 +12,7 @@ import io.submarine.cluster.internal.protocol.FeedChunk;
 import io.submarine.cluster.internal.protocol.FeedRequest;
 import io.submarine.cluster.internal.protocol.LinkException;
 import io.submarine.cluster.internal.stats.ServerStats.ConnectionRefusal;
+import io.submarine.cluster.testing.FreePorts;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -28,7 +29,7 @@ class LostConnectionTests {
 	}
 
 	@Test
-	void refusedConnectionFailsCallsUnsent() throws IOException {
+	void refusedConnectionFailsCallsUnsent() {
 		ServerAddress unused = freeAddress();
 		Connection connection = this.loopback.connect(unused, TransportSettings.DEFAULT);
 		Inbox inbox = new Inbox();
@@ -95,7 +96,7 @@ class LostConnectionTests {
 	}
 
 	@Test
-	void serverThatComesLaterIsFound() throws IOException {
+	void serverThatComesLaterIsFound() {
 		ServerAddress address = freeAddress();
 		Connection connection = this.loopback.connect(address, TransportSettings.DEFAULT);
 		Loopback.soon().until(() -> isDown(connection));
@@ -141,7 +142,7 @@ class LostConnectionTests {
 	}
 
 	@Test
-	void streamFailsAtOnceWhileThereIsNoConnection() throws IOException {
+	void streamFailsAtOnceWhileThereIsNoConnection() {
 		Connection connection = this.loopback.connect(freeAddress(), TransportSettings.DEFAULT);
 		Loopback.soon().until(() -> isDown(connection));
 		StreamInbox<FeedChunk> feed = new StreamInbox<>();
@@ -169,10 +170,8 @@ class LostConnectionTests {
 	}
 
 	/** An address without a server. */
-	private static ServerAddress freeAddress() throws IOException {
-		try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-			return new ServerAddress("127.0.0.1", socket.getLocalPort());
-		}
+	private static ServerAddress freeAddress() {
+		return FreePorts.addresses(1).get(0);
 	}
 
 }
