@@ -1,7 +1,6 @@
 package io.submarine.cluster.internal.security;
 
 import java.io.IOException;
-import java.nio.channels.ClosedChannelException;
 import java.security.cert.CertPathBuilderException;
 import java.security.cert.CertPathValidatorException;
 import java.security.cert.Certificate;
@@ -12,10 +11,6 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLPeerUnverifiedException;
@@ -27,7 +22,6 @@ import io.netty.handler.codec.DecoderException;
 import io.netty.handler.ssl.NotSslRecordException;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
-import io.netty.util.concurrent.DefaultThreadFactory;
 import io.submarine.cluster.ServerAddress;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,12 +37,6 @@ public final class MutualTls implements ConnectionSecurity {
 
 	/** Also if the other end closed the connection during the handshake. */
 	private static final String UNKNOWN_FAILURE = "the TLS handshake failed";
-
-	/**
-	 * Checks certificates. Each check takes milliseconds, and callers could otherwise
-	 * occupy the event loops with them.
-	 */
-	private static final Executor CHECKS = checks();
 
 	private final RateLimitedLog failures = new RateLimitedLog(log);
 
@@ -99,7 +87,7 @@ public final class MutualTls implements ConnectionSecurity {
 
 	@Override
 	public void accept(Channel channel, AuthenticationContext connection) {
-		SslHandler handler = new SslHandler(this.tls.get().accepting(), CHECKS);
+		SslHandler handler = new SslHandler(this.tls.get().accepting(), TlsHandshakes.THREAD);
 		// The port itself closes connections that take too long.
 		handler.setHandshakeTimeoutMillis(0);
 		channel.pipeline().addFirst(handler, new ServerHandler(connection));
@@ -107,7 +95,8 @@ public final class MutualTls implements ConnectionSecurity {
 
 	@Override
 	public void connect(Channel channel, Identity self, ServerAddress server) {
-		SslHandler handler = new SslHandler(this.tls.get().connecting(server, !this.servers.configured()), CHECKS);
+		SslHandler handler = new SslHandler(this.tls.get().connecting(server, !this.servers.configured()),
+				TlsHandshakes.THREAD);
 		handler.setHandshakeTimeoutMillis(HANDSHAKE_TIMEOUT.toMillis());
 		// An address that is not listed was named by an authenticated server.
 		ServerNames names = this.servers.with(List.of(server));
@@ -118,13 +107,6 @@ public final class MutualTls implements ConnectionSecurity {
 	@Override
 	public String toString() {
 		return "mutual TLS";
-	}
-
-	private static Executor checks() {
-		ThreadPoolExecutor executor = new ThreadPoolExecutor(1, 1, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(),
-				new DefaultThreadFactory("submarine-cluster-tls", true));
-		executor.allowCoreThreadTimeOut(true);
-		return executor;
 	}
 
 	private static Certificate certificate(ChannelHandlerContext context) throws SSLPeerUnverifiedException {
@@ -195,10 +177,10 @@ public final class MutualTls implements ConnectionSecurity {
 					fail(context, "its certificate is not a server's");
 				}
 			}
-			else if (completion.cause() instanceof ClosedChannelException closed) {
+			else if (TlsHandshakes.isClosed(completion.cause())) {
 				// A server that stops closes connections too: no reason to warn.
 				this.failed = true;
-				context.fireExceptionCaught(closed);
+				context.fireExceptionCaught(completion.cause());
 			}
 			else {
 				fail(context, describe(completion.cause()));
@@ -259,7 +241,7 @@ public final class MutualTls implements ConnectionSecurity {
 			else {
 				this.rejected = true;
 				// A caller that only tests whether the port is open is not reported.
-				if (!(completion.cause() instanceof ClosedChannelException)) {
+				if (!TlsHandshakes.isClosed(completion.cause())) {
 					this.connection.rejected(describe(completion.cause()));
 				}
 				var unused = context.close();

@@ -1,11 +1,19 @@
 package io.submarine.cluster.internal.security;
 
 import java.io.IOException;
+import java.security.GeneralSecurityException;
+import java.security.InvalidKeyException;
 import java.security.MessageDigest;
-import java.util.Arrays;
+import java.security.cert.Certificate;
 import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
+
+import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLSession;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -15,34 +23,33 @@ import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.ChannelPromise;
 import io.netty.channel.PendingWriteQueue;
 import io.netty.handler.codec.ByteToMessageDecoder;
-import io.submarine.cluster.ServerAddress;
-import io.submarine.cluster.internal.security.Handshake.Greeting;
+import io.netty.handler.codec.DecoderException;
+import io.netty.handler.ssl.SslHandler;
+import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.security.Handshake.Greeting;
+import io.submarine.cluster.internal.security.Handshake.Proofs;
+
 /**
- * Both ends prove that they know the same secret, with keyed hashes over random numbers
- * of both. The secret is never sent, and a recorded proof is useless on another
- * connection. The messages that follow are neither encrypted nor protected from changes.
- * <p>
- * The handshake:
+ * Encrypts a connection with {@link ThrowAwayTls}. Within it, both ends prove that they
+ * know the same secret, and that nobody is between them:
  * <ol>
  * <li>The client sends a {@link Greeting}, and the server answers with its own.</li>
- * <li>The client sends a proof for each secret that it knows.</li>
+ * <li>The client sends its {@link Proofs}.</li>
  * <li>The server accepts if one of them is right, and sends its proof for the same
- * secret. Otherwise it sends the reason only. So a client without a secret receives
- * nothing that it could test guesses with.</li>
+ * secret. Otherwise it sends the reason only.</li>
  * </ol>
- * To change the secret without losing a connection, add the new one everywhere, then
- * remove the old one everywhere.
+ * The secret is never sent, and neither end receives anything that it could test guesses
+ * with later: see {@link KeyExchange}. To change the secret without losing a connection,
+ * add the new one everywhere, then remove the old one everywhere.
  */
 public final class SharedSecret implements ConnectionSecurity {
 
 	private static final Logger log = LoggerFactory.getLogger(SharedSecret.class);
-
-	/** More than a change of the secret needs. */
-	private static final int MAX_SECRETS = 8;
 
 	/** First byte of the server's answer. The server's proof follows. */
 	private static final byte ACCEPTED = 0;
@@ -51,28 +58,55 @@ public final class SharedSecret implements ConnectionSecurity {
 
 	private static final byte OTHER_CLUSTER = 2;
 
+	/** A server does not tell strangers its names. */
+	private static final Identity SERVER = new Identity("", "", true);
+
 	private final RateLimitedLog failures = new RateLimitedLog(log);
 
 	private final Supplier<List<String>> secrets;
 
+	private final ThrowAwayTls tls;
+
 	/**
 	 * Creates it.
-	 * @param secrets called for each new connection, on its event loop; returns 1 to 8
-	 * secrets
+	 * @param secrets called for each new connection; returns 1 to 8 secrets
+	 * @throws IllegalStateException if the JVM lacks one of the algorithms
 	 */
 	public SharedSecret(Supplier<List<String>> secrets) {
 		this.secrets = secrets;
-		Handshake.prepare();
+		try {
+			this.tls = new ThrowAwayTls();
+			// Otherwise the first handshake would load these within its time limit.
+			this.tls.engine(true);
+			KeyExchange exchange = new KeyExchange("any secret");
+			exchange.key(exchange.share());
+		}
+		catch (GeneralSecurityException ex) {
+			throw new IllegalStateException("a shared secret needs TLS 1.3, ECDSA and X25519 in the JVM", ex);
+		}
 	}
 
 	@Override
 	public void accept(Channel channel, AuthenticationContext connection) {
-		channel.pipeline().addFirst(new ServerHandler(connection), new DelayedWrites());
+		SslHandler encryption = encryption(false);
+		channel.pipeline().addFirst(encryption, new ServerHandler(encryption, connection), new DelayedWrites());
 	}
 
 	@Override
 	public void connect(Channel channel, Identity self, ServerAddress server) {
-		channel.pipeline().addFirst(new ClientHandler(Greeting.of(self), server));
+		SslHandler encryption = encryption(true);
+		channel.pipeline().addFirst(encryption, new ClientHandler(encryption, self, server));
+	}
+
+	private SslHandler encryption(boolean connecting) {
+		SslHandler handler = new SslHandler(this.tls.engine(connecting), TlsHandshakes.THREAD);
+		// Each end has one time limit for TLS and the proofs together.
+		handler.setHandshakeTimeoutMillis(0);
+		return handler;
+	}
+
+	private Handshake handshake(Identity self, Certificate ofServer) throws GeneralSecurityException {
+		return new Handshake(self, List.copyOf(this.secrets.get()), ofServer);
 	}
 
 	@Override
@@ -80,40 +114,136 @@ public final class SharedSecret implements ConnectionSecurity {
 		return "shared secret";
 	}
 
-	/** Receives the greeting and then the proof of the other end. */
+	private static void send(ChannelHandlerContext context, byte[]... parts) {
+		var unused = context.writeAndFlush(Unpooled.wrappedBuffer(parts));
+	}
+
+	private static byte[] readProof(ByteBuf in) {
+		byte[] proof = new byte[Handshake.PROOF_BYTES];
+		in.readBytes(proof);
+		return proof;
+	}
+
+	/** Reads one message of the handshake, and nothing until all of it is there. */
+	private interface Step {
+
+		void read(ByteBuf in) throws AuthenticationException;
+
+	}
+
+	/** The ends take turns: each sends a message, and waits for the answer. */
 	private abstract static class HandshakeHandler extends ByteToMessageDecoder {
 
-		/** Set by the greeting of the other end. */
-		private @Nullable Handshake handshake;
+		private final SslHandler encryption;
+
+		/** None while it is the turn of this end. */
+		@Nullable Step expected;
 
 		/** Whether the handshake is over. Further bytes are dropped. */
 		boolean ended;
 
+		HandshakeHandler(SslHandler encryption) {
+			this.encryption = encryption;
+		}
+
+		@Override
+		public final void userEventTriggered(ChannelHandlerContext context, Object event) throws Exception {
+			if (!(event instanceof SslHandshakeCompletionEvent completion)) {
+				super.userEventTriggered(context, event);
+			}
+			else if (completion.isSuccess()) {
+				onEncrypted(context, this.encryption.engine().getSession());
+			}
+			else {
+				onTlsFailure(context, completion.cause());
+			}
+		}
+
+		@Override
+		public final void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+			if (cause instanceof DecoderException && cause.getCause() instanceof SSLException failure) {
+				onTlsFailure(context, failure);
+			}
+			else if (!this.ended) {
+				context.fireExceptionCaught(cause);
+			}
+		}
+
+		private void onTlsFailure(ChannelHandlerContext context, Throwable cause) {
+			if (TlsHandshakes.isClosed(cause)) {
+				var unused = context.close();
+			}
+			else {
+				fail(context, Greeting.OTHER_MODE);
+			}
+		}
+
 		@Override
 		protected final void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out) {
-			Handshake present = this.handshake;
 			try {
 				if (this.ended) {
 					in.skipBytes(in.readableBytes());
 				}
-				else if (present != null) {
-					onProof(context, in, present);
+				else if (this.expected != null) {
+					this.expected.read(in);
 				}
 				else {
-					Greeting greeting = Greeting.read(in);
-					this.handshake = (greeting != null) ? onGreeting(context, greeting) : null;
+					throw new AuthenticationException("does not wait for its turn");
 				}
 			}
 			catch (AuthenticationException ex) {
-				onFailure(context, String.valueOf(ex.getMessage()));
+				fail(context, String.valueOf(ex.getMessage()));
 			}
 		}
 
-		abstract Handshake onGreeting(ChannelHandlerContext context, Greeting other) throws AuthenticationException;
+		final void expectGreeting(Consumer<Greeting> then) {
+			this.expected = (in) -> {
+				Greeting greeting = Greeting.read(in);
+				if (greeting != null) {
+					this.expected = null;
+					then.accept(greeting);
+				}
+			};
+		}
 
-		/** Reads nothing until the whole proof is there. */
-		abstract void onProof(ChannelHandlerContext context, ByteBuf in, Handshake handshake)
-				throws AuthenticationException;
+		/** Computes outside the event loop, and continues on it. */
+		final <T> void compute(ChannelHandlerContext context, Callable<T> task, Consumer<T> then) {
+			TlsHandshakes.THREAD.execute(() -> {
+				try {
+					if (context.channel().isActive()) {
+						context.executor().execute(continuation(context, task, then));
+					}
+				}
+				catch (RejectedExecutionException ex) {
+					// The event loop has ended, and the connection with it.
+				}
+			});
+		}
+
+		private <T> Runnable continuation(ChannelHandlerContext context, Callable<T> task, Consumer<T> then) {
+			try {
+				T result = task.call();
+				return () -> {
+					if (!this.ended) {
+						then.accept(result);
+					}
+				};
+			}
+			catch (InvalidKeyException ex) {
+				return () -> fail(context, "sends an invalid key");
+			}
+			catch (Exception ex) {
+				return () -> exceptionCaught(context, ex);
+			}
+		}
+
+		private void fail(ChannelHandlerContext context, String reason) {
+			if (!this.ended) {
+				onFailure(context, reason);
+			}
+		}
+
+		abstract void onEncrypted(ChannelHandlerContext context, SSLSession session);
 
 		/** The reason follows a subject: the other end. */
 		abstract void onFailure(ChannelHandlerContext context, String reason);
@@ -127,12 +257,13 @@ public final class SharedSecret implements ConnectionSecurity {
 	 */
 	private final class ClientHandler extends HandshakeHandler {
 
-		private final Greeting greeting;
+		private final Identity self;
 
 		private final ServerAddress server;
 
-		private ClientHandler(Greeting greeting, ServerAddress server) {
-			this.greeting = greeting;
+		private ClientHandler(SslHandler encryption, Identity self, ServerAddress server) {
+			super(encryption);
+			this.self = self;
 			this.server = server;
 		}
 
@@ -144,34 +275,24 @@ public final class SharedSecret implements ConnectionSecurity {
 						() -> close(context, new IOException(
 								"%s did not prove that it knows a secret within %s ms".formatted(this.server, millis))),
 						millis, TimeUnit.MILLISECONDS);
-			var unused = context.writeAndFlush(Unpooled.wrappedBuffer(this.greeting.bytes()));
 		}
 
 		@Override
-		Handshake onGreeting(ChannelHandlerContext context, Greeting other) throws AuthenticationException {
-			Identity self = this.greeting.identity();
-			Identity found = other.identity();
-			// Raft identifies servers by their addresses.
-			boolean expected = !self.server() || found.member().isEmpty()
-					|| found.member().equals(this.server.toString());
-			if (!found.server() || !found.cluster().equals(self.cluster()) || !expected) {
-				throw new AuthenticationException("is another server");
-			}
-			Handshake handshake = new Handshake(this.greeting, other);
-			List<String> known = SharedSecret.this.secrets.get();
-			ByteBuf proofs = context.alloc().buffer(1 + known.size() * Handshake.PROOF_BYTES);
-			proofs.writeByte(known.size());
-			known.forEach((secret) -> proofs.writeBytes(handshake.clientProof(secret)));
-			var unused = context.writeAndFlush(proofs);
-			return handshake;
+		void onEncrypted(ChannelHandlerContext context, SSLSession session) {
+			compute(context, () -> handshake(this.self, session.getPeerCertificates()[0]), (handshake) -> {
+				expectGreeting((other) -> compute(context, () -> handshake.withServer(other), (proofs) -> {
+					this.expected = (in) -> readAnswer(context, in, proofs);
+					send(context, proofs.ofClient().toArray(byte[][]::new));
+				}));
+				send(context, handshake.greeting().bytes());
+			});
 		}
 
-		@Override
-		void onProof(ChannelHandlerContext context, ByteBuf in, Handshake handshake) throws AuthenticationException {
+		private void readAnswer(ChannelHandlerContext context, ByteBuf in, Proofs proofs)
+				throws AuthenticationException {
 			byte answer = in.getByte(in.readerIndex());
 			if (answer == OTHER_CLUSTER) {
-				throw new AuthenticationException(
-						"serves no cluster '%s'".formatted(this.greeting.identity().cluster()));
+				throw new AuthenticationException("serves no cluster '%s'".formatted(this.self.cluster()));
 			}
 			if (answer != ACCEPTED) {
 				throw new AuthenticationException("has no secret in common with this process");
@@ -179,11 +300,8 @@ public final class SharedSecret implements ConnectionSecurity {
 			if (in.readableBytes() < 1 + Handshake.PROOF_BYTES) {
 				return;
 			}
-			byte[] proof = new byte[Handshake.PROOF_BYTES];
-			in.skipBytes(1).readBytes(proof);
-			if (SharedSecret.this.secrets.get()
-				.stream()
-				.noneMatch((secret) -> MessageDigest.isEqual(handshake.serverProof(secret), proof))) {
+			byte[] proof = readProof(in.skipBytes(1));
+			if (proofs.ofServer().stream().noneMatch((right) -> MessageDigest.isEqual(right, proof))) {
 				throw new AuthenticationException("could not prove that it knows the secret");
 			}
 			this.ended = true;
@@ -193,8 +311,8 @@ public final class SharedSecret implements ConnectionSecurity {
 
 		@Override
 		void onFailure(ChannelHandlerContext context, String reason) {
-			SharedSecret.this.failures.warn("Not connected to cluster %s: %s %s"
-				.formatted(this.greeting.identity().cluster(), this.server, reason));
+			SharedSecret.this.failures
+				.warn("Not connected to cluster %s: %s %s".formatted(this.self.cluster(), this.server, reason));
 			close(context, new AuthenticationException("%s %s".formatted(this.server, reason)));
 		}
 
@@ -222,59 +340,43 @@ public final class SharedSecret implements ConnectionSecurity {
 
 		private final AuthenticationContext connection;
 
-		private boolean otherCluster;
-
-		private ServerHandler(AuthenticationContext connection) {
+		private ServerHandler(SslHandler encryption, AuthenticationContext connection) {
+			super(encryption);
 			this.connection = connection;
 		}
 
 		@Override
-		Handshake onGreeting(ChannelHandlerContext context, Greeting other) {
-			String cluster = other.identity().cluster();
-			String member = this.connection.member(cluster);
-			this.otherCluster = member == null;
-			Greeting own = Greeting.of(new Identity(cluster, (member != null) ? member : "", true));
-			var unused = context.writeAndFlush(Unpooled.wrappedBuffer(own.bytes()));
-			return new Handshake(other, own);
+		void onEncrypted(ChannelHandlerContext context, SSLSession session) {
+			expectGreeting((client) -> compute(context, () -> handshake(SERVER, session.getLocalCertificates()[0]),
+					(handshake) -> compute(context, () -> handshake.withClient(client), (proofs) -> {
+						this.expected = (in) -> readProofs(context, in, client.identity(), proofs);
+						send(context, handshake.greeting().bytes());
+					})));
 		}
 
-		@Override
-		void onProof(ChannelHandlerContext context, ByteBuf in, Handshake handshake) throws AuthenticationException {
-			int count = in.getUnsignedByte(in.readerIndex());
-			if (count > MAX_SECRETS) {
-				throw new AuthenticationException("sends too many proofs");
-			}
-			if (in.readableBytes() < 1 + count * Handshake.PROOF_BYTES) {
+		private void readProofs(ChannelHandlerContext context, ByteBuf in, Identity client, Proofs proofs)
+				throws AuthenticationException {
+			int count = proofs.ofClient().size();
+			if (in.readableBytes() < count * Handshake.PROOF_BYTES) {
 				return;
 			}
-			byte[] proofs = new byte[count * Handshake.PROOF_BYTES];
-			in.skipBytes(1).readBytes(proofs);
-			String common = commonSecret(handshake, proofs);
-			if (common == null) {
+			byte[] own = null;
+			for (int i = 0; i < count; i++) {
+				if (MessageDigest.isEqual(proofs.ofClient().get(i), readProof(in))) {
+					own = proofs.ofServer().get(i);
+				}
+			}
+			if (own == null) {
 				throw new AuthenticationException("has no secret in common with this server");
 			}
-			if (this.otherCluster) {
+			if (this.connection.member(client.cluster()) == null) {
 				reject(context, OTHER_CLUSTER, "it tried to connect to another cluster");
 				return;
 			}
-			this.connection.authenticated(handshake.client().identity()::equals);
-			var unused = context.write(Unpooled.wrappedBuffer(new byte[] { ACCEPTED }, handshake.serverProof(common)));
+			this.connection.authenticated(client::equals);
+			var unused = context.write(Unpooled.wrappedBuffer(new byte[] { ACCEPTED }, own));
 			context.pipeline().remove(DelayedWrites.class);
 			context.pipeline().remove(this);
-		}
-
-		/** Takes the same time whether a proof is right or wrong. */
-		private @Nullable String commonSecret(Handshake handshake, byte[] proofs) {
-			String common = null;
-			for (String secret : SharedSecret.this.secrets.get()) {
-				byte[] expected = handshake.clientProof(secret);
-				for (int i = 0; i < proofs.length; i += Handshake.PROOF_BYTES) {
-					if (MessageDigest.isEqual(expected, Arrays.copyOfRange(proofs, i, i + Handshake.PROOF_BYTES))) {
-						common = secret;
-					}
-				}
-			}
-			return common;
 		}
 
 		@Override
@@ -285,10 +387,9 @@ public final class SharedSecret implements ConnectionSecurity {
 		private void reject(ChannelHandlerContext context, byte answer, String reason) {
 			this.ended = true;
 			this.connection.rejected(reason);
+			send(context, new byte[] { answer });
 			// Closes from here: the handlers behind would wait for an answer.
-			var unused = context.writeAndFlush(Unpooled.wrappedBuffer(new byte[] { answer })).addListener((sent) -> {
-				var ignored = context.close();
-			});
+			var unused = context.close();
 		}
 
 	}

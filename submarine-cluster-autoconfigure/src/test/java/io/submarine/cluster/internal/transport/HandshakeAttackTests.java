@@ -5,15 +5,25 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Arrays;
 
+import javax.net.ssl.SSLContext;
+
 import io.grpc.Status;
+import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
+import io.netty.pkitesting.X509Bundle;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.protocol.Connection;
 import io.submarine.cluster.internal.security.Identity;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Test;
+import io.submarine.cluster.internal.transport.guard.PortLimits;
+import io.submarine.cluster.testing.Certificates;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -22,9 +32,11 @@ class HandshakeAttackTests {
 
 	private static final TransportSettings SETTINGS = Secrets.settings("a secret of the cluster");
 
-	private final AttackedPort attacked = new AttackedPort(
-			new TransportSettings(Loopback.limits(Duration.ofSeconds(1), Duration.ofSeconds(60), Duration.ofMinutes(1)),
-					SETTINGS.links(), SETTINGS.security()));
+	private static final X509Bundle STRANGER = new Certificates().server();
+
+	private final AttackedPort attacked = new AttackedPort(new TransportSettings(
+			Loopback.limits(PortLimits.DEFAULT.handshake(), Duration.ofSeconds(60), Duration.ofMinutes(1)),
+			SETTINGS.links(), SETTINGS.security()));
 
 	@AfterEach
 	void closeAll() {
@@ -45,7 +57,61 @@ class HandshakeAttackTests {
 	}
 
 	@Test
-	void silenceAfterTheGreetingEndsTheConnection() throws Exception {
+	void relayThatCopiesBytesReadsNothing() throws Exception {
+		assertThat(new String(record(), StandardCharsets.ISO_8859_1)).doesNotContain(Loopback.CLUSTER, "HTTP/2");
+	}
+
+	@Test
+	void relayThatEndsTlsIsRejectedAndReceivesNoCall() throws Exception {
+		ByteArrayOutputStream seen = new ByteArrayOutputStream();
+		Inbox inbox = new Inbox();
+		try (ServerSocket between = relayTls().getServerSocketFactory()
+			.createServerSocket(0, 1, InetAddress.getLoopbackAddress()); Loopback loopback = new Loopback(SETTINGS)) {
+			Connection victim = loopback.connect(new ServerAddress("127.0.0.1", between.getLocalPort()), SETTINGS);
+			try (Socket in = between.accept(); Socket out = connectWithTls()) {
+				Thread back = new Thread(() -> copy(out, in, new ByteArrayOutputStream()));
+				Thread forth = new Thread(() -> copy(in, out, seen));
+				back.start();
+				forth.start();
+				Loopback.soon().until(() -> {
+					victim.call(Loopback.request(System.nanoTime()), inbox);
+					return inbox.failures.stream().anyMatch((ex) -> ex.getMessage().contains("no secret in common"));
+				});
+				forth.join();
+				back.join();
+			}
+		}
+		assertThat(seen.toString(StandardCharsets.ISO_8859_1)).contains(Loopback.CLUSTER).doesNotContain("HTTP/2");
+		assertThat(inbox.replies).isEmpty();
+		this.attacked.assertUnharmed();
+	}
+
+	/** Greetings with: no shares, too many, a share of zeros, more than a greeting. */
+	@ParameterizedTest
+	@CsvSource({ "0,0", "9,288", "1,32", "1,64" })
+	void invalidGreetingEndsTheConnection(byte shares, int bytes) throws Exception {
+		try (Socket stranger = connectWithTls()) {
+			stranger.getOutputStream().write(Arrays.copyOf(new byte[] { 'S', 'm', 'C', 1, 0, shares }, 9 + bytes));
+			assertThat(stranger.getInputStream().readAllBytes()).as("the reason only").hasSize(1);
+		}
+		this.attacked.assertUnharmed();
+	}
+
+	private Socket connectWithTls() throws Exception {
+		return relayTls().getSocketFactory()
+			.createSocket(InetAddress.getLoopbackAddress(), this.attacked.port().port());
+	}
+
+	/** Has a certificate of its own, and trusts all. */
+	private static SSLContext relayTls() throws Exception {
+		SSLContext context = SSLContext.getInstance("TLSv1.3");
+		context.init(STRANGER.toKeyManagerFactory().getKeyManagers(),
+				InsecureTrustManagerFactory.INSTANCE.getTrustManagers(), null);
+		return context;
+	}
+
+	@Test
+	void silenceWithinTheHandshakeEndsTheConnection() throws Exception {
 		byte[] recorded = record();
 		try (RawConnection halfway = this.attacked.connect()) {
 			halfway.write(Arrays.copyOf(recorded, 80));

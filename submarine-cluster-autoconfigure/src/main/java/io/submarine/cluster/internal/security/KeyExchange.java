@@ -1,0 +1,111 @@
+package io.submarine.cluster.internal.security;
+
+import java.math.BigInteger;
+import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
+import java.security.InvalidKeyException;
+import java.security.KeyFactory;
+import java.security.MessageDigest;
+import java.security.PrivateKey;
+import java.security.SecureRandom;
+import java.security.spec.NamedParameterSpec;
+import java.security.spec.XECPrivateKeySpec;
+import java.security.spec.XECPublicKeySpec;
+
+import javax.crypto.KeyAgreement;
+import javax.crypto.Mac;
+import javax.crypto.spec.SecretKeySpec;
+
+/**
+ * One end of a password-authenticated key exchange, for one secret and one connection. It
+ * follows CPace (draft-irtf-cfrg-cpace): X25519 with a generator that is derived from the
+ * secret. Both ends get the same key only if they began with the same secret, so the
+ * other end can test one guess with each share that it sends, and none later.
+ * <p>
+ * The secret itself is part of each key, too. A flaw of the exchange could thus allow
+ * guessing, but never replace the secret.
+ */
+final class KeyExchange {
+
+	static final int SHARE_BYTES = 32;
+
+	private static final String HMAC = "HmacSHA256";
+
+	private static final String CURVE = "X25519";
+
+	/** The prime of Curve25519. */
+	private static final BigInteger P = BigInteger.TWO.pow(255).subtract(BigInteger.valueOf(19));
+
+	/** The coefficient of Curve25519. */
+	private static final BigInteger A = BigInteger.valueOf(486_662);
+
+	private static final SecureRandom RANDOM = new SecureRandom();
+
+	private final byte[] secret;
+
+	private final PrivateKey scalar;
+
+	private final byte[] share;
+
+	KeyExchange(String secret) throws GeneralSecurityException {
+		this.secret = secret.getBytes(StandardCharsets.UTF_8);
+		byte[] random = new byte[SHARE_BYTES];
+		RANDOM.nextBytes(random);
+		this.scalar = KeyFactory.getInstance(CURVE)
+			.generatePrivate(new XECPrivateKeySpec(NamedParameterSpec.X25519, random));
+		// Of the secret alone, so its duration is the same for each connection.
+		MessageDigest hash = MessageDigest.getInstance("SHA-256");
+		hash.update("submarine-cluster generator".getBytes(StandardCharsets.US_ASCII));
+		this.share = multiply(mapToCurve(coordinate(hash.digest(this.secret))));
+	}
+
+	/** What this end sends. Not to be changed. */
+	byte[] share() {
+		return this.share;
+	}
+
+	/**
+	 * Returns the key that results with a share of the other end.
+	 * @throws InvalidKeyException if the share has a small order, so that anyone could
+	 * compute the result
+	 */
+	byte[] key(byte[] otherShare) throws GeneralSecurityException {
+		return hmac(this.secret, multiply(coordinate(otherShare)));
+	}
+
+	private byte[] multiply(BigInteger point) throws GeneralSecurityException {
+		KeyAgreement agreement = KeyAgreement.getInstance(CURVE);
+		agreement.init(this.scalar);
+		agreement.doPhase(
+				KeyFactory.getInstance(CURVE).generatePublic(new XECPublicKeySpec(NamedParameterSpec.X25519, point)),
+				true);
+		return agreement.generateSecret();
+	}
+
+	/** Decodes 32 bytes as RFC 7748 does. */
+	private static BigInteger coordinate(byte[] littleEndian) {
+		byte[] reversed = new byte[SHARE_BYTES];
+		for (int i = 0; i < SHARE_BYTES; i++) {
+			reversed[i] = littleEndian[SHARE_BYTES - 1 - i];
+		}
+		return new BigInteger(1, reversed).clearBit(255).mod(P);
+	}
+
+	/** Elligator 2 (RFC 9380, section 6.7.1): a point whose logarithm nobody knows. */
+	static BigInteger mapToCurve(BigInteger u) {
+		BigInteger x = A.negate().multiply(u.pow(2).shiftLeft(1).add(BigInteger.ONE).modInverse(P)).mod(P);
+		BigInteger ySquared = x.add(A).multiply(x).add(BigInteger.ONE).multiply(x).mod(P);
+		boolean onCurve = ySquared.modPow(P.shiftRight(1), P).compareTo(BigInteger.ONE) <= 0;
+		return onCurve ? x : x.add(A).negate().mod(P);
+	}
+
+	static byte[] hmac(byte[] key, byte[]... parts) throws GeneralSecurityException {
+		Mac mac = Mac.getInstance(HMAC);
+		mac.init(new SecretKeySpec(key, HMAC));
+		for (byte[] part : parts) {
+			mac.update(part);
+		}
+		return mac.doFinal();
+	}
+
+}

@@ -1,0 +1,59 @@
+package io.submarine.cluster.internal.security;
+
+import java.math.BigInteger;
+import java.security.GeneralSecurityException;
+import java.security.InvalidKeyException;
+
+import org.junit.jupiter.api.Test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+
+/** The key of a connection, and what a stranger can learn from it. */
+class KeyExchangeTests {
+
+	private static final String SECRET = "the secret of the cluster";
+
+	/** The vectors of RFC 9380, appendix J.4.2. */
+	@Test
+	void generatorIsMappedAsTheStandardSays() {
+		assertThat(KeyExchange.mapToCurve(hex("608d892b641f0328523802a6603427c26e55e6f27e71a91a478148d45b5093cd")))
+			.isEqualTo(hex("51125222da5e763d97f3c10fcc92ea6860b9ccbbd2eb1285728f566721c1e65b"));
+		assertThat(KeyExchange.mapToCurve(hex("46f5b22494bfeaa7f232cc8d054be68561af50230234d7d1d63d1d9abeca8da5")))
+			.isEqualTo(hex("7d56d1e08cb0ccb92baf069c18c49bb5a0dcd927eff8dcf75ca921ef7f3e6eeb"));
+	}
+
+	@Test
+	void equalSecretsGiveANewCommonKeyEachTime() throws GeneralSecurityException {
+		KeyExchange client = new KeyExchange(SECRET);
+		KeyExchange server = new KeyExchange(SECRET);
+		assertThat(client.key(server.share())).isEqualTo(server.key(client.share()))
+			.isNotEqualTo(new KeyExchange(SECRET).key(server.share()));
+	}
+
+	@Test
+	void strangerWhoGuessesTheSecretAfterwardsCannotConfirmIt() throws Exception {
+		KeyExchange member = new KeyExchange(SECRET);
+		KeyExchange stranger = new KeyExchange("a wrong guess");
+		byte[] key = member.key(stranger.share());
+		var guess = KeyExchange.class.getDeclaredField("secret");
+		guess.setAccessible(true);
+		guess.set(stranger, guess.get(member));
+		assertThat(stranger.key(member.share())).isNotEqualTo(key);
+	}
+
+	@Test
+	void shareThatMakesTheKeyPredictableIsRefused() throws GeneralSecurityException {
+		KeyExchange member = new KeyExchange(SECRET);
+		byte[] one = new byte[KeyExchange.SHARE_BYTES];
+		one[0] = 1;
+		for (byte[] share : new byte[][] { new byte[KeyExchange.SHARE_BYTES], one }) {
+			assertThatExceptionOfType(InvalidKeyException.class).isThrownBy(() -> member.key(share));
+		}
+	}
+
+	private static BigInteger hex(String digits) {
+		return new BigInteger(digits, 16);
+	}
+
+}
