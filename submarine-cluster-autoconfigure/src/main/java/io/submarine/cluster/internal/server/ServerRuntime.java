@@ -200,6 +200,11 @@ final class ServerRuntime {
 
 	private static ServerAddress bind(ClusterPort port, ServerSettings settings) {
 		try {
+			if (settings.self().port() != 0) {
+				// Before the first call can arrive.
+				port.identify(settings.self());
+				port.otherServers(settings.peers());
+			}
 			ServerAddress bound = port.start();
 			return (settings.self().port() != 0) ? settings.self()
 					: new ServerAddress(settings.self().host(), bound.port());

@@ -3,6 +3,7 @@ package io.submarine.cluster.internal.transport;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
@@ -19,13 +20,14 @@ import io.netty.channel.SingleThreadIoEventLoop;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.util.concurrent.GlobalEventExecutor;
+import org.jspecify.annotations.Nullable;
+
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.protocol.ClusterService;
 import io.submarine.cluster.internal.protocol.Connection;
 import io.submarine.cluster.internal.security.Identity;
 import io.submarine.cluster.internal.stats.ServerStats;
 import io.submarine.cluster.internal.transport.guard.PortGuard;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The port of a server, for clients and for the other servers of the cluster. It is bound
@@ -103,11 +105,20 @@ public final class ClusterPort implements AutoCloseable {
 	}
 
 	/**
-	 * Sets this server's own address. Other servers compare it when they connect.
+	 * Sets this server's own address. Calls of servers that are meant for another address
+	 * are refused from then on.
 	 * @param self the address at which others reach this server
 	 */
 	public void identify(ServerAddress self) {
 		this.member = self.toString();
+	}
+
+	/**
+	 * Names the other servers of the cluster. Calls that are meant for them are refused.
+	 * @param servers replaces the earlier ones
+	 */
+	public void otherServers(Collection<ServerAddress> servers) {
+		this.guard.otherServers(servers);
 	}
 
 	/**

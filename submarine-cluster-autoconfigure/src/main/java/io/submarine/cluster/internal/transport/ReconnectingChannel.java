@@ -2,6 +2,7 @@ package io.submarine.cluster.internal.transport;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -13,6 +14,7 @@ import io.grpc.Codec;
 import io.grpc.Context;
 import io.grpc.DecompressorRegistry;
 import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.netty.InternalNettyChannelBuilder;
@@ -20,13 +22,14 @@ import io.grpc.netty.NettyChannelBuilder;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.socket.nio.NioSocketChannel;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.security.Identity;
 import io.submarine.cluster.internal.transport.guard.CallMetadata;
 import io.submarine.cluster.internal.transport.guard.PortLimits;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A connection to a server, which is opened before it is needed, and again after each
@@ -78,6 +81,9 @@ public final class ReconnectingChannel {
 	/** The gRPC channel of the latest attempt. */
 	private volatile ManagedChannel channel;
 
+	/** The server that the latest attempt reached, if it was the wrong one. */
+	private volatile @Nullable String reached;
+
 	/** Whether a tick is scheduled. None is while the connection is up and unused. */
 	private final AtomicBoolean ticking = new AtomicBoolean();
 
@@ -111,10 +117,23 @@ public final class ReconnectingChannel {
 		this.loop = loop;
 		this.settings = settings;
 		this.onUp = onUp;
-		this.channel = newChannel(server, self, loop, settings);
+		this.channel = newChannel();
 	}
 
-	static ManagedChannel newChannel(ServerAddress server, Identity self, EventLoop loop, TransportSettings settings) {
+	private ManagedChannel newChannel() {
+		CompletableFuture<ManagedChannel> created = new CompletableFuture<>();
+		Status unknown = Status.UNAVAILABLE.withDescription("no such host: " + this.server.host());
+		created.complete(newChannel(this.server, this.self, this.loop, this.settings,
+				() -> later(() -> lost(created.join(), unknown, null))));
+		return created.join();
+	}
+
+	/**
+	 * Looks the host up for its first call, which waits until the channel is shut down if
+	 * the host is unknown.
+	 */
+	static ManagedChannel newChannel(ServerAddress server, Identity self, EventLoop loop, TransportSettings settings,
+			Runnable onUnknownHost) {
 		LinkSettings links = settings.links();
 		// gRPC sees a plain connection: security is added below it.
 		NettyChannelBuilder builder = NettyChannelBuilder.forTarget(ServerNameResolver.target(server))
@@ -128,6 +147,7 @@ public final class ReconnectingChannel {
 			.withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, Math.toIntExact(links.connectTimeout().toMillis()))
 			.directExecutor()
 			.offloadExecutor(ServerNameResolver.THREADS)
+			.setNameResolverArg(ServerNameResolver.ON_UNKNOWN_HOST, onUnknownHost)
 			.proxyDetector((target) -> null)
 			.disableServiceConfigLookUp()
 			.disableRetry()
@@ -198,7 +218,7 @@ public final class ReconnectingChannel {
 		if (this.state == State.CLOSED) {
 			return false;
 		}
-		this.channel = newChannel(this.server, this.self, this.loop, this.settings);
+		this.channel = newChannel();
 		this.lost = false;
 		return true;
 	}
@@ -208,13 +228,13 @@ public final class ReconnectingChannel {
 		try {
 			for (ReconnectingStream<?, ?, ?> stream : this.streams) {
 				if (!this.lost) {
-					stream.start(this.channel, CallMetadata.of(this.self));
+					stream.start(this.channel, CallMetadata.of(this.self, this.server));
 				}
 			}
 		}
 		catch (RuntimeException ex) {
 			log.error("{}: an attempt to connect failed, the next one follows", this.server, ex);
-			lost(this.channel, Status.UNAVAILABLE.withCause(ex));
+			lost(this.channel, Status.UNAVAILABLE.withCause(ex), null);
 		}
 	}
 
@@ -229,6 +249,7 @@ public final class ReconnectingChannel {
 				return;
 			}
 			this.state = State.UP;
+			this.reached = null;
 		}
 		this.firstAttempt.countDown();
 		this.onUp.run();
@@ -236,11 +257,20 @@ public final class ReconnectingChannel {
 	}
 
 	/** A stream has ended. Called on the event loop. */
-	void lost(ManagedChannel from, Status reason) {
+	void ended(ManagedChannel from, Status reason, Metadata trailers) {
+		lost(from, reason, CallMetadata.reached(trailers));
+	}
+
+	private void lost(ManagedChannel from, Status reason, @Nullable String otherServer) {
 		if (from == this.channel && !this.lost) {
 			this.lost = true;
+			if (otherServer != null && !otherServer.equals(this.reached)) {
+				log.info("The address {} leads to the server {}. It is looked up again until that changes", this.server,
+						otherServer);
+			}
+			this.reached = otherServer;
 			down(State.DOWN, reason);
-			this.ticksLeft = isRejectedAsServer() ? TICKS_AFTER_REJECTION : 1;
+			this.ticksLeft = (isRejectedAsServer() || otherServer != null) ? TICKS_AFTER_REJECTION : 1;
 			scheduleTick();
 			from.shutdownNow();
 		}
@@ -287,6 +317,14 @@ public final class ReconnectingChannel {
 				&& this.failure.getCode() == Status.Code.PERMISSION_DENIED;
 	}
 
+	/**
+	 * Returns the server that the address leads to, if it is the wrong one.
+	 * @return its own address; none unless the latest attempt ended for that reason
+	 */
+	public @Nullable String wrongServer() {
+		return this.reached;
+	}
+
 	/** Whether calls have to wait for the result of the first attempt. */
 	boolean isFirstAttempt() {
 		return this.state == State.FIRST_ATTEMPT;
@@ -322,7 +360,7 @@ public final class ReconnectingChannel {
 	public <Q, R> ClientCall<Q, R> call(MethodDescriptor<Q, R> method, CallOptions options, Q request,
 			ClientCall.Listener<R> listener) {
 		ClientCall<Q, R> call = newCall(this.channel, method, options);
-		call.start(listener, CallMetadata.of(this.self));
+		call.start(listener, CallMetadata.of(this.self, this.server));
 		call.sendMessage(request);
 		call.halfClose();
 		return call;

@@ -209,7 +209,8 @@ public abstract class ReconnectingStream<Q, R, A> {
 
 		@Override
 		public void onClose(Status status, Metadata trailers) {
-			ReconnectingStream.this.channel.onLoop(() -> ReconnectingStream.this.channel.lost(this.on, status));
+			ReconnectingStream.this.channel
+				.onLoop(() -> ReconnectingStream.this.channel.ended(this.on, status, trailers));
 		}
 
 	}

@@ -4,6 +4,7 @@ import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -13,11 +14,11 @@ import io.grpc.EquivalentAddressGroup;
 import io.grpc.NameResolver;
 import io.grpc.NameResolverProvider;
 import io.grpc.NameResolverRegistry;
-import io.grpc.Status;
 import io.grpc.StatusOr;
 import io.netty.util.concurrent.DefaultThreadFactory;
-import io.submarine.cluster.ServerAddress;
 import org.jspecify.annotations.Nullable;
+
+import io.submarine.cluster.ServerAddress;
 
 /**
  * Looks up a server's host name for each attempt to connect, so that a server is found
@@ -29,6 +30,12 @@ final class ServerNameResolver extends NameResolverProvider {
 
 	/** For look-ups, which block. Idle threads end. */
 	static final Executor THREADS = threads();
+
+	/**
+	 * Runs instead of an error for gRPC, which would log it as a warning for each attempt
+	 * to connect.
+	 */
+	static final NameResolver.Args.Key<Runnable> ON_UNKNOWN_HOST = NameResolver.Args.Key.create("onUnknownHost");
 
 	private static final String SCHEME = "submarine";
 
@@ -63,8 +70,16 @@ final class ServerNameResolver extends NameResolverProvider {
 
 			@Override
 			public void start(Listener2 listener) {
-				THREADS.execute(() -> listener
-					.onResult(ResolutionResult.newBuilder().setAddressesOrError(lookUp(server)).build()));
+				THREADS.execute(() -> {
+					List<EquivalentAddressGroup> found = lookUp(server);
+					if (found.isEmpty()) {
+						Objects.requireNonNull(args.getArg(ON_UNKNOWN_HOST)).run();
+					}
+					else {
+						listener.onResult(
+								ResolutionResult.newBuilder().setAddressesOrError(StatusOr.fromValue(found)).build());
+					}
+				});
 			}
 
 			@Override
@@ -73,14 +88,11 @@ final class ServerNameResolver extends NameResolverProvider {
 		};
 	}
 
-	private static StatusOr<List<EquivalentAddressGroup>> lookUp(ServerAddress server) {
-		List<EquivalentAddressGroup> found = HostNames.lookUp(server.host())
+	private static List<EquivalentAddressGroup> lookUp(ServerAddress server) {
+		return HostNames.lookUp(server.host())
 			.stream()
 			.map((address) -> new EquivalentAddressGroup(new InetSocketAddress(address, server.port())))
 			.toList();
-		return found.isEmpty()
-				? StatusOr.fromStatus(Status.UNAVAILABLE.withDescription("no such host: " + server.host()))
-				: StatusOr.fromValue(found);
 	}
 
 	@Override

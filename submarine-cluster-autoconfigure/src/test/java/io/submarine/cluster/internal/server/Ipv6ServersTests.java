@@ -7,14 +7,16 @@ import java.util.Map;
 import java.util.stream.IntStream;
 
 import io.grpc.ClientCall;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.security.SharedSecret;
 import io.submarine.cluster.internal.transport.Loopback;
 import io.submarine.cluster.internal.transport.TransportSettings;
 import io.submarine.cluster.testing.FreePorts;
-import org.awaitility.Awaitility;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -36,12 +38,30 @@ class Ipv6ServersTests {
 		assertOneLinkEach(Loopback.settings(new SharedSecret(() -> List.of("a long random secret of all members"))));
 	}
 
-	private void assertOneLinkEach(TransportSettings transport) {
+	@Test
+	void catchUpByASnapshot() {
+		try (TestCluster cluster = new TestCluster(this.root, addresses(), TestCluster.STEADY,
+				TransportSettings.DEFAULT)
+			.start()) {
+			JRaftClusterServer away = cluster.followers().get(0);
+			away.stop();
+			for (int i = 0; i < 3; i++) {
+				cluster.put("key", "value " + i);
+				TestClient.await(cluster.leader().takeSnapshot());
+			}
+			away.start();
+			TestCluster.awaitStatus(away, ClusterStatus.AVAILABLE);
+			assertThat(TestClient.of(away).read("key")).isEqualTo("value 2");
+		}
+	}
+
+	private static List<ServerAddress> addresses() {
 		List<Integer> ports = FreePorts.next(3);
-		List<ServerAddress> addresses = IntStream.range(0, 3)
-			.mapToObj((i) -> new ServerAddress(LOOPBACK.get(i), ports.get(i)))
-			.toList();
-		try (TestCluster cluster = new TestCluster(this.root, addresses, TestCluster.STEADY, transport).start()) {
+		return IntStream.range(0, 3).mapToObj((i) -> new ServerAddress(LOOPBACK.get(i), ports.get(i))).toList();
+	}
+
+	private void assertOneLinkEach(TransportSettings transport) {
+		try (TestCluster cluster = new TestCluster(this.root, addresses(), TestCluster.STEADY, transport).start()) {
 			cluster.put("key", "value");
 			assertThat(cluster.servers())
 				.allSatisfy((server) -> assertThat(TestClient.of(server).read("key")).isEqualTo("value"));

@@ -29,7 +29,8 @@ final class Impostor {
 		CompletableFuture<Status> ended = new CompletableFuture<>();
 		try (EventLoops loops = new EventLoops()) {
 			ManagedChannel channel = ReconnectingChannel.newChannel(Loopback.address(port), real, loops.next(),
-					settings);
+					settings, () -> {
+					});
 			ClientCall<Requests, Replies> call = channel.newCall(
 					ClusterMethods.CALL.toBuilder().setFullMethodName("submarine.cluster.v1.Raft/STREAM").build(),
 					CallOptions.DEFAULT.withWaitForReady());

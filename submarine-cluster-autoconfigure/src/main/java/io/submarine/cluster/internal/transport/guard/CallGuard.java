@@ -1,6 +1,8 @@
 package io.submarine.cluster.internal.transport.guard;
 
 import java.util.Map;
+import java.util.Objects;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 import io.grpc.Metadata;
@@ -8,14 +10,16 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
+import org.jspecify.annotations.Nullable;
+
 import io.submarine.cluster.internal.security.Identity;
 import io.submarine.cluster.internal.stats.ServerStats.ConnectionRefusal;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Checks each call by its headers, before any of its messages is read: the caller is who
  * the connection was authenticated as, belongs to this cluster, and may call the method.
- * Closes the connection of a caller that fails one of these checks.
+ * Closes the connection of a caller that fails one of these checks. Also refuses calls
+ * that are meant for another server.
  */
 final class CallGuard implements ServerInterceptor {
 
@@ -24,14 +28,19 @@ final class CallGuard implements ServerInterceptor {
 			ConnectionRefusal.NOT_ALLOWED, Status.Code.FAILED_PRECONDITION, ConnectionRefusal.NOT_ALLOWED,
 			Status.Code.UNAVAILABLE, ConnectionRefusal.TOO_MANY);
 
-	private final Predicate<String> clusters;
+	/** This server's address in a cluster, as for {@link PortGuard}. */
+	private final Function<String, @Nullable String> members;
+
+	private final Predicate<String> otherServers;
 
 	private final String clientService;
 
 	private final ConnectionQuota<AcceptedConnection> quota;
 
-	CallGuard(Predicate<String> clusters, String clientService, ConnectionQuota<AcceptedConnection> quota) {
-		this.clusters = clusters;
+	CallGuard(Function<String, @Nullable String> members, Predicate<String> otherServers, String clientService,
+			ConnectionQuota<AcceptedConnection> quota) {
+		this.members = members;
+		this.otherServers = otherServers;
 		this.clientService = clientService;
 		this.quota = quota;
 	}
@@ -46,6 +55,9 @@ final class CallGuard implements ServerInterceptor {
 			};
 		}
 		Status objection = check(connection, call, CallMetadata.caller(headers));
+		if (objection == null && isMisdirected(headers)) {
+			return refuseMisdirected(call, headers);
+		}
 		if (objection == null) {
 			connection.called();
 			return next.startCall(call, headers);
@@ -58,6 +70,31 @@ final class CallGuard implements ServerInterceptor {
 		}
 		return new ServerCall.Listener<>() {
 		};
+	}
+
+	/**
+	 * After servers have got each other's IP addresses, a name can lead here from a
+	 * cache. Raft knows each server by one name. A client may use any alias, such as that
+	 * of a load balancer, but not the name of another server.
+	 */
+	private boolean isMisdirected(Metadata headers) {
+		String destination = headers.get(CallMetadata.DESTINATION);
+		String self = self(headers);
+		return destination != null && !self.isEmpty() && !destination.equals(self)
+				&& (CallMetadata.PEER.equals(headers.get(CallMetadata.ROLE)) || this.otherServers.test(destination));
+	}
+
+	/** Not counted or logged: the caller closes the connection, and says why. */
+	private <Q> ServerCall.Listener<Q> refuseMisdirected(ServerCall<Q, ?> call, Metadata headers) {
+		Metadata trailers = new Metadata();
+		trailers.put(CallMetadata.REACHED, self(headers));
+		call.close(Status.NOT_FOUND.withDescription("the address leads to the server " + self(headers)), trailers);
+		return new ServerCall.Listener<>() {
+		};
+	}
+
+	private String self(Metadata headers) {
+		return Objects.requireNonNullElse(this.members.apply(String.valueOf(headers.get(CallMetadata.CLUSTER))), "");
 	}
 
 	/** For the log, which must not have names that a stranger sent. */
@@ -74,7 +111,7 @@ final class CallGuard implements ServerInterceptor {
 		if (!connection.isAuthenticatedAs(caller)) {
 			return Status.PERMISSION_DENIED.withDescription("the caller did not prove the identity it claims");
 		}
-		if (!this.clusters.test(caller.cluster())) {
+		if (this.members.apply(caller.cluster()) == null) {
 			return Status.FAILED_PRECONDITION
 				.withDescription("this server has no cluster '%s'".formatted(caller.cluster()));
 		}

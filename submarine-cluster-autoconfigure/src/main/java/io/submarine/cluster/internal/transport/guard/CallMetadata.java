@@ -1,8 +1,10 @@
 package io.submarine.cluster.internal.transport.guard;
 
 import io.grpc.Metadata;
-import io.submarine.cluster.internal.security.Identity;
 import org.jspecify.annotations.Nullable;
+
+import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.security.Identity;
 
 /** The headers in which each call names its caller. */
 public final class CallMetadata {
@@ -15,6 +17,12 @@ public final class CallMetadata {
 
 	/** {@link #PEER} for servers, absent for clients. */
 	static final Metadata.Key<String> ROLE = key("submarine-role");
+
+	/** The address that the caller has connected to, as it knows the server. */
+	static final Metadata.Key<String> DESTINATION = key("submarine-destination");
+
+	/** In the answer to a call that was meant for another server: the one that got it. */
+	static final Metadata.Key<String> REACHED = key("submarine-reached");
 
 	/** The role that may call Raft's methods. */
 	static final String PEER = "peer";
@@ -35,6 +43,27 @@ public final class CallMetadata {
 			metadata.put(ROLE, PEER);
 		}
 		return metadata;
+	}
+
+	/**
+	 * Creates the headers of a call that no other server of the cluster may take.
+	 * @param caller the identity of this process
+	 * @param destination the server that the call is meant for
+	 * @return headers for one call
+	 */
+	public static Metadata of(Identity caller, ServerAddress destination) {
+		Metadata metadata = of(caller);
+		metadata.put(DESTINATION, destination.toString());
+		return metadata;
+	}
+
+	/**
+	 * Returns the server that has refused a call because it was meant for another one.
+	 * @param trailers the trailers of the call
+	 * @return its address; none if the call ended for another reason
+	 */
+	public static @Nullable String reached(Metadata trailers) {
+		return trailers.get(REACHED);
 	}
 
 	/** The caller's identity as it claims; none if a header is missing. */

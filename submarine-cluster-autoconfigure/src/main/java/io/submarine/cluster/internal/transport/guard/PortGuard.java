@@ -2,12 +2,15 @@ package io.submarine.cluster.internal.transport.guard;
 
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 
 import io.grpc.Attributes;
 import io.grpc.Grpc;
@@ -19,13 +22,15 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.EventLoop;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.security.ConnectionSecurity;
 import io.submarine.cluster.internal.security.RateLimitedLog;
 import io.submarine.cluster.internal.stats.ServerStats;
 import io.submarine.cluster.internal.stats.ServerStats.ConnectionRefusal;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Protects a port. Adds all checks in front of gRPC, which decodes nothing before them,
@@ -59,6 +64,8 @@ public final class PortGuard {
 
 	/** One for each reason, so that a flood of one does not hide the others. */
 	private final Map<ConnectionRefusal, RateLimitedLog> logs = new ConcurrentHashMap<>();
+
+	private volatile Set<String> otherServers = Set.of();
 
 	/**
 	 * Creates the guard of one port.
@@ -109,7 +116,16 @@ public final class PortGuard {
 					return new MessageGuard(PortGuard.this.limits);
 				}
 			})
-			.intercept(new CallGuard((cluster) -> member(cluster) != null, clientService, this.quota));
+			.intercept(
+					new CallGuard(this.members, (name) -> this.otherServers.contains(name), clientService, this.quota));
+	}
+
+	/**
+	 * Names the other servers of the cluster. Calls that are meant for them are refused.
+	 * @param servers replaces the earlier ones
+	 */
+	public void otherServers(Collection<ServerAddress> servers) {
+		this.otherServers = servers.stream().map(ServerAddress::toString).collect(Collectors.toSet());
 	}
 
 	@Nullable String member(String cluster) {

@@ -9,8 +9,9 @@ import io.submarine.cluster.ServerAddress;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Converts addresses to and from JRaft's form, which has IPv6 hosts in brackets. JRaft
- * compares addresses as text, so every address passes through this class.
+ * Converts addresses to and from JRaft's form, which has a tilde for each colon of an
+ * IPv6 host: JRaft splits the address of a snapshot at the first colon. JRaft compares
+ * addresses as text, so every address passes through this class.
  */
 public final class PeerIds {
 
@@ -34,14 +35,11 @@ public final class PeerIds {
 	 * @return the peer
 	 */
 	public static PeerId of(ServerAddress address, int id) {
-		String host = address.host();
-		return new PeerId((host.indexOf(':') >= 0) ? "[" + host + "]" : host, address.port(), id);
+		return new PeerId(address.host().replace(':', '~'), address.port(), id);
 	}
 
 	static ServerAddress address(Endpoint endpoint) {
-		String host = endpoint.getIp();
-		return new ServerAddress(host.startsWith("[") ? host.substring(1, host.length() - 1) : host,
-				endpoint.getPort());
+		return new ServerAddress(endpoint.getIp().replace('~', ':'), endpoint.getPort());
 	}
 
 	/**

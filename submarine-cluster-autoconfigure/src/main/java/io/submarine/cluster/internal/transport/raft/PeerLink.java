@@ -72,6 +72,11 @@ final class PeerLink {
 		return this.channel.isDown() && !this.channel.isRejectedAsServer();
 	}
 
+	/** The server that answers at the address, if it is another one. */
+	@Nullable String wrongServer() {
+		return this.channel.wrongServer();
+	}
+
 	boolean isUp() {
 		return this.channel.isUp();
 	}

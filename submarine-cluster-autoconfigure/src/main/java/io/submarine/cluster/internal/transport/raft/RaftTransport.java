@@ -157,6 +157,7 @@ public final class RaftTransport {
 	 */
 	public void keepConnected(Collection<ServerAddress> others) {
 		this.port.settings().security().acceptServers(others);
+		this.port.otherServers(others);
 		others.forEach(this::link);
 		this.links.keySet().stream().filter((peer) -> !others.contains(peer)).forEach(this::disconnect);
 	}
@@ -199,12 +200,17 @@ public final class RaftTransport {
 	 * Asks another server for its report.
 	 * @param peer the server
 	 * @param own the report of this server
-	 * @param answer receives the report of the other server, if it sends one
+	 * @param answer receives the report of the other server, if it sends one; if the
+	 * address leads to a third server, a report with nothing but the address of that one
 	 */
 	public void exchange(ServerAddress peer, ServerReport own, Consumer<ServerReport> answer) {
 		PeerLink link = link(peer);
 		Supplier<Connection> asClient = () -> this.port.connect(ServerAddress.parse(this.self.member()), peer);
-		if (link != null && !link.askIfRejected(own, asClient, answer, REPORT_MILLIS)) {
+		String wrongServer = (link != null) ? link.wrongServer() : null;
+		if (wrongServer != null) {
+			answer.accept(ServerReport.newBuilder().setAddress(wrongServer).build());
+		}
+		else if (link != null && !link.askIfRejected(own, asClient, answer, REPORT_MILLIS)) {
 			// Without a report, the server counts as one that does not answer.
 			link.invoke(RaftRequestType.REPORT, own, (report, failure) -> {
 				if (report instanceof ServerReport received) {
