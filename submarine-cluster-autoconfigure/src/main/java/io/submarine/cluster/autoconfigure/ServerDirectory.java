@@ -3,11 +3,9 @@ package io.submarine.cluster.autoconfigure;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -15,6 +13,7 @@ import java.util.stream.Stream;
 
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.file.DurableFile;
+import io.submarine.cluster.internal.file.LockFile;
 import io.submarine.cluster.internal.server.storage.ServerStartException;
 import io.submarine.cluster.internal.server.storage.StoredServer;
 import org.jspecify.annotations.Nullable;
@@ -40,23 +39,15 @@ final class ServerDirectory implements AutoCloseable {
 	/** The file with the name of the application that a directory belongs to. */
 	private static final String APPLICATION = "application";
 
-	/**
-	 * Begins the name of a system property for each directory that this process has
-	 * claimed: copies of an application with class loaders of their own share nothing
-	 * else. It is checked before the file lock, because closing a file releases all locks
-	 * that the process has on it.
-	 */
-	private static final String CLAIMED = ServerDirectory.class.getName() + ":";
-
 	private static final Logger log = LoggerFactory.getLogger(ServerDirectory.class);
 
 	private final Path path;
 
-	private final @Nullable FileChannel claim;
+	private final @Nullable LockFile claim;
 
 	private final boolean temporary;
 
-	private ServerDirectory(Path path, @Nullable FileChannel claim, boolean temporary) {
+	private ServerDirectory(Path path, @Nullable LockFile claim, boolean temporary) {
 		this.path = path;
 		this.claim = claim;
 		this.temporary = temporary;
@@ -140,29 +131,20 @@ final class ServerDirectory implements AutoCloseable {
 	}
 
 	private static ServerDirectory claim(Path path, String application) {
-		if (System.getProperties().putIfAbsent(CLAIMED + path, "") != null) {
-			return temporary(path);
-		}
-		FileChannel claim = null;
+		LockFile claim = null;
 		try {
-			Files.createDirectories(path);
-			claim = FileChannel.open(path.resolve("claim"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
-			if (claim.tryLock() != null) {
+			claim = LockFile.tryLock(Files.createDirectories(path), "claim");
+			if (claim != null) {
 				if (owner(path).isEmpty()) {
 					DurableFile.write(path.resolve(APPLICATION), application.getBytes(StandardCharsets.UTF_8));
 				}
 				return new ServerDirectory(path, claim, false);
 			}
-			claim.close();
-			System.clearProperty(CLAIMED + path);
 			return temporary(path);
 		}
 		catch (IOException ex) {
 			// The server fails in the same way when it starts, and says what to do.
 			log.debug("{} cannot be claimed", path, ex);
-			if (claim == null) {
-				System.clearProperty(CLAIMED + path);
-			}
 			return new ServerDirectory(path, claim, false);
 		}
 	}
@@ -204,7 +186,6 @@ final class ServerDirectory implements AutoCloseable {
 		}
 		if (this.claim != null) {
 			this.claim.close();
-			System.clearProperty(CLAIMED + this.path);
 		}
 	}
 

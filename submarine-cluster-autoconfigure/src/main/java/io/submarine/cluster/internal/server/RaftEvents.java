@@ -30,6 +30,7 @@ import io.submarine.cluster.internal.protocol.ServerReport;
 import io.submarine.cluster.internal.server.raft.ServerReports;
 import io.submarine.cluster.internal.server.read.PendingRead;
 import io.submarine.cluster.internal.server.read.Replica;
+import io.submarine.cluster.internal.server.storage.ServerStartException;
 import io.submarine.cluster.internal.server.storage.SnapshotFiles;
 import io.submarine.cluster.internal.server.write.GroupCommit;
 import io.submarine.cluster.internal.state.ClusterState;
@@ -160,8 +161,9 @@ final class RaftEvents extends StateMachineAdapter {
 	private Status save(ClusterState state, SnapshotWriter writer) {
 		try {
 			long begin = this.server.instrumentation.begin();
-			this.server.snapshotFiles.write(state, Path.of(writer.getPath()));
-			writer.addFile(SnapshotFiles.STATE);
+			this.server.snapshotFiles.write(state, Path.of(writer.getPath()), writer.getCurrentMeta(),
+					this.server.membership.dataSet());
+			SnapshotFiles.NAMES.forEach(writer::addFile);
 			this.server.instrumentation.snapshotWritten(begin);
 			return Status.OK();
 		}
@@ -175,13 +177,13 @@ final class RaftEvents extends StateMachineAdapter {
 	public boolean onSnapshotLoad(SnapshotReader snapshot) {
 		Path folder = Path.of(snapshot.getPath());
 		try {
-			this.server.replica.publish(this.server.snapshotFiles.read(folder), snapshot.load().getLastIncludedIndex());
+			this.server.replica.publish(this.server.snapshotFiles.read(folder, this.server.membership.dataSet()),
+					snapshot.load().getLastIncludedIndex());
 			published(0, 0);
 			return true;
 		}
-		catch (IOException ex) {
-			String detail = "snapshot %s cannot be read: %s".formatted(folder.resolve(SnapshotFiles.STATE),
-					ex.getMessage());
+		catch (ServerStartException ex) {
+			String detail = "%s. %s".formatted(ex.getMessage(), ex.action());
 			logger.error(detail, ex);
 			failed(detail);
 			return false;

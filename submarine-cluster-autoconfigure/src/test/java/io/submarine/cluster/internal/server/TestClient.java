@@ -84,7 +84,7 @@ public final class TestClient {
 	}
 
 	/** The reply of a command that must be applied. */
-	Reply apply(Command command) {
+	public Reply apply(Command command) {
 		CallReply reply = await(submit(command));
 		if (!reply.hasCommand() || reply.getCommand().hasFailure()) {
 			throw new AssertionError("not applied: " + reply);

@@ -3,12 +3,9 @@ package io.submarine.cluster.internal.client.retry;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
-import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
@@ -16,6 +13,7 @@ import java.util.function.Supplier;
 
 import io.submarine.cluster.internal.client.retry.QueuedWrite.Submission;
 import io.submarine.cluster.internal.file.DurableFile;
+import io.submarine.cluster.internal.file.LockFile;
 import io.submarine.cluster.internal.protocol.Operation;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -41,7 +39,7 @@ final class Journal implements AutoCloseable {
 
 	private final Path file;
 
-	private final FileChannel lock;
+	private final LockFile lock;
 
 	private final UUID id;
 
@@ -61,7 +59,7 @@ final class Journal implements AutoCloseable {
 
 	private volatile @Nullable IOException failure;
 
-	private Journal(Path file, FileChannel lock) throws IOException {
+	private Journal(Path file, LockFile lock) throws IOException {
 		this.file = file;
 		this.lock = lock;
 		if (Files.exists(file)) {
@@ -100,25 +98,18 @@ final class Journal implements AutoCloseable {
 	 */
 	static Journal open(Path file) {
 		try {
-			Path directory = file.toAbsolutePath().normalize().getParent();
-			if (directory != null) {
-				Files.createDirectories(directory);
+			Path directory = Files.createDirectories(file.toAbsolutePath().resolveSibling(""));
+			LockFile lock = LockFile.tryLock(directory, file.getFileName() + ".lock");
+			if (lock == null) {
+				throw JournalException.inUse(file);
 			}
-			FileChannel lock = FileChannel.open(file.resolveSibling(file.getFileName() + ".lock"),
-					StandardOpenOption.CREATE, StandardOpenOption.WRITE);
 			try {
-				if (lock.tryLock() == null) {
-					throw new OverlappingFileLockException();
-				}
 				return new Journal(file, lock);
 			}
 			catch (IOException | RuntimeException ex) {
 				lock.close();
 				throw ex;
 			}
-		}
-		catch (OverlappingFileLockException ex) {
-			throw JournalException.inUse(file);
 		}
 		catch (IOException ex) {
 			throw JournalException.unusable(file, ex);

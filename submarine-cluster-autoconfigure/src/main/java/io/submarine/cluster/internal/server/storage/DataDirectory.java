@@ -2,19 +2,17 @@ package io.submarine.cluster.internal.server.storage;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.channels.FileChannel;
-import java.nio.channels.OverlappingFileLockException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.file.DurableFile;
+import io.submarine.cluster.internal.file.LockFile;
 import io.submarine.cluster.internal.server.storage.ServerStartException.Problem;
 import io.submarine.cluster.internal.state.ClusterState;
 import io.submarine.cluster.internal.stats.ServerStats.Disk;
@@ -29,6 +27,9 @@ import org.slf4j.LoggerFactory;
  * and cannot repeat it in the same process. It also treats a server without its files as
  * new. Such a server may vote a second time, or elect a leader that lacks acknowledged
  * changes.
+ * <p>
+ * A checksum shows that a file is intact, but not that it belongs here. So the vote and
+ * the log name the server's id, and a snapshot names its data set.
  */
 public final class DataDirectory implements AutoCloseable {
 
@@ -40,11 +41,13 @@ public final class DataDirectory implements AutoCloseable {
 
 	static final String SNAPSHOT = "snapshot";
 
+	private static final String BEFORE_MOVE = "before-move";
+
 	private static final String REPLACED = "replaced";
 
 	private final Path root;
 
-	private final FileChannel lock;
+	private final LockFile lock;
 
 	private volatile @Nullable RaftLog log;
 
@@ -59,7 +62,7 @@ public final class DataDirectory implements AutoCloseable {
 
 	private volatile Disk usage = Disk.UNKNOWN;
 
-	private DataDirectory(Path root, FileChannel lock) {
+	private DataDirectory(Path root, LockFile lock) {
 		this.root = root;
 		this.lock = lock;
 	}
@@ -81,26 +84,13 @@ public final class DataDirectory implements AutoCloseable {
 		}
 	}
 
-	private static FileChannel lock(Path root) throws IOException {
-		FileChannel channel = FileChannel.open(root.resolve("lock"), StandardOpenOption.CREATE,
-				StandardOpenOption.WRITE);
-		boolean locked = false;
-		try {
-			locked = channel.tryLock() != null;
-		}
-		catch (OverlappingFileLockException ex) {
-			// Another server in this process has locked it.
-		}
-		finally {
-			if (!locked) {
-				channel.close();
-			}
-		}
-		if (!locked) {
+	private static LockFile lock(Path root) throws IOException {
+		LockFile lock = LockFile.tryLock(root, "lock");
+		if (lock == null) {
 			throw new ServerStartException(Problem.DIRECTORY_LOCKED,
 					"data directory %s is in use by another server".formatted(root), null);
 		}
-		return channel;
+		return lock;
 	}
 
 	/** The last term in the files of a directory; 0 if it cannot be read. */
@@ -133,17 +123,13 @@ public final class DataDirectory implements AutoCloseable {
 			}
 			IdentityFile identity = IdentityFile.read(this.root);
 			identity.check(this.root, cluster, self, listed);
-			RaftMetaFile.read(metaFolder());
-			RaftLog log = log();
-			snapshots.check(snapshotFolder(), log.firstIndex());
-			this.lastIndex = log.lastIndex();
-			this.hasData = !log.isEmpty() || SnapshotFiles.newest(snapshotFolder()) != null;
+			checkData(identity, snapshots);
 			this.replaced = this.hasData && Files.exists(this.root.resolve(REPLACED));
 			if (self.port() != 0 && !self.equals(identity.server())) {
 				logger.warn(
 						"The only server of {} has moved from {} to {}. It keeps its entries; leases end, and watches get a gap",
 						cluster, identity.server(), self);
-				return continueAs(identity.moved(self), snapshots);
+				return move(identity, self, snapshots);
 			}
 			return identity;
 		}
@@ -152,17 +138,47 @@ public final class DataDirectory implements AutoCloseable {
 		}
 	}
 
-	private IdentityFile create(IdentityFile identity) throws IOException {
-		Files.createDirectories(metaFolder());
-		Files.createDirectories(logFolder());
-		RaftLog log = openLog(true);
-		boolean voted = Files.exists(metaFolder().resolve(RaftMetaFile.NAME))
-				&& RaftMetaFile.read(metaFolder()).term() > 0;
-		if (voted || !log.isEmpty() || log.firstIndex() > 1) {
-			throw ServerStartException.damaged(this.root.resolve(IdentityFile.NAME),
-					"is missing, but the other files belong to a server that has been part of a cluster", null);
+	/** Checks that vote, log and snapshot belong to the identity and to each other. */
+	private void checkData(IdentityFile identity, SnapshotFiles snapshots) throws IOException {
+		Path identityFile = this.root.resolve(IdentityFile.NAME);
+		Path voteFile = metaFolder().resolve(RaftMetaFile.NAME);
+		RaftMetaFile vote = RaftMetaFile.read(metaFolder());
+		if (vote.serverId() != identity.id()) {
+			throw ServerStartException.damaged(voteFile, "belongs to the server with id %s, but %s has id %s"
+				.formatted(vote.serverId(), identityFile, identity.id()), null);
 		}
-		RaftMetaFile.first().write(metaFolder());
+		RaftLog log = log();
+		this.lastIndex = log.lastIndex();
+		this.hasData = !log.isEmpty() || SnapshotFiles.newest(snapshotFolder()) != null;
+		if (this.hasData && identity.dataSet() == 0) {
+			throw ServerStartException.damaged(identityFile,
+					"is that of a server without data, but %s or %s has data".formatted(logFolder(), snapshotFolder()),
+					null);
+		}
+		long term = Math.max(snapshots.check(snapshotFolder(), log.firstIndex(), identity.dataSet()), log.lastTerm());
+		if (vote.term() < term) {
+			throw ServerStartException.damaged(voteFile,
+					"is older than the data: it has term %s, the data has term %s".formatted(vote.term(), term), null);
+		}
+	}
+
+	private IdentityFile create(IdentityFile identity) throws IOException {
+		Path vote = metaFolder().resolve(RaftMetaFile.NAME);
+		Path used = SnapshotFiles.newest(snapshotFolder());
+		if (used == null && Files.exists(vote) && RaftMetaFile.read(metaFolder()).term() > 0) {
+			used = vote;
+		}
+		if (used == null && !RaftLog.isUnused(new DiskLogFolder(Files.createDirectories(logFolder())))) {
+			used = logFolder();
+		}
+		if (used != null) {
+			throw ServerStartException.damaged(this.root.resolve(IdentityFile.NAME),
+					"is missing, but %s belongs to a server that has been part of a cluster".formatted(used), null);
+		}
+		// An interrupted first start has left an empty log, under another id.
+		Files.deleteIfExists(logFolder().resolve(LogControl.NAME));
+		openLog(identity.id(), true);
+		RaftMetaFile.first(identity.id()).write(Files.createDirectories(metaFolder()));
 		Files.deleteIfExists(this.root.resolve(REPLACED));
 		// Written last: from now on, no other file may be missing.
 		identity.write(this.root);
@@ -173,16 +189,18 @@ public final class DataDirectory implements AutoCloseable {
 	/** The Raft log, which is checked and opened at the first call. */
 	synchronized RaftLog log() {
 		RaftLog open = this.log;
-		return (open != null) ? open : openLog(false);
+		if (open == null) {
+			requireLocked();
+		}
+		return (open != null) ? open : openLog(IdentityFile.read(this.root).id(), false);
 	}
 
-	private RaftLog openLog(boolean create) {
-		requireLocked();
+	private RaftLog openLog(int serverId, boolean create) {
 		if (!Files.isDirectory(logFolder())) {
 			throw ServerStartException.damaged(logFolder(), "is missing: the Raft log", null);
 		}
 		try {
-			RaftLog opened = RaftLog.open(new DiskLogFolder(logFolder()), create, RaftLog.FILE_BYTES);
+			RaftLog opened = RaftLog.open(new DiskLogFolder(logFolder()), serverId, create, RaftLog.FILE_BYTES);
 			this.log = opened;
 			return opened;
 		}
@@ -192,7 +210,7 @@ public final class DataDirectory implements AutoCloseable {
 	}
 
 	private void requireLocked() {
-		if (!this.lock.isOpen()) {
+		if (!this.lock.isHeld()) {
 			throw new IllegalStateException("the server of %s has stopped".formatted(this.root));
 		}
 	}
@@ -207,36 +225,64 @@ public final class DataDirectory implements AutoCloseable {
 	/** Makes the stopped server the only voter of a data set that replaces its own. */
 	public void recover() {
 		IdentityFile identity = IdentityFile.read(this.root);
-		this.hasData = true;
-		continueAs(identity.recovered(), new SnapshotFiles(identity.cluster()));
+		logKept(continueAs(identity, identity.recovered(), new SnapshotFiles(identity.cluster())));
 	}
 
-	private IdentityFile continueAs(IdentityFile identity, SnapshotFiles snapshots) {
+	/** A container may get another address at each start, so only one copy is kept. */
+	private IdentityFile move(IdentityFile identity, ServerAddress self, SnapshotFiles snapshots) throws IOException {
+		IdentityFile moved = identity.moved(self);
+		Path old = continueAs(identity, moved, snapshots);
+		Path kept = this.root.resolve(BEFORE_MOVE);
+		DataReplacement.delete(kept);
+		logKept(Files.move(old, kept));
+		return moved;
+	}
+
+	/** Returns the folder with the old files. */
+	private Path continueAs(IdentityFile before, IdentityFile identity, SnapshotFiles snapshots) {
 		try {
-			ClusterState state = LogReplay.read(identity.cluster(), this, snapshots);
-			replace(identity, state.restored(identity.dataSet(), System.currentTimeMillis()));
-			return identity;
+			ClusterState state = LogReplay.read(before, this, snapshots);
+			return replaceFiles(identity, state.restored(identity.dataSet(), System.currentTimeMillis()));
 		}
 		catch (IOException ex) {
 			throw ServerStartException.directoryUnusable(this.root, "it cannot be read: " + ex, ex);
 		}
 	}
 
-	/** Begins a data set with a state. The Raft node must not run. */
-	public synchronized void replace(IdentityFile identity, ClusterState state) {
+	private static void logKept(Path old) {
+		logger.info("The earlier files of this server are in {}. Delete them when the cluster works", old);
+	}
+
+	/**
+	 * Replaces all files, and keeps the old ones if they have data. The Raft node must
+	 * not run.
+	 * @param state with which its data set begins; none if it has no data set
+	 */
+	public void replace(IdentityFile identity, @Nullable ClusterState state) {
+		boolean hadData = this.hasData;
+		Path old = replaceFiles(identity, state);
+		if (hadData) {
+			logKept(old);
+			return;
+		}
+		try {
+			DataReplacement.delete(old);
+		}
+		catch (IOException ex) {
+			throw ServerStartException.directoryUnusable(this.root, "it cannot be written: " + ex, ex);
+		}
+	}
+
+	/** Returns the folder with the old files. */
+	private synchronized Path replaceFiles(IdentityFile identity, @Nullable ClusterState state) {
 		requireLocked();
 		try {
 			DataReplacement.prepare(this.root, identity, state);
 			closeLog();
 			this.log = null;
 			Path old = Objects.requireNonNull(DataReplacement.complete(this.root));
-			if (this.hasData) {
-				logger.info("The earlier files of this server are in {}. Delete them when the cluster works", old);
-			}
-			else {
-				DataReplacement.delete(old);
-			}
-			this.hasData = true;
+			this.hasData = state != null;
+			return old;
 		}
 		catch (IOException ex) {
 			throw ServerStartException.directoryUnusable(this.root, "it cannot be written: " + ex, ex);
@@ -247,7 +293,7 @@ public final class DataDirectory implements AutoCloseable {
 	public void forgetCluster() {
 		if (log().isEmpty() && SnapshotFiles.newest(snapshotFolder()) == null) {
 			IdentityFile identity = IdentityFile.read(this.root);
-			change(IdentityFile.create(identity.cluster(), identity.server()));
+			replace(IdentityFile.create(identity.cluster(), identity.server()), null);
 		}
 	}
 

@@ -49,8 +49,11 @@ final class DataReplacement {
 	private DataReplacement() {
 	}
 
-	/** Writes the new files, and leaves the old ones as they are. */
-	static void prepare(Path root, IdentityFile identity, ClusterState state) throws IOException {
+	/**
+	 * Writes the new files, and leaves the old ones as they are. Without a state, they
+	 * are those of a new server.
+	 */
+	static void prepare(Path root, IdentityFile identity, @Nullable ClusterState state) throws IOException {
 		Path next = root.resolve(FOLDER);
 		delete(next);
 		try {
@@ -64,12 +67,18 @@ final class DataReplacement {
 		}
 	}
 
-	private static void write(Path next, IdentityFile identity, ClusterState state) throws IOException {
-		new RaftMetaFile(1, PeerId.emptyPeer()).write(Files.createDirectories(next.resolve(DataDirectory.META)));
-		LogFolder log = new DiskLogFolder(Files.createDirectory(next.resolve(DataDirectory.LOG)));
-		RaftLog.open(log, true, RaftLog.FILE_BYTES).close();
-		new SnapshotFiles(identity.cluster()).writeFirst(state, next.resolve(DataDirectory.SNAPSHOT), FIRST_INDEX,
-				identity.peer());
+	private static void write(Path next, IdentityFile identity, @Nullable ClusterState state) throws IOException {
+		new RaftMetaFile(identity.id(), (state != null) ? 1 : 0, PeerId.emptyPeer())
+			.write(Files.createDirectories(next.resolve(DataDirectory.META)));
+		LogFolder folder = new DiskLogFolder(Files.createDirectory(next.resolve(DataDirectory.LOG)));
+		Path snapshots = Files.createDirectory(next.resolve(DataDirectory.SNAPSHOT));
+		try (RaftLog log = RaftLog.open(folder, identity.id(), true, RaftLog.FILE_BYTES)) {
+			if (state != null) {
+				// From then on, the log shows it if the snapshot is missing.
+				log.reset(FIRST_INDEX + 1);
+				new SnapshotFiles(identity.cluster()).writeFirst(state, snapshots, FIRST_INDEX, identity);
+			}
+		}
 		DurableFile.force(next);
 		DurableFile.force(next.resolve(".."));
 		logger.debug("Prepared new files in {}", next);

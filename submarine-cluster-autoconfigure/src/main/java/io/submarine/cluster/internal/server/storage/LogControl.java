@@ -12,10 +12,11 @@ import java.util.StringJoiner;
  * The file that says which files make up the Raft log. It is replaced as a whole, so a
  * change of the log's files counts completely or not at all.
  *
+ * @param serverId the id of the server whose log it is
  * @param firstIndex the index of the first entry; in an empty log, that of the next
  * @param files in their order; at least one
  */
-record LogControl(long firstIndex, List<Part> files) {
+record LogControl(int serverId, long firstIndex, List<Part> files) {
 
 	static final String NAME = "control";
 
@@ -36,7 +37,8 @@ record LogControl(long firstIndex, List<Part> files) {
 				files.add(new Part(Long.parseLong(file.substring(0, Math.max(0, colon))),
 						Long.parseLong(file.substring(colon + 1))));
 			}
-			return new LogControl(Long.parseLong(properties.getOrDefault("first-index", "")), files);
+			return new LogControl(Integer.parseInt(properties.getOrDefault("server-id", "")),
+					Long.parseLong(properties.getOrDefault("first-index", "")), files);
 		}
 		catch (NumberFormatException ex) {
 			throw ServerStartException.damaged(path, "is damaged: it does not describe a Raft log", ex);
@@ -50,6 +52,7 @@ record LogControl(long firstIndex, List<Part> files) {
 			parts.add(file.number + ":" + file.end);
 		}
 		Map<String, String> properties = new LinkedHashMap<>();
+		properties.put("server-id", Integer.toString(this.serverId));
 		properties.put("first-index", Long.toString(this.firstIndex));
 		properties.put("files", parts.toString());
 		byte[] content = CheckedProperties.encode(properties);

@@ -6,6 +6,7 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.zip.CRC32C;
 
+import io.submarine.cluster.internal.server.storage.LogControl.Part;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,28 +25,32 @@ final class LogEnd implements Closeable {
 
 	private final LogFolder.Handle file;
 
+	private final int serverId;
+
 	private byte[] written = new byte[0];
 
 	/** Replaces the file with an empty one. */
-	LogEnd(LogFolder folder) throws IOException {
+	LogEnd(LogFolder folder, int serverId) throws IOException {
+		this.serverId = serverId;
 		folder.delete(NAME);
 		this.file = folder.create(NAME);
 	}
 
-	/** Up to where a log file was on disk; 0 if that is not known. */
-	static long read(LogFolder folder, long number) throws IOException {
+	/** The last log file, and up to where it was on disk; zeros if that is not known. */
+	static Part read(LogFolder folder, int serverId) throws IOException {
 		try (LogFolder.Handle file = folder.open(NAME)) {
 			byte[] content = new byte[BYTES];
 			if (file.length() == BYTES) {
 				file.read(0, content);
 			}
-			long end = ByteBuffer.wrap(content).getLong(Long.BYTES);
-			return Arrays.equals(content, encode(number, end)) ? end : 0;
+			ByteBuffer buffer = ByteBuffer.wrap(content);
+			Part noted = new Part(buffer.getLong(0), buffer.getLong(Long.BYTES));
+			return Arrays.equals(content, encode(serverId, noted.number(), noted.end())) ? noted : new Part(0, 0);
 		}
 	}
 
 	void write(LogFile last) {
-		byte[] content = encode(last.number(), last.end());
+		byte[] content = encode(this.serverId, last.number(), last.end());
 		try {
 			if (!Arrays.equals(content, this.written)) {
 				this.file.write(0, content, BYTES);
@@ -57,12 +62,12 @@ final class LogEnd implements Closeable {
 		}
 	}
 
-	private static byte[] encode(long number, long end) {
+	private static byte[] encode(int serverId, long number, long end) {
 		byte[] content = new byte[BYTES];
 		ByteBuffer buffer = ByteBuffer.wrap(content).putLong(number).putLong(end);
 		CRC32C checksum = new CRC32C();
 		checksum.update(content, 0, buffer.position());
-		buffer.putInt((int) checksum.getValue());
+		buffer.putInt((int) checksum.getValue() ^ serverId);
 		return content;
 	}
 

@@ -44,6 +44,9 @@ final class LogFile implements Closeable {
 
 	private final long number;
 
+	/** Enters the checksums, so that a file of another server or number is never read. */
+	private final long salt;
+
 	private final LogFolder.Handle file;
 
 	/** Where the frames end. */
@@ -55,20 +58,21 @@ final class LogFile implements Closeable {
 	/** How many small frames must follow before zeros are written again. */
 	private int withoutZeros;
 
-	private LogFile(LogFolder folder, long number, LogFolder.Handle file) {
+	private LogFile(LogFolder folder, int serverId, long number, LogFolder.Handle file) {
 		this.folder = folder;
 		this.number = number;
+		this.salt = LogFormat.salt(serverId, number);
 		this.file = file;
 	}
 
 	/** Opens a file of an earlier run, which is only read. */
-	static LogFile open(LogFolder folder, long number) throws IOException {
-		return new LogFile(folder, number, folder.open(name(number)));
+	static LogFile open(LogFolder folder, int serverId, long number) throws IOException {
+		return new LogFile(folder, serverId, number, folder.open(name(number)));
 	}
 
 	/** Creates a file. It is on disk with its frame, if any, but its name is not. */
-	static LogFile create(LogFolder folder, long number, @Nullable Frame first) throws IOException {
-		LogFile created = new LogFile(folder, number, folder.create(name(number)));
+	static LogFile create(LogFolder folder, int serverId, long number, @Nullable Frame first) throws IOException {
+		LogFile created = new LogFile(folder, serverId, number, folder.create(name(number)));
 		try {
 			if (first != null) {
 				created.file.write(0, first.bytes(), first.length());
@@ -217,8 +221,7 @@ final class LogFile implements Closeable {
 		}
 
 		int frameLength(long offset) throws IOException {
-			return isUnwritten(offset) ? 0
-					: LogFormat.length(read(offset, LogFormat.BLOCK), LogFile.this.number, offset);
+			return isUnwritten(offset) ? 0 : LogFormat.length(read(offset, LogFormat.BLOCK), LogFile.this.salt, offset);
 		}
 
 		/**

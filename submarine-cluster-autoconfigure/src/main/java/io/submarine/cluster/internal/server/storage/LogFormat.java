@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  * frame, padded to 32 bytes                 entry, padded to 8 bytes
  *   4  length, with padding                   4  size, without padding
- *   4  checksum of file, offset and length    4  checksum of the rest
+ *   4  checksum of salt, offset and length    4  checksum of the rest
  *   4  checksum of the rest                   8  index
  *   4  number of entries                      8  term
  *      entries                                1  type
@@ -59,11 +59,16 @@ final class LogFormat {
 		return mask;
 	}
 
+	/** What sets the frames of a file apart from those of all other files. */
+	static long salt(int serverId, long fileNumber) {
+		return ((long) serverId << Integer.SIZE) ^ fileNumber;
+	}
+
 	/**
 	 * Encodes a frame for a place in a file.
 	 * @param buffer used for the frame's bytes if it is large enough
 	 */
-	static Frame encode(List<LogEntry> entries, long file, long offset, byte[] buffer) {
+	static Frame encode(List<LogEntry> entries, long salt, long offset, byte[] buffer) {
 		ByteBuffer[] contents = new ByteBuffer[entries.size()];
 		long total = FRAME_HEADER;
 		for (int i = 0; i < contents.length; i++) {
@@ -87,18 +92,18 @@ final class LogFormat {
 			stored.add(new Stored(entry, offset + at, next - at));
 		}
 		Arrays.fill(bytes, frame.position(), length, (byte) 0);
-		frame.putInt(0, length).putInt(4, checksum(file, offset, length)).putInt(12, contents.length);
+		frame.putInt(0, length).putInt(4, checksum(salt, offset, length)).putInt(12, contents.length);
 		frame.putInt(8, checksum(bytes, 12, length));
 		applyMask(frame, length, offset);
 		return new Frame(bytes, length, stored);
 	}
 
 	/** The length of the frame that begins with a block; 0 if no frame begins there. */
-	static int length(byte[] block, long file, long offset) {
+	static int length(byte[] block, long salt, long offset) {
 		ByteBuffer header = wrap(Arrays.copyOf(block, Long.BYTES));
 		applyMask(header, Long.BYTES, offset);
 		int length = header.getInt(0);
-		return (length > 0 && length % BLOCK == 0 && header.getInt(4) == checksum(file, offset, length)) ? length : 0;
+		return (length > 0 && length % BLOCK == 0 && header.getInt(4) == checksum(salt, offset, length)) ? length : 0;
 	}
 
 	/** The entries of a frame, which share its bytes; none if it is not intact. */
@@ -178,8 +183,8 @@ final class LogFormat {
 		}
 	}
 
-	private static int checksum(long file, long offset, int length) {
-		byte[] place = wrap(new byte[20]).putLong(file).putLong(offset).putInt(length).array();
+	private static int checksum(long salt, long offset, int length) {
+		byte[] place = wrap(new byte[20]).putLong(salt).putLong(offset).putInt(length).array();
 		return checksum(place, 0, place.length);
 	}
 

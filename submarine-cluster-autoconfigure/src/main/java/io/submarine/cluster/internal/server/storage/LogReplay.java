@@ -21,10 +21,11 @@ final class LogReplay {
 	private LogReplay() {
 	}
 
-	static ClusterState read(String cluster, DataDirectory directory, SnapshotFiles snapshots) throws IOException {
+	static ClusterState read(IdentityFile identity, DataDirectory directory, SnapshotFiles snapshots)
+			throws IOException {
 		Path snapshot = SnapshotFiles.newest(directory.snapshotFolder());
-		ClusterState state = (snapshot != null) ? snapshots.read(snapshot)
-				: ClusterState.empty(cluster, DefaultLimits.limits());
+		ClusterState state = (snapshot != null) ? snapshots.read(snapshot, identity.dataSet())
+				: ClusterState.empty(identity.cluster(), DefaultLimits.limits());
 		RaftLog log = directory.log();
 		long first = (snapshot != null) ? SnapshotFiles.index(snapshot) + 1 : 1;
 		for (long index = first; index <= log.lastIndex(); index++) {

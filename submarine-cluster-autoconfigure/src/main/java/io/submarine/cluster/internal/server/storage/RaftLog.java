@@ -56,6 +56,8 @@ final class RaftLog implements Closeable {
 
 	private final LogFolder folder;
 
+	private final int serverId;
+
 	private final long fileBytes;
 
 	/** The files that the control file lists. The last one is being written. */
@@ -101,19 +103,21 @@ final class RaftLog implements Closeable {
 
 	private final @Nullable LogEntry[] recent = new LogEntry[RECENT];
 
-	private RaftLog(LogFolder folder, long fileBytes) {
+	private RaftLog(LogFolder folder, int serverId, long fileBytes) {
 		this.folder = folder;
+		this.serverId = serverId;
 		this.fileBytes = fileBytes;
 	}
 
 	/**
 	 * Checks all of a log, and opens it. All its entries are on disk when this returns.
+	 * @param serverId the id of the server to which the log must belong
 	 * @param create whether a folder without a log gets an empty one
 	 * @param fileBytes the size at which the next file begins
 	 * @throws ServerStartException if a file is missing or damaged. Nothing has changed
 	 */
-	static RaftLog open(LogFolder folder, boolean create, long fileBytes) throws IOException {
-		RaftLog log = new RaftLog(folder, fileBytes);
+	static RaftLog open(LogFolder folder, int serverId, boolean create, long fileBytes) throws IOException {
+		RaftLog log = new RaftLog(folder, serverId, fileBytes);
 		try {
 			log.start(create);
 			return log;
@@ -129,7 +133,7 @@ final class RaftLog implements Closeable {
 		if (names.contains(LogControl.NAME)) {
 			load(LogControl.read(this.folder), names);
 		}
-		else if (!create || hasFrames(names)) {
+		else if (!create || hasFrames(this.folder, names)) {
 			throw missing(LogControl.NAME);
 		}
 		for (String name : names) {
@@ -145,7 +149,7 @@ final class RaftLog implements Closeable {
 				delete(name);
 			}
 		}
-		this.end = new LogEnd(this.folder);
+		this.end = new LogEnd(this.folder, this.serverId);
 	}
 
 	/**
@@ -172,10 +176,23 @@ final class RaftLog implements Closeable {
 		}
 	}
 
-	private boolean hasFrames(List<String> names) throws IOException {
+	/** Whether a folder has no log, or one that never had an entry. */
+	static boolean isUnused(LogFolder folder) throws IOException {
+		List<String> names = folder.names();
+		if (hasFrames(folder, names)) {
+			return false;
+		}
+		if (!names.contains(LogControl.NAME)) {
+			return true;
+		}
+		LogControl control = LogControl.read(folder);
+		return control.firstIndex() == 1 && control.files().stream().allMatch((part) -> part.end() == 0);
+	}
+
+	private static boolean hasFrames(LogFolder folder, List<String> names) throws IOException {
 		for (String name : names) {
 			if (LogFile.number(name) != 0) {
-				try (LogFolder.Handle file = this.folder.open(name)) {
+				try (LogFolder.Handle file = folder.open(name)) {
 					if (file.length() > 0) {
 						return true;
 					}
@@ -186,15 +203,26 @@ final class RaftLog implements Closeable {
 	}
 
 	private void load(LogControl control, List<String> names) throws IOException {
+		if (control.serverId() != this.serverId) {
+			throw ServerStartException.damaged(this.folder.path(LogControl.NAME),
+					"belongs to the server with id %s, but this one has id %s".formatted(control.serverId(),
+							this.serverId),
+					null);
+		}
+		Part noted = names.contains(LogEnd.NAME) ? LogEnd.read(this.folder, this.serverId) : new Part(0, 0);
+		if (control.files().stream().allMatch((part) -> part.number() < noted.number())) {
+			throw ServerStartException.damaged(this.folder.path(LogControl.NAME),
+					"is older than the Raft log: it does not list " + LogFile.name(noted.number()), null);
+		}
 		for (Part part : control.files()) {
 			if (!names.contains(LogFile.name(part.number()))) {
 				throw missing(LogFile.name(part.number()));
 			}
-			LogFile file = LogFile.open(this.folder, part.number());
+			LogFile file = LogFile.open(this.folder, this.serverId, part.number());
 			this.files.add(file);
 			boolean last = this.files.size() == control.files().size();
-			long noted = (last && names.contains(LogEnd.NAME)) ? LogEnd.read(this.folder, part.number()) : 0;
-			file.scan(Math.max(part.end(), noted), last, (entry) -> load(file, entry));
+			long notedEnd = (last && noted.number() == part.number()) ? noted.end() : 0;
+			file.scan(Math.max(part.end(), notedEnd), last, (entry) -> load(file, entry));
 		}
 		long first = control.firstIndex();
 		if (this.index.first() > first) {
@@ -244,6 +272,12 @@ final class RaftLog implements Closeable {
 		synchronized (this.memory) {
 			return this.index.last();
 		}
+	}
+
+	/** The term of the last entry; 0 in an empty log. */
+	long lastTerm() throws IOException {
+		LogEntry last = isEmpty() ? null : get(lastIndex());
+		return (last != null) ? last.getId().getTerm() : 0;
 	}
 
 	boolean isEmpty() {
@@ -368,10 +402,10 @@ final class RaftLog implements Closeable {
 		this.files.removeAll(this.obsolete);
 		long number = ++this.lastFileNumber;
 		Frame frame = repeated.isEmpty() ? null : encode(repeated, number, 0);
-		this.files.add(LogFile.create(this.folder, number, frame));
+		this.files.add(LogFile.create(this.folder, this.serverId, number, frame));
 		this.folder.force();
 		List<Part> parts = this.files.stream().map((file) -> new Part(file.number(), file.end())).toList();
-		new LogControl(kept.first(), parts).write(this.folder);
+		new LogControl(this.serverId, kept.first(), parts).write(this.folder);
 		synchronized (this.memory) {
 			this.previous = this.index;
 			this.index = kept;
@@ -382,7 +416,7 @@ final class RaftLog implements Closeable {
 	}
 
 	private Frame encode(List<LogEntry> entries, long file, long offset) {
-		Frame frame = LogFormat.encode(entries, file, offset, this.buffer);
+		Frame frame = LogFormat.encode(entries, LogFormat.salt(this.serverId, file), offset, this.buffer);
 		if (frame.length() <= MAX_BUFFER) {
 			this.buffer = frame.bytes();
 		}

@@ -19,15 +19,17 @@ import org.jspecify.annotations.Nullable;
  * could vote twice in a term, and two leaders could be elected. So the file has a
  * checksum, and is on disk before a vote is sent.
  *
+ * @param serverId the id of the server that has voted
  * @param term the term
  * @param votedFor the candidate, or the empty peer
  */
-public record RaftMetaFile(long term, PeerId votedFor) {
+public record RaftMetaFile(int serverId, long term, PeerId votedFor) {
 
 	static final String NAME = "raft_meta";
 
 	void write(Path directory) throws IOException {
 		Map<String, String> properties = new LinkedHashMap<>();
+		properties.put("server-id", Integer.toString(this.serverId));
 		properties.put("term", Long.toString(this.term));
 		properties.put("voted-for", this.votedFor.toString());
 		CheckedProperties.write(directory.resolve(NAME), properties);
@@ -39,18 +41,19 @@ public record RaftMetaFile(long term, PeerId votedFor) {
 		PeerId votedFor = new PeerId();
 		try {
 			if (votedFor.parse(properties.getOrDefault("voted-for", ""))) {
-				return new RaftMetaFile(Long.parseLong(properties.getOrDefault("term", "")), votedFor);
+				return new RaftMetaFile(Integer.parseInt(properties.getOrDefault("server-id", "")),
+						Long.parseLong(properties.getOrDefault("term", "")), votedFor);
 			}
 		}
 		catch (IllegalArgumentException ex) {
 			throw ServerStartException.damaged(file,
-					"is damaged: its term is not a number, or its vote is not an address", ex);
+					"is damaged: its id or term is not a number, or its vote is not an address", ex);
 		}
 		throw ServerStartException.damaged(file, "is damaged: its vote is not an address", null);
 	}
 
-	static RaftMetaFile first() {
-		return new RaftMetaFile(0, PeerId.emptyPeer());
+	static RaftMetaFile first(int serverId) {
+		return new RaftMetaFile(serverId, 0, PeerId.emptyPeer());
 	}
 
 	/**
@@ -62,7 +65,7 @@ public record RaftMetaFile(long term, PeerId votedFor) {
 
 		private final Path directory;
 
-		private RaftMetaFile meta = first();
+		private RaftMetaFile meta = first(0);
 
 		private @Nullable NodeImpl node;
 
@@ -104,7 +107,7 @@ public record RaftMetaFile(long term, PeerId votedFor) {
 
 		@Override
 		public boolean setTermAndVotedFor(long term, PeerId votedFor) {
-			this.meta = new RaftMetaFile(term, votedFor);
+			this.meta = new RaftMetaFile(this.meta.serverId, term, votedFor);
 			try {
 				this.meta.write(this.directory);
 				return true;

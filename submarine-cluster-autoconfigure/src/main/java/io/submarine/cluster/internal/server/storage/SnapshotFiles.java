@@ -12,12 +12,16 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.StreamSupport;
+import java.util.zip.CRC32;
+import java.util.zip.CheckedInputStream;
+import java.util.zip.CheckedOutputStream;
+import java.util.zip.Checksum;
 
 import com.alipay.sofa.jraft.entity.LocalFileMetaOutter.LocalFileMeta;
-import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
 import com.alipay.sofa.jraft.option.RaftOptions;
 import com.alipay.sofa.jraft.storage.snapshot.Snapshot;
@@ -32,13 +36,16 @@ import io.submarine.cluster.internal.state.SnapshotWriter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes and reads the state of the cluster: one file in each of JRaft's snapshot
- * folders.
+ * Writes and reads the state of the cluster: a file in each of JRaft's snapshot folders,
+ * beside its {@link SnapshotManifest}.
  */
 public final class SnapshotFiles {
 
 	/** The file's name in a snapshot's folder. */
-	public static final String STATE = "state";
+	static final String STATE = "state";
+
+	/** The files that JRaft has to copy with a snapshot. */
+	public static final List<String> NAMES = List.of(STATE, SnapshotManifest.NAME);
 
 	private static final int BUFFER = 64 * 1024;
 
@@ -61,34 +68,46 @@ public final class SnapshotFiles {
 		this.newestLevel = newestLevel;
 	}
 
-	/** Writes a state. The file is on disk when this returns. */
-	public void write(ClusterState state, Path folder) throws IOException {
+	/**
+	 * Writes a state. The files are on disk when this returns.
+	 * @param description what JRaft will write about the snapshot
+	 * @param dataSet that of this server, which the state of a new cluster does not have
+	 * yet
+	 */
+	public void write(ClusterState state, Path folder, SnapshotMeta description, long dataSet) throws IOException {
 		Path file = folder.resolve(STATE);
+		Checksum checksum = newChecksum();
 		try (FileChannel channel = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE,
 				StandardOpenOption.TRUNCATE_EXISTING)) {
-			SnapshotWriter.write(state, new ForcingStream(channel));
+			SnapshotWriter.write(state, new CheckedOutputStream(new ForcingStream(channel), checksum));
 		}
 		DurableFile.force(file);
 		this.bytes = Files.size(file);
+		new SnapshotManifest(dataSet, description, checksum.getValue()).write(folder);
 		DurableFile.force(folder);
 	}
 
+	/** Not CRC32C, which the blocks contain: checksums of one kind can cancel out. */
+	private static Checksum newChecksum() {
+		return new CRC32();
+	}
+
 	/** Writes a whole snapshot of JRaft, with which a cluster of one voter begins. */
-	void writeFirst(ClusterState state, Path snapshots, long index, PeerId voter) throws IOException {
+	void writeFirst(ClusterState state, Path snapshots, long index, IdentityFile voter) throws IOException {
 		Path folder = Files.createDirectories(snapshots.resolve(Snapshot.JRAFT_SNAPSHOT_PREFIX + index));
 		LocalSnapshotMetaTable table = new LocalSnapshotMetaTable(new RaftOptions());
 		table.setMeta(SnapshotMeta.newBuilder()
 			.setLastIncludedIndex(index)
 			.setLastIncludedTerm(1)
-			.addPeers(voter.toString())
+			.addPeers(voter.peer().toString())
 			.build());
-		table.addFile(STATE, LocalFileMeta.getDefaultInstance());
+		NAMES.forEach((name) -> table.addFile(name, LocalFileMeta.getDefaultInstance()));
 		Path meta = folder.resolve(Snapshot.JRAFT_SNAPSHOT_META_FILE);
 		if (!table.saveToFile(meta.toString())) {
 			throw new IOException(meta + " could not be written");
 		}
 		DurableFile.force(meta);
-		write(state, folder);
+		write(state, folder, table.getMeta(), voter.dataSet());
 		DurableFile.force(snapshots);
 	}
 
@@ -108,36 +127,36 @@ public final class SnapshotFiles {
 	 * anything is open, and keeps the state for {@link #read}.
 	 * @param snapshots the folder of JRaft's snapshot folders
 	 * @param firstIndex the first index in the log
+	 * @param dataSet the data set to which the snapshot must belong
+	 * @return the last term in the snapshot; 0 if there is none
 	 */
-	void check(Path snapshots, long firstIndex) {
+	long check(Path snapshots, long firstIndex, long dataSet) {
 		Path newest = newest(snapshots);
 		if (newest == null) {
 			if (firstIndex > 1) {
 				throw ServerStartException.damaged(snapshots,
 						"has no snapshot, but the log begins at index %s".formatted(firstIndex), null);
 			}
-			return;
+			return 0;
 		}
-		if (!Files.isRegularFile(newest.resolve(Snapshot.JRAFT_SNAPSHOT_META_FILE))) {
-			throw ServerStartException.damaged(newest.resolve(Snapshot.JRAFT_SNAPSHOT_META_FILE), "is missing", null);
+		SnapshotManifest manifest = SnapshotManifest.read(newest, dataSet);
+		if (index(newest) + 1 < firstIndex) {
+			throw ServerStartException.damaged(newest,
+					"is older than the log, which begins at index %s".formatted(firstIndex), null);
 		}
-		try {
-			this.checked.put(newest.toAbsolutePath().normalize(), load(newest));
-		}
-		catch (IOException ex) {
-			if (ex instanceof SnapshotFormatException format && format.isNewer()) {
-				throw new ServerStartException(Problem.NEWER_FORMAT,
-						"snapshot %s %s".formatted(newest.resolve(STATE), ex.getMessage()), ex);
-			}
-			throw ServerStartException.damaged(newest.resolve(STATE),
-					"is a snapshot that cannot be read: " + ex.getMessage(), ex);
-		}
+		this.checked.put(newest.toAbsolutePath().normalize(), load(newest, manifest));
+		return manifest.description().getLastIncludedTerm();
 	}
 
-	public ClusterState read(Path folder) throws IOException {
+	/**
+	 * Reads the state of a snapshot, also of one that a leader has sent.
+	 * @param dataSet the data set to which it must belong
+	 * @throws ServerStartException if a file is damaged, or does not belong there
+	 */
+	public ClusterState read(Path folder, long dataSet) {
 		ClusterState state = this.checked.get(folder.toAbsolutePath().normalize());
 		this.checked.clear();
-		return (state != null) ? state : load(folder);
+		return (state != null) ? state : load(folder, SnapshotManifest.read(folder, dataSet));
 	}
 
 	/** The size of the last snapshot that was written or read; 0 if there was none. */
@@ -145,12 +164,26 @@ public final class SnapshotFiles {
 		return this.bytes;
 	}
 
-	private ClusterState load(Path folder) throws IOException {
+	private ClusterState load(Path folder, SnapshotManifest manifest) {
 		Path file = folder.resolve(STATE);
-		try (InputStream in = new BufferedInputStream(Files.newInputStream(file), BUFFER)) {
+		Checksum checksum = newChecksum();
+		try (InputStream in = new BufferedInputStream(new CheckedInputStream(Files.newInputStream(file), checksum),
+				BUFFER)) {
 			ClusterState state = SnapshotReader.read(in, this.cluster, this.newestLevel);
+			if (checksum.getValue() != manifest.stateChecksum()) {
+				throw ServerStartException.damaged(file,
+						"belongs to another snapshot: it does not agree with " + folder.resolve(SnapshotManifest.NAME),
+						null);
+			}
 			this.bytes = Files.size(file);
 			return state;
+		}
+		catch (IOException ex) {
+			if (ex instanceof SnapshotFormatException format && format.isNewer()) {
+				throw new ServerStartException(Problem.NEWER_FORMAT, "snapshot %s %s".formatted(file, ex.getMessage()),
+						ex);
+			}
+			throw ServerStartException.damaged(file, "is a snapshot that cannot be read: " + ex.getMessage(), ex);
 		}
 	}
 

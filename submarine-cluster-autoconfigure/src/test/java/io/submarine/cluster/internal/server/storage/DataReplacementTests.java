@@ -19,6 +19,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatRuntimeException;
+import static org.mockito.Mockito.mock;
 
 /** A start finds the old data or the new, whole, wherever a replacement has stopped. */
 class DataReplacementTests {
@@ -51,7 +52,7 @@ class DataReplacementTests {
 		try (DataDirectory directory = DataDirectory.open(folder, 0)) {
 			SnapshotFiles snapshots = new SnapshotFiles(CLUSTER);
 			assertThat(directory.check(CLUSTER, SELF, List.of(SELF), SELF, snapshots)).isEqualTo(identity);
-			assertThat(LogReplay.read(CLUSTER, directory, snapshots).dataSet()).isEqualTo(identity.dataSet());
+			assertThat(LogReplay.read(identity, directory, snapshots).dataSet()).isEqualTo(identity.dataSet());
 		}
 		assertThat(folder.resolve(DataReplacement.FOLDER)).doesNotExist();
 	}
@@ -84,6 +85,20 @@ class DataReplacementTests {
 	}
 
 	@Test
+	void singleServerThatMovesAtEachStartKeepsOneCopyOfItsFiles() throws IOException {
+		for (int port = 2; port <= 4; port++) {
+			ServerAddress self = new ServerAddress("a", port);
+			try (DataDirectory directory = DataDirectory.open(this.root, 0)) {
+				directory.check(CLUSTER, self, List.of(self), self, new SnapshotFiles(CLUSTER));
+			}
+		}
+		assertThat(IdentityFile.read(this.root.resolve("before-move")).server().port()).isEqualTo(3);
+		assertThat(this.root.toFile().list((folder, name) -> name.startsWith("before-")))
+			.as("that copy, and the one of the recovery")
+			.hasSize(2);
+	}
+
+	@Test
 	void serverThatHasStoppedMeanwhileChangesNoFile() {
 		DataDirectory directory = DataDirectory.open(this.root, 0);
 		directory.close();
@@ -94,7 +109,8 @@ class DataReplacementTests {
 
 	@Test
 	void failedPreparationFreesItsDiskSpaceAtOnce() {
-		assertThatRuntimeException().isThrownBy(() -> DataReplacement.prepare(this.root, this.next, null));
+		ClusterState broken = mock(ClusterState.class);
+		assertThatRuntimeException().isThrownBy(() -> DataReplacement.prepare(this.root, this.next, broken));
 		assertThat(this.root.resolve(DataReplacement.FOLDER)).doesNotExist();
 	}
 

@@ -18,6 +18,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 /** What a Raft log contains. */
 record LogModel(long first, List<LogEntry> entries) {
 
+	static final int SERVER_ID = 7;
+
 	static final LogModel EMPTY = new LogModel(1, List.of());
 
 	static LogModel of(RaftLog log) throws IOException {

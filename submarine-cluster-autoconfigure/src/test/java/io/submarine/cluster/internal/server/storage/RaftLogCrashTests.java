@@ -141,7 +141,8 @@ class RaftLogCrashTests {
 		};
 		open();
 		assertThat(this.log.lastIndex()).isEqualTo(5);
-		assertThat(RaftLog.open(this.folder.afterPowerLoss(() -> false), false, FILE_BYTES).lastIndex()).isEqualTo(5);
+		assertThat(RaftLog.open(this.folder.afterPowerLoss(() -> false), LogModel.SERVER_ID, false, FILE_BYTES)
+			.lastIndex()).isEqualTo(5);
 	}
 
 	/** Sixteen frames end beyond the zeros. The next one gets new zeros behind them. */
@@ -253,7 +254,7 @@ class RaftLogCrashTests {
 			this.lastStep = step;
 			this.fault.run(step);
 		};
-		this.log = RaftLog.open(this.folder, !this.created, this.fileBytes);
+		this.log = RaftLog.open(this.folder, LogModel.SERVER_ID, !this.created, this.fileBytes);
 		this.created = true;
 		LogModel found = LogModel.ofOpened(this.log);
 		assertThat(found).as("-Dlog.seed=%s", this.seed).isIn(this.allowed);
@@ -314,7 +315,8 @@ class RaftLogCrashTests {
 			BooleanSupplier written = (changes.get() > EXHAUSTIVE) ? this.random::nextBoolean
 					: () -> bits.getAndUpdate((left) -> left >> 1) % 2 == 1;
 			try {
-				RaftLog restarted = RaftLog.open(this.folder.afterPowerLoss(written), !this.created, FILE_BYTES);
+				RaftLog restarted = RaftLog.open(this.folder.afterPowerLoss(written), LogModel.SERVER_ID, !this.created,
+						FILE_BYTES);
 				assertThat(LogModel.ofOpened(restarted)).isIn(this.allowed);
 				this.disks++;
 			}

@@ -32,7 +32,7 @@ class RaftLogDamageTests {
 	@BeforeEach
 	void write() throws IOException {
 		this.folder.maxLength = 2_048;
-		this.log = RaftLog.open(this.folder, true, RaftLog.FILE_BYTES);
+		this.log = RaftLog.open(this.folder, LogModel.SERVER_ID, true, RaftLog.FILE_BYTES);
 		this.log.append(LogModel.entries(1, 3, 1));
 		this.log.append(LogModel.entries(4, 4, 1));
 		this.log.removeBefore(2);
@@ -117,7 +117,7 @@ class RaftLogDamageTests {
 			SimulatedFolder damaged = this.folder.copy();
 			damaged.delete(name);
 			assertThatExceptionOfType(ServerStartException.class)
-				.isThrownBy(() -> RaftLog.open(damaged, true, RaftLog.FILE_BYTES))
+				.isThrownBy(() -> RaftLog.open(damaged, LogModel.SERVER_ID, true, RaftLog.FILE_BYTES))
 				.withMessageContaining(name + " is missing");
 		}
 	}
@@ -129,8 +129,8 @@ class RaftLogDamageTests {
 		Map.of("1:0,3:0", "begins at entry 20 instead of 2", "1:32,3:0", "continues at entry 20 after entry 3")
 			.forEach((files, problem) -> assertThatExceptionOfType(ServerStartException.class).isThrownBy(() -> {
 				SimulatedFolder damaged = this.folder.copy();
-				damaged.replace("control", CheckedProperties.encode(Map.of("first-index", "2", "files", files)));
-				RaftLog.open(damaged, false, RaftLog.FILE_BYTES);
+				damaged.replace("control", CheckedProperties.encode(Map.of("server-id", Integer.toString(LogModel.SERVER_ID), "first-index", "2", "files", files)));
+				RaftLog.open(damaged, LogModel.SERVER_ID, false, RaftLog.FILE_BYTES);
 			}).withMessageContaining(problem));
 	}
 
@@ -157,7 +157,8 @@ class RaftLogDamageTests {
 		boolean[] changed = { false };
 		damaged.before = (step) -> changed[0] = true;
 		try {
-			assertThat(LogModel.ofOpened(RaftLog.open(damaged, false, RaftLog.FILE_BYTES))).isEqualTo(this.written);
+			assertThat(LogModel.ofOpened(RaftLog.open(damaged, LogModel.SERVER_ID, false, RaftLog.FILE_BYTES)))
+				.isEqualTo(this.written);
 			return false;
 		}
 		catch (ServerStartException ex) {

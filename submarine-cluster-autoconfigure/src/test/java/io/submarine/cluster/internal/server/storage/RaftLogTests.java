@@ -45,7 +45,7 @@ class RaftLogTests {
 
 	@BeforeEach
 	void open() throws IOException {
-		this.log = RaftLog.open(new DiskLogFolder(this.folder), true, FILE_BYTES);
+		this.log = RaftLog.open(new DiskLogFolder(this.folder), LogModel.SERVER_ID, true, FILE_BYTES);
 	}
 
 	@AfterEach
@@ -125,7 +125,7 @@ class RaftLogTests {
 	@Test
 	void readDoesNotWaitForAnAppend() throws Exception {
 		SimulatedFolder disk = new SimulatedFolder();
-		RaftLog slow = RaftLog.open(disk, true, RaftLog.FILE_BYTES);
+		RaftLog slow = RaftLog.open(disk, LogModel.SERVER_ID, true, RaftLog.FILE_BYTES);
 		slow.append(LogModel.entries(1, 10, 1));
 		CountDownLatch writing = new CountDownLatch(1);
 		CompletableFuture<Void> written = new CompletableFuture<>();
@@ -150,7 +150,7 @@ class RaftLogTests {
 	@Test
 	void appendDoesNotWaitForADeletionButCloseDoes() throws Exception {
 		SimulatedFolder disk = new SimulatedFolder();
-		RaftLog slow = RaftLog.open(disk, true, RaftLog.FILE_BYTES);
+		RaftLog slow = RaftLog.open(disk, LogModel.SERVER_ID, true, RaftLog.FILE_BYTES);
 		slow.append(LogModel.entries(1, 10, 1));
 		slow.removeBefore(11);
 		slow.tidy();
@@ -184,7 +184,7 @@ class RaftLogTests {
 	@Test
 	void readerWhoseFileIsDeletedMeanwhileDoesNotStopTheLog() throws IOException {
 		SimulatedFolder disk = new SimulatedFolder();
-		RaftLog overtaking = RaftLog.open(disk, true, RaftLog.FILE_BYTES);
+		RaftLog overtaking = RaftLog.open(disk, LogModel.SERVER_ID, true, RaftLog.FILE_BYTES);
 		overtaking.append(LogModel.entries(1, 20, 1));
 		disk.beforeRead = (step) -> {
 			overtaking.removeAfter(5);
@@ -280,7 +280,7 @@ class RaftLogTests {
 	@Test
 	void smallAndLargeEntriesFollowEachOther() throws IOException {
 		this.log.close();
-		this.log = RaftLog.open(new DiskLogFolder(this.folder), false, RaftLog.FILE_BYTES);
+		this.log = RaftLog.open(new DiskLogFolder(this.folder), LogModel.SERVER_ID, false, RaftLog.FILE_BYTES);
 		LogModel model = LogModel.EMPTY;
 		for (int size : new int[] { 0, 100_000, 10, 3 << 20, 10, 1_000_000, 60_000, 70_000, 1 }) {
 			LogEntry entry = LogModel.data(model.last() + 1, size);
@@ -296,7 +296,7 @@ class RaftLogTests {
 	void zerosAreWrittenAheadOnlyWhileAllEntriesAreSmall() throws IOException {
 		SimulatedFolder disk = new SimulatedFolder();
 		List<String> steps = new ArrayList<>();
-		RaftLog mixed = RaftLog.open(disk, true, RaftLog.FILE_BYTES);
+		RaftLog mixed = RaftLog.open(disk, LogModel.SERVER_ID, true, RaftLog.FILE_BYTES);
 		disk.before = steps::add;
 		for (int i = 0; i < 10; i++) {
 			mixed.append(List.of(LogModel.data(mixed.lastIndex() + 1, 100_000)));
@@ -328,7 +328,7 @@ class RaftLogTests {
 			for (String name : List.of("control", "log-1")) {
 				Files.copy(this.folder.resolve(name), copy.resolve(name));
 			}
-			this.log = RaftLog.open(new DiskLogFolder(copy), false, FILE_BYTES);
+			this.log = RaftLog.open(new DiskLogFolder(copy), LogModel.SERVER_ID, false, FILE_BYTES);
 			assertThat(LogModel.ofOpened(this.log).entries()).isEqualTo(LogModel.entries(1, 10, 1));
 		}
 		finally {
@@ -352,7 +352,7 @@ class RaftLogTests {
 				released.replace(name, in.readAllBytes());
 			}
 		}
-		assertThat(LogModel.ofOpened(RaftLog.open(released, false, FILE_BYTES)))
+		assertThat(LogModel.ofOpened(RaftLog.open(released, LogModel.SERVER_ID, false, FILE_BYTES)))
 			.isEqualTo(new LogModel(3, LogModel.entries(3, 20, 1)).append(LogModel.entries(21, 30, 2)));
 	}
 
