@@ -39,7 +39,8 @@ public interface ClusterLeases {
 	 * Ends a lease and deletes the entries that are bound to it.
 	 * @param leaseId the id of the lease
 	 * @throws io.submarine.cluster.NotAppliedException with {@code LEASE_NOT_FOUND} if
-	 * the lease had already ended
+	 * the lease had already ended, with {@code INVALID_REQUEST} if it holds the session
+	 * or the locks of another process
 	 */
 	void revoke(long leaseId);
 

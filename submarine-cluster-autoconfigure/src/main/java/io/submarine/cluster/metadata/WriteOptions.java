@@ -76,8 +76,9 @@ public final class WriteOptions {
 	 * while tens of thousands of entries expire together. Without a quorum, the entry is
 	 * deleted as soon as there is one again.
 	 * <p>
-	 * The time is measured by monotonic clocks. Only a leader that has started within the
-	 * last 30 seconds uses its wall clock, to find out how long all servers were down.
+	 * The time is measured by monotonic clocks. Only a leader that has applied no new
+	 * change since its start uses its wall clock, to find out how long all servers were
+	 * down.
 	 * @param time how long the entry lives, from 1 ms to 10 years
 	 * @return the option
 	 */

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.UUID;
 
 import io.submarine.cluster.Cluster;
+import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.autoconfigure.ClusterAutoConfiguration;
 import io.submarine.cluster.internal.lock.TicketLocks;
 import org.awaitility.Awaitility;
@@ -23,6 +24,8 @@ import org.springframework.boot.test.util.TestPropertyValues;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.util.FileSystemUtils;
+
+import static org.assertj.core.api.Assertions.assertThat;
 
 /**
  * Instances of an application in this JVM: the first is the server, the others are
@@ -65,9 +68,22 @@ public final class Instances implements AfterEachCallback {
 
 	/** Ends the lease of the process that holds a lock. */
 	public void endLeaseOf(String lock) {
-		Cluster cluster = this.started.getLast().getBean(Cluster.class);
-		String key = TicketLocks.of(cluster.locks()).tickets(lock, false).get(lock).get(0).key();
-		cluster.metadata().leases().revoke(cluster.metadata().getEntry(key, byte[].class).orElseThrow().leaseId());
+		Cluster last = this.started.getLast().getBean(Cluster.class);
+		String key = TicketLocks.of(last.locks()).tickets(lock, false).get(lock).get(0).key();
+		long lease = last.metadata().getEntry(key, byte[].class).orElseThrow().leaseId();
+		// Only the holder itself may do that.
+		for (ConfigurableApplicationContext instance : this.started) {
+			try {
+				if (instance.isActive()) {
+					instance.getBean(Cluster.class).metadata().leases().revoke(lease);
+					return;
+				}
+			}
+			catch (NotAppliedException ex) {
+				assertThat(ex).hasMessageContaining("of another process");
+			}
+		}
+		throw new AssertionError("no instance holds " + lock);
 	}
 
 	public static ConditionFactory await() {

@@ -10,6 +10,7 @@ import io.submarine.cluster.OutcomeUnknownException;
 import io.submarine.cluster.ReadFailedException;
 import io.submarine.cluster.RequestId;
 import io.submarine.cluster.internal.protocol.Failure;
+import io.submarine.cluster.internal.protocol.FailureText;
 import io.submarine.cluster.internal.protocol.Refusal;
 import org.jspecify.annotations.Nullable;
 
@@ -21,7 +22,7 @@ final class ExceptionTranslator {
 
 	/** The state machine rejected a command. */
 	static ClusterException ofCommand(String what, Failure failure, @Nullable RequestId id) {
-		String message = "%s not applied: %s".formatted(what, describe(failure));
+		String message = "%s not applied: %s".formatted(what, FailureText.of(failure));
 		return switch (failure.getCode()) {
 			case CONDITION_FAILED -> conditionFailed(message, failure);
 			case TOO_LARGE -> new NotAppliedException(Reason.LIMIT_EXCEEDED, message, null);
@@ -31,8 +32,8 @@ final class ExceptionTranslator {
 			case WINDOW_FULL -> new NotAppliedException(Reason.QUEUE_FULL, message, null);
 			case INTERNAL -> new NotAppliedException(Reason.APPLY_FAILED, message, null);
 			case SESSION_NOT_FOUND, RESULT_FORGOTTEN -> new OutcomeUnknownException(
-					"%s may have been applied: %s".formatted(what, describe(failure)), id, null);
-			case UNSPECIFIED, INVALID, RESERVED_KEY, UNSUPPORTED, UNRECOGNIZED ->
+					"%s may have been applied: %s".formatted(what, FailureText.of(failure)), id, null);
+			case UNSPECIFIED, INVALID, RESERVED_KEY, NOT_OWNER, UNSUPPORTED, UNRECOGNIZED ->
 				new NotAppliedException(Reason.INVALID_REQUEST, message, null);
 		};
 	}
@@ -41,8 +42,8 @@ final class ExceptionTranslator {
 	static ClusterException ofQuery(String what, Failure failure) {
 		return switch (failure.getCode()) {
 			case INVALID, RESERVED_KEY, UNSUPPORTED -> new NotAppliedException(Reason.INVALID_REQUEST,
-					"%s rejected: %s".formatted(what, describe(failure)), null);
-			default -> new ReadFailedException("%s failed: %s".formatted(what, describe(failure)), null);
+					"%s rejected: %s".formatted(what, FailureText.of(failure)), null);
+			default -> new ReadFailedException("%s failed: %s".formatted(what, FailureText.of(failure)), null);
 		};
 	}
 
@@ -50,13 +51,6 @@ final class ExceptionTranslator {
 		byte[] value = failure.hasFound() ? failure.getFound().getValue().toByteArray() : null;
 		return new ConditionFailedException(message, failure.getSubject(), failure.getFound().getVersion(),
 				(value != null) ? (type) -> value : null);
-	}
-
-	private static String describe(Failure failure) {
-		String message = failure.getMessage().isEmpty()
-				? "%s %s".formatted(failure.getCode(), failure.getSubject()).strip() : failure.getMessage();
-		String property = failure.getProperty();
-		return (property.isEmpty() || message.contains(property)) ? message : "%s (%s)".formatted(message, property);
 	}
 
 	/** The leader rejected a write, and no attempt is in doubt. */

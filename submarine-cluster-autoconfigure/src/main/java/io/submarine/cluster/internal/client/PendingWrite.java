@@ -137,6 +137,7 @@ final class PendingWrite extends Call<Reply> {
 				.setFormatLevel(FormatLevel.NEWEST)
 				.setTimeoutMillis(this.write.remainingMillis())
 				.setCommand(this.write.command.toBuilder()
+					.setOwner(this.write.dispatcher.owner())
 					.setSession(this.window.session())
 					.setNumber(this.number)
 					.setAcknowledgedBelow(this.acknowledgedBelow)), this);

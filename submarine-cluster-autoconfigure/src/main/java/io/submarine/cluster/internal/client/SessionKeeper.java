@@ -1,5 +1,6 @@
 package io.submarine.cluster.internal.client;
 
+import java.security.SecureRandom;
 import java.time.Duration;
 
 import io.submarine.cluster.internal.protocol.CallReply;
@@ -24,6 +25,9 @@ final class SessionKeeper {
 
 	private static final Duration OPEN_LIMIT = Duration.ofSeconds(2);
 
+	/** Proves that a command comes from the client that has opened a session. Never 0. */
+	private final long owner = new SecureRandom().nextLong() | 1;
+
 	private final String cluster;
 
 	private final Duration ttl;
@@ -46,6 +50,10 @@ final class SessionKeeper {
 		this.keepAlives = keepAlives;
 	}
 
+	long owner() {
+		return this.owner;
+	}
+
 	/** Does nothing if a session is being opened at this leader. */
 	void open(ServerRoute leader, WriteDispatcher writes) {
 		if (this.opening == null || this.opening.server != leader) {
@@ -53,6 +61,7 @@ final class SessionKeeper {
 			this.opening.send(CallRequest.newBuilder()
 				.setFormatLevel(FormatLevel.NEWEST)
 				.setCommand(Command.newBuilder()
+					.setOwner(this.owner)
 					.setSessionOpen(SessionOpen.newBuilder().setTtlMillis(this.ttl.toMillis()))));
 		}
 	}

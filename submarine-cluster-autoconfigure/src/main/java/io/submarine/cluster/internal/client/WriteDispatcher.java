@@ -64,6 +64,10 @@ final class WriteDispatcher {
 		this.views = views;
 	}
 
+	long owner() {
+		return this.sessions.owner();
+	}
+
 	CompletableFuture<Reply> submit(String what, Command command, Duration limit) {
 		PendingWrite write = new PendingWrite(this, this.thread, what, command, limit);
 		boolean sent;

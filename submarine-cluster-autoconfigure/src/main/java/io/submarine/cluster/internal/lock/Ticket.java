@@ -25,7 +25,7 @@ import tools.jackson.databind.node.ObjectNode;
  */
 public record Ticket(String key, long token, String holder, String since, String purpose) {
 
-	static final String PREFIX = Keys.RESERVED + "/locks/";
+	static final String PREFIX = Keys.TICKETS;
 
 	private static final String MARK = "/!";
 

@@ -22,7 +22,10 @@ final class MemberCommands {
 	}
 
 	static Command grant(Duration ttl) {
-		return Command.newBuilder().setLeaseGrant(LeaseGrant.newBuilder().setTtlMillis(ttl.toMillis())).build();
+		return Command.newBuilder()
+			.setReservedKeys(true)
+			.setLeaseGrant(LeaseGrant.newBuilder().setTtlMillis(ttl.toMillis()))
+			.build();
 	}
 
 	static Command revoke(long lease) {

@@ -15,6 +15,12 @@ public final class Keys {
 	/** Only the library itself writes keys with this first segment. */
 	public static final String RESERVED = "_cluster";
 
+	/** The tickets of locks and elections. */
+	public static final String TICKETS = RESERVED + "/locks/";
+
+	/** The last committed submission of each journal. */
+	public static final String COMMIT_MARKERS = RESERVED + "/retry-queues/";
+
 	private Keys() {
 	}
 
@@ -53,8 +59,11 @@ public final class Keys {
 		if (last == '/') {
 			return "a key has no empty segment: no '/' at its ends, no two in a row";
 		}
-		return (bytes > MAX_BYTES) ? "a key has at most %s bytes of UTF-8, this one has %s".formatted(MAX_BYTES, bytes)
-				: null;
+		return (bytes > MAX_BYTES) ? tooLong(bytes) : null;
+	}
+
+	static String tooLong(long bytes) {
+		return "a key has at most %s bytes of UTF-8, this one has %s".formatted(MAX_BYTES, bytes);
 	}
 
 	/**

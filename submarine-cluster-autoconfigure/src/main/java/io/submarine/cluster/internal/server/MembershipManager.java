@@ -20,6 +20,7 @@ import java.util.stream.Stream;
 import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.entity.PeerId;
 import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.protocol.Limits;
 import io.submarine.cluster.internal.protocol.Overview;
 import io.submarine.cluster.internal.protocol.ServerReport;
 import io.submarine.cluster.internal.server.raft.Founding;
@@ -478,7 +479,13 @@ final class MembershipManager {
 	}
 
 	private Membership rules(Voters known, Map<ServerAddress, ServerReport> reports) {
-		return new Membership(known, dataSet(), this.server.replica.state().formatLevel(), reports);
+		ClusterState state = this.server.replica.state();
+		// A configured limit does not depend on heaps. With its reserve, the store may
+		// exceed the limit: a heap that is as large as the others is always enough.
+		Limits configured = this.server.settings.limits();
+		long storeBytes = (configured != null && configured.getMaxStoreBytes() == 0)
+				? Math.min(state.storeBytes(), state.limits().getMaxStoreBytes()) : 0;
+		return new Membership(known, dataSet(), state.formatLevel(), storeBytes, reports);
 	}
 
 	private ServerReport own(Map<ServerAddress, ServerReport> reports) {

@@ -21,6 +21,7 @@ import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.CommandBatch;
 import io.submarine.cluster.internal.protocol.Configure;
+import io.submarine.cluster.internal.protocol.FailureText;
 import io.submarine.cluster.internal.protocol.Limits;
 import io.submarine.cluster.internal.protocol.OperationResult;
 import io.submarine.cluster.internal.protocol.Query;
@@ -101,7 +102,7 @@ final class RaftEvents extends StateMachineAdapter {
 		CommandBatch batch = (proposed != null) ? proposed.content()
 				: CommandBatch.parseFrom(entry.getData().duplicate());
 		Applied applied = ClusterStateMachine.apply(this.server.replica.state(), batch);
-		this.server.clock.applied(batch.getTimeMillis());
+		this.server.clock.applied(applied.state().timeMillis(), applied.state().wallOffsetMillis());
 		applied.faults()
 			.forEach((fault) -> logger.error("A command of log entry {} failed unexpectedly, on every server",
 					entry.getIndex(), fault));
@@ -177,8 +178,13 @@ final class RaftEvents extends StateMachineAdapter {
 	public boolean onSnapshotLoad(SnapshotReader snapshot) {
 		Path folder = Path.of(snapshot.getPath());
 		try {
+
 			this.server.replica.publish(this.server.snapshotFiles.read(folder, this.server.membership.dataSet()),
 					snapshot.load().getLastIncludedIndex());
+
+			ClusterState loaded = this.server.replica.state();
+			this.server.clock.loaded(loaded.timeMillis(), loaded.wallOffsetMillis());
+
 			published(0, 0);
 			return true;
 		}
@@ -203,6 +209,7 @@ final class RaftEvents extends StateMachineAdapter {
 		if (term != 0 && this.server.membership.isFounded()) {
 			this.waitingTerm = 0;
 			this.countedRevision = this.server.replica.state().revision();
+			this.server.clock.caughtUp();
 			this.server.liveness.startLeading();
 			this.server.commits.startLeading(term);
 			this.server.status.leads(term);
@@ -246,7 +253,7 @@ final class RaftEvents extends StateMachineAdapter {
 				.build();
 			this.server.commits.submit(Command.newBuilder().setConfigure(change).build(), (reply) -> {
 				if (reply.hasFailure()) {
-					logger.error("The limits of the cluster were not changed: {}", reply.getFailure().getMessage());
+					logger.error("The limits of the cluster were not changed: {}", FailureText.of(reply.getFailure()));
 				}
 				else if (level != state.formatLevel() && state.dataSet() != 0) {
 					logger.info(
@@ -292,6 +299,7 @@ final class RaftEvents extends StateMachineAdapter {
 				&& this.catchingUp.compareAndSet(false, true)) {
 			this.server.reader.await(Query.Consistency.LINEARIZABLE, 0, null,
 					new PendingRead(System.nanoTime() + CATCH_UP_NANOS, () -> {
+						this.server.clock.caughtUp();
 						status.caughtUp();
 						this.catchingUp.set(false);
 					}, (refusal) -> this.catchingUp.set(false)));

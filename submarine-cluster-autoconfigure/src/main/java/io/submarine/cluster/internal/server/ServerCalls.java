@@ -70,6 +70,10 @@ class ServerCalls implements ClusterService {
 			refuse(request, OTHER_DATA, receiver);
 			return;
 		}
+		if (request.getCommand().getReservedKeys() && request.getCommand().getOwner() == 0 && !isLocal()) {
+			refuse(request, RequestRefusals.invalid("a command for reserved keys must have an owner"), receiver);
+			return;
+		}
 		switch (request.getRequestCase()) {
 			case COMMAND -> submit(server, request, receiver);
 			case QUERY -> query(server, request, receiver);
@@ -79,6 +83,11 @@ class ServerCalls implements ClusterService {
 			case REQUEST_NOT_SET ->
 				refuse(request, RequestRefusals.invalid("this server does not know this kind of request"), receiver);
 		}
+	}
+
+	/** Whether the caller is in this process. */
+	boolean isLocal() {
+		return false;
 	}
 
 	private static boolean hasOtherData(ServerRuntime server, long dataSet) {
@@ -251,6 +260,11 @@ class ServerCalls implements ClusterService {
 			else {
 				super.call(request, receiver);
 			}
+		}
+
+		@Override
+		boolean isLocal() {
+			return true;
 		}
 
 		@Override

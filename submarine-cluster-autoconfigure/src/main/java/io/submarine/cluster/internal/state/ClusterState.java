@@ -28,6 +28,8 @@ public final class ClusterState {
 
 	private final long timeMillis;
 
+	private final long wallOffsetMillis;
+
 	private final long revision;
 
 	private final int formatLevel;
@@ -54,9 +56,14 @@ public final class ClusterState {
 
 	final long results;
 
+	final long reservedBytes;
+
+	final int reservedLeases;
+
 	ClusterState(Draft draft) {
 		this.cluster = draft.cluster;
 		this.timeMillis = draft.timeMillis;
+		this.wallOffsetMillis = draft.wallOffsetMillis;
 		this.revision = draft.revision;
 		this.formatLevel = draft.formatLevel;
 		this.dataSet = draft.dataSet;
@@ -70,6 +77,8 @@ public final class ClusterState {
 		this.feed = draft.feed;
 		this.encodedBytes = draft.encodedBytes;
 		this.results = draft.results;
+		this.reservedBytes = draft.reservedBytes;
+		this.reservedLeases = draft.reservedLeases;
 	}
 
 	/**
@@ -96,9 +105,11 @@ public final class ClusterState {
 	 */
 	public ClusterState restored(long newDataSet, long nowMillis) {
 		Draft draft = new Draft(this.cluster);
-		draft.timeMillis = Math.max(this.timeMillis, nowMillis);
-		draft.revision = Math.max(this.revision + 1, draft.timeMillis * 1000);
-		draft.nextLeaseId = Math.max(this.nextLeaseId, draft.timeMillis * 1000);
+		draft.timeMillis = Math.max(this.timeMillis, nowMillis - this.wallOffsetMillis);
+		draft.wallOffsetMillis = nowMillis - draft.timeMillis;
+		long micros = Math.max(draft.timeMillis, nowMillis) * 1000;
+		draft.revision = Math.max(this.revision + 1, micros);
+		draft.nextLeaseId = Math.max(this.nextLeaseId, micros);
 		draft.feed = RetainedFeed.after(draft.revision);
 		draft.formatLevel = this.formatLevel;
 		draft.dataSet = newDataSet;
@@ -133,6 +144,15 @@ public final class ClusterState {
 	 */
 	public long timeMillis() {
 		return this.timeMillis;
+	}
+
+	/**
+	 * Returns by how much the leader's wall clock was ahead of {@link #timeMillis()} at
+	 * the last batch.
+	 * @return milliseconds; negative if it was behind
+	 */
+	public long wallOffsetMillis() {
+		return this.wallOffsetMillis;
 	}
 
 	/**

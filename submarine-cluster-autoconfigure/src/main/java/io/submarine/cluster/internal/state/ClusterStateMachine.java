@@ -28,6 +28,7 @@ public final class ClusterStateMachine {
 	public static Applied apply(ClusterState state, CommandBatch batch) {
 		Draft draft = new Draft(state);
 		draft.timeMillis = Math.max(draft.timeMillis, batch.getTimeMillis());
+		draft.wallOffsetMillis = batch.getWallOffsetMillis();
 		List<Reply> replies = new ArrayList<>(batch.getCommandsCount());
 		List<RuntimeException> faults = new ArrayList<>(0);
 		for (Command command : batch.getCommandsList()) {
@@ -35,7 +36,7 @@ public final class ClusterStateMachine {
 			if (command.hasConfigure()) {
 				draft.updateFeed();
 			}
-			draft.begin();
+			draft.begin(command.getOwner());
 			try {
 				replies.add(ExactlyOnce.apply(draft, command));
 			}
@@ -43,8 +44,8 @@ public final class ClusterStateMachine {
 				faults.add(ex);
 				// The reply must be the same on all servers: it says nothing of the
 				// exception.
-				replies.add(ExactlyOnce.refuse(draft, command, RefusedException.of(Failure.Code.INTERNAL,
-						command.getOperationCase().name(), "the command failed in an unforeseen way")));
+				replies.add(ExactlyOnce.refuse(draft, command,
+						RefusedException.of(Failure.Code.INTERNAL, command.getOperationCase().name())));
 			}
 		}
 		return new Applied(draft.toState(), replies, faults);

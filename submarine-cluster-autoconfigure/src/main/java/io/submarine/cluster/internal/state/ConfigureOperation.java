@@ -2,6 +2,7 @@ package io.submarine.cluster.internal.state;
 
 import com.google.protobuf.UnknownFieldSet;
 import io.submarine.cluster.internal.protocol.Configure;
+import io.submarine.cluster.internal.protocol.Failure.Rule;
 import io.submarine.cluster.internal.protocol.Limits;
 
 /**
@@ -26,12 +27,10 @@ final class ConfigureOperation {
 	static void apply(Draft draft, Configure configure) {
 		Limits wanted = configure.getLimits();
 		if (wanted.getMaxValueBytes() > MAX_VALUE_BYTES) {
-			throw RefusedException.tooLarge("max_value_bytes", "the largest value would have %s bytes",
-					wanted.getMaxValueBytes(), MAX_VALUE_BYTES, DefaultLimits.MAX_VALUE);
+			throw RefusedException.tooLarge(Rule.VALUE_SIZE_SETTING, "max_value_bytes", wanted.getMaxValueBytes(),
+					MAX_VALUE_BYTES);
 		}
-		if (configure.getFormatLevel() < 0) {
-			throw RefusedException.invalid("format_level", "format level " + configure.getFormatLevel());
-		}
+		refuseNegative("format_level", configure.getFormatLevel());
 		// Not by protobuf's reflection, whose first use delays the start of a server.
 		refuseNegative("max_value_bytes", wanted.getMaxValueBytes());
 		refuseNegative("max_store_bytes", wanted.getMaxStoreBytes());
@@ -40,6 +39,8 @@ final class ConfigureOperation {
 		refuseNegative("feed_max_bytes", wanted.getFeedMaxBytes());
 		refuseNegative("max_leases", wanted.getMaxLeases());
 		refuseNegative("max_session_window", wanted.getMaxSessionWindow());
+		refuseNegative("reserve_bytes", wanted.getReserveBytes());
+		refuseNegative("reserve_leases", wanted.getReserveLeases());
 		draft.limits = draft.limits.toBuilder()
 			.mergeFrom(wanted)
 			.setUnknownFields(UnknownFieldSet.getDefaultInstance())
@@ -55,7 +56,7 @@ final class ConfigureOperation {
 
 	private static void refuseNegative(String field, long limit) {
 		if (limit < 0) {
-			throw RefusedException.invalid(field, field + " of " + limit + ": a bound is at least 1");
+			throw RefusedException.invalid(Rule.SETTING_RANGE, field, limit, 0);
 		}
 	}
 

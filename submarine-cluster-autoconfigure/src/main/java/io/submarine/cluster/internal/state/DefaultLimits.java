@@ -3,22 +3,12 @@ package io.submarine.cluster.internal.state;
 import io.submarine.cluster.internal.protocol.Limits;
 
 /**
- * The limits of a new cluster, and the properties that change them. Every server begins
- * with these, whatever its properties say: servers with different limits would apply the
- * same commands differently. The configured limits come through the log. For the same
- * reason a later release must not change these.
+ * The limits of a new cluster. Every server begins with these, whatever its properties
+ * say: servers with different limits would apply the same commands differently. The
+ * configured limits come through the log. For the same reason a later release must not
+ * change these.
  */
 public final class DefaultLimits {
-
-	static final String MAX_VALUE = "submarine.cluster.metadata.max-value-size";
-
-	static final String MAX_STORE = "submarine.cluster.metadata.max-store-size";
-
-	static final String MAX_OPERATIONS = "submarine.cluster.metadata.max-transaction-operations";
-
-	static final String MAX_LEASES = "submarine.cluster.metadata.max-leases";
-
-	static final String MAX_PENDING = "submarine.cluster.client.max-pending";
 
 	private static final Limits LIMITS = Limits.newBuilder()
 		.setMaxValueBytes(64L << 10)
@@ -28,6 +18,8 @@ public final class DefaultLimits {
 		.setFeedMaxBytes(64L << 20)
 		.setMaxLeases(100_000)
 		.setMaxSessionWindow(1_024)
+		.setReserveBytes(4L << 20)
+		.setReserveLeases(10_000)
 		.build();
 
 	private DefaultLimits() {
@@ -36,7 +28,8 @@ public final class DefaultLimits {
 	/**
 	 * Returns the limits of a cluster before any are configured.
 	 * @return values of 64 KiB, a store of 256 MiB, transactions of 128 operations, a
-	 * feed of 100,000 items or 64 MiB, 100,000 leases, 1,024 results per session
+	 * feed of 100,000 items or 64 MiB, 100,000 leases, 1,024 results per session, a
+	 * reserve of 4 MiB and 10,000 leases
 	 */
 	public static Limits limits() {
 		return LIMITS;

@@ -8,6 +8,7 @@ import java.util.function.UnaryOperator;
 import com.google.protobuf.MessageLite;
 import io.submarine.cluster.internal.protocol.Entry;
 import io.submarine.cluster.internal.protocol.FeedItem;
+import io.submarine.cluster.internal.protocol.Keys;
 import io.submarine.cluster.internal.protocol.Limits;
 import io.submarine.cluster.internal.protocol.MemberStatus;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +26,8 @@ final class Draft {
 	final String cluster;
 
 	long timeMillis;
+
+	long wallOffsetMillis;
 
 	long revision;
 
@@ -60,10 +63,20 @@ final class Draft {
 	/** The number of results in all sessions. */
 	long results;
 
-	/**
-	 * Whether a full store refuses the command. It never refuses one that frees space.
-	 */
+	/** What the entries under {@code _cluster/} count towards the limit of the store. */
+	long reservedBytes;
+
+	/** The number of sessions and other leases of the library. */
+	int reservedLeases;
+
+	/** The owner of the present command. */
+	long owner;
+
+	/** Whether the command stores data of the application. */
 	boolean needsSpace;
+
+	/** Whether the command stores entries under {@code _cluster/}. */
+	boolean needsReserve;
 
 	/** The items that are not in the feed yet. */
 	private final List<FeedItem> items = new ArrayList<>();
@@ -90,6 +103,7 @@ final class Draft {
 	Draft(ClusterState before) {
 		this.cluster = before.cluster();
 		this.timeMillis = before.timeMillis();
+		this.wallOffsetMillis = before.wallOffsetMillis();
 		this.revision = before.revision();
 		this.formatLevel = before.formatLevel();
 		this.dataSet = before.dataSet();
@@ -103,6 +117,8 @@ final class Draft {
 		this.feed = before.feed;
 		this.encodedBytes = before.encodedBytes;
 		this.results = before.results;
+		this.reservedBytes = before.reservedBytes;
+		this.reservedLeases = before.reservedLeases;
 	}
 
 	private Draft(Draft source) {
@@ -112,7 +128,8 @@ final class Draft {
 	}
 
 	/** Begins a command. */
-	void begin() {
+	void begin(long commandOwner) {
+		this.owner = commandOwner;
 		if (this.before == null) {
 			this.before = new Draft(this);
 		}
@@ -120,12 +137,26 @@ final class Draft {
 			this.before.copy(this);
 		}
 		this.needsSpace = false;
+		this.needsReserve = false;
+	}
+
+	/**
+	 * Notes that the command stores an entry, or that its session keeps a copy of one.
+	 */
+	void needSpaceFor(String key) {
+		if (Keys.isReserved(key)) {
+			this.needsReserve = true;
+		}
+		else {
+			this.needsSpace = true;
+		}
 	}
 
 	/** Undoes all changes since {@link #begin}. */
 	void rollBack() {
 		copy(Objects.requireNonNull(this.before));
 		this.needsSpace = false;
+		this.needsReserve = false;
 		this.last = null;
 		this.items.subList((int) (this.revision - this.feed.last()), this.items.size()).clear();
 	}
@@ -145,6 +176,8 @@ final class Draft {
 		this.statuses = source.statuses;
 		this.encodedBytes = source.encodedBytes;
 		this.results = source.results;
+		this.reservedBytes = source.reservedBytes;
+		this.reservedLeases = source.reservedLeases;
 	}
 
 	/** Adds an item with the next revision to the feed. The caller says what changed. */
@@ -179,6 +212,9 @@ final class Draft {
 		Entry after = (next != null) ? next : Entry.getDefaultInstance();
 		this.entries = (next != null) ? this.entries.plus(key, next) : this.entries.minus(key);
 		this.encodedBytes += after.getSerializedSize() - before.getSerializedSize();
+		if (Keys.isReserved(key)) {
+			this.reservedBytes += ((next != null) ? cost(next) : 0) - ((present != null) ? cost(present) : 0);
+		}
 		if (before.getLeaseId() != after.getLeaseId()) {
 			updateLease(before.getLeaseId(), (lease) -> lease.without(key));
 			updateLease(after.getLeaseId(), (lease) -> lease.with(key));
@@ -189,6 +225,16 @@ final class Draft {
 		if (after.getExpiresAtMillis() != 0) {
 			this.expiries = this.expiries.plus(new Expiry(after.getExpiresAtMillis(), key));
 		}
+	}
+
+	void addLease(long id, Lease lease) {
+		this.leases = this.leases.plus(id, lease);
+		this.reservedLeases += lease.reserved() ? 1 : 0;
+	}
+
+	void removeLease(long id, Lease lease) {
+		this.leases = this.leases.minus(id);
+		this.reservedLeases -= lease.reserved() ? 1 : 0;
 	}
 
 	private void updateLease(long id, UnaryOperator<Lease> change) {

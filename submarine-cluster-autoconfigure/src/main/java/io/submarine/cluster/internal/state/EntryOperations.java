@@ -1,5 +1,6 @@
 package io.submarine.cluster.internal.state;
 
+import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 
 import io.submarine.cluster.internal.protocol.Delete;
@@ -7,6 +8,7 @@ import io.submarine.cluster.internal.protocol.DeleteResult;
 import io.submarine.cluster.internal.protocol.Deletion;
 import io.submarine.cluster.internal.protocol.Entry;
 import io.submarine.cluster.internal.protocol.Failure;
+import io.submarine.cluster.internal.protocol.Failure.Rule;
 import io.submarine.cluster.internal.protocol.Keys;
 import io.submarine.cluster.internal.protocol.MemberChange;
 import io.submarine.cluster.internal.protocol.Put;
@@ -41,35 +43,32 @@ final class EntryOperations {
 		checkKey(put.getKey(), reserved);
 		int size = put.getValue().size();
 		if (size > draft.limits.getMaxValueBytes()) {
-			throw RefusedException.tooLarge(put.getKey(), "value has %s bytes", size, draft.limits.getMaxValueBytes(),
-					DefaultLimits.MAX_VALUE);
+			throw RefusedException.tooLarge(Rule.VALUE_SIZE, put.getKey(), size, draft.limits.getMaxValueBytes());
 		}
 		if (put.getTtlMillis() < 0 || put.getTtlMillis() > Expiry.MAX_TTL_MILLIS) {
-			throw RefusedException.invalid(put.getKey(), "time to live of " + put.getTtlMillis() + " ms: at most "
-					+ Expiry.MAX_TTL_MILLIS + ", or 0 for none");
+			throw RefusedException.invalid(Rule.ENTRY_TTL_RANGE, put.getKey(), put.getTtlMillis(),
+					Expiry.MAX_TTL_MILLIS);
 		}
 	}
 
 	/** Checks the key of an entry that is to be written. */
 	static void checkKey(String key, boolean reserved) {
 		checkKey(key);
-		if (!reserved && Keys.isReserved(key)) {
-			throw RefusedException.of(Failure.Code.RESERVED_KEY, key,
-					"keys under '" + Keys.RESERVED + "/' are reserved");
+		if (Keys.isReserved(key) && !(reserved && Ownership.isLibraryKey(key))) {
+			throw RefusedException.of(Failure.Code.RESERVED_KEY, key);
 		}
 	}
 
 	static void checkKey(String key) {
-		String problem = Keys.problem(key);
-		if (problem != null) {
-			throw RefusedException.invalid(key, "key '" + RefusedException.quoted(key) + "': " + problem);
+		if (Keys.problem(key) != null) {
+			throw RefusedException.invalid(Rule.KEY_SYNTAX, key, key.getBytes(StandardCharsets.UTF_8).length,
+					Keys.MAX_BYTES);
 		}
 	}
 
 	private static void checkVersion(String key, long expected, @Nullable Entry present) {
 		if (expected < 0) {
-			throw RefusedException.invalid(key,
-					"expected version " + expected + ": versions count from 1, 0 is no entry");
+			throw RefusedException.invalid(Rule.VERSION_RANGE, key, expected, 0);
 		}
 		if (expected != ((present != null) ? present.getVersion() : 0)) {
 			throw RefusedException.conditionFailed(key, expected, present);
@@ -78,13 +77,14 @@ final class EntryOperations {
 
 	/** Writes an entry that has been checked. */
 	static PutResult write(Draft draft, Put put, @Nullable Entry present) {
-		draft.needsSpace = true;
+		draft.needSpaceFor(put.getKey());
 		// Without an entry each of its numbers is 0.
 		Entry before = (present != null) ? present : Entry.getDefaultInstance();
 		long lease = put.getKeepLease() ? before.getLeaseId() : put.getLeaseId();
 		if (lease != 0 && !draft.leases.containsKey(lease)) {
 			throw RefusedException.leaseNotFound(lease);
 		}
+		Ownership.checkPut(draft, put.getKey(), present, lease);
 		long expiresAt = (put.getTtlMillis() != 0) ? draft.timeMillis + put.getTtlMillis() : 0;
 		long revision = draft.revision + 1;
 		Entry entry = Entry.newBuilder()
@@ -114,6 +114,7 @@ final class EntryOperations {
 		if (present == null) {
 			return DeleteResult.getDefaultInstance();
 		}
+		Ownership.checkDelete(draft, present);
 		long revision = draft.revision + 1;
 		remove(draft, present, Deletion.Cause.DELETED);
 		return DeleteResult.newBuilder().setDeleted(true).setRevision(revision).build();

@@ -2,6 +2,7 @@ package io.submarine.cluster.internal.state;
 
 import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.Failure;
+import io.submarine.cluster.internal.protocol.Failure.Rule;
 import io.submarine.cluster.internal.protocol.Reply;
 import org.jspecify.annotations.Nullable;
 
@@ -36,7 +37,9 @@ final class ExactlyOnce {
 	static Reply refuse(Draft draft, Command command, RefusedException refusal) {
 		draft.rollBack();
 		long bytesBefore = draft.storeBytes();
-		draft.needsSpace = refusal.failure().hasFound();
+		if (refusal.failure().hasFound()) {
+			draft.needSpaceFor(refusal.failure().getFound().getKey());
+		}
 		try {
 			return finish(draft, bytesBefore, command, reply(draft, refusal));
 		}
@@ -50,18 +53,19 @@ final class ExactlyOnce {
 	private static @Nullable Reply lookUp(Draft draft, Command command) {
 		Session session = draft.session(command.getSession());
 		if (session == null) {
-			return reply(draft, RefusedException.of(Failure.Code.SESSION_NOT_FOUND, Long.toString(command.getSession()),
-					"session " + command.getSession() + " not found"));
+			return reply(draft,
+					RefusedException.of(Failure.Code.SESSION_NOT_FOUND, Long.toString(command.getSession())));
+		}
+		if (!Ownership.owns(draft, command.getSession())) {
+			return reply(draft, RefusedException.notOwner(Rule.OWN_SESSION, Long.toString(command.getSession())));
 		}
 		long number = command.getNumber();
 		if (number < 1 || command.getAcknowledgedBelow() > number) {
-			return reply(draft, RefusedException.invalid(Long.toString(number), "request number " + number
-					+ ": numbers count from 1 and are not acknowledged before they are answered"));
+			return reply(draft, RefusedException.invalid(Rule.REQUEST_NUMBER_RANGE, Long.toString(number)));
 		}
 		if (number < session.acknowledgedBelow()) {
-			return reply(draft,
-					RefusedException.of(Failure.Code.RESULT_FORGOTTEN, Long.toString(number), "request number " + number
-							+ ": all below " + session.acknowledgedBelow() + " were acknowledged and are forgotten"));
+			return reply(draft, RefusedException.of(Failure.Code.RESULT_FORGOTTEN, Rule.NO_RULE, Long.toString(number),
+					0, session.acknowledgedBelow()));
 		}
 		Reply first = session.reply(number);
 		int limit = draft.limits.getMaxSessionWindow();
@@ -73,11 +77,8 @@ final class ExactlyOnce {
 			return null;
 		}
 		draft.replace(command.getSession(), session, left);
-		return (first != null) ? first
-				: reply(draft,
-						RefusedException.aboveLimit(Failure.Code.WINDOW_FULL, Long.toString(command.getSession()),
-								"session holds %s unacknowledged results", left.size(), limit,
-								DefaultLimits.MAX_PENDING));
+		return (first != null) ? first : reply(draft, RefusedException.of(Failure.Code.WINDOW_FULL, Rule.NO_RULE,
+				Long.toString(command.getSession()), left.size(), limit));
 	}
 
 	/** Keeps the reply in the session, unless that has ended, and checks the space. */
@@ -87,11 +88,7 @@ final class ExactlyOnce {
 			draft.replace(command.getSession(), session,
 					session.acknowledge(command.getAcknowledgedBelow()).remember(command.getNumber(), reply));
 		}
-		long limit = draft.limits.getMaxStoreBytes();
-		long bytes = draft.storeBytes();
-		if (draft.needsSpace && bytes > limit && bytes > bytesBefore) {
-			throw RefusedException.storeFull(bytes, limit);
-		}
+		Capacity.checkStore(draft, bytesBefore);
 		return reply;
 	}
 

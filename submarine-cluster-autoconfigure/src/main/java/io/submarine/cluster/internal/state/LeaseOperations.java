@@ -5,7 +5,7 @@ import java.util.Objects;
 
 import io.submarine.cluster.internal.protocol.Deletion;
 import io.submarine.cluster.internal.protocol.Entry;
-import io.submarine.cluster.internal.protocol.Failure;
+import io.submarine.cluster.internal.protocol.Failure.Rule;
 import io.submarine.cluster.internal.protocol.LeaseResult;
 import org.pcollections.TreePSet;
 
@@ -15,31 +15,29 @@ final class LeaseOperations {
 	private LeaseOperations() {
 	}
 
-	static LeaseResult grant(Draft draft, long ttlMillis) {
+	static LeaseResult grant(Draft draft, long ttlMillis, boolean reserved) {
 		if (ttlMillis < 1 || ttlMillis > Lease.MAX_TTL_MILLIS) {
-			throw RefusedException.invalid(Long.toString(ttlMillis),
-					"time to live of " + ttlMillis + " ms: at least 1, at most " + Lease.MAX_TTL_MILLIS);
+			throw RefusedException.invalid(Rule.LEASE_TTL_RANGE, Long.toString(ttlMillis), ttlMillis,
+					Lease.MAX_TTL_MILLIS);
 		}
-		int count = draft.leases.size() + 1;
-		if (count > draft.limits.getMaxLeases()) {
-			throw RefusedException.aboveLimit(Failure.Code.STORE_FULL, "leases", "there would be %s leases", count,
-					draft.limits.getMaxLeases(), DefaultLimits.MAX_LEASES);
-		}
+		Capacity.checkLease(draft, reserved);
 		long id = draft.nextLeaseId++;
-		draft.leases = draft.leases.plus(id, new Lease(ttlMillis, TreePSet.empty()));
+		draft.addLease(id, new Lease(ttlMillis, reserved, reserved ? draft.owner : 0, TreePSet.empty()));
 		return LeaseResult.newBuilder().setId(id).setTtlMillis(ttlMillis).build();
 	}
 
 	static LeaseResult openSession(Draft draft, long ttlMillis) {
-		LeaseResult lease = grant(draft, ttlMillis);
+		LeaseResult lease = grant(draft, ttlMillis, true);
 		draft.replace(lease.getId(), Session.NEW, Session.NEW);
 		return lease;
 	}
 
 	static void revoke(Draft draft, long id) {
-		if (!draft.leases.containsKey(id)) {
+		Lease lease = draft.leases.get(id);
+		if (lease == null) {
 			throw RefusedException.leaseNotFound(id);
 		}
+		Ownership.checkRevoke(draft, id, lease);
 		end(draft, id, Deletion.Cause.LEASE_REVOKED);
 	}
 
@@ -49,7 +47,7 @@ final class LeaseOperations {
 
 	static void closeSession(Draft draft, long session) {
 		if (session == 0) {
-			throw RefusedException.invalid("0", "the command names no session to close");
+			throw RefusedException.invalid(Rule.SESSION_REQUIRED, "0");
 		}
 		end(draft, session, Deletion.Cause.LEASE_REVOKED);
 	}
@@ -65,7 +63,7 @@ final class LeaseOperations {
 		if (lease == null) {
 			return;
 		}
-		draft.leases = draft.leases.minus(id);
+		draft.removeLease(id, lease);
 		Session session = draft.session(id);
 		if (session != null) {
 			draft.removeSession(id, session);

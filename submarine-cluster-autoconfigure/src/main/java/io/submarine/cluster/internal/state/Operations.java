@@ -20,7 +20,8 @@ final class Operations {
 			case TRANSACTION ->
 				reply.setTransaction(TransactionOperation.apply(draft, command.getTransaction(), reserved));
 			case PUBLISH -> reply.setPublish(PublishOperation.apply(draft, command.getPublish()));
-			case LEASE_GRANT -> reply.setLease(LeaseOperations.grant(draft, command.getLeaseGrant().getTtlMillis()));
+			case LEASE_GRANT ->
+				reply.setLease(LeaseOperations.grant(draft, command.getLeaseGrant().getTtlMillis(), reserved));
 			case LEASE_REVOKE -> LeaseOperations.revoke(draft, command.getLeaseRevoke().getLeaseId());
 			case LEASE_EXPIRE -> LeaseOperations.expire(draft, command.getLeaseExpire().getLeaseIdsList());
 			case SESSION_OPEN ->

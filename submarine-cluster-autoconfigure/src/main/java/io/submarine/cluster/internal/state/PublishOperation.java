@@ -2,6 +2,7 @@ package io.submarine.cluster.internal.state;
 
 import io.submarine.cluster.internal.protocol.Event;
 import io.submarine.cluster.internal.protocol.Failure;
+import io.submarine.cluster.internal.protocol.Failure.Rule;
 import io.submarine.cluster.internal.protocol.MemberKeys;
 import io.submarine.cluster.internal.protocol.Publish;
 import io.submarine.cluster.internal.protocol.PublishResult;
@@ -23,29 +24,26 @@ final class PublishOperation {
 	static void check(Draft draft, Publish publish) {
 		Event event = publish.getEvent();
 		if (event.getId().isEmpty() || event.getType().isEmpty()) {
-			throw RefusedException.invalid(event.getType(), "an event has an id and a type");
+			throw RefusedException.invalid(Rule.EVENT_ID_AND_TYPE, event.getType());
 		}
 		String kind = event.getTargetKind();
 		if (!kind.isEmpty() && !kind.equals(MemberKeys.SERVER_KIND) && !kind.equals(MemberKeys.INTERPRETER_KIND)) {
-			throw RefusedException.invalid(kind, "kind of member '" + RefusedException.quoted(kind) + "': there are "
-					+ MemberKeys.SERVER_KIND + " and " + MemberKeys.INTERPRETER_KIND);
+			throw RefusedException.invalid(Rule.MEMBER_KIND, kind);
 		}
 		int payload = event.getPayload().size();
 		if (payload > draft.limits.getMaxValueBytes()) {
-			throw RefusedException.tooLarge(event.getType(), "payload has %s bytes", payload,
-					draft.limits.getMaxValueBytes(), DefaultLimits.MAX_VALUE);
+			throw RefusedException.tooLarge(Rule.PAYLOAD_SIZE, event.getType(), payload,
+					draft.limits.getMaxValueBytes());
 		}
 		int envelope = event.getSerializedSize() - payload;
 		if (envelope > MAX_ENVELOPE_BYTES) {
-			throw RefusedException.tooLarge(event.getType(), "event has %s bytes beside its payload", envelope,
-					MAX_ENVELOPE_BYTES, "");
+			throw RefusedException.tooLarge(Rule.ENVELOPE_SIZE, event.getType(), envelope, MAX_ENVELOPE_BYTES);
 		}
 	}
 
 	static PublishResult send(Draft draft, Event event) {
 		if (!event.getTarget().isEmpty() && !isMember(draft, event)) {
-			throw RefusedException.of(Failure.Code.TARGET_NOT_FOUND, event.getTarget(),
-					"'" + RefusedException.quoted(event.getTarget()) + "' is no member");
+			throw RefusedException.of(Failure.Code.TARGET_NOT_FOUND, event.getTarget());
 		}
 		draft.change().setEvent(event);
 		return PublishResult.newBuilder().setRevision(draft.revision).build();

@@ -1,6 +1,7 @@
 package io.submarine.cluster.internal.state;
 
 import io.submarine.cluster.internal.protocol.Entry;
+import io.submarine.cluster.internal.protocol.Failure.Rule;
 import io.submarine.cluster.internal.protocol.GetResult;
 import io.submarine.cluster.internal.protocol.ListQuery;
 import io.submarine.cluster.internal.protocol.ListResult;
@@ -53,7 +54,7 @@ final class Queries {
 
 	private static void checkLimit(int limit) {
 		if (limit < 0) {
-			throw RefusedException.invalid(Integer.toString(limit), "limit " + limit + ": at least 1, or 0 for none");
+			throw RefusedException.invalid(Rule.PAGE_LIMIT_RANGE, Integer.toString(limit), limit, 0);
 		}
 	}
 

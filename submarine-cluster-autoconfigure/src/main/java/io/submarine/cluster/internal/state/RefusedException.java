@@ -3,16 +3,14 @@ package io.submarine.cluster.internal.state;
 import io.submarine.cluster.internal.protocol.Entry;
 import io.submarine.cluster.internal.protocol.Failure;
 import io.submarine.cluster.internal.protocol.Failure.Code;
+import io.submarine.cluster.internal.protocol.Failure.Part;
+import io.submarine.cluster.internal.protocol.Failure.Rule;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Ends a command that changes nothing, and becomes its reply. It never leaves this
- * package. It has no stack trace, because a refusal is an ordinary result.
- * <p>
- * A message follows the operation's name, as in {@code put 'notes/7' not applied: value
- * has 70112 bytes, limit 65536 (property)}. Sessions keep the messages, so they are part
- * of the replicated state: they depend on nothing but the command and the state, and
- * change only with the format level.
+ * package. It has no stack trace, because a refusal is an ordinary result. Sessions keep
+ * the reply, so it has codes and numbers, and no sentence.
  */
 final class RefusedException extends RuntimeException {
 
@@ -24,7 +22,7 @@ final class RefusedException extends RuntimeException {
 	private final transient Failure failure;
 
 	private RefusedException(Failure.Builder failure) {
-		super(failure.getMessage(), null, false, false);
+		super(failure.getCode().name(), null, false, false);
 		this.failure = failure.build();
 	}
 
@@ -32,58 +30,50 @@ final class RefusedException extends RuntimeException {
 		return this.failure;
 	}
 
-	/** Adds the part of the command that was refused, in front of the message. */
-	RefusedException in(String part) {
-		return new RefusedException(this.failure.toBuilder().setMessage(part + this.failure.getMessage()));
+	/** Names the part of a transaction that was refused. */
+	RefusedException in(Part part, int number) {
+		return new RefusedException(this.failure.toBuilder().setPart(part).setPartNumber(number));
 	}
 
-	static RefusedException of(Code code, String subject, String message) {
-		return new RefusedException(failure(code, subject, message));
+	static RefusedException of(Code code, String subject) {
+		return of(code, Rule.NO_RULE, subject, 0, 0);
 	}
 
-	static RefusedException invalid(String subject, String message) {
-		return of(Code.INVALID, subject, message);
+	static RefusedException of(Code code, Rule rule, String subject, long actual, long limit) {
+		return new RefusedException(failure(code, subject).setRule(rule).setActual(actual).setBound(limit));
+	}
+
+	static RefusedException invalid(Rule rule, String subject) {
+		return invalid(rule, subject, 0, 0);
+	}
+
+	static RefusedException invalid(Rule rule, String subject, long actual, long limit) {
+		return of(Code.INVALID, rule, subject, actual, limit);
+	}
+
+	static RefusedException tooLarge(Rule rule, String subject, long actual, long limit) {
+		return of(Code.TOO_LARGE, rule, subject, actual, limit);
+	}
+
+	static RefusedException notOwner(Rule rule, String subject) {
+		return of(Code.NOT_OWNER, rule, subject, 0, 0);
 	}
 
 	static RefusedException unsupported(String what) {
-		return of(Code.UNSUPPORTED, what, "this server does not know the " + what + ", a newer one wrote it");
+		return of(Code.UNSUPPORTED, what);
 	}
 
 	static RefusedException leaseNotFound(long id) {
-		return of(Code.LEASE_NOT_FOUND, Long.toString(id), "lease " + id
-				+ " not found: it has ended with all its entries, or never existed. Continue with a new lease");
-	}
-
-	static RefusedException tooLarge(String subject, String what, long actual, long limit, String property) {
-		return aboveLimit(Code.TOO_LARGE, subject, what, actual, limit, property);
-	}
-
-	static RefusedException aboveLimit(Code code, String subject, String what, long actual, long limit,
-			String property) {
-		String where = property.isEmpty() ? "" : " (" + property + ")";
-		return new RefusedException(
-				failure(code, subject, what.formatted(actual) + ", limit " + limit + where).setActual(actual)
-					.setBound(limit)
-					.setProperty(property));
-	}
-
-	static RefusedException storeFull(long actual, long limit) {
-		Failure full = aboveLimit(Code.STORE_FULL, "store", "the store would take %s bytes of memory", actual, limit,
-				DefaultLimits.MAX_STORE)
-			.failure();
-		return new RefusedException(full.toBuilder()
-			.setMessage(full.getMessage()
-					+ ": delete what is not needed, or raise the limit, and the heap with it, on every server"));
+		return of(Code.LEASE_NOT_FOUND, Long.toString(id));
 	}
 
 	static RefusedException conditionFailed(String key, long expected, @Nullable Entry found) {
-		Failure.Builder failure = failure(Code.CONDITION_FAILED, key, "expected version " + expected + ", found "
-				+ ((found != null) ? Long.toString(found.getVersion()) : "no entry"));
+		Failure.Builder failure = failure(Code.CONDITION_FAILED, key).setBound(expected);
 		return new RefusedException((found != null) ? failure.setFound(found) : failure);
 	}
 
-	/** Shortens a text for use in messages, between two characters. */
-	static String quoted(String text) {
+	/** Shortens a subject, between two characters. */
+	private static String quoted(String text) {
 		if (text.length() <= MAX_QUOTED) {
 			return text;
 		}
@@ -91,8 +81,8 @@ final class RefusedException extends RuntimeException {
 		return text.substring(0, end) + "...";
 	}
 
-	private static Failure.Builder failure(Code code, String subject, String message) {
-		return Failure.newBuilder().setCode(code).setSubject(quoted(subject)).setMessage(message);
+	private static Failure.Builder failure(Code code, String subject) {
+		return Failure.newBuilder().setCode(code).setSubject(quoted(subject));
 	}
 
 }

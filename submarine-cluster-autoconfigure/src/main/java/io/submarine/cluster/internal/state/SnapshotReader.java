@@ -152,6 +152,7 @@ public final class SnapshotReader {
 		}
 		this.draft.revision = head.getRevision();
 		this.draft.timeMillis = head.getTimeMillis();
+		this.draft.wallOffsetMillis = head.getWallOffsetMillis();
 		this.draft.nextLeaseId = head.getNextLeaseId();
 		this.draft.limits = head.getLimits();
 		this.draft.formatLevel = head.getFormatLevel();
@@ -162,7 +163,8 @@ public final class SnapshotReader {
 	private void add(LeaseRecord lease) throws SnapshotFormatException {
 		check(!this.draft.leases.containsKey(lease.getId()), "lease " + lease.getId() + " comes twice");
 		check(lease.getId() < this.draft.nextLeaseId, "a lease has an id that was not assigned yet");
-		this.draft.leases = this.draft.leases.plus(lease.getId(), new Lease(lease.getTtlMillis(), TreePSet.empty()));
+		this.draft.addLease(lease.getId(),
+				new Lease(lease.getTtlMillis(), lease.getReserved(), lease.getOwner(), TreePSet.empty()));
 	}
 
 	private void add(SessionRecord record) throws SnapshotFormatException {

@@ -125,6 +125,7 @@ public final class SnapshotWriter {
 				.setCluster(state.cluster())
 				.setRevision(state.revision())
 				.setTimeMillis(state.timeMillis())
+				.setWallOffsetMillis(state.wallOffsetMillis())
 				.setNextLeaseId(state.nextLeaseId)
 				.setLimits(state.limits())
 				.setFormatLevel(state.formatLevel())
@@ -133,7 +134,11 @@ public final class SnapshotWriter {
 		Stream<SnapshotRecord.Builder> leases = state.leases.entrySet()
 			.stream()
 			.map((lease) -> SnapshotRecord.newBuilder()
-				.setLease(LeaseRecord.newBuilder().setId(lease.getKey()).setTtlMillis(lease.getValue().ttlMillis())));
+				.setLease(LeaseRecord.newBuilder()
+					.setId(lease.getKey())
+					.setTtlMillis(lease.getValue().ttlMillis())
+					.setReserved(lease.getValue().reserved())
+					.setOwner(lease.getValue().owner())));
 		Stream<SnapshotRecord.Builder> sessions = state.sessions.entrySet()
 			.stream()
 			.flatMap((session) -> records(session.getKey(), session.getValue()));

@@ -6,6 +6,8 @@ import java.util.function.Consumer;
 import io.submarine.cluster.internal.protocol.Compare;
 import io.submarine.cluster.internal.protocol.Compare.Relation;
 import io.submarine.cluster.internal.protocol.Entry;
+import io.submarine.cluster.internal.protocol.Failure.Part;
+import io.submarine.cluster.internal.protocol.Failure.Rule;
 import io.submarine.cluster.internal.protocol.GetResult;
 import io.submarine.cluster.internal.protocol.Operation;
 import io.submarine.cluster.internal.protocol.OperationResult;
@@ -31,48 +33,47 @@ final class TransactionOperation {
 			.stream()
 			.allMatch((compare) -> holds(compare, draft.entries.get(compare.getKey())));
 		TransactionResult.Builder result = TransactionResult.newBuilder().setSucceeded(succeeded);
-		forEach("operation", succeeded ? transaction.getSuccessList() : transaction.getFailureList(),
+		forEach(Part.OPERATION, succeeded ? transaction.getSuccessList() : transaction.getFailureList(),
 				(operation) -> result.addResults(run(draft, operation)));
 		long read = 0;
 		for (OperationResult one : result.getResultsList()) {
 			read += one.hasGet() ? one.getSerializedSize() : 0;
 		}
 		if (read > MAX_BYTES) {
-			throw RefusedException.tooLarge("transaction", "the entries read have %s bytes", read, MAX_BYTES, "");
+			throw RefusedException.tooLarge(Rule.READ_SIZE, "transaction", read, MAX_BYTES);
 		}
 		return result.build();
 	}
 
 	private static void check(Draft draft, Transaction transaction, boolean reserved) {
-		checkCount(draft, "compares", transaction.getCompareCount());
-		checkCount(draft, "operations", transaction.getSuccessCount());
-		checkCount(draft, "else operations", transaction.getFailureCount());
+		checkCount(draft, Part.COMPARE, transaction.getCompareCount());
+		checkCount(draft, Part.OPERATION, transaction.getSuccessCount());
+		checkCount(draft, Part.ELSE_OPERATION, transaction.getFailureCount());
 		if (transaction.getSerializedSize() > MAX_BYTES) {
-			throw RefusedException.tooLarge("transaction", "transaction has %s bytes", transaction.getSerializedSize(),
-					MAX_BYTES, "");
+			throw RefusedException.tooLarge(Rule.TRANSACTION_SIZE, "transaction", transaction.getSerializedSize(),
+					MAX_BYTES);
 		}
-		forEach("compare", transaction.getCompareList(), TransactionOperation::check);
+		forEach(Part.COMPARE, transaction.getCompareList(), TransactionOperation::check);
 		Consumer<Operation> check = (operation) -> check(draft, operation, reserved);
-		forEach("operation", transaction.getSuccessList(), check);
-		forEach("else operation", transaction.getFailureList(), check);
+		forEach(Part.OPERATION, transaction.getSuccessList(), check);
+		forEach(Part.ELSE_OPERATION, transaction.getFailureList(), check);
 	}
 
-	private static void checkCount(Draft draft, String what, int count) {
+	private static void checkCount(Draft draft, Part what, int count) {
 		int limit = draft.limits.getMaxTransactionOperations();
 		if (count > limit) {
-			throw RefusedException.tooLarge("transaction", "transaction has %s " + what, count, limit,
-					DefaultLimits.MAX_OPERATIONS);
+			throw RefusedException.tooLarge(Rule.TRANSACTION_PARTS, "transaction", count, limit).in(what, 0);
 		}
 	}
 
-	/** Handles the parts of a transaction. The message of a refusal names the part. */
-	private static <T> void forEach(String what, List<T> parts, Consumer<T> action) {
+	/** Handles the parts of a transaction. A refusal names the part. */
+	private static <T> void forEach(Part what, List<T> parts, Consumer<T> action) {
 		for (int i = 0; i < parts.size(); i++) {
 			try {
 				action.accept(parts.get(i));
 			}
 			catch (RefusedException ex) {
-				throw ex.in(what + " " + (i + 1) + ": ");
+				throw ex.in(what, i + 1);
 			}
 		}
 	}
@@ -84,7 +85,7 @@ final class TransactionOperation {
 			throw RefusedException.unsupported("compare");
 		}
 		if (compare.hasValue() && relation != Relation.EQUAL && relation != Relation.NOT_EQUAL) {
-			throw RefusedException.invalid(compare.getKey(), "values are equal or not, they have no order");
+			throw RefusedException.invalid(Rule.VALUES_ARE_UNORDERED, compare.getKey());
 		}
 	}
 
@@ -129,7 +130,7 @@ final class TransactionOperation {
 
 	private static void checkUnconditional(String key, boolean conditional) {
 		if (conditional) {
-			throw RefusedException.invalid(key, "an operation of a transaction has no expected version, a compare has");
+			throw RefusedException.invalid(Rule.NO_VERSION_IN_TRANSACTION, key);
 		}
 	}
 
@@ -150,7 +151,9 @@ final class TransactionOperation {
 	/** A full store refuses this, too: the session keeps the entry with the result. */
 	private static GetResult get(Draft draft, String key) {
 		GetResult result = Queries.get(draft.entries.get(key));
-		draft.needsSpace |= result.hasEntry();
+		if (result.hasEntry()) {
+			draft.needSpaceFor(key);
+		}
 		return result;
 	}
 

@@ -12,7 +12,8 @@
  * <li>{@code Operations} carries out any other command on a {@code Draft} of the next
  * state: {@code EntryOperations}, {@code TransactionOperation}, {@code LeaseOperations},
  * {@code MemberOperations}, {@code PublishOperation}, {@code ConfigureOperation}. A
- * {@code RefusedException} undoes the command and becomes the reply.</li>
+ * {@code RefusedException} undoes the command and becomes the reply, for example one of
+ * {@code Ownership} or {@code Capacity}.</li>
  * <li>Each change gets the next revision and an item in the {@code RetainedFeed}, from
  * which watches and event listeners read. A reader that asks for revisions which are no
  * longer retained first gets the missing revisions, then the rest.</li>

@@ -45,7 +45,7 @@ class ExceptionTranslatorTests {
 	void everyFailureOfACommandHasItsReasonAndItsMessage(Failure.Code code) {
 		Failure.Builder failure = Failure.newBuilder()
 			.setSubject("notes/7")
-			.setMessage("it is so")
+
 			.setActual(9)
 			.setBound(5);
 		if (code != Failure.Code.UNRECOGNIZED) {
@@ -70,8 +70,9 @@ class ExceptionTranslatorTests {
 	void messageNamesOperationObjectValueLimitAndProperty() {
 		Failure failure = Failure.newBuilder()
 			.setCode(Failure.Code.TOO_LARGE)
-			.setMessage("value has 70112 bytes, limit 65536")
-			.setProperty("submarine.cluster.metadata.max-value-size")
+			.setRule(Failure.Rule.VALUE_SIZE)
+			.setActual(70112)
+			.setBound(65536)
 			.build();
 		assertThat(ExceptionTranslator.ofCommand("put 'notes/7'", failure, null))
 			.hasMessage("put 'notes/7' not applied: value has 70112 bytes, limit 65536 "
@@ -103,10 +104,9 @@ class ExceptionTranslatorTests {
 		assertThat(ExceptionTranslator.ofQuery("get ''", Failure.newBuilder().setCode(Failure.Code.INVALID).build()))
 			.satisfies(notApplied(Reason.INVALID_REQUEST))
 			.hasMessage("get '' rejected: INVALID");
-		assertThat(ExceptionTranslator.ofQuery("get 'a'",
-				Failure.newBuilder().setCode(Failure.Code.INTERNAL).setMessage("oh").build()))
+		assertThat(ExceptionTranslator.ofQuery("get 'a'", Failure.newBuilder().setCode(Failure.Code.INTERNAL).build()))
 			.isInstanceOf(ReadFailedException.class)
-			.hasMessage("get 'a' failed: oh");
+			.hasMessage("get 'a' failed: the command failed in an unforeseen way");
 	}
 
 	@ParameterizedTest

@@ -184,7 +184,8 @@ class SessionTests {
 
 	@Test
 	void sessionThatTheClusterHasNoRoomForFailsItsChanges() {
-		try (ScriptedServers full = new ScriptedServers(1, DefaultLimits.limits().toBuilder().setMaxLeases(1).build());
+		try (ScriptedServers full = new ScriptedServers(1,
+				DefaultLimits.limits().toBuilder().setMaxLeases(1).setReserveLeases(0).build());
 				RoutedClusterClient first = new RoutedClusterClient(ClientSettings.of("flock", "m", full.addresses()),
 						full, null);
 				RoutedClusterClient second = new RoutedClusterClient(ClientSettings.of("flock", "n", full.addresses()),

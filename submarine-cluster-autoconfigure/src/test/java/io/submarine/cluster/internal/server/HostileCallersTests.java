@@ -14,14 +14,21 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.fuzz.Fuzz;
 import io.submarine.cluster.internal.protocol.CallRequest;
+import io.submarine.cluster.internal.protocol.Command;
+import io.submarine.cluster.internal.protocol.Delete;
+import io.submarine.cluster.internal.protocol.Failure;
 import io.submarine.cluster.internal.protocol.FeedRequest;
 import io.submarine.cluster.internal.protocol.KeepAlive;
+import io.submarine.cluster.internal.protocol.LeaseGrant;
+import io.submarine.cluster.internal.protocol.Put;
 import io.submarine.cluster.internal.protocol.Query;
 import io.submarine.cluster.internal.protocol.Requests;
 import io.submarine.cluster.internal.protocol.ScanRequest;
 import io.submarine.cluster.internal.protocol.StatusQuery;
 import io.submarine.cluster.internal.stats.ServerStats.ConnectionRefusal;
+import io.submarine.cluster.internal.transport.GrpcConnector;
 import io.submarine.cluster.internal.transport.RawConnection;
+import io.submarine.cluster.internal.transport.TransportSettings;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -107,6 +114,28 @@ class HostileCallersTests {
 				(input) -> send(call("Feed", input)));
 		Fuzz.run(List.of(ScanRequest.newBuilder().setPrefix("a").setPageSize(1).build().toByteArray()),
 				(input) -> send(call("Scan", input)));
+	}
+
+	@Test
+	void commandsForTheTicketOfAnotherProcess() {
+		String key = "_cluster/locks/job/!1";
+		Command.Builder ofHolder = Command.newBuilder().setReservedKeys(true).setOwner(7);
+		long lease = cluster.apply(ofHolder.setLeaseGrant(LeaseGrant.newBuilder().setTtlMillis(600_000)).build())
+			.getLease()
+			.getId();
+		cluster.apply(ofHolder.setPut(Put.newBuilder().setKey(key).setLeaseId(lease)).build());
+		try (GrpcConnector connector = new GrpcConnector(TestCluster.NAME, "stranger", TransportSettings.DEFAULT)) {
+			TestClient client = new TestClient(connector.connect(leader.address()));
+			Command.Builder command = Command.newBuilder()
+				.setReservedKeys(true)
+				.setPut(Put.newBuilder().setKey(key + "0"));
+			assertThat(TestClient.await(client.submit(command.build())).getRefusal().getMessage())
+				.contains("must have an owner");
+			command.setOwner(9).setDelete(Delete.newBuilder().setKey(key));
+			assertThat(TestClient.await(client.submit(command.build())).getCommand().getFailure().getCode())
+				.isEqualTo(Failure.Code.NOT_OWNER);
+		}
+		assertThat(leader.local().localGet(key)).isNotNull();
 	}
 
 	/** From the address that the other servers have, too. */

@@ -6,7 +6,10 @@ import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
 
+import org.springframework.util.FileSystemUtils;
+
 import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.protocol.FailureText;
 import io.submarine.cluster.internal.protocol.Limits;
 import io.submarine.cluster.internal.state.DefaultLimits;
 import io.submarine.cluster.internal.transport.TransportSettings;
@@ -60,9 +63,28 @@ class StoreLimitTests {
 			cluster.servers().get(2).stop();
 			smaller.servers().get(2).start();
 			awaitLimit(cluster.servers().subList(0, 2), 100_000);
-			assertThat(cluster.put("more", "v").getFailure().getMessage()).contains("limit 100000",
+			assertThat(FailureText.of(cluster.put("more", "v").getFailure())).contains("limit 100000",
 					"submarine.cluster.metadata.max-store-size", "delete");
 			assertThat(TestClient.of(cluster.leader()).read("k0")).hasSize(20_000);
+			TestClient.of(cluster.leader()).join("_cluster/interpreters/a", Duration.ofMinutes(1));
+		}
+	}
+
+	@Test
+	void newcomerWhoseHeapIsTooSmallForTheStoreGetsNoVote() {
+		try (TestCluster cluster = cluster(FROM_HEAPS, 9_000_000, 9_000_000, 9_000_000).start();
+				TestCluster smaller = cluster(FROM_HEAPS, 9_000_000, 9_000_000, 100_000)) {
+			for (int i = 0; i < 10; i++) {
+				cluster.put("k" + i, "v".repeat(20_000));
+			}
+			cluster.servers().get(2).stop();
+			FileSystemUtils.deleteRecursively(this.root.resolve("server-" + this.addresses.get(2).port()).toFile());
+			smaller.servers().get(2).start();
+			Awaitility.await()
+				.atMost(Duration.ofSeconds(60))
+				.until(() -> String.valueOf(cluster.leader().membership().waitingFor()),
+						(reason) -> reason.contains("needs a larger heap: it has room for a store of 100000 bytes"));
+			assertThat(cluster.put("more", "v").hasPut()).isTrue();
 		}
 	}
 

@@ -2,6 +2,7 @@ package io.submarine.cluster.internal.state;
 
 import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.Failure;
+import io.submarine.cluster.internal.protocol.FailureText;
 import io.submarine.cluster.internal.protocol.LeaseRevoke;
 import io.submarine.cluster.internal.protocol.Reply;
 import io.submarine.cluster.internal.state.ClusterStateMachine.Applied;
@@ -79,7 +80,7 @@ class ApplyNeverThrowsTests {
 	@Test
 	void theReplyContainsNothingThatDiffersBetweenServers() {
 		Reply reply = apply(this.state, FAULTY).replies().get(0);
-		assertThat(reply.getFailure().getMessage()).isEqualTo("the command failed in an unforeseen way");
+		assertThat(FailureText.of(reply.getFailure())).isEqualTo("the command failed in an unforeseen way");
 	}
 
 }

@@ -36,7 +36,7 @@ final class RandomCommands {
 
 	private static final List<String> KEYS = List.of("a", "b", "a/b", "a/c", "_cluster/servers/h:1",
 			"_cluster/servers/h:2", "_cluster/interpreters/h:1", "_cluster/interpreters/py", "_cluster/x",
-			"\u00e4\u20ac", "a//b");
+			"_cluster/locks/l/!1", "_cluster/retry-queues/q", "\u00e4\u20ac", "a//b");
 
 	private final Random random;
 
@@ -62,7 +62,9 @@ final class RandomCommands {
 		if (!this.sent.isEmpty() && this.random.nextInt(8) == 0) {
 			return this.sent.get(Math.max(0, this.sent.size() - 1 - this.random.nextInt(20)) % this.sent.size());
 		}
-		Command.Builder command = Command.newBuilder().setReservedKeys(this.random.nextInt(10) != 0);
+		Command.Builder command = Command.newBuilder()
+			.setReservedKeys(this.random.nextInt(10) != 0)
+			.setOwner((this.random.nextInt(8) == 0) ? 7 : 0);
 		if (this.random.nextInt(3) != 0) {
 			long session = lease();
 			long number = this.numbers.merge(session, 1L, Long::sum);
@@ -209,11 +211,14 @@ final class RandomCommands {
 		Limits.Builder limits = Limits.newBuilder();
 		switch (this.random.nextInt(7)) {
 			case 0 -> limits.setMaxValueBytes(40 + this.random.nextInt(40));
-			case 1, 2 -> limits.setMaxStoreBytes(2_000 + this.random.nextInt(4_000));
+			case 1, 2 -> limits.setMaxStoreBytes(2_000 + this.random.nextInt(4_000))
+				.setReserveBytes(1 + this.random.nextInt(800));
 			case 3 -> limits.setMaxTransactionOperations(2 + this.random.nextInt(3));
 			case 4 -> limits.setFeedMaxItems(1 + this.random.nextInt(200));
 			case 5 -> limits.setFeedMaxBytes(100 + this.random.nextInt(8_000));
-			default -> limits.setMaxLeases(4 + this.random.nextInt(6)).setMaxSessionWindow(3 + this.random.nextInt(3));
+			default -> limits.setMaxLeases(4 + this.random.nextInt(6))
+				.setReserveLeases(1 + this.random.nextInt(3))
+				.setMaxSessionWindow(3 + this.random.nextInt(3));
 		}
 		return Configure.newBuilder().setLimits(limits).setFormatLevel(this.random.nextInt(2));
 	}

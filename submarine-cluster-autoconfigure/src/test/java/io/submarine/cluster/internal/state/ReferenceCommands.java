@@ -35,17 +35,19 @@ import io.submarine.cluster.internal.state.ReferenceModel.Refused;
 /** What each command does to the {@link ReferenceModel}. */
 final class ReferenceCommands {
 
-	private static final String METADATA = "submarine.cluster.metadata.";
-
 	private final ReferenceModel model;
 
 	private final boolean reserved;
 
-	boolean wantsSpace;
+	private final long owner;
+
+	/** The keys of the entries that the command stores, or its session. */
+	final List<String> stored = new ArrayList<>();
 
 	private int pieceBegin;
 
-	ReferenceCommands(ReferenceModel model, boolean reserved) {
+	ReferenceCommands(ReferenceModel model, boolean reserved, long owner) {
+		this.owner = owner;
 		this.model = model;
 		this.reserved = reserved;
 		this.pieceBegin = model.feed.size();
@@ -71,9 +73,9 @@ final class ReferenceCommands {
 				check(command.getPublish().getEvent());
 				reply.setPublish(publish(command.getPublish().getEvent()));
 			}
-			case LEASE_GRANT -> reply.setLease(grant(command.getLeaseGrant().getTtlMillis()));
+			case LEASE_GRANT -> reply.setLease(grant(command.getLeaseGrant().getTtlMillis(), this.reserved));
 			case SESSION_OPEN -> {
-				LeaseResult lease = grant(command.getSessionOpen().getTtlMillis());
+				LeaseResult lease = grant(command.getSessionOpen().getTtlMillis(), true);
 				this.model.results.put(lease.getId(), new HashMap<>());
 				this.model.acknowledged.put(lease.getId(), 1L);
 				reply.setLease(lease);
@@ -82,6 +84,12 @@ final class ReferenceCommands {
 				long id = command.getLeaseRevoke().getLeaseId();
 				if (!this.model.leases.containsKey(id)) {
 					throw Refused.because(Failure.Code.LEASE_NOT_FOUND, "" + id);
+				}
+				boolean member = this.model.entries.values()
+					.stream()
+					.anyMatch((entry) -> entry.getLeaseId() == id && isMember(entry.getKey()));
+				if (!member && this.model.owners.getOrDefault(id, this.owner) != this.owner) {
+					throw Refused.because(Failure.Code.NOT_OWNER, "" + id);
 				}
 				end(id, Deletion.Cause.LEASE_REVOKED);
 			}
@@ -117,7 +125,8 @@ final class ReferenceCommands {
 
 	private void checkWritten(String key) {
 		checkKey(key);
-		if (!this.reserved && (key + "/").startsWith("_cluster/")) {
+		if ((key + "/").startsWith("_cluster/")
+				&& !(this.reserved && key.matches("_cluster/(servers|interpreters|locks|retry-queues)/.+"))) {
 			throw Refused.because(Failure.Code.RESERVED_KEY, key);
 		}
 	}
@@ -130,7 +139,7 @@ final class ReferenceCommands {
 
 	private void check(Put put) {
 		checkWritten(put.getKey());
-		tooLarge(put.getKey(), put.getValue().size(), this.model.limits.getMaxValueBytes(), "max-value-size");
+		tooLarge(put.getKey(), put.getValue().size(), this.model.limits.getMaxValueBytes());
 		if (put.getTtlMillis() < 0) {
 			throw Refused.because(Failure.Code.INVALID, put.getKey());
 		}
@@ -143,12 +152,12 @@ final class ReferenceCommands {
 		if (!List.of("", "SERVER", "INTERPRETER").contains(event.getTargetKind())) {
 			throw Refused.because(Failure.Code.INVALID, event.getTargetKind());
 		}
-		tooLarge(event.getType(), event.getPayload().size(), this.model.limits.getMaxValueBytes(), "max-value-size");
+		tooLarge(event.getType(), event.getPayload().size(), this.model.limits.getMaxValueBytes());
 	}
 
-	private static void tooLarge(String subject, long actual, long bound, String property) {
+	private static void tooLarge(String subject, long actual, long bound) {
 		if (actual > bound) {
-			throw Refused.because(Failure.Code.TOO_LARGE, subject, actual, bound, METADATA + property);
+			throw Refused.because(Failure.Code.TOO_LARGE, subject, actual, bound);
 		}
 	}
 
@@ -159,8 +168,7 @@ final class ReferenceCommands {
 		}
 		if (conditional && expected != ((entry == null) ? 0 : entry.getVersion())) {
 			Refused refused = Refused.because(Failure.Code.CONDITION_FAILED, key);
-			refused.failure.setMessage("expected version " + expected + ", found "
-					+ ((entry == null) ? "no entry" : "" + entry.getVersion()));
+			refused.failure.setBound(expected);
 			if (entry != null) {
 				refused.failure.setFound(entry);
 			}
@@ -169,13 +177,17 @@ final class ReferenceCommands {
 	}
 
 	private PutResult put(Put put) {
-		this.wantsSpace = true;
+		this.stored.add(put.getKey());
 		String key = put.getKey();
 		Entry old = this.model.entries.get(key);
 		long oldLease = (old == null) ? 0 : old.getLeaseId();
 		long lease = put.getKeepLease() ? oldLease : put.getLeaseId();
 		if (lease != 0 && !this.model.leases.containsKey(lease)) {
 			throw Refused.because(Failure.Code.LEASE_NOT_FOUND, "" + lease);
+		}
+		checkOwner(key, lease);
+		if (old != null && !(isMember(key) && lease > oldLease)) {
+			checkOwner(key, oldLease);
 		}
 		Entry.Builder entry = Entry.newBuilder().setKey(key).setValue(put.getValue()).setLeaseId(lease);
 		entry.setModRevision(this.model.revision + 1);
@@ -201,10 +213,17 @@ final class ReferenceCommands {
 			.build();
 	}
 
+	private void checkOwner(String key, long lease) {
+		if (key.matches("_cluster/(servers|interpreters|locks)/.+") && this.model.owner(lease) != this.owner) {
+			throw Refused.because(Failure.Code.NOT_OWNER, key);
+		}
+	}
+
 	private DeleteResult delete(String key) {
 		if (!this.model.entries.containsKey(key)) {
 			return DeleteResult.getDefaultInstance();
 		}
+		checkOwner(key, this.model.entries.get(key).getLeaseId());
 		long at = this.model.revision + 1;
 		remove(key, Deletion.Cause.DELETED);
 		return DeleteResult.newBuilder().setDeleted(true).setRevision(at).build();
@@ -241,8 +260,7 @@ final class ReferenceCommands {
 		all.addAll(transaction.getFailureList());
 		for (int count : new int[] { transaction.getCompareCount(), transaction.getSuccessCount(),
 				transaction.getFailureCount() }) {
-			tooLarge("transaction", count, this.model.limits.getMaxTransactionOperations(),
-					"max-transaction-operations");
+			tooLarge("transaction", count, this.model.limits.getMaxTransactionOperations());
 		}
 		transaction.getCompareList().forEach(ReferenceCommands::check);
 		all.forEach(this::check);
@@ -257,7 +275,9 @@ final class ReferenceCommands {
 				default -> {
 					Entry entry = this.model.entries.get(operation.getGet().getKey());
 					one.setGet((entry == null) ? GetResult.newBuilder() : GetResult.newBuilder().setEntry(entry));
-					this.wantsSpace |= entry != null;
+					if (entry != null) {
+						this.stored.add(entry.getKey());
+					}
 				}
 			}
 			result.addResults(one);
@@ -312,14 +332,21 @@ final class ReferenceCommands {
 		};
 	}
 
-	private LeaseResult grant(long ttl) {
+	private LeaseResult grant(long ttl, boolean ofLibrary) {
 		if (ttl < 1) {
 			throw Refused.because(Failure.Code.INVALID, "" + ttl);
 		}
 		long count = this.model.leases.size() + 1L;
-		if (count > this.model.limits.getMaxLeases()) {
-			throw Refused.because(Failure.Code.STORE_FULL, "leases", count, this.model.limits.getMaxLeases(),
-					METADATA + "max-leases");
+		long limit = this.model.limits.getMaxLeases();
+		if (ofLibrary) {
+			this.model.owners.put(this.model.nextLease, this.owner);
+			if (Math.min(this.model.owners.size(), count - limit) > this.model.limits.getReserveLeases()) {
+				throw Refused.because(Failure.Code.STORE_FULL, "leases", this.model.owners.size(),
+						this.model.limits.getReserveLeases());
+			}
+		}
+		else if (count > limit) {
+			throw Refused.because(Failure.Code.STORE_FULL, "leases", count, limit);
 		}
 		this.model.leases.put(this.model.nextLease, ttl);
 		return LeaseResult.newBuilder().setId(this.model.nextLease++).setTtlMillis(ttl).build();
@@ -327,6 +354,7 @@ final class ReferenceCommands {
 
 	private void end(long lease, Deletion.Cause cause) {
 		if (this.model.leases.remove(lease) != null) {
+			this.model.owners.remove(lease);
 			this.model.results.remove(lease);
 			this.model.acknowledged.remove(lease);
 			this.model.entries.values()

@@ -25,6 +25,9 @@ final class ReferenceModel {
 
 	Map<Long, Long> leases = new HashMap<>();
 
+	/** Of sessions and other leases of the library. */
+	Map<Long, Long> owners = new HashMap<>();
+
 	Map<Long, Map<Long, Reply>> results = new HashMap<>();
 
 	Map<Long, Long> acknowledged = new HashMap<>();
@@ -45,7 +48,7 @@ final class ReferenceModel {
 
 	long trimmedTo;
 
-	/** Applies a command. Texts of failures are taken over from the real reply. */
+	/** Applies a command. Details of failures are taken over from the real reply. */
 	Reply apply(long now, Command command, Reply real) {
 		this.time = Math.max(this.time, now);
 		long session = command.getSession();
@@ -53,6 +56,9 @@ final class ReferenceModel {
 		if (session != 0) {
 			if (!this.results.containsKey(session)) {
 				return failed(Refused.because(Failure.Code.SESSION_NOT_FOUND, "" + session), real);
+			}
+			if (owner(session) != command.getOwner()) {
+				return failed(Refused.because(Failure.Code.NOT_OWNER, "" + session), real);
 			}
 			if (number < 1 || command.getAcknowledgedBelow() > number) {
 				return failed(Refused.because(Failure.Code.INVALID, "" + number), real);
@@ -72,45 +78,63 @@ final class ReferenceModel {
 				.count() >= this.limits.getMaxSessionWindow()) {
 				acknowledge(session, command.getAcknowledgedBelow());
 				return failed(Refused.because(Failure.Code.WINDOW_FULL, "" + session, this.results.get(session).size(),
-						this.limits.getMaxSessionWindow(), "submarine.cluster.client.max-pending"), real);
+						this.limits.getMaxSessionWindow()), real);
 			}
 		}
 		ReferenceModel before = copy();
 		long bytes = storeBytes();
 		try {
-			ReferenceCommands commands = new ReferenceCommands(this, command.getReservedKeys());
+			ReferenceCommands commands = new ReferenceCommands(this, command.getReservedKeys(), command.getOwner());
 			Reply reply = commands.run(command).setRevision(this.revision).build();
-			return keep(command, reply, commands.wantsSpace, bytes);
+			return keep(command, reply, commands.stored, bytes);
 		}
 		catch (Refused ex) {
 			become(before);
 			try {
-				return keep(command, failed(ex, real), ex.failure.hasFound(), bytes);
+				return keep(command, failed(ex, real),
+						ex.failure.hasFound() ? List.of(ex.failure.getFound().getKey()) : List.of(), bytes);
 			}
 			catch (Refused full) {
 				become(before);
-				return keep(command, failed(full, real), false, bytes);
+				return keep(command, failed(full, real), List.of(), bytes);
 			}
 		}
 	}
 
-	private Reply keep(Command command, Reply reply, boolean wantsSpace, long bytesBefore) {
+	private Reply keep(Command command, Reply reply, List<String> stored, long bytesBefore) {
 		if (this.results.containsKey(command.getSession())) {
 			acknowledge(command.getSession(), command.getAcknowledgedBelow());
 			this.results.get(command.getSession()).put(command.getNumber(), reply);
 		}
 		long bytes = storeBytes();
-		if (wantsSpace && bytes > this.limits.getMaxStoreBytes() && bytes > bytesBefore) {
-			throw Refused.because(Failure.Code.STORE_FULL, "store", bytes, this.limits.getMaxStoreBytes(),
-					"submarine.cluster.metadata.max-store-size");
+		long limit = this.limits.getMaxStoreBytes();
+		if (bytes > limit && bytes > bytesBefore && !stored.isEmpty()) {
+			if (!stored.stream().allMatch((key) -> key.startsWith("_cluster/"))) {
+				throw Refused.because(Failure.Code.STORE_FULL, "store", bytes, limit);
+			}
+			long reserved = this.entries.values()
+				.stream()
+				.filter((entry) -> entry.getKey().startsWith("_cluster/"))
+				.mapToLong((entry) -> 192 + entry.getSerializedSize())
+				.sum();
+			if (Math.min(reserved, bytes - limit) > this.limits.getReserveBytes()) {
+				throw Refused.because(Failure.Code.STORE_FULL, "store", reserved, this.limits.getReserveBytes());
+			}
 		}
 		trim();
 		return reply;
 	}
 
+	long owner(long lease) {
+		return this.owners.getOrDefault(lease, 0L);
+	}
+
 	private Reply failed(Refused refused, Reply real) {
-		if (refused.failure.getMessage().isEmpty()) {
-			refused.failure.setMessage(real.getFailure().getMessage());
+		Failure details = (real.getFailure().getCode() == refused.failure.getCode()) ? real.getFailure()
+				: Failure.getDefaultInstance();
+		refused.failure.setRule(details.getRule()).setPart(details.getPart()).setPartNumber(details.getPartNumber());
+		if (details.getCode() == Failure.Code.INVALID || details.getCode() == Failure.Code.RESULT_FORGOTTEN) {
+			refused.failure.setActual(details.getActual()).setBound(details.getBound());
 		}
 		return Reply.newBuilder().setRevision(this.revision).setFailure(refused.failure).build();
 	}
@@ -154,6 +178,7 @@ final class ReferenceModel {
 	private void become(ReferenceModel other) {
 		this.entries = new HashMap<>(other.entries);
 		this.leases = new HashMap<>(other.leases);
+		this.owners = new HashMap<>(other.owners);
 		this.results = new HashMap<>();
 		other.results.forEach((session, results) -> this.results.put(session, new HashMap<>(results)));
 		this.acknowledged = new HashMap<>(other.acknowledged);
@@ -182,9 +207,9 @@ final class ReferenceModel {
 			return new Refused(Failure.newBuilder().setCode(code).setSubject(subject));
 		}
 
-		static Refused because(Failure.Code code, String subject, long actual, long bound, String property) {
+		static Refused because(Failure.Code code, String subject, long actual, long bound) {
 			Refused refused = because(code, subject);
-			refused.failure.setActual(actual).setBound(bound).setProperty(property);
+			refused.failure.setActual(actual).setBound(bound);
 			return refused;
 		}
 

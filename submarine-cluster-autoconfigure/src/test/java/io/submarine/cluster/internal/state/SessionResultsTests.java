@@ -42,7 +42,7 @@ class SessionResultsTests {
 	}
 
 	private static Reply reply(int bytes) {
-		return Reply.newBuilder().setFailure(Failure.newBuilder().setMessage("x".repeat(bytes))).build();
+		return Reply.newBuilder().setFailure(Failure.newBuilder().setSubject("x".repeat(bytes))).build();
 	}
 
 	private record Version(Session session, TreePMap<Long, Reply> expected) {

@@ -15,6 +15,8 @@ import io.submarine.cluster.internal.protocol.Limits;
 import io.submarine.cluster.internal.protocol.Operation;
 import io.submarine.cluster.internal.protocol.Transaction;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -159,6 +161,18 @@ class SnapshotTests {
 		};
 		assertThatExceptionOfType(IOException.class).isThrownBy(() -> SnapshotWriter.write(small(), out))
 			.isSameAs(full);
+	}
+
+	@ParameterizedTest
+	@ValueSource(longs = { -500_000, 500_000 })
+	void restoreAddsOnlyTheDowntimeToTheTimeOfTheLog(long wallOffset) {
+		ClusterState state = Snapshots.reloaded(ClusterStateMachine
+			.apply(small(),
+					Commands.batch().toBuilder().setTimeMillis(1_000_000).setWallOffsetMillis(wallOffset).build())
+			.state());
+		ClusterState restored = state.restored(1, 1_003_000 + wallOffset);
+		assertThat(restored.timeMillis()).isEqualTo(1_003_000);
+		assertThat(restored.wallOffsetMillis()).isEqualTo(wallOffset);
 	}
 
 }

@@ -11,6 +11,8 @@ import com.google.protobuf.MessageOrBuilder;
 import com.google.protobuf.TextFormat;
 import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.CommandBatch;
+import io.submarine.cluster.internal.protocol.Failure;
+import io.submarine.cluster.internal.protocol.FailureText;
 import io.submarine.cluster.internal.protocol.FeedChunk;
 import io.submarine.cluster.internal.protocol.FeedItem;
 import io.submarine.cluster.internal.protocol.FeedRequest;
@@ -85,6 +87,7 @@ final class Trace {
 		else if (line.startsWith("? ")) {
 			Query query = parse(line.substring(2), Query.newBuilder()).build();
 			this.out.add("< " + text(this.state.query(query)));
+			describe(this.state.query(query).getFailure());
 		}
 		else if (line.startsWith("at ")) {
 			this.time = Long.parseLong(line.substring(3));
@@ -110,10 +113,22 @@ final class Trace {
 				CommandBatch.newBuilder().setTimeMillis(this.time).addCommands(command).build());
 		this.state = this.afterEach.apply(applied.state());
 		this.out.add("< " + text(applied.replies().get(0)));
+		describe(applied.replies().get(0).getFailure());
 		for (long revision = before + 1; revision <= this.state.revision(); revision++) {
 			this.out.add((revision < this.state.feedFirstRevision()) ? "= trimmed"
 					: "= " + text(this.state.feed.get(revision)));
 		}
+	}
+
+	/** Adds the sentence that a client makes of a failure. */
+	private void describe(Failure failure) {
+		if (failure.getCode() != Failure.Code.UNSPECIFIED) {
+			this.out.add("< says: " + printable(FailureText.of(failure)));
+		}
+	}
+
+	private static String printable(String text) {
+		return text.replaceAll("\\p{Cntrl}", "?");
 	}
 
 	private void feed(FeedRequest request, long from, int maxItems) {

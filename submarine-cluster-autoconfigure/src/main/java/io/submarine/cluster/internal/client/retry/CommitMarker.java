@@ -7,6 +7,7 @@ import com.google.protobuf.ByteString;
 import io.submarine.cluster.internal.protocol.Compare;
 import io.submarine.cluster.internal.protocol.Entry;
 import io.submarine.cluster.internal.protocol.Get;
+import io.submarine.cluster.internal.protocol.Keys;
 import io.submarine.cluster.internal.protocol.Operation;
 import io.submarine.cluster.internal.protocol.OperationResult;
 import io.submarine.cluster.internal.protocol.Put;
@@ -22,15 +23,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class CommitMarker {
 
-	private static final String PREFIX = "_cluster/retry-queues/";
-
 	private final String key;
 
 	/** 0 while there is no entry. */
 	private long expected;
 
 	CommitMarker(UUID journal) {
-		this.key = PREFIX + journal;
+		this.key = Keys.COMMIT_MARKERS + journal;
 	}
 
 	/** Makes a transaction depend on the marker, and advance it. */

@@ -38,6 +38,8 @@ public final class Membership {
 
 	private final int formatLevel;
 
+	private final long storeBytes;
+
 	private final Map<ServerAddress, ServerReport> reports;
 
 	/** What is answered at the address of each voter; an empty report if nothing. */
@@ -54,6 +56,16 @@ public final class Membership {
 	 * @param reports the recent reports of all servers, including this one
 	 */
 	public Membership(Voters voters, long dataSet, int formatLevel, Map<ServerAddress, ServerReport> reports) {
+		this(voters, dataSet, formatLevel, 0, reports);
+	}
+
+	/**
+	 * Describes a cluster whose store is limited by the smallest heap.
+	 * @param storeBytes the store for which a new voter needs room
+	 */
+	public Membership(Voters voters, long dataSet, int formatLevel, long storeBytes,
+			Map<ServerAddress, ServerReport> reports) {
+		this.storeBytes = storeBytes;
 		this.voters = voters;
 		this.dataSet = dataSet;
 		this.formatLevel = formatLevel;
@@ -134,6 +146,10 @@ public final class Membership {
 		}
 		if (report.getFormatLevel() < this.formatLevel) {
 			return "%s needs a newer release: the cluster uses format level %s".formatted(server, this.formatLevel);
+		}
+		if (report.getStoreBytes() < this.storeBytes) {
+			return "%s needs a larger heap: it has room for a store of %s bytes, and the store takes %s. Restart it with a higher -Xmx, or delete entries"
+				.formatted(server, report.getStoreBytes(), this.storeBytes);
 		}
 		return report.getDiskProblem().isEmpty() ? null
 				: "%s needs disk space: %s".formatted(server, report.getDiskProblem());

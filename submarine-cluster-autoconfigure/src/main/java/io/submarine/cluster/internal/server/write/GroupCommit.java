@@ -288,7 +288,10 @@ public final class GroupCommit {
 	}
 
 	private boolean propose(List<PendingCommand> commands, long inTerm) {
-		CommandBatch.Builder content = CommandBatch.newBuilder().setTimeMillis(this.clock.getAsLong());
+		long time = this.clock.getAsLong();
+		CommandBatch.Builder content = CommandBatch.newBuilder()
+			.setTimeMillis(time)
+			.setWallOffsetMillis(System.currentTimeMillis() - time);
 		commands.forEach((command) -> content.addCommands(command.command()));
 		this.proposed.accept(commands.size());
 		LogEntry entry = new LogEntry(content.build(), commands);

@@ -3,6 +3,8 @@ package io.submarine.cluster.internal.server.liveness;
 import java.util.concurrent.atomic.AtomicLong;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -21,40 +23,57 @@ class LogClockTests {
 		this.wall.addAndGet(millis);
 	}
 
+	/** Applies an entry that this server has just made as the leader. */
+	private long write() {
+		this.clock.caughtUp();
+		long time = this.clock.getAsLong();
+		this.clock.applied(time, this.wall.get() - time);
+		return time;
+	}
+
 	@Test
 	void newLeaderWhoseWallClockDiffersContinuesTheTimeOfTheLog() {
-		pass(60_000);
-		this.clock.applied(7 * HOUR);
+		this.clock.caughtUp();
+		this.clock.applied(7 * HOUR, 0);
 		pass(1_000);
 		assertThat(this.clock.getAsLong()).isEqualTo(7 * HOUR + 1_000);
 	}
 
-	@Test
-	void changeOfTheWallClockHasNoEffect() {
-		pass(60_000);
-		this.clock.applied(this.clock.getAsLong());
-		long before = this.clock.getAsLong();
-		this.wall.addAndGet(-HOUR);
+	@ParameterizedTest
+	@ValueSource(longs = { -HOUR, HOUR })
+	void changeOfTheWallClockHasNoEffect(long change) {
+		long before = write();
+		this.wall.addAndGet(change);
 		pass(1_000);
 		assertThat(this.clock.getAsLong()).isEqualTo(before + 1_000);
 	}
 
-	@Test
-	void downtimeOfAllServersCounts() {
-		this.clock.applied(8 * HOUR);
-		pass(1_000);
-		assertThat(this.clock.getAsLong()).isEqualTo(10 * HOUR + 1_000);
-		this.clock.applied(this.clock.getAsLong());
+	@ParameterizedTest
+	@ValueSource(longs = { 0, -HOUR, HOUR })
+	void downtimeOfAllServersCountsWhetherTheLogIsAheadOrBehind(long wallOffset) {
+		long last = 8 * HOUR - wallOffset;
+		this.clock.applied(last, wallOffset);
 		pass(60_000);
-		assertThat(this.clock.getAsLong()).isEqualTo(10 * HOUR + 61_000);
+		assertThat(write()).isEqualTo(last + 2 * HOUR + 60_000);
+		pass(1_000);
+		assertThat(this.clock.getAsLong()).isEqualTo(last + 2 * HOUR + 61_000);
+	}
+
+	@Test
+	void timeGoesOnFromASnapshotThatAFastClockHasWritten() {
+		this.clock.loaded(11 * HOUR, 0);
+		pass(1_000);
+		assertThat(write()).isEqualTo(11 * HOUR + 1_000);
+		pass(40_000);
+		assertThat(this.clock.getAsLong()).isEqualTo(11 * HOUR + 41_000);
 	}
 
 	@Test
 	void slowEntryDoesNotDelayTheTime() {
-		pass(60_000);
-		this.clock.applied(7 * HOUR);
+		this.clock.caughtUp();
+		this.clock.applied(7 * HOUR, 0);
 		pass(1_000);
-		this.clock.applied(7 * HOUR + 100);
+		this.clock.applied(7 * HOUR + 100, 0);
 		assertThat(this.clock.getAsLong()).isEqualTo(7 * HOUR + 1_000);
 	}
 

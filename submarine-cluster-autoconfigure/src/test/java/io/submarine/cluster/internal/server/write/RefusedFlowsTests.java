@@ -173,6 +173,26 @@ class RefusedFlowsTests {
 		assertThat(flows.contains(command(10, 1, "b"))).isTrue();
 	}
 
+	@Test
+	void sessionsThatNeverExistedCannotFillTheHeap() {
+		RefusedFlows flows = new RefusedFlows((session) -> false, 100);
+		for (long session = 1; session <= 10_000; session++) {
+			flows.add(command(session, 1, "a"), SHORT_OF_DISK);
+		}
+		assertThat(flows.size()).isEqualTo(100);
+		assertThat(flows.contains(command(10_000, 1, "b"))).isTrue();
+	}
+
+	@Test
+	void anotherCallerCannotEndTheFlowsOfASession() {
+		RefusedFlows flows = new RefusedFlows((session) -> false);
+		PendingCommand own = command(1, 1, "a");
+		flows.add(new PendingCommand(own.command().toBuilder().setOwner(9).build(), 0, Long.MAX_VALUE, 0, (reply) -> {
+		}, (refusal) -> {
+		}), SHORT_OF_DISK);
+		assertThat(flows.contains(own)).isFalse();
+	}
+
 	private void submit(PendingCommand command) {
 		this.commits.submit(command, null);
 	}
