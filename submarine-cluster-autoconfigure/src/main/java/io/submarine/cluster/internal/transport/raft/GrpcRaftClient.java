@@ -15,6 +15,7 @@ import com.alipay.sofa.jraft.option.RpcOptions;
 import com.alipay.sofa.jraft.rpc.InvokeCallback;
 import com.alipay.sofa.jraft.rpc.InvokeContext;
 import com.alipay.sofa.jraft.rpc.RpcClient;
+import com.alipay.sofa.jraft.rpc.RpcRequests.InstallSnapshotRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.alipay.sofa.jraft.util.Endpoint;
 import com.google.protobuf.Message;
@@ -129,6 +130,10 @@ final class GrpcRaftClient implements RpcClient {
 		RaftRequestType type = RaftRequestType.of(request);
 		if (type == null) {
 			throw new RemotingException(request.getClass().getSimpleName() + " is not offered by any cluster port");
+		}
+		RaftTransport present = this.transport;
+		if (present != null && request instanceof InstallSnapshotRequest snapshot) {
+			present.offerSnapshot(endpoint, snapshot.getUri());
 		}
 		link(PeerIds.address(endpoint)).invoke(type, (Message) request,
 				(type == RaftRequestType.APPEND_ENTRIES) ? notifying(callback) : callback, executor, timeoutMillis);

@@ -10,9 +10,16 @@ import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.rpc.Connection;
 import com.alipay.sofa.jraft.rpc.RpcContext;
 import com.alipay.sofa.jraft.rpc.RpcProcessor;
+import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.GetFileRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.InstallSnapshotRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.ReadIndexRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.TimeoutNowRequest;
 import com.alipay.sofa.jraft.rpc.RpcResponseFactory;
 import com.alipay.sofa.jraft.rpc.RpcServer;
 import com.alipay.sofa.jraft.rpc.impl.ConnectionClosedEventListener;
+import com.alipay.sofa.jraft.util.Endpoint;
 import com.google.protobuf.Message;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
@@ -40,6 +47,9 @@ final class GrpcRaftServer implements RpcServer {
 	private final RpcResponseFactory responses = new RaftResponses();
 
 	private final Map<String, RpcProcessor<?>> processors = new ConcurrentHashMap<>();
+
+	/** The reader of the snapshot that was last offered to each peer. */
+	private final Map<Endpoint, String> offered = new ConcurrentHashMap<>();
 
 	GrpcRaftServer(ClusterPort port) {
 		this.port = port;
@@ -85,6 +95,10 @@ final class GrpcRaftServer implements RpcServer {
 			receiver.accept(error(type, RaftError.ENOENT, "this port has no Raft node"));
 			return;
 		}
+		if (!isForThisCluster(request)) {
+			receiver.accept(error(type, RaftError.ENOENT, "this port has no such Raft group or snapshot"));
+			return;
+		}
 		try {
 			processor.executor().execute(() -> handle(type, processor, request, new Context(connection, receiver)));
 		}
@@ -94,6 +108,41 @@ final class GrpcRaftServer implements RpcServer {
 		catch (RuntimeException ex) {
 			fail(type, receiver, ex);
 		}
+	}
+
+	/**
+	 * Lets the servers of this cluster read a snapshot, whose URI ends with its reader.
+	 */
+	void offer(Endpoint peer, String uri) {
+		this.offered.put(peer, uri.substring(uri.lastIndexOf('/') + 1));
+	}
+
+	/**
+	 * JRaft finds nodes and snapshots in tables of the whole JVM. The caller has proved
+	 * only that it is a server of this port's cluster.
+	 */
+	private boolean isForThisCluster(Message request) {
+		if (request instanceof GetFileRequest file) {
+			return this.offered.containsValue(Long.toString(file.getReaderId()));
+		}
+		String group = group(request);
+		return group == null || group.equals(this.port.cluster());
+	}
+
+	private static @Nullable String group(Message request) {
+		if (request instanceof AppendEntriesRequest entries) {
+			return entries.getGroupId();
+		}
+		if (request instanceof ReadIndexRequest read) {
+			return read.getGroupId();
+		}
+		if (request instanceof RequestVoteRequest vote) {
+			return vote.getGroupId();
+		}
+		if (request instanceof TimeoutNowRequest timeout) {
+			return timeout.getGroupId();
+		}
+		return (request instanceof InstallSnapshotRequest snapshot) ? snapshot.getGroupId() : null;
 	}
 
 	/** A processor only gets requests of the type that it was registered for. */

@@ -23,6 +23,7 @@ import io.submarine.cluster.internal.protocol.Connection;
 import io.submarine.cluster.internal.protocol.ServerReport;
 import io.submarine.cluster.internal.security.Identity;
 import io.submarine.cluster.internal.transport.ClusterPort;
+import com.alipay.sofa.jraft.util.Endpoint;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -236,6 +237,10 @@ public final class RaftTransport {
 	 */
 	public void afterResponseToEntries(Runnable task) {
 		this.afterResponseToEntries = task;
+	}
+
+	void offerSnapshot(Endpoint peer, String uri) {
+		this.server.offer(peer, uri);
 	}
 
 	void handledResponseToEntries() {

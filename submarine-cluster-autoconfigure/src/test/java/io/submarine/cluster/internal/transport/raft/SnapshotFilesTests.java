@@ -13,6 +13,7 @@ import com.alipay.sofa.jraft.storage.FileService;
 import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotMetaTable;
 import com.alipay.sofa.jraft.storage.snapshot.local.SnapshotFileReader;
 import io.submarine.cluster.internal.server.raft.RaftEnvironment;
+import com.alipay.sofa.jraft.util.Endpoint;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -43,6 +44,7 @@ class SnapshotFilesTests {
 		SnapshotFileReader opened = new SnapshotFileReader(snapshot.toString(), null);
 		opened.setMetaTable(listed);
 		this.reader = FileService.getInstance().addReader(opened);
+		offer(this.reader);
 		RaftEnvironment.registerProcessors(this.ports.server, this.ports.executor, this.ports.executor);
 	}
 
@@ -66,6 +68,16 @@ class SnapshotFilesTests {
 	@Test
 	void filesOfAnotherSnapshotAreNotServed() throws Exception {
 		assertRefused(ask(this.reader + 1, "data"));
+	}
+
+	@Test
+	void snapshotOfAnotherClusterInThisProcessIsNotServed() throws Exception {
+		offer(this.reader + 1);
+		assertRefused(ask(this.reader, "data"));
+	}
+
+	private void offer(long snapshot) {
+		((GrpcRaftServer) this.ports.server).offer(new Endpoint("peer", 1), "remote://leader:1/" + snapshot);
 	}
 
 	private static void assertRefused(GetFileResponse response) {
