@@ -36,6 +36,9 @@ final class ClusterRegistration {
 
 	private volatile @Nullable MemberRegistration presence;
 
+	/** The last registration, also after this process has left. */
+	private @Nullable MemberRegistration last;
+
 	private @Nullable UsageSampler sampler;
 
 	private boolean running;
@@ -77,6 +80,10 @@ final class ClusterRegistration {
 						endIfOrphaned();
 					}
 				});
+		if (this.last != null) {
+			starting.continueAfter(this.last);
+		}
+		this.last = starting;
 		this.sampler = sampling;
 		this.presence = starting;
 		// A member must receive the events that are published once it is registered.

@@ -24,9 +24,10 @@ public interface ClusterLock extends AutoCloseable {
 	long token();
 
 	/**
-	 * Whether this lock is still held. Reads a monotonic clock and sends no message. It
-	 * is never true for two holders at once, unless the clock of a server runs 1.5 times
-	 * as fast as that of this process, someone revokes the lease of its {@link #key()},
+	 * Whether this lock is still held. Reads the clocks and sends no message. The time
+	 * for which a machine has slept counts as soon as its wall clock shows it. It is
+	 * never true for two holders at once, unless the clock of a server runs 1.5 times as
+	 * fast as that of this process, this process revokes the lease of its {@link #key()},
 	 * or the data of the cluster is replaced.
 	 * @return false once the lock is closed or lost, and never true again
 	 */

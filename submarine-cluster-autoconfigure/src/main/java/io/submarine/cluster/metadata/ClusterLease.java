@@ -14,7 +14,7 @@ public interface ClusterLease extends AutoCloseable {
 
 	/**
 	 * Whether the lease certainly still exists. Sends no message. A process that was
-	 * paused for too long gets {@code false} at once.
+	 * paused for too long, or whose machine has slept, gets {@code false} at once.
 	 * @return false if the lease has ended, was closed, or was not renewed in time
 	 */
 	boolean isHeld();

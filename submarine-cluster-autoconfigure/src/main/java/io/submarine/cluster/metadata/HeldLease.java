@@ -7,6 +7,7 @@ import java.util.concurrent.Future;
 
 import io.submarine.cluster.ClusterException;
 import io.submarine.cluster.internal.client.EngineTimer;
+import io.submarine.cluster.internal.client.Moment;
 import io.submarine.cluster.internal.client.ReplyReader;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -40,11 +41,11 @@ final class HeldLease implements ClusterLease {
 
 	private State state = State.HELD;
 
-	private long confirmedAt;
+	private Moment confirmedAt;
 
 	private @Nullable Future<?> nextRenewal;
 
-	private HeldLease(MetadataCalls calls, long id, Duration ttl, Clock clock, long sentAt) {
+	private HeldLease(MetadataCalls calls, long id, Duration ttl, Clock clock, Moment sentAt) {
 		this.calls = calls;
 		this.id = id;
 		this.ttl = ttl;
@@ -57,7 +58,7 @@ final class HeldLease implements ClusterLease {
 			throw new IllegalArgumentException(
 					"a time to live of %s is too short to be renewed: at least %s".formatted(ttl, MIN_TTL));
 		}
-		long sentAt = clock.nanoTime();
+		Moment sentAt = clock.now();
 		return calls.grant(ttl).map((id) -> {
 			HeldLease lease = new HeldLease(calls, id, ttl, clock, sentAt);
 			lease.begin();
@@ -128,7 +129,7 @@ final class HeldLease implements ClusterLease {
 	}
 
 	private void renew() {
-		long sentAt = this.clock.nanoTime();
+		Moment sentAt = this.clock.now();
 		var unused = this.calls.client.keepAlive(List.of(this.id), period()).whenComplete((ttls, failure) -> {
 			if (ttls == null) {
 				logger.debug("Lease {} was not renewed, trying again", this.id, failure);
@@ -174,7 +175,7 @@ final class HeldLease implements ClusterLease {
 	}
 
 	private long left() {
-		return this.confirmedAt + this.ttl.toNanos() - this.clock.nanoTime();
+		return this.ttl.toNanos() - this.clock.now().nanosSince(this.confirmedAt);
 	}
 
 	private enum State {
@@ -186,12 +187,12 @@ final class HeldLease implements ClusterLease {
 	/** The time by which a lease is renewed. */
 	interface Clock {
 
-		/** The monotonic clock, and a timer that no application can block. */
+		/** The clocks of this machine, and a timer that no application can block. */
 		Clock SYSTEM = new Clock() {
 
 			@Override
-			public long nanoTime() {
-				return System.nanoTime();
+			public Moment now() {
+				return Moment.now();
 			}
 
 			@Override
@@ -201,7 +202,7 @@ final class HeldLease implements ClusterLease {
 
 		};
 
-		long nanoTime();
+		Moment now();
 
 		Future<?> schedule(Runnable task, Duration delay);
 

@@ -82,6 +82,13 @@ class ClusterLeaseTests {
 	}
 
 	@Test
+	void isNotHeldAtOnceWhenTheMachineHasSleptForLonger() {
+		ClusterLease lease = hold();
+		this.clock.sleep(TTL);
+		assertThat(lease.isHeld()).isFalse();
+	}
+
+	@Test
 	void isLostWhenTheClusterSaysSo() {
 		ClusterLease lease = hold();
 		this.client.expire(lease.id());

@@ -7,16 +7,25 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 
+import io.submarine.cluster.internal.client.Moment;
+
 /** Time that passes when a test says so, and runs then what is due, in order. */
 final class SettableClock implements HeldLease.Clock {
 
 	private final List<Due> due = new ArrayList<>();
 
+	private long wallMillis;
+
 	private long now = Long.MAX_VALUE - 5;
 
 	@Override
-	public synchronized long nanoTime() {
-		return this.now;
+	public synchronized Moment now() {
+		return new Moment(this.now, this.wallMillis);
+	}
+
+	/** As while the machine sleeps: only the wall clock advances. */
+	synchronized void sleep(Duration time) {
+		this.wallMillis += time.toMillis();
 	}
 
 	@Override

@@ -10,6 +10,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 import com.google.protobuf.ByteString;
 import io.submarine.cluster.OutcomeUnknownException;
@@ -17,6 +18,7 @@ import io.submarine.cluster.RequestId;
 import io.submarine.cluster.internal.client.BackOff;
 import io.submarine.cluster.internal.client.ClusterClient;
 import io.submarine.cluster.internal.client.EngineTimer;
+import io.submarine.cluster.internal.client.Moment;
 import io.submarine.cluster.internal.client.SerialExecutor;
 import io.submarine.cluster.internal.feed.FeedCursor;
 import io.submarine.cluster.internal.protocol.Command;
@@ -43,9 +45,12 @@ final class LockCalls implements Executor {
 
 	final Duration timeout;
 
+	final Supplier<Moment> clock;
+
 	private final Executor steps;
 
-	LockCalls(ClusterClient client, Duration timeout) {
+	LockCalls(ClusterClient client, Duration timeout, Supplier<Moment> clock) {
+		this.clock = clock;
 		this.client = client;
 		this.timeout = timeout;
 		this.steps = new SerialExecutor(client.ownTasks());

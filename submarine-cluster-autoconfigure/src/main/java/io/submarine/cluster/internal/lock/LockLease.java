@@ -6,6 +6,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.function.BiConsumer;
 
+import io.submarine.cluster.internal.client.Moment;
 import io.submarine.cluster.lock.ClusterLocks;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,6 +25,8 @@ final class LockLease {
 	static final String STOPPED = "this process has stopped using the cluster";
 
 	static final String ENDED = "the cluster has ended the lease of this process";
+
+	static final String TICKET_DELETED = "the cluster has deleted a ticket of this process, or ended its lease";
 
 	static final String REPLACED = "the data of the cluster was replaced";
 
@@ -49,11 +52,11 @@ final class LockLease {
 
 	// The fields below are guarded by "this".
 
-	private long confirmedAt;
+	private Moment confirmedAt;
 
 	private boolean lost;
 
-	LockLease(LockCalls calls, long id, Duration ttl, long sentAt, BiConsumer<LockLease, String> onLost) {
+	LockLease(LockCalls calls, long id, Duration ttl, Moment sentAt, BiConsumer<LockLease, String> onLost) {
 		this.calls = calls;
 		this.id = id;
 		this.period = ttl.dividedBy(RENEWALS);
@@ -79,14 +82,14 @@ final class LockLease {
 
 	synchronized boolean isHeld() {
 		if (!this.lost && left() <= 0) {
-			lose("the cluster has confirmed no heartbeat for %s ms, because it cannot be reached, has no quorum, or this process was paused"
+			lose("the cluster has confirmed no heartbeat for %s ms, because it cannot be reached, has no quorum, this process was paused, its machine slept, or its clock was set forward"
 				.formatted(this.trusted.toMillis()));
 		}
 		return !this.lost;
 	}
 
 	private synchronized long left() {
-		return this.confirmedAt + this.trusted.toNanos() - System.nanoTime();
+		return this.trusted.toNanos() - this.calls.clock.get().nanosSince(this.confirmedAt);
 	}
 
 	/** Lets the lease run out, so that its holders have time to stop. */
@@ -119,18 +122,18 @@ final class LockLease {
 			return;
 		}
 		this.nextRenewal = this.calls.schedule(this::renew, this.period);
-		long sentAt = System.nanoTime();
+		Moment sentAt = this.calls.clock.get();
 		this.calls.when(this.calls.client.keepAlive(List.of(this.id), Duration.ofNanos(Math.max(1, left()))),
 				(ttls) -> answered(sentAt, ttls.get(0)),
 				(failure) -> logger.debug("The lease {} of locks was not renewed", this.id, failure));
-		this.feed.closeIfIdle();
+		this.feed.review();
 	}
 
-	private synchronized void answered(long sentAt, long ttlMillis) {
+	private synchronized void answered(Moment sentAt, long ttlMillis) {
 		if (ttlMillis == 0) {
 			lose(ENDED);
 		}
-		else if (isHeld() && sentAt - this.confirmedAt > 0) {
+		else if (isHeld() && sentAt.isAfter(this.confirmedAt)) {
 			this.confirmedAt = sentAt;
 		}
 	}

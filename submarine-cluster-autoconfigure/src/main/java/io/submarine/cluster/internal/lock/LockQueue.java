@@ -15,6 +15,7 @@ import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.NotAppliedException.Reason;
 import io.submarine.cluster.internal.client.BackOff;
+import io.submarine.cluster.internal.feed.FeedCursor;
 import io.submarine.cluster.internal.lock.LockCalls.Listing;
 import io.submarine.cluster.internal.protocol.Entry;
 import io.submarine.cluster.internal.protocol.Query;
@@ -204,6 +205,9 @@ final class LockQueue {
 
 		private @Nullable HeldLock lock;
 
+		/** Where the last list ended, until the feed is followed from there. */
+		private @Nullable FeedCursor unfollowed;
+
 		Turn(LockLease lease, String purpose) {
 			this.lease = lease;
 			this.key = lease.nextKey(LockQueue.this.name);
@@ -234,7 +238,38 @@ final class LockQueue {
 
 		@Override
 		public void list() {
-			list(LockQueue.this::listTickets);
+			if (this.state == State.HELD) {
+				checkTicket();
+			}
+			else {
+				list(LockQueue.this::listTickets);
+			}
+		}
+
+		/**
+		 * Looks for the ticket of a held lock, whose deletion the feed may have missed.
+		 */
+		private void checkTicket() {
+			if (this.state != State.HELD || !this.lease.isHeld()) {
+				return;
+			}
+			LockQueue.this.calls.when(listTickets(), (listing) -> {
+				if (listing.tickets().stream().noneMatch((ticket) -> ticket.getKey().equals(this.key))) {
+					deleted(this.key);
+				}
+				this.unfollowed = listing.cursor();
+			}, (failure) -> LockQueue.this.calls.retry(this::checkTicket, LockQueue.this.backOff));
+		}
+
+		@Override
+		public void followIfHeld() {
+			FeedCursor cursor = this.unfollowed;
+			if (this.state == State.HELD && cursor != null) {
+				this.unfollowed = null;
+				if (!this.lease.feed.follow(cursor)) {
+					checkTicket();
+				}
+			}
 		}
 
 		private void list(Supplier<CompletableFuture<Listing>> request) {
@@ -263,19 +298,29 @@ final class LockQueue {
 			LockQueue.this.warned = false;
 			this.state = State.WAITING;
 			lineChanged();
+			this.unfollowed = isWaiting() ? null : listing.cursor();
 			if (isWaiting() && !this.lease.feed.follow(listing.cursor())) {
 				list();
 			}
 		}
 
 		@Override
-		public boolean isWaiting() {
+		public boolean isFollowing() {
+			return isWaiting() || this.state == State.HELD;
+		}
+
+		private boolean isWaiting() {
 			return this.state == State.WAITING;
 		}
 
 		@Override
 		public void deleted(String ticket) {
-			if (!isWaiting()) {
+			if (this.state == State.HELD) {
+				if (ticket.equals(this.key) && this.lease.isHeld()) {
+					this.lease.lose(LockLease.TICKET_DELETED);
+				}
+			}
+			else if (!isWaiting()) {
 				this.deleted.add(ticket);
 			}
 			else if (this.line.remove(ticket) != null) {
@@ -316,7 +361,6 @@ final class LockQueue {
 			if (waiter.result.complete(offered)) {
 				this.state = State.HELD;
 				this.lock = offered;
-				this.lease.feed.remove(LockQueue.this.name, this);
 				taken(oldest());
 			}
 			else {

@@ -19,9 +19,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reports deleted tickets to all that wait under one lease. It is one subscription,
- * because a connection has few streams, and is open only while it is needed. Confined to
- * the executor of {@link LockCalls}.
+ * Reports deleted tickets to all that wait for a lock or hold one under one lease. It is
+ * one subscription, because a connection has few streams, and is open only while it is
+ * needed. Confined to the executor of {@link LockCalls}.
  */
 final class TicketFeed implements FeedListener {
 
@@ -63,8 +63,13 @@ final class TicketFeed implements FeedListener {
 		return listed.nextRevision() >= this.completeFrom;
 	}
 
-	void closeIfIdle() {
-		if (this.readers.values().stream().noneMatch(Reader::isWaiting)) {
+	/**
+	 * Called periodically. Holders begin to follow only now, so that a lock that is held
+	 * for a moment costs no subscription.
+	 */
+	void review() {
+		List.copyOf(this.readers.values()).forEach(Reader::followIfHeld);
+		if (this.readers.values().stream().noneMatch(Reader::isFollowing)) {
 			close();
 		}
 	}
@@ -91,7 +96,7 @@ final class TicketFeed implements FeedListener {
 	@Override
 	public void onGap(FeedGap gap) {
 		this.completeFrom = gap.toRevision() + 1;
-		this.readers.values().stream().filter(Reader::isWaiting).toList().forEach(Reader::list);
+		this.readers.values().stream().filter(Reader::isFollowing).toList().forEach(Reader::list);
 	}
 
 	@Override
@@ -109,10 +114,16 @@ final class TicketFeed implements FeedListener {
 		this.loseLease.accept(LockLease.STOPPED);
 	}
 
-	/** A ticket that may have to wait for others. */
+	/**
+	 * A ticket that may have to wait for others, or may be deleted while it holds its
+	 * lock.
+	 */
 	interface Reader {
 
-		boolean isWaiting();
+		/** Whether it depends on the subscription. */
+		boolean isFollowing();
+
+		void followIfHeld();
 
 		void deleted(String key);
 

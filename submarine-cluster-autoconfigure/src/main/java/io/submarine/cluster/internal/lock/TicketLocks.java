@@ -23,6 +23,7 @@ import io.submarine.cluster.ClusterView;
 import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.NotAppliedException.Reason;
 import io.submarine.cluster.internal.client.ClusterClient;
+import io.submarine.cluster.internal.client.Moment;
 import io.submarine.cluster.internal.client.ReplyReader;
 import io.submarine.cluster.internal.protocol.Query;
 import io.submarine.cluster.lock.ClusterLock;
@@ -83,7 +84,11 @@ public final class TicketLocks implements ClusterLocks {
 	 */
 	public TicketLocks(ClusterClient client, Supplier<String> self, Duration ttl, Duration timeout,
 			Consumer<LeadershipEvent> events) {
-		this.calls = new LockCalls(client, timeout);
+		this(new LockCalls(client, timeout, Moment::now), self, ttl, events);
+	}
+
+	TicketLocks(LockCalls calls, Supplier<String> self, Duration ttl, Consumer<LeadershipEvent> events) {
+		this.calls = calls;
 		this.self = self;
 		this.ttl = ttl;
 		this.events = events;
@@ -231,7 +236,7 @@ public final class TicketLocks implements ClusterLocks {
 			return CompletableFuture.completedFuture(this.lease);
 		}
 		if (this.granting == null || this.granting.isDone()) {
-			long sentAt = System.nanoTime();
+			Moment sentAt = this.calls.clock.get();
 			this.granting = this.calls.grant(this.ttl).thenApplyAsync((reply) -> {
 				LockLease granted = new LockLease(this.calls, reply.getLease().getId(), this.ttl, sentAt,
 						this::leaseLost);

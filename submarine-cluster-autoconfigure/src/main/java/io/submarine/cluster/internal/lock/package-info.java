@@ -1,6 +1,6 @@
 /**
- * Locks and elections, made of entries, a lease and the feed. Servers know nothing of
- * them. Start at {@link io.submarine.cluster.internal.lock.TicketLocks}.
+ * Locks and elections, made of entries, a lease and the feed. Servers only know whose
+ * tickets they are. Start at {@link io.submarine.cluster.internal.lock.TicketLocks}.
  *
  * <h2>The protocol</h2>
  *
@@ -15,6 +15,8 @@
  * After a gap in the feed, list again.</li>
  * <li>Give the caller a {@code HeldLock}, if the last renewal of the lease is recent
  * enough.</li>
+ * <li>From the next renewal on, follow the feed for the deletion of this ticket, which
+ * loses the lease.</li>
  * <li>Delete the ticket when the lock is closed, or no caller is left: one log
  * entry.</li>
  * </ol>
@@ -25,8 +27,9 @@
  * become fewer, a deletion is final however late it is reported, and a repeated deletion
  * releases no other lock.</li>
  * <li><b>A ticket exists while the last renewal of its lease is recent enough</b>, unless
- * this process deletes it. Only this process's clock proves that, since answers may have
- * waited during a pause.</li>
+ * this process deletes it. Servers let no other process delete it or revoke its lease.
+ * Only this process's clocks prove that it is recent, since answers may have waited
+ * during a pause.</li>
  * <li><b>A lease in doubt is lost for good.</b> Its holders are notified, and its waiters
  * queue again under a new one.</li>
  * <li><b>A ticket is deleted only when its put can no longer be applied.</b> A late put

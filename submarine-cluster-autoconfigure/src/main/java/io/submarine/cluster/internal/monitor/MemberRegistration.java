@@ -20,6 +20,7 @@ import io.submarine.cluster.NotAppliedException.Reason;
 import io.submarine.cluster.internal.client.BackOff;
 import io.submarine.cluster.internal.client.ClusterClient;
 import io.submarine.cluster.internal.client.HeartbeatReply;
+import io.submarine.cluster.internal.client.Moment;
 import io.submarine.cluster.internal.client.SerialExecutor;
 import io.submarine.cluster.internal.protocol.Heartbeat;
 import org.jspecify.annotations.Nullable;
@@ -80,7 +81,13 @@ public final class MemberRegistration {
 	private volatile long registered;
 
 	/** The time at which the last confirmed heartbeat was sent. */
-	private volatile long confirmedAt;
+	private volatile Moment confirmedAt = Moment.now();
+
+	/**
+	 * The lease with which a process that was started under a lock has last registered;
+	 * else 0.
+	 */
+	private volatile long startedAs;
 
 	// The fields below are confined to the thread.
 
@@ -111,6 +118,8 @@ public final class MemberRegistration {
 
 	private boolean usageFailed;
 
+	private boolean startedUnderLock;
+
 	/** Runs when the call in flight is answered. */
 	private @Nullable Runnable afterCall;
 
@@ -136,6 +145,17 @@ public final class MemberRegistration {
 	}
 
 	/**
+	 * Continues an earlier registration of this process, which is closed. If that was
+	 * made under the lock of a start, this one does not need the lock, which has ended,
+	 * and does not replace a process that was started since. Call it before
+	 * {@link #start}.
+	 * @param earlier the last registration
+	 */
+	public void continueAfter(MemberRegistration earlier) {
+		this.startedAs = earlier.startedAs;
+	}
+
+	/**
 	 * Begins to register in the background, and repeats that until it succeeds.
 	 * @return completes with the first registration, on a thread for user code; fails
 	 * with an {@link IllegalStateException} if this is closed, or this process is
@@ -151,7 +171,11 @@ public final class MemberRegistration {
 		if (warning != null) {
 			logger.warn("Cluster '{}': {}", this.client.cluster(), warning);
 		}
-		this.thread.execute(this::step);
+		this.thread.execute(() -> {
+			this.rank = this.startedAs;
+			this.fulfilled = this.rank != 0;
+			step();
+		});
 		return this.first.minimalCompletionStage();
 	}
 
@@ -171,7 +195,7 @@ public final class MemberRegistration {
 	 * @return false also while that is uncertain
 	 */
 	public boolean isRegistered() {
-		return this.registered != 0 && System.nanoTime() - this.confirmedAt < this.settings.timeout().toNanos();
+		return this.registered != 0 && Moment.now().nanosSince(this.confirmedAt) < this.settings.timeout().toNanos();
 	}
 
 	/**
@@ -221,7 +245,7 @@ public final class MemberRegistration {
 			return;
 		}
 		if (this.lease == 0) {
-			long sentAt = System.nanoTime();
+			Moment sentAt = Moment.now();
 			call(() -> this.client.submit("grant a lease to a member", MemberCommands.grant(this.settings.timeout()),
 					this.settings.callLimit()), (reply) -> granted(reply.getLease().getId(), sentAt));
 		}
@@ -236,7 +260,7 @@ public final class MemberRegistration {
 		step();
 	}
 
-	private void granted(long id, long sentAt) {
+	private void granted(long id, Moment sentAt) {
 		this.lease = id;
 		if (this.rank == 0) {
 			this.rank = id;
@@ -246,6 +270,7 @@ public final class MemberRegistration {
 	}
 
 	private void write(MemberRecord described) {
+		this.startedUnderLock = described.lockKey() != null;
 		// The lock of the start ends after the first registration.
 		MemberRecord fields = this.fulfilled ? new MemberRecord(described.key(), described.json(), null) : described;
 		if (this.key.isEmpty()) {
@@ -271,6 +296,9 @@ public final class MemberRegistration {
 					"The start of this process was abandoned: another process is or will be '%s' in cluster '%s'. This one does not join"
 						.formatted(this.key, this.client.cluster()));
 			return;
+		}
+		if (this.startedUnderLock && (newer == 0 || newer == with)) {
+			this.startedAs = with;
 		}
 		if (newer == with) {
 			// An earlier attempt was applied, but its answer was lost.
@@ -362,7 +390,7 @@ public final class MemberRegistration {
 			return;
 		}
 		this.thread.schedule(() -> sendHeartbeats(of), this.settings.nanosToNextHeartbeat(System.currentTimeMillis()));
-		long sentAt = System.nanoTime();
+		Moment sentAt = Moment.now();
 		Heartbeat heartbeat = Heartbeat.newBuilder()
 			.setKey(this.key)
 			.setLeaseId(of)
@@ -386,7 +414,7 @@ public final class MemberRegistration {
 		}
 	}
 
-	private void confirmed(long of, long sentAt, @Nullable HeartbeatReply reply, @Nullable Throwable failure) {
+	private void confirmed(long of, Moment sentAt, @Nullable HeartbeatReply reply, @Nullable Throwable failure) {
 		if (this.registered != of) {
 			return;
 		}

@@ -13,12 +13,15 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 
 import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.NotAppliedException.Reason;
+import io.submarine.cluster.internal.client.Moment;
 import io.submarine.cluster.internal.client.StateMachineClient;
 import io.submarine.cluster.internal.protocol.Command;
+import io.submarine.cluster.internal.protocol.Delete;
 import io.submarine.cluster.internal.protocol.Put;
 import io.submarine.cluster.internal.state.DefaultLimits;
 import io.submarine.cluster.lock.ClusterLock;
@@ -226,6 +229,46 @@ class TicketLocksTests {
 	}
 
 	@Test
+	void lockDoesNotOutliveTheSleepOfItsMachine() {
+		AtomicLong wall = new AtomicLong();
+		TicketLocks laptop = new TicketLocks(
+				new LockCalls(this.client, LONG, () -> new Moment(System.nanoTime(), wall.get())), () -> "laptop",
+				Duration.ofHours(1), (event) -> {
+				});
+		ClusterLock lock = laptop.acquire("x");
+		wall.set(-Duration.ofHours(1).toMillis());
+		assertThat(lock.isHeld()).as("after the clock was set back").isTrue();
+		wall.set(Duration.ofHours(1).toMillis());
+		assertThat(lock.isHeld()).isFalse();
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "at once", "while it follows the feed", "in a gap of the feed" })
+	void holderLearnsThatItsTicketIsGone(String when) {
+		// Without a clock, the lock cannot be lost for another reason.
+		ClusterLock lock = new TicketLocks(new LockCalls(this.client, LONG, () -> new Moment(0, 0)), () -> "holder",
+				Duration.ofSeconds(1), (event) -> {
+				})
+			.acquire("x");
+		CompletableFuture<Void> told = new CompletableFuture<>();
+		lock.onLost(() -> told.complete(null));
+		if (when.startsWith("while")) {
+			await().until(() -> this.client.openFeeds() == 1);
+		}
+		CompletableFuture<Void> resumed = new CompletableFuture<>();
+		this.client.ownTasks().execute(resumed::join);
+		this.client.apply(
+				Command.newBuilder().setReservedKeys(true).setDelete(Delete.newBuilder().setKey(lock.key())).build());
+		if (when.contains("gap")) {
+			ClusterMetadataTemplate metadata = new ClusterMetadataTemplate(this.client);
+			IntStream.range(0, 1000).forEach((i) -> metadata.put("k", i));
+		}
+		resumed.complete(null);
+		assertThat(told).succeedsWithin(LONG);
+		assertThat(lock.isHeld()).isFalse();
+	}
+
+	@Test
 	void waiterWhoseLeaseEndsQueuesAgain() {
 		ClusterLock other = this.b.acquire("other");
 		ClusterLock holder = this.a.acquire("x");
@@ -283,7 +326,8 @@ class TicketLocksTests {
 		var waits = IntStream.range(0, 300).mapToObj((i) -> waiting(waiter, "x" + i)).toList();
 		assertThat(this.client.openFeeds()).isOne();
 		held.forEach(ClusterLock::close);
-		await().until(() -> waits.stream().allMatch(Future::isDone) && this.client.openFeeds() == 0);
+		waits.forEach((wait) -> wait.join().close());
+		await().until(() -> this.client.openFeeds() == 0);
 	}
 
 	/** Compares random steps of three processes with a plain queue. */

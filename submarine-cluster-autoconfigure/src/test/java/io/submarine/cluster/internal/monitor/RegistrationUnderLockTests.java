@@ -126,4 +126,27 @@ class RegistrationUnderLockTests {
 		assertThat(this.client.state().get(KEY).getLeaseId()).isEqualTo(registration.leaseId());
 	}
 
+	@Test
+	void processThatHasLeftJoinsAgainWithoutTheLockButReplacesNoSuccessor() {
+		long starter = lease();
+		String key = lock(starter);
+		MemberRegistration first = registration(key);
+		start(first);
+		this.client.expire(starter);
+		first.close(Duration.ofSeconds(20));
+
+		MemberRegistration again = registration(key);
+		again.continueAfter(first);
+		start(again);
+		assertThat(this.client.state().get(KEY).getLeaseId()).isEqualTo(again.leaseId());
+		again.close(Duration.ofSeconds(20));
+
+		MemberRegistration successor = registration(lock(lease()));
+		start(successor);
+		MemberRegistration late = registration(key);
+		late.continueAfter(again);
+		assertThat(late.start().toCompletableFuture()).failsWithin(Duration.ofSeconds(20));
+		assertThat(this.client.state().get(KEY).getLeaseId()).isEqualTo(successor.leaseId());
+	}
+
 }
