@@ -7,8 +7,8 @@ import java.util.concurrent.Future;
 
 import io.submarine.cluster.ClusterException;
 import io.submarine.cluster.internal.client.EngineTimer;
-import io.submarine.cluster.internal.client.Moment;
 import io.submarine.cluster.internal.client.ReplyReader;
+import io.submarine.cluster.internal.protocol.Moment;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

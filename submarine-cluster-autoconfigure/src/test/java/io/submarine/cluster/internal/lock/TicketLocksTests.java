@@ -18,10 +18,10 @@ import java.util.stream.IntStream;
 
 import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.NotAppliedException.Reason;
-import io.submarine.cluster.internal.client.Moment;
 import io.submarine.cluster.internal.client.StateMachineClient;
 import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.Delete;
+import io.submarine.cluster.internal.protocol.Moment;
 import io.submarine.cluster.internal.protocol.Put;
 import io.submarine.cluster.internal.state.DefaultLimits;
 import io.submarine.cluster.lock.ClusterLock;

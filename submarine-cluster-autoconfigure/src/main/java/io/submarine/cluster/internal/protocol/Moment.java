@@ -1,4 +1,4 @@
-package io.submarine.cluster.internal.client;
+package io.submarine.cluster.internal.protocol;
 
 import java.util.concurrent.TimeUnit;
 
