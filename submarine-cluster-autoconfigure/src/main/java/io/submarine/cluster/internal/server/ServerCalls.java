@@ -45,6 +45,10 @@ class ServerCalls implements ClusterService {
 
 	private static final Refusal NOT_RUNNING = RequestRefusals.unavailable("this server is not running");
 
+	/** Clients try again, which slows them down to the speed of the snapshots. */
+	private static final Refusal LOG_FULL = RequestRefusals.unavailable("the leader's Raft log is at its limit until"
+			+ " a snapshot makes room (snapshotLogSize in a ClusterCustomizer)");
+
 	private static final Refusal OTHER_DATA = RequestRefusals
 		.unavailable("this server does not have the data set that the client has used so far");
 
@@ -132,8 +136,13 @@ class ServerCalls implements ClusterService {
 				}, (refusal) -> {
 					server.instrumentation.refused(begin, refusal);
 					refuse(request, refusal, receiver);
-				}), (tooNew != null) ? RequestRefusals.notLeader(server.status.leader())
-						: server.status.now().writeRefusal());
+				}), (tooNew != null) ? RequestRefusals.notLeader(server.status.leader()) : writeRefusal(server));
+	}
+
+	private static @Nullable Refusal writeRefusal(ServerRuntime server) {
+		ServerStatus now = server.status.now();
+		return (now.writeRefusal() == null && now.leading() && server.snapshots.isLogFull()) ? LOG_FULL
+				: now.writeRefusal();
 	}
 
 	private void query(ServerRuntime server, CallRequest request, ReplyReceiver receiver) {

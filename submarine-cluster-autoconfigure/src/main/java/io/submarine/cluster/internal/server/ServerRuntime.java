@@ -189,8 +189,9 @@ final class ServerRuntime {
 				(server) -> this.port.connect(this.address, server), this.clock, settings.reportInterval(),
 				instrumentation::heartbeatsReceived, instrumentation::leasesExpired, this.ticker::tickSoon);
 		open.push(this.liveness::close);
-		this.snapshots = new SnapshotPolicy(settings.snapshots(), this.snapshotFiles::bytes,
+		this.snapshots = new SnapshotPolicy(settings.snapshots(), this.snapshotFiles::bytes, this.directory::logBytes,
 				(done) -> snapshot(done, BATCH_CHECKS), this.threads.background);
+		disk.watchLog(this.snapshots::isLogFull);
 		this.transfer = new LeadershipTransfer(this.address, this.node, this.reports, this.threads.timer::after,
 				settings.electionTimeout());
 		// These two only store the reference; they use it from start() on.
@@ -273,6 +274,7 @@ final class ServerRuntime {
 
 	private void checkDisk() {
 		this.reports.disk().check();
+		this.reports.disk().checkLog(System.nanoTime());
 		if (this.reports.disk().problem() != null) {
 			this.ticker.tickSoon();
 		}

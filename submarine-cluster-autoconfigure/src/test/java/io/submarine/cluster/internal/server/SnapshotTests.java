@@ -9,19 +9,27 @@ import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 import io.submarine.cluster.ClusterStatus;
+import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.protocol.CallReply;
 import io.submarine.cluster.internal.protocol.CallRequest;
+import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.Limits;
 import io.submarine.cluster.internal.protocol.LinkException;
+import io.submarine.cluster.internal.protocol.Refusal;
 import io.submarine.cluster.internal.protocol.ReplyReceiver;
 import io.submarine.cluster.internal.server.storage.SnapshotPolicy;
 import io.submarine.cluster.internal.state.DefaultLimits;
+import io.submarine.cluster.internal.stats.ServerObserver;
+import io.submarine.cluster.internal.transport.TransportSettings;
+import io.submarine.cluster.testing.FreePorts;
 import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -32,6 +40,28 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 class SnapshotTests {
 
+	private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+	private static final int VALUE_BYTES = 64_000;
+
+	private static final int ROUND_BYTES = 32 * VALUE_BYTES;
+
+	private static final Command LARGE_PUT = TestClient.put("large", "v".repeat(VALUE_BYTES));
+
+	/** The retained feed is part of a snapshot. */
+	private static final Limits SHORT_FEED = DefaultLimits.limits().toBuilder().setFeedMaxBytes(1 << 17).build();
+
+	private static final Consumer<ServerSettings.Builder> SMALL_LOG = (settings) -> settings.limits(SHORT_FEED)
+		.snapshots(new SnapshotPolicy.Triggers(Duration.ofHours(1), 4 << 20, 1_000_000));
+
+	/**
+	 * The limit of that log, which is 80 MiB, and room for a round of writes, snapshots
+	 * and the zeros at the ends of files.
+	 */
+	private static final long MAX_DISK_USAGE = 90L << 20;
+
+	private final CompletableFuture<Void> snapshotsMayEnd = new CompletableFuture<>();
+
 	@TempDir
 	private Path root;
 
@@ -39,6 +69,7 @@ class SnapshotTests {
 
 	@AfterEach
 	void stop() {
+		this.snapshotsMayEnd.complete(null);
 		this.cluster.close();
 	}
 
@@ -137,20 +168,102 @@ class SnapshotTests {
 
 	@Test
 	void diskUsageIsLimitedUnderEndlessWrites() {
-		// The retained feed is part of a snapshot, so it is kept short here.
-		Limits limits = DefaultLimits.limits().toBuilder().setFeedMaxBytes(1 << 20).build();
-		this.cluster = new TestCluster(this.root, 1, (settings) -> settings.limits(limits)
-			.snapshots(new SnapshotPolicy.Triggers(Duration.ofHours(1), 4 << 20, 1_000_000))).start();
+		this.cluster = new TestCluster(this.root, 1, SMALL_LOG).start();
 		JRaftClusterServer server = this.cluster.leader();
-		long maximum = 0;
-		for (int round = 0; round < 20; round++) {
-			fill(server, 300, 40_000);
-			maximum = Math.max(maximum, bytes(data(server)));
+		AtomicLong maximum = new AtomicLong();
+		for (long written = 0; written < 2 * MAX_DISK_USAGE; written += ROUND_BYTES) {
+			Awaitility.await().atMost(TIMEOUT).pollDelay(Duration.ZERO).until(() -> {
+				maximum.accumulateAndGet(bytes(data(server)), Math::max);
+				return writeRound(server) == null;
+			});
 		}
-		// 240 MB were written.
-		assertThat(maximum).isLessThan(150L << 20);
+		assertThat(maximum).hasValueLessThan(MAX_DISK_USAGE);
 		// The previous snapshot is deleted when the new one is complete.
 		Awaitility.await().until(() -> snapshots(data(server)) == 1);
+	}
+
+	@Test
+	void leaderWhoseSnapshotDoesNotEndRefusesWritesUntilItDoes() {
+		this.cluster = new TestCluster(this.root, 1, SMALL_LOG).start();
+		JRaftClusterServer server = this.cluster.leader();
+		holdSnapshots(server);
+		Refusal refusal = null;
+		for (long written = 0; refusal == null && written < 2 * MAX_DISK_USAGE; written += ROUND_BYTES) {
+			refusal = writeRound(server);
+		}
+		assertThat(bytes(data(server))).isLessThan(MAX_DISK_USAGE);
+		assertThat(refusal.getMessage()).contains("is at its limit", "snapshotLogSize");
+		this.snapshotsMayEnd.complete(null);
+		Awaitility.await().atMost(TIMEOUT).until(() -> writeRound(server) == null);
+	}
+
+	@Test
+	void followerWhoseSnapshotDoesNotEndSaysSoAndCatchesUpLater() {
+		this.cluster = new TestCluster(this.root, 3, SMALL_LOG.andThen(TestCluster.STEADY)).start();
+		JRaftClusterServer slow = this.cluster.followers().get(0);
+		holdSnapshots(slow);
+		// One round at a time: a follower that lags would get the leader's snapshot.
+		while (slow.view().status() == ClusterStatus.AVAILABLE) {
+			Awaitility.await()
+				.atMost(TIMEOUT)
+				.pollDelay(Duration.ZERO)
+				.until(() -> writeRound(this.cluster.leader()) == null);
+			long revision = this.cluster.leader().view().revision();
+			Awaitility.await()
+				.atMost(TIMEOUT)
+				.pollDelay(Duration.ZERO)
+				.pollInterval(Duration.ofMillis(5))
+				.until(slow::view, (view) -> view.revision() == revision || view.status() != ClusterStatus.AVAILABLE);
+			assertThat(bytes(data(slow))).isLessThan(MAX_DISK_USAGE);
+		}
+		assertThat(slow.view().detail()).contains("is at its limit");
+		this.cluster.put("after", "the limit");
+		this.snapshotsMayEnd.complete(null);
+		TestCluster.awaitStatus(slow, ClusterStatus.AVAILABLE);
+		assertThat(TestClient.of(slow).read("after")).isEqualTo("the limit");
+	}
+
+	@Test
+	void serversThatAllStartWithAFullLogMakeRoom() {
+		AtomicLong logBytes = new AtomicLong(1L << 40);
+		List<ServerAddress> addresses = FreePorts.addresses(2);
+		Consumer<ServerSettings.Builder> settings = (builder) -> builder.limits(SHORT_FEED)
+			.snapshots(new SnapshotPolicy.Triggers(Duration.ofHours(1), logBytes.get(), 1_000_000));
+		this.cluster = new TestCluster(this.root, addresses, settings.andThen(TestCluster.STEADY),
+				TransportSettings.DEFAULT)
+			.start();
+		for (long written = 0; written < MAX_DISK_USAGE; written += ROUND_BYTES) {
+			assertThat(writeRound(this.cluster.leader())).isNull();
+		}
+		this.cluster.close();
+		logBytes.set(1 << 20);
+		this.cluster = new TestCluster(this.root, addresses, settings, TransportSettings.DEFAULT).start();
+		Awaitility.await().atMost(TIMEOUT).until(() -> writeRound(this.cluster.leader()) == null);
+	}
+
+	private void holdSnapshots(JRaftClusterServer server) {
+		server.observe(new ServerObserver() {
+
+			@Override
+			public void snapshotWritten(long nanos) {
+				SnapshotTests.this.snapshotsMayEnd.join();
+			}
+
+		});
+	}
+
+	/** Returns the first refusal, which is one that clients try again. */
+	private static @Nullable Refusal writeRound(JRaftClusterServer leader) {
+		List<CompletableFuture<CallReply>> replies = Stream.generate(() -> TestClient.of(leader).submit(LARGE_PUT))
+			.limit(ROUND_BYTES / VALUE_BYTES)
+			.toList();
+		List<Refusal> refusals = replies.stream()
+			.map(TestClient::await)
+			.filter(CallReply::hasRefusal)
+			.map(CallReply::getRefusal)
+			.toList();
+		assertThat(refusals).allMatch((refusal) -> refusal.getCode() == Refusal.Code.UNAVAILABLE);
+		return refusals.isEmpty() ? null : refusals.get(0);
 	}
 
 	@Test

@@ -331,9 +331,13 @@ final class JRaftNode extends NodeImpl {
 	 */
 	@Override
 	public Message handleAppendEntriesRequest(AppendEntriesRequest request, RpcRequestClosure done) {
-		boolean full = this.disk.isFull();
+		// A full log still takes the first entry of a leader. Without it nothing would be
+		// committed after a restart, so no snapshot could make room.
+		boolean full = this.disk.hasNoSpace()
+				|| (request.getPrevLogTerm() == request.getTerm() && this.disk.isLogFull());
 		// A leader would wait without end for a new server that only answers heartbeats.
-		if (full && (request.getEntriesCount() > 0 || !this.voters.contains(getServerId()))) {
+		if ((full && request.getEntriesCount() > 0)
+				|| (this.disk.hasNoSpace() && !this.voters.contains(getServerId()))) {
 			return noDiskSpace(AppendEntriesResponse.getDefaultInstance());
 		}
 		Message response = super.handleAppendEntriesRequest(request, done);
@@ -378,7 +382,7 @@ final class JRaftNode extends NodeImpl {
 
 	@Override
 	public Message handleInstallSnapshot(InstallSnapshotRequest request, RpcRequestClosure done) {
-		if (this.disk.isFull()) {
+		if (this.disk.hasNoSpace()) {
 			return noDiskSpace(InstallSnapshotResponse.getDefaultInstance());
 		}
 		Message response = super.handleInstallSnapshot(request, done);
@@ -404,7 +408,7 @@ final class JRaftNode extends NodeImpl {
 			return part;
 		}
 		this.disk.check();
-		return this.disk.isFull() ? 0 : part;
+		return this.disk.hasNoSpace() ? 0 : part;
 	}
 
 	/**

@@ -8,7 +8,6 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
-import java.util.stream.Stream;
 
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.file.DurableFile;
@@ -383,11 +382,10 @@ public final class DataDirectory implements AutoCloseable {
 		}
 	}
 
-	private long logBytes() throws IOException {
-		try (Stream<Path> files = Files.list(logFolder())) {
-			// The log may delete a file meanwhile, whose length is then 0.
-			return files.mapToLong((file) -> file.toFile().length()).sum();
-		}
+	/** The size of the log on disk; 0 while it is not open. Never blocks. */
+	public long logBytes() {
+		RaftLog open = this.log;
+		return (open != null) ? open.bytes() : 0;
 	}
 
 	public Path root() {

@@ -4,6 +4,8 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.ToLongFunction;
 
@@ -23,12 +25,17 @@ import org.slf4j.LoggerFactory;
  * The space between them lets a cluster elect a leader and end leases while all disks are
  * short. Both limits leave room for a snapshot, which is written before the previous one
  * is deleted.
+ * <p>
+ * A log at its {@linkplain SnapshotPolicy limit} is normal for a moment under load. If it
+ * stays there, the server counts as one whose disk is full.
  */
 public final class DiskMonitor {
 
 	private static final Logger logger = LoggerFactory.getLogger(DiskMonitor.class);
 
 	private static final long MEGABYTE = 1L << 20;
+
+	private static final long FULL_LOG_NANOS = TimeUnit.SECONDS.toNanos(5);
 
 	private final Path directory;
 
@@ -41,6 +48,13 @@ public final class DiskMonitor {
 	private volatile @Nullable String problem;
 
 	private volatile boolean full;
+
+	private volatile BooleanSupplier logFull = () -> false;
+
+	/** When {@link #checkLog} last found room in the log; none before its first call. */
+	private @Nullable Long logRoomNanos;
+
+	private volatile @Nullable String logProblem;
 
 	/**
 	 * Creates one.
@@ -100,14 +114,43 @@ public final class DiskMonitor {
 		return below ? bytes + bytes / 10 : bytes;
 	}
 
-	/** Why this server is short of disk space; none if it is not. */
-	public @Nullable String problem() {
-		return this.problem;
+	/** Sets the test whether the log is at its limit, which must not block. */
+	public void watchLog(BooleanSupplier isFull) {
+		this.logFull = isFull;
 	}
 
-	/** Whether there is no space for log entries either. */
+	/** Notices a log that stays at its limit. Called periodically by one thread. */
+	public void checkLog(long nowNanos) {
+		if (this.logRoomNanos == null || !isLogFull()) {
+			this.logRoomNanos = nowNanos;
+			this.logProblem = null;
+		}
+		else if (nowNanos - this.logRoomNanos > FULL_LOG_NANOS) {
+			this.logProblem = ("the Raft log at %s is at its limit, because snapshots are too slow or fail"
+					+ " (snapshotLogSize in a ClusterCustomizer)")
+				.formatted(this.directory);
+		}
+	}
+
+	/** Why this server is short of disk space; none if it is not. */
+	public @Nullable String problem() {
+		String ofDisk = this.problem;
+		return (ofDisk != null) ? ofDisk : this.logProblem;
+	}
+
+	/** Whether the server takes no log entries, for more than a moment. */
 	public boolean isFull() {
+		return this.full || this.logProblem != null;
+	}
+
+	/** Whether the disk has no space for log entries or a leader's snapshot. */
+	public boolean hasNoSpace() {
 		return this.full;
+	}
+
+	/** Whether the log is at its limit at this moment. */
+	public boolean isLogFull() {
+		return this.logFull.getAsBoolean();
 	}
 
 }

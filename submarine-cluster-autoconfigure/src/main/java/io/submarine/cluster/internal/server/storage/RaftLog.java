@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
 
 import com.alipay.sofa.jraft.entity.EnumOutter.EntryType;
 import com.alipay.sofa.jraft.entity.LogEntry;
@@ -78,6 +79,9 @@ final class RaftLog implements Closeable {
 	private @Nullable LogEnd end;
 
 	private final NavigableMap<Long, LogEntry> configurations = new TreeMap<>();
+
+	/** The size of the frames in all files that are not deleted yet. */
+	private final AtomicLong bytes = new AtomicLong();
 
 	private long lastFileNumber;
 
@@ -149,6 +153,7 @@ final class RaftLog implements Closeable {
 				delete(name);
 			}
 		}
+		this.bytes.set(this.files.stream().mapToLong(LogFile::end).sum());
 		this.end = new LogEnd(this.folder, this.serverId);
 	}
 
@@ -272,6 +277,11 @@ final class RaftLog implements Closeable {
 		synchronized (this.memory) {
 			return this.index.last();
 		}
+	}
+
+	/** The size on disk, with the files that wait for their deletion. Never blocks. */
+	long bytes() {
+		return this.bytes.get();
 	}
 
 	/** The term of the last entry; 0 in an empty log. */
@@ -424,6 +434,7 @@ final class RaftLog implements Closeable {
 	}
 
 	private void publish(LogFile file, Frame frame) {
+		this.bytes.addAndGet(frame.length());
 		synchronized (this.memory) {
 			for (Stored stored : frame.entries()) {
 				this.index.add(file, stored);
@@ -477,6 +488,7 @@ final class RaftLog implements Closeable {
 		for (LogFile file : taken) {
 			close(file);
 			delete(LogFile.name(file.number()));
+			this.bytes.addAndGet(-file.end());
 		}
 	}
 

@@ -24,6 +24,9 @@ import org.slf4j.LoggerFactory;
  * for each {@link Triggers#logBytes()}, the disk would write more for snapshots than for
  * the log. So the log first grows to {@value #LOG_PER_SNAPSHOT} times the size of the
  * last snapshot.
+ * <p>
+ * Writes can outrun snapshots and the deletion of files. So the log has a limit, at which
+ * the server takes no entries until snapshots have made room.
  */
 public final class SnapshotPolicy {
 
@@ -33,7 +36,12 @@ public final class SnapshotPolicy {
 
 	private static final int LOG_PER_SNAPSHOT = 4;
 
+	/** Two parts are kept, one is written during a snapshot, and one is being deleted. */
+	private static final int PARTS_IN_FULL_LOG = 4;
+
 	private final Triggers triggers;
+
+	private final LongSupplier logBytes;
 
 	private final LongSupplier lastBytes;
 
@@ -47,6 +55,9 @@ public final class SnapshotPolicy {
 
 	private final AtomicBoolean inProgress = new AtomicBoolean();
 
+	/** The limit does not fall with the state, whose log is still on disk then. */
+	private volatile long maxSnapshotBytes;
+
 	private volatile long lastNanos;
 
 	private volatile long notBeforeNanos;
@@ -54,11 +65,14 @@ public final class SnapshotPolicy {
 	/**
 	 * Creates one.
 	 * @param lastBytes the size of the last snapshot
+	 * @param logBytes the size of the log on disk
 	 * @param snapshot has JRaft write a snapshot
 	 */
-	public SnapshotPolicy(Triggers triggers, LongSupplier lastBytes, Consumer<Closure> snapshot, Executor background) {
+	public SnapshotPolicy(Triggers triggers, LongSupplier lastBytes, LongSupplier logBytes, Consumer<Closure> snapshot,
+			Executor background) {
 		this.triggers = triggers;
 		this.lastBytes = lastBytes;
+		this.logBytes = logBytes;
 		this.snapshot = snapshot;
 		this.background = background;
 		this.lastNanos = System.nanoTime();
@@ -69,30 +83,50 @@ public final class SnapshotPolicy {
 	public void applied(long count, long size) {
 		long entriesNow = this.entries.addAndGet(count);
 		long bytesNow = this.bytes.addAndGet(size);
-		if (entriesNow >= this.triggers.logEntries()
-				|| bytesNow >= Math.max(this.triggers.logBytes(), LOG_PER_SNAPSHOT * this.lastBytes.getAsLong())) {
+		if (entriesNow >= this.triggers.logEntries() || bytesNow >= bytesBetweenSnapshots(this.lastBytes.getAsLong())) {
 			begin();
 		}
 	}
 
-	/** Checks the interval. Called periodically. */
+	private long bytesBetweenSnapshots(long snapshotBytes) {
+		return Math.max(this.triggers.logBytes(), LOG_PER_SNAPSHOT * snapshotBytes);
+	}
+
+	/** Whether the log has reached its limit. */
+	public boolean isLogFull() {
+		long part = bytesBetweenSnapshots(Math.max(this.maxSnapshotBytes, this.lastBytes.getAsLong()));
+		// Only whole files are deleted.
+		return (this.logBytes.getAsLong() - 2 * RaftLog.FILE_BYTES) / PARTS_IN_FULL_LOG >= part;
+	}
+
+	/**
+	 * Checks the interval and the limit. Called periodically. If nothing was applied
+	 * since the last snapshot, JRaft writes none, but deletes the log up to that one.
+	 */
 	public void tick() {
-		if (System.nanoTime() - this.lastNanos >= this.triggers.interval().toNanos() && this.entries.get() > 0) {
+		if (isLogFull() || (System.nanoTime() - this.lastNanos >= this.triggers.interval().toNanos()
+				&& this.entries.get() > 0)) {
 			begin();
 		}
 	}
 
 	private void begin() {
 		if (System.nanoTime() - this.notBeforeNanos >= 0 && this.inProgress.compareAndSet(false, true)) {
-			this.background.execute(() -> this.snapshot.accept(this::done));
+			this.maxSnapshotBytes = Math.max(this.maxSnapshotBytes, this.lastBytes.getAsLong());
+			this.background.execute(() -> {
+				long entriesBefore = this.entries.get();
+				long bytesBefore = this.bytes.get();
+				this.snapshot.accept((status) -> done(status, entriesBefore, bytesBefore));
+			});
 		}
 	}
 
-	private void done(Status status) {
+	/** What was applied while the snapshot was written counts towards the next one. */
+	private void done(Status status, long entriesBefore, long bytesBefore) {
 		long now = System.nanoTime();
 		if (status.isOk()) {
-			this.entries.set(0);
-			this.bytes.set(0);
+			this.entries.addAndGet(-entriesBefore);
+			this.bytes.addAndGet(-bytesBefore);
 			this.lastNanos = now;
 		}
 		else {

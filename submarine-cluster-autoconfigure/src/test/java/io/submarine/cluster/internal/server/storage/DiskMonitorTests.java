@@ -56,6 +56,22 @@ class DiskMonitorTests {
 	}
 
 	@Test
+	void logThatStaysAtItsLimitCountsAsAFullDisk() {
+		this.disk.watchLog(() -> true);
+		this.disk.checkLog(0);
+		this.disk.checkLog(5_000_000_000L);
+		assertThat(this.disk.problem()).isNull();
+		assertThat(this.disk.isFull()).isFalse();
+		this.disk.checkLog(5_000_000_001L);
+		assertThat(this.disk.problem()).contains("the Raft log at data is at its limit");
+		assertThat(this.disk.isFull()).isTrue();
+		assertThat(this.disk.hasNoSpace()).as("a leader's snapshot would make room").isFalse();
+		this.disk.watchLog(() -> false);
+		this.disk.checkLog(6_000_000_000L);
+		assertThat(this.disk.problem()).isNull();
+	}
+
+	@Test
 	void diskIsNotCheckedWithoutALimit() {
 		DiskMonitor monitor = new DiskMonitor(Path.of("data"), 0, () -> 0, (directory) -> 0);
 		monitor.check();

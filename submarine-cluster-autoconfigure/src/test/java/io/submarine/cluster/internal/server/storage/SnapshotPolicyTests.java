@@ -17,10 +17,14 @@ class SnapshotPolicyTests {
 
 	private long lastBytes;
 
+	private long logBytes;
+
+	private long appliedDuringSnapshot;
+
 	private Status outcome = Status.OK();
 
 	private final SnapshotPolicy policy = new SnapshotPolicy(new SnapshotPolicy.Triggers(Duration.ofHours(1), 1000, 50),
-			() -> this.lastBytes, this::take, Runnable::run);
+			() -> this.lastBytes, () -> this.logBytes, this::take, Runnable::run);
 
 	@Test
 	void smallStateIsWrittenAfterTheConfiguredLogSize() {
@@ -58,8 +62,41 @@ class SnapshotPolicyTests {
 		assertThat(this.taken).hasValue(1);
 	}
 
+	@Test
+	void whatIsAppliedDuringASnapshotCountsTowardsTheNext() {
+		this.appliedDuringSnapshot = 999;
+		this.policy.applied(1, 1000);
+		assertThat(this.taken).hasValue(1);
+		this.policy.applied(1, 1);
+		assertThat(this.taken).hasValue(2);
+	}
+
+	@Test
+	void fullLogGetsSnapshotsAlthoughNothingIsApplied() {
+		this.logBytes = 2 * RaftLog.FILE_BYTES + 3999;
+		this.policy.tick();
+		assertThat(this.policy.isLogFull()).isFalse();
+		assertThat(this.taken).hasValue(0);
+		this.logBytes++;
+		this.policy.tick();
+		this.policy.tick();
+		assertThat(this.policy.isLogFull()).isTrue();
+		assertThat(this.taken).hasValue(2);
+	}
+
+	@Test
+	void limitOfTheLogGrowsWithTheStateAndDoesNotFallWithIt() {
+		this.lastBytes = 1000;
+		this.logBytes = 2 * RaftLog.FILE_BYTES + 15_999;
+		assertThat(this.policy.isLogFull()).isFalse();
+		this.policy.applied(50, 1);
+		this.lastBytes = 1;
+		assertThat(this.policy.isLogFull()).isFalse();
+	}
+
 	private void take(Closure done) {
 		this.taken.incrementAndGet();
+		this.policy.applied(0, this.appliedDuringSnapshot);
 		done.run(this.outcome);
 	}
 
