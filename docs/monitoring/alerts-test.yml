@@ -88,6 +88,29 @@ tests:
       - eval_time: 15m
         alertname: SubmarineClusterLeaderChangesOften
         exp_alerts: []
+  - name: ServerFailed fires
+    interval: 1m
+    input_series:
+      - {series: 'submarine_cluster_server_failed{cluster="c",instance="a"}', values: '0 1x20'}
+      - {series: 'submarine_cluster_server_failed{cluster="c",instance="b"}', values: '0x20'}
+      - {series: 'submarine_cluster_server_restarts_total{cluster="c",instance="b"}', values: '0 0 1x20'}
+    alert_rule_test:
+      - eval_time: 5m
+        alertname: SubmarineClusterServerFailed
+        exp_alerts:
+          - exp_labels: {cluster: c, instance: a, severity: warning}
+            exp_annotations: {summary: "Server a of cluster c has failed"}
+          - exp_labels: {cluster: c, instance: b, severity: warning}
+            exp_annotations: {summary: "Server b of cluster c has failed"}
+  - name: ServerFailed stays quiet
+    interval: 1m
+    input_series:
+      - {series: 'submarine_cluster_server_failed{cluster="c",instance="a"}', values: '1 0x20'}
+      - {series: 'submarine_cluster_server_restarts_total{cluster="c",instance="a"}', values: '0 1x20'}
+    alert_rule_test:
+      - eval_time: 20m
+        alertname: SubmarineClusterServerFailed
+        exp_alerts: []
   - name: ReplicaBehind fires
     interval: 1m
     input_series:

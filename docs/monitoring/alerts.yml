@@ -30,6 +30,11 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "Cluster {{ $labels.cluster }} had {{ $value }} elections in 15 minutes"
+      - alert: SubmarineClusterServerFailed
+        expr: submarine_cluster_server_failed == 1 or increase(submarine_cluster_server_restarts_total[15m]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "Server {{ $labels.instance }} of cluster {{ $labels.cluster }} has failed"
       - alert: SubmarineClusterReplicaBehind
         expr: >
           max by (cluster) (submarine_cluster_index_committed)

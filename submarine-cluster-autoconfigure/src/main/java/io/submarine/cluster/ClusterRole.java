@@ -13,7 +13,8 @@ public enum ClusterRole {
 	CANDIDATE,
 
 	/**
-	 * A process without a server, or whose server has no vote and does not expect one.
+	 * A process without a server, or whose server has no vote and does not expect one, or
+	 * has failed and not yet caught up again.
 	 */
 	CLIENT
 

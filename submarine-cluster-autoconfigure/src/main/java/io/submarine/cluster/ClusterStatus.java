@@ -13,15 +13,14 @@ public enum ClusterStatus {
 	 * The quorum is lost and this process is configured to degrade: only local reads
 	 * work. Or disks are nearly full. If those of too many servers are, the leader
 	 * reports this, and all writes fail. If only that of this server is, this process
-	 * still reads and writes through the leader. The status ends by itself when there is
-	 * a quorum and free space again.
+	 * still reads and writes through the leader. Or this process cannot call the leader,
+	 * although other servers can. The status ends by itself with its cause.
 	 */
 	READ_ONLY,
 
 	/**
 	 * The quorum is lost and this process is not configured to degrade, or no server
-	 * answers: nothing works. Or the server of this process has failed: then the process
-	 * uses the leader, if there is one.
+	 * answers: nothing works.
 	 */
 	UNAVAILABLE,
 

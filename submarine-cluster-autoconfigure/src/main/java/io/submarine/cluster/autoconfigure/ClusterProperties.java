@@ -35,6 +35,9 @@ import org.springframework.util.unit.DataSize;
  * @param operationTimeout Default timeout of a call.
  * @param electionTimeout Time without contact to the leader after which a server starts
  * an election; the same on all servers.
+ * @param stallTimeout Time for which the disk or a thread of a server may hang before the
+ * server closes its port and starts again. By default 5s, or seven election timeouts if
+ * that is more.
  * @param heartbeatInterval Time between two heartbeats of a member.
  * @param heartbeatTimeout Time without a heartbeat after which a member is removed and
  * its locks are free; best at least three times the interval.
@@ -51,10 +54,10 @@ record ClusterProperties(@DefaultValue("true") boolean enabled, @DefaultValue("a
 		@Nullable String bindAddress, @Nullable Path dataDir, @Nullable Path restoreFrom,
 		@DefaultValue("256MB") DataSize minFreeDisk, @DefaultValue("0") Duration awaitQuorum,
 		@DefaultValue("degrade") OnQuorumLoss onQuorumLoss, @DefaultValue("5s") Duration operationTimeout,
-		@DefaultValue("700ms") Duration electionTimeout, @DefaultValue("3s") Duration heartbeatInterval,
-		@DefaultValue("9s") Duration heartbeatTimeout, @DefaultValue List<String> caches, @DefaultValue Events events,
-		@DefaultValue Client client, @DefaultValue Metadata metadata, @DefaultValue RetryQueue retryQueue,
-		@DefaultValue Security security) {
+		@DefaultValue("700ms") Duration electionTimeout, @Nullable Duration stallTimeout,
+		@DefaultValue("3s") Duration heartbeatInterval, @DefaultValue("9s") Duration heartbeatTimeout,
+		@DefaultValue List<String> caches, @DefaultValue Events events, @DefaultValue Client client,
+		@DefaultValue Metadata metadata, @DefaultValue RetryQueue retryQueue, @DefaultValue Security security) {
 
 	static final String PREFIX = "submarine.cluster";
 

@@ -64,6 +64,7 @@ final class EngineSettings {
 				.builder(this.placement.cluster(), self, servers(), directory)
 				.bind(bind(self))
 				.electionTimeout(this.properties.electionTimeout())
+				.stallTimeout(this.properties.stallTimeout())
 				.localReadsWithoutQuorum(this.properties.onQuorumLoss() == OnQuorumLoss.DEGRADE)
 				.reportInterval(this.options.reportInterval)
 				.limits(limits())

@@ -56,6 +56,10 @@ public class ClusterHealthIndicator extends AbstractHealthIndicator {
 			MembershipView membership = server.membership();
 			builder.withDetail("server", describe(view, server.stats()))
 				.withDetail("servers", membership.servers().stream().map(ClusterHealthIndicator::describe).toList());
+			String failure = server.failure();
+			if (failure != null) {
+				builder.withDetail("serverFailure", failure);
+			}
 			if (membership.waitingFor() != null) {
 				builder.withDetail("waitingFor", membership.waitingFor());
 			}

@@ -71,6 +71,10 @@ final class ServerMeters implements ServerObserver {
 		this.heartbeats = meters.counter("heartbeats", "Heartbeats received by this server as leader");
 		this.expiredLeases = meters.counter("leases.expired", "Leases that expired while this server was the leader");
 		this.events = meters.counter("events.published", "Events applied by this server as leader");
+		meters.gauge("server.failed", "1 from a failure of this server until it has started again and caught up",
+				() -> (server.failure() != null) ? 1 : 0);
+		meters.count("server.restarts", "Restarts of this server within its process, after a failure",
+				server::restarts);
 		bindLog(meters);
 		bindWork(meters);
 		bindStore(meters);

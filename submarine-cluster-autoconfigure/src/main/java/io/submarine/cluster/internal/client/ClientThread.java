@@ -50,7 +50,7 @@ final class ClientThread {
 		try {
 			task.run();
 		}
-		catch (RuntimeException ex) {
+		catch (RuntimeException | Error ex) {
 			logger.error("A task of the cluster client failed; the client continues", ex);
 		}
 	}

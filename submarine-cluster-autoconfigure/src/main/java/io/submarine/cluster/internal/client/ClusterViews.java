@@ -114,7 +114,7 @@ final class ClusterViews {
 		}
 		return new ClusterView(view.cluster(), view.self(), view.role(), view.status(), view.leader(), view.term(),
 				view.revision(), 0, view.peers(), view.staleness(),
-				"%s; the server of this process has no vote: %s".formatted(view.detail(), own.detail()));
+				"%s; the server of this process takes no part: %s".formatted(view.detail(), own.detail()));
 	}
 
 	private ClusterView asClient(@Nullable Router router) {
@@ -131,6 +131,13 @@ final class ClusterViews {
 		}
 		if (router.used() == null && age(answer).compareTo(this.settings.statusInterval().multipliedBy(2)) > 0) {
 			return view(ClusterStatus.UNAVAILABLE, answer, router, noServer(router, "no server answers"));
+		}
+		ServerAddress unreachable = router.unreachableLeader();
+		if (unreachable != null) {
+			return view(ClusterStatus.READ_ONLY, answer, router,
+					("this process cannot reach the leader %s, although server %s does:"
+							+ " check the name of the leader in the DNS, and the network and firewalls on the way there")
+						.formatted(unreachable, answer.reply().getSelf()));
 		}
 		ServerRoute leader = router.leader();
 		if (leader != null && leader != router.used()

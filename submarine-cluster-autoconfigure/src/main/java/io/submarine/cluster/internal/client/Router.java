@@ -63,6 +63,9 @@ final class Router {
 	/** Servers that all start at the same time may not know their clusters yet. */
 	private static final long REJECTION_DELAY = Duration.ofSeconds(1).toNanos();
 
+	/** The followers of a leader that has died have noticed it by then. */
+	private static final long UNREACHABLE_LIMIT = Duration.ofSeconds(3).toNanos();
+
 	/** After so many answers without a leader, while there is one, a server is left. */
 	private static final int MAX_ANSWERS_WITHOUT_LEADER = 2;
 
@@ -115,6 +118,9 @@ final class Router {
 
 	private volatile @Nullable String passedOver;
 
+	/** The leader by the word of the server in use, while it does not answer here. */
+	private volatile @Nullable Lost lostLeader;
+
 	private volatile long verifiedAt = System.nanoTime() - VERIFY_PAUSE;
 
 	/** When the server in use last sent its status with another answer. */
@@ -162,6 +168,16 @@ final class Router {
 
 	@Nullable ServerRoute leader() {
 		return this.leader;
+	}
+
+	/**
+	 * The leader, if only other servers reach it. Writes are not relayed, so they fail.
+	 */
+	@Nullable ServerAddress unreachableLeader() {
+		Lost lost = this.lostLeader;
+		Status last = this.lastStatus;
+		return (lost != null && last != null && this.leader == null && this.used != null
+				&& last.receivedAt - lost.since > UNREACHABLE_LIMIT) ? lost.server : null;
 	}
 
 	/** The data set that requests name; 0 for any. */
@@ -443,7 +459,8 @@ final class Router {
 	/** Decides whether a server is used, and whether it or another one leads. */
 	private void consider(ServerRoute route, StatusReply reply, int hints) {
 		ServerRoute leading = this.leader;
-		if (route.isLocal() && leading != null && leading != route && isDegraded(reply)) {
+		if (leading != null && leading != route && isDegraded(reply)
+				&& (route.isLocal() || !reply.getLeader().isEmpty())) {
 			if (this.used == route || this.used == null) {
 				use(leading);
 				ask(leading, 0);
@@ -453,6 +470,10 @@ final class Router {
 			use(route);
 		}
 		if (route == this.used) {
+			Lost lost = this.lostLeader;
+			if (lost != null && (!lost.server.toString().equals(reply.getLeader()) || reply.getTerm() != lost.term)) {
+				this.lostLeader = null;
+			}
 			this.lastStatus = new Status(reply, System.nanoTime());
 		}
 		if (route.serves && reply.getRole().equals(ClusterRole.LEADER.name())) {
@@ -470,8 +491,8 @@ final class Router {
 	}
 
 	/**
-	 * Whether the server in this process has failed or does not keep up. The rest of the
-	 * process, its heartbeats included, uses the leader then.
+	 * Whether a server does not keep up, or cannot relay to the leader. Its clients,
+	 * their heartbeats included, use the leader then.
 	 */
 	private static boolean isDegraded(StatusReply reply) {
 		return reply.getStatus().equals(ClusterStatus.UNAVAILABLE.name())
@@ -489,7 +510,8 @@ final class Router {
 	 * write finds out. So an election does not bring all clients to the new leader.
 	 */
 	private void learnOfLeader(ServerRoute route, StatusReply reply, int hints) {
-		if (route != this.used || reply.getLeader().isEmpty() || this.listener.needsLeader()) {
+		if (route != this.used || reply.getLeader().isEmpty() || this.listener.needsLeader()
+				|| this.lostLeader != null) {
 			askHinted(reply.getLeader(), route, hints);
 			return;
 		}
@@ -504,6 +526,7 @@ final class Router {
 			return;
 		}
 		this.olderTermSince = null;
+		this.lostLeader = null;
 		this.term = newTerm;
 		logger.info("Client of cluster %s: the leader is %s, term %s".formatted(this.cluster, route, newTerm));
 		this.leader = route;
@@ -559,6 +582,11 @@ final class Router {
 
 	private void lose(ServerRoute route) {
 		route.reached = false;
+		Status last = this.lastStatus;
+		if (this.lostLeader == null && last != null && !last.reply.getLeader().isEmpty()) {
+			ServerAddress named = ServerAddress.parse(last.reply.getLeader());
+			this.lostLeader = route.isTo(named) ? new Lost(named, last.reply.getTerm(), System.nanoTime()) : null;
+		}
 		if (route == this.leader) {
 			logger
 				.info("Client of cluster %s: lost the leader %s, looking for a new one".formatted(this.cluster, route));
@@ -647,6 +675,9 @@ final class Router {
 	/** A status, and when it was received on the monotonic clock. */
 	record Status(StatusReply reply, long receivedAt) {
 
+	}
+
+	private record Lost(ServerAddress server, long term, long since) {
 	}
 
 	/** Called on the client's thread. */

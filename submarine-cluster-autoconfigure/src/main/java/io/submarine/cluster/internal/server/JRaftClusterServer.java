@@ -11,12 +11,18 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.ToLongFunction;
+import java.util.function.UnaryOperator;
 
 import com.alipay.sofa.jraft.Node;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import io.submarine.cluster.ClusterRole;
 import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.ClusterView;
@@ -26,6 +32,7 @@ import io.submarine.cluster.internal.server.raft.Membership;
 import io.submarine.cluster.internal.server.raft.NodeHandle;
 import io.submarine.cluster.internal.server.storage.DataDirectory;
 import io.submarine.cluster.internal.server.storage.DiskMonitor;
+import io.submarine.cluster.internal.server.storage.IdentityFile;
 import io.submarine.cluster.internal.server.storage.ServerStartException;
 import io.submarine.cluster.internal.stats.MembershipView;
 import io.submarine.cluster.internal.stats.MonitoredServer;
@@ -33,9 +40,6 @@ import io.submarine.cluster.internal.stats.ReplicaView;
 import io.submarine.cluster.internal.stats.ServerObserver;
 import io.submarine.cluster.internal.stats.ServerStats;
 import io.submarine.cluster.internal.transport.TransportSettings;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A server of the cluster, on SOFAJRaft.
@@ -69,8 +73,16 @@ public final class JRaftClusterServer implements MonitoredServer {
 
 	private volatile boolean starting;
 
+	/** Lasts over a restart after a failure, but not over a stop. */
+	private volatile boolean avoidsLeadership;
+
 	/** The last term known before this run. */
 	private volatile long term;
+
+	/** Guarded by this. */
+	private @Nullable Supervisor supervisor;
+
+	private final AtomicLong restarts = new AtomicLong();
 
 	public JRaftClusterServer(ServerSettings settings, TransportSettings transport) {
 		this(settings, transport, DiskMonitor::freeSpace);
@@ -115,6 +127,17 @@ public final class JRaftClusterServer implements MonitoredServer {
 	}
 
 	@Override
+	public @Nullable String failure() {
+		ServerRuntime server = this.running.get();
+		return (server != null) ? server.status.failure() : null;
+	}
+
+	@Override
+	public long restarts() {
+		return this.restarts.get();
+	}
+
+	@Override
 	public void observe(ServerObserver observer) {
 		this.instrumentation.setObserver(observer);
 	}
@@ -132,8 +155,10 @@ public final class JRaftClusterServer implements MonitoredServer {
 		ClusterView before = view();
 		this.starting = true;
 		try {
-			this.running.set(ServerRuntime.start(this.settings, this.transport, new ServerCalls(this.running),
-					this.listeners, before, this.instrumentation, this.freeSpace, this::restartLater));
+			Launcher launcher = new Launcher();
+			this.running.set(launcher.start(before, null));
+			this.supervisor = new Supervisor(cluster() + "@" + this.settings.self(), this.running, launcher);
+			this.supervisor.start();
 		}
 		finally {
 			this.starting = false;
@@ -171,11 +196,16 @@ public final class JRaftClusterServer implements MonitoredServer {
 
 	@Override
 	public synchronized void stop() {
+		if (this.supervisor != null) {
+			this.supervisor.stop(this.settings.stallTimeout());
+			this.supervisor = null;
+		}
 		ServerRuntime server = this.running.get();
 		if (server != null) {
 			server.stop();
 			this.term = server.status.now().term();
 			this.running.set(null);
+			this.avoidsLeadership = false;
 		}
 	}
 
@@ -216,14 +246,14 @@ public final class JRaftClusterServer implements MonitoredServer {
 		if (server == null) {
 			throw new IllegalStateException("this server is not running");
 		}
+		this.avoidsLeadership = avoid;
 		server.transfer.avoidLeadership(avoid);
 		server.ticker.tickSoon();
 	}
 
 	@Override
 	public boolean avoidsLeadership() {
-		ServerRuntime server = this.running.get();
-		return server != null && server.transfer.avoidsLeadership();
+		return this.avoidsLeadership;
 	}
 
 	@Override
@@ -241,7 +271,11 @@ public final class JRaftClusterServer implements MonitoredServer {
 	@Override
 	public CompletableFuture<Void> takeSnapshot() {
 		ServerRuntime server = this.running.get();
-		return (server != null) ? server.snapshots.take() : failed("this server is not running");
+		if (server == null || server.failure.hasHappened()) {
+			return failed((server != null) ? "this server has failed: " + server.failure.reason()
+					: "this server is not running");
+		}
+		return server.snapshots.take();
 	}
 
 	@Override
@@ -293,6 +327,9 @@ public final class JRaftClusterServer implements MonitoredServer {
 	@Override
 	public synchronized String recover(Collection<ServerAddress> lost) {
 		ServerRuntime server = this.running.get();
+		if (server != null && server.failure.hasHappened()) {
+			throw new IllegalStateException("this server has failed: " + server.failure.reason());
+		}
 		String refusal = (server != null) ? server.membership.recoveryRefusal(lost) : "this server is not running";
 		if (refusal != null) {
 			throw new IllegalStateException(refusal);
@@ -309,6 +346,30 @@ public final class JRaftClusterServer implements MonitoredServer {
 			.formatted(address(), Membership.names(lost));
 		logger.warn("{} was recovered. {}", cluster(), advice);
 		return advice;
+	}
+
+	/** Starts the first run of this server, and each one after a failure. */
+	private final class Launcher implements UnaryOperator<ServerRuntime> {
+
+		ServerRuntime start(ClusterView before, @Nullable String recovering) {
+			JRaftClusterServer server = JRaftClusterServer.this;
+			return ServerRuntime.start(server.settings, server.transport, new ServerCalls(server.running),
+					server.listeners, before, recovering, server.instrumentation, server.freeSpace,
+					server::restartLater);
+		}
+
+		@Override
+		public ServerRuntime apply(ServerRuntime failed) {
+			// A volume that has vanished must not make this a new server without data.
+			IdentityFile.read(failed.settings.dataDirectory());
+			ServerRuntime next = start(failed.status.view(),
+					"this server has started again, and has not caught up yet. It had failed because "
+							+ failed.failure.reason());
+			next.transfer.avoidLeadership(JRaftClusterServer.this.avoidsLeadership);
+			JRaftClusterServer.this.restarts.incrementAndGet();
+			return next;
+		}
+
 	}
 
 }

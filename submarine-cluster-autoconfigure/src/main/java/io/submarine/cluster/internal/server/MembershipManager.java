@@ -388,8 +388,7 @@ final class MembershipManager {
 			}
 			catch (ServerStartException ex) {
 				// The node cannot start any more, so nothing is left to decide.
-				logger.error("{} at {} could not start", this.identity.cluster(), this.server.address, ex);
-				this.server.status.failed("it could not start: %s. %s".formatted(ex.getMessage(), ex.action()));
+				this.server.fail("it could not start: %s. %s".formatted(ex.getMessage(), ex.action()));
 				return;
 			}
 			catch (RuntimeException ex) {

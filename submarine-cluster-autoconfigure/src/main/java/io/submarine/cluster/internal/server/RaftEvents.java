@@ -17,6 +17,9 @@ import com.alipay.sofa.jraft.error.RaftException;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotReader;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
 import com.google.protobuf.InvalidProtocolBufferException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.CommandBatch;
@@ -38,8 +41,6 @@ import io.submarine.cluster.internal.state.ClusterState;
 import io.submarine.cluster.internal.state.ClusterStateMachine;
 import io.submarine.cluster.internal.state.ClusterStateMachine.Applied;
 import io.submarine.cluster.internal.transport.raft.PeerIds;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * JRaft's state machine: applies the Raft log to the {@link Replica}, writes and reads
@@ -86,10 +87,12 @@ final class RaftEvents extends StateMachineAdapter {
 				apply(entries);
 			}
 			catch (Throwable ex) {
-				String detail = "log entry %s could not be applied: %s; this server applies no further entries, restart it"
-					.formatted(entries.getIndex(), ex);
-				logger.error(detail, ex);
-				failed(detail);
+				// An error depends on the moment. Anything else would happen again.
+				if (ex instanceof Error) {
+					this.server.failure.report(ex);
+				}
+				String detail = "log entry %s could not be applied: %s".formatted(entries.getIndex(), ex);
+				this.server.failure.report(detail, ex, true);
 				entries.setErrorAndRollback(1, new Status(RaftError.ESTATEMACHINE, "%s", detail));
 				return;
 			}
@@ -189,9 +192,11 @@ final class RaftEvents extends StateMachineAdapter {
 			return true;
 		}
 		catch (ServerStartException ex) {
-			String detail = "%s. %s".formatted(ex.getMessage(), ex.action());
-			logger.error(detail, ex);
-			failed(detail);
+			this.server.fail("%s. %s".formatted(ex.getMessage(), ex.action()));
+			return false;
+		}
+		catch (Error ex) {
+			this.server.failure.report(ex);
 			return false;
 		}
 	}
@@ -210,7 +215,7 @@ final class RaftEvents extends StateMachineAdapter {
 			this.waitingTerm = 0;
 			this.countedRevision = this.server.replica.state().revision();
 			this.server.clock.caughtUp();
-			this.server.liveness.startLeading();
+			this.server.liveness.startLeading(term);
 			this.server.commits.startLeading(term);
 			this.server.status.leads(term);
 			this.server.reader.advanced();
@@ -322,15 +327,7 @@ final class RaftEvents extends StateMachineAdapter {
 
 	@Override
 	public void onError(RaftException error) {
-		failed("the Raft node stopped: %s; see the log, and restart this server".formatted(error.getStatus()));
-	}
-
-	private void failed(String detail) {
-		guarded(() -> {
-			this.server.status.failed(detail);
-			this.server.commits.close(RequestRefusals.unavailable(detail));
-			this.server.reader.close(RequestRefusals.unavailable(detail));
-		});
+		this.server.fail("its Raft node stopped: " + error.getStatus());
 	}
 
 	/**
@@ -343,6 +340,9 @@ final class RaftEvents extends StateMachineAdapter {
 		}
 		catch (RuntimeException ex) {
 			logger.error("The server could not react to a change of its Raft node", ex);
+		}
+		catch (Error ex) {
+			this.server.failure.report(ex);
 		}
 		this.server.ticker.tickSoon();
 	}

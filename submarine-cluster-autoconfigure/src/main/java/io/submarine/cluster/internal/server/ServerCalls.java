@@ -1,9 +1,12 @@
 package io.submarine.cluster.internal.server;
 
 import java.util.EnumSet;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+
+import org.jspecify.annotations.Nullable;
 
 import io.submarine.cluster.ClusterView;
 import io.submarine.cluster.ServerAddress;
@@ -33,7 +36,6 @@ import io.submarine.cluster.internal.protocol.StreamCall;
 import io.submarine.cluster.internal.protocol.StreamReceiver;
 import io.submarine.cluster.internal.server.read.PendingRead;
 import io.submarine.cluster.internal.server.write.PendingCommand;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Answers the calls of clients. Remains valid when the server stops and starts again, and
@@ -70,14 +72,26 @@ class ServerCalls implements ClusterService {
 			refuse(request, NOT_RUNNING, receiver);
 			return;
 		}
-		if (!request.hasStatus() && hasOtherData(server, request.getDataSet())) {
-			refuse(request, OTHER_DATA, receiver);
+		Refusal refusal = request.hasStatus() ? null : refusal(server, request.getDataSet());
+		if (refusal != null) {
+			refuse(request, refusal, receiver);
 			return;
 		}
 		if (request.getCommand().getReservedKeys() && request.getCommand().getOwner() == 0 && !isLocal()) {
 			refuse(request, RequestRefusals.invalid("a command for reserved keys must have an owner"), receiver);
 			return;
 		}
+		try {
+			dispatch(server, request, receiver);
+		}
+		catch (Error ex) {
+			// The caller's thread runs the code of the server and of JRaft.
+			server.failure.report(ex);
+			throw ex;
+		}
+	}
+
+	private void dispatch(ServerRuntime server, CallRequest request, ReplyReceiver receiver) {
 		switch (request.getRequestCase()) {
 			case COMMAND -> submit(server, request, receiver);
 			case QUERY -> query(server, request, receiver);
@@ -94,8 +108,11 @@ class ServerCalls implements ClusterService {
 		return false;
 	}
 
-	private static boolean hasOtherData(ServerRuntime server, long dataSet) {
-		return dataSet != 0 && dataSet != server.membership.dataSet();
+	private static @Nullable Refusal refusal(ServerRuntime server, long dataSet) {
+		if (server.failure.hasHappened()) {
+			return RequestRefusals.unavailable("this server has failed, because " + server.failure.reason());
+		}
+		return (dataSet != 0 && dataSet != server.membership.dataSet()) ? OTHER_DATA : null;
 	}
 
 	private void submit(ServerRuntime server, CallRequest request, ReplyReceiver receiver) {
@@ -205,8 +222,9 @@ class ServerCalls implements ClusterService {
 	@Override
 	public StreamCall scan(ScanRequest request, StreamReceiver<ScanPage> receiver) {
 		ServerRuntime server = this.running.get();
-		if (server == null || hasOtherData(server, request.getDataSet())) {
-			return refuse((server != null) ? OTHER_DATA : NOT_RUNNING, receiver);
+		Refusal refusal = (server != null) ? refusal(server, request.getDataSet()) : null;
+		if (server == null || refusal != null) {
+			return refuse(Objects.requireNonNullElse(refusal, NOT_RUNNING), receiver);
 		}
 		return server.reader.scan(request, receiver, deadline(0),
 				() -> server.status.now().readRefusal(request.getConsistency()));
@@ -215,8 +233,9 @@ class ServerCalls implements ClusterService {
 	@Override
 	public StreamCall feed(FeedRequest request, StreamReceiver<FeedChunk> receiver) {
 		ServerRuntime server = this.running.get();
-		if (server == null || hasOtherData(server, request.getDataSet())) {
-			return refuse((server != null) ? OTHER_DATA : NOT_RUNNING, receiver);
+		Refusal refusal = (server != null) ? refusal(server, request.getDataSet()) : null;
+		if (server == null || refusal != null) {
+			return refuse(Objects.requireNonNullElse(refusal, NOT_RUNNING), receiver);
 		}
 		return server.reader.feed(request, server.membership::dataSet, receiver, deadline(0),
 				() -> feedRefusal(server.status.now(), request));

@@ -1,6 +1,7 @@
 package io.submarine.cluster.internal.server;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -8,6 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.ToLongFunction;
@@ -15,6 +17,10 @@ import java.util.function.ToLongFunction;
 import com.alipay.sofa.jraft.Closure;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.option.NodeOptions;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.ClusterView;
 import io.submarine.cluster.ServerAddress;
@@ -51,9 +57,6 @@ import io.submarine.cluster.internal.transport.ClusterPort;
 import io.submarine.cluster.internal.transport.TransportSettings;
 import io.submarine.cluster.internal.transport.raft.PeerIds;
 import io.submarine.cluster.internal.transport.raft.RaftTransport;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * One run of a server, from its start to its stop. The constructor opens the port and the
@@ -78,6 +81,11 @@ final class ServerRuntime {
 
 	private static final long READ_RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
+	/** An orderly stop waits for a snapshot that is being written. */
+	private static final int STOP_TIMEOUTS = 6;
+
+	private static final int CLOSE_ATTEMPTS = 30;
+
 	/** What a message between servers contains besides a log entry. */
 	private static final int MESSAGE_OVERHEAD = 64 * 1024;
 
@@ -87,6 +95,13 @@ final class ServerRuntime {
 
 	/** Closes what is open, in this order. */
 	private final Deque<Runnable> open;
+
+	final ServerFailure failure = new ServerFailure();
+
+	final Watchdog watchdog;
+
+	/** The thread that closes this server, once that has begun. Guarded by this. */
+	private @Nullable Thread closing;
 
 	final Threads threads;
 
@@ -118,6 +133,10 @@ final class ServerRuntime {
 
 	final GroupCommit commits;
 
+	final Replicators replicators;
+
+	private final LeaderContact leaderContact;
+
 	final int maxCommandBytes;
 
 	final Liveness liveness;
@@ -131,13 +150,14 @@ final class ServerRuntime {
 	private final RaftEvents events;
 
 	private ServerRuntime(ServerSettings settings, TransportSettings transport, ClusterService calls,
-			List<BiConsumer<ClusterView, ClusterView>> listeners, ClusterView before, Instrumentation instrumentation,
-			ToLongFunction<Path> freeSpace, Consumer<ServerRuntime> restart, Deque<Runnable> open) {
+			List<BiConsumer<ClusterView, ClusterView>> listeners, ClusterView before, @Nullable String recovering,
+			Instrumentation instrumentation, ToLongFunction<Path> freeSpace, Consumer<ServerRuntime> restart,
+			Deque<Runnable> open) {
 		this.settings = settings;
 		this.restart = restart;
 		this.instrumentation = instrumentation;
 		this.open = open;
-		this.threads = new Threads(settings.cluster() + "@" + settings.self());
+		this.threads = new Threads(settings.cluster() + "@" + settings.self(), this.failure::report);
 		open.push(this.threads::close);
 		this.ticker = new Ticker(this.threads.timer::after, System::nanoTime, Liveness.TICK_NANOS,
 				Liveness.IDLE_TICK_NANOS);
@@ -158,7 +178,7 @@ final class ServerRuntime {
 		DiskMonitor disk = new DiskMonitor(settings.dataDirectory(), settings.minFreeDisk(),
 				() -> this.replica.state().snapshotBytes(), freeSpace);
 		this.reports = new ServerReports(this.address, disk, settings.storeShare(), this::report, this::exchange);
-		this.node = new RaftNode(settings.cluster(), identity.peer(), disk, this.threads.raft);
+		this.node = new RaftNode(settings.cluster(), identity.peer(), disk, this.threads.raft, this.failure::report);
 		Executor retry = (read) -> this.threads.timer.after(READ_RETRY_NANOS, read);
 		this.reader = new StateReader(this.replica, this.node, retry, this.threads.readers, this.threads.streams,
 				settings.electionTimeout());
@@ -166,9 +186,9 @@ final class ServerRuntime {
 				? PeerIds.addresses(identity.voters()) : settings.peers().stream().sorted().toList();
 		this.status = new StatusTracker(settings, this.address, peers,
 				RaftMetaFile.read(this.directory.metaFolder()).term(), this.replica, this.node, this.reports, listeners,
-				this.threads.listeners, before, this.reader::quorumLost);
-		CommitNotifier followers = new CommitNotifier(this.threads.timer::after, System::nanoTime,
-				new Replicators(this.node, this.raft::replicators));
+				this.threads.listeners, before, recovering, this.reader::quorumLost);
+		this.replicators = new Replicators(this.node, this.raft::replicators);
+		CommitNotifier followers = new CommitNotifier(this.threads.timer::after, System::nanoTime, this.replicators);
 		this.raft.afterResponseToEntries(followers::sendHeartbeats);
 		this.commits = new GroupCommit(settings.writes(), this.node::apply, this.threads.timer::after, System::nanoTime,
 				this.clock, () -> RequestRefusals.notLeader(this.status.leader()), () -> {
@@ -194,9 +214,11 @@ final class ServerRuntime {
 		disk.watchLog(this.snapshots::isLogFull);
 		this.transfer = new LeadershipTransfer(this.address, this.node, this.reports, this.threads.timer::after,
 				settings.electionTimeout());
-		// These two only store the reference; they use it from start() on.
+		// These only store the reference; they use it from start() on.
 		this.membership = new MembershipManager(this, settings, identity);
 		this.events = new RaftEvents(this);
+		this.leaderContact = new LeaderContact(this);
+		this.watchdog = new Watchdog(this);
 	}
 
 	private static ServerAddress bind(ClusterPort port, ServerSettings settings) {
@@ -221,21 +243,23 @@ final class ServerRuntime {
 	 * @param calls answers the clients that connect to the port
 	 * @param listeners receive the view before and after each change of status
 	 * @param before the last view that the listeners have received
+	 * @param recovering why the process is a client until this server has caught up;
+	 * {@code null} unless it starts after a failure
 	 * @param freeSpace the free bytes at a path
 	 * @param restart called when this server has to start again, as another one
 	 */
 	static ServerRuntime start(ServerSettings settings, TransportSettings transport, ClusterService calls,
-			List<BiConsumer<ClusterView, ClusterView>> listeners, ClusterView before, Instrumentation instrumentation,
-			ToLongFunction<Path> freeSpace, Consumer<ServerRuntime> restart) {
+			List<BiConsumer<ClusterView, ClusterView>> listeners, ClusterView before, @Nullable String recovering,
+			Instrumentation instrumentation, ToLongFunction<Path> freeSpace, Consumer<ServerRuntime> restart) {
 		RaftEnvironment.prepare();
 		Deque<Runnable> open = new ArrayDeque<>();
 		try {
-			ServerRuntime server = new ServerRuntime(settings, transport, calls, listeners, before, instrumentation,
-					freeSpace, restart, open);
+			ServerRuntime server = new ServerRuntime(settings, transport, calls, listeners, before, recovering,
+					instrumentation, freeSpace, restart, open);
 			server.start();
 			return server;
 		}
-		catch (RuntimeException ex) {
+		catch (RuntimeException | Error ex) {
 			closeAll(open);
 			throw ex;
 		}
@@ -244,7 +268,7 @@ final class ServerRuntime {
 	private void start() {
 		this.reports.disk().check();
 		this.threads.disk.every(DISK_CHECK_NANOS, this::checkDisk);
-		this.open.push(this.node::stop);
+		this.open.push(this::stopNode);
 		this.raft.serveReports(this.membership::answer, this.threads.raft);
 		this.membership.start();
 
@@ -330,8 +354,11 @@ final class ServerRuntime {
 	private long tick() {
 		this.snapshots.tick();
 		this.reports.check(this.status.peers().size(), this.node::alive);
+		boolean reachesLeader = this.leaderContact.check(System.nanoTime());
 		this.status.update();
-		this.events.catchUp();
+		if (reachesLeader) {
+			this.events.catchUp();
+		}
 		ServerStatus now = this.status.now();
 		if (now.leading() && this.status.peers().size() > 1) {
 			this.commits.setRoundTrip(this.raft.quorumRoundTripNanos());
@@ -342,15 +369,90 @@ final class ServerRuntime {
 		return settled ? Long.MAX_VALUE : 0;
 	}
 
-	/** Transfers leadership to another server, and closes everything. */
+	/** Has this server close its port and start again. Never blocks. */
+	void fail(String reason) {
+		this.failure.report(reason, null, false);
+	}
+
+	/**
+	 * Refuses all calls after a failure, and begins to close everything. Never blocks.
+	 */
+	void stepAside(String detail) {
+		this.status.failed(detail);
+		close(() -> {
+			this.commits.close(RequestRefusals.unavailable(detail));
+			this.reader.close(RequestRefusals.unavailable(detail));
+			// Before the node, which may hang and still send heartbeats.
+			this.port.close();
+		});
+	}
+
+	/**
+	 * Transfers leadership to another server, and closes everything. If a part hangs,
+	 * this returns after a while, so that the process can end.
+	 */
 	void stop() {
-		this.commits.close(RequestRefusals.unavailable("this server is stopping"));
-		if (this.status.now().leading() && canBeReplaced()) {
-			transferLeadership();
+		Thread thread = close(() -> {
+			this.commits.close(RequestRefusals.unavailable("this server is stopping"));
+			if (this.status.now().leading() && canBeReplaced()) {
+				transferLeadership();
+			}
+			this.status.stopping();
+			this.reader.close(RequestRefusals.unavailable("server %s is stopping".formatted(this.address)));
+		});
+		Duration limit = this.settings.stallTimeout().multipliedBy(this.failure.hasHappened() ? 1 : STOP_TIMEOUTS);
+		if (!Threads.join(thread, limit)) {
+			logger.warn(
+					"{} at {} has not stopped within {} ms: its disk or one of its threads hangs. {} stays locked"
+							+ " until they respond, or this process ends",
+					this.settings.cluster(), this.address, limit.toMillis(), this.settings.dataDirectory());
+			this.port.close();
 		}
 		this.status.stopping();
-		this.reader.close(RequestRefusals.unavailable("server %s is stopping".formatted(this.address)));
-		closeAll(this.open);
+	}
+
+	/** Closes everything on a thread of its own, unless that has begun. */
+	private synchronized Thread close(Runnable first) {
+		Thread thread = this.closing;
+		if (thread == null) {
+			thread = this.threads.start("closing", () -> {
+				this.open.push(first);
+				closeAll(this.open);
+			});
+			this.closing = thread;
+		}
+		return thread;
+	}
+
+	/** Whether the port and the data directory are free for another run. */
+	synchronized boolean isClosed() {
+		return this.closing != null && !this.closing.isAlive();
+	}
+
+	/**
+	 * A node with a deadlock never stops. It is abandoned once it can reach neither the
+	 * network nor the files. A write that hangs is awaited, however long it takes: it
+	 * could otherwise change a file of the next run.
+	 */
+	private void stopNode() {
+		if (!this.failure.hasHappened()) {
+			this.node.stop();
+			return;
+		}
+		Thread stopping = this.threads.start("node-stop", this.node::stop);
+		if (Threads.join(stopping, this.settings.stallTimeout())) {
+			return;
+		}
+		this.node.closeStorage();
+		this.directory.closeLog();
+		this.threads.finishBackground();
+		if (!Threads.join(stopping, this.settings.stallTimeout())) {
+			logger.warn(
+					"The Raft node of {} at {} does not stop, and is abandoned. Its threads stay until this process ends",
+					this.settings.cluster(), this.address);
+			this.node.abandon();
+			this.replica.publish(ClusterState.empty(this.settings.cluster(), DefaultLimits.limits()), 0);
+		}
 	}
 
 	/** Without a majority, no other server could take over. */
@@ -379,11 +481,23 @@ final class ServerRuntime {
 
 	private static void closeAll(Deque<Runnable> open) {
 		for (Runnable close = open.poll(); close != null; close = open.poll()) {
+			closePart(close);
+		}
+	}
+
+	/** The port and the directory must be freed also if the heap is full for a moment. */
+	private static void closePart(Runnable close) {
+		for (int attempt = 0; attempt < CLOSE_ATTEMPTS; attempt++) {
 			try {
 				close.run();
+				return;
 			}
-			catch (RuntimeException ex) {
+			catch (OutOfMemoryError ex) {
+				LockSupport.parkNanos(SECOND_NANOS);
+			}
+			catch (RuntimeException | Error ex) {
 				logger.error("A part of the stopped server could not be closed", ex);
+				return;
 			}
 		}
 	}

@@ -23,6 +23,8 @@ import org.jspecify.annotations.Nullable;
  * @param dataDirectory the directory of this server's files, which no other server uses
  * @param bind the address at which the port is opened
  * @param electionTimeout after which time without a leader a follower starts an election
+ * @param stallTimeout after which time without progress a part of the server counts as
+ * hanging
  * @param quorumLossAfter after which time without a leader the quorum counts as lost
  * @param localReadsWithoutQuorum whether local reads are answered without a quorum
  * @param reportInterval how often the leader reports the members that send heartbeats
@@ -39,10 +41,10 @@ import org.jspecify.annotations.Nullable;
  * @param nodeOptions changes JRaft's options last
  */
 public record ServerSettings(String cluster, ServerAddress self, List<ServerAddress> peers, Path dataDirectory,
-		ServerAddress bind, Duration electionTimeout, Duration quorumLossAfter, boolean localReadsWithoutQuorum,
-		Duration reportInterval, int formatLevel, @Nullable Limits limits, long storeShare,
-		SnapshotPolicy.Triggers snapshots, GroupCommit.Limits writes, long minFreeDisk, @Nullable Path restoreFrom,
-		Consumer<NodeOptions> nodeOptions) {
+		ServerAddress bind, Duration electionTimeout, Duration stallTimeout, Duration quorumLossAfter,
+		boolean localReadsWithoutQuorum, Duration reportInterval, int formatLevel, @Nullable Limits limits,
+		long storeShare, SnapshotPolicy.Triggers snapshots, GroupCommit.Limits writes, long minFreeDisk,
+		@Nullable Path restoreFrom, Consumer<NodeOptions> nodeOptions) {
 
 	/**
 	 * The rest of the heap is for the feed, the application, the garbage collector, and a
@@ -53,6 +55,10 @@ public record ServerSettings(String cluster, ServerAddress self, List<ServerAddr
 	private static final Duration MIN_ELECTION_TIMEOUT = Duration.ofMillis(100);
 
 	private static final Duration MAX_ELECTION_TIMEOUT = Duration.ofMinutes(1);
+
+	private static final Duration MIN_STALL_TIMEOUT = Duration.ofSeconds(2);
+
+	private static final Duration MAX_STALL_TIMEOUT = Duration.ofDays(1);
 
 	/**
 	 * Checks the settings.
@@ -71,6 +77,9 @@ public record ServerSettings(String cluster, ServerAddress self, List<ServerAddr
 				&& electionTimeout.compareTo(MAX_ELECTION_TIMEOUT) <= 0,
 				"election timeout %s is not between %s and %s".formatted(electionTimeout, MIN_ELECTION_TIMEOUT,
 						MAX_ELECTION_TIMEOUT));
+		check(stallTimeout.compareTo(MIN_STALL_TIMEOUT) >= 0 && stallTimeout.compareTo(MAX_STALL_TIMEOUT) <= 0,
+				"submarine.cluster.stall-timeout is %s ms, must be between 2 s and a day"
+					.formatted(stallTimeout.toMillis()));
 		check(quorumLossAfter.compareTo(electionTimeout) >= 0,
 				"the quorum cannot count as lost after %s, which is less than the election timeout of %s"
 					.formatted(quorumLossAfter, electionTimeout));
@@ -107,6 +116,8 @@ public record ServerSettings(String cluster, ServerAddress self, List<ServerAddr
 		private Duration electionTimeout = Duration.ofMillis(700);
 
 		private @Nullable Duration quorumLossAfter;
+
+		private @Nullable Duration stallTimeout;
 
 		private boolean localReadsWithoutQuorum = true;
 
@@ -147,6 +158,14 @@ public record ServerSettings(String cluster, ServerAddress self, List<ServerAddr
 		/** By default 700 ms; from 100 ms to a minute. */
 		public Builder electionTimeout(Duration electionTimeout) {
 			this.electionTimeout = electionTimeout;
+			return this;
+		}
+
+		/**
+		 * By default 5 s, or seven election timeouts if that is more; from 2 s to a day.
+		 */
+		public Builder stallTimeout(@Nullable Duration stallTimeout) {
+			this.stallTimeout = stallTimeout;
 			return this;
 		}
 
@@ -226,6 +245,8 @@ public record ServerSettings(String cluster, ServerAddress self, List<ServerAddr
 		public ServerSettings build() {
 			return new ServerSettings(this.cluster, this.self, this.peers, this.dataDirectory, this.bind,
 					this.electionTimeout,
+					(this.stallTimeout != null) ? this.stallTimeout
+							: Duration.ofMillis(Math.max(5000, 7 * this.electionTimeout.toMillis())),
 					(this.quorumLossAfter != null) ? this.quorumLossAfter : this.electionTimeout.multipliedBy(4),
 					this.localReadsWithoutQuorum, this.reportInterval, this.formatLevel, this.limits, this.storeShare,
 					this.snapshots, this.writes, this.minFreeDisk, this.restoreFrom, this.nodeOptions);

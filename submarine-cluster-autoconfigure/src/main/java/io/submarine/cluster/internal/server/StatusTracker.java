@@ -58,7 +58,14 @@ final class StatusTracker {
 
 	private boolean stopping;
 
-	private @Nullable String failure;
+	/** Why this run of the server is over. */
+	private volatile @Nullable String failure;
+
+	/** The failure of the run before, until this one has caught up. */
+	private volatile @Nullable String recovering;
+
+	/** The leader that does not answer this follower's calls. */
+	private volatile @Nullable ServerAddress unreachable;
 
 	/** The last view that the listeners have received. */
 	private ClusterView notified;
@@ -89,11 +96,14 @@ final class StatusTracker {
 
 	/**
 	 * Creates one for a server that knows no leader yet.
+	 * @param recovering why the process is a client until the server has caught up;
+	 * {@code null} if it is not
 	 * @param onReadsRefused called when linearizable reads begin to be refused
 	 */
 	StatusTracker(ServerSettings settings, ServerAddress self, List<ServerAddress> peers, long term, Replica replica,
 			RaftNode node, ServerReports reports, List<BiConsumer<ClusterView, ClusterView>> listeners,
-			Executor listenerThread, ClusterView notified, Consumer<Refusal> onReadsRefused) {
+			Executor listenerThread, ClusterView notified, @Nullable String recovering,
+			Consumer<Refusal> onReadsRefused) {
 		this.settings = settings;
 		this.self = self;
 		this.peers = peers;
@@ -105,7 +115,8 @@ final class StatusTracker {
 		this.listenerThread = listenerThread;
 		this.notified = notified;
 		this.onReadsRefused = onReadsRefused;
-		this.status = starting();
+		this.recovering = recovering;
+		this.status = evaluate();
 	}
 
 	ServerStatus now() {
@@ -123,9 +134,7 @@ final class StatusTracker {
 	void leads(long newTerm) {
 		update(() -> {
 			setLeader(true, this.self, newTerm);
-			this.client = null;
-			this.caughtUp = true;
-			this.behindNanos = null;
+			setCaughtUp();
 		});
 	}
 
@@ -152,15 +161,27 @@ final class StatusTracker {
 
 	/** Whether the server lacks changes, and has disk space for them. */
 	boolean canCatchUp() {
-		return (!this.caughtUp || this.behindNanos != null) && !this.reports.disk().isFull();
+		return (!this.caughtUp || this.behindNanos != null || this.unreachable != null)
+				&& !this.reports.disk().isFull();
 	}
 
 	void caughtUp() {
 		update(() -> {
-			this.client = null;
-			this.caughtUp = true;
-			this.behindNanos = null;
+			setCaughtUp();
 		});
+	}
+
+	private void setCaughtUp() {
+		this.client = null;
+		this.recovering = null;
+		this.unreachable = null;
+		this.caughtUp = true;
+		this.behindNanos = null;
+	}
+
+	/** Refuses what needs the leader, until {@link #caughtUp}. */
+	void cannotCall(ServerAddress silent) {
+		update(() -> this.unreachable = silent);
 	}
 
 	void waiting(@Nullable String reason) {
@@ -189,8 +210,17 @@ final class StatusTracker {
 		});
 	}
 
+	/** The server has closed its port, so its process is a client of the others. */
 	void failed(String detail) {
-		update(() -> this.failure = (this.failure != null) ? this.failure : detail);
+		update(() -> {
+			this.failure = detail;
+			setLeader(false, null, this.term);
+		});
+	}
+
+	/** Why the server has failed, until it has started again and caught up. */
+	@Nullable String failure() {
+		return (this.failure != null) ? this.failure : this.recovering;
 	}
 
 	void stopping() {
@@ -223,11 +253,19 @@ final class StatusTracker {
 			return refusingAll(ClusterStatus.STOPPED, null, RequestRefusals.unavailable("this server is stopping"));
 		}
 
-		if (this.failure != null) {
-			return refusingAll(ClusterStatus.UNAVAILABLE, this.failure, RequestRefusals.unavailable(this.failure));
+		String failed = this.failure;
+		if (failed != null) {
+			Refusal refusal = RequestRefusals.unavailable(failed);
+			return new ServerStatus(false, true, null, this.term, ClusterStatus.UNAVAILABLE, failed, refusal, refusal,
+					refusal);
 		}
 		if (this.client != null) {
 			return (this.withoutVote != null) ? this.withoutVote : ofClient(this.client, this.leader, this.term);
+		}
+		String restarted = this.recovering;
+		if (restarted != null) {
+			return ofClient((this.waiting != null) ? restarted + "; " + this.waiting : restarted, this.leader,
+					this.term);
 		}
 		if (!this.caughtUp) {
 			return starting();
@@ -240,6 +278,12 @@ final class StatusTracker {
 			return (refusal != null)
 					? status(ClusterStatus.READ_ONLY, refusal, RequestRefusals.unavailable(refusal), null, null)
 					: available();
+		}
+		if (this.leader != null && this.leader.equals(this.unreachable)) {
+			return behind(
+					("it receives messages from the leader %s, but its calls to it are not answered: check the name of"
+							+ " the leader in the DNS, and the network and firewalls on the way there")
+						.formatted(this.leader));
 		}
 		if (this.reports.disk().isFull()) {
 			if (this.behindNanos == null) {
@@ -322,13 +366,15 @@ final class StatusTracker {
 				|| !Objects.equals(before.leader(), now.leader()) || !Objects.equals(before.detail(), now.detail())
 				|| !before.peers().equals(now.peers())) {
 			this.notified = now;
-			this.listenerThread.execute(() -> notifyListeners(before, now));
+			boolean failed = failure() != null;
+			this.listenerThread.execute(() -> notifyListeners(before, now, failed));
 		}
 	}
 
-	private void notifyListeners(ClusterView before, ClusterView now) {
+	private void notifyListeners(ClusterView before, ClusterView now, boolean failed) {
 		if (now.role() == ClusterRole.CLIENT) {
-			if (before.role() != ClusterRole.CLIENT) {
+			// The supervisor logs a failure.
+			if (before.role() != ClusterRole.CLIENT && !failed) {
 				logger.info("{} at {} has no vote: {}", now.cluster(), now.self(), now.detail());
 			}
 		}

@@ -12,7 +12,9 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -49,9 +51,21 @@ final class Threads implements AutoCloseable {
 	/** For status listeners, which may block. */
 	final ExecutorService listeners;
 
-	Threads(String name) {
-		this.timer = new Timer(name + "-timer");
-		this.disk = new Timer(name + "-disk");
+	private final String name;
+
+	private final Consumer<Throwable> errors;
+
+	private volatile @Nullable Thread backgroundThread;
+
+	/**
+	 * Creates the threads.
+	 * @param errors receives each {@link Error} on one of them
+	 */
+	Threads(String name, Consumer<Throwable> errors) {
+		this.name = name;
+		this.errors = errors;
+		this.timer = new Timer(name + "-timer", errors);
+		this.disk = new Timer(name + "-disk", errors);
 		// When the queue is full, the sender handles its message itself: no vote is lost.
 		this.raft = pool(name + "-raft", 8, 4096, new ThreadPoolExecutor.CallerRunsPolicy());
 		this.entries = pool(name + "-entries", 1, Integer.MAX_VALUE, new ThreadPoolExecutor.DiscardPolicy());
@@ -59,13 +73,25 @@ final class Threads implements AutoCloseable {
 		// without an answer would not look for another server.
 		this.readers = pool(name + "-readers", 2, Integer.MAX_VALUE, (task, stopped) -> task.run());
 		this.streams = pool(name + "-streams", 2, Integer.MAX_VALUE, (task, stopped) -> task.run());
-		this.background = pool(name + "-background", 1, Integer.MAX_VALUE, new ThreadPoolExecutor.DiscardPolicy());
-		this.listeners = pool(name + "-listeners", 1, Integer.MAX_VALUE, new ThreadPoolExecutor.DiscardPolicy());
+		ThreadFactory writers = daemons(name + "-background");
+		this.background = pool((worker) -> writers.newThread(() -> {
+			this.backgroundThread = Thread.currentThread();
+			guarded(worker, errors);
+		}), 1, Integer.MAX_VALUE, new ThreadPoolExecutor.DiscardPolicy());
+		// An error of a listener is the application's.
+		this.listeners = pool(daemons(name + "-listeners"), 1, Integer.MAX_VALUE,
+				new ThreadPoolExecutor.DiscardPolicy());
 	}
 
-	private static ExecutorService pool(String name, int threads, int queue, RejectedExecutionHandler onFull) {
+	private ExecutorService pool(String prefix, int threads, int queue, RejectedExecutionHandler onFull) {
+		ThreadFactory daemons = daemons(prefix);
+		return pool((worker) -> daemons.newThread(() -> guarded(worker, this.errors)), threads, queue, onFull);
+	}
+
+	private static ExecutorService pool(ThreadFactory factory, int threads, int queue,
+			RejectedExecutionHandler onFull) {
 		ThreadPoolExecutor pool = new ThreadPoolExecutor(threads, threads, IDLE.toMillis(), TimeUnit.MILLISECONDS,
-				new LinkedBlockingQueue<>(queue), daemons(name), onFull);
+				new LinkedBlockingQueue<>(queue), factory, onFull);
 		pool.allowCoreThreadTimeOut(true);
 		return pool;
 	}
@@ -77,6 +103,59 @@ final class Threads implements AutoCloseable {
 			thread.setDaemon(true);
 			return thread;
 		};
+	}
+
+	private static void guarded(Runnable task, Consumer<Throwable> errors) {
+		try {
+			task.run();
+		}
+		catch (RuntimeException ex) {
+			logger.error("A task of the server failed; a periodic one will run again", ex);
+		}
+		catch (Error ex) {
+			errors.accept(ex);
+		}
+	}
+
+	/** Runs a task that may hang on a thread of its own. */
+	Thread start(String purpose, Runnable task) {
+		Thread thread = daemons(this.name + "-" + purpose).newThread(task);
+		thread.start();
+		return thread;
+	}
+
+	/**
+	 * Waits for the end of a thread, also if the caller is interrupted.
+	 * @return whether it has ended
+	 */
+	static boolean join(Thread thread, Duration limit) {
+		long deadline = System.nanoTime() + limit.toNanos();
+		boolean interrupted = false;
+		for (long left = limit.toNanos(); left > 0 && thread.isAlive(); left = deadline - System.nanoTime()) {
+			try {
+				TimeUnit.NANOSECONDS.timedJoin(thread, left);
+			}
+			catch (InterruptedException ex) {
+				interrupted = true;
+			}
+		}
+		if (interrupted) {
+			Thread.currentThread().interrupt();
+		}
+		return !thread.isAlive();
+	}
+
+	/**
+	 * Ends the background thread, which writes files. Does not wait for one that is
+	 * parked: it waits for the lock of a node that never stops.
+	 */
+	void finishBackground() {
+		this.background.shutdownNow();
+		for (Thread thread = this.backgroundThread; thread != null && !join(thread, IDLE);) {
+			if (thread.getState() == Thread.State.WAITING) {
+				return;
+			}
+		}
 	}
 
 	/** Ends all threads, except that of a listener that does not return. */
@@ -104,13 +183,17 @@ final class Threads implements AutoCloseable {
 	}
 
 	/**
-	 * One thread for periodic and delayed tasks. An exception is logged and ends nothing.
+	 * One thread for periodic and delayed tasks. An exception is logged, an error is
+	 * reported, and neither ends the thread.
 	 */
 	static final class Timer {
 
 		private final ScheduledExecutorService executor;
 
-		Timer(String name) {
+		private final Consumer<Throwable> errors;
+
+		Timer(String name, Consumer<Throwable> errors) {
+			this.errors = errors;
 			this.executor = Executors.newSingleThreadScheduledExecutor(daemons(name));
 		}
 
@@ -121,7 +204,8 @@ final class Threads implements AutoCloseable {
 		boolean after(long nanos, Runnable task) {
 			try {
 				// A timer that is being closed cancels the task without an exception.
-				return !this.executor.schedule(() -> guarded(task), nanos, TimeUnit.NANOSECONDS).isCancelled();
+				return !this.executor.schedule(() -> guarded(task, this.errors), nanos, TimeUnit.NANOSECONDS)
+					.isCancelled();
 			}
 			catch (RejectedExecutionException ex) {
 				return false;
@@ -130,17 +214,8 @@ final class Threads implements AutoCloseable {
 
 		/** Runs a task now, and again each time this long after it has ended. */
 		void every(long nanos, Runnable task) {
-			var unused = this.executor.scheduleWithFixedDelay(() -> guarded(task), 0, nanos, TimeUnit.NANOSECONDS);
-		}
-
-		private static void guarded(Runnable task) {
-			try {
-				task.run();
-			}
-			catch (Throwable ex) {
-				// Even after an error, leases and time limits must be watched.
-				logger.error("A timed task failed; a periodic one will run again", ex);
-			}
+			var unused = this.executor.scheduleWithFixedDelay(() -> guarded(task, this.errors), 0, nanos,
+					TimeUnit.NANOSECONDS);
 		}
 
 		/** Drops the tasks that have not begun. */

@@ -102,8 +102,7 @@ final class Ticker {
 		try {
 			return check.getAsLong();
 		}
-		catch (Throwable ex) {
-			// Even after an error, leases and time limits must be watched.
+		catch (RuntimeException ex) {
 			logger.error("A periodic check failed, and will run again", ex);
 			return 0;
 		}

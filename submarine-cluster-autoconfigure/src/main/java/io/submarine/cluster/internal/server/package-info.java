@@ -16,8 +16,10 @@
  * thread runs periodic tasks: {@code Ticker} lets it rest while nothing waits. A small
  * pool runs streams, and reads that had to wait.
  * <p>
- * A server that cannot apply a log entry stops before it and reports that in its status.
- * It never continues with another state than its peers.
+ * Failures: an {@code Error} on any of these threads, a Raft node that stops, or a stall
+ * that the {@code Watchdog} finds, is a {@code ServerFailure}. The {@code Supervisor}
+ * then closes the port and starts a new {@code ServerRuntime}. A server that cannot apply
+ * a log entry stays closed: it never continues with another state than its peers.
  */
 @NullMarked
 package io.submarine.cluster.internal.server;

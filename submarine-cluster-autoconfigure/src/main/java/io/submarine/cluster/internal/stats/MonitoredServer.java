@@ -4,6 +4,8 @@ import java.io.InputStream;
 import java.util.Collection;
 import java.util.Optional;
 
+import org.jspecify.annotations.Nullable;
+
 import io.submarine.cluster.Cluster;
 import io.submarine.cluster.ClusterServer;
 import io.submarine.cluster.ServerAddress;
@@ -29,6 +31,18 @@ public interface MonitoredServer extends ClusterServer {
 	 * @return the statistics; {@link ServerStats#NONE} while the server does not run
 	 */
 	ServerStats stats();
+
+	/**
+	 * Returns why this server takes no part in its cluster after a failure. Never waits.
+	 * @return {@code null} if it has not failed, or has started again and caught up
+	 */
+	@Nullable String failure();
+
+	/**
+	 * Counts how often this server has started again after a failure.
+	 * @return the number since this object was created
+	 */
+	long restarts();
 
 	/**
 	 * Sets the observer of this server, from now on and over starts and stops.

@@ -6,7 +6,9 @@ import java.net.InetSocketAddress;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.StreamSupport;
 
 import io.grpc.Server;
 import io.grpc.ServerServiceDefinition;
@@ -49,6 +51,11 @@ public final class ClusterPort implements AutoCloseable {
 	private final PortGuard guard;
 
 	private final EventLoops loops = new EventLoops();
+
+	/**
+	 * Runs no other code, so the port can be closed while one of the loops is blocked.
+	 */
+	private final EventLoops acceptor = new EventLoops(1);
 
 	private final List<ServerServiceDefinition> services = new CopyOnWriteArrayList<>();
 
@@ -164,7 +171,7 @@ public final class ClusterPort implements AutoCloseable {
 	private Server build(InetSocketAddress address) {
 		LinkSettings links = this.settings.links();
 		NettyServerBuilder builder = NettyServerBuilder.forAddress(address)
-			.bossEventLoopGroup(this.loops.group())
+			.bossEventLoopGroup(this.acceptor.group())
 			.workerEventLoopGroup(this.loops.group())
 			.directExecutor()
 			.decompressorRegistry(ReconnectingChannel.NO_COMPRESSION)
@@ -216,12 +223,19 @@ public final class ClusterPort implements AutoCloseable {
 		return this.loops.next();
 	}
 
+	/**
+	 * Returns the threads that serve the connections.
+	 * @return an executor for each
+	 */
+	public List<Executor> threads() {
+		return StreamSupport.stream(this.loops.group().spliterator(), false).<Executor>map((loop) -> loop).toList();
+	}
+
 	/** Ends all connections, calls and threads, and frees the port. */
 	@Override
 	public synchronized void close() {
-		if (this.closed) {
-			return;
-		}
+		// Each step may be repeated, because an error may have interrupted an earlier
+		// call.
 		this.closed = true;
 		this.closing.forEach(Runnable::run);
 		if (this.server != null) {
@@ -234,6 +248,7 @@ public final class ClusterPort implements AutoCloseable {
 			}
 		}
 		this.loops.close();
+		this.acceptor.close();
 	}
 
 }

@@ -18,8 +18,16 @@ final class EventLoops implements AutoCloseable {
 
 	private static final int THREADS = Math.max(1, Math.min(4, Runtime.getRuntime().availableProcessors() / 2));
 
-	private final EventLoopGroup group = new MultiThreadIoEventLoopGroup(THREADS,
-			new DefaultThreadFactory(PortGuard.THREADS, true), NioIoHandler.newFactory());
+	private final EventLoopGroup group;
+
+	EventLoops() {
+		this(THREADS);
+	}
+
+	EventLoops(int threads) {
+		this.group = new MultiThreadIoEventLoopGroup(threads, new DefaultThreadFactory(PortGuard.THREADS, true),
+				NioIoHandler.newFactory());
+	}
 
 	EventLoopGroup group() {
 		return this.group;

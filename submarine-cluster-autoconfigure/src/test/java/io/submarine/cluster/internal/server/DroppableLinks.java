@@ -26,6 +26,8 @@ public final class DroppableLinks {
 
 	private final Set<ServerAddress> cut = ConcurrentHashMap.newKeySet();
 
+	private final Set<ServerAddress> mute = ConcurrentHashMap.newKeySet();
+
 	/** The open streams with Raft entries, each with its two servers. */
 	private final Map<ClientCall<?, ?>, String> raft = new ConcurrentHashMap<>();
 
@@ -46,7 +48,13 @@ public final class DroppableLinks {
 		this.cut.add(server);
 	}
 
+	/** Drops the calls that a server makes, but not its answers to those of others. */
+	void cutCallsOf(ServerAddress server) {
+		this.mute.add(server);
+	}
+
 	public void heal() {
+		this.mute.clear();
 		this.cut.clear();
 	}
 
@@ -80,8 +88,8 @@ public final class DroppableLinks {
 	}
 
 	private boolean isCut(ServerAddress from, String to) {
-		return !this.cut.isEmpty()
-				&& (this.cut.contains(from) || this.cut.stream().anyMatch((server) -> server.toString().equals(to)));
+		return this.mute.contains(from) || (!this.cut.isEmpty()
+				&& (this.cut.contains(from) || this.cut.stream().anyMatch((server) -> server.toString().equals(to))));
 	}
 
 	private final class DroppableCall<Q, A> extends SimpleForwardingClientCall<Q, A> {

@@ -82,7 +82,7 @@ class TickerTests {
 	@Test
 	void checkThatFailsStopsNoOtherAndRunsAgainSoon() {
 		start(() -> {
-			throw new StackOverflowError("too deep");
+			throw new IllegalStateException("of the test");
 		});
 		passUntil(100);
 		assertThat(this.ticks).containsExactly(0L, 50L, 100L);

@@ -1,5 +1,7 @@
 package io.submarine.cluster.internal.server;
 
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 
 import org.junit.jupiter.api.AfterEach;
@@ -10,7 +12,9 @@ import static org.awaitility.Awaitility.await;
 
 class TimerTests {
 
-	private final Threads.Timer timer = new Threads.Timer("test-timer");
+	private final Queue<Throwable> errors = new ConcurrentLinkedQueue<>();
+
+	private final Threads.Timer timer = new Threads.Timer("test-timer", this.errors::add);
 
 	@AfterEach
 	void stop() {
@@ -38,6 +42,18 @@ class TimerTests {
 		});
 		this.timer.every(1_000_000, runs::incrementAndGet);
 		await().until(() -> runs.get() > 10);
+	}
+
+	@Test
+	void errorIsReportedAndAnExceptionIsNot() {
+		Error error = new OutOfMemoryError("of the test");
+		this.timer.after(0, () -> {
+			throw new IllegalStateException("of the test");
+		});
+		this.timer.after(0, () -> {
+			throw error;
+		});
+		await().untilAsserted(() -> assertThat(this.errors).containsExactly(error));
 	}
 
 	@Test

@@ -29,7 +29,7 @@ class DiskFailsTests {
 	}
 
 	@Test
-	void followerThatCannotWriteItsLogStopsAndLosesNothingByARestart() throws Exception {
+	void followerThatCannotWriteItsLogStepsAsideAndComesBack() throws Exception {
 		ClusterMetadataTemplate client = this.cluster.client("client");
 		Workload load = new Workload().start(client, 4, 1);
 		load.awaitProgress(CALLS);
@@ -44,7 +44,7 @@ class DiskFailsTests {
 	}
 
 	@Test
-	void leaderThatCannotWriteItsLogIsReplacedAndLosesNothingByARestart() throws Exception {
+	void leaderThatCannotWriteItsLogIsReplacedAndComesBack() throws Exception {
 		ClusterMetadataTemplate client = this.cluster.client("client");
 		Workload load = new Workload().start(client, 4, 1);
 		load.awaitProgress(CALLS);
@@ -65,21 +65,15 @@ class DiskFailsTests {
 		}
 	}
 
-	/**
-	 * The server is out of service and logs the cause and the remedy; its process still
-	 * runs.
-	 */
+	/** The server logs the cause and the remedy; its process still runs. */
 	private void assertOut(int server) throws IOException {
-		this.cluster.awaitStatus(server, "UNAVAILABLE");
+		this.cluster.awaitLogged(server, "has closed its port, because its Raft node stopped");
 		assertThat(this.cluster.process(server).isAlive()).isTrue();
-		// Another thread logs the status than the one that sets it.
-		this.cluster.awaitLogged(server, "the Raft node stopped");
-		assertThat(this.cluster.log(server)).contains("restart this server");
+		assertThat(this.cluster.log(server)).contains("Check the disk");
 	}
 
 	private void comesBack(int server) {
-		this.cluster.process(server).kill();
-		this.cluster.restart(server);
+		this.cluster.process(server).unlimitFiles();
 		this.cluster.awaitCaughtUp(server);
 		this.cluster.awaitStatus(server, "AVAILABLE");
 	}

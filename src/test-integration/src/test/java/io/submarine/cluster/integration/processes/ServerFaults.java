@@ -51,6 +51,10 @@ public record ServerFaults(Path folder, String server) {
 
 	private static final String SLOW_VOTES = "slow-votes";
 
+private static final String DISK_HANGS = "disk-hangs";
+
+private static final String CALLS_DROPPED = "calls-dropped";
+
 	private static final Duration SLOW_WRITE = Duration.ofMillis(300);
 
 	private static final Duration SLOW_VOTE = Duration.ofMillis(200);
@@ -79,6 +83,37 @@ public record ServerFaults(Path folder, String server) {
 	 */
 	public void slowDownVotes() throws IOException {
 		Files.createFile(file(SLOW_VOTES));
+	}
+
+	/**
+	 * Keeps writes of the log and the vote from returning, or lets them return again.
+	 * @throws IOException if the file cannot be written
+	 */
+	public void setDiskHangs(boolean hangs) throws IOException {
+		set(DISK_HANGS, hangs);
+	}
+
+	/**
+	 * Drops the calls that this server makes, but not its answers, or ends that.
+	 * @throws IOException if the file cannot be written
+	 */
+	public void setCallsDropped(boolean dropped) throws IOException {
+		set(CALLS_DROPPED, dropped);
+	}
+
+	private void set(String name, boolean on) throws IOException {
+		if (on) {
+			Files.createFile(file(name));
+		}
+		else {
+			Files.delete(file(name));
+		}
+	}
+
+	private void awaitDisk() {
+		while (file(DISK_HANGS).toFile().exists()) {
+			LockSupport.parkNanos(SLOW_VOTE.toNanos());
+		}
 	}
 
 	public void isolate() throws IOException {
@@ -158,7 +193,8 @@ public record ServerFaults(Path folder, String server) {
 	private RaftMetaStorage slowed(RaftMetaStorage votes) {
 		return (RaftMetaStorage) Proxy.newProxyInstance(getClass().getClassLoader(),
 				new Class<?>[] { RaftMetaStorage.class }, (proxy, method, arguments) -> {
-					if (method.getName().startsWith("set") && Files.exists(file(SLOW_VOTES))) {
+					if (method.getName().startsWith("set")) { awaitDisk(); }
+if (method.getName().startsWith("set") && Files.exists(file(SLOW_VOTES))) {
 						Thread.sleep(SLOW_VOTE.toMillis());
 					}
 					return method.invoke(votes, arguments);
@@ -169,7 +205,8 @@ public record ServerFaults(Path folder, String server) {
 		return (LogStorage) Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] { LogStorage.class },
 				(proxy, method, arguments) -> {
 					List<?> entries = method.getName().equals("appendEntries") ? (List<?>) arguments[0] : List.of();
-					pass(entries, self, false);
+					if (!entries.isEmpty()) { awaitDisk(); }
+pass(entries, self, false);
 					Object result = method.invoke(log, arguments);
 					pass(entries, self, true);
 					return result;
@@ -212,7 +249,7 @@ public record ServerFaults(Path folder, String server) {
 
 					@Override
 					public void sendMessage(Q message) {
-						if (!isCutFrom(receiver.server()) && !receiver.isCutFrom(server())) {
+						if (!isCutFrom(receiver.server()) && !receiver.isCutFrom(server()) && !file(CALLS_DROPPED).toFile().exists()) {
 							super.sendMessage(message);
 						}
 					}

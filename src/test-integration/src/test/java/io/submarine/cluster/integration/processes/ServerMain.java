@@ -3,12 +3,14 @@ package io.submarine.cluster.integration.processes;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
+import java.lang.ref.Reference;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.locks.LockSupport;
 
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.server.JRaftClusterServer;
@@ -78,7 +80,9 @@ public final class ServerMain {
 				case "transfer" -> server.transferLeadership(ServerAddress.parse(request[1]), Duration.ofSeconds(10))
 					.handle((done, failure) -> (failure != null) ? "transfer failed: " + failure : "transferred")
 					.join();
-				case "waiting" -> String.valueOf(server.membership().waitingFor());
+				case "exhaust" -> exhaustHeap();
+
+case "waiting" -> String.valueOf(server.membership().waitingFor());
 				case "servers" -> server.membership().servers().toString();
 				case "recover" ->
 					server.recover(Arrays.stream(request[1].split(",")).map(ServerAddress::parse).toList());
@@ -89,6 +93,25 @@ public final class ServerMain {
 		catch (IllegalStateException ex) {
 			return "refused: " + ex.getMessage();
 		}
+	}
+
+/** Plays a request of the application that loads too much. */
+	private static String exhaustHeap() {
+		long nanos = Duration.ofMillis(300).toNanos();
+		Object[] kept = null;
+		long end = 0;
+		for (int size = 32 << 10; end == 0 || System.nanoTime() - end < 0;) {
+			try {
+				kept = new Object[] { kept, new byte[size] };
+			}
+			catch (OutOfMemoryError ex) {
+				end = (end == 0) ? System.nanoTime() + nanos : end;
+				size = Math.max(1 << 10, size / 4);
+				LockSupport.parkNanos(nanos / 10);
+			}
+		}
+		Reference.reachabilityFence(kept);
+		return "released";
 	}
 
 }

@@ -3,9 +3,13 @@ package io.submarine.cluster.internal.server.liveness;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+
+import org.jspecify.annotations.Nullable;
 
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.protocol.CallReply;
@@ -17,7 +21,7 @@ import io.submarine.cluster.internal.protocol.LinkException;
 import io.submarine.cluster.internal.protocol.Refusal;
 import io.submarine.cluster.internal.protocol.ReplyReceiver;
 import io.submarine.cluster.internal.protocol.RequestRefusals;
-import org.jspecify.annotations.Nullable;
+import io.submarine.cluster.internal.protocol.StatusQuery;
 
 /**
  * Sends the keep-alive requests of this server's clients to the leader: all that have
@@ -31,6 +35,9 @@ import org.jspecify.annotations.Nullable;
 final class HeartbeatRelay {
 
 	private static final int TIMEOUT_MILLIS = 1000;
+
+	/** A leader answers within the timeout, if only with a refusal. */
+	private static final long PROBE_NANOS = TimeUnit.MILLISECONDS.toNanos(2L * TIMEOUT_MILLIS);
 
 	private final ServerAddress self;
 
@@ -46,6 +53,14 @@ final class HeartbeatRelay {
 	private volatile @Nullable Connection connection;
 
 	private long lastId;
+
+	/** Whether nothing was received since the last request to the present leader. */
+	private volatile boolean unanswered;
+
+	/** Since when that is so, or when the last probe was sent. */
+	private long probedNanos;
+
+	private final AtomicLong answers = new AtomicLong();
 
 	/**
 	 * Creates one.
@@ -67,12 +82,26 @@ final class HeartbeatRelay {
 		return this.waiting.isEmpty();
 	}
 
+	boolean isUnanswered() {
+		return this.unanswered;
+	}
+
+	long answers() {
+		return this.answers.get();
+	}
+
 	/** Sends the requests that wait, if a leader is known. */
 	void tick(long nowNanos) {
+		ServerAddress present = this.leader.get();
+		if (present == null || present.equals(this.self)) {
+			this.unanswered = false;
+		}
+		else if (this.unanswered && nowNanos - this.probedNanos > PROBE_NANOS) {
+			probe(present, nowNanos);
+		}
 		if (this.waiting.isEmpty()) {
 			return;
 		}
-		ServerAddress present = this.leader.get();
 		if (present == null) {
 			PendingKeepAlive.takeAll(this.waiting)
 				.forEach((request) -> retry(request, RequestRefusals.noQuorum("no leader is known"), nowNanos));
@@ -81,8 +110,43 @@ final class HeartbeatRelay {
 			PendingKeepAlive.takeAll(this.waiting).forEach(this.heartbeats);
 		}
 		else {
+			if (!this.unanswered) {
+				this.probedNanos = nowNanos;
+				this.unanswered = true;
+			}
 			send(connectTo(present));
 		}
+	}
+
+	/**
+	 * Asks a silent leader over a new connection, for which its name is resolved again.
+	 * The clients may all have left, so no request of theirs would show that it answers.
+	 */
+	private void probe(ServerAddress server, long nowNanos) {
+		this.probedNanos = nowNanos;
+		close();
+		connectTo(server).call(CallRequest.newBuilder()
+			.setId(++this.lastId)
+			.setTimeoutMillis(TIMEOUT_MILLIS)
+			.setStatus(StatusQuery.getDefaultInstance())
+			.build(), new ReplyReceiver() {
+
+				@Override
+				public void onReply(CallReply reply) {
+					answered();
+				}
+
+				@Override
+				public void onFailure(LinkException failure) {
+					// The next probe follows.
+				}
+
+			});
+	}
+
+	private void answered() {
+		this.answers.incrementAndGet();
+		this.unanswered = false;
 	}
 
 	/**
@@ -142,6 +206,7 @@ final class HeartbeatRelay {
 
 		@Override
 		public void onReply(CallReply reply) {
+			answered();
 			List<KeepAliveReply> replies = reply.hasKeepAlive() ? this.packed.split(reply.getKeepAlive()) : null;
 			if (replies == null) {
 				failed(reply.getRefusal(), false);

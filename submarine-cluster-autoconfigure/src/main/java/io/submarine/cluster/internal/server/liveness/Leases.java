@@ -47,11 +47,16 @@ final class Leases {
 
 	/**
 	 * The end of each lease in running time; none while this server does not lead. Each
-	 * leadership has a new map, which late answers of an earlier one do not change.
+	 * term has a new map, which late answers of an earlier one do not change.
 	 */
 	private volatile @Nullable Map<Long, Long> ends;
 
 	private volatile boolean endsSoon;
+
+	/** The term in which this server has led last, and its map. */
+	private long lastTerm;
+
+	private Map<Long, Long> lastEnds = Map.of();
 
 	/**
 	 * Creates one for a server that does not lead.
@@ -64,11 +69,17 @@ final class Leases {
 		this.expired = expired;
 	}
 
-	/** Gives every lease its full time. */
-	void startLeading() {
-		Map<Long, Long> all = new ConcurrentHashMap<>();
+	/**
+	 * Gives every lease its full time. After a transfer of leadership that has failed,
+	 * the term is the same, and a command that ends leases may still be committed. Those
+	 * leases are not renewed.
+	 */
+	void startLeading(long term) {
+		Map<Long, Long> all = (term == this.lastTerm) ? this.lastEnds : new ConcurrentHashMap<>();
 		ClusterState present = this.state.get();
-		present.leaseIds().forEach((id) -> all.put(id, endAfter(present.leaseTtlMillis(id))));
+		present.leaseIds().forEach((id) -> all.merge(id, endAfter(present.leaseTtlMillis(id)), Leases::renewed));
+		this.lastTerm = term;
+		this.lastEnds = all;
 		this.ends = all;
 	}
 
@@ -106,9 +117,13 @@ final class Leases {
 		if (ttlMillis == 0) {
 			return 0;
 		}
-		Long end = all.merge(id, endAfter(ttlMillis), (before, renewed) -> isEnding(before) ? before : renewed);
+		Long end = all.merge(id, endAfter(ttlMillis), Leases::renewed);
 		// The lease may have ended, and have been removed here, since it was looked up.
 		return (!isEnding(end) && this.state.get().leaseTtlMillis(id) > 0) ? ttlMillis : 0;
+	}
+
+	private static Long renewed(Long before, Long end) {
+		return isEnding(before) ? before : end;
 	}
 
 	private static boolean isEnding(Long end) {

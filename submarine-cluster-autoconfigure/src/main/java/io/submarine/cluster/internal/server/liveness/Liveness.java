@@ -85,9 +85,9 @@ public final class Liveness {
 	}
 
 	/** Gives every lease and every member its full time. */
-	public void startLeading() {
+	public void startLeading(long term) {
 		this.time.raiseUpperBound(System.nanoTime());
-		this.leases.startLeading();
+		this.leases.startLeading(term);
 		this.members.startLeading();
 	}
 
@@ -143,6 +143,16 @@ public final class Liveness {
 		delay = (requests || this.leases.endsSoon()) ? 0 : Math.min(delay, this.members.nanosUntilDue());
 		this.time.expectTickAfter(delay);
 		return delay;
+	}
+
+	/** Whether the leader has not answered the last request that was relayed to it. */
+	public boolean awaitsLeader() {
+		return this.relay.isUnanswered();
+	}
+
+	/** How many relayed requests a leader has answered. */
+	public long answersOfLeader() {
+		return this.relay.answers();
 	}
 
 	/** Closes the connection to the leader. */

@@ -69,6 +69,10 @@ final class AppendEntriesProcessor extends NodeRequestProcessor<AppendEntriesReq
 			}
 		}
 		catch (Throwable ex) {
+			if (node instanceof JRaftNode own) {
+				own.reportIfError(ex);
+			}
+
 			logger.error("A request of leader {} failed", request.getServerId(), ex);
 			done.run(new Status(RaftError.EINTERNAL, "the request failed"));
 		}

@@ -67,6 +67,7 @@ final class DirectApply {
 					}
 				}
 				catch (ReflectiveOperationException ex) {
+					node.reportIfError(ex.getCause());
 					logger.error("An entry could not be added to the Raft log", ex);
 					deferred.add(() -> task.getDone().run(new Status(RaftError.EINTERNAL, "%s", ex.getCause())));
 				}

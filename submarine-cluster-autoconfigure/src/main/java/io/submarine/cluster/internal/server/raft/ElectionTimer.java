@@ -189,6 +189,12 @@ final class ElectionTimer implements Timer {
 					: super.getStepDownTimer(shared, name);
 		}
 
+		/** JRaft's own timer for one node wakes up each millisecond. */
+		@Override
+		public Timer createTimer(String name) {
+			return new DefaultTimer(1, name);
+		}
+
 	}
 
 }

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
+import java.util.function.Consumer;
 
 import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.conf.ConfigurationEntry;
@@ -26,9 +27,10 @@ import com.alipay.sofa.jraft.rpc.RpcResponseClosure;
 import com.alipay.sofa.jraft.util.RpcFactoryHelper;
 import com.alipay.sofa.jraft.util.timer.Timer;
 import com.google.protobuf.Message;
+import org.jspecify.annotations.Nullable;
+
 import io.submarine.cluster.internal.server.storage.DiskMonitor;
 import io.submarine.cluster.internal.server.storage.RaftStorageFactory;
-import org.jspecify.annotations.Nullable;
 
 /**
  * JRaft's node with these changes: elections begin sooner after the loss of the leader
@@ -51,6 +53,8 @@ final class JRaftNode extends NodeImpl {
 	private static final long LOCK_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
 	private final DiskMonitor disk;
+
+	private final Consumer<Throwable> errors;
 
 	private final long createdNanos = System.nanoTime();
 
@@ -83,8 +87,9 @@ final class JRaftNode extends NodeImpl {
 
 	private volatile @Nullable ElectionTimer electionTimer;
 
-	JRaftNode(String group, PeerId self, DiskMonitor disk) {
+	JRaftNode(String group, PeerId self, DiskMonitor disk, Consumer<Throwable> errors) {
 		super(group, self);
+		this.errors = errors;
 		this.disk = disk;
 	}
 
@@ -100,6 +105,13 @@ final class JRaftNode extends NodeImpl {
 		ElectionTimer created = new ElectionTimer(timer, this::timeoutStartNanos, System::nanoTime);
 		this.electionTimer = created;
 		return created;
+	}
+
+	/** Has the server start again if what was thrown is an {@link Error}. */
+	void reportIfError(@Nullable Throwable thrown) {
+		if (thrown instanceof Error) {
+			this.errors.accept(thrown);
+		}
 	}
 
 	List<PeerId> voters() {
@@ -424,12 +436,16 @@ final class JRaftNode extends NodeImpl {
 		return tryLocked(this.writeLock, task);
 	}
 
-	private static boolean tryLocked(Lock lock, Runnable task) {
+	private boolean tryLocked(Lock lock, Runnable task) {
 		if (!tryLock(lock)) {
 			return false;
 		}
 		try {
 			task.run();
+		}
+		catch (Error ex) {
+			reportIfError(ex);
+			throw ex;
 		}
 		finally {
 			lock.unlock();

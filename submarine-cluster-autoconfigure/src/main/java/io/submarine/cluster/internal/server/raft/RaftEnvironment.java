@@ -8,6 +8,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
+import com.alipay.sofa.jraft.option.NodeOptions;
 import com.alipay.sofa.jraft.rpc.ProtobufMsgFactory;
 import com.alipay.sofa.jraft.rpc.RpcServer;
 import com.alipay.sofa.jraft.rpc.impl.PingRequestProcessor;
@@ -18,6 +19,10 @@ import com.alipay.sofa.jraft.rpc.impl.core.RequestVoteRequestProcessor;
 import com.alipay.sofa.jraft.rpc.impl.core.TimeoutNowRequestProcessor;
 import com.alipay.sofa.jraft.util.NamedThreadFactory;
 import com.alipay.sofa.jraft.util.ThreadPoolsFactory;
+import com.alipay.sofa.jraft.util.Utils;
+import com.alipay.sofa.jraft.util.concurrent.DefaultFixedThreadsExecutorGroupFactory;
+import com.alipay.sofa.jraft.util.concurrent.FixedThreadsExecutorGroup;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,6 +38,11 @@ public final class RaftEnvironment {
 	private static final int CLOSURE_QUEUE = 16 * 1024;
 
 	private static boolean prepared;
+
+	/**
+	 * Replaces the threads that JRaft shares between nodes, once a node was abandoned.
+	 */
+	private static @Nullable FixedThreadsExecutorGroup responseThreads;
 
 	private RaftEnvironment() {
 	}
@@ -86,6 +96,27 @@ public final class RaftEnvironment {
 		if (GROUPS.add(group)) {
 			ThreadPoolsFactory.registerThreadPool(group, Closures.POOL);
 		}
+	}
+
+	/**
+	 * Keeps later nodes from shared threads, which an abandoned node may have blocked.
+	 */
+	static synchronized void replaceSharedThreads() {
+		responseThreads = DefaultFixedThreadsExecutorGroupFactory.INSTANCE.newExecutorGroup(
+				Utils.APPEND_ENTRIES_THREADS_SEND, "Append-Entries-Thread-Send",
+				Utils.MAX_APPEND_ENTRIES_TASKS_PER_THREAD, true);
+		Closures.POOL.setMaximumPoolSize(Closures.POOL.getMaximumPoolSize() + CLOSURE_THREADS);
+		Closures.POOL.setCorePoolSize(Closures.POOL.getMaximumPoolSize());
+	}
+
+	/** Has a node share its threads with others, unless one of those was abandoned. */
+	static synchronized void shareThreads(NodeOptions options) {
+		boolean shared = responseThreads == null;
+		options.setSharedElectionTimer(shared);
+		options.setSharedVoteTimer(shared);
+		options.setSharedSnapshotTimer(shared);
+		options.setSharedTimerPool(shared);
+		options.setAppendEntriesExecutors(responseThreads);
 	}
 
 	/**

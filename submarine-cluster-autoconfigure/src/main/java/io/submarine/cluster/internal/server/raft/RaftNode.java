@@ -7,6 +7,7 @@ import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 import com.alipay.sofa.jraft.Closure;
@@ -24,15 +25,16 @@ import com.alipay.sofa.jraft.option.NodeOptions;
 import com.alipay.sofa.jraft.rpc.RpcRequests.ReadIndexRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.ReadIndexResponse;
 import com.alipay.sofa.jraft.rpc.RpcResponseClosure;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.server.storage.DiskMonitor;
 import io.submarine.cluster.internal.server.storage.RaftStorageFactory;
 import io.submarine.cluster.internal.server.storage.ServerStartException;
 import io.submarine.cluster.internal.server.storage.ServerStartException.Problem;
 import io.submarine.cluster.internal.transport.raft.PeerIds;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The server's Raft node. Only {@link #start}, {@link #stop} and {@link #loggedVoters}
@@ -56,6 +58,10 @@ public final class RaftNode {
 
 	private volatile List<ServerAddress> alive = List.of();
 
+	private volatile @Nullable RaftStorageFactory storage;
+
+	private volatile boolean abandoned;
+
 	/** Guarded by this object. */
 	private boolean stopped;
 
@@ -65,9 +71,10 @@ public final class RaftNode {
 	 * @param self this server's name in JRaft, with its id
 	 * @param disk this server's disk space
 	 * @param blocking runs tasks that wait until JRaft unlocks its node
+	 * @param errors receives an {@link Error} that has left the node in an unknown state
 	 */
-	public RaftNode(String group, PeerId self, DiskMonitor disk, Executor blocking) {
-		this.node = new JRaftNode(group, self, disk);
+	public RaftNode(String group, PeerId self, DiskMonitor disk, Executor blocking, Consumer<Throwable> errors) {
+		this.node = new JRaftNode(group, self, disk, errors);
 		this.blocking = blocking;
 		this.readIndex = ReadIndexRequest.newBuilder()
 			.setGroupId(group)
@@ -89,6 +96,7 @@ public final class RaftNode {
 		RaftEnvironment.registerClosures(this.node.getGroupId());
 		NodeManager.getInstance().addAddress(this.node.getServerId().getEndpoint());
 		this.node.setStorage(storage);
+		this.storage = storage;
 		RuntimeException cause = null;
 		try {
 			if (this.node.init(options)) {
@@ -134,10 +142,41 @@ public final class RaftNode {
 				interrupted = true;
 			}
 		}
-		NodeManager.getInstance().removeAddress(this.node.getServerId().getEndpoint());
+		// The address of an abandoned node belongs to the next one.
+		if (!this.abandoned) {
+			NodeManager.getInstance().removeAddress(this.node.getServerId().getEndpoint());
+		}
 		if (interrupted) {
 			Thread.currentThread().interrupt();
 		}
+	}
+
+	/** Waits for a write of the vote that is in flight, and refuses all further ones. */
+	public void closeStorage() {
+		RaftStorageFactory present = this.storage;
+		if (present != null) {
+			present.closeVotes();
+		}
+	}
+
+	/** Makes room for another node with the name of this one, which does not stop. */
+	public void abandon() {
+		this.abandoned = true;
+		NodeManager.getInstance().remove(this.node);
+		RaftEnvironment.replaceSharedThreads();
+	}
+
+	/** Whether the node has started, and has neither stopped nor failed. */
+	public boolean isActive() {
+		return this.node.getNodeState().isActive();
+	}
+
+	/**
+	 * Whether a thread keeps the node locked for longer than a batch of entries takes.
+	 */
+	public boolean isLocked() {
+		return !this.node.tryReadLocked(() -> {
+		});
 	}
 
 	public boolean isStarted() {

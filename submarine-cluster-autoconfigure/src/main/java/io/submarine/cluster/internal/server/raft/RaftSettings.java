@@ -56,10 +56,7 @@ public final class RaftSettings {
 		options.setSnapshotLogIndexMargin(0);
 		options.setSnapshotThrottle(node.peer()::snapshotBytes);
 		options.setDisableCli(true);
-		options.setSharedElectionTimer(true);
-		options.setSharedVoteTimer(true);
-		options.setSharedSnapshotTimer(true);
-		options.setSharedTimerPool(true);
+		RaftEnvironment.shareThreads(options);
 		options.setRpcProcessorThreadPoolSize(RESPONSE_THREADS);
 		options.setRpcConnectTimeoutMs(CONNECT_MILLIS);
 		options.setRpcDefaultTimeout(CALL_MILLIS);

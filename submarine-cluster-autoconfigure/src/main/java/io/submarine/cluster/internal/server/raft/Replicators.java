@@ -38,6 +38,13 @@ public final class Replicators implements CommitNotifier.Followers {
 		return (present != null) ? Replicator.getNextIndexUnsafe(present.getReplicator(follower)) - 1 : -1;
 	}
 
+	/**
+	 * {@link #confirmedIndex} of each follower; negative for one that is not connected.
+	 */
+	public List<Long> confirmedIndexes() {
+		return all().stream().map(this::confirmedIndex).toList();
+	}
+
 	@Override
 	public void sendHeartbeat(PeerId follower) {
 		ReplicatorGroup present = this.group.get();

@@ -51,6 +51,9 @@ final class ReadIndexBatcher {
 
 	private boolean retryScheduled;
 
+	/** The number of rounds that have succeeded. */
+	private long answers;
+
 	private volatile @Nullable Refusal closed;
 
 	/**
@@ -140,6 +143,7 @@ final class ReadIndexBatcher {
 				repeat(reads);
 				return;
 			}
+			this.answers++;
 		}
 		signal();
 		long committed = response.getIndex();
@@ -169,6 +173,12 @@ final class ReadIndexBatcher {
 				}
 				signal();
 			});
+		}
+	}
+
+	long answers() {
+		synchronized (this.waiting) {
+			return this.answers;
 		}
 	}
 

@@ -120,6 +120,16 @@ public final class StateReader {
 		return stream;
 	}
 
+	/** Whether linearizable reads wait for an answer of the leader. */
+	public boolean awaitsLeader() {
+		return !this.reads.isEmpty();
+	}
+
+	/** How often a leader has answered for linearizable reads. */
+	public long answersOfLeader() {
+		return this.reads.answers();
+	}
+
 	public ServerStats.Feed feedStats() {
 		return this.feeds.stats();
 	}

@@ -214,7 +214,8 @@ public final class DataDirectory implements AutoCloseable {
 		}
 	}
 
-	private void closeLog() {
+	/** Waits for a write to the log that is in flight, and refuses all further ones. */
+	public void closeLog() {
 		RaftLog open = this.log;
 		if (open != null) {
 			open.close();
@@ -327,6 +328,12 @@ public final class DataDirectory implements AutoCloseable {
 	/** The end of the log that {@link #check} has found. */
 	public long lastIndex() {
 		return this.lastIndex;
+	}
+
+	/** The present beginning of the log; 0 while the log is not open. */
+	public long firstIndex() {
+		RaftLog open = this.log;
+		return (open != null) ? open.firstIndex() : 0;
 	}
 
 	/** The present end of the log on disk; 0 while the log is not open. */

@@ -91,8 +91,10 @@ final class JRaftLogStorage implements LogStorage {
 			return this.log.get(index);
 		}
 		catch (IOException ex) {
-			logger.error("Entry {} of the Raft log in {} cannot be read: {}. This server stores no more changes."
-					+ " Check the disk, and restart this server", index, this.folder, ex.getMessage());
+			logger.error(
+					"Entry {} of the Raft log in {} cannot be read: {}. This server stores no more changes until it has started again."
+							+ " Check the disk",
+					index, this.folder, ex.getMessage());
 			return null;
 		}
 	}
@@ -144,8 +146,8 @@ final class JRaftLogStorage implements LogStorage {
 		}
 		catch (IOException | IllegalArgumentException ex) {
 			logger.error(
-					"The Raft log in {} cannot be written: {}. This server stores no more changes, and loses none"
-							+ " that it has confirmed. Check the disk and its free space, and restart this server",
+					"The Raft log in {} cannot be written: {}. This server stores no more changes until it has started again,"
+							+ " and loses none that it has confirmed. Check the disk and its free space",
 					this.folder, ex.getMessage(), ex);
 			return false;
 		}

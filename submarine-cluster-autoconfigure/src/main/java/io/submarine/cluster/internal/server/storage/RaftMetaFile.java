@@ -69,6 +69,8 @@ public record RaftMetaFile(int serverId, long term, PeerId votedFor) {
 
 		private @Nullable NodeImpl node;
 
+		private boolean closed;
+
 		Storage(Path directory) {
 			this.directory = directory;
 		}
@@ -81,8 +83,8 @@ public record RaftMetaFile(int serverId, long term, PeerId votedFor) {
 		}
 
 		@Override
-		public void shutdown() {
-			// Each change is on disk already.
+		public synchronized void shutdown() {
+			this.closed = true;
 		}
 
 		@Override
@@ -109,8 +111,7 @@ public record RaftMetaFile(int serverId, long term, PeerId votedFor) {
 		public boolean setTermAndVotedFor(long term, PeerId votedFor) {
 			this.meta = new RaftMetaFile(this.meta.serverId, term, votedFor);
 			try {
-				this.meta.write(this.directory);
-				return true;
+				return write();
 			}
 			catch (IOException ex) {
 				if (this.node != null) {
@@ -119,6 +120,13 @@ public record RaftMetaFile(int serverId, long term, PeerId votedFor) {
 				}
 				return false;
 			}
+		}
+
+		private synchronized boolean write() throws IOException {
+			if (!this.closed) {
+				this.meta.write(this.directory);
+			}
+			return !this.closed;
 		}
 
 	}

@@ -1,6 +1,5 @@
 package io.submarine.cluster.internal.server.storage;
 
-import java.nio.file.Path;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 
@@ -20,6 +19,8 @@ public final class RaftStorageFactory extends DefaultJRaftServiceFactory {
 
 	private final JRaftLogStorage log;
 
+	private final RaftMetaFile.Storage votes;
+
 	/**
 	 * Creates one.
 	 * @param directory has been checked, and stays open while the node runs
@@ -28,6 +29,7 @@ public final class RaftStorageFactory extends DefaultJRaftServiceFactory {
 	 */
 	public RaftStorageFactory(DataDirectory directory, LongSupplier clock, LongConsumer written) {
 		this.log = new JRaftLogStorage(directory.log(), directory.logFolder(), clock, written);
+		this.votes = new RaftMetaFile.Storage(directory.metaFolder());
 	}
 
 	@Override
@@ -37,7 +39,12 @@ public final class RaftStorageFactory extends DefaultJRaftServiceFactory {
 
 	@Override
 	public RaftMetaStorage createRaftMetaStorage(String uri, RaftOptions options) {
-		return new RaftMetaFile.Storage(Path.of(uri));
+		return this.votes;
+	}
+
+	/** Waits for a write of the vote that is in flight, and refuses all further ones. */
+	public void closeVotes() {
+		this.votes.shutdown();
 	}
 
 	/**

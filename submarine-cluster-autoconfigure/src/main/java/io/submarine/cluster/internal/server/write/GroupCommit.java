@@ -375,14 +375,26 @@ public final class GroupCommit {
 		@Override
 		public void run(Status status) {
 			if (this.ended.compareAndSet(false, true)) {
-				Refusal refusal = isCertainlyNotProposed(status) ? GroupCommit.this.notLeader.get() : RequestRefusals
-					.outcomeUnknown("proposed, but not known to be committed: " + status.getErrorMsg());
+				Refusal refusal = refusalFor(status);
 				List<PendingCommand> later = removeLaterCommands(refusal);
 				landed();
 				this.commands.forEach((command) -> command.refuse(refusal));
 				later.forEach((command) -> command.refuse(RefusedFlows.forLaterCommands(refusal)));
 				notifyIfIdle();
 			}
+		}
+
+		private Refusal refusalFor(Status status) {
+			if (!isCertainlyNotProposed(status)) {
+				return RequestRefusals
+					.outcomeUnknown("proposed, but not known to be committed: " + status.getErrorMsg());
+			}
+			// JRaft is also busy while it transfers leadership.
+			return (status.getRaftError() == RaftError.EBUSY
+					&& !String.valueOf(status.getErrorMsg()).contains("leadership"))
+							? RequestRefusals.unavailable(
+									"the disk of the leader does not keep up with its log: " + status.getErrorMsg())
+							: GroupCommit.this.notLeader.get();
 		}
 
 		/** Removes the commands from the queue that follow one of these in its flow. */

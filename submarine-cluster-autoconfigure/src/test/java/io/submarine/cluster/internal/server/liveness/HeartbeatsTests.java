@@ -67,7 +67,7 @@ class HeartbeatsTests {
 	@BeforeEach
 	void lead() {
 		this.lease = this.state.leaseIds().iterator().next();
-		this.leases.startLeading();
+		this.leases.startLeading(1);
 	}
 
 	private void renew(long id) {

@@ -44,7 +44,7 @@ class LeasesTests {
 
 	@BeforeEach
 	void lead() {
-		this.leases.startLeading();
+		this.leases.startLeading(1);
 	}
 
 	private long grant() {
@@ -99,6 +99,18 @@ class LeasesTests {
 	}
 
 	@Test
+	void endingLeaseIsNotRenewedAfterATransferOfLeadershipHasFailed() {
+		long id = grant();
+		pass(TTL_MILLIS + 300);
+		this.leases.stopLeading();
+		this.leases.startLeading(1);
+		assertThat(this.leases.renew(List.of(id))).containsExactly(0L);
+		this.leases.stopLeading();
+		this.leases.startLeading(3);
+		assertThat(this.leases.renew(List.of(id))).containsExactly(TTL_MILLIS);
+	}
+
+	@Test
 	void unknownLeaseHasNoTime() {
 		assertThat(this.leases.renew(List.of(99L))).containsExactly(0L);
 	}
@@ -119,7 +131,7 @@ class LeasesTests {
 		pass(TTL_MILLIS - 100);
 		this.leases.stopLeading();
 		pass(5 * TTL_MILLIS);
-		this.leases.startLeading();
+		this.leases.startLeading(2);
 		pass(TTL_MILLIS - 100);
 		assertThat(this.expired).isEmpty();
 		pass(500);

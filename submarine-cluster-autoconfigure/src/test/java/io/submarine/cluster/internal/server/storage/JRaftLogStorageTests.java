@@ -197,7 +197,7 @@ class JRaftLogStorageTests {
 	void failedWriteIsLoggedWithItsCauseAndTheRemedy(CapturedOutput output) {
 		this.folder.maxLength = 0;
 		assertThat(this.log.appendEntries(LogModel.entries(1, 3, 1))).isZero();
-		assertThat(output).contains("cannot be written: No space left on device", "restart this server");
+		assertThat(output).contains("cannot be written: No space left on device", "Check the disk");
 		assertThat(this.log.truncatePrefix(2)).isFalse();
 		assertThat(this.log.truncateSuffix(0)).isFalse();
 		assertThat(this.log.reset(2)).isFalse();

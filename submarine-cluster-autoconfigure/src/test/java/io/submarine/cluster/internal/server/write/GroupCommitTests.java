@@ -220,6 +220,7 @@ class GroupCommitTests {
 			EPERM         | Is not leader.                                | NO_QUORUM
 			EPERM         | expected_term=3 doesn't match current_term=4  | NO_QUORUM
 			EBUSY         | Is transferring leadership.                   | NO_QUORUM
+			EBUSY         | Node is busy, has too many tasks.             | UNAVAILABLE
 			ENODESHUTDOWN | Node is shutting down.                        | NO_QUORUM
 			EPERM         | Leader stepped down                           | OUTCOME_UNKNOWN
 			EPERM         | words of a later release                      | OUTCOME_UNKNOWN

@@ -1,0 +1,74 @@
+package io.submarine.cluster.integration.faults;
+
+import java.io.IOException;
+import java.time.Duration;
+
+import org.junit.jupiter.api.Test;
+
+import io.submarine.cluster.integration.processes.ClusterProcesses;
+import io.submarine.cluster.internal.protocol.CallRequest;
+import io.submarine.cluster.internal.protocol.Get;
+import io.submarine.cluster.internal.protocol.Query;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+/** A server that is sick but does not die stops nobody else, and recovers by itself. */
+class SickServerTests extends ClusterUnderLoad {
+
+	private static final Duration MAX_PAUSE = Duration.ofSeconds(10);
+
+	@Test
+	void leaderWhoseDiskHangsIsReplacedAndComesBack() throws IOException {
+		int sick = this.cluster.leader();
+		this.cluster.faults(sick).setDiskHangs(true);
+		long begin = System.nanoTime();
+		this.cluster.leaderBut(sick);
+		this.client.put("key", "with the next leader");
+		FaultForm.assertWithin(MAX_PAUSE, "a write after the leader's disk began to hang", begin, System.nanoTime());
+		awaitProgress();
+		this.cluster.awaitLogged(sick, "its disk has not completed a write");
+		this.cluster.faults(sick).setDiskHangs(false);
+		this.cluster.awaitVoters(0, 1, 2);
+		this.cluster.awaitCaughtUp(sick);
+	}
+
+	/** Which thread meets the error is chance, so this is repeated. */
+	@Test
+	void leaderThatRunsOutOfHeapForAMomentRecovers() throws IOException {
+		this.cluster.awaitVoters(0, 1, 2);
+		for (int round = 0; round < FaultForm.choose(2, 10); round++) {
+			int sick = this.cluster.leader();
+			assertThat(this.cluster.ask(sick, "exhaust")).isEqualTo("released");
+			long begin = System.nanoTime();
+			this.client.withTimeout(Duration.ofSeconds(60)).put("key", round);
+			FaultForm.assertWithin(MAX_PAUSE, "a write after the leader's heap was full", begin, System.nanoTime());
+			awaitProgress();
+			this.cluster.awaitVoters(0, 1, 2);
+			this.cluster.awaitCaughtUp(sick);
+		}
+	}
+
+	@Test
+	void serverWhoseCallsAreDroppedIsAvoidedAndComesBack() throws IOException {
+		for (boolean leads : new boolean[] { false, true }) {
+			this.cluster.awaitVoters(0, 1, 2);
+			int sick = leads ? this.cluster.leader() : this.cluster.follower();
+			this.cluster.faults(sick).setCallsDropped(true);
+			long begin = System.nanoTime();
+			this.cluster.leaderBut(sick);
+			this.client.put("key", leads);
+			FaultForm.assertWithin(MAX_PAUSE, "a write after a one-way cut", begin, System.nanoTime());
+			await().atMost(ClusterProcesses.LIMIT).until(() -> {
+				// Without a caller of its own, a server has nothing to ask its leader.
+				var unused = this.cluster.probe(sick).send(CallRequest.newBuilder().setId(1)
+					.setQuery(Query.newBuilder().setGet(Get.newBuilder().setKey("key"))).build());
+				return this.cluster.status(sick).equals("READ_ONLY");
+			});
+			awaitProgress();
+			this.cluster.faults(sick).setCallsDropped(false);
+			this.cluster.awaitStatus(sick, "AVAILABLE");
+		}
+	}
+
+}

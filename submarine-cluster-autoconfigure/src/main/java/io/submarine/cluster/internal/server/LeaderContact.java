@@ -1,0 +1,60 @@
+package io.submarine.cluster.internal.server;
+
+import java.util.Objects;
+
+import org.jspecify.annotations.Nullable;
+
+import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.server.liveness.Liveness;
+
+/**
+ * Notices that a follower receives the messages of its leader, but cannot call it. A
+ * stale name or a firewall causes that. Such a follower can neither read nor renew
+ * leases, so its clients have to use another server. Used by the thread that ticks.
+ */
+final class LeaderContact {
+
+	private final ServerRuntime server;
+
+	private final StallTimer reads = new StallTimer();
+
+	private final StallTimer renewals = new StallTimer();
+
+	private @Nullable ServerAddress leader;
+
+	private long checkedNanos = System.nanoTime();
+
+	LeaderContact(ServerRuntime server) {
+		this.server = server;
+	}
+
+	/**
+	 * Takes this server out of service if its calls have been unanswered for too long. A
+	 * linearizable read brings it back.
+	 * @return false as long as that read would not help, because renewals fail
+	 */
+	boolean check(long nowNanos) {
+		long elapsed = Math.min(nowNanos - this.checkedNanos, Liveness.IDLE_TICK_NANOS);
+		this.checkedNanos = nowNanos;
+		ServerStatus status = this.server.status.now();
+		ServerAddress followed = (status.leading() || status.client()) ? null : status.leader();
+		boolean same = Objects.equals(followed, this.leader);
+		this.leader = followed;
+		if (followed == null || !same) {
+			this.reads.reset();
+			this.renewals.reset();
+			return true;
+		}
+		long limit = this.server.settings.quorumLossAfter().toNanos();
+		boolean renewalsFail = this.renewals.advance(elapsed) > limit;
+		boolean readsFail = this.reads.advance(elapsed) > limit;
+		this.renewals.update(this.server.liveness.awaitsLeader(), this.server.liveness.answersOfLeader());
+		this.reads.update(this.server.reader.awaitsLeader() || this.server.raft.isDown(followed),
+				this.server.reader.answersOfLeader());
+		if (renewalsFail || readsFail) {
+			this.server.status.cannotCall(followed);
+		}
+		return !renewalsFail;
+	}
+
+}

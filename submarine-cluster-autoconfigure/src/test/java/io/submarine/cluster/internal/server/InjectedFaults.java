@@ -1,0 +1,75 @@
+package io.submarine.cluster.internal.server;
+
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+
+import com.alipay.sofa.jraft.JRaftServiceFactory;
+import com.alipay.sofa.jraft.StateMachine;
+import com.alipay.sofa.jraft.core.DefaultJRaftServiceFactory;
+import com.alipay.sofa.jraft.option.NodeOptions;
+import com.alipay.sofa.jraft.option.RaftOptions;
+import com.alipay.sofa.jraft.storage.LogStorage;
+import com.alipay.sofa.jraft.storage.RaftMetaStorage;
+import com.alipay.sofa.jraft.storage.SnapshotStorage;
+
+/**
+ * Makes calls of JRaft to the log, the vote file or the state machine of a server hang.
+ */
+final class InjectedFaults {
+
+	private final Map<String, CompletableFuture<Void>> hanging = new ConcurrentHashMap<>();
+
+	/** Calls of the method with this name do not return until {@link #heal}. */
+	void hang(JRaftClusterServer server, String method) {
+		this.hanging.put("server-%s %s".formatted(server.address().port(), method), new CompletableFuture<>());
+	}
+
+	void heal() {
+		this.hanging.values().forEach((gate) -> gate.complete(null));
+	}
+
+	void install(NodeOptions options) {
+		String server = Path.of(options.getLogUri()).getParent().getFileName().toString();
+		JRaftServiceFactory real = options.getServiceFactory();
+		options.setFsm(wrap(server, StateMachine.class, options.getFsm()));
+		options.setServiceFactory(new DefaultJRaftServiceFactory() {
+
+			@Override
+			public LogStorage createLogStorage(String uri, RaftOptions raft) {
+				return wrap(server, LogStorage.class, real.createLogStorage(uri, raft));
+			}
+
+			@Override
+			public RaftMetaStorage createRaftMetaStorage(String uri, RaftOptions raft) {
+				return wrap(server, RaftMetaStorage.class, real.createRaftMetaStorage(uri, raft));
+			}
+
+			@Override
+			public SnapshotStorage createSnapshotStorage(NodeOptions node) {
+				return real.createSnapshotStorage(node);
+			}
+
+		});
+	}
+
+	private <T> T wrap(String server, Class<T> type, T real) {
+		return type
+			.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] { type }, (proxy, method, arguments) -> {
+				CompletableFuture<Void> gate = this.hanging.get(server + " " + method.getName());
+				if (gate != null) {
+					gate.join();
+				}
+				try {
+					return method.invoke(real, arguments);
+				}
+				catch (InvocationTargetException ex) {
+					throw ex.getCause();
+				}
+			}));
+	}
+
+}

@@ -1,0 +1,238 @@
+package io.submarine.cluster.internal.server;
+
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+import com.alipay.sofa.jraft.Node;
+import com.alipay.sofa.jraft.ReplicatorGroup;
+import com.alipay.sofa.jraft.core.NodeImpl;
+import com.alipay.sofa.jraft.entity.PeerId;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionFactory;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import org.springframework.test.util.ReflectionTestUtils;
+
+import io.submarine.cluster.ClusterRole;
+import io.submarine.cluster.ClusterStatus;
+import io.submarine.cluster.internal.client.ClientSettings;
+import io.submarine.cluster.internal.client.RoutedClusterClient;
+import io.submarine.cluster.internal.stats.ServerObserver;
+import io.submarine.cluster.internal.transport.GrpcConnector;
+import io.submarine.cluster.internal.transport.TransportSettings;
+import io.submarine.cluster.metadata.ClusterMetadataTemplate;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+
+/** A server of which a part hangs or has met an error steps aside, and comes back. */
+class SickServerTests {
+
+	private static final Duration STALL_TIMEOUT = Duration.ofSeconds(4);
+
+	private final InjectedFaults faults = new InjectedFaults();
+
+	@TempDir
+	private Path root;
+
+	private TestCluster cluster;
+
+	private JRaftClusterServer leaderOf(int servers) {
+		this.cluster = new TestCluster(this.root, servers,
+				(settings) -> settings.stallTimeout(STALL_TIMEOUT).customizeNodeOptions(this.faults::install));
+		return this.cluster.start().leader();
+	}
+
+	@AfterEach
+	void stop() {
+		this.faults.heal();
+		this.cluster.close();
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "appendEntries, its disk has not completed a write",
+			"onApply, it has applied no committed log entry" })
+	void leaderThatHangsIsReplacedAndComesBack(String method, String reason) {
+		JRaftClusterServer sick = leaderOf(3);
+		this.faults.hang(sick, method);
+		var unused = TestClient.of(sick).submit(TestClient.put("key", "before"));
+		awaitFailure(sick, reason);
+		assertThat(sick.failure()).contains("submarine.cluster.stall-timeout");
+		awaitClosedPort(sick);
+		assertThat(this.cluster.leader()).isNotSameAs(sick);
+		this.cluster.put("key", "meanwhile");
+		this.faults.heal();
+		awaitRecovery(sick);
+		assertThat(TestClient.of(sick).read("key")).isEqualTo("meanwhile");
+	}
+
+	@Test
+	void followerWhoseVoteHangsStepsAsideAndItsProcessIsAClientMeanwhile() {
+		JRaftClusterServer leader = leaderOf(3);
+		List<JRaftClusterServer> followers = this.cluster.followers();
+		JRaftClusterServer sick = followers.get(0);
+		try (GrpcConnector connector = new GrpcConnector(TestCluster.NAME, "process", TransportSettings.DEFAULT);
+				RoutedClusterClient client = new RoutedClusterClient(
+						ClientSettings.of(TestCluster.NAME, "process", sick.view().peers()), connector, sick.local())) {
+			client.start();
+			this.faults.hang(sick, "setTermAndVotedFor");
+			TestClient.await(leader.transferLeadership(followers.get(1).address(), Duration.ofSeconds(20)));
+			awaitFailure(sick, "its Raft node has been blocked");
+			await().until(() -> client.view().status() == ClusterStatus.AVAILABLE);
+			assertThat(client.view().role()).isEqualTo(ClusterRole.CLIENT);
+			ClusterMetadataTemplate metadata = new ClusterMetadataTemplate(client);
+			metadata.put("key", "as a client");
+			assertThat(metadata.get("key", String.class)).hasValue("as a client");
+			this.faults.heal();
+			awaitRecovery(sick);
+			assertThat(client.view().role()).isNotEqualTo(ClusterRole.CLIENT);
+		}
+	}
+
+	/** An error in JRaft can leave the lock of a replicator taken for good. */
+	@Test
+	void leaderWithADeadlockIsAbandonedAndLeadsAgainAsANewNode() throws InterruptedException {
+		JRaftClusterServer sick = leaderOf(3);
+		Node node = sick.presentNode();
+		ReplicatorGroup replicators = (ReplicatorGroup) ReflectionTestUtils.getField(node, NodeImpl.class,
+				"replicatorGroup");
+		List<PeerId> peers = node.listPeers().stream().filter((peer) -> !peer.equals(node.getLeaderId())).toList();
+		Thread interrupted = new Thread(() -> peers.forEach((peer) -> replicators.getReplicator(peer).lock()));
+		interrupted.start();
+		interrupted.join();
+		awaitFailure(sick, "submarine.cluster.stall-timeout");
+		this.cluster.put("key", "meanwhile");
+		awaitRecovery(sick);
+		TestClient.await(this.cluster.leader().transferLeadership(sick.address(), Duration.ofSeconds(20)));
+		this.cluster.put("key", "afterwards");
+		assertThat(TestClient.of(sick).read("key")).isEqualTo("afterwards");
+	}
+
+	@Test
+	void errorOnTheThreadOfACallerRestartsTheServerWithItsData() {
+		JRaftClusterServer server = leaderOf(1);
+		this.cluster.put("key", "kept");
+		server.avoidLeadership(true);
+		runOutOfMemory(server);
+		awaitRecovery(server);
+		assertThat(TestClient.of(server).read("key")).isEqualTo("kept");
+		assertThat(server.avoidsLeadership()).isTrue();
+		this.cluster.put("key", "next");
+	}
+
+	@Test
+	void serverWhoseDirectoryHasVanishedStaysClosedUntilItIsBack() throws IOException {
+		JRaftClusterServer server = leaderOf(1);
+		this.cluster.put("key", "kept");
+		Path directory = this.root.resolve("server-" + server.address().port());
+		Path away = Files.move(directory, this.root.resolve("away"));
+		runOutOfMemory(server);
+		awaitFailure(server, "stays closed");
+		assertThat(server.failure()).contains(directory.toString());
+		assertThat(directory).doesNotExist();
+		awaitClosedPort(server);
+		Files.move(away, directory);
+		awaitRecovery(server);
+		assertThat(TestClient.of(server).read("key")).isEqualTo("kept");
+	}
+
+	@Test
+	void stopReturnsWhileTheDiskHangs() {
+		JRaftClusterServer server = leaderOf(1);
+		this.faults.hang(server, "appendEntries");
+		var unused = TestClient.of(server).submit(TestClient.put("key", "value"));
+		awaitFailure(server, "its disk");
+		TestClient.await(CompletableFuture.runAsync(server::stop));
+		assertThat(server.view().status()).isEqualTo(ClusterStatus.STOPPED);
+		this.faults.heal();
+		await().until(() -> Thread.getAllStackTraces()
+			.keySet()
+			.stream()
+			.noneMatch((thread) -> thread.getName().contains(server.address() + "-closing")));
+	}
+
+	@Test
+	void lostQuorumIsNotAStall() {
+		JRaftClusterServer leader = leaderOf(3);
+		this.cluster.links().isolate(leader.address());
+		var unused = TestClient.of(leader).submit(TestClient.put("key", "never committed"));
+		await().during(STALL_TIMEOUT.multipliedBy(2))
+			.until(() -> this.cluster.servers()
+				.stream()
+				.allMatch((server) -> server.failure() == null && server.restarts() == 0));
+		assertThat(leader.view().detail()).contains("no leader");
+	}
+
+	@Test
+	void followerThatCannotCallTheLeaderIsNotReadyAndLosesItsClients() {
+		JRaftClusterServer leader = leaderOf(3);
+		JRaftClusterServer follower = this.cluster.followers().get(0);
+		long lease = TestClient.of(leader).grant(Duration.ofMinutes(5));
+		try (GrpcConnector connector = new GrpcConnector(TestCluster.NAME, "client", TransportSettings.DEFAULT);
+				RoutedClusterClient client = new RoutedClusterClient(
+						ClientSettings.of(TestCluster.NAME, "client", List.of(follower.address())), connector, null)) {
+			client.start();
+			await().until(() -> client.view().status() == ClusterStatus.AVAILABLE);
+			this.cluster.links().cutCallsOf(follower.address());
+			assertThat(client.keepAlive(List.of(lease), Duration.ofSeconds(20)).join())
+				.containsExactly(Duration.ofMinutes(5).toMillis());
+			TestCluster.awaitStatus(follower, ClusterStatus.READ_ONLY);
+			assertThat(follower.view().detail()).contains("its calls to it are not answered");
+			this.cluster.links().heal();
+			TestCluster.awaitStatus(follower, ClusterStatus.AVAILABLE);
+			assertThat(TestClient.of(follower).keepAlive(lease).hasKeepAlive()).isTrue();
+		}
+	}
+
+	/** The error comes between the taking of a batch and its proposal. */
+	private static void runOutOfMemory(JRaftClusterServer server) {
+		AtomicBoolean thrown = new AtomicBoolean();
+		server.observe(new ServerObserver() {
+
+			@Override
+			public void proposed(int changes) {
+				if (thrown.compareAndSet(false, true)) {
+					throw new OutOfMemoryError("of the test");
+				}
+			}
+
+		});
+		try {
+			var unused = TestClient.of(server).submit(TestClient.put("lost", "value"));
+		}
+		catch (OutOfMemoryError ex) {
+			// Unless the thread of the previous write has proposed this one.
+			assertThat(ex).hasMessage("of the test");
+		}
+	}
+
+	private static void awaitFailure(JRaftClusterServer server, String reason) {
+		await().untilAsserted(() -> assertThat(server.failure()).contains(reason));
+	}
+
+	private static void awaitClosedPort(JRaftClusterServer server) {
+		await().untilAsserted(() -> assertThatExceptionOfType(ConnectException.class)
+			.isThrownBy(() -> new Socket(server.address().host(), server.address().port()).close()));
+	}
+
+	private static void awaitRecovery(JRaftClusterServer server) {
+		await().until(() -> server.restarts() > 0 && server.failure() == null
+				&& server.view().status() == ClusterStatus.AVAILABLE);
+	}
+
+	private static ConditionFactory await() {
+		return Awaitility.await().atMost(Duration.ofSeconds(60));
+	}
+
+}
