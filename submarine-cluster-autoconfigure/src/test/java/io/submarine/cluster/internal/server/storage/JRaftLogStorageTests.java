@@ -46,8 +46,8 @@ class JRaftLogStorageTests {
 
 	@BeforeEach
 	void restart() throws IOException {
-		this.log = new JRaftLogStorage(RaftLog.open(this.folder, true, RaftLog.FILE_BYTES), Path.of("data/log"),
-				() -> 7, this.measured::add);
+		this.log = new JRaftLogStorage(RaftLog.open(this.folder, LogModel.SERVER_ID, true, RaftLog.FILE_BYTES),
+				Path.of("data/log"), () -> 7, this.measured::add);
 		LogStorageOptions options = new LogStorageOptions();
 		options.setConfigurationManager(new ConfigurationManager());
 		assertThat(this.log.init(options)).isTrue();
