@@ -11,8 +11,8 @@ import java.util.Optional;
  * @param more whether further entries follow; always false unless a page was requested
  * @param revision the revision at which the entries were read: a watch that begins after
  * it misses no change
- * @param staleness the time since the server that answered had contact to a leader; zero
- * unless the read was local
+ * @param staleness the time since the server that answered had contact to a leader,
+ * including a sleep of its machine; zero unless the read was local
  * @param <T> the type of the values
  */
 public record MetadataList<T>(List<MetadataEntry<T>> entries, boolean more, long revision, Duration staleness) {

@@ -48,6 +48,23 @@ class LockAutoConfigurationTests {
 	}
 
 	@Test
+	void interpreterThatWasStartedUnderALockJoinsAgainAfterADrain() {
+		Cluster server = this.instances.start().getBean(Cluster.class);
+		Cluster interpreter;
+		try (ClusterLock lock = server.locks().acquire("interpreter/client-1")) {
+			interpreter = this.instances
+				.start(Object.class, "submarine.interpreter.server=127.0.0.1:1",
+						"submarine.interpreter.start-id=" + lock.key(), "submarine.interpreter.fencing=" + lock.token())
+				.getBean(Cluster.class);
+			await().until(() -> server.members().find("client-1").isPresent());
+		}
+		interpreter.drain(Duration.ofSeconds(30));
+		await().until(() -> server.members().find("client-1").isEmpty());
+		interpreter.undrain();
+		await().until(() -> server.members().find("client-1").isPresent());
+	}
+
+	@Test
 	void leadershipMovesAtADrainAndAtAStop() {
 		ConfigurableApplicationContext server = candidate(true);
 		ConfigurableApplicationContext client = candidate(false);

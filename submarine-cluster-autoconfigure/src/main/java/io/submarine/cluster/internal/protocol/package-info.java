@@ -38,7 +38,8 @@
  * <dt>Session</dt>
  * <dd>A lease in the replicated state. The client opens one before its first write and
  * renews it. The session holds the results of the client's writes. It ends when the
- * client closes it or does not renew it in time.</dd>
+ * client closes it or does not renew it in time. Only commands with its {@code owner}, a
+ * random number of the client, may use it.</dd>
  * <dt>Number</dt>
  * <dd>The identity of a write within its session, counted from 1. Session and number
  * together are the {@link io.submarine.cluster.RequestId}. A write that is sent again

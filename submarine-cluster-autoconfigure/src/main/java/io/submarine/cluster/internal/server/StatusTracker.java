@@ -12,6 +12,7 @@ import io.submarine.cluster.ClusterRole;
 import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.ClusterView;
 import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.protocol.Moment;
 import io.submarine.cluster.internal.protocol.Refusal;
 import io.submarine.cluster.internal.protocol.RequestRefusals;
 import io.submarine.cluster.internal.server.raft.RaftNode;
@@ -89,6 +90,8 @@ final class StatusTracker {
 
 	/** When this server last led, or was created. */
 	private volatile long lastLedNanos = System.nanoTime();
+
+	private final SleepMonitor sleep = new SleepMonitor(Moment::now);
 
 	private volatile List<ServerAddress> peers;
 
@@ -229,6 +232,7 @@ final class StatusTracker {
 
 	/** Notices what changes with the time. Called periodically. */
 	void update() {
+		this.sleep.check();
 		update(() -> {
 		});
 	}
@@ -336,14 +340,17 @@ final class StatusTracker {
 				localReads);
 	}
 
-	/** How old the state of this server may be; 0 on the leader. */
+	/**
+	 * How old the state of this server may be; 0 on the leader, unless it has just slept.
+	 */
 	long stalenessMillis() {
 		if (this.status.leading()) {
-			return 0;
+			// A leader that was replaced meanwhile steps down within this time.
+			return TimeUnit.NANOSECONDS.toMillis(this.sleep.sleptWithin(2 * this.settings.electionTimeout().toNanos()));
 		}
 		Long behind = this.behindNanos;
-		return TimeUnit.NANOSECONDS
-			.toMillis(Math.max(sinceLeaderNanos(), (behind != null) ? System.nanoTime() - behind : 0));
+		long awake = Math.max(sinceLeaderNanos(), (behind != null) ? System.nanoTime() - behind : 0);
+		return TimeUnit.NANOSECONDS.toMillis(awake + this.sleep.sleptWithin(awake));
 	}
 
 	private long sinceLeaderNanos() {
