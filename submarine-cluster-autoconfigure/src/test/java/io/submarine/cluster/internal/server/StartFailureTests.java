@@ -259,6 +259,16 @@ class StartFailureTests {
 	}
 
 	@Test
+	void copyOfASnapshotUnderASimilarNameIsNoDamage() throws IOException {
+		runOnce(1);
+		Path copy = Files.createDirectory(this.directory.resolve("snapshot/snapshot_1.bak"));
+		assertThat(failure(Problem.FOREIGN_FILE, this.server)).hasMessageStartingWith(copy.toString());
+		Files.delete(copy);
+		assertStartsAgain();
+		assertThat(TestClient.of(this.server).read("key/0")).isEqualTo("value");
+	}
+
+	@Test
 	void damagedSnapshot() throws IOException {
 		runOnce(1);
 		assertStartsAgain();

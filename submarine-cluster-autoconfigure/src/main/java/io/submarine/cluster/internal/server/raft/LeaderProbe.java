@@ -3,6 +3,7 @@ package io.submarine.cluster.internal.server.raft;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
+import java.net.Proxy;
 import java.net.Socket;
 import java.time.Duration;
 import java.util.concurrent.Executor;
@@ -60,7 +61,8 @@ public final class LeaderProbe {
 
 	/** Whether no process listens at an address; false also if that is not certain. */
 	static boolean refusesConnections(ServerAddress address, int timeoutMillis) {
-		try (Socket socket = new Socket()) {
+		// Like all connections of the cluster, it ignores the proxy settings of the JVM.
+		try (Socket socket = new Socket(Proxy.NO_PROXY)) {
 			socket.connect(new InetSocketAddress(address.host(), address.port()), Math.max(1, timeoutMillis));
 			return false;
 		}

@@ -80,6 +80,10 @@ public final class ServerStartException extends IllegalStateException {
 		NEWER_FORMAT(
 				"Keep the data, and start the newer release again. Going back needs a backup from before the upgrade."),
 
+		/** The data directory has a file that JRaft would take for one of its own. */
+		FOREIGN_FILE(
+				"Move only this file or folder out of the data directory (submarine.cluster.data-dir). Keep the rest."),
+
 		/** A file is missing or damaged. */
 		DAMAGED("Move the data directory away and start the server without it: the other servers copy the data to it, if a"
 				+ " majority has its data. A server that is alone needs a backup: see restore-from."),

@@ -10,12 +10,9 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.stream.StreamSupport;
 import java.util.zip.CRC32;
 import java.util.zip.CheckedInputStream;
 import java.util.zip.CheckedOutputStream;
@@ -191,17 +188,29 @@ public final class SnapshotFiles {
 	static @Nullable Path newest(Path snapshots) {
 		try (DirectoryStream<Path> folders = Files.newDirectoryStream(snapshots,
 				Snapshot.JRAFT_SNAPSHOT_PREFIX + "*")) {
-			Optional<Path> newest = StreamSupport.stream(folders.spliterator(), false)
-				.max(Comparator.comparingLong(SnapshotFiles::index));
-			return newest.orElse(null);
+			Path newest = null;
+			long newestIndex = Long.MIN_VALUE;
+			for (Path folder : folders) {
+				if (index(folder) > newestIndex) {
+					newest = folder;
+					newestIndex = index(folder);
+				}
+			}
+			return newest;
 		}
-		catch (IOException | NumberFormatException ex) {
+		catch (IOException ex) {
 			throw ServerStartException.damaged(snapshots, "cannot be read: " + ex.getMessage(), ex);
 		}
 	}
 
 	static long index(Path folder) {
-		return Long.parseLong(folder.getFileName().toString().substring(Snapshot.JRAFT_SNAPSHOT_PREFIX.length()));
+		try {
+			return Long.parseLong(folder.getFileName().toString().substring(Snapshot.JRAFT_SNAPSHOT_PREFIX.length()));
+		}
+		catch (NumberFormatException ex) {
+			throw new ServerStartException(Problem.FOREIGN_FILE,
+					folder + " was not written by this server, but its name begins like that of a snapshot", ex);
+		}
 	}
 
 	/**
