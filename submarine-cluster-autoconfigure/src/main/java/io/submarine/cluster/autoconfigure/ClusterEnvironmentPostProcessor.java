@@ -35,6 +35,8 @@ final class ClusterEnvironmentPostProcessor implements EnvironmentPostProcessor,
 		// JRaft's generated messages are older than protobuf's runtime: else nine
 		// warnings.
 		System.getProperties().putIfAbsent("com.google.protobuf.use_unsafe_pre22_gencode", "true");
+		// JRaft's pool of buffers has no limit in bytes.
+		System.getProperties().putIfAbsent("jraft.max_collector_size_per_thread", "0");
 	}
 
 	@Override

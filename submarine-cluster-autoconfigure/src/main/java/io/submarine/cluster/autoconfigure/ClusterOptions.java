@@ -8,10 +8,11 @@ import java.util.function.Consumer;
 import com.alipay.sofa.jraft.option.NodeOptions;
 import com.alipay.sofa.jraft.option.RaftOptions;
 import org.jspecify.annotations.Nullable;
-
 import org.springframework.util.backoff.BackOff;
 import org.springframework.util.backoff.ExponentialBackOff;
 import org.springframework.util.unit.DataSize;
+
+import io.submarine.cluster.internal.client.retry.RetryQueueSettings;
 
 /**
  * Options of a cluster whose defaults suit nearly every application, so that they have no
@@ -38,7 +39,7 @@ public final class ClusterOptions {
 
 	int maxSubmissions = 10_000;
 
-	DataSize maxSubmissionSize = DataSize.ofMegabytes(16);
+	DataSize maxSubmissionSize = DataSize.ofBytes(RetryQueueSettings.DEFAULT.maxBytes());
 
 	Duration submissionShutdownTimeout = Duration.ofSeconds(5);
 
@@ -155,7 +156,7 @@ public final class ClusterOptions {
 
 	/**
 	 * Sets the maximum size of all submitted changes that wait to be committed.
-	 * @param size 16 MB by default
+	 * @param size by default a sixteenth of the heap, at most 16 MB
 	 */
 	public void setMaxSubmissionSize(DataSize size) {
 		this.maxSubmissionSize = size;

@@ -38,6 +38,8 @@ final class WriteQueue {
 
 	private final int size;
 
+	private final long maxBytes;
+
 	private final NavigableSet<PendingWrite> waiting = new TreeSet<>(Comparator.comparingLong((write) -> write.order));
 
 	private @Nullable Window window;
@@ -59,10 +61,17 @@ final class WriteQueue {
 
 	private int pending;
 
+	private long pendingBytes;
+
 	private long lastOrder;
 
 	WriteQueue(int size) {
+		this(size, Runtime.getRuntime().maxMemory() / 4);
+	}
+
+	WriteQueue(int size, long maxBytes) {
 		this.size = size;
+		this.maxBytes = maxBytes;
 	}
 
 	/**
@@ -79,7 +88,14 @@ final class WriteQueue {
 			throw new NotAppliedException(Reason.QUEUE_FULL, "%s not applied: %s changes are in flight, limit %s (%s)"
 				.formatted(write.what, this.pending, this.size, ClientSettings.MAX_PENDING_PROPERTY), null);
 		}
+		if (this.pending > 0 && this.pendingBytes + write.command.getSerializedSize() > this.maxBytes) {
+			throw new NotAppliedException(Reason.QUEUE_FULL,
+					"%s not applied: changes of %s bytes are in flight, limit %s (a quarter of the heap, -Xmx)"
+						.formatted(write.what, this.pendingBytes, this.maxBytes),
+					null);
+		}
 		this.pending++;
+		this.pendingBytes += write.command.getSerializedSize();
 		write.order = ++this.lastOrder;
 		if (this.target != null && this.window != null) {
 			if (this.window.hasRoom()) {
@@ -294,6 +310,7 @@ final class WriteQueue {
 		if (write.maybeApplied()) {
 			this.waiting.remove(write);
 			this.pending--;
+			this.pendingBytes -= write.command.getSerializedSize();
 			write.state = State.ABANDONED;
 		}
 		else {
@@ -305,6 +322,7 @@ final class WriteQueue {
 	private void end(PendingWrite write) {
 		this.waiting.remove(write);
 		this.pending--;
+		this.pendingBytes -= write.command.getSerializedSize();
 		write.state = State.DONE;
 		if (write.window != null) {
 			write.window.remove(write);
@@ -332,6 +350,7 @@ final class WriteQueue {
 		again.doubts = 1;
 		present.replace(again);
 		this.pending++;
+		this.pendingBytes += again.command.getSerializedSize();
 		wait(again);
 		return again;
 	}

@@ -100,7 +100,9 @@ public abstract class ReconnectingStream<Q, R, A> {
 	 * @throws IllegalArgumentException if another request with its id is unanswered
 	 */
 	protected final boolean add(PendingRequest<A> request) {
-		if (this.pendingBytes.addAndGet(request.bytes) > this.maximumPendingBytes) {
+		long before = this.pendingBytes.getAndAdd(request.bytes);
+		// A request that exceeds the limit by itself could otherwise never be sent.
+		if (before > 0 && before + request.bytes > this.maximumPendingBytes) {
 			this.pendingBytes.addAndGet(-request.bytes);
 			request.onFailure(Status.RESOURCE_EXHAUSTED
 				.withDescription("more than %s bytes are unanswered".formatted(this.maximumPendingBytes)));

@@ -4,15 +4,18 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.RequestId;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.client.PendingWrite.Attempt;
 import io.submarine.cluster.internal.protocol.Connector;
 import io.submarine.cluster.internal.protocol.Refusal;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.mockito.Mockito.mock;
 
 class WriteQueueTests {
@@ -71,6 +74,17 @@ class WriteQueueTests {
 		assertThat(next().write).isSameAs(third);
 		assertThat(this.lost).containsExactly(first);
 		assertThat(first.maybeApplied()).isFalse();
+	}
+
+	@Test
+	void sizeOfWritesInFlightIsLimited() {
+		WriteQueue small = new WriteQueue(10, 1);
+		PendingWrite alone = write("a");
+		small.admit(alone);
+		assertThatExceptionOfType(NotAppliedException.class).isThrownBy(() -> small.admit(write("b")))
+			.withMessageContaining("a quarter of the heap");
+		small.abandon(alone);
+		small.admit(write("b"));
 	}
 
 	private static PendingWrite write(String key) {

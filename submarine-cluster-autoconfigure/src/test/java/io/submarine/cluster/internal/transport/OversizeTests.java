@@ -3,11 +3,14 @@ package io.submarine.cluster.internal.transport;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.Arrays;
+import java.util.List;
 
-import io.submarine.cluster.internal.transport.guard.PortLimits;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+
+import io.submarine.cluster.internal.transport.guard.PortLimits;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -55,6 +58,26 @@ class OversizeTests {
 		}
 		this.attacked.assertUnharmed();
 		assertThat(Loopback.refused(this.attacked.port())).isOne();
+	}
+
+	@Test
+	void incompleteMessagesOfAllConnectionsAreLimited() throws IOException {
+		PortLimits usual = PortLimits.DEFAULT;
+		Duration never = Duration.ofHours(1);
+		try (AttackedPort small = new AttackedPort(
+				new PortLimits(usual.messageBytes(), 10, 10, usual.handshake(), never, never, 500_000));
+				RawConnection first = small.connect().preface();
+				RawConnection second = small.connect().preface()) {
+			for (RawConnection connection : List.of(first, second)) {
+				connection.call(1);
+				connection.frame(RawConnection.DATA, 0, 1, head(usual.messageBytes()));
+				for (int part = 0; part < 20; part++) {
+					connection.frame(RawConnection.DATA, 0, 1, new byte[16_000]);
+				}
+			}
+			Loopback.soon().until(() -> Loopback.refused(small.port()) > 0);
+			assertThat(small.isClientFromBeforeUp()).isTrue();
+		}
 	}
 
 	private static byte[] head(int length) {

@@ -37,6 +37,8 @@ public final class SampleServers {
 
 	private final HttpClient http = HttpClient.newHttpClient();
 
+	private final List<String> javaOptions;
+
 	private final List<String> properties;
 
 	private final List<OwnedProcess> processes = new ArrayList<>();
@@ -50,6 +52,16 @@ public final class SampleServers {
 	 * @param properties more properties, as on the command line
 	 */
 	public SampleServers(String... properties) {
+		this(List.of(), properties);
+	}
+
+	/**
+	 * Creates them with other options of the JVM.
+	 * @param javaOptions override the usual ones
+	 * @param properties more properties, as on the command line
+	 */
+	public SampleServers(List<String> javaOptions, String... properties) {
+		this.javaOptions = javaOptions;
 		this.properties = List.of(properties);
 	}
 
@@ -168,7 +180,9 @@ public final class SampleServers {
 						"--submarine.cluster.data-dir=" + this.folder.path().resolve("server-" + server),
 						"--server.port=" + httpPort(server)));
 		this.properties.forEach((property) -> arguments.add("--" + property));
-		return OwnedProcess.start(SampleJar.command(arguments), this.folder.path(), log(server));
+		List<String> command = SampleJar.command(arguments);
+		command.addAll(command.indexOf("-jar"), this.javaOptions);
+		return OwnedProcess.start(command, this.folder.path(), log(server));
 	}
 
 	/**

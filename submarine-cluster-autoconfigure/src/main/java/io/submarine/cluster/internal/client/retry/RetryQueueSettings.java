@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 public record RetryQueueSettings(int maxSubmissions, long maxBytes, Duration drainTimeout, @Nullable Path journal) {
 
 	/** The defaults. */
-	public static final RetryQueueSettings DEFAULT = new RetryQueueSettings(10_000, 16 << 20, Duration.ofSeconds(5),
-			null);
+	public static final RetryQueueSettings DEFAULT = new RetryQueueSettings(10_000,
+			Math.min(16 << 20, Runtime.getRuntime().maxMemory() / 16), Duration.ofSeconds(5), null);
 
 	static final String MAX_SUBMISSIONS_OPTION = "maxSubmissions in a ClusterCustomizer";
 

@@ -53,6 +53,9 @@ public final class RaftEnvironment {
 			prepared = true;
 			System.getProperties().putIfAbsent("sofa.middleware.log.disable", "true");
 			System.getProperties().putIfAbsent("com.google.protobuf.use_unsafe_pre22_gencode", "true");
+			// Otherwise each thread keeps up to 256 buffers of requests, of up to 4 MiB
+			// each.
+			System.getProperties().putIfAbsent("jraft.max_collector_size_per_thread", "0");
 			// The slowest part of the start of a node runs while port and files are
 			// opened.
 			Thread messages = new Thread(ProtobufMsgFactory::load, "submarine-cluster-messages");

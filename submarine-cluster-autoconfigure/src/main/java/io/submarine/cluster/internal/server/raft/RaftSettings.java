@@ -29,7 +29,21 @@ public final class RaftSettings {
 	 */
 	private static final int HEARTBEATS = 5;
 
-	private static final long LOG_CACHE_BYTES = 64L << 20;
+	private static final long MAX_LOG_CACHE_BYTES = 64L << 20;
+
+	/**
+	 * For entries that are not applied or not on disk yet. A server takes no more beyond
+	 * it, so it must be well above what a leader, perhaps with a larger heap, leaves
+	 * uncommitted.
+	 */
+	private static final int HEAP_PER_LOG_CACHE = 4;
+
+	/** For the requests that one follower has not answered, as while it catches up. */
+	private static final int HEAP_PER_FOLLOWER = 64;
+
+	private static final int MIN_REQUESTS_IN_FLIGHT = 4;
+
+	private static final int MAX_REQUESTS_IN_FLIGHT = 32;
 
 	private RaftSettings() {
 	}
@@ -60,11 +74,11 @@ public final class RaftSettings {
 		options.setRpcProcessorThreadPoolSize(RESPONSE_THREADS);
 		options.setRpcConnectTimeoutMs(CONNECT_MILLIS);
 		options.setRpcDefaultTimeout(CALL_MILLIS);
-		options.setRaftOptions(raftOptions(electionTimeout, maxEntryBytes));
+		options.setRaftOptions(raftOptions(electionTimeout, maxEntryBytes, Runtime.getRuntime().maxMemory()));
 		return options;
 	}
 
-	private static RaftOptions raftOptions(Duration electionTimeout, long maxEntryBytes) {
+	static RaftOptions raftOptions(Duration electionTimeout, long maxEntryBytes, long heap) {
 		RaftOptions options = new RaftOptions();
 		// Spreads candidates over much more than a round trip, and delays elections
 		// little.
@@ -78,8 +92,12 @@ public final class RaftSettings {
 		options.setEnableLogEntryChecksum(false);
 		options.setOpenStatistics(false);
 		options.setDisruptorBufferSize(RING_SIZE);
-		options.setMaxLogsInMemoryBytes(LOG_CACHE_BYTES);
+		options.setMaxLogsInMemoryBytes(Math.min(MAX_LOG_CACHE_BYTES, heap / HEAP_PER_LOG_CACHE));
 		options.setMaxBodySize(Math.toIntExact(Math.max(options.getMaxBodySize(), maxEntryBytes)));
+		// JRaft reads all of these at once, and sends no heartbeat meanwhile.
+		long requests = heap / HEAP_PER_FOLLOWER / options.getMaxBodySize();
+		options.setMaxReplicatorInflightMsgs(
+				(int) Math.max(MIN_REQUESTS_IN_FLIGHT, Math.min(MAX_REQUESTS_IN_FLIGHT, requests)));
 		return options;
 	}
 

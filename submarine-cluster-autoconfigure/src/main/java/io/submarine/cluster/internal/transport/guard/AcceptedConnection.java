@@ -133,6 +133,10 @@ public final class AcceptedConnection implements AuthenticationContext {
 		this.guard.closeOthersOf(this);
 	}
 
+	boolean isPeer() {
+		return this.peer != null;
+	}
+
 	boolean isSamePeer(AcceptedConnection other) {
 		String present = this.peer;
 		return present != null && present.equals(other.peer);

@@ -2,20 +2,30 @@ package io.submarine.cluster.internal.transport.guard;
 
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 
 import io.grpc.ServerStreamTracer;
 import io.grpc.Status;
-import io.submarine.cluster.internal.stats.ServerStats.ConnectionRefusal;
 import org.jspecify.annotations.Nullable;
+
+import io.submarine.cluster.internal.stats.ServerStats.ConnectionRefusal;
 
 /**
  * Limits the incomplete messages of a call, which are kept in memory: their total size on
- * one connection, and the time until each is complete. Runs on the connection's event
- * loop.
+ * one connection and on all, and the time until each is complete. Runs on the
+ * connection's event loop.
  */
 final class MessageGuard extends ServerStreamTracer {
 
+	/**
+	 * A client with messages like heartbeats is not closed for the large ones of others.
+	 */
+	private static final int SMALL_BYTES = 16 * 1024;
+
 	private final PortLimits limits;
+
+	/** Of all connections of the port. */
+	private final AtomicLong bytesOfAll;
 
 	private @Nullable AcceptedConnection connection;
 
@@ -26,7 +36,8 @@ final class MessageGuard extends ServerStreamTracer {
 
 	private @Nullable Future<?> timeout;
 
-	MessageGuard(PortLimits limits) {
+	MessageGuard(PortLimits limits, AtomicLong bytesOfAll) {
+		this.bytesOfAll = bytesOfAll;
 		this.limits = limits;
 	}
 
@@ -42,8 +53,13 @@ final class MessageGuard extends ServerStreamTracer {
 			return;
 		}
 		this.bytes += more;
+		long ofAll = this.bytesOfAll.addAndGet(more);
 		if (from.addIncomplete(more) > this.limits.incompleteBytes()) {
 			refuse(from, "more than %s bytes of incomplete messages".formatted(this.limits.incompleteBytes()));
+		}
+		else if (ofAll > this.limits.incompleteBytesOfAll() && this.bytes > SMALL_BYTES && !from.isPeer()) {
+			refuse(from, "more than %s bytes of incomplete messages on all connections"
+				.formatted(this.limits.incompleteBytesOfAll()));
 		}
 		if (this.timeout == null) {
 			int before = this.completed;
@@ -84,6 +100,7 @@ final class MessageGuard extends ServerStreamTracer {
 	private void reset() {
 		if (this.connection != null) {
 			this.connection.addIncomplete(-this.bytes);
+			this.bytesOfAll.addAndGet(-this.bytes);
 			this.bytes = 0;
 		}
 	}

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -55,6 +56,8 @@ public final class PortGuard {
 	private final Map<AcceptedConnection.Ends, AcceptedConnection> connections = new ConcurrentHashMap<>();
 
 	private final ConnectionQuota<AcceptedConnection> quota;
+
+	private final AtomicLong incompleteBytes = new AtomicLong();
 
 	private final LongAdder received = new LongAdder();
 
@@ -113,7 +116,7 @@ public final class PortGuard {
 			.addStreamTracerFactory(new ServerStreamTracer.Factory() {
 				@Override
 				public ServerStreamTracer newServerStreamTracer(String method, Metadata headers) {
-					return new MessageGuard(PortGuard.this.limits);
+					return new MessageGuard(PortGuard.this.limits, PortGuard.this.incompleteBytes);
 				}
 			})
 			.intercept(

@@ -14,9 +14,11 @@ import java.time.Duration;
  * @param firstCall the time until a connection must make its first valid call
  * @param idle the time that a connection may stay without a call after that, and the time
  * until a message must be complete
+ * @param incompleteBytesOfAll the maximum size of the incomplete messages of all
+ * connections; servers may exceed it
  */
 public record PortLimits(int messageBytes, int connectionsPerAddress, int connections, Duration handshake,
-		Duration firstCall, Duration idle) {
+		Duration firstCall, Duration idle, long incompleteBytesOfAll) {
 
 	/** The maximum size of a call's headers. */
 	public static final int METADATA_BYTES = 8 * 1024;
@@ -55,6 +57,16 @@ public record PortLimits(int messageBytes, int connectionsPerAddress, int connec
 	public PortLimits {
 		positive("connectionsPerAddress", connectionsPerAddress);
 		positive("connections", connections);
+	}
+
+	/**
+	 * Creates limits that allow incomplete messages of a quarter of the heap, or those of
+	 * one connection.
+	 */
+	public PortLimits(int messageBytes, int connectionsPerAddress, int connections, Duration handshake,
+			Duration firstCall, Duration idle) {
+		this(messageBytes, connectionsPerAddress, connections, handshake, firstCall, idle,
+				Math.max(4L * messageBytes, Runtime.getRuntime().maxMemory() / 4));
 	}
 
 	/**

@@ -188,7 +188,7 @@ final class GrpcRaftServer implements RpcServer {
 	/** The server's side of a {@link RaftStream}. */
 	private final class StreamHandler extends RequestStreamHandler<RaftFrame, RaftFrame, RaftFrame> {
 
-		/** As many requests with entries as JRaft sends without an answer. */
+		/** More requests with entries than a leader sends without an answer. */
 		private static final int MAX_UNANSWERED = 256;
 
 		private final AcceptedConnection connection;
