@@ -273,8 +273,8 @@ final class ServerRuntime {
 		this.membership.start();
 
 		LeaderProbe probe = new LeaderProbe(this.node, this.threads.raft, this.settings.electionTimeout());
-		PeerMonitor peers = new PeerMonitor(this.address, () -> PeerIds.addresses(this.node.voters()),
-				this.node::alive);
+		PeerMonitor peers = new PeerMonitor(this.address, () -> PeerIds.addresses(this.node.voters()), this.node::alive,
+				this.raft::isRestarting);
 		Threads.Timer timer = this.threads.timer;
 		this.ticker.start(List.of(this.reader::tick, this::tick, this.membership::tick, this.liveness::tick,
 				() -> checkLeader(probe)));
@@ -328,6 +328,8 @@ final class ServerRuntime {
 				this.settings.writes().maxBatchBytes(), founder, this.directory, this.events, storage);
 		this.settings.nodeOptions().accept(options);
 		this.raft.attach(options, this.node::voter);
+		this.raft.replicateToAllVoters(this.node::leads);
+		this.node.setDown(this.raft::isDown);
 		this.node.start(options, storage);
 	}
 
@@ -408,6 +410,7 @@ final class ServerRuntime {
 					this.settings.cluster(), this.address, limit.toMillis(), this.settings.dataDirectory());
 			this.port.close();
 		}
+		this.raft.announceStop();
 		this.status.stopping();
 	}
 

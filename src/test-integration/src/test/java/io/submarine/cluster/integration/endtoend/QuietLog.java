@@ -49,6 +49,27 @@ record QuietLog(SampleServers servers) {
 		assertThat(lines(other).after(before.get(other)).ofTheCluster().lines()).hasSizeLessThan(2);
 	}
 
+	/** The leader first. It returns only when the next one has missed it. */
+	void restartEachInOrder() {
+		int first = this.servers.leader();
+		for (int turn = 0; turn < 3; turn++) {
+			int restarted = (first + turn) % 3;
+			List<Integer> others = List.of((restarted + 1) % 3, (restarted + 2) % 3);
+			List<LogLines> before = IntStream.range(0, 3).mapToObj(this::lines).toList();
+			assertThat(this.servers.process(restarted).terminate(LIMIT)).isTrue();
+			assertThat(lines(restarted).after(before.get(restarted)).aboveInfo().lines()).isEmpty();
+			String absence = "Server %s has stopped".formatted(this.servers.address(restarted));
+			await("the leader says so").atMost(LIMIT)
+				.until(() -> others.stream()
+					.anyMatch((other) -> lines(other).after(before.get(other)).contain(absence)));
+			LogLines stopped = lines(restarted);
+			this.servers.restart(restarted);
+			LogLines started = lines(restarted);
+			assertThat(started.after(stopped).ofTheCluster().aboveInfo().lines()).isEmpty();
+			others.forEach((other) -> assertThat(lines(other).after(before.get(other)).aboveInfo().lines()).isEmpty());
+		}
+	}
+
 	private void awaitScheduledTasks() {
 		await().atMost(LIMIT).until(() -> IntStream.range(0, 3).anyMatch(this::runsTheTasks));
 	}

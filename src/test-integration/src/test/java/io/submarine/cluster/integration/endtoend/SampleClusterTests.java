@@ -61,12 +61,18 @@ class SampleClusterTests {
 
 	@Test
 	@Order(2)
+	void orderlyRestartsLogNothingAboveInfo() {
+		new QuietLog(servers).restartEachInOrder();
+	}
+
+	@Test
+	@Order(3)
 	void deadServerIsLoggedOnce() {
 		new QuietLog(servers).killAFollower();
 	}
 
 	@Test
-	@Order(3)
+	@Order(4)
 	@EnabledIf(value = "io.submarine.cluster.integration.monitoring.Prometheus#isThereOrMustBe",
 			disabledReason = "needs Prometheus, of Debian's package prometheus")
 	void serversAreScrapedRulesAreLoadedAndNoPanelOfTheDashboardIsEmpty() throws IOException {
@@ -74,7 +80,7 @@ class SampleClusterTests {
 	}
 
 	@Test
-	@Order(4)
+	@Order(5)
 	void leadershipIsMovedServersAreDrainedAndMembersExpelled() {
 		Operator operator = new Operator(servers);
 		operator.transferLeadership();
@@ -85,7 +91,7 @@ class SampleClusterTests {
 	}
 
 	@Test
-	@Order(5)
+	@Order(6)
 	void runsContinueWithoutTheServerThatStartedThemAndALostInterpreterIsReplaced() {
 		new Interpreters(servers).runThroughKills();
 	}

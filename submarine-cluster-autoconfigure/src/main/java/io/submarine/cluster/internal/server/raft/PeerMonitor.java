@@ -3,11 +3,14 @@ package io.submarine.cluster.internal.server.raft;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-import io.submarine.cluster.ServerAddress;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+import io.submarine.cluster.ServerAddress;
 
 /**
  * Logs on the leader when another server stops or starts to answer, in one line. JRaft
@@ -23,6 +26,8 @@ public final class PeerMonitor {
 
 	private final Supplier<List<ServerAddress>> alive;
 
+	private final Predicate<ServerAddress> restarting;
+
 	/** The servers that the last check missed. */
 	private Set<ServerAddress> missed = Set.of();
 
@@ -34,11 +39,14 @@ public final class PeerMonitor {
 	 * port of its first run
 	 * @param peers all servers
 	 * @param alive the servers that answer the leader; empty if this server does not lead
+	 * @param restarting whether a server has stopped in order, which is no reason to warn
 	 */
-	public PeerMonitor(ServerAddress self, Supplier<List<ServerAddress>> peers, Supplier<List<ServerAddress>> alive) {
+	public PeerMonitor(ServerAddress self, Supplier<List<ServerAddress>> peers, Supplier<List<ServerAddress>> alive,
+			Predicate<ServerAddress> restarting) {
 		this.self = self;
 		this.peers = peers;
 		this.alive = alive;
+		this.restarting = restarting;
 	}
 
 	/**
@@ -59,8 +67,7 @@ public final class PeerMonitor {
 		if (!answering.isEmpty()) {
 			now.stream()
 				.filter((server) -> !before.contains(server))
-				.forEach((server) -> logger.warn("Server {} does not answer; {} of {} servers answer", server,
-						answering.size(), this.peers.get().size()));
+				.forEach((server) -> logAbsence(server, answering.size()));
 			before.stream()
 				.filter((server) -> !now.contains(server))
 				.forEach((server) -> logger.info("Server {} answers again", server));
@@ -68,6 +75,13 @@ public final class PeerMonitor {
 		this.missed = missing;
 		this.silent = now;
 		return now;
+	}
+
+	private void logAbsence(ServerAddress server, int answering) {
+		boolean orderly = this.restarting.test(server);
+		logger.atLevel(orderly ? Level.INFO : Level.WARN)
+			.log("Server {} {}; {} of {} servers answer", server, orderly ? "has stopped" : "does not answer",
+					answering, this.peers.get().size());
 	}
 
 }

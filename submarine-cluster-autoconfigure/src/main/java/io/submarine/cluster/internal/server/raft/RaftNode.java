@@ -9,6 +9,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 
 import com.alipay.sofa.jraft.Closure;
 import com.alipay.sofa.jraft.Node;
@@ -55,6 +56,8 @@ public final class RaftNode {
 	private final AtomicLong lastIndex = new AtomicLong();
 
 	private final AtomicLong lastCommitted = new AtomicLong();
+
+	private volatile Predicate<ServerAddress> down = (server) -> false;
 
 	private volatile List<ServerAddress> alive = List.of();
 
@@ -354,13 +357,24 @@ public final class RaftNode {
 	public List<ServerAddress> alive() {
 		this.node.tryReadLocked(() -> {
 			try {
-				this.alive = PeerIds.addresses(this.node.listAlivePeers());
+				// JRaft counts the start of a replicator as an answer.
+				this.alive = PeerIds.addresses(this.node.listAlivePeers()).stream().filter(this.down.negate()).toList();
 			}
 			catch (IllegalStateException ex) {
 				this.alive = List.of();
 			}
 		});
 		return this.alive;
+	}
+
+	/** Sets what tells {@link #alive()} that a server cannot be reached. */
+	public void setDown(Predicate<ServerAddress> down) {
+		this.down = down;
+	}
+
+	/** Whether JRaft takes this node for the leader, which may not be ready yet. */
+	public boolean leads() {
+		return this.node.isLeader(false);
 	}
 
 	public boolean isCandidate() {

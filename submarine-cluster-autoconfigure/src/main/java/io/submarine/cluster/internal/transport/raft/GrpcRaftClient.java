@@ -60,7 +60,9 @@ final class GrpcRaftClient implements RpcClient {
 
 	@Override
 	public boolean checkConnection(Endpoint endpoint) {
-		return checkConnection(endpoint, false);
+		RaftTransport present = this.transport;
+		return checkConnection(endpoint, false)
+				|| (present != null && present.isAbsentFollower(PeerIds.address(endpoint)));
 	}
 
 	@Override

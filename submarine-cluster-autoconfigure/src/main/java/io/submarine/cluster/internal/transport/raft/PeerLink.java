@@ -42,6 +42,12 @@ final class PeerLink {
 	 */
 	static final Duration FIRST_ATTEMPT = Duration.ofMillis(250);
 
+	/** The time that a server may take from opening its port to answering its leader. */
+	private static final Duration START = Duration.ofSeconds(30);
+
+	/** JRaft limits only the number of requests, and one entry may have megabytes. */
+	private static final int HEAP_PER_LINK = 16;
+
 	private final ServerAddress address;
 
 	private final ReconnectingChannel channel;
@@ -52,6 +58,12 @@ final class PeerLink {
 
 	private final AtomicBoolean awaited = new AtomicBoolean();
 
+	/** Whether the peer has announced its stop, and has not been connected since. */
+	private volatile boolean stopped;
+
+	/** When the peer was connected again after that; none if it was lost since. */
+	private volatile @Nullable Long returnedNanos;
+
 	/** Open while the peer rejects this server. Guarded by this. */
 	private @Nullable Connection asClient;
 
@@ -60,8 +72,13 @@ final class PeerLink {
 
 	PeerLink(ServerAddress address, EventLoop loop, TransportSettings settings, Identity self, Runnable onConnected) {
 		this.address = address;
-		this.channel = new ReconnectingChannel(address, self, loop, settings, onConnected);
-		long maximumBytes = settings.links().maximumPendingBytes();
+		this.channel = new ReconnectingChannel(address, self, loop, settings, () -> {
+			this.returnedNanos = this.stopped ? System.nanoTime() : null;
+			this.stopped = false;
+			onConnected.run();
+		});
+		long maximumBytes = Math.min(settings.links().maximumPendingBytes(),
+				Runtime.getRuntime().maxMemory() / HEAP_PER_LINK);
 		this.entries = new RaftStream(address, this.channel, RaftFrame.ENTRIES, maximumBytes);
 		this.heartbeats = new RaftStream(address, this.channel, RaftFrame.HEARTBEATS, maximumBytes);
 		this.channel.open(this.entries, this.heartbeats);
@@ -75,6 +92,18 @@ final class PeerLink {
 	/** The server that answers at the address, if it is another one. */
 	@Nullable String wrongServer() {
 		return this.channel.wrongServer();
+	}
+
+	void peerStops() {
+		this.stopped = true;
+	}
+
+	/**
+	 * Whether the peer has stopped in order, or may still be loading its data after that.
+	 */
+	boolean isRestarting() {
+		Long returned = this.returnedNanos;
+		return this.stopped || (returned != null && isUp() && System.nanoTime() - returned < START.toNanos());
 	}
 
 	boolean isUp() {

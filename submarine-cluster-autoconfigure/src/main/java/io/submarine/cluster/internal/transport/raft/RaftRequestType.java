@@ -15,11 +15,13 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteResponse;
 import com.alipay.sofa.jraft.rpc.RpcRequests.TimeoutNowRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.TimeoutNowResponse;
 import com.google.protobuf.Message;
+import com.google.protobuf.StringValue;
 import io.grpc.MethodDescriptor;
 import io.grpc.MethodDescriptor.MethodType;
+import org.jspecify.annotations.Nullable;
+
 import io.submarine.cluster.internal.protocol.ServerReport;
 import io.submarine.cluster.internal.transport.ProtoMarshaller;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The requests between Raft nodes, with the response to each. These are all requests of
@@ -54,7 +56,10 @@ enum RaftRequestType {
 	PING(8, PingRequest.getDefaultInstance(), ErrorResponse.getDefaultInstance(), false),
 
 	/** Not of JRaft: asks a server what it is, also before its node starts. */
-	REPORT(9, ServerReport.getDefaultInstance(), ServerReport.getDefaultInstance(), false);
+	REPORT(9, ServerReport.getDefaultInstance(), ServerReport.getDefaultInstance(), false),
+
+	/** Not of JRaft: the server with this address is stopping in order. */
+	STOPPING(10, StringValue.getDefaultInstance(), ErrorResponse.getDefaultInstance(), false);
 
 	static final String SERVICE = "submarine.cluster.v1.Raft";
 

@@ -3,9 +3,13 @@ package io.submarine.cluster.internal.transport.raft;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.IdentityHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -17,14 +21,18 @@ import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.option.RpcOptions;
 import com.alipay.sofa.jraft.rpc.RpcContext;
 import com.alipay.sofa.jraft.rpc.RpcProcessor;
+import com.alipay.sofa.jraft.rpc.RpcRequests.ErrorResponse;
 import com.alipay.sofa.jraft.rpc.RpcServer;
+import com.alipay.sofa.jraft.util.Endpoint;
+import com.google.protobuf.Message;
+import com.google.protobuf.StringValue;
+import org.jspecify.annotations.Nullable;
+
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.protocol.Connection;
 import io.submarine.cluster.internal.protocol.ServerReport;
 import io.submarine.cluster.internal.security.Identity;
 import io.submarine.cluster.internal.transport.ClusterPort;
-import com.alipay.sofa.jraft.util.Endpoint;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Sends and receives the messages of one Raft node over a cluster port. Thread-safe.
@@ -43,6 +51,8 @@ public final class RaftTransport {
 
 	private static final int REPORT_MILLIS = 1000;
 
+	private static final int ANNOUNCE_MILLIS = 250;
+
 	private final ClusterPort port;
 
 	private final GrpcRaftServer server;
@@ -58,6 +68,8 @@ public final class RaftTransport {
 
 	private volatile Function<ServerAddress, @Nullable PeerId> voters = PeerIds::of;
 
+	private volatile BooleanSupplier leading = () -> false;
+
 	private volatile Runnable afterResponseToEntries = () -> {
 	};
 
@@ -69,6 +81,7 @@ public final class RaftTransport {
 		this.port = port;
 		this.server = new GrpcRaftServer(port);
 		this.self = new Identity(port.cluster(), "", true);
+		serve(StringValue.class, this::peerStops, Runnable::run);
 		port.servePeers(this.server.definition(), this::close);
 	}
 
@@ -107,16 +120,20 @@ public final class RaftTransport {
 	 * @param executor runs it
 	 */
 	public void serveReports(UnaryOperator<ServerReport> answer, Executor executor) {
-		this.server.registerProcessor(new RpcProcessor<ServerReport>() {
+		serve(ServerReport.class, answer::apply, executor);
+	}
+
+	private <Q> void serve(Class<Q> type, Function<Q, Message> answer, Executor executor) {
+		this.server.registerProcessor(new RpcProcessor<Q>() {
 
 			@Override
-			public void handleRequest(RpcContext context, ServerReport request) {
+			public void handleRequest(RpcContext context, Q request) {
 				context.sendResponse(answer.apply(request));
 			}
 
 			@Override
 			public String interest() {
-				return ServerReport.class.getName();
+				return type.getName();
 			}
 
 			@Override
@@ -195,6 +212,56 @@ public final class RaftTransport {
 	public boolean isDown(ServerAddress peer) {
 		PeerLink link = this.links.get(peer);
 		return link != null && link.isDown();
+	}
+
+	/**
+	 * Tells the connected servers that this one is stopping in order, so that they do not
+	 * warn of its absence. Waits a moment for their answers.
+	 */
+	public void announceStop() {
+		List<PeerLink> peers = List.copyOf(this.links.values());
+		CountDownLatch answers = new CountDownLatch(peers.size());
+		peers.forEach((link) -> link.invoke(RaftRequestType.STOPPING, StringValue.of(this.self.member()),
+				(response, failure) -> answers.countDown(), Runnable::run, REPORT_MILLIS));
+		try {
+			var unused = answers.await(ANNOUNCE_MILLIS, TimeUnit.MILLISECONDS);
+		}
+		catch (InterruptedException ex) {
+			Thread.currentThread().interrupt();
+		}
+	}
+
+	private Message peerStops(StringValue address) {
+		this.links.forEach((peer, link) -> {
+			if (peer.toString().equals(address.getValue())) {
+				link.peerStops();
+			}
+		});
+		return ErrorResponse.newBuilder().setErrorCode(0).build();
+	}
+
+	/**
+	 * Returns whether a server is away because of an orderly stop.
+	 * @param peer the server
+	 * @return true from its {@link #announceStop()} until it has had time to start again
+	 */
+	public boolean isRestarting(ServerAddress peer) {
+		PeerLink link = this.links.get(peer);
+		return link != null && link.isRestarting();
+	}
+
+	/**
+	 * Lets a new leader start its replicators for voters that are down, too. JRaft would
+	 * log an error for each. Such a replicator keeps trying, like one whose follower
+	 * stops later.
+	 * @param leads whether the node leads; called under the node's lock
+	 */
+	public void replicateToAllVoters(BooleanSupplier leads) {
+		this.leading = leads;
+	}
+
+	boolean isAbsentFollower(ServerAddress peer) {
+		return isDown(peer) && this.leading.getAsBoolean() && this.voters.apply(peer) != null;
 	}
 
 	/**

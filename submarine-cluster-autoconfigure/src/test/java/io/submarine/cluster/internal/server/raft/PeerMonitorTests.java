@@ -19,7 +19,7 @@ class PeerMonitorTests {
 	@Test
 	void leaderKnowsWhichServersAreSilent() {
 		List<ServerAddress> alive = new ArrayList<>(List.of(A, B, C));
-		PeerMonitor monitor = new PeerMonitor(A, () -> List.of(A, B, C), () -> alive);
+		PeerMonitor monitor = new PeerMonitor(A, () -> List.of(A, B, C), () -> alive, (server) -> false);
 		assertThat(monitor.check()).isEmpty();
 		alive.remove(C);
 		monitor.check();
@@ -31,7 +31,7 @@ class PeerMonitorTests {
 	@Test
 	void serverThatOneCheckMissesIsNotReported() {
 		List<ServerAddress> alive = new ArrayList<>(List.of(A));
-		PeerMonitor monitor = new PeerMonitor(A, () -> List.of(A, B), () -> alive);
+		PeerMonitor monitor = new PeerMonitor(A, () -> List.of(A, B), () -> alive, (server) -> false);
 		assertThat(monitor.check()).isEmpty();
 		alive.add(B);
 		assertThat(monitor.check()).isEmpty();
@@ -41,14 +41,14 @@ class PeerMonitorTests {
 
 	@Test
 	void singleServerWithAnotherPortBeforeDoesNotMissItself() {
-		PeerMonitor monitor = new PeerMonitor(A, () -> List.of(A), () -> List.of(B));
+		PeerMonitor monitor = new PeerMonitor(A, () -> List.of(A), () -> List.of(B), (server) -> false);
 		monitor.check();
 		assertThat(monitor.check()).isEmpty();
 	}
 
 	@Test
 	void followerReportsNoSilentServer() {
-		PeerMonitor monitor = new PeerMonitor(A, () -> List.of(A, B, C), List::of);
+		PeerMonitor monitor = new PeerMonitor(A, () -> List.of(A, B, C), List::of, (server) -> false);
 		monitor.check();
 		assertThat(monitor.check()).isEmpty();
 	}
