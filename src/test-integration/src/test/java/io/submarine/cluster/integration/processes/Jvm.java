@@ -133,7 +133,7 @@ public final class Jvm {
 	 * The start of a command that runs a JVM.
 	 * @return the beginning of a command
 	 */
-	static List<String> java() {
+	public static List<String> java() {
 		List<String> command = new ArrayList<>();
 		command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
 		command.addAll(OPTIONS);
