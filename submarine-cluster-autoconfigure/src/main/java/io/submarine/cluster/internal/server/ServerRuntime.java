@@ -297,6 +297,11 @@ final class ServerRuntime {
 	}
 
 	private void checkDisk() {
+		if (this.directory.hasVanished()) {
+			// Open files still take writes, which no start would find.
+			fail("its files in %s were deleted or moved".formatted(this.settings.dataDirectory()));
+			return;
+		}
 		this.reports.disk().check();
 		this.reports.disk().checkLog(System.nanoTime());
 		if (this.reports.disk().problem() != null) {

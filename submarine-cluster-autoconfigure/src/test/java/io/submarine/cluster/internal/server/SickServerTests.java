@@ -137,7 +137,6 @@ class SickServerTests {
 		this.cluster.put("key", "kept");
 		Path directory = this.root.resolve("server-" + server.address().port());
 		Path away = Files.move(directory, this.root.resolve("away"));
-		runOutOfMemory(server);
 		awaitFailure(server, "stays closed");
 		assertThat(server.failure()).contains(directory.toString());
 		assertThat(directory).doesNotExist();

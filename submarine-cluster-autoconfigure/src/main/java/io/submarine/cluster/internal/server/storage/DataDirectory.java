@@ -320,6 +320,15 @@ public final class DataDirectory implements AutoCloseable {
 		}
 	}
 
+	/** Whether the identity that {@link #check} has found or written is gone. */
+	public boolean hasVanished() {
+		Path identity = this.root.resolve(IdentityFile.NAME);
+		// A replacement moves it here from its folder, maybe between two of these tests.
+		return Files.notExists(identity)
+				&& Files.notExists(this.root.resolve(DataReplacement.FOLDER).resolve(IdentityFile.NAME))
+				&& Files.notExists(identity);
+	}
+
 	/** Whether {@link #check} has found a log entry or a snapshot. */
 	public boolean hasData() {
 		return this.hasData;
