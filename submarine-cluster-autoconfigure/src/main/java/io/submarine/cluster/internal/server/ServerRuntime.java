@@ -404,6 +404,7 @@ final class ServerRuntime {
 			if (this.status.now().leading() && canBeReplaced()) {
 				transferLeadership();
 			}
+			this.raft.announceStop();
 			this.status.stopping();
 			this.reader.close(RequestRefusals.unavailable("server %s is stopping".formatted(this.address)));
 		});
@@ -415,7 +416,6 @@ final class ServerRuntime {
 					this.settings.cluster(), this.address, limit.toMillis(), this.settings.dataDirectory());
 			this.port.close();
 		}
-		this.raft.announceStop();
 		this.status.stopping();
 	}
 
