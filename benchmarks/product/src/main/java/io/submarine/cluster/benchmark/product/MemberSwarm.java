@@ -160,7 +160,10 @@ public final class MemberSwarm {
 	private static CompletableFuture<Long> grant(RoutedClusterClient client, Duration ttl) {
 		return client
 			.submit("grant",
-					Command.newBuilder().setReservedKeys(true).setLeaseGrant(LeaseGrant.newBuilder().setTtlMillis(ttl.toMillis())).build(),
+					Command.newBuilder()
+						.setReservedKeys(true)
+						.setLeaseGrant(LeaseGrant.newBuilder().setTtlMillis(ttl.toMillis()))
+						.build(),
 					CALL_LIMIT)
 			.thenApply((reply) -> reply.getLease().getId());
 	}

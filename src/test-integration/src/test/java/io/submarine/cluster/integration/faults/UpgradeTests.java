@@ -20,7 +20,8 @@ import static org.awaitility.Awaitility.await;
  * The property {@code upgrade.from} names the sample's jar of that release.
  */
 @LongFormOnly
-@EnabledIfSystemProperty(named = UpgradeTests.RELEASED_JAR, matches = ".+", disabledReason = "needs -Dupgrade.from=<the sample's jar of a release>")
+@EnabledIfSystemProperty(named = UpgradeTests.RELEASED_JAR, matches = ".+",
+		disabledReason = "needs -Dupgrade.from=<the sample's jar of a release>")
 class UpgradeTests extends ClusterUnderLoad {
 
 	static final String RELEASED_JAR = "upgrade.from";
@@ -29,7 +30,8 @@ class UpgradeTests extends ClusterUnderLoad {
 	void serversKeepTheirFilesInAnUpgradeAndOnTheWayBack() throws Exception {
 		Path jar = Path.of(System.getProperty(RELEASED_JAR)).toAbsolutePath();
 		assertThat(jar).as(RELEASED_JAR).isRegularFile();
-		List<String> older = Stream.concat(Jvm.java().stream(), Stream.of("-jar", jar.toString(), "--server.port=0")).toList();
+		List<String> older = Stream.concat(Jvm.java().stream(), Stream.of("-jar", jar.toString(), "--server.port=0"))
+			.toList();
 		foundWith(older);
 		int changes = changesOfVoters();
 		for (int server = 0; server < 2; server++) {
@@ -64,7 +66,5 @@ class UpgradeTests extends ClusterUnderLoad {
 	private int changesOfVoters() throws IOException {
 		return StringUtils.countOccurrencesOf(logs(), "The voters of");
 	}
-
-	
 
 }
