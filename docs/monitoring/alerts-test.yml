@@ -152,6 +152,29 @@ tests:
       - eval_time: 3m
         alertname: SubmarineClusterDiskNearlyFull
         exp_alerts: []
+  - name: StateDiffers fires
+    interval: 1m
+    input_series:
+      - {series: 'submarine_cluster_state_comparisons_total{cluster="c",instance="a",outcome="DIFFERENT"}', values: '0x70 1x20'}
+      - {series: 'submarine_cluster_state_comparisons_total{cluster="c",instance="b",outcome="DIFFERENT"}', values: '_x70 1x20'}
+    alert_rule_test:
+      - eval_time: 75m
+        alertname: SubmarineClusterStateDiffers
+        exp_alerts:
+          - exp_labels: {cluster: c, instance: a, severity: critical}
+            exp_annotations: {summary: "The data of server a differs from that of another server"}
+          - exp_labels: {cluster: c, instance: b, severity: critical}
+            exp_annotations: {summary: "The data of server b differs from that of another server"}
+  - name: StateDiffers stays quiet
+    interval: 1m
+    input_series:
+      - {series: 'submarine_cluster_state_comparisons_total{cluster="c",instance="a",outcome="EQUAL"}', values: '0+7x90'}
+      - {series: 'submarine_cluster_state_comparisons_total{cluster="c",instance="a",outcome="DIFFERENT"}', values: '0x90'}
+      - {series: 'submarine_cluster_state_comparisons_total{cluster="c",instance="b",outcome="DIFFERENT"}', values: '0 1x90'}
+    alert_rule_test:
+      - eval_time: 75m
+        alertname: SubmarineClusterStateDiffers
+        exp_alerts: []
   - name: DiskSlow fires
     interval: 1m
     input_series:

@@ -49,6 +49,16 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "The disk of server {{ $labels.instance }} has {{ $value | humanize1024 }}B left"
+      - alert: SubmarineClusterStateDiffers
+        # The second part is for a process that found it before its first scrape.
+        expr: >
+          sum by (cluster, instance) (
+          increase(submarine_cluster_state_comparisons_total{outcome="DIFFERENT"}[1h]) > 0
+          or (submarine_cluster_state_comparisons_total{outcome="DIFFERENT"} > 0
+          unless submarine_cluster_state_comparisons_total{outcome="DIFFERENT"} offset 1h))
+        labels: {severity: critical}
+        annotations:
+          summary: "The data of server {{ $labels.instance }} differs from that of another server"
       - alert: SubmarineClusterDiskSlow
         expr: >
           histogram_quantile(0.99, sum by (cluster, instance, le)

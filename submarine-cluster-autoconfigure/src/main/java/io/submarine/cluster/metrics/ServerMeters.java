@@ -49,6 +49,10 @@ final class ServerMeters implements ServerObserver {
 
 	private final Counter events;
 
+	private final Counter equalStates;
+
+	private final Counter differentStates;
+
 	private volatile @Nullable TimedStats latest;
 
 	ServerMeters(MonitoredServer server, Meters meters, LongSupplier clock) {
@@ -75,6 +79,9 @@ final class ServerMeters implements ServerObserver {
 				() -> (server.failure() != null) ? 1 : 0);
 		meters.count("server.restarts", "Restarts of this server within its process, after a failure",
 				server::restarts);
+		String compared = "Comparisons of the state of this server with that of the others";
+		this.equalStates = meters.with("outcome", "EQUAL").counter("state.comparisons", compared);
+		this.differentStates = meters.with("outcome", "DIFFERENT").counter("state.comparisons", compared);
 		bindLog(meters);
 		bindWork(meters);
 		bindStore(meters);
@@ -199,6 +206,11 @@ final class ServerMeters implements ServerObserver {
 	@Override
 	public void leasesExpired(int count) {
 		this.expiredLeases.increment(count);
+	}
+
+	@Override
+	public void stateCompared(boolean equal) {
+		(equal ? this.equalStates : this.differentStates).increment();
 	}
 
 	private record TimedStats(ServerStats stats, long time) {

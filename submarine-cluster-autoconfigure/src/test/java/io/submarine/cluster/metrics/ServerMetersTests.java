@@ -77,9 +77,9 @@ class ServerMetersTests {
 				Map.entry("store.entries", 20.0), Map.entry("store.size", 2_000.0), Map.entry("store.limit", 9_000.0),
 				Map.entry("leases", 21.0), Map.entry("leases.limit", 900.0), Map.entry("sessions", 22.0),
 				Map.entry("members up", 31.0), Map.entry("members suspect", 32.0), Map.entry("disk.free", 40_000.0),
-				Map.entry("log.size", 41.0), Map.entry("snapshot.size", 42.0), Map.entry("snapshot.age", 0.0),
-				Map.entry("connections", 50.0), Map.entry("connections.refused too-many", 51.0),
-				Map.entry("received", 52.0), Map.entry("sent", 53.0)));
+				Map.entry("server.failed", 0.0), Map.entry("log.size", 41.0), Map.entry("snapshot.size", 42.0),
+				Map.entry("snapshot.age", 0.0), Map.entry("connections", 50.0),
+				Map.entry("connections.refused too-many", 51.0), Map.entry("received", 52.0), Map.entry("sent", 53.0)));
 	}
 
 	@Test
@@ -116,6 +116,10 @@ class ServerMetersTests {
 		this.meters.published(8);
 		this.meters.receivedHeartbeats(9);
 		this.meters.leasesExpired(10);
+		this.meters.stateCompared(false);
+		assertThat(
+				this.registry.get("submarine.cluster.state.comparisons").tag("outcome", "DIFFERENT").counter().count())
+			.isOne();
 		assertThat(millis("proposals", "outcome", "REJECTED")).isEqualTo(2);
 		assertThat(millis("reads", "consistency", "LOCAL", "outcome", "ANSWERED")).isEqualTo(3);
 		assertThat(millis("reads", "consistency", "LOCAL", "outcome", "REFUSED")).isEqualTo(4);

@@ -72,6 +72,10 @@ final class Instrumentation {
 		report((to) -> to.receivedHeartbeats(count));
 	}
 
+	void stateCompared(boolean equal) {
+		report((to) -> to.stateCompared(equal));
+	}
+
 	void leasesExpired(int count) {
 		report((to) -> to.leasesExpired(count));
 	}

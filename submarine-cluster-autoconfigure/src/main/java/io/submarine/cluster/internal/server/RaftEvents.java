@@ -116,6 +116,7 @@ final class RaftEvents extends StateMachineAdapter {
 						.formatted(applied.state().formatLevel()));
 		}
 		this.server.replica.publish(applied.state(), entry.getIndex());
+		this.server.corruption.applied(applied.state(), entry.getIndex());
 		if (proposed != null) {
 			appliedAsLeader(applied.replies());
 			proposed.applied(applied.replies());
@@ -186,6 +187,7 @@ final class RaftEvents extends StateMachineAdapter {
 					snapshot.load().getLastIncludedIndex());
 
 			ClusterState loaded = this.server.replica.state();
+			this.server.corruption.loaded(loaded, this.server.replica.appliedIndex());
 			this.server.clock.loaded(loaded.timeMillis(), loaded.wallOffsetMillis());
 
 			published(0, 0);

@@ -1,10 +1,13 @@
 package io.submarine.cluster.internal.server;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
@@ -143,6 +146,8 @@ final class ServerRuntime {
 
 	final SnapshotPolicy snapshots;
 
+	final CorruptionCheck corruption;
+
 	final LeadershipTransfer transfer;
 
 	final MembershipManager membership;
@@ -212,6 +217,7 @@ final class ServerRuntime {
 		this.snapshots = new SnapshotPolicy(settings.snapshots(), this.snapshotFiles::bytes, this.directory::logBytes,
 				(done) -> snapshot(done, BATCH_CHECKS), this.threads.background);
 		disk.watchLog(this.snapshots::isLogFull);
+		this.corruption = new CorruptionCheck(this.node::voters, this.threads.background, instrumentation);
 		this.transfer = new LeadershipTransfer(this.address, this.node, this.reports, this.threads.timer::after,
 				settings.electionTimeout());
 		// These only store the reference; they use it from start() on.
@@ -283,6 +289,7 @@ final class ServerRuntime {
 			this.threads.background.execute(this.directory::tidyLog);
 			this.threads.background.execute(this.directory::updateUsage);
 			peers.check();
+			compareState();
 			if (this.status.now().leading()) {
 				this.events.configure();
 			}
@@ -294,6 +301,33 @@ final class ServerRuntime {
 		ServerAddress leader = (now.leading() || now.client()) ? null : now.leader();
 		// Half a tick more, so that a heartbeat that is a little late causes no probe.
 		return (leader != null) ? probe.check(leader) + Liveness.TICK_NANOS / 2 : Long.MAX_VALUE;
+	}
+
+	/** Called once a second. */
+	private void compareState() {
+		this.corruption.tick(this.node.lastApplied(), TimeUnit.SECONDS.toMillis(1));
+		if (!this.corruption.isPending()) {
+			return;
+		}
+		Map<ServerAddress, ServerReport> recent = this.reports.since(System.nanoTime() - ServerReports.VALID_NANOS);
+		String reason = this.corruption.compare(Objects.requireNonNull(recent.get(this.address)), recent.values());
+		if (reason != null) {
+			this.threads.raft.execute(() -> diverged(reason));
+		}
+		else if (this.corruption.isPending()) {
+			this.reports.ask(this.membership.otherVoters(), this.membership::decideSoon);
+		}
+	}
+
+	/** The mark comes first, because a server that has failed starts again. */
+	private void diverged(String reason) {
+		try {
+			this.directory.markDiverged(reason);
+			fail(reason);
+		}
+		catch (IOException ex) {
+			this.failure.report(reason + ". Stop this process, and move its data directory away", ex, true);
+		}
 	}
 
 	private void checkDisk() {
@@ -319,7 +353,11 @@ final class ServerRuntime {
 	}
 
 	private ServerReport report() {
-		return this.membership.report().toBuilder().setFormatLevel(this.settings.formatLevel()).build();
+		return this.membership.report()
+			.toBuilder()
+			.setFormatLevel(this.settings.formatLevel())
+			.addAllChecksums(this.corruption.checksums())
+			.build();
 	}
 
 	/**

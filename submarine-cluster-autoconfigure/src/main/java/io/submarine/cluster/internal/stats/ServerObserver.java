@@ -72,6 +72,13 @@ public interface ServerObserver {
 	default void leasesExpired(int count) {
 	}
 
+	/**
+	 * The server compared the checksum of its state with those of other servers.
+	 * @param equal false if one of them differs
+	 */
+	default void stateCompared(boolean equal) {
+	}
+
 	/** The required consistency of a read. */
 	enum Consistency {
 

@@ -42,6 +42,8 @@ public final class DataDirectory implements AutoCloseable {
 
 	private static final String BEFORE_MOVE = "before-move";
 
+	private static final String DIVERGED = "diverged";
+
 	private static final String REPLACED = "replaced";
 
 	private final Path root;
@@ -122,6 +124,7 @@ public final class DataDirectory implements AutoCloseable {
 			}
 			IdentityFile identity = IdentityFile.read(this.root);
 			identity.check(this.root, cluster, self, listed);
+			refuseIfDiverged();
 			checkData(identity, snapshots);
 			this.replaced = this.hasData && Files.exists(this.root.resolve(REPLACED));
 			if (self.port() != 0 && !self.equals(identity.server())) {
@@ -179,6 +182,7 @@ public final class DataDirectory implements AutoCloseable {
 		openLog(identity.id(), true);
 		RaftMetaFile.first(identity.id()).write(Files.createDirectories(metaFolder()));
 		Files.deleteIfExists(this.root.resolve(REPLACED));
+		Files.deleteIfExists(this.root.resolve(DIVERGED));
 		// Written last: from now on, no other file may be missing.
 		identity.write(this.root);
 		logger.debug("Created the identity {}", identity);
@@ -224,6 +228,7 @@ public final class DataDirectory implements AutoCloseable {
 
 	/** Makes the stopped server the only voter of a data set that replaces its own. */
 	public void recover() {
+		refuseIfDiverged();
 		IdentityFile identity = IdentityFile.read(this.root);
 		logKept(continueAs(identity, identity.recovered(), new SnapshotFiles(identity.cluster())));
 	}
@@ -294,6 +299,21 @@ public final class DataDirectory implements AutoCloseable {
 		if (log().isEmpty() && SnapshotFiles.newest(snapshotFolder()) == null) {
 			IdentityFile identity = IdentityFile.read(this.root);
 			replace(IdentityFile.create(identity.cluster(), identity.server()), null);
+		}
+	}
+
+	/** Keeps the server from starting with this data again. */
+	public void markDiverged(String reason) throws IOException {
+		DurableFile.write(this.root.resolve(DIVERGED),
+				"The server does not start while this file exists, because %s.\n".formatted(reason)
+					.getBytes(StandardCharsets.UTF_8));
+	}
+
+	private void refuseIfDiverged() {
+		Path file = this.root.resolve(DIVERGED);
+		if (Files.exists(file)) {
+			throw new ServerStartException(Problem.DIVERGED,
+					"%s: the state of this server differs from that of the majority".formatted(file), null);
 		}
 	}
 

@@ -88,6 +88,11 @@ public final class ServerStartException extends IllegalStateException {
 		DAMAGED("Move the data directory away and start the server without it: the other servers copy the data to it, if a"
 				+ " majority has its data. A server that is alone needs a backup: see restore-from."),
 
+		/** The server has found that its state differs from that of the majority. */
+		DIVERGED(
+				"Check the memory and the disk of this machine. Then move the data directory away, and keep it: the server"
+						+ " starts without it, and the other servers copy their data to it."),
+
 		/** JRaft did not start, for a reason that the checks before did not find. */
 		NODE_REFUSED("See the log messages of JRaft before this one.");
 

@@ -4,6 +4,8 @@ import java.io.BufferedInputStream;
 import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryStream;
@@ -82,6 +84,20 @@ public final class SnapshotFiles {
 		this.bytes = Files.size(file);
 		new SnapshotManifest(dataSet, description, checksum.getValue()).write(folder);
 		DurableFile.force(folder);
+	}
+
+	/**
+	 * The checksum of the file that a state would have. Equal states have equal files.
+	 */
+	public static int checksum(ClusterState state) {
+		Checksum checksum = newChecksum();
+		try {
+			SnapshotWriter.write(state, new CheckedOutputStream(OutputStream.nullOutputStream(), checksum));
+			return (int) checksum.getValue();
+		}
+		catch (IOException ex) {
+			throw new UncheckedIOException(ex);
+		}
 	}
 
 	/** Not CRC32C, which the blocks contain: checksums of one kind can cancel out. */
