@@ -32,7 +32,7 @@ class InterpreterCommand {
 	 * Secrets are not passed as arguments, which all users of the machine can read.
 	 */
 	private static final List<String> SHARED = List.of("submarine.cluster.security.", "workbench.cluster.security.",
-			"sample.access.", "spring.ssl.");
+			"submarine.cluster.environment", "workbench.cluster.environment", "sample.access.", "spring.ssl.");
 
 	private static final String JSON = "SPRING_APPLICATION_JSON";
 

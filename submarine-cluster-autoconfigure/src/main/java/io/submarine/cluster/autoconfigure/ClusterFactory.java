@@ -4,10 +4,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 import io.micrometer.observation.ObservationRegistry;
 import io.submarine.cluster.ClusterMember;
+import io.submarine.cluster.ClusterStatus;
+import io.submarine.cluster.ClusterView;
+import io.submarine.cluster.autoconfigure.ClusterProperties.Role;
 import io.submarine.cluster.discovery.ClusterMemberCustomizer;
 import io.submarine.cluster.discovery.FeedClusterDirectory;
 import io.submarine.cluster.event.ClusterEventListeners;
@@ -16,6 +20,7 @@ import io.submarine.cluster.internal.client.ClusterClient;
 import io.submarine.cluster.internal.client.RoutedClusterClient;
 import io.submarine.cluster.internal.lock.TicketLocks;
 import io.submarine.cluster.internal.server.JRaftClusterServer;
+import io.submarine.cluster.internal.server.storage.KnownData;
 import io.submarine.cluster.internal.transport.GrpcConnector;
 import io.submarine.cluster.metadata.ClusterMetadataTemplate;
 import io.submarine.cluster.metadata.JsonMetadataSerializer;
@@ -90,26 +95,31 @@ final class ClusterFactory implements SmartInitializingSingleton {
 
 	@Override
 	public void afterSingletonsInstantiated() {
+		new PropertyCheck(this.environment).warnOfUnknownNames();
 		this.applicationEvents.publishEarly();
 	}
 
 	RunningCluster create(ClusterName name) {
 		ClusterProperties properties = name.bind(this.environment);
 		ClusterPlacement placement = ClusterPlacement.of(name, this.environment, properties);
+		if (placement.server()) {
+			JRaftVersion.check(ClusterFactory.class.getClassLoader(), name, properties.untestedJraftVersion());
+		}
 		EngineSettings settings = new EngineSettings(name, placement, properties, options(name),
 				this.context.getBeanProvider(SslBundles.class).getIfAvailable());
 		// What is added later is closed earlier.
 		Path data = placement.server()
-				? this.last.add(ServerDirectory.of(placement, properties.dataDir(), this.application)).path() : null;
+				? this.last.add(ServerDirectory.of(name, placement, properties, this.application)).path() : null;
 		JRaftClusterServer server = (data != null) ? server(settings, data) : null;
 		String clientName = clientName();
 		RoutedClusterClient client = client(placement, settings, server, clientName);
 		Duration timeout = properties.operationTimeout();
 		OwnMembers own = new OwnMembers(name, placement, server, this.application, clientName, this.environment,
 				this.context.getBeanProvider(ClusterMemberCustomizer.class));
+		CompletableFuture<Void> accepted = accepted(server);
 		ClusterRegistration registration = new ClusterRegistration(client, own, settings.heartbeats(),
 				() -> settings.usage(data), settings.registered(), this::closeOrphan,
-				() -> this.listeners.positioned(name.cluster()));
+				() -> CompletableFuture.allOf(this.listeners.positioned(name.cluster()), accepted));
 		FeedClusterDirectory members = new FeedClusterDirectory(client, registration::id,
 				properties.heartbeatInterval(), timeout);
 		this.last.add(members::stop);
@@ -120,9 +130,51 @@ final class ClusterFactory implements SmartInitializingSingleton {
 		if (properties.events().allowShutdown()) {
 			obeyShutdownRequests(name, events);
 		}
+		if (!placement.server() && properties.role() == Role.AUTO && properties.self() == null) {
+			endIfListedLater(name, placement, properties, client);
+		}
 		return new RunningCluster(this.context, this.applicationEvents, placement, QuorumWait.of(properties), server,
 				client, registration, members,
 				new ClusterMetadataTemplate(client, this.serializer, timeout, this.observations), events, locks);
+	}
+
+	/**
+	 * Completes when the server has started in its cluster. Until then another process
+	 * may be the server at its address, whose registration it must not take.
+	 */
+	private static CompletableFuture<Void> accepted(@Nullable JRaftClusterServer server) {
+		if (server == null) {
+			return CompletableFuture.completedFuture(null);
+		}
+		CompletableFuture<Void> accepted = new CompletableFuture<>();
+		server.addListener((before, now) -> {
+			if (now.status() != ClusterStatus.STARTING && now.status() != ClusterStatus.STOPPED) {
+				accepted.complete(null);
+			}
+		});
+		return accepted;
+	}
+
+	private void endIfListedLater(ClusterName name, ClusterPlacement placement, ClusterProperties properties,
+			RoutedClusterClient client) {
+		this.last.add(
+				new OwnNameCheck(placement.servers(), LocalAddresses.ofThisMachine(), OwnNameCheck.INTERVAL, (self) -> {
+					ClusterView view = client.view();
+					if (view.revision() > 0 && view.peers().contains(self)) {
+						// The names of all servers may have been switched to empty
+						// machines.
+						KnownData.remember(ServerDirectory.path(name.cluster(), self, properties.dataDir()));
+					}
+					shutdown().endForRestart(
+							"it runs as a client, but %s in %s is now an address of this machine. To keep it a client, set %s=client"
+								.formatted(self, name.addressProperty(), name.property("role")));
+				}))
+			.start();
+	}
+
+	private ProcessShutdown shutdown() {
+		return this.context.getBeanProvider(ProcessShutdown.class)
+			.getIfAvailable(() -> new ProcessShutdown(this.context, System::exit));
 	}
 
 	private ClusterEventTemplate events(EngineSettings settings, ClusterClient client, Supplier<String> memberId,
@@ -191,8 +243,7 @@ final class ClusterFactory implements SmartInitializingSingleton {
 	 * listener begins at the end of the feed.
 	 */
 	private void obeyShutdownRequests(ClusterName name, ClusterEventTemplate events) {
-		ProcessShutdown shutdown = this.context.getBeanProvider(ProcessShutdown.class)
-			.getIfAvailable(() -> new ProcessShutdown(this.context, System::exit));
+		ProcessShutdown shutdown = shutdown();
 		this.listeners.listen(events, "shutdown." + name.cluster(), ShutdownRequest.class, (request) -> {
 			if (request.target() != null) {
 				shutdown.shutDown(request);

@@ -71,6 +71,7 @@ enum ClusterName {
 	}
 
 	ClusterProperties bind(Environment environment) {
+		new PropertyCheck(environment).refuseMistakes(this);
 		return binder(environment).bindOrCreate(this.prefix, ClusterProperties.class);
 	}
 

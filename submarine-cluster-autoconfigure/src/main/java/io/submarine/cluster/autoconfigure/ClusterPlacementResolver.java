@@ -52,14 +52,38 @@ final class ClusterPlacementResolver {
 
 	ClusterPlacement resolve(List<ServerAddress> servers, Role role, @Nullable String self) {
 		if (servers.isEmpty()) {
-			return alone(role);
+			return alone(role, self);
 		}
 		if (role == Role.CLIENT) {
 			return client(servers, "%s is 'client'".formatted(this.name.property("role")));
 		}
 		this.stored = ServerDirectory.stored(this.name.cluster(), this.dataDir);
-		return (self != null) ? named(servers, role, ServerAddresses.parse(this.name.property("self"), self))
-				: search(servers, role);
+		ClusterPlacement placement = (self != null)
+				? named(servers, role, ServerAddresses.parse(this.name.property("self"), self)) : search(servers, role);
+		if (placement.self() != null) {
+			checkOneMachine(placement.self(), self != null && servers.size() > 1);
+		}
+		return placement;
+	}
+
+	/**
+	 * Each machine with the name would take itself for this server.
+	 * @param chosen whether the user has chosen it from several. Its name may then have
+	 * the old address of a pod beside the new one, and no second cluster can be founded
+	 */
+	private void checkOneMachine(ServerAddress self, boolean chosen) {
+		List<String> shared = this.local.sharedAddresses(self.host());
+		if (shared.isEmpty()) {
+			return;
+		}
+		String problem = "The name %s in %s has the addresses of several machines (%s), but must mean one server"
+			.formatted(self.host(), this.name.addressProperty(), join(shared));
+		if (!chosen) {
+			throw new ClusterStartException(problem,
+					"List each server by a name or address of its own in %s. Give all other instances %s=client."
+						.formatted(this.name.addressProperty(), this.name.property("role")));
+		}
+		log.warn(problem);
 	}
 
 	private ClusterPlacement search(List<ServerAddress> servers, Role role) {
@@ -93,11 +117,18 @@ final class ClusterPlacementResolver {
 				throw stillUnknown(unknown);
 			}
 			return suspiciousClient(servers,
-					"no listed address belongs to this machine (%s), but these names are unknown: %s. If this process is one of these servers, set %s and restart it"
+					"no listed address belongs to this machine (%s), but these names are unknown: %s. This process ends if one of them turns out to be its own. To make it that server now, set %s"
 						.formatted(localAddresses(), join(unknown), this.name.property("self")));
 		}
 		if (role == Role.SERVER) {
 			throw candidates.isEmpty() ? noneIsLocal(servers) : severalAreLocal(candidates);
+		}
+		if (this.dataDir != null && !this.stored.isEmpty() && servers.contains(this.stored.get(0).address())) {
+			StoredServer own = this.stored.get(0);
+			return suspiciousClient(servers,
+					"%s has the data of server %s, but that is not the one listed address of this machine (%s). To run that server, correct %s, or set %s"
+						.formatted(own.directory(), own.address(), localAddresses(), this.name.addressProperty(),
+								this.name.property("self")));
 		}
 		return client(servers,
 				candidates.isEmpty()
@@ -167,11 +198,12 @@ final class ClusterPlacementResolver {
 						this.name.addressProperty(), this.name.property("self"), this.name.property("bind-address")));
 	}
 
-	private ClusterPlacement alone(Role role) {
-		if (role == Role.CLIENT) {
+	private ClusterPlacement alone(Role role, @Nullable String self) {
+		if (role == Role.CLIENT || self != null) {
 			throw new ClusterStartException(
-					"%s is 'client', but %s names no server".formatted(this.name.property("role"),
-							this.name.addressProperty()),
+					"%s is '%s', but %s names no server".formatted(
+							this.name.property((role == Role.CLIENT) ? "role" : "self"),
+							(role == Role.CLIENT) ? "client" : self, this.name.addressProperty()),
 					"Set %s to the addresses of the servers, such as '10.0.0.1:6060, 10.0.0.2:6060, 10.0.0.3:6060'."
 						.formatted(this.name.addressProperty()));
 		}

@@ -24,8 +24,13 @@ import org.springframework.util.unit.DataSize;
  * the host of this server's address in the list.
  * @param dataDir Directory for the data of this server, which no other process may use;
  * by default below '${user.home}/.submarine-cluster'.
- * @param restoreFrom Backup file with which a new cluster begins; not used while any
- * listed server has data, and not inherited by the workbench cluster.
+ * @param restoreFrom Backup file, or data directory of a stopped server, with which a new
+ * cluster begins; not used while any listed server has data, and not inherited by the
+ * workbench cluster.
+ * @param environment Name of the environment, such as 'production': processes with
+ * different names do not connect, and a server keeps the name with its data.
+ * @param untestedJraftVersion Version of JRaft with which a server starts although it is
+ * not tested.
  * @param minFreeDisk Minimum free disk space in addition to that for a snapshot: below
  * it, this server hands over leadership; below half of it, it rejects writes.
  * @param awaitQuorum Maximum time that the application waits for a leader at startup
@@ -51,18 +56,20 @@ import org.springframework.util.unit.DataSize;
  */
 @ConfigurationProperties(ClusterProperties.PREFIX)
 record ClusterProperties(@DefaultValue("true") boolean enabled, @DefaultValue("auto") Role role, @Nullable String self,
-		@Nullable String bindAddress, @Nullable Path dataDir, @Nullable Path restoreFrom,
-		@DefaultValue("256MB") DataSize minFreeDisk, @DefaultValue("0") Duration awaitQuorum,
-		@DefaultValue("degrade") OnQuorumLoss onQuorumLoss, @DefaultValue("5s") Duration operationTimeout,
-		@DefaultValue("700ms") Duration electionTimeout, @Nullable Duration stallTimeout,
-		@DefaultValue("3s") Duration heartbeatInterval, @DefaultValue("9s") Duration heartbeatTimeout,
-		@DefaultValue List<String> caches, @DefaultValue Events events, @DefaultValue Client client,
-		@DefaultValue Metadata metadata, @DefaultValue RetryQueue retryQueue, @DefaultValue Security security) {
+		@Nullable String bindAddress, @Nullable Path dataDir, @Nullable Path restoreFrom, @Nullable String environment,
+		@Nullable String untestedJraftVersion, @DefaultValue("256MB") DataSize minFreeDisk,
+		@DefaultValue("0") Duration awaitQuorum, @DefaultValue("degrade") OnQuorumLoss onQuorumLoss,
+		@DefaultValue("5s") Duration operationTimeout, @DefaultValue("700ms") Duration electionTimeout,
+		@Nullable Duration stallTimeout, @DefaultValue("3s") Duration heartbeatInterval,
+		@DefaultValue("9s") Duration heartbeatTimeout, @DefaultValue List<String> caches, @DefaultValue Events events,
+		@DefaultValue Client client, @DefaultValue Metadata metadata, @DefaultValue RetryQueue retryQueue,
+		@DefaultValue Security security) {
 
 	static final String PREFIX = "submarine.cluster";
 
 	ClusterProperties {
 		self = StringUtils.hasText(self) ? self : null;
+		environment = StringUtils.hasText(environment) ? environment : null;
 	}
 
 	enum Role {

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -22,6 +23,9 @@ final class ClusterSecrets implements Supplier<List<String>> {
 	static final int MAX_COUNT = 8;
 
 	private static final int MIN_LENGTH = 16;
+
+	/** What is left if a shell or a template has not replaced it. */
+	private static final Pattern VARIABLE = Pattern.compile("\\$\\{.+}|\\$\\(.+\\)|\\$[A-Z]+(_[A-Z0-9]+)+|\\{\\{.+}}");
 
 	private static final Logger log = LoggerFactory.getLogger(ClusterSecrets.class);
 
@@ -85,6 +89,9 @@ final class ClusterSecrets implements Supplier<List<String>> {
 		if (all.stream().anyMatch((secret) -> secret.length() < MIN_LENGTH)) {
 			throw new IllegalArgumentException(
 					"a secret has fewer than %s characters and could be guessed".formatted(MIN_LENGTH));
+		}
+		if (all.stream().anyMatch((secret) -> VARIABLE.matcher(secret).matches())) {
+			throw new IllegalArgumentException("a secret is the name of a variable instead of its value");
 		}
 		return List.copyOf(all);
 	}

@@ -39,7 +39,8 @@ final class ClusterSecurity {
 	ConnectionSecurity decide(List<ServerAddress> servers, @Nullable ServerAddress bind) {
 		boolean secret = !this.properties.secret().isEmpty() || this.properties.secretFile() != null;
 		Mode mode = this.properties.mode();
-		if (mode == Mode.MTLS || (mode == Mode.AUTO && this.properties.ssl().bundle() != null)) {
+		boolean certificates = this.properties.ssl().bundle() != null || !this.properties.ssl().serverNames().isEmpty();
+		if (mode == Mode.MTLS || (mode == Mode.AUTO && certificates)) {
 			return new MutualTls(tls(), names(servers));
 		}
 		if (mode == Mode.SECRET || (mode == Mode.AUTO && secret)) {

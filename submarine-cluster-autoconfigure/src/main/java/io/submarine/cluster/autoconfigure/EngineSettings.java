@@ -109,7 +109,7 @@ final class EngineSettings {
 	TransportSettings transport() {
 		return checked(() -> new TransportSettings(
 				new PortLimits(messageBytes(), this.options.maxConnectionsPerAddress, this.options.maxConnections),
-				LinkSettings.DEFAULT, this.security));
+				LinkSettings.DEFAULT, this.security, List.of(), this.properties.environment()));
 	}
 
 	ClusterEventTemplate.Settings listeners(boolean virtualThreads, ObservationRegistry observations) {
@@ -128,7 +128,15 @@ final class EngineSettings {
 
 	private ServerAddress bind(ServerAddress self) {
 		String bindAddress = this.placement.bindAddress();
-		return (bindAddress != null) ? new ServerAddress(bindAddress, self.port()) : self;
+		try {
+			return (bindAddress != null) ? new ServerAddress(bindAddress, self.port()) : self;
+		}
+		catch (IllegalArgumentException ex) {
+			throw new ClusterStartException("%s: %s".formatted(this.name.property("bind-address"), ex.getMessage()),
+					"Write a host name or an address without port and brackets, such as '0.0.0.0' or '::'. The port is that in %s."
+						.formatted(this.name.addressProperty()),
+					ex);
+		}
 	}
 
 	private Limits limits() {

@@ -11,6 +11,7 @@ import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.stream.Stream;
 
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.transport.HostNames;
@@ -27,6 +28,21 @@ interface LocalAddresses {
 
 	/** Whether a port that is bound to a host is on the loopback interface. */
 	boolean isLoopback(String host);
+
+	/**
+	 * The addresses of a host if they belong to this machine and to others; else empty.
+	 */
+	default List<String> sharedAddresses(String host) {
+		// A machine may lack its IPv6 address, or have its IPv4 address behind a router.
+		return Stream.of(true, false)
+			.map((ipv6) -> addresses(host).stream().filter((address) -> address.contains(":") == ipv6).toList())
+			.filter((family) -> family.stream().anyMatch(this::isLocal) && !family.stream().allMatch(this::isLocal))
+			.findFirst()
+			.orElse(List.of());
+	}
+
+	/** The IP addresses of a host. */
+	List<String> addresses(String host);
 
 	/** For messages: loopback addresses come last. */
 	List<String> describe();
@@ -57,6 +73,11 @@ interface LocalAddresses {
 			@Override
 			public boolean isLoopback(String host) {
 				return HostNames.lookUp(host).stream().limit(1).anyMatch(InetAddress::isLoopbackAddress);
+			}
+
+			@Override
+			public List<String> addresses(String host) {
+				return HostNames.lookUp(host).stream().map(InetAddress::getHostAddress).distinct().toList();
 			}
 
 			@Override

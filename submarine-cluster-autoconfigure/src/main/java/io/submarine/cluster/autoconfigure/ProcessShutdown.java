@@ -31,4 +31,14 @@ final class ProcessShutdown {
 		new Thread(() -> this.exit.accept(SpringApplication.exit(this.context)), "cluster-shutdown").start();
 	}
 
+	/** With the exit code of a failure, after which supervisors start a process again. */
+	void endForRestart(String reason) {
+		logger.error("This process ends, and has to be started again: {}", reason);
+		Thread ending = new Thread(() -> this.exit.accept(SpringApplication.exit(this.context, () -> 1)),
+				"cluster-shutdown");
+		// Otherwise the JVM could end with 0 when the web server has stopped.
+		ending.setDaemon(false);
+		ending.start();
+	}
+
 }

@@ -30,7 +30,7 @@ final class QuorumWait {
 		Duration limit = properties.awaitQuorum();
 		if (limit.isNegative()) {
 			throw new ClusterStartException("The property await-quorum is %s.".formatted(limit),
-					"Set a duration, or 0 to start without waiting.");
+					"Set a duration in submarine.cluster.await-quorum, or 0 to start without waiting.");
 		}
 		return new QuorumWait(limit);
 	}
@@ -77,7 +77,8 @@ final class QuorumWait {
 		return new ClusterStartException(
 				"The cluster '%s' is %s after %s ms%s%s.".formatted(view.cluster(), view.status(), waited.toMillis(),
 						detail, client.isRefused() ? "" : ": " + reached(client.unreached())),
-				(client.isRefused() ? "Give this process the same secret, or a certificate of the same authority"
+				(client.isRefused()
+						? "Give this process the same secret, or a certificate of the same authority (submarine.cluster.security.*), and the same submarine.cluster.environment"
 						: "Start more than half of the servers, or let this process reach them")
 						+ ". To start without waiting, set 'submarine.cluster.await-quorum' to 0.");
 	}

@@ -2,12 +2,13 @@ package io.submarine.cluster.autoconfigure;
 
 import java.io.File;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Stream;
 
@@ -53,17 +54,17 @@ final class ServerDirectory implements AutoCloseable {
 		this.temporary = temporary;
 	}
 
-	static ServerDirectory of(ClusterPlacement placement, @Nullable Path configured, String application) {
-		if (configured != null) {
-			return new ServerDirectory(configured.resolve(placement.cluster()), null, false);
-		}
-		Path root = defaultRoot(placement.cluster());
+	static ServerDirectory of(ClusterName name, ClusterPlacement placement, ClusterProperties properties,
+			String application) {
+		Path configured = properties.dataDir();
 		ServerAddress self = placement.self();
 		if (self == null) {
-			return claim(embedded(root, application), application);
+			return (configured != null) ? new ServerDirectory(configured.resolve(name.cluster()), null, false)
+					: claim(embedded(defaultRoot(name.cluster()), application), application);
 		}
-		Path path = root.resolve(fileName(self.toString()));
-		if (!Files.exists(path)) {
+		Path path = path(name.cluster(), self, configured);
+		if (configured == null && properties.restoreFrom() == null && !Files.exists(path)) {
+			checkOtherDirectories(name, placement.servers(), self, path);
 			String grow = (placement.servers().size() == 1) ? ""
 					: ". Start it once as the only listed server, and then add the others with empty data directories";
 			ranAlone(placement.cluster(), application).forEach((old) -> log.warn(
@@ -72,6 +73,38 @@ final class ServerDirectory implements AutoCloseable {
 					self, old, path, grow));
 		}
 		return new ServerDirectory(path, null, false);
+	}
+
+	/** The directory of a listed server. */
+	static Path path(String cluster, ServerAddress self, @Nullable Path configured) {
+		return (configured != null) ? configured.resolve(cluster)
+				: defaultRoot(cluster).resolve(fileName(self.toString()));
+	}
+
+	/**
+	 * A default directory is named after the address, so a server with a new one would
+	 * start empty beside its data. A directory with another port of this machine may
+	 * belong to another application.
+	 */
+	private static void checkOtherDirectories(ClusterName name, List<ServerAddress> listed, ServerAddress self,
+			Path path) {
+		for (StoredServer old : stored(name.cluster(), null)) {
+			if (old.voters().isEmpty() || !Collections.disjoint(old.voters(), listed)) {
+				continue;
+			}
+			String problem = "Server %s has no data, but %s has that of a cluster whose servers %s are not in %s"
+				.formatted(self, old.directory(), old.voters(), name.addressProperty());
+			String action = "To continue with that data at the new addresses, set %s on each server to its old directory, here %s."
+				.formatted(name.property("restore-from"), old.directory());
+			if (old.address().port() == self.port() || !LocalAddresses.ofThisMachine().isLocal(old.address().host())) {
+				throw new ClusterStartException(problem,
+						action + " To start without it, move that directory out of %s, or set %s."
+							.formatted(path.getParent(), name.property("data-dir")));
+			}
+			if (!old.wasAlone()) {
+				log.warn("{}. {} Delete the new directories first, here {}", problem, action, path);
+			}
+		}
 	}
 
 	/**
@@ -168,10 +201,9 @@ final class ServerDirectory implements AutoCloseable {
 			return new ServerDirectory(temporary, null, true);
 		}
 		catch (IOException ex) {
-			throw new UncheckedIOException(
-					"%s is in use, and no temporary directory can be created: set submarine.cluster.data-dir"
-						.formatted(taken),
-					ex);
+			throw new ClusterStartException(
+					"%s is in use, and no temporary directory can be created: %s".formatted(taken, ex),
+					"Set submarine.cluster.data-dir to a directory of its own.", ex);
 		}
 	}
 

@@ -71,6 +71,12 @@ final class TestClusterCustomizerFactory implements ContextCustomizerFactory {
 				properties.put(name.property("bind-address"), "127.0.0.1");
 				properties.put(name.property("data-dir"), folder.toString());
 				properties.put(name.property("restore-from"), "");
+				// A test needs no variable that only the deployment has.
+				for (String property : List.of(name.property("security.secret"), name.property("environment"))) {
+					if (new PropertyCheck(environment).unresolved(property) != null) {
+						properties.put(property, folder.getFileName().toString());
+					}
+				}
 				String journal = name.property("retry-queue.journal");
 				if (environment.containsProperty(journal)) {
 					properties.put(journal, folder.resolve("journal").toString());

@@ -61,6 +61,19 @@ class AddressChangedTests {
 		assertKept(server(this.after));
 	}
 
+	@Test
+	void serverDoesNotStartEmptyBesideTheDataOfItsOldAddress() {
+		write(server(this.before));
+		ApplicationContextRunner renamed = withoutAddress()
+			.withPropertyValues("submarine.server.addr=localhost:" + this.before);
+
+		renamed
+			.run((context) -> assertThat(new ClusterFailureAnalyzer().analyze(context.getStartupFailure()).getAction())
+				.contains("submarine.cluster.restore-from", directory(this.before).toString()));
+
+		assertKept(renamed.withPropertyValues("submarine.cluster.restore-from=" + directory(this.before)));
+	}
+
 	private static void write(ApplicationContextRunner server) {
 		server.run((context) -> context.getBean(ClusterMetadataOperations.class).put("a", "kept"));
 	}

@@ -7,8 +7,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 
+import io.submarine.cluster.Cluster;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.autoconfigure.ClusterProperties.Role;
 import io.submarine.cluster.internal.server.storage.CheckedProperties;
@@ -28,6 +31,7 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.awaitility.Awaitility.await;
 
 @ExtendWith(OutputCaptureExtension.class)
 class ClusterPlacementResolverTests {
@@ -215,6 +219,50 @@ class ClusterPlacementResolverTests {
 	}
 
 	@Test
+	void nameOfSeveralMachinesIsNoServer() {
+		for (String self : new String[] { null, "app" }) {
+			assertThatExceptionOfType(ClusterStartException.class)
+				.isThrownBy(() -> resolve("app", Role.AUTO, self, "app", "10.0.0.1"))
+				.withMessageContaining("several machines (10.0.0.1, 10.0.0.2)");
+		}
+		assertThat(resolve("app", Role.CLIENT, null, "app", "10.0.0.1").server()).isFalse();
+	}
+
+	@Test
+	void nameWithSeveralAddressesOfOneMachineIsAServer() {
+		assertThat(resolve("app", Role.AUTO, null, "app", "10.0.0.1", "10.0.0.2").server()).isTrue();
+		assertThat(resolve("app", Role.AUTO, null, "app", "fd00::1").server()).isTrue();
+	}
+
+	@Test
+	void selfWithoutAListIsNoClusterOfItsOwn() {
+		assertThatExceptionOfType(ClusterStartException.class).isThrownBy(() -> resolve("", Role.AUTO, "10.0.0.1"))
+			.withMessage("submarine.cluster.self is '10.0.0.1', but submarine.server.addr names no server");
+	}
+
+	@Test
+	void clientWithTheDataOfAListedServerWarns() throws IOException {
+		this.dataDir = this.home;
+		store("10.0.0.1", THREE);
+
+		assertThat(resolve(THREE, Role.AUTO, null, "10.0.0.9").suspicious()).isTrue();
+	}
+
+	@Test
+	void clientNoticesThatAListedNameHasBecomeItsOwn() {
+		List<String> local = new CopyOnWriteArrayList<>(List.of("app", "10.0.0.1"));
+		CompletableFuture<ServerAddress> found = new CompletableFuture<>();
+		try (OwnNameCheck check = new OwnNameCheck(addresses("app,other"), new FixedLocalAddresses(local),
+				Duration.ofMillis(1), found::complete)) {
+			check.start();
+			await("a name of several machines").during(Duration.ofMillis(200)).until(() -> !found.isDone());
+			local.add("10.0.0.2");
+
+			assertThat(found).succeedsWithin(Duration.ofSeconds(30)).isEqualTo(ServerAddress.parse("app"));
+		}
+	}
+
+	@Test
 	void malformedSelfIsNamed() {
 		assertThatExceptionOfType(ClusterStartException.class)
 			.isThrownBy(() -> resolve(THREE, Role.SERVER, "10.0.0.3:x", "10.0.0.3"))
@@ -298,6 +346,11 @@ class ClusterPlacementResolverTests {
 		@Override
 		public boolean isLoopback(String host) {
 			return Set.of("localhost", "127.0.0.1", "debian").contains(host);
+		}
+
+		@Override
+		public List<String> addresses(String host) {
+			return host.equals("app") ? List.of("10.0.0.1", "10.0.0.2", "fd00::1") : List.of();
 		}
 
 		@Override

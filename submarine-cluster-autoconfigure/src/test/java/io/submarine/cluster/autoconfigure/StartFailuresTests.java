@@ -5,21 +5,33 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
 
+import io.submarine.cluster.Cluster;
 import io.submarine.cluster.testing.FreePorts;
+import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.diagnostics.FailureAnalysis;
 import org.springframework.boot.diagnostics.FailureAnalyzer;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.core.io.support.SpringFactoriesLoader;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 /** What a user reads when the application does not start. */
 class StartFailuresTests {
@@ -81,8 +93,8 @@ class StartFailuresTests {
 			FailureAnalysis analysis = fail("submarine.server.addr=127.0.0.1:" + FreePorts.next());
 			assertThat(analysis.getDescription()).isEqualTo("The cluster server could not start: data directory "
 					+ this.directory.resolve("submarine-server") + " is in use by another server");
-			assertThat(analysis.getAction())
-				.isEqualTo("Stop the other server, or give each server a data directory of its own.");
+			assertThat(analysis.getAction()).isEqualTo(
+					"Stop the other server, or give each server a data directory of its own (submarine.cluster.data-dir).");
 		});
 	}
 
@@ -189,6 +201,12 @@ class StartFailuresTests {
 					submarine.cluster.role=client | submarine.cluster.role is 'client', but submarine.server.addr names no | Set
 					submarine.cluster.await-quorum=-1s | The property await-quorum is PT-1S | Set a duration
 					submarine.interpreter.group-id=a//b | submarine.interpreter.group-id 'a//b' cannot be an id | Use letters
+					submarine.cluster.bind-address=0.0.0.0:6060 | submarine.cluster.bind-address: | Write a host name
+					submarine.cluster.environment=my shop | A setting of cluster submarine-server is invalid: environment | Correct the property
+					submarine.cluster.security.ssl.server-names=a | The SSL bundle of cluster submarine-server cannot | Set
+					submarine.cluster.security.secret=$MY_CLUSTER_SECRET | The secret of cluster submarine-server cannot | Set
+					submarine.cluster.security.secret=${MY_CLUSTER_SECRET} | submarine.cluster.security.secret has the placeholder | Set
+					submarine.server.address=a | There is no property submarine.server.address | Write submarine.server.addr
 					submarine.cluster.client.max-pending=0 | A setting of cluster submarine-server is invalid: | Correct the property
 					""")
 	void propertyThatMakesNoSense(String property, String description, String action) {
@@ -197,9 +215,80 @@ class StartFailuresTests {
 		assertThat(analysis.getAction()).startsWith(action);
 	}
 
+	@Test
+	void dataOfAnotherEnvironment() throws IOException {
+		String list = "submarine.server.addr=" + this.self;
+		runner(list).run((context) -> context.getBean(Cluster.class).metadata().put("a", "kept"));
+		runner(list, "submarine.cluster.environment=production").run((context) -> assertThat(context).hasNotFailed());
+
+		assertThat(fail(list).getDescription()).endsWith("environment 'production', but this process names none");
+		FailureAnalysis analysis = fail(list, "submarine.cluster.environment=staging");
+		assertThat(analysis.getDescription()).endsWith("environment 'production', but this process to 'staging'");
+		assertThat(analysis.getAction()).contains("submarine.cluster.environment", "delete this file");
+
+		Files.delete(this.directory.resolve("submarine-server/environment"));
+		runner(list, "submarine.cluster.environment=staging")
+			.run((context) -> assertThat(context.getBean(Cluster.class).metadata().get("a", String.class))
+				.contains("kept"));
+	}
+
+	@Test
+	void refusalOfTheWorkbenchClusterNamesItsProperties() throws IOException {
+		try (ServerSocket other = new ServerSocket(this.port, 1, InetAddress.getLoopbackAddress())) {
+			assertThat(other.isBound()).isTrue();
+
+			assertThat(fail("workbench.server.addr=" + this.self).getAction()).contains("workbench.server.addr")
+				.doesNotContain("submarine.");
+		}
+	}
+
+	static Stream<Named<Consumer<Cluster>>> uses() {
+		return Stream.of(Named.of("read", (cluster) -> cluster.metadata().get("a", String.class)),
+				Named.of("write", (cluster) -> cluster.metadata().put("a", "b")),
+				Named.of("submit", (cluster) -> cluster.metadata().submit("a", "b").join()),
+				Named.of("list", (cluster) -> cluster.metadata().list("a", String.class)),
+				Named.of("lease", (cluster) -> cluster.metadata().leases().hold(Duration.ofMinutes(1))),
+				Named.of("lock", (cluster) -> cluster.locks().tryAcquire("a", Duration.ofSeconds(1))),
+				Named.of("members", (cluster) -> cluster.members().all()));
+	}
+
+	@ParameterizedTest
+	@MethodSource("uses")
+	@ExtendWith(OutputCaptureExtension.class)
+	void serverThatABeanStartsEarly(Consumer<Cluster> use, CapturedOutput log) throws IOException {
+		Files.createFile(this.directory.resolve("submarine-server"));
+
+		FailureAnalysis analysis = fail(using(use, "submarine.server.addr=" + this.self));
+
+		assertThat(analysis.getAction()).startsWith("Give this process write access");
+		assertThat(log).doesNotContain("ServerStartException");
+	}
+
+	@Test
+	void beanThatUsesAClusterWithoutALeader() {
+		FailureAnalysis analysis = fail(
+				using((cluster) -> cluster.metadata().put("a", "b"), "submarine.server.addr=127.0.0.1:1",
+						"submarine.cluster.role=client", "submarine.cluster.operation-timeout=100ms"));
+
+		assertThat(analysis.getDescription()).startsWith("The bean 'user' uses the cluster while it is created");
+		assertThat(analysis.getAction()).contains("submarine.cluster.operation-timeout");
+	}
+
+	private ApplicationContextRunner using(Consumer<Cluster> use, String... properties) {
+		return runner(properties).withInitializer(
+				(context) -> ((GenericApplicationContext) context).registerBean("user", Object.class, () -> {
+					use.accept(context.getBean(Cluster.class));
+					return new Object();
+				}));
+	}
+
 	private FailureAnalysis fail(String... properties) {
+		return fail(runner(properties));
+	}
+
+	private FailureAnalysis fail(ApplicationContextRunner runner) {
 		FailureAnalysis[] analysis = new FailureAnalysis[1];
-		runner(properties).run((context) -> {
+		runner.run((context) -> {
 			assertThat(context).hasFailed();
 			analysis[0] = analyze(context.getStartupFailure());
 		});

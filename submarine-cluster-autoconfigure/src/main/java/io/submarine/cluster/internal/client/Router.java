@@ -116,6 +116,12 @@ final class Router {
 	/** Whether all servers were asked for the first choice of a data set. */
 	private boolean surveyed;
 
+	/**
+	 * The data set that the server in this process has or joins, unless it is a client.
+	 * No other is used: a listed server may belong to another cluster.
+	 */
+	private @Nullable Long localDataSet;
+
 	private volatile @Nullable String passedOver;
 
 	/** The leader by the word of the server in use, while it does not answer here. */
@@ -215,7 +221,9 @@ final class Router {
 
 	/** The next server in turn, for the second attempt of a read. */
 	ServerRoute other() {
-		return this.routes.next();
+		// A request without a data set would be answered by a server of any cluster.
+		ServerRoute local = this.routes.local();
+		return (local != null && dataSet() == 0) ? local : this.routes.next();
 	}
 
 	/**
@@ -378,7 +386,10 @@ final class Router {
 	}
 
 	private void chooseDataSet(ServerRoute route, StatusReply reply) {
-		if (isClient(reply)) {
+		if (route.isLocal()) {
+			this.localDataSet = isClient(reply) ? null : reply.getDataSet();
+		}
+		if (isClient(reply) || (this.localDataSet != null && this.localDataSet != reply.getDataSet())) {
 			return;
 		}
 		long before = dataSet();
@@ -611,7 +622,7 @@ final class Router {
 		}
 		this.rejecting.add(route.identity());
 		if (isRejectedByAll() && now - this.rejectedByAllSince > REJECTION_DELAY) {
-			this.rejection = ("all servers reject this process: %s. Compare submarine.cluster.security.* and the name"
+			this.rejection = ("all servers reject this process: %s. Compare submarine.cluster.security.*, the environment and the name"
 					+ " of the cluster with the settings of the servers")
 				.formatted(failure.getMessage());
 		}

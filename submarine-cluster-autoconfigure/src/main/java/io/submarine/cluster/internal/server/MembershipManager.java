@@ -30,7 +30,10 @@ import io.submarine.cluster.internal.server.raft.Recovery;
 import io.submarine.cluster.internal.server.raft.ServerReports;
 import io.submarine.cluster.internal.server.raft.Voters;
 import io.submarine.cluster.internal.server.storage.IdentityFile;
+import io.submarine.cluster.internal.server.storage.KnownData;
+import io.submarine.cluster.internal.server.storage.OldDirectory;
 import io.submarine.cluster.internal.server.storage.ServerStartException;
+import io.submarine.cluster.internal.server.storage.ServerStartException.Problem;
 import io.submarine.cluster.internal.state.ClusterState;
 import io.submarine.cluster.internal.stats.MembershipView;
 import io.submarine.cluster.internal.transport.raft.PeerIds;
@@ -82,6 +85,15 @@ final class MembershipManager {
 	private final long createdNanos = System.nanoTime();
 
 	private final long startedMillis = System.currentTimeMillis();
+
+	/** The end of the log in the data directory that is to be restored; else 0. */
+	private final LogId restoredEnd;
+
+	/** Whether this server has no data, and has seen that its cluster has some. */
+	private volatile boolean knowsData;
+
+	/** Whether a voter with the same list has asked, whose cluster has data. */
+	private volatile boolean askedByVoter;
 
 	private volatile IdentityFile identity;
 
@@ -138,6 +150,11 @@ final class MembershipManager {
 				: settings.peers().stream().sorted().toList();
 		this.voters = Voters.of(identity.voters());
 		this.role = identity.isVoter() ? Role.VOTER : Role.JOINING;
+		// Both are in the first report: the others decide by it who founds.
+		this.knowsData = KnownData.isRemembered(settings.dataDirectory());
+		Path old = settings.restoreFrom();
+		this.restoredEnd = (old != null && Files.isDirectory(old) && !server.directory.hasData())
+				? OldDirectory.end(old, settings.cluster()) : new LogId();
 	}
 
 	private boolean hasFreePort() {
@@ -162,9 +179,15 @@ final class MembershipManager {
 			}
 		}
 		else if (alone) {
+			if (this.knowsData && backup == null) {
+				throw new ServerStartException(Problem.DATA_KNOWN,
+						"%s has no data, but this process has seen some at the listed server %s"
+							.formatted(this.server.directory.root(), this.server.address),
+						null);
+			}
 			found();
 		}
-		else if (backup != null && Files.exists(backup)) {
+		else if (backup != null && Files.isRegularFile(backup)) {
 			// A damaged backup fails the start, and not the founding much later.
 			// A missing one must not keep this server from joining the others.
 			readBackup();
@@ -220,7 +243,13 @@ final class MembershipManager {
 			// A restored backup is on disk a moment before its data set is known here.
 			.setHasData(present.dataSet() != 0 && hasData())
 			.setHasVote(hasVote())
+			// The state is empty after a restart until a leader is known.
+			.setFounded(this.server.replica.state().dataSet() != 0
+					|| (this.server.directory.hasData() && present.voters().size() > 1))
+			.setKnowsData(this.knowsData || this.askedByVoter)
 			.setRestores(this.server.settings.restoreFrom() != null)
+			.setRestoreTerm(this.restoredEnd.getTerm())
+			.setRestoreIndex(this.restoredEnd.getIndex())
 			.setTerm(status.term())
 			.setStartedMillis(this.startedMillis)
 			.setIndexAtStart(this.server.directory.lastIndex())
@@ -365,6 +394,11 @@ final class MembershipManager {
 	 * asked in turn.
 	 */
 	ServerReport answer(ServerReport caller) {
+		if (dataSet() == 0 && caller.getFounded() && caller.getHasVote()
+				&& caller.getListedList().equals(texts(this.listed))) {
+			// All listed names may lead to empty servers by now, while the old ones run.
+			this.askedByVoter = true;
+		}
 		for (ServerAddress other : this.others) {
 			if (other.toString().equals(caller.getAddress()) && this.server.reports.isNews(other, caller)
 					&& this.askedBack.add(other)) {
@@ -420,6 +454,7 @@ final class MembershipManager {
 		Voters known = (leader != null && !this.leading) ? Voters.of(peers(leader.getConfirmedVotersList()))
 				: this.voters;
 		Membership rules = rules(known, reports);
+		rememberData(reports.values());
 		String waitingFor;
 		if (this.server.directory.isReplaced()
 				|| (hasData() && Recovery.replacing(dataSet(), reports.values()) != null)) {
@@ -445,6 +480,21 @@ final class MembershipManager {
 		show(Overviews.of(known.all(), this.leading ? rules.listed() : this.listed, reports,
 				StatsCollector.replicationLag(this.server, this.proposed), waitingFor));
 		this.server.directory.change(this.identity);
+	}
+
+	/**
+	 * Keeps the knowledge of the cluster's data on disk until this server has the data.
+	 */
+	private void rememberData(Collection<ServerReport> reports) {
+		boolean knows = !hasData() && (this.knowsData || this.askedByVoter
+				|| reports.stream().anyMatch((report) -> report.getFounded() && report.getDataSet() == dataSet()));
+		if (knows && !this.knowsData) {
+			KnownData.remember(this.server.directory.root());
+		}
+		else if (!knows && this.knowsData) {
+			KnownData.forget(this.server.directory.root());
+		}
+		this.knowsData = knows;
 	}
 
 	/**
@@ -587,13 +637,17 @@ final class MembershipManager {
 
 	private @Nullable ClusterState readBackup() {
 		Path file = this.server.settings.restoreFrom();
-		return (file != null) ? this.server.snapshotFiles.readBackup(file) : null;
+		if (file == null) {
+			return null;
+		}
+		return Files.isDirectory(file) ? OldDirectory.state(file, this.identity.cluster())
+				: this.server.snapshotFiles.readBackup(file);
 	}
 
 	private void logIgnoredBackup(String reason) {
 		if (this.server.settings.restoreFrom() != null) {
 			logger.info(
-					"{} at {} does not restore {}: {}. Only the first listed server restores a backup, if all begin without data",
+					"{} at {} does not restore {}: {}. Only the founder restores, if all listed servers begin without data",
 					this.identity.cluster(), this.server.address, this.server.settings.restoreFrom(), reason);
 		}
 	}
@@ -730,6 +784,12 @@ final class MembershipManager {
 	/** Publishes what this server waits for, and logs it once if it lasts. */
 	private void show(Overview next) {
 		String reason = next.getWaitingFor().isEmpty() ? "" : next.getWaitingFor() + this.server.reports.wrongNames();
+		List<String> refusals = this.server.raft.refusals();
+		// A follower shows the reasons of its leader.
+		if (!refusals.isEmpty() && (this.leading || !hasVote() || this.server.status.leader() == null)) {
+			reason += "%sConnections are rejected (%s): compare the list, submarine.cluster.security.* and submarine.cluster.environment"
+				.formatted(reason.isEmpty() ? "" : ". ", String.join("; ", refusals));
+		}
 		if (!reason.equals(this.overview.getWaitingFor())) {
 			this.waitingSinceNanos = System.nanoTime();
 			this.warned = false;

@@ -46,6 +46,7 @@ import io.submarine.cluster.internal.server.read.Replica;
 import io.submarine.cluster.internal.server.read.StateReader;
 import io.submarine.cluster.internal.server.storage.DataDirectory;
 import io.submarine.cluster.internal.server.storage.DiskMonitor;
+import io.submarine.cluster.internal.server.storage.EnvironmentFile;
 import io.submarine.cluster.internal.server.storage.IdentityFile;
 import io.submarine.cluster.internal.server.storage.RaftMetaFile;
 import io.submarine.cluster.internal.server.storage.RaftStorageFactory;
@@ -176,8 +177,10 @@ final class ServerRuntime {
 		this.directory = DataDirectory.open(settings.dataDirectory(), settings.minFreeDisk());
 		open.addLast(this.directory::close);
 		this.snapshotFiles = new SnapshotFiles(settings.cluster(), settings.formatLevel());
+		EnvironmentFile.check(settings.dataDirectory(), transport.environment());
 		IdentityFile identity = this.directory.check(settings.cluster(), settings.self(), settings.peers(),
 				this.address, this.snapshotFiles);
+		EnvironmentFile.write(settings.dataDirectory(), transport.environment());
 
 		this.replica = new Replica(ClusterState.empty(settings.cluster(), DefaultLimits.limits()));
 		DiskMonitor disk = new DiskMonitor(settings.dataDirectory(), settings.minFreeDisk(),
@@ -267,6 +270,9 @@ final class ServerRuntime {
 		}
 		catch (RuntimeException | Error ex) {
 			closeAll(open);
+			if (ex instanceof ServerStartException refusal) {
+				refusal.setCluster(settings.cluster());
+			}
 			throw ex;
 		}
 	}

@@ -178,7 +178,7 @@ public final class ClusterPort implements AutoCloseable {
 			.keepAliveTime(links.pingInterval().toNanos(), TimeUnit.NANOSECONDS)
 			.keepAliveTimeout(links.pingTimeout().toNanos(), TimeUnit.NANOSECONDS)
 			.flowControlWindow(ReconnectingChannel.WINDOW_BYTES);
-		this.guard.protect(builder, ClusterMethods.SERVICE);
+		this.guard.protect(builder, ClusterMethods.SERVICE, this.settings.environment());
 		this.services.forEach(builder::addService);
 		return builder.build();
 	}

@@ -228,7 +228,7 @@ public final class ReconnectingChannel {
 		try {
 			for (ReconnectingStream<?, ?, ?> stream : this.streams) {
 				if (!this.lost) {
-					stream.start(this.channel, CallMetadata.of(this.self, this.server));
+					stream.start(this.channel, CallMetadata.of(this.self, this.server, this.settings.environment()));
 				}
 			}
 		}
@@ -360,7 +360,7 @@ public final class ReconnectingChannel {
 	public <Q, R> ClientCall<Q, R> call(MethodDescriptor<Q, R> method, CallOptions options, Q request,
 			ClientCall.Listener<R> listener) {
 		ClientCall<Q, R> call = newCall(this.channel, method, options);
-		call.start(listener, CallMetadata.of(this.self, this.server));
+		call.start(listener, CallMetadata.of(this.self, this.server, this.settings.environment()));
 		call.sendMessage(request);
 		call.halfClose();
 		return call;

@@ -4,6 +4,7 @@ import io.grpc.Status;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.protocol.LinkException;
 import io.submarine.cluster.internal.security.AuthenticationException;
+import org.jspecify.annotations.Nullable;
 
 /** Translates gRPC's status of a call into exceptions and messages. */
 public final class StatusTranslator {
@@ -48,6 +49,15 @@ public final class StatusTranslator {
 			first = first.isEmpty() ? cause.getMessage() : first + ": " + cause.getMessage();
 		}
 		return "%s: %s".formatted(address, first.isEmpty() ? status.getCode() : first);
+	}
+
+	/**
+	 * Describes a failure that the settings of either end cause.
+	 * @return none for other failures, such as a server that is down
+	 */
+	public static @Nullable String refusal(ServerAddress address, Status status) {
+		LinkException failure = link(address, status, false);
+		return failure.refused() ? failure.getMessage() : null;
 	}
 
 }

@@ -1,12 +1,14 @@
 package io.submarine.cluster.integration.faults;
 
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
+import io.submarine.cluster.autoconfigure.ClusterAutoConfiguration;
 import io.submarine.cluster.integration.processes.ClusterProcesses;
 import io.submarine.cluster.integration.processes.Jvm;
 import io.submarine.cluster.integration.processes.ListeningServerMain;
@@ -19,6 +21,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+
+import org.springframework.boot.WebApplicationType;
+import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
+import org.springframework.boot.builder.SpringApplicationBuilder;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -88,6 +94,21 @@ class ServerMovedTests {
 		load.endAndCheck();
 	}
 
+	@Test
+	void clientWhoseNameTurnsOutToBeListedEndsAndStartsAgainAsThatServer() throws IOException {
+		String list = "--submarine.server.addr=" + NAME + ":" + LoopbackPorts.free(1).get(0);
+		name("203.0.113.1");
+		OwnedProcess client = start(PlainMain.class, list, "--submarine.cluster.data-dir=data");
+		awaitLogged(PlainMain.class, "Client of cluster");
+
+		name("127.0.0.2");
+
+		assertThat(client.awaitEnd(ClusterProcesses.LIMIT)).hasValue(1);
+		assertThat(log(PlainMain.class)).content().contains("is now an address of this machine");
+		start(PlainMain.class, list, "--submarine.cluster.data-dir=data");
+		awaitLogged(PlainMain.class, "is the only listed address of this machine");
+	}
+
 	/** Nothing is bound: the start ends before that. */
 	@Test
 	void ownNameThatMeansLoopbackNeedsTheSecurityOfAnOpenPort() throws IOException {
@@ -98,8 +119,12 @@ class ServerMovedTests {
 	}
 
 	private void awaitLogged(String text) {
+		awaitLogged(ListeningServerMain.class, text);
+	}
+
+	private void awaitLogged(Class<?> main, String text) {
 		await().atMost(ClusterProcesses.LIMIT)
-			.untilAsserted(() -> assertThat(log(ListeningServerMain.class)).content().contains(text));
+			.untilAsserted(() -> assertThat(log(main)).content().contains(text));
 	}
 
 	/** Writes the hosts file that the JVMs of this test read at each look-up. */
@@ -129,6 +154,18 @@ class ServerMovedTests {
 		WorkloadProcess load = WorkloadProcess.start(WITH_HOSTS_FILE, this.folder, address);
 		this.processes.add(load.process());
 		return load;
+	}
+
+	/** An application that may be a server or a client. It ends with the test's JVM. */
+	@ImportAutoConfiguration(ClusterAutoConfiguration.class)
+	public static class PlainMain {
+
+		public static void main(String[] arguments) throws IOException {
+			new SpringApplicationBuilder(PlainMain.class).web(WebApplicationType.NONE).run(arguments);
+			System.in.transferTo(OutputStream.nullOutputStream());
+			Runtime.getRuntime().halt(2);
+		}
+
 	}
 
 }

@@ -1,14 +1,18 @@
 package io.submarine.cluster.internal.server.raft;
 
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
+import com.alipay.sofa.jraft.entity.PeerId;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.protocol.ServerReport;
+import io.submarine.cluster.internal.transport.raft.PeerIds;
 
 /**
  * The rules by which a server without data begins. They only depend on what the servers
@@ -18,8 +22,18 @@ import io.submarine.cluster.internal.protocol.ServerReport;
  * votes before a cluster has added it: it joins the cluster of the other servers, and
  * founds one only if all listed servers have no data either. The founder begins alone,
  * and adds the others in one step.
+ * <p>
+ * A wrong list must not lead to the data of strangers, nor replace data by nothing. So a
+ * server joins only a cluster most of whose voters it lists, and no empty cluster is
+ * founded while a listed server remembers data.
  */
 public final class Founding {
+
+	/** As in an election, so that the founder has every acknowledged write. */
+	private static final Comparator<ServerReport> BY_RESTORED_LOG = Comparator
+		.comparingLong(ServerReport::getRestoreTerm)
+		.thenComparingLong(ServerReport::getRestoreIndex)
+		.thenComparing(ServerReport::getAddress);
 
 	private Founding() {
 	}
@@ -41,8 +55,16 @@ public final class Founding {
 		List<ServerReport> withData = others.stream()
 			.filter((other) -> other.getHasData() && Recovery.replacing(other.getDataSet(), others) == null)
 			.toList();
+		List<ServerReport> ofOwnCluster = withData.stream().filter((other) -> isOwnCluster(own, other)).toList();
+		if (!ofOwnCluster.isEmpty()) {
+			return join(own, ofOwnCluster);
+		}
 		if (!withData.isEmpty()) {
-			return join(own, withData);
+			ServerReport stranger = withData.get(0);
+			return new Start.Wait(
+					("%s belongs to a cluster with the voters %s. This server does not join it, because it lists"
+							+ " only half of them or fewer: correct the list of this server (submarine.server.addr)")
+						.formatted(stranger.getAddress(), Membership.names(voters(stranger))));
 		}
 		if (!silent.isEmpty()) {
 			return new Start.Wait(
@@ -50,6 +72,24 @@ public final class Founding {
 						.formatted(Membership.names(silent)));
 		}
 		return found(own, others);
+	}
+
+	/**
+	 * Whether a server with data belongs to the cluster that the own list means. One that
+	 * has been given the same list does, also while most voters are still to leave.
+	 */
+	private static boolean isOwnCluster(ServerReport own, ServerReport other) {
+		List<String> voters = voters(other);
+		return other.getListedList().equals(own.getListedList())
+				|| voters.stream().filter(own.getListedList()::contains).count() > voters.size() / 2;
+	}
+
+	private static List<String> voters(ServerReport report) {
+		return report.getVotersList()
+			.stream()
+			.map((voter) -> PeerIds.address(PeerId.parsePeer(voter)).toString())
+			.distinct()
+			.toList();
 	}
 
 	private static Start join(ServerReport own, List<ServerReport> withData) {
@@ -61,8 +101,9 @@ public final class Founding {
 				return new Start.Join(other.getDataSet(), other.getReplacesList());
 			}
 		}
-		return new Start.Wait("the other servers have data of different clusters: %s. Stop those with the wrong"
-			.formatted(dataSets.values()) + " data, and move their data directories away");
+		return new Start.Wait(
+				"the other servers have data of different clusters: %s. Correct the list, or stop those with the wrong"
+					.formatted(dataSets.values()) + " data, and move their data directories away");
 	}
 
 	private static Start found(ServerReport own, List<ServerReport> others) {
@@ -73,14 +114,33 @@ public final class Founding {
 						Membership.names(own.getListedList())));
 			}
 		}
-		String founder = own.getListed(0);
-		List<String> restoring = Stream.concat(Stream.of(own), others.stream())
-			.filter(ServerReport::getRestores)
+		List<ServerReport> all = Stream.concat(Stream.of(own), others.stream()).toList();
+		List<ServerReport> restoring = all.stream().filter(ServerReport::getRestores).toList();
+		List<String> knowing = all.stream()
+			.filter(ServerReport::getKnowsData)
 			.map(ServerReport::getAddress)
+			.sorted()
 			.toList();
-		if (!restoring.isEmpty() && !restoring.contains(founder)) {
+		if (restoring.isEmpty() && !knowing.isEmpty()) {
+			return new Start.Wait(
+					("the listed servers had data, as %s saw, but none has any now. No empty cluster is founded in"
+							+ " its place. Bring the servers with the data back under their names, or restart with a backup or their data"
+							+ " directories in submarine.cluster.restore-from. To begin without the data, stop all servers, and delete their data directories")
+						.formatted(Membership.names(knowing)));
+		}
+		String founder = own.getListed(0);
+		if (restoring.stream().anyMatch((report) -> report.getRestoreIndex() > 0)) {
+			ServerReport least = Collections.min(restoring, BY_RESTORED_LOG);
+			if (least.getRestoreIndex() == 0) {
+				return new Start.Wait(
+						"other servers restore their data directories, but %s does not: correct or remove submarine.cluster.restore-from there"
+							.formatted(least.getAddress()));
+			}
+			founder = Collections.max(restoring, BY_RESTORED_LOG).getAddress();
+		}
+		else if (!restoring.isEmpty() && !restoring.stream().map(ServerReport::getAddress).toList().contains(founder)) {
 			return new Start.Wait("%s has a backup to restore, but %s founds the cluster: set restore-from there"
-				.formatted(restoring.get(0), founder));
+				.formatted(restoring.get(0).getAddress(), founder));
 		}
 		return founder.equals(own.getAddress()) ? new Start.Found()
 				: new Start.Wait("%s is founding the cluster".formatted(founder));

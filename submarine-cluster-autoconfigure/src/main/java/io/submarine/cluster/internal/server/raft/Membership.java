@@ -232,7 +232,7 @@ public final class Membership {
 			.sorted()
 			.toList();
 		return strangers.isEmpty() ? null
-				: "the data of this server and that of %s belong to different clusters: stop the servers with the wrong data, and move their data directories away"
+				: "the data of this server and that of %s belong to different clusters: correct the list, or stop the servers with the wrong data, and move their data directories away"
 					.formatted(names(strangers));
 	}
 
@@ -241,6 +241,12 @@ public final class Membership {
 	}
 
 	private String foreignData(ServerReport report) {
+		if (!replaced().contains(report.getDataSet()) && report.getVotersCount() > 1
+				&& !report.getListedList().containsAll(this.listed.stream().map(ServerAddress::toString).toList())) {
+			// Its data may be that of production.
+			return "%s has data of another cluster, whose servers are %s: correct the list of this cluster (submarine.server.addr)"
+				.formatted(report.getAddress(), names(report.getListedList()));
+		}
 		return "%s has data %s: stop it, move its data directory away, and start it again".formatted(
 				report.getAddress(),
 				replaced().contains(report.getDataSet()) ? "from before the recovery" : "of another cluster");

@@ -173,6 +173,13 @@ public record IdentityFile(String cluster, ServerAddress server, int id, long da
 		if (listed.equals(List.of(self)) && (isOnlyVoter() || (self.port() == 0 && this.dataSet == 0))) {
 			return;
 		}
+		if (!this.server.equals(self) && !isOnlyVoter() && !this.voters.isEmpty()
+				&& Collections.disjoint(listed, PeerIds.addresses(this.voters))) {
+			throw new ServerStartException(Problem.ALL_ADDRESSES_CHANGED,
+					"%s: the data belongs to server %s of the servers %s, but this is %s, and the list names none of them: %s"
+						.formatted(file, this.server, PeerIds.addresses(this.voters), self, listed),
+					null);
+		}
 		if (!this.server.equals(self)) {
 			throw (isOnlyVoter() && !listed.contains(this.server))
 					? new ServerStartException(Problem.MOVED_AND_GROWN,

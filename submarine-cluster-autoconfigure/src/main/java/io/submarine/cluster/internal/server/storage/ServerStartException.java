@@ -11,7 +11,12 @@ public final class ServerStartException extends IllegalStateException {
 
 	private static final long serialVersionUID = 1L;
 
+	private static final String KEEP_AT_NEW_ADDRESSES = "If the old addresses are gone for good, rename the data directory of"
+			+ " each server, and start it with the new list and with submarine.cluster.restore-from set to the renamed directory.";
+
 	private final Problem problem;
+
+	private volatile String cluster = "";
 
 	public ServerStartException(Problem problem, String message, @Nullable Throwable cause) {
 		super(message, cause);
@@ -32,11 +37,20 @@ public final class ServerStartException extends IllegalStateException {
 				"%s: the data belongs to %s '%s', but this is '%s'".formatted(file, what, stored, configured), null);
 	}
 
+	/** The name of the server's cluster; empty if it is not known. */
+	public String cluster() {
+		return this.cluster;
+	}
+
+	public void setCluster(String cluster) {
+		this.cluster = cluster;
+	}
+
 	public Problem problem() {
 		return this.problem;
 	}
 
-	/** What to do, in one or two sentences. */
+	/** What to do, with the properties of the cluster {@code submarine-server}. */
 	public String action() {
 		return this.problem.action;
 	}
@@ -45,36 +59,57 @@ public final class ServerStartException extends IllegalStateException {
 	public enum Problem {
 
 		/** The cluster port is in use, or its address is not one of this machine. */
-		PORT_UNAVAILABLE("Stop what uses the port, or give this server an address of this machine with a free port."),
+		PORT_UNAVAILABLE("Stop what uses the port, or give this server an address of this machine with a free port"
+				+ " in submarine.server.addr. If the machine does not have the listed address, set submarine.cluster.bind-address."),
 
 		/** The data directory is not a directory, not writable, or has no free space. */
-		DIRECTORY_UNUSABLE("Give this process write access and free space there, or set another directory."),
+		DIRECTORY_UNUSABLE(
+				"Give this process write access and free space there, or move the directory and set submarine.cluster.data-dir."),
 
 		/** Another server, in this process or another, uses the data directory. */
-		DIRECTORY_LOCKED("Stop the other server, or give each server a data directory of its own."),
+		DIRECTORY_LOCKED(
+				"Stop the other server, or give each server a data directory of its own (submarine.cluster.data-dir)."),
 
 		/** The data belongs to another cluster or server, or to a newer release. */
-		WRONG_IDENTITY("Start with the settings the data was written with, or set another data directory."),
+		WRONG_IDENTITY("Start with the release and the settings that the data was written with (submarine.server.addr,"
+				+ " submarine.cluster.self), or set submarine.cluster.data-dir to another directory. A server with a new address"
+				+ " starts with an empty one, and gets the data from the others."),
+
+		/** The data belongs to another environment. */
+		WRONG_ENVIRONMENT(
+				"Correct submarine.cluster.environment or submarine.cluster.data-dir. To rename the environment,"
+						+ " stop all servers and delete this file on each: the data stays."),
+
+		/** No server of the cluster has kept its address. */
+		ALL_ADDRESSES_CHANGED("Correct submarine.server.addr. " + KEEP_AT_NEW_ADDRESSES),
+
+		/** A single server would found an empty cluster in place of one with data. */
+		DATA_KNOWN("Put the data directory of that server here (submarine.cluster.data-dir), or set"
+				+ " submarine.cluster.restore-from to a backup. To begin without the data, delete this directory."),
 
 		/** The list has no server in common with the cluster. */
 		NO_VOTER_LISTED(
-				"Move a cluster in two steps: list the old and the new servers together, then only the new ones."
-						+ " New servers that were started without the old ones have founded an empty cluster: move their data directories away first."),
+				"Move a cluster in two steps: list the old and the new servers together in submarine.server.addr, then only the new ones."
+						+ " New servers that were started without the old ones have founded an empty cluster: move their data directories away first. "
+						+ KEEP_AT_NEW_ADDRESSES),
 
 		/**
 		 * Alone, the server would found an empty cluster beside the one it was joining.
 		 */
 		NOT_JOINED_YET(
-				"List the other servers again until this one votes. To found a new cluster instead, empty its data directory."),
+				"List the other servers again in submarine.server.addr until this one votes. To found a new cluster instead, empty its data directory."),
 
 		/** A single server has got a new address and other servers at once. */
-		MOVED_AND_GROWN("Start this server once with only its new address in the list, and add the others afterwards."
-				+ " If it is to join their cluster instead, move its data directory away."),
+		MOVED_AND_GROWN(
+				"Start this server once with only its new address in submarine.server.addr, and add the others afterwards."
+						+ " If it is to join their cluster instead, move its data directory away."),
 
 		/**
 		 * The backup to restore is missing, damaged, or not for this cluster or release.
 		 */
-		BACKUP_UNUSABLE("Set restore-from to a complete backup of this cluster, or remove the property."),
+		BACKUP_UNUSABLE(
+				"Set submarine.cluster.restore-from to a complete backup of this cluster, or to the data directory"
+						+ " (with the file 'identity') of a stopped server, or remove the property."),
 
 		/** The cluster has been upgraded. */
 		NEWER_FORMAT(
@@ -86,7 +121,7 @@ public final class ServerStartException extends IllegalStateException {
 
 		/** A file is missing or damaged. */
 		DAMAGED("Move the data directory away and start the server without it: the other servers copy the data to it, if a"
-				+ " majority has its data. A server that is alone needs a backup: see restore-from."),
+				+ " majority has its data. A server that is alone needs a backup: see submarine.cluster.restore-from."),
 
 		/** The server has found that its state differs from that of the majority. */
 		DIVERGED(
@@ -94,7 +129,8 @@ public final class ServerStartException extends IllegalStateException {
 						+ " starts without it, and the other servers copy their data to it."),
 
 		/** JRaft did not start, for a reason that the checks before did not find. */
-		NODE_REFUSED("See the log messages of JRaft before this one.");
+		NODE_REFUSED(
+				"Keep the data directory, and see the log messages of JRaft before this one. Check the options that a ClusterCustomizer has set.");
 
 		private final String action;
 

@@ -33,14 +33,17 @@ final class CallGuard implements ServerInterceptor {
 
 	private final Predicate<String> otherServers;
 
+	private final @Nullable String environment;
+
 	private final String clientService;
 
 	private final ConnectionQuota<AcceptedConnection> quota;
 
-	CallGuard(Function<String, @Nullable String> members, Predicate<String> otherServers, String clientService,
-			ConnectionQuota<AcceptedConnection> quota) {
+	CallGuard(Function<String, @Nullable String> members, Predicate<String> otherServers, @Nullable String environment,
+			String clientService, ConnectionQuota<AcceptedConnection> quota) {
 		this.members = members;
 		this.otherServers = otherServers;
+		this.environment = environment;
 		this.clientService = clientService;
 		this.quota = quota;
 	}
@@ -54,7 +57,7 @@ final class CallGuard implements ServerInterceptor {
 			return new ServerCall.Listener<>() {
 			};
 		}
-		Status objection = check(connection, call, CallMetadata.caller(headers));
+		Status objection = check(connection, call, CallMetadata.caller(headers), headers.get(CallMetadata.ENVIRONMENT));
 		if (objection == null && isMisdirected(headers)) {
 			return refuseMisdirected(call, headers);
 		}
@@ -99,11 +102,12 @@ final class CallGuard implements ServerInterceptor {
 
 	/** For the log, which must not have names that a stranger sent. */
 	private static String withoutNames(Status objection) {
-		return (objection.getCode() == Status.Code.FAILED_PRECONDITION) ? "it tried to connect to another cluster"
-				: String.valueOf(objection.getDescription());
+		return (objection.getCode() == Status.Code.FAILED_PRECONDITION)
+				? "it tried to connect to another cluster or environment" : String.valueOf(objection.getDescription());
 	}
 
-	private @Nullable Status check(AcceptedConnection connection, ServerCall<?, ?> call, @Nullable Identity caller) {
+	private @Nullable Status check(AcceptedConnection connection, ServerCall<?, ?> call, @Nullable Identity caller,
+			@Nullable String ofCaller) {
 		if (caller == null) {
 			return Status.UNAUTHENTICATED.withDescription("a call names its cluster and its member in '%s' and '%s'"
 				.formatted(CallMetadata.CLUSTER.name(), CallMetadata.MEMBER.name()));
@@ -114,6 +118,11 @@ final class CallGuard implements ServerInterceptor {
 		if (this.members.apply(caller.cluster()) == null) {
 			return Status.FAILED_PRECONDITION
 				.withDescription("this server has no cluster '%s'".formatted(caller.cluster()));
+		}
+		if (this.environment != null && ofCaller != null && !this.environment.equals(ofCaller)) {
+			return Status.FAILED_PRECONDITION.withDescription(
+					"this server belongs to the environment '%s', and not to '%s' (submarine.cluster.environment)"
+						.formatted(this.environment, ofCaller));
 		}
 		if (!caller.server() && !this.clientService.equals(call.getMethodDescriptor().getServiceName())) {
 			return Status.PERMISSION_DENIED.withDescription("only servers of the cluster may call this");

@@ -24,6 +24,9 @@ public final class CallMetadata {
 	/** In the answer to a call that was meant for another server: the one that got it. */
 	static final Metadata.Key<String> REACHED = key("submarine-reached");
 
+	/** The name of the caller's environment; absent if it has none. */
+	static final Metadata.Key<String> ENVIRONMENT = key("submarine-environment");
+
 	/** The role that may call Raft's methods. */
 	static final String PEER = "peer";
 
@@ -49,11 +52,15 @@ public final class CallMetadata {
 	 * Creates the headers of a call that no other server of the cluster may take.
 	 * @param caller the identity of this process
 	 * @param destination the server that the call is meant for
+	 * @param environment the name of the caller's environment, if it has one
 	 * @return headers for one call
 	 */
-	public static Metadata of(Identity caller, ServerAddress destination) {
+	public static Metadata of(Identity caller, ServerAddress destination, @Nullable String environment) {
 		Metadata metadata = of(caller);
 		metadata.put(DESTINATION, destination.toString());
+		if (environment != null) {
+			metadata.put(ENVIRONMENT, environment);
+		}
 		return metadata;
 	}
 

@@ -95,8 +95,9 @@ public final class PortGuard {
 	 * @param port the port, not built yet
 	 * @param clientService the name of the service that clients may call; all others are
 	 * for servers only
+	 * @param environment the name of the environment; callers with another are rejected
 	 */
-	public void protect(NettyServerBuilder port, String clientService) {
+	public void protect(NettyServerBuilder port, String clientService, @Nullable String environment) {
 		GrpcLogFilter.install();
 		port.channelFactory(ListeningChannel::new)
 			.handshakeTimeout(this.limits.handshake().toNanos(), TimeUnit.NANOSECONDS)
@@ -119,8 +120,8 @@ public final class PortGuard {
 					return new MessageGuard(PortGuard.this.limits, PortGuard.this.incompleteBytes);
 				}
 			})
-			.intercept(
-					new CallGuard(this.members, (name) -> this.otherServers.contains(name), clientService, this.quota));
+			.intercept(new CallGuard(this.members, (name) -> this.otherServers.contains(name), environment,
+					clientService, this.quota));
 	}
 
 	/**

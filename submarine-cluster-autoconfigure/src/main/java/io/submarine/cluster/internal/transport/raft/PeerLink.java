@@ -24,6 +24,7 @@ import io.submarine.cluster.internal.protocol.ServerReport;
 import io.submarine.cluster.internal.protocol.StatusQuery;
 import io.submarine.cluster.internal.security.Identity;
 import io.submarine.cluster.internal.transport.ReconnectingChannel;
+import io.submarine.cluster.internal.transport.StatusTranslator;
 import io.submarine.cluster.internal.transport.TransportSettings;
 import org.jspecify.annotations.Nullable;
 
@@ -104,6 +105,11 @@ final class PeerLink {
 	boolean isRestarting() {
 		Long returned = this.returnedNanos;
 		return this.stopped || (returned != null && isUp() && System.nanoTime() - returned < START.toNanos());
+	}
+
+	/** Why the settings of the two servers do not let them connect; none if they do. */
+	@Nullable String refusal() {
+		return isDown() ? StatusTranslator.refusal(this.address, this.channel.failure()) : null;
 	}
 
 	boolean isUp() {

@@ -5,6 +5,7 @@ import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
@@ -262,6 +263,15 @@ public final class RaftTransport {
 
 	boolean isAbsentFollower(ServerAddress peer) {
 		return isDown(peer) && this.leading.getAsBoolean() && this.voters.apply(peer) != null;
+	}
+
+	/**
+	 * Returns why other servers and this one reject each other, such as for another
+	 * secret.
+	 * @return one text for each such server
+	 */
+	public List<String> refusals() {
+		return this.links.values().stream().map(PeerLink::refusal).filter(Objects::nonNull).sorted().toList();
 	}
 
 	/**

@@ -104,6 +104,42 @@ class MembershipRulesTests {
 	}
 
 	@Test
+	void itJoinsOnlyAClusterMostOfWhoseVotersItLists() {
+		List<ServerAddress> foreign = List.of(C, new ServerAddress("x", 1), new ServerAddress("y", 1));
+		reportVoters(C, foreign, foreign);
+		assertThat(start(A, 0)).isInstanceOfSatisfying(Start.Wait.class, (wait) -> assertThat(wait.reason())
+			.contains("voters c:1, x:1, y:1", "correct the list of this server"));
+
+		reportVoters(C, foreign, ALL);
+		assertThat(start(A, 0)).as("it has been given the same list").isInstanceOf(Start.Join.class);
+
+		List<ServerAddress> replacing = List.of(B, C, new ServerAddress("x", 1));
+		reportVoters(C, replacing, replacing);
+		assertThat(start(A, 0)).as("it replaces one of three").isInstanceOf(Start.Join.class);
+	}
+
+	private void reportVoters(ServerAddress server, List<ServerAddress> voters, List<ServerAddress> listed) {
+		report(server, 1, DATA_SET, true, listed);
+		this.reports.put(server,
+				this.reports.get(server)
+					.toBuilder()
+					.addAllVoters(voters.stream().map((voter) -> PeerIds.of(voter, 1).toString()).toList())
+					.build());
+	}
+
+	@Test
+	void listedServerOfAnotherClusterIsNotToldToDropItsData() {
+		List<ServerAddress> foreign = List.of(C, new ServerAddress("x", 1), new ServerAddress("y", 1));
+		reportVoters(C, foreign, foreign);
+		report(A, 1, 8, true);
+		report(B, 2, 8, true);
+
+		assertThat(new Membership(Voters.of(voters(1, 2)), 8, 1, this.reports).waitingFor())
+			.contains("correct the list of this cluster")
+			.doesNotContain("move");
+	}
+
+	@Test
 	void itLeavesAClusterOfWhichNoDataIsLeft() {
 		report(B, 1, DATA_SET, false);
 		report(C, 1, 8, true);

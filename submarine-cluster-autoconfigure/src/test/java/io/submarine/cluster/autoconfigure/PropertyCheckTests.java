@@ -1,0 +1,122 @@
+package io.submarine.cluster.autoconfigure;
+
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.core.env.SystemEnvironmentPropertySource;
+import org.springframework.mock.env.MockEnvironment;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatNoException;
+
+@ExtendWith(OutputCaptureExtension.class)
+class PropertyCheckTests {
+
+	private final MockEnvironment environment = new MockEnvironment();
+
+	@ParameterizedTest
+	@ValueSource(strings = { "submarine.cluster.security.secret", "submarine.cluster.security.secret[0]",
+			"submarine.cluster.data-dir", "submarine.server.addr", "submarine.interpreter.group-id",
+			"submarine.cluster.caches" })
+	void placeholderWithoutAValueIsRefused(String property) {
+		for (String placeholder : List.of("${MISSING}", "$(MISSING)")) {
+			this.environment.setProperty(property, "confidential" + placeholder);
+			assertThatExceptionOfType(ClusterStartException.class).isThrownBy(this::bind)
+				.withMessage(
+						property.replace("[0]", "") + " has the placeholder " + placeholder + ", which has no value")
+				.withNoCause();
+		}
+	}
+
+	@Test
+	void placeholderThatHasAValueOrIsNotInForceIsAccepted() {
+		this.environment.withProperty("submarine.cluster.security.secret", "${MISSING}")
+			.withProperty("submarine.cluster.data-dir", "${MISSING:data}")
+			.withProperty("workbench.cluster.self", "${MISSING}");
+		variables(Map.of("SUBMARINE_CLUSTER_SECURITY_SECRET", "0123456789abcdef"));
+
+		assertThat(bind().security().secret()).containsExactly("0123456789abcdef");
+	}
+
+	@ParameterizedTest
+	@CsvSource(textBlock = """
+			submarine.cluster.server.addr, submarine.server.addr
+			submarine.server.address, submarine.server.addr
+			submarine.server.adress, submarine.server.addr
+			submarine.server.addrs[0], submarine.server.addr
+			submarine.servers.addr, submarine.server.addr
+			sumbarine.server.addr, submarine.server.addr
+			spring.submarine.server.addr, submarine.server.addr
+			submarine.cluster.servers, submarine.server.addr
+			workbench.cluster.addr, workbench.server.addr
+			submarine.cluster.secret, submarine.cluster.security.secret
+			submarine.cluster.security.ssl.bundel, submarine.cluster.security.ssl.bundle
+			submarine.cluster.data.dir, submarine.cluster.data-dir
+			submarine.cluster.data-directory, submarine.cluster.data-dir
+			submarine.data-dir, submarine.cluster.data-dir
+			submarine.cluster.enviroment, submarine.cluster.environment
+			""")
+	void nearMissIsRefusedWithTheRightName(String written, String meant) {
+		this.environment.setProperty(written, "a");
+
+		assertThatExceptionOfType(ClusterStartException.class).isThrownBy(this::bind)
+			.withMessageContaining(written.replace("[0]", ""))
+			.satisfies((ex) -> assertThat(ex.action()).startsWith("Write " + meant + " "));
+	}
+
+	@Test
+	void misspeltVariableIsRefusedUnlessAPropertyRefersToIt() {
+		variables(Map.of("SUBMARINE_SERVER_ADDRESS", "a"));
+		assertThatExceptionOfType(ClusterStartException.class).isThrownBy(this::bind);
+
+		this.environment.setProperty("submarine.server.addr", "${SUBMARINE_SERVER_ADDRESS}");
+		assertThatNoException().isThrownBy(this::bind);
+	}
+
+	@Test
+	void otherNamesUnderOurPrefixesGetOneWarning(CapturedOutput log) {
+		this.environment.withProperty("submarine.server.port", "1")
+			.withProperty("submarine.cluster.colour", "blue")
+			.withProperty("workbench.login.secret", "of the application")
+			.withProperty("submarine.cluster.dataDir", "data")
+			.withProperty("submarine.cluster.security", "");
+		variables(Map.of("SUBMARINE_CLUSTER_MIN_FREE_DISK", "1MB", "SUBMARINE_CLUSTER_AWAITQUORUM", "1s",
+				"SUBMARINE_CLUSTER_CACHES_0", "a"));
+
+		bind();
+		new PropertyCheck(this.environment).warnOfUnknownNames();
+
+		assertThat(log.getOut().strip()).endsWith("on the cluster: submarine.cluster.colour, submarine.server.port");
+	}
+
+	@Test
+	void variablesOfKubernetesServicesGetNoWarning(CapturedOutput log) {
+		Stream.of("PORT", "SERVICE_HOST", "SERVICE_PORT", "SERVICE_PORT_WEB", "PORT_6060_TCP", "PORT_6060_TCP_ADDR")
+			.forEach((name) -> variables(Map.of("SUBMARINE_SERVER_" + name, "a", "WORKBENCH_CLUSTER_" + name, "a")));
+
+		bind();
+		new PropertyCheck(this.environment).warnOfUnknownNames();
+
+		assertThat(log).doesNotContain("unknown");
+	}
+
+	private void variables(Map<String, Object> variables) {
+		this.environment.getPropertySources()
+			.addFirst(new SystemEnvironmentPropertySource(variables.keySet() + "-systemEnvironment", variables));
+	}
+
+	private ClusterProperties bind() {
+		return ClusterName.SUBMARINE.bind(this.environment);
+	}
+
+}

@@ -1,0 +1,89 @@
+package io.submarine.cluster.internal.server;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+
+import io.submarine.cluster.internal.server.storage.KnownData;
+import io.submarine.cluster.internal.server.storage.ServerStartException;
+import io.submarine.cluster.internal.server.storage.ServerStartException.Problem;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+/** Only an operator replaces data that a server knows of by nothing. */
+class KnownDataTests {
+
+	@RegisterExtension
+	private final ChangingCluster cluster = new ChangingCluster();
+
+	@Test
+	void serverThatHasSeenDataLetsNoEmptyClusterBeFoundedAlsoAfterARestart() {
+		this.cluster.found("ab");
+		this.cluster.put("k");
+		// Without a majority, nobody can give it the data.
+		this.cluster.wipe("b");
+		this.cluster.start("b", "ab");
+		ChangingCluster.eventually().until(() -> KnownData.isRemembered(this.cluster.directory('b')));
+		this.cluster.wipe("a");
+		this.cluster.start("ab", "ab");
+
+		this.cluster.awaitWaiting('a', "the listed servers had data, as <b> saw");
+		assertThatThrownBy(() -> this.cluster.start("b", "b")).isInstanceOf(ServerStartException.class);
+
+		this.cluster.wipe("ab");
+		this.cluster.found("ab");
+	}
+
+	@Test
+	void singleServerThatKnowsOfDataBeginsOnlyWithARestore() {
+		this.cluster.found("a");
+		this.cluster.put("k");
+		this.cluster.stop("a");
+		KnownData.remember(this.cluster.directory('b'));
+
+		assertThatThrownBy(() -> this.cluster.start("b", "b")).isInstanceOfSatisfying(ServerStartException.class,
+				(ex) -> assertThat(ex.problem()).isEqualTo(Problem.DATA_KNOWN));
+
+		this.cluster.start("b", "b", this.cluster.directory('a'));
+		this.cluster.awaitVoters("b");
+		assertThat(this.cluster.has('b', "k")).isTrue();
+	}
+
+	@Test
+	void serversWhoseAddressesAllChangedContinueWithTheMostCompleteDirectory() throws IOException {
+		this.cluster.found("abc");
+		this.cluster.stop("ac");
+		this.cluster.start("c", "abc");
+		this.cluster.awaitVoters("abc");
+		this.cluster.put("missed-by-a");
+		this.cluster.stop("bc");
+		Files.move(this.cluster.directory('a'), this.cluster.directory('d'));
+		assertThatThrownBy(() -> this.cluster.start("d", "def")).isInstanceOfSatisfying(ServerStartException.class,
+				(ex) -> assertThat(ex.action()).contains("submarine.cluster.restore-from"));
+		Path renamed = Files.move(this.cluster.directory('d'), this.cluster.file("renamed"));
+
+		this.cluster.start("d", "def", renamed);
+		this.cluster.start("e", "def", this.cluster.file("misspelt"));
+		this.cluster.start("f", "def");
+		this.cluster.awaitWaiting('d', "restore their data directories, but <e> does not");
+		this.cluster.start("e", "def", this.cluster.directory('b'));
+
+		this.cluster.awaitVoters("def");
+		assertThat(this.cluster.has('d', "missed-by-a")).isTrue();
+	}
+
+	@Test
+	void directoryThatIsInUseOrHasNoDataIsNotRestored() {
+		this.cluster.found("a");
+
+		for (Path directory : List.of(this.cluster.directory('a'), this.cluster.directory('a').getParent())) {
+			assertThatThrownBy(() -> this.cluster.start("b", "bc", directory))
+				.hasMessageContaining(directory + " cannot be restored");
+		}
+	}
+
+}
