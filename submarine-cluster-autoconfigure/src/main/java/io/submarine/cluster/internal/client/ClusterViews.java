@@ -108,6 +108,11 @@ final class ClusterViews {
 		if (own != null && own.role() != ClusterRole.CLIENT) {
 			return own;
 		}
+		if (own != null && router != null
+				&& own.peers().stream().map(ServerAddress::toString).allMatch(own.self()::equals)) {
+			// There is no other server that could still answer.
+			return view(ClusterStatus.UNAVAILABLE, null, router, own.detail());
+		}
 		ClusterView view = asClient(router);
 		if (own == null || own.detail() == null || view.detail() == null) {
 			return view;

@@ -8,9 +8,10 @@ import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.server.liveness.Liveness;
 
 /**
- * Notices that a follower receives the messages of its leader, but cannot call it. A
- * stale name or a firewall causes that. Such a follower can neither read nor renew
- * leases, so its clients have to use another server. Used by the thread that ticks.
+ * Notices that a follower receives the heartbeats of its leader, but is of no use to its
+ * clients: it cannot call the leader, because of a stale name or a firewall, or it gets
+ * no log entries. It can then answer no read, so its clients have to use another server.
+ * Used by the thread that ticks.
  */
 final class LeaderContact {
 
@@ -19,6 +20,8 @@ final class LeaderContact {
 	private final StallTimer reads = new StallTimer();
 
 	private final StallTimer renewals = new StallTimer();
+
+	private final StallTimer entries = new StallTimer();
 
 	private @Nullable ServerAddress leader;
 
@@ -43,16 +46,27 @@ final class LeaderContact {
 		if (followed == null || !same) {
 			this.reads.reset();
 			this.renewals.reset();
+			this.entries.reset();
 			return true;
 		}
 		long limit = this.server.settings.quorumLossAfter().toNanos();
 		boolean renewalsFail = this.renewals.advance(elapsed) > limit;
 		boolean readsFail = this.reads.advance(elapsed) > limit;
+		boolean entriesMissing = this.entries.advance(elapsed) > limit;
+		this.entries.update(this.server.reader.awaitsEntries(), this.server.replica.appliedIndex());
 		this.renewals.update(this.server.liveness.awaitsLeader(), this.server.liveness.answersOfLeader());
 		this.reads.update(this.server.reader.awaitsLeader() || this.server.raft.isDown(followed),
 				this.server.reader.answersOfLeader());
 		if (renewalsFail || readsFail) {
-			this.server.status.cannotCall(followed);
+			this.server.status
+				.outOfTouch(followed, ("it receives messages from the leader %s, but its calls to it are not answered:"
+						+ " check the name of the leader in the DNS, and the network and firewalls on the way there")
+					.formatted(followed));
+		}
+		else if (entriesMissing) {
+			this.server.status.outOfTouch(followed,
+					"it waits for changes that the leader %s has committed: a snapshot is being copied, or its disk or network is slow"
+						.formatted(followed));
 		}
 		return !renewalsFail;
 	}

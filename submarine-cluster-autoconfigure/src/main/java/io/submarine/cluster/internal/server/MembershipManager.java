@@ -221,6 +221,11 @@ final class MembershipManager {
 		return readVoters().all().size() > 1 || this.listed.size() == 1 || this.server.replica.state().dataSet() != 0;
 	}
 
+	/** As leader: the servers that get the data, and then a vote. */
+	List<PeerId> newcomers() {
+		return this.proposed.stream().filter((server) -> !this.voters.all().contains(server)).toList();
+	}
+
 	/** The other servers that vote, or are about to. */
 	List<ServerAddress> otherVoters() {
 		// Read in the order in which a new voter passes through them.

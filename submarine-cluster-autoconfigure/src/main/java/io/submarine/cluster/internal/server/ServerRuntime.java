@@ -287,6 +287,7 @@ final class ServerRuntime {
 		LeaderProbe probe = new LeaderProbe(this.node, this.threads.raft, this.settings.electionTimeout());
 		PeerMonitor peers = new PeerMonitor(this.address, () -> PeerIds.addresses(this.node.voters()), this.node::alive,
 				this.raft::isRestarting);
+		CatchUpMonitor newcomers = new CatchUpMonitor(this);
 		Threads.Timer timer = this.threads.timer;
 		this.ticker.start(List.of(this.reader::tick, this::tick, this.membership::tick, this.liveness::tick,
 				() -> checkLeader(probe)));
@@ -296,6 +297,7 @@ final class ServerRuntime {
 			this.threads.background.execute(this.directory::updateUsage);
 			peers.check();
 			compareState();
+			newcomers.check(SECOND_NANOS);
 			if (this.status.now().leading()) {
 				this.events.configure();
 			}

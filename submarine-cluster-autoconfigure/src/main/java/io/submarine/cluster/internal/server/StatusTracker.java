@@ -65,8 +65,8 @@ final class StatusTracker {
 	/** The failure of the run before, until this one has caught up. */
 	private volatile @Nullable String recovering;
 
-	/** The leader that does not answer this follower's calls. */
-	private volatile @Nullable ServerAddress unreachable;
+	/** Why this follower cannot work with a leader whose heartbeats it receives. */
+	private volatile @Nullable OutOfTouch outOfTouch;
 
 	/** The last view that the listeners have received. */
 	private ClusterView notified;
@@ -164,8 +164,7 @@ final class StatusTracker {
 
 	/** Whether the server lacks changes, and has disk space for them. */
 	boolean canCatchUp() {
-		return (!this.caughtUp || this.behindNanos != null || this.unreachable != null)
-				&& !this.reports.disk().isFull();
+		return (!this.caughtUp || this.behindNanos != null || this.outOfTouch != null) && !this.reports.disk().isFull();
 	}
 
 	void caughtUp() {
@@ -177,14 +176,14 @@ final class StatusTracker {
 	private void setCaughtUp() {
 		this.client = null;
 		this.recovering = null;
-		this.unreachable = null;
+		this.outOfTouch = null;
 		this.caughtUp = true;
 		this.behindNanos = null;
 	}
 
 	/** Refuses what needs the leader, until {@link #caughtUp}. */
-	void cannotCall(ServerAddress silent) {
-		update(() -> this.unreachable = silent);
+	void outOfTouch(ServerAddress with, String reason) {
+		update(() -> this.outOfTouch = new OutOfTouch(with, reason));
 	}
 
 	void waiting(@Nullable String reason) {
@@ -283,17 +282,15 @@ final class StatusTracker {
 					? status(ClusterStatus.READ_ONLY, refusal, RequestRefusals.unavailable(refusal), null, null)
 					: available();
 		}
-		if (this.leader != null && this.leader.equals(this.unreachable)) {
-			return behind(
-					("it receives messages from the leader %s, but its calls to it are not answered: check the name of"
-							+ " the leader in the DNS, and the network and firewalls on the way there")
-						.formatted(this.leader));
-		}
 		if (this.reports.disk().isFull()) {
 			if (this.behindNanos == null) {
 				this.behindNanos = System.nanoTime();
 			}
 			return behind("it accepts no log entries until there is disk space: " + this.reports.disk().problem());
+		}
+		OutOfTouch problem = this.outOfTouch;
+		if (problem != null && problem.leader.equals(this.leader)) {
+			return behind(problem.reason);
 		}
 		return (this.behindNanos != null) ? behind("it is applying the changes that it missed while its disk was full")
 				: available();
@@ -402,6 +399,9 @@ final class StatusTracker {
 				logger.error("A status listener failed on the change from {} to {}", before.status(), now.status(), ex);
 			}
 		}
+	}
+
+	private record OutOfTouch(ServerAddress leader, String reason) {
 	}
 
 }

@@ -45,6 +45,19 @@ class ViewTests {
 	}
 
 	@Test
+	void clientThatReachesOnlyFollowersSaysSo() {
+		this.servers.elect(2);
+		this.client.start();
+		Calls.put(this.client, "a");
+		ScriptedServer leader = this.servers.server(this.servers.addresses().get(2));
+		leader.kill();
+		Awaitility.await().atMost(Duration.ofSeconds(30)).until(() -> status() == ClusterStatus.READ_ONLY);
+		assertThat(this.client.view().detail()).contains("cannot reach the leader " + leader.address());
+		leader.revive();
+		Awaitility.await().until(() -> status() == ClusterStatus.AVAILABLE);
+	}
+
+	@Test
 	void viewNamesLeaderTermRevisionAndPeers() {
 		this.servers.elect(2);
 		this.client.start();

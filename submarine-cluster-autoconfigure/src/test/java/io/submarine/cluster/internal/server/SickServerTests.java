@@ -23,11 +23,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 import org.springframework.test.util.ReflectionTestUtils;
+import org.springframework.util.FileSystemUtils;
 
 import io.submarine.cluster.ClusterRole;
 import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.internal.client.ClientSettings;
 import io.submarine.cluster.internal.client.RoutedClusterClient;
+import io.submarine.cluster.internal.protocol.Query;
 import io.submarine.cluster.internal.stats.ServerObserver;
 import io.submarine.cluster.internal.transport.GrpcConnector;
 import io.submarine.cluster.internal.transport.TransportSettings;
@@ -147,11 +149,19 @@ class SickServerTests {
 	}
 
 	@Test
-	void stopReturnsWhileTheDiskHangs() {
+	void onlyServerWhoseDiskHangsIsUnavailableAndCanBeStopped() {
 		JRaftClusterServer server = leaderOf(1);
 		this.faults.hang(server, "appendEntries");
 		var unused = TestClient.of(server).submit(TestClient.put("key", "value"));
-		awaitFailure(server, "its disk");
+		try (GrpcConnector connector = new GrpcConnector(TestCluster.NAME, "process", TransportSettings.DEFAULT);
+				RoutedClusterClient client = new RoutedClusterClient(
+						ClientSettings.of(TestCluster.NAME, "process", server.view().peers()), connector,
+						server.local())) {
+			client.start();
+			await().until(() -> server.view().status() == ClusterStatus.UNAVAILABLE);
+			assertThat(client.view().status()).isEqualTo(ClusterStatus.UNAVAILABLE);
+			assertThat(client.view().detail()).contains("its disk");
+		}
 		TestClient.await(CompletableFuture.runAsync(server::stop));
 		assertThat(server.view().status()).isEqualTo(ClusterStatus.STOPPED);
 		this.faults.heal();
@@ -192,6 +202,44 @@ class SickServerTests {
 			TestCluster.awaitStatus(follower, ClusterStatus.AVAILABLE);
 			assertThat(TestClient.of(follower).keepAlive(lease).hasKeepAlive()).isTrue();
 		}
+	}
+
+	@Test
+	void followerThatGetsNoEntriesIsNotReady() {
+		this.cluster = new TestCluster(this.root, 3,
+				(settings) -> settings.stallTimeout(Duration.ofHours(1)).customizeNodeOptions(this.faults::install));
+		JRaftClusterServer follower = this.cluster.start().followers().get(0);
+		this.faults.hang(follower, "onApply");
+		this.cluster.put("key", "value");
+		assertThat(TestClient.of(follower)
+			.call(TestClient.get("key", Query.Consistency.LINEARIZABLE).setTimeoutMillis(15_000))
+			.getRefusal()
+			.getMessage()).contains("it waits for changes");
+		assertThat(follower.view().status()).isEqualTo(ClusterStatus.READ_ONLY);
+		this.faults.heal();
+		TestCluster.awaitStatus(follower, ClusterStatus.AVAILABLE);
+	}
+
+	@Test
+	void additionOfAServerThatDoesNotCatchUpIsAbandonedAndTriedAgain() throws IOException {
+		JRaftClusterServer leader = leaderOf(3);
+		List<JRaftClusterServer> followers = this.cluster.followers();
+		JRaftClusterServer newcomer = followers.get(0);
+		newcomer.stop();
+		FileSystemUtils.deleteRecursively(this.root.resolve("server-" + newcomer.address().port()));
+		// JRaft takes a server that lacks up to a thousand entries for one that has
+		// caught up.
+		for (int snapshot = 0; snapshot < 2; snapshot++) {
+			for (int i = 0; i < 600; i++) {
+				this.cluster.put("key", "value");
+			}
+			TestClient.await(leader.takeSnapshot());
+		}
+		this.faults.hang(newcomer, "onSnapshotLoad");
+		newcomer.start();
+		await().untilAsserted(() -> assertThat(leader.membership().waitingFor()).contains("the last attempt failed"));
+		this.faults.heal();
+		TestCluster.awaitStatus(newcomer, ClusterStatus.AVAILABLE);
 	}
 
 	/** The error comes between the taking of a batch and its proposal. */

@@ -3,6 +3,7 @@ package io.submarine.cluster.internal.server.raft;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Lock;
 import java.util.function.Consumer;
 
@@ -55,6 +56,8 @@ final class JRaftNode extends NodeImpl {
 	private final DiskMonitor disk;
 
 	private final Consumer<Throwable> errors;
+
+	final AtomicLong snapshotPartsSent = new AtomicLong();
 
 	private final long createdNanos = System.nanoTime();
 
@@ -417,6 +420,7 @@ final class JRaftNode extends NodeImpl {
 	long snapshotBytes(long part) {
 		// JRaft also asks before it sends a part to a follower.
 		if (isLeader(false)) {
+			this.snapshotPartsSent.incrementAndGet();
 			return part;
 		}
 		this.disk.check();

@@ -377,6 +377,11 @@ public final class RaftNode {
 		return this.node.isLeader(false);
 	}
 
+	/** How many parts of snapshots this node has sent as leader. */
+	public long snapshotPartsSent() {
+		return this.node.snapshotPartsSent.get();
+	}
+
 	public boolean isCandidate() {
 		return this.node.getNodeState() == State.STATE_CANDIDATE;
 	}

@@ -103,7 +103,7 @@ final class ApplyWaiters {
 		refuseAll(refusal);
 	}
 
-	private void refuseAll(Refusal refusal) {
+	void refuseAll(Refusal refusal) {
 		remove((waiter) -> true).forEach((waiter) -> waiter.read().refuse(refusal));
 	}
 

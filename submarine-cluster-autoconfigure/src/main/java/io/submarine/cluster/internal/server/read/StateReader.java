@@ -125,6 +125,11 @@ public final class StateReader {
 		return !this.reads.isEmpty();
 	}
 
+	/** Whether linearizable reads wait for log entries that the leader has committed. */
+	public boolean awaitsEntries() {
+		return !this.indexes.isEmpty();
+	}
+
 	/** How often a leader has answered for linearizable reads. */
 	public long answersOfLeader() {
 		return this.reads.answers();
@@ -173,6 +178,7 @@ public final class StateReader {
 	 */
 	public void quorumLost(Refusal refusal) {
 		this.reads.refuseAll(refusal);
+		this.indexes.refuseAll(refusal);
 		this.feeds.refuseAll(refusal);
 	}
 

@@ -153,6 +153,9 @@ final class GrpcRaftClient implements RpcClient {
 
 	private PeerLink link(ServerAddress peer) throws ConnectionFailureException {
 		RaftTransport present = this.transport;
+		if (present != null && present.isSuspended(peer)) {
+			throw new ConnectionFailureException("%s does not catch up".formatted(peer));
+		}
 		PeerLink link = (present != null) ? present.link(peer) : null;
 		if (link == null) {
 			throw new ConnectionFailureException("%s: the node does not run".formatted(peer));

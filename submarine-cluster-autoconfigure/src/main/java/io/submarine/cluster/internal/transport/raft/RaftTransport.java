@@ -1,11 +1,13 @@
 package io.submarine.cluster.internal.transport.raft;
 
+import java.time.Duration;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
@@ -63,6 +65,10 @@ public final class RaftTransport {
 	private volatile Identity self;
 
 	private volatile boolean closed;
+
+	private volatile Set<ServerAddress> suspended = Set.of();
+
+	private volatile long suspendedUntilNanos;
 
 	/** None while the node does not run. */
 	private volatile @Nullable GrpcRaftClient client;
@@ -318,6 +324,20 @@ public final class RaftTransport {
 
 	void offerSnapshot(Endpoint peer, String uri) {
 		this.server.offer(peer, uri);
+	}
+
+	/**
+	 * Fails the node's requests to some servers for a while. Reports still pass.
+	 * @param peers replace those of an earlier call
+	 * @param duration for how long
+	 */
+	public void suspend(Collection<ServerAddress> peers, Duration duration) {
+		this.suspendedUntilNanos = System.nanoTime() + duration.toNanos();
+		this.suspended = Set.copyOf(peers);
+	}
+
+	boolean isSuspended(ServerAddress peer) {
+		return this.suspended.contains(peer) && System.nanoTime() - this.suspendedUntilNanos < 0;
 	}
 
 	void handledResponseToEntries() {
