@@ -33,6 +33,7 @@ class TestClusterCustomizerFactoryTests {
 	void clear() {
 		System.clearProperty("submarine.server.addr");
 		System.clearProperty("workbench.server.addr");
+		System.clearProperty("submarine.cluster.security.secret");
 	}
 
 	@Test
@@ -57,6 +58,7 @@ class TestClusterCustomizerFactoryTests {
 	@ValueSource(classes = { UsersTests.class, TestsWithServers.class })
 	void applicationInBothClustersHasBoth(Class<?> tests) throws Exception {
 		System.setProperty("submarine.server.addr", "${UNKNOWN_HERE}");
+		System.setProperty("submarine.cluster.security.secret", "${UNKNOWN_HERE}");
 		System.setProperty("workbench.server.addr", "10.255.255.1:6060");
 		TestContext test = new TestContextManager(tests).getTestContext();
 		ApplicationContext context = test.getApplicationContext();
