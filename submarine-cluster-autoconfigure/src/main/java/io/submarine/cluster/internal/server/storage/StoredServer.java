@@ -30,10 +30,12 @@ public record StoredServer(Path directory, ServerAddress address, List<ServerAdd
 		}
 		Map<String, String> properties = CheckedProperties.read(file);
 		try {
-			// A voter is host:port:id.
+			// A voter is host:port:id, with '~' for the colons of an IPv6 address.
 			List<ServerAddress> voters = Stream.of(properties.getOrDefault("voters", "").split(","))
 				.filter((voter) -> !voter.isEmpty())
-				.map((voter) -> ServerAddress.parse(voter.replaceFirst("(:\\d+):\\d+$", "$1")))
+				.map((voter) -> voter.replaceFirst("(:\\d+):\\d+$", "$1"))
+				.map((voter) -> voter.contains("~") ? "[" + voter.replace(":", "]:").replace('~', ':') : voter)
+				.map(ServerAddress::parse)
 				.toList();
 			return Optional
 				.of(new StoredServer(directory, ServerAddress.parse(properties.getOrDefault("server", "")), voters));
