@@ -21,16 +21,11 @@ final class ClusterEnvironmentPostProcessor implements EnvironmentPostProcessor,
 	 * absent, of a new server, and of the usual steps of a stop or a change of leader. We
 	 * report peers, leaders and lost quorums ourselves, once.
 	 */
-	private static final Map<String, Object> LOG_LEVELS = Map.of("logging.level.com.alipay.sofa.jraft", "WARN",
-			"logging.level.com.alipay.sofa.jraft.core.NodeImpl", "ERROR",
-			"logging.level.com.alipay.sofa.jraft.core.ReadOnlyServiceImpl", "OFF",
-			"logging.level.com.alipay.sofa.jraft.core.Replicator", "OFF",
-			"logging.level.com.alipay.sofa.jraft.core.ReplicatorGroupImpl", "OFF",
-			"logging.level.com.alipay.sofa.jraft.core.FSMCallerImpl", "ERROR",
-			"logging.level.com.alipay.sofa.jraft.storage.impl.LogManagerImpl", "ERROR",
-			"logging.level.com.alipay.sofa.jraft.storage.snapshot.SnapshotExecutorImpl", "ERROR",
-			"logging.level.com.alipay.sofa.jraft.rpc.impl", "OFF",
-			"logging.level.com.alipay.sofa.jraft.storage.snapshot.local", "ERROR");
+	private static final Map<String, Object> LOG_LEVELS = Map.of("logging.level.com.alipay.sofa.jraft", "ERROR",
+"logging.level.com.alipay.sofa.jraft.core.ReadOnlyServiceImpl", "OFF",
+"logging.level.com.alipay.sofa.jraft.core.Replicator", "OFF",
+"logging.level.com.alipay.sofa.jraft.core.ReplicatorGroupImpl", "OFF",
+"logging.level.com.alipay.sofa.jraft.rpc.impl", "OFF");
 
 	@Override
 	public void postProcessEnvironment(ConfigurableEnvironment environment, SpringApplication application) {

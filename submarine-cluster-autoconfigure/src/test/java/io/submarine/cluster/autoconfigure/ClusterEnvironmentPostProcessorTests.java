@@ -41,7 +41,7 @@ class ClusterEnvironmentPostProcessorTests {
 			System.clearProperty(PROTOBUF);
 			process();
 			assertThat(System.getProperty(PROTOBUF)).isEqualTo("true");
-			assertThat(this.environment.getProperty("logging.level.com.alipay.sofa.jraft")).isEqualTo("WARN");
+			assertThat(this.environment.getProperty("logging.level.com.alipay.sofa.jraft")).isEqualTo("ERROR");
 		}
 		finally {
 			restore(before);
