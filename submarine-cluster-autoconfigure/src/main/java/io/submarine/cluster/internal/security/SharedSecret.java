@@ -77,11 +77,12 @@ public final class SharedSecret implements ConnectionSecurity {
 		try {
 			this.tls = new ThrowAwayTls();
 			// Otherwise the first handshake would load these within its time limit.
-			this.tls.engine(true);
+			this.tls.warmUp();
+			encryption(true);
 			KeyExchange exchange = new KeyExchange("any secret");
 			exchange.key(exchange.share());
 		}
-		catch (GeneralSecurityException ex) {
+		catch (GeneralSecurityException | SSLException ex) {
 			throw new IllegalStateException("a shared secret needs TLS 1.3, ECDSA and X25519 in the JVM", ex);
 		}
 	}

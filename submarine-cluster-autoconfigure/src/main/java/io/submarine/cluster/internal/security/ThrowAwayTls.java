@@ -3,6 +3,7 @@ package io.submarine.cluster.internal.security;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.net.Socket;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
@@ -14,10 +15,13 @@ import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.security.spec.ECGenParameterSpec;
 import java.util.HexFormat;
+import java.util.List;
 
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLEngineResult.HandshakeStatus;
+import javax.net.ssl.SSLException;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509ExtendedKeyManager;
 import javax.net.ssl.X509ExtendedTrustManager;
@@ -52,6 +56,38 @@ final class ThrowAwayTls {
 		engine.setUseClientMode(connecting);
 		engine.setEnabledProtocols(new String[] { "TLSv1.3" });
 		return engine;
+	}
+
+	/**
+	 * Runs a handshake in memory. The first one of a JVM loads hundreds of classes, which
+	 * on a busy machine takes longer than a connection may.
+	 */
+	void warmUp() throws SSLException {
+		List<SSLEngine> ends = List.of(engine(true), engine(false));
+		ByteBuffer wire = ByteBuffer.allocate(2 * ends.get(0).getSession().getPacketBufferSize());
+		ByteBuffer nothing = ByteBuffer.allocate(wire.capacity());
+		for (SSLEngine end : ends) {
+			end.beginHandshake();
+		}
+		// The client, the server, the client, the server: each reads, then writes.
+		for (int turn = 0; turn < 4; turn++) {
+			SSLEngine end = ends.get(turn % 2);
+			wire.flip();
+			while (wire.hasRemaining() && end.unwrap(wire, nothing).bytesConsumed() > 0) {
+				for (Runnable task = end.getDelegatedTask(); task != null; task = end.getDelegatedTask()) {
+					task.run();
+				}
+				if (end.getHandshakeStatus() == HandshakeStatus.NEED_WRAP && wire.hasRemaining()) {
+					// Only a record for middleboxes, which the other end does not need.
+					end.wrap(ByteBuffer.allocate(0), ByteBuffer.allocate(wire.capacity()));
+				}
+			}
+			wire.clear();
+			while (end.getHandshakeStatus() == HandshakeStatus.NEED_WRAP
+					&& end.wrap(ByteBuffer.allocate(0), wire).bytesProduced() > 0) {
+				// Each call writes one record.
+			}
+		}
 	}
 
 	/** The smallest certificate of RFC 5280. The JDK has no public API to make one. */

@@ -38,7 +38,9 @@ final class TlsHandshakes {
 		if (failure instanceof SSLException) {
 			String message = String.valueOf(failure.getMessage());
 			return failure instanceof SslClosedEngineException || message.contains("close_notify")
-					|| message.contains("user_canceled");
+					|| message.contains("user_canceled")
+					// The other end said so before it had the keys, in two plain bytes.
+					|| message.contains("AEAD cipher fragment (2)");
 		}
 		return failure instanceof IOException;
 	}

@@ -5,11 +5,13 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Arrays;
 
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
 
 import io.grpc.Status;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
@@ -94,6 +96,22 @@ class HandshakeAttackTests {
 			stranger.getOutputStream().write(Arrays.copyOf(new byte[] { 'S', 'm', 'C', 1, 0, shares }, 9 + bytes));
 			assertThat(stranger.getInputStream().readAllBytes()).as("the reason only").hasSize(1);
 		}
+		this.attacked.assertUnharmed();
+	}
+
+	@Test
+	void callerThatStopsDuringTheHandshakeIsNotReported() throws Exception {
+		SSLEngine engine = relayTls().createSSLEngine();
+		engine.setUseClientMode(true);
+		ByteBuffer hello = ByteBuffer.allocate(engine.getSession().getPacketBufferSize());
+		engine.wrap(ByteBuffer.allocate(0), hello);
+		try (RawConnection caller = this.attacked.connect()) {
+			caller.write(Arrays.copyOf(hello.array(), hello.position()));
+			// The alert "user_canceled", not encrypted yet.
+			caller.write(new byte[] { 21, 3, 3, 0, 2, 1, 90 });
+			caller.readToEnd();
+		}
+		assertThat(Loopback.refused(this.attacked.port())).isZero();
 		this.attacked.assertUnharmed();
 	}
 
