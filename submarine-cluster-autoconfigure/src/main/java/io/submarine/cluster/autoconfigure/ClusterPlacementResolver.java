@@ -80,8 +80,9 @@ final class ClusterPlacementResolver {
 			.formatted(self.host(), this.name.addressProperty(), join(shared));
 		if (!chosen) {
 			throw new ClusterStartException(problem,
-					"List each server by a name or address of its own in %s. Give all other instances %s=client."
-						.formatted(this.name.addressProperty(), this.name.property("role")));
+					"List each server by a name or address of its own in %s. Give all other instances %s=client. A server that has data keeps it under its new name with %s."
+						.formatted(this.name.addressProperty(), this.name.property("role"),
+								this.name.property("restore-from")));
 		}
 		log.warn(problem);
 	}

@@ -10,6 +10,7 @@ import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -115,20 +116,30 @@ final class PropertyCheck {
 			try {
 				Matcher reference = KUBERNETES_REFERENCE.matcher(this.environment.resolveRequiredPlaceholders(value));
 				if (reference.find()) {
-					return reference.group();
+					return shown(property, value, reference.group());
 				}
 			}
 			catch (PlaceholderResolutionException ex) {
-				return "${%s}".formatted(ex.getPlaceholder());
+				return shown(property, value, "${%s}".formatted(ex.getPlaceholder()));
 			}
 		}
 		return null;
 	}
 
+	/** What looks like a placeholder within a secret may be a part of that secret. */
+	private static String shown(String property, String value, String placeholder) {
+		return (property.endsWith(".secret") && !value.equals(placeholder))
+				? "${...} or $(...) (for a secret with such characters, use %s-file)".formatted(property) : placeholder;
+	}
+
 	/** The value in force, or its elements, with their placeholders. */
 	private List<String> rawValues(String property) {
+		return rawValues(ConfigurationPropertySources.get(this.environment), property);
+	}
+
+	private static List<String> rawValues(Iterable<ConfigurationPropertySource> sources, String property) {
 		List<String> values = new ArrayList<>();
-		new Binder(ConfigurationPropertySources.get(this.environment), (value) -> {
+		new Binder(sources, (value) -> {
 			values.add(String.valueOf(value));
 			return "";
 		}).bind(property, Bindable.listOf(String.class));
@@ -151,8 +162,10 @@ final class PropertyCheck {
 		}
 		if (!unknown.isEmpty()) {
 			// As in "secret: ${SUBMARINE_CLUSTER_SECRET}".
-			KNOWN.stream()
-				.flatMap((property) -> rawValues(property).stream())
+			// A value that is overridden counts too.
+			StreamSupport.stream(ConfigurationPropertySources.get(this.environment).spliterator(), false)
+				.flatMap(
+						(source) -> KNOWN.stream().flatMap((property) -> rawValues(List.of(source), property).stream()))
 				.flatMap((value) -> PLACEHOLDER.matcher(value).results())
 				.forEach((used) -> unknown.removeIf((name) -> letters(name).equals(letters(used.group(1)))));
 		}

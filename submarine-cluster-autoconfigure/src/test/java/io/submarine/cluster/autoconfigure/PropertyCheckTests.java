@@ -32,8 +32,11 @@ class PropertyCheckTests {
 		for (String placeholder : List.of("${MISSING}", "$(MISSING)")) {
 			this.environment.setProperty(property, "confidential" + placeholder);
 			assertThatExceptionOfType(ClusterStartException.class).isThrownBy(this::bind)
-				.withMessage(
-						property.replace("[0]", "") + " has the placeholder " + placeholder + ", which has no value")
+				.withMessage(property.replace("[0]", "") + " has the placeholder " + (property
+					.contains(".secret") && !property.endsWith("-file")
+							? "${...} or $(...) (for a secret with such characters, use submarine.cluster.security.secret-file)"
+							: placeholder)
+						+ ", which has no value")
 				.withNoCause();
 		}
 	}
@@ -80,6 +83,8 @@ class PropertyCheckTests {
 		assertThatExceptionOfType(ClusterStartException.class).isThrownBy(this::bind);
 
 		this.environment.setProperty("submarine.server.addr", "${SUBMARINE_SERVER_ADDRESS}");
+		assertThatNoException().isThrownBy(this::bind);
+		variables(Map.of("SUBMARINE_SERVER_ADDR", "overrides it"));
 		assertThatNoException().isThrownBy(this::bind);
 	}
 

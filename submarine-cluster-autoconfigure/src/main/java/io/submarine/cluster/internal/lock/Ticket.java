@@ -41,7 +41,7 @@ public record Ticket(String key, long token, String holder, String since, String
 	}
 
 	static String nameOf(String key) {
-		return key.substring(PREFIX.length(), Math.max(PREFIX.length(), key.lastIndexOf(MARK)));
+		return key.substring(PREFIX.length(), Math.max(PREFIX.length(), key.indexOf(MARK, PREFIX.length())));
 	}
 
 	static String prefixOf(String name) {

@@ -10,6 +10,9 @@ import io.submarine.cluster.internal.protocol.Failure.Rule;
  */
 final class Capacity {
 
+	/** Enough for the entry of a member or a ticket. */
+	static final int MAX_COPY_IN_RESERVE = 4096;
+
 	private Capacity() {
 	}
 

@@ -6,14 +6,15 @@ import java.util.Objects;
 import java.util.function.UnaryOperator;
 
 import com.google.protobuf.MessageLite;
+import org.jspecify.annotations.Nullable;
+import org.pcollections.TreePMap;
+import org.pcollections.TreePSet;
+
 import io.submarine.cluster.internal.protocol.Entry;
 import io.submarine.cluster.internal.protocol.FeedItem;
 import io.submarine.cluster.internal.protocol.Keys;
 import io.submarine.cluster.internal.protocol.Limits;
 import io.submarine.cluster.internal.protocol.MemberStatus;
-import org.jspecify.annotations.Nullable;
-import org.pcollections.TreePMap;
-import org.pcollections.TreePSet;
 
 /**
  * The next state while a batch of commands makes it. Its parts are persistent
@@ -78,6 +79,9 @@ final class Draft {
 	/** Whether the command stores entries under {@code _cluster/}. */
 	boolean needsReserve;
 
+	/** The size of the entries that the result of the command contains. */
+	private long copiedBytes;
+
 	/** The items that are not in the feed yet. */
 	private final List<FeedItem> items = new ArrayList<>();
 
@@ -138,6 +142,7 @@ final class Draft {
 		}
 		this.needsSpace = false;
 		this.needsReserve = false;
+		this.copiedBytes = 0;
 	}
 
 	/**
@@ -152,11 +157,22 @@ final class Draft {
 		}
 	}
 
+	/**
+	 * The result of the command contains an entry, and its session keeps the result. Only
+	 * small copies may use the reserve, which does not count them.
+	 */
+	void needSpaceForCopy(Entry entry) {
+		needSpaceFor(entry.getKey());
+		this.copiedBytes += entry.getSerializedSize();
+		this.needsSpace |= this.copiedBytes > Capacity.MAX_COPY_IN_RESERVE;
+	}
+
 	/** Undoes all changes since {@link #begin}. */
 	void rollBack() {
 		copy(Objects.requireNonNull(this.before));
 		this.needsSpace = false;
 		this.needsReserve = false;
+		this.copiedBytes = 0;
 		this.last = null;
 		this.items.subList((int) (this.revision - this.feed.last()), this.items.size()).clear();
 	}

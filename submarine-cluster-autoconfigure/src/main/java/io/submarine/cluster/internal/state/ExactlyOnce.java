@@ -38,7 +38,7 @@ final class ExactlyOnce {
 		draft.rollBack();
 		long bytesBefore = draft.storeBytes();
 		if (refusal.failure().hasFound()) {
-			draft.needSpaceFor(refusal.failure().getFound().getKey());
+			draft.needSpaceForCopy(refusal.failure().getFound());
 		}
 		try {
 			return finish(draft, bytesBefore, command, reply(draft, refusal));

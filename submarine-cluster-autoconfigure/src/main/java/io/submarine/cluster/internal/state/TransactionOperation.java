@@ -152,7 +152,7 @@ final class TransactionOperation {
 	private static GetResult get(Draft draft, String key) {
 		GetResult result = Queries.get(draft.entries.get(key));
 		if (result.hasEntry()) {
-			draft.needSpaceFor(key);
+			draft.needSpaceForCopy(result.getEntry());
 		}
 		return result;
 	}

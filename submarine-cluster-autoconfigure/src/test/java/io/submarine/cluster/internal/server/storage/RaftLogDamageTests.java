@@ -129,7 +129,8 @@ class RaftLogDamageTests {
 		Map.of("1:0,3:0", "begins at entry 20 instead of 2", "1:32,3:0", "continues at entry 20 after entry 3")
 			.forEach((files, problem) -> assertThatExceptionOfType(ServerStartException.class).isThrownBy(() -> {
 				SimulatedFolder damaged = this.folder.copy();
-				damaged.replace("control", CheckedProperties.encode(Map.of("server-id", Integer.toString(LogModel.SERVER_ID), "first-index", "2", "files", files)));
+				damaged.replace("control", CheckedProperties.encode(
+						Map.of("server-id", Integer.toString(LogModel.SERVER_ID), "first-index", "2", "files", files)));
 				RaftLog.open(damaged, LogModel.SERVER_ID, false, RaftLog.FILE_BYTES);
 			}).withMessageContaining(problem));
 	}
