@@ -12,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -493,14 +494,19 @@ final class ServerRuntime {
 			this.node.stop();
 			return;
 		}
-		Thread stopping = this.threads.start("node-stop", this.node::stop);
-		if (Threads.join(stopping, this.settings.stallTimeout())) {
+		// An error may end the thread before the node has stopped.
+		AtomicBoolean stopped = new AtomicBoolean();
+		Thread stopping = this.threads.start("node-stop", () -> {
+			this.node.stop();
+			stopped.set(true);
+		});
+		if (Threads.join(stopping, this.settings.stallTimeout()) && stopped.get()) {
 			return;
 		}
 		this.node.closeStorage();
 		this.directory.closeLog();
 		this.threads.finishBackground();
-		if (!Threads.join(stopping, this.settings.stallTimeout())) {
+		if (!Threads.join(stopping, this.settings.stallTimeout()) || !stopped.get()) {
 			logger.warn(
 					"The Raft node of {} at {} does not stop, and is abandoned. Its threads stay until this process ends",
 					this.settings.cluster(), this.address);

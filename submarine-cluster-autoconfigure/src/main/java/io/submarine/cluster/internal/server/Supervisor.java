@@ -132,7 +132,7 @@ final class Supervisor {
 	private void stepAside(ServerRuntime server) {
 		String detail = "this server has closed its port, because %s. %s".formatted(server.failure.reason(),
 				server.failure.isPermanent() ? "It stays closed"
-						: "It starts again by itself, as soon as its disk and its threads respond");
+						: "It tries to start again as soon as its disk and its threads respond");
 		server.stepAside(detail);
 		if (System.nanoTime() - this.startedNanos > MAX_PAUSE_NANOS) {
 			this.pauseNanos = 0;

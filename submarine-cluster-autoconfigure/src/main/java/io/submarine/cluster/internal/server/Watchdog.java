@@ -9,6 +9,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 import io.submarine.cluster.internal.server.raft.RaftNode;
+import io.submarine.cluster.internal.server.storage.DiskMonitor;
 
 /**
  * Notices that a part of a running server hangs: its disk, its state machine, its Raft
@@ -51,10 +52,12 @@ final class Watchdog {
 		this.log = watch("its disk has not completed a write to " + server.settings.dataDirectory(), timeout);
 		this.node = watch("its Raft node has been blocked, by its disk or a deadlock,", timeout);
 		this.stateMachine = watch("it has applied no committed log entry", timeout);
-		// Followers whose disks hang step aside first, and then this server has no
-		// quorum.
+		// Followers whose disks hang step aside first, and those with a full log say so
+		// first.
+		Duration ofFollowers = Duration
+			.ofNanos(Math.max(timeout.toNanos(), DiskMonitor.FULL_LOG_NANOS) + 2 * PERIOD_NANOS);
 		this.commits = watch("as leader, it has committed none of the changes that wait",
-				timeout.plusNanos(2 * PERIOD_NANOS).plus(server.settings.electionTimeout().multipliedBy(2)));
+				ofFollowers.plus(server.settings.electionTimeout().multipliedBy(2)));
 		server.port.threads().forEach((thread) -> ping(thread, "a thread of its port has not responded", timeout));
 		ping(server.threads.background, "its thread for snapshots has not responded",
 				timeout.multipliedBy(BACKGROUND_TIMEOUTS));
@@ -99,7 +102,7 @@ final class Watchdog {
 		this.log.update(active && last > durable, durable);
 		this.node.update(active && raft.isLocked(), durable + applied);
 		this.stateMachine.update(active && committed > applied, applied);
-		List<Long> followers = raft.isLeader() ? this.server.replicators.confirmedIndexes() : List.of();
+		List<Long> followers = raft.isLeader() ? this.server.replicators.confirmedIndexes(raft.alive()) : List.of();
 		this.commits.update(raft.isLeader() && (last > committed || this.server.commits.stats().waiting() > 0)
 				&& canReplicate(followers), committed + followers.stream().mapToLong(Long::longValue).sum());
 	}

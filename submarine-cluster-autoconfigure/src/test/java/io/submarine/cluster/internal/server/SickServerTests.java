@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 
 import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.ReplicatorGroup;
@@ -18,10 +19,13 @@ import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.test.util.ReflectionTestUtils;
 import org.springframework.util.FileSystemUtils;
 
@@ -240,6 +244,35 @@ class SickServerTests {
 		await().untilAsserted(() -> assertThat(leader.membership().waitingFor()).contains("the last attempt failed"));
 		this.faults.heal();
 		TestCluster.awaitStatus(newcomer, ClusterStatus.AVAILABLE);
+	}
+
+	@Test
+	@ExtendWith(OutputCaptureExtension.class)
+	void damagedSnapshotOfTheLeaderDoesNotReplaceTheDataOfAFollower(CapturedOutput log) throws IOException {
+		this.cluster = new TestCluster(this.root, 3, TestCluster.STEADY);
+		JRaftClusterServer leader = this.cluster.start().leader();
+		JRaftClusterServer follower = this.cluster.followers().get(0);
+		this.cluster.put("key", "old");
+		follower.stop();
+		for (int snapshot = 0; snapshot < 2; snapshot++) {
+			this.cluster.put("key", "missed");
+			TestClient.await(leader.takeSnapshot());
+		}
+
+		try (Stream<Path> files = Files.walk(this.root.resolve("server-" + leader.address().port()))) {
+			for (Path state : files.filter((file) -> file.endsWith("state")).toList()) {
+				byte[] bytes = Files.readAllBytes(state);
+				bytes[bytes.length / 2] ^= 1;
+				Files.write(state, bytes);
+			}
+		}
+		follower.start();
+		await().untilAsserted(() -> assertThat(log).contains("The snapshot that the leader sends is damaged"));
+		this.cluster.put("key", "new");
+		TestClient.await(leader.takeSnapshot());
+		TestCluster.awaitStatus(follower, ClusterStatus.AVAILABLE);
+		assertThat(TestClient.of(follower).read("key")).isEqualTo("new");
+		assertThat(follower.restarts()).isZero();
 	}
 
 	/** The error comes between the taking of a batch and its proposal. */

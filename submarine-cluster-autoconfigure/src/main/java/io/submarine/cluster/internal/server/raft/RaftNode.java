@@ -100,13 +100,13 @@ public final class RaftNode {
 		NodeManager.getInstance().addAddress(this.node.getServerId().getEndpoint());
 		this.node.setStorage(storage);
 		this.storage = storage;
-		RuntimeException cause = null;
+		Throwable cause = null;
 		try {
 			if (this.node.init(options)) {
 				return;
 			}
 		}
-		catch (RuntimeException ex) {
+		catch (RuntimeException | Error ex) {
 			cause = ex;
 		}
 		this.stopped = true;

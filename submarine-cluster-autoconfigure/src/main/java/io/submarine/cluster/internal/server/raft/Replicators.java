@@ -13,6 +13,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.transport.raft.PeerIds;
+
 /** The followers as JRaft's replicators know them, which exist only on a leader. */
 public final class Replicators implements CommitNotifier.Followers {
 
@@ -39,10 +42,13 @@ public final class Replicators implements CommitNotifier.Followers {
 	}
 
 	/**
-	 * {@link #confirmedIndex} of each follower; negative for one that is not connected.
+	 * The {@link #confirmedIndex} of each follower among some servers.
 	 */
-	public List<Long> confirmedIndexes() {
-		return all().stream().map(this::confirmedIndex).toList();
+	public List<Long> confirmedIndexes(List<ServerAddress> servers) {
+		return all().stream()
+			.filter((follower) -> servers.contains(PeerIds.address(follower)))
+			.map(this::confirmedIndex)
+			.toList();
 	}
 
 	@Override

@@ -35,7 +35,8 @@ public final class DiskMonitor {
 
 	private static final long MEGABYTE = 1L << 20;
 
-	private static final long FULL_LOG_NANOS = TimeUnit.SECONDS.toNanos(5);
+	/** After this time at its limit, the log counts as a full disk. */
+	public static final long FULL_LOG_NANOS = TimeUnit.SECONDS.toNanos(5);
 
 	private final Path directory;
 

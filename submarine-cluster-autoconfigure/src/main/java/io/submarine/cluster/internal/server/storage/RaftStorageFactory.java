@@ -6,9 +6,11 @@ import java.util.function.LongSupplier;
 import com.alipay.sofa.jraft.conf.ConfigurationEntry;
 import com.alipay.sofa.jraft.core.DefaultJRaftServiceFactory;
 import com.alipay.sofa.jraft.entity.LogId;
+import com.alipay.sofa.jraft.option.NodeOptions;
 import com.alipay.sofa.jraft.option.RaftOptions;
 import com.alipay.sofa.jraft.storage.LogStorage;
 import com.alipay.sofa.jraft.storage.RaftMetaStorage;
+import com.alipay.sofa.jraft.storage.SnapshotStorage;
 import org.jspecify.annotations.Nullable;
 
 /** Replaces JRaft's storage of the log, and that of term and vote. */
@@ -40,6 +42,11 @@ public final class RaftStorageFactory extends DefaultJRaftServiceFactory {
 	@Override
 	public RaftMetaStorage createRaftMetaStorage(String uri, RaftOptions options) {
 		return this.votes;
+	}
+
+	@Override
+	public SnapshotStorage createSnapshotStorage(NodeOptions options) {
+		return new CheckedSnapshotStorage(options);
 	}
 
 	/** Waits for a write of the vote that is in flight, and refuses all further ones. */

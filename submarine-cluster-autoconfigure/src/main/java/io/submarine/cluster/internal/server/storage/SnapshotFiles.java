@@ -172,6 +172,25 @@ public final class SnapshotFiles {
 		return (state != null) ? state : load(folder, SnapshotManifest.read(folder, dataSet));
 	}
 
+	/**
+	 * Compares the files of a copy with its manifest, without keeping its state in
+	 * memory.
+	 * @throws ServerStartException if a file is damaged
+	 */
+	static void checkCopy(Path folder) {
+		SnapshotManifest manifest = SnapshotManifest.readCopy(folder);
+		Path file = folder.resolve(STATE);
+		try (CheckedInputStream in = new CheckedInputStream(Files.newInputStream(file), newChecksum())) {
+			in.transferTo(OutputStream.nullOutputStream());
+			if (in.getChecksum().getValue() != manifest.stateChecksum()) {
+				throw ServerStartException.damaged(file, "does not have the checksum in its manifest", null);
+			}
+		}
+		catch (IOException ex) {
+			throw ServerStartException.damaged(file, "cannot be read: " + ex.getMessage(), ex);
+		}
+	}
+
 	/** The size of the last snapshot that was written or read; 0 if there was none. */
 	public long bytes() {
 		return this.bytes;

@@ -61,6 +61,16 @@ record SnapshotManifest(long dataSet, SnapshotMeta description, long stateChecks
 			throw ServerStartException.damaged(file,
 					"belongs to another snapshot: it has index " + manifest.description.getLastIncludedIndex(), null);
 		}
+		return checkDescription(manifest, folder);
+	}
+
+	/** Reads the manifest of a copy whose folder has no name yet. */
+	static SnapshotManifest readCopy(Path folder) {
+		return checkDescription(parse(folder.resolve(NAME)), folder);
+	}
+
+	private static SnapshotManifest checkDescription(SnapshotManifest manifest, Path folder) {
+		Path file = folder.resolve(NAME);
 		Path description = folder.resolve(Snapshot.JRAFT_SNAPSHOT_META_FILE);
 		try (InputStream in = Files.newInputStream(description)) {
 			if (!manifest.agreesWith(ByteBuffer.wrap(in.readNBytes(MAX_DESCRIPTION_BYTES)))) {
