@@ -57,6 +57,10 @@ final class LeaderContact {
 		this.renewals.update(this.server.liveness.awaitsLeader(), this.server.liveness.answersOfLeader());
 		this.reads.update(this.server.reader.awaitsLeader() || this.server.raft.isDown(followed),
 				this.server.reader.answersOfLeader());
+		if (this.server.status.stalenessMillis() > this.server.settings.electionTimeout().toMillis() / 2) {
+			// The leader is silent too, which an election resolves.
+			return !renewalsFail;
+		}
 		if (renewalsFail || readsFail) {
 			this.server.status
 				.outOfTouch(followed, ("it receives messages from the leader %s, but its calls to it are not answered:"

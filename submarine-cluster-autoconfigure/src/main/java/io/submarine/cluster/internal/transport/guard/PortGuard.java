@@ -2,6 +2,7 @@ package io.submarine.cluster.internal.transport.guard;
 
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -42,6 +43,8 @@ public final class PortGuard {
 
 	/** Prefix of the names of a port's threads. */
 	public static final String THREADS = "submarine-cluster-io";
+
+	private static final int ACCEPT_BATCH = 16;
 
 	private static final Logger log = LoggerFactory.getLogger(PortGuard.class);
 
@@ -248,15 +251,42 @@ public final class PortGuard {
 	 */
 	private final class ListeningChannel extends NioServerSocketChannel {
 
+		/** Accepted since the last pause. */
+		private final List<Channel> batch = new ArrayList<>();
+
 		@Override
 		protected int doReadMessages(List<Object> accepted) throws Exception {
+			if (this.batch.size() >= ACCEPT_BATCH) {
+				pause();
+				return 0;
+			}
 			int count = super.doReadMessages(accepted);
 			if (count > 0 && accepted.get(accepted.size() - 1) instanceof Channel channel && !admit(channel)) {
 				accepted.remove(accepted.size() - 1);
 				channel.unsafe().closeForcibly();
 				return 0;
 			}
+			if (count > 0) {
+				this.batch.add((Channel) accepted.get(accepted.size() - 1));
+			}
 			return count;
+		}
+
+		/**
+		 * Accepts nothing until the event loops have taken the batch. A flood would
+		 * otherwise fill their queues, and keep them from the messages of other servers.
+		 */
+		private void pause() {
+			config().setAutoRead(false);
+			var unused = eventLoop().schedule(() -> {
+				if (this.batch.stream().allMatch((channel) -> channel.isRegistered() || !channel.isOpen())) {
+					this.batch.clear();
+					config().setAutoRead(true);
+				}
+				else {
+					pause();
+				}
+			}, 1, TimeUnit.MILLISECONDS);
 		}
 
 	}
