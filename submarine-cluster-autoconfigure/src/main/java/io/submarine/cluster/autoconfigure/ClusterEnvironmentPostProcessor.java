@@ -22,10 +22,10 @@ final class ClusterEnvironmentPostProcessor implements EnvironmentPostProcessor,
 	 * report peers, leaders and lost quorums ourselves, once.
 	 */
 	private static final Map<String, Object> LOG_LEVELS = Map.of("logging.level.com.alipay.sofa.jraft", "ERROR",
-"logging.level.com.alipay.sofa.jraft.core.ReadOnlyServiceImpl", "OFF",
-"logging.level.com.alipay.sofa.jraft.core.Replicator", "OFF",
-"logging.level.com.alipay.sofa.jraft.core.ReplicatorGroupImpl", "OFF",
-"logging.level.com.alipay.sofa.jraft.rpc.impl", "OFF");
+			"logging.level.com.alipay.sofa.jraft.core.ReadOnlyServiceImpl", "OFF",
+			"logging.level.com.alipay.sofa.jraft.core.Replicator", "OFF",
+			"logging.level.com.alipay.sofa.jraft.core.ReplicatorGroupImpl", "OFF",
+			"logging.level.com.alipay.sofa.jraft.rpc.impl", "OFF");
 
 	@Override
 	public void postProcessEnvironment(ConfigurableEnvironment environment, SpringApplication application) {

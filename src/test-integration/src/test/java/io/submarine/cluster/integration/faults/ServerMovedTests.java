@@ -123,8 +123,7 @@ class ServerMovedTests {
 	}
 
 	private void awaitLogged(Class<?> main, String text) {
-		await().atMost(ClusterProcesses.LIMIT)
-			.untilAsserted(() -> assertThat(log(main)).content().contains(text));
+		await().atMost(ClusterProcesses.LIMIT).untilAsserted(() -> assertThat(log(main)).content().contains(text));
 	}
 
 	/** Writes the hosts file that the JVMs of this test read at each look-up. */

@@ -61,8 +61,11 @@ class SickServerTests extends ClusterUnderLoad {
 			FaultForm.assertWithin(MAX_PAUSE, "a write after a one-way cut", begin, System.nanoTime());
 			await().atMost(ClusterProcesses.LIMIT).until(() -> {
 				// Without a caller of its own, a server has nothing to ask its leader.
-				var unused = this.cluster.probe(sick).send(CallRequest.newBuilder().setId(1)
-					.setQuery(Query.newBuilder().setGet(Get.newBuilder().setKey("key"))).build());
+				var unused = this.cluster.probe(sick)
+					.send(CallRequest.newBuilder()
+						.setId(1)
+						.setQuery(Query.newBuilder().setGet(Get.newBuilder().setKey("key")))
+						.build());
 				return this.cluster.status(sick).equals("READ_ONLY");
 			});
 			awaitProgress();

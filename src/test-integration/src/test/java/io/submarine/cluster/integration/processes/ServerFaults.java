@@ -51,9 +51,9 @@ public record ServerFaults(Path folder, String server) {
 
 	private static final String SLOW_VOTES = "slow-votes";
 
-private static final String DISK_HANGS = "disk-hangs";
+	private static final String DISK_HANGS = "disk-hangs";
 
-private static final String CALLS_DROPPED = "calls-dropped";
+	private static final String CALLS_DROPPED = "calls-dropped";
 
 	private static final Duration SLOW_WRITE = Duration.ofMillis(300);
 
@@ -193,8 +193,10 @@ private static final String CALLS_DROPPED = "calls-dropped";
 	private RaftMetaStorage slowed(RaftMetaStorage votes) {
 		return (RaftMetaStorage) Proxy.newProxyInstance(getClass().getClassLoader(),
 				new Class<?>[] { RaftMetaStorage.class }, (proxy, method, arguments) -> {
-					if (method.getName().startsWith("set")) { awaitDisk(); }
-if (method.getName().startsWith("set") && Files.exists(file(SLOW_VOTES))) {
+					if (method.getName().startsWith("set")) {
+						awaitDisk();
+					}
+					if (method.getName().startsWith("set") && Files.exists(file(SLOW_VOTES))) {
 						Thread.sleep(SLOW_VOTE.toMillis());
 					}
 					return method.invoke(votes, arguments);
@@ -205,8 +207,10 @@ if (method.getName().startsWith("set") && Files.exists(file(SLOW_VOTES))) {
 		return (LogStorage) Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] { LogStorage.class },
 				(proxy, method, arguments) -> {
 					List<?> entries = method.getName().equals("appendEntries") ? (List<?>) arguments[0] : List.of();
-					if (!entries.isEmpty()) { awaitDisk(); }
-pass(entries, self, false);
+					if (!entries.isEmpty()) {
+						awaitDisk();
+					}
+					pass(entries, self, false);
 					Object result = method.invoke(log, arguments);
 					pass(entries, self, true);
 					return result;
@@ -249,7 +253,8 @@ pass(entries, self, false);
 
 					@Override
 					public void sendMessage(Q message) {
-						if (!isCutFrom(receiver.server()) && !receiver.isCutFrom(server()) && !file(CALLS_DROPPED).toFile().exists()) {
+						if (!isCutFrom(receiver.server()) && !receiver.isCutFrom(server())
+								&& !file(CALLS_DROPPED).toFile().exists()) {
 							super.sendMessage(message);
 						}
 					}

@@ -82,7 +82,7 @@ public final class ServerMain {
 					.join();
 				case "exhaust" -> exhaustHeap();
 
-case "waiting" -> String.valueOf(server.membership().waitingFor());
+				case "waiting" -> String.valueOf(server.membership().waitingFor());
 				case "servers" -> server.membership().servers().toString();
 				case "recover" ->
 					server.recover(Arrays.stream(request[1].split(",")).map(ServerAddress::parse).toList());
@@ -95,7 +95,7 @@ case "waiting" -> String.valueOf(server.membership().waitingFor());
 		}
 	}
 
-/** Plays a request of the application that loads too much. */
+	/** Plays a request of the application that loads too much. */
 	private static String exhaustHeap() {
 		long nanos = Duration.ofMillis(300).toNanos();
 		Object[] kept = null;
