@@ -3,7 +3,6 @@ package io.submarine.cluster.integration.processes;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
-import java.lang.ref.Reference;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -110,8 +109,7 @@ public final class ServerMain {
 				LockSupport.parkNanos(nanos / 10);
 			}
 		}
-		Reference.reachabilityFence(kept);
-		return "released";
+		return (kept != null) ? "released" : "nothing was kept";
 	}
 
 }
