@@ -63,7 +63,9 @@ final class Router {
 	/** Servers that all start at the same time may not know their clusters yet. */
 	private static final long REJECTION_DELAY = Duration.ofSeconds(1).toNanos();
 
-	/** The followers of a leader that has died have noticed it by then. */
+	private static final int MAX_LOGGED_FAILURES = 16;
+
+/** The followers of a leader that has died have noticed it by then. */
 	private static final long UNREACHABLE_LIMIT = Duration.ofSeconds(3).toNanos();
 
 	/** After so many answers without a leader, while there is one, a server is left. */
@@ -98,6 +100,9 @@ final class Router {
 	private final Set<ServerAddress> rejecting = new HashSet<>();
 
 	private long rejectedByAllSince;
+
+/** Why servers were not reached, as logged before the first answer. */
+private final Set<String> loggedFailures = new HashSet<>();
 
 	private volatile @Nullable String rejection;
 
@@ -630,6 +635,14 @@ final class Router {
 		this.routes.drop(route);
 	}
 
+	/** A wrong name or port would otherwise look like a cluster that has not started yet. */
+	private void logIfNeverAnswered(LinkException failure) {
+		if (this.lastStatus == null && this.routes.local() == null && !failure.refused() && this.loggedFailures.size() < MAX_LOGGED_FAILURES
+				&& this.loggedFailures.add(String.valueOf(failure.getMessage()))) {
+			logger.info("Client of cluster {}: no server has answered yet: {}", this.cluster, failure.getMessage());
+		}
+	}
+
 	private boolean isRejectedByAll() {
 		return this.rejecting.containsAll(this.routes.servers());
 	}
@@ -664,6 +677,7 @@ final class Router {
 		void failed(LinkException failure, boolean silent) {
 			ended(false);
 			noteRejection(this.server, failure);
+logIfNeverAnswered(failure);
 			if (silent) {
 				silent(this.server);
 			}
