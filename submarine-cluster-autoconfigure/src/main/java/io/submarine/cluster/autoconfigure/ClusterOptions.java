@@ -7,12 +7,12 @@ import java.util.function.Consumer;
 
 import com.alipay.sofa.jraft.option.NodeOptions;
 import com.alipay.sofa.jraft.option.RaftOptions;
+import io.submarine.cluster.internal.client.retry.RetryQueueSettings;
 import org.jspecify.annotations.Nullable;
+
 import org.springframework.util.backoff.BackOff;
 import org.springframework.util.backoff.ExponentialBackOff;
 import org.springframework.util.unit.DataSize;
-
-import io.submarine.cluster.internal.client.retry.RetryQueueSettings;
 
 /**
  * Options of a cluster whose defaults suit nearly every application, so that they have no

@@ -65,7 +65,7 @@ final class Router {
 
 	private static final int MAX_LOGGED_FAILURES = 16;
 
-/** The followers of a leader that has died have noticed it by then. */
+	/** The followers of a leader that has died have noticed it by then. */
 	private static final long UNREACHABLE_LIMIT = Duration.ofSeconds(3).toNanos();
 
 	/** After so many answers without a leader, while there is one, a server is left. */
@@ -101,8 +101,8 @@ final class Router {
 
 	private long rejectedByAllSince;
 
-/** Why servers were not reached, as logged before the first answer. */
-private final Set<String> loggedFailures = new HashSet<>();
+	/** Why servers were not reached, as logged before the first answer. */
+	private final Set<String> loggedFailures = new HashSet<>();
 
 	private volatile @Nullable String rejection;
 
@@ -635,9 +635,12 @@ private final Set<String> loggedFailures = new HashSet<>();
 		this.routes.drop(route);
 	}
 
-	/** A wrong name or port would otherwise look like a cluster that has not started yet. */
+	/**
+	 * A wrong name or port would otherwise look like a cluster that has not started yet.
+	 */
 	private void logIfNeverAnswered(LinkException failure) {
-		if (this.lastStatus == null && this.routes.local() == null && !failure.refused() && this.loggedFailures.size() < MAX_LOGGED_FAILURES
+		if (this.lastStatus == null && this.routes.local() == null && !failure.refused()
+				&& this.loggedFailures.size() < MAX_LOGGED_FAILURES
 				&& this.loggedFailures.add(String.valueOf(failure.getMessage()))) {
 			logger.info("Client of cluster {}: no server has answered yet: {}", this.cluster, failure.getMessage());
 		}
@@ -677,7 +680,7 @@ private final Set<String> loggedFailures = new HashSet<>();
 		void failed(LinkException failure, boolean silent) {
 			ended(false);
 			noteRejection(this.server, failure);
-logIfNeverAnswered(failure);
+			logIfNeverAnswered(failure);
 			if (silent) {
 				silent(this.server);
 			}

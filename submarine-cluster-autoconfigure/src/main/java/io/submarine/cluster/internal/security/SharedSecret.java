@@ -26,13 +26,12 @@ import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.codec.DecoderException;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.security.Handshake.Greeting;
 import io.submarine.cluster.internal.security.Handshake.Proofs;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Encrypts a connection with {@link ThrowAwayTls}. Within it, both ends prove that they

@@ -4,10 +4,9 @@ import java.time.Duration;
 import java.util.List;
 
 import com.alipay.sofa.jraft.entity.PeerId;
+import io.submarine.cluster.internal.transport.raft.PeerIds;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-
-import io.submarine.cluster.internal.transport.raft.PeerIds;
 
 /**
  * Abandons the addition of a server that answers heartbeats, but does not catch up. JRaft

@@ -19,10 +19,6 @@ import java.util.function.ToLongFunction;
 import java.util.function.UnaryOperator;
 
 import com.alipay.sofa.jraft.Node;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import io.submarine.cluster.ClusterRole;
 import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.ClusterView;
@@ -40,6 +36,9 @@ import io.submarine.cluster.internal.stats.ReplicaView;
 import io.submarine.cluster.internal.stats.ServerObserver;
 import io.submarine.cluster.internal.stats.ServerStats;
 import io.submarine.cluster.internal.transport.TransportSettings;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A server of the cluster, on SOFAJRaft.

@@ -2,10 +2,9 @@ package io.submarine.cluster.internal.server;
 
 import java.util.Objects;
 
-import org.jspecify.annotations.Nullable;
-
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.server.liveness.Liveness;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Notices that a follower receives the heartbeats of its leader, but is of no use to its

@@ -21,10 +21,6 @@ import java.util.function.ToLongFunction;
 import com.alipay.sofa.jraft.Closure;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.option.NodeOptions;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.ClusterView;
 import io.submarine.cluster.ServerAddress;
@@ -62,6 +58,9 @@ import io.submarine.cluster.internal.transport.ClusterPort;
 import io.submarine.cluster.internal.transport.TransportSettings;
 import io.submarine.cluster.internal.transport.raft.PeerIds;
 import io.submarine.cluster.internal.transport.raft.RaftTransport;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * One run of a server, from its start to its stop. The constructor opens the port and the

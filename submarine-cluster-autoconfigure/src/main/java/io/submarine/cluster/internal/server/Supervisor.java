@@ -6,11 +6,10 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.UnaryOperator;
 
+import io.submarine.cluster.internal.server.storage.ServerStartException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-
-import io.submarine.cluster.internal.server.storage.ServerStartException;
 
 /**
  * Takes a server that has failed or stalled out of its cluster, and starts it again in

@@ -6,10 +6,9 @@ import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
-import org.jspecify.annotations.Nullable;
-
 import io.submarine.cluster.internal.server.raft.RaftNode;
 import io.submarine.cluster.internal.server.storage.DiskMonitor;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Notices that a part of a running server hangs: its disk, its state machine, its Raft

@@ -1,11 +1,10 @@
 package io.submarine.cluster.internal.state;
 
-import org.jspecify.annotations.Nullable;
-
 import io.submarine.cluster.internal.protocol.Entry;
 import io.submarine.cluster.internal.protocol.Failure.Rule;
 import io.submarine.cluster.internal.protocol.Keys;
 import io.submarine.cluster.internal.protocol.MemberKeys;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps a client from using the session of another, and from changing its tickets and its

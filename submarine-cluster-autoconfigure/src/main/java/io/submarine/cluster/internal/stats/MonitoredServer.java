@@ -4,11 +4,10 @@ import java.io.InputStream;
 import java.util.Collection;
 import java.util.Optional;
 
-import org.jspecify.annotations.Nullable;
-
 import io.submarine.cluster.Cluster;
 import io.submarine.cluster.ClusterServer;
 import io.submarine.cluster.ServerAddress;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A server with what metrics, health and the endpoint show of it. Every server of this

@@ -22,14 +22,13 @@ import io.netty.channel.SingleThreadIoEventLoop;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.util.concurrent.GlobalEventExecutor;
-import org.jspecify.annotations.Nullable;
-
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.protocol.ClusterService;
 import io.submarine.cluster.internal.protocol.Connection;
 import io.submarine.cluster.internal.security.Identity;
 import io.submarine.cluster.internal.stats.ServerStats;
 import io.submarine.cluster.internal.transport.guard.PortGuard;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The port of a server, for clients and for the other servers of the cluster. It is bound

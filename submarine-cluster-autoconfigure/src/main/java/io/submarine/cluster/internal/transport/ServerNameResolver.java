@@ -16,9 +16,8 @@ import io.grpc.NameResolverProvider;
 import io.grpc.NameResolverRegistry;
 import io.grpc.StatusOr;
 import io.netty.util.concurrent.DefaultThreadFactory;
-import org.jspecify.annotations.Nullable;
-
 import io.submarine.cluster.ServerAddress;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Looks up a server's host name for each attempt to connect, so that a server is found

@@ -7,16 +7,15 @@ import java.util.Map;
 import java.util.stream.IntStream;
 
 import io.grpc.ClientCall;
-import org.awaitility.Awaitility;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-
 import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.security.SharedSecret;
 import io.submarine.cluster.internal.transport.Loopback;
 import io.submarine.cluster.internal.transport.TransportSettings;
 import io.submarine.cluster.testing.FreePorts;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

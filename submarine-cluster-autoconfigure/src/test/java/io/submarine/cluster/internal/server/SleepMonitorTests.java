@@ -2,9 +2,8 @@ package io.submarine.cluster.internal.server;
 
 import java.util.concurrent.TimeUnit;
 
-import org.junit.jupiter.api.Test;
-
 import io.submarine.cluster.internal.protocol.Moment;
+import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

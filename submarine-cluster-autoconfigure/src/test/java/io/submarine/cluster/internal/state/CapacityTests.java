@@ -2,8 +2,6 @@ package io.submarine.cluster.internal.state;
 
 import java.util.List;
 
-import org.junit.jupiter.api.Test;
-
 import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.Configure;
 import io.submarine.cluster.internal.protocol.Failure;
@@ -11,6 +9,7 @@ import io.submarine.cluster.internal.protocol.Get;
 import io.submarine.cluster.internal.protocol.Operation;
 import io.submarine.cluster.internal.protocol.Reply;
 import io.submarine.cluster.internal.protocol.Transaction;
+import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

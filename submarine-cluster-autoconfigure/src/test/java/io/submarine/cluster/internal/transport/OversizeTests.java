@@ -7,10 +7,9 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 
+import io.submarine.cluster.internal.transport.guard.PortLimits;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-
-import io.submarine.cluster.internal.transport.guard.PortLimits;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -3,12 +3,11 @@ package io.submarine.cluster.integration.faults;
 import java.io.IOException;
 import java.time.Duration;
 
-import org.junit.jupiter.api.Test;
-
 import io.submarine.cluster.integration.processes.ClusterProcesses;
 import io.submarine.cluster.internal.protocol.CallRequest;
 import io.submarine.cluster.internal.protocol.Get;
 import io.submarine.cluster.internal.protocol.Query;
+import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;

@@ -28,10 +28,9 @@ import com.alipay.sofa.jraft.rpc.RpcResponseClosure;
 import com.alipay.sofa.jraft.util.RpcFactoryHelper;
 import com.alipay.sofa.jraft.util.timer.Timer;
 import com.google.protobuf.Message;
-import org.jspecify.annotations.Nullable;
-
 import io.submarine.cluster.internal.server.storage.DiskMonitor;
 import io.submarine.cluster.internal.server.storage.RaftStorageFactory;
+import org.jspecify.annotations.Nullable;
 
 /**
  * JRaft's node with these changes: elections begin sooner after the loss of the leader

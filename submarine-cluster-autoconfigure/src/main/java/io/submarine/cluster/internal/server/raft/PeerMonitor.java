@@ -6,11 +6,10 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
+import io.submarine.cluster.ServerAddress;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
-
-import io.submarine.cluster.ServerAddress;
 
 /**
  * Logs on the leader when another server stops or starts to answer, in one line. JRaft

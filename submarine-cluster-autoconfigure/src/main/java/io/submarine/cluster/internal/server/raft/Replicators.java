@@ -9,12 +9,11 @@ import com.alipay.sofa.jraft.core.Replicator;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesResponse;
 import com.alipay.sofa.jraft.rpc.RpcResponseClosureAdapter;
+import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.transport.raft.PeerIds;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-
-import io.submarine.cluster.ServerAddress;
-import io.submarine.cluster.internal.transport.raft.PeerIds;
 
 /** The followers as JRaft's replicators know them, which exist only on a leader. */
 public final class Replicators implements CommitNotifier.Followers {

@@ -10,10 +10,9 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
-import org.jspecify.annotations.Nullable;
-
 import io.submarine.cluster.internal.security.Identity;
 import io.submarine.cluster.internal.stats.ServerStats.ConnectionRefusal;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Checks each call by its headers, before any of its messages is read: the caller is who

@@ -1,10 +1,9 @@
 package io.submarine.cluster.internal.transport.guard;
 
 import io.grpc.Metadata;
-import org.jspecify.annotations.Nullable;
-
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.security.Identity;
+import org.jspecify.annotations.Nullable;
 
 /** The headers in which each call names its caller. */
 public final class CallMetadata {

@@ -6,9 +6,8 @@ import java.util.concurrent.atomic.AtomicLong;
 
 import io.grpc.ServerStreamTracer;
 import io.grpc.Status;
-import org.jspecify.annotations.Nullable;
-
 import io.submarine.cluster.internal.stats.ServerStats.ConnectionRefusal;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Limits the incomplete messages of a call, which are kept in memory: their total size on

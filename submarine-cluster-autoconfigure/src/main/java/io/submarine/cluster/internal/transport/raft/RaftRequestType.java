@@ -18,10 +18,9 @@ import com.google.protobuf.Message;
 import com.google.protobuf.StringValue;
 import io.grpc.MethodDescriptor;
 import io.grpc.MethodDescriptor.MethodType;
-import org.jspecify.annotations.Nullable;
-
 import io.submarine.cluster.internal.protocol.ServerReport;
 import io.submarine.cluster.internal.transport.ProtoMarshaller;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The requests between Raft nodes, with the response to each. These are all requests of

@@ -29,13 +29,12 @@ import com.alipay.sofa.jraft.rpc.RpcServer;
 import com.alipay.sofa.jraft.util.Endpoint;
 import com.google.protobuf.Message;
 import com.google.protobuf.StringValue;
-import org.jspecify.annotations.Nullable;
-
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.protocol.Connection;
 import io.submarine.cluster.internal.protocol.ServerReport;
 import io.submarine.cluster.internal.security.Identity;
 import io.submarine.cluster.internal.transport.ClusterPort;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Sends and receives the messages of one Raft node over a cluster port. Thread-safe.
