@@ -45,6 +45,8 @@ public final class PortGuard {
 
 	private static final int ACCEPT_BATCH = 16;
 
+	private static final int SLOW_HANDSHAKES_WITHOUT_WARNING = 10;
+
 	private static final Logger log = LoggerFactory.getLogger(PortGuard.class);
 
 	private final PortLimits limits;
@@ -60,6 +62,8 @@ public final class PortGuard {
 	private final ConnectionQuota<AcceptedConnection> quota;
 
 	private final AtomicLong incompleteBytes = new AtomicLong();
+
+	private final AtomicLong slowHandshakes = new AtomicLong();
 
 	private final LongAdder received = new LongAdder();
 
@@ -187,8 +191,7 @@ public final class PortGuard {
 		if (!connection.isAuthenticated()) {
 			var unused = loop.schedule(() -> {
 				if (!connection.isAuthenticated()) {
-					connection.refuse(ConnectionRefusal.UNPROVEN,
-							"not authenticated within %s ms".formatted(this.limits.handshake().toMillis()));
+					refuseSlow(connection);
 				}
 			}, this.limits.handshake().toMillis(), TimeUnit.MILLISECONDS);
 		}
@@ -225,6 +228,21 @@ public final class PortGuard {
 				? address.getAddress().getHostAddress() : connection;
 		this.logs.computeIfAbsent(refusal, (key) -> new RateLimitedLog(log))
 			.warn("Refused a connection from %s: %s".formatted(remote, reason));
+	}
+
+	/**
+	 * A process that starts on a busy machine may miss the limit, and succeeds with its
+	 * next connection. So each case is counted, but only many are a warning.
+	 */
+	private void refuseSlow(AcceptedConnection connection) {
+		String reason = "not authenticated within %s ms".formatted(this.limits.handshake().toMillis());
+		if (this.slowHandshakes.incrementAndGet() > SLOW_HANDSHAKES_WITHOUT_WARNING) {
+			connection.refuse(ConnectionRefusal.UNPROVEN, reason);
+			return;
+		}
+		log.debug("Refused a connection from {}: {}", connection.ends().remote(), reason);
+		this.refused.merge(ConnectionRefusal.UNPROVEN, 1L, Long::sum);
+		connection.close();
 	}
 
 	/** If a server has a new connection, its old one is dead. */
