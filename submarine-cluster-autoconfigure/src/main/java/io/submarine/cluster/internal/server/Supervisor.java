@@ -89,7 +89,10 @@ final class Supervisor {
 				// Each step is repeated until it succeeds.
 				tryToLog(ex);
 			}
-			LockSupport.parkNanos(delay);
+			// A lock in the steps above may have used up the signal of a stop.
+			if (!this.stopped) {
+				LockSupport.parkNanos(delay);
+			}
 		}
 	}
 

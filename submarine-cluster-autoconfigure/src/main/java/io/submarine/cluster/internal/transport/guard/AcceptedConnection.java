@@ -100,6 +100,10 @@ public final class AcceptedConnection implements AuthenticationContext {
 		return allowed != null && allowed.test(caller);
 	}
 
+	boolean isOpen() {
+		return this.channel.isOpen();
+	}
+
 	/** Before that, the connection cannot be closed. */
 	boolean isRegistered() {
 		return this.channel.isRegistered();

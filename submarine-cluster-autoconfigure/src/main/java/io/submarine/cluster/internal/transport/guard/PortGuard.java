@@ -190,7 +190,7 @@ public final class PortGuard {
 		}
 		if (!connection.isAuthenticated()) {
 			var unused = loop.schedule(() -> {
-				if (!connection.isAuthenticated()) {
+				if (!connection.isAuthenticated() && connection.isOpen()) {
 					refuseSlow(connection);
 				}
 			}, this.limits.handshake().toMillis(), TimeUnit.MILLISECONDS);
