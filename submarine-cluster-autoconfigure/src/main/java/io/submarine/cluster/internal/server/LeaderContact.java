@@ -48,14 +48,16 @@ final class LeaderContact {
 			this.entries.reset();
 			return true;
 		}
+		// Progress counts first, or a server that has just caught up would be taken out
+		// again.
+		this.renewals.update(this.server.liveness.awaitsLeader(), this.server.liveness.answersOfLeader());
+		this.reads.update(this.server.reader.awaitsLeader() || this.server.raft.isDown(followed),
+				this.server.reader.answersOfLeader());
+		this.entries.update(this.server.reader.awaitsEntries(), this.server.replica.appliedIndex());
 		long limit = this.server.settings.quorumLossAfter().toNanos();
 		boolean renewalsFail = this.renewals.advance(elapsed) > limit;
 		boolean readsFail = this.reads.advance(elapsed) > limit;
 		boolean entriesMissing = this.entries.advance(elapsed) > limit;
-		this.entries.update(this.server.reader.awaitsEntries(), this.server.replica.appliedIndex());
-		this.renewals.update(this.server.liveness.awaitsLeader(), this.server.liveness.answersOfLeader());
-		this.reads.update(this.server.reader.awaitsLeader() || this.server.raft.isDown(followed),
-				this.server.reader.answersOfLeader());
 		if (this.server.status.stalenessMillis() > this.server.settings.electionTimeout().toMillis() / 2) {
 			// The leader is silent too, which an election resolves.
 			return !renewalsFail;
