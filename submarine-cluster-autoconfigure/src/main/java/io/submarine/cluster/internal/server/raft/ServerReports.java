@@ -213,7 +213,10 @@ public final class ServerReports {
 		long minimum = number.applyAsLong(own());
 		for (ServerAddress server : servers) {
 			Received received = this.others.get(server);
-			minimum = Math.min(minimum, (received != null) ? number.applyAsLong(received.report) : present);
+			// A newcomer at the address of a lost voter must meet the limits, not lower
+			// them.
+			minimum = Math.min(minimum,
+					(received != null && received.report.getHasVote()) ? number.applyAsLong(received.report) : present);
 		}
 		return minimum;
 	}

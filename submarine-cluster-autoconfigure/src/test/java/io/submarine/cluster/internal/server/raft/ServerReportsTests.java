@@ -61,6 +61,13 @@ class ServerReportsTests {
 	}
 
 	@Test
+	void newcomerAtTheAddressOfAVoterLowersNoNumber() {
+		this.answers.put(OTHER, report(OTHER, 1).toBuilder().setHasVote(false).build());
+		this.reports.ask(List.of(OTHER), this.news::incrementAndGet);
+		assertThat(minimum(50)).isEqualTo(50);
+	}
+
+	@Test
 	void answerOfAnotherServerDoesNotCount() {
 		this.answers.put(OTHER, report(SELF, 70));
 		this.reports.ask(List.of(OTHER), this.news::incrementAndGet);
