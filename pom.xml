@@ -22,7 +22,7 @@
 		<module>submarine-cluster-spring-boot-starter</module>
 		<module>sample-app</module>
 		<module>src/test-integration</module>
-		<module>src/test-spring-boot-4.0</module>
+		<module>src/test-compatibility</module>
 		<module>benchmarks</module>
 	</modules>
 
@@ -34,8 +34,8 @@
 		<spring-boot.version>4.1.2</spring-boot.version>
 		<jraft.version>1.4.1</jraft.version>
 		<pcollections.version>5.0.0</pcollections.version>
-		<!-- As Boot manages it; the plugin needs it as a property. -->
-		<protobuf-java.version>4.36.2</protobuf-java.version>
+		<!-- The library is generated and compiled for this one: such code also runs with later versions, but not with earlier ones. -->
+		<oldest-protobuf.version>3.25.5</oldest-protobuf.version>
 		<protobuf-plugin.version>3.10.2</protobuf-plugin.version>
 		<shedlock.version>7.10.1</shedlock.version>
 		<!-- 5.1 requires Boot 4.2. -->
@@ -127,6 +127,11 @@
 			<dependency>
 				<groupId>org.springframework.cloud</groupId>
 				<artifactId>spring-cloud-commons</artifactId>
+				<version>${spring-cloud-commons.version}</version>
+			</dependency>
+			<dependency>
+				<groupId>org.springframework.cloud</groupId>
+				<artifactId>spring-cloud-loadbalancer</artifactId>
 				<version>${spring-cloud-commons.version}</version>
 			</dependency>
 		</dependencies>
@@ -402,7 +407,7 @@
 						<artifactId>maven-javadoc-plugin</artifactId>
 						<version>3.12.0</version>
 						<configuration>
-							<excludePackageNames>io.submarine.cluster.internal</excludePackageNames>
+							<excludePackageNames>io.submarine.cluster.internal:io.submarine.cluster.internal.*</excludePackageNames>
 							<!-- The compiler has checked it. -->
 							<doclint>none</doclint>
 							<notimestamp>true</notimestamp>

@@ -29,7 +29,7 @@ spec:
             # An instance that cannot reach the cluster gets no requests.
             - --management.endpoint.health.group.readiness.include=readinessState,submarineCluster
             # Where other members reach this pod.
-            - --submarine.interpreter.host=$(POD_IP)
+            - --submarine.cluster.member.host=$(POD_IP)
           env:
             - name: POD_IP
               valueFrom:

@@ -47,7 +47,7 @@ class Beans {
 	@Bean
 	ClusterCustomizer options() {
 		return (options) -> {
-			options.setMaxFeedItems(1_000_000);
+			options.setWatchThreads(8);
 			options.customizeRaft((raft) -> raft.setMaxBodySize(1 << 20));
 		};
 	}

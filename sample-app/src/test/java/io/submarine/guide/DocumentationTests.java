@@ -53,7 +53,7 @@ class DocumentationTests {
 
 	/** Compiled sources that contain the Java of the pages. */
 	private static final List<String> SOURCES = List.of("sample-app/src/test/java/io/submarine/guide",
-			"submarine-cluster-autoconfigure/src/test/java/io/submarine/cluster/event/ListenersGuide.java");
+			"submarine-cluster-autoconfigure/src/test/java/io/submarine/cluster/internal/event/ListenersGuide.java");
 
 	/** Commands that run on any machine. */
 	private static final Set<String> SHELL = Set.of("export", "openssl");

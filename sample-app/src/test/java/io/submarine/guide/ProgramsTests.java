@@ -16,7 +16,6 @@ import io.submarine.cluster.Cluster;
 import io.submarine.cluster.ClusterMember;
 import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.ConditionFailedException;
-import io.submarine.cluster.autoconfigure.ClusterCustomizer;
 import io.submarine.cluster.discovery.ClusterDirectory;
 import io.submarine.cluster.discovery.MemberEvent;
 import io.submarine.cluster.event.ClusterEventListener;
@@ -40,14 +39,14 @@ import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.boot.test.context.SpringBootTest.WebEnvironment;
 import org.springframework.context.ConfigurableApplicationContext;
-import org.springframework.context.annotation.Bean;
 import org.springframework.context.event.EventListener;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /** The programs of docs/README.md and of the README do what their comments say. */
-@SpringBootTest(classes = { Visits.class, ProgramsTests.Listeners.class }, webEnvironment = WebEnvironment.RANDOM_PORT)
+@SpringBootTest(classes = { Visits.class, ProgramsTests.Listeners.class }, webEnvironment = WebEnvironment.RANDOM_PORT,
+		properties = "submarine.cluster.feed.max-items=1000")
 class ProgramsTests {
 
 	@Autowired
@@ -75,7 +74,7 @@ class ProgramsTests {
 			.entries()
 			.stream()
 			.map(MetadataEntry::key)
-			.filter((key) -> !key.startsWith("_cluster/"))
+
 			.forEach(this.metadata::delete);
 	}
 
@@ -298,11 +297,6 @@ class ProgramsTests {
 		final Set<String> shown = ConcurrentHashMap.newKeySet();
 
 		final Set<String> stopped = ConcurrentHashMap.newKeySet();
-
-		@Bean
-		ClusterCustomizer shortFeed() {
-			return (options) -> options.setMaxFeedItems(1000);
-		}
 
 		// @formatter:off
 		@ClusterEventType("note-trashed")

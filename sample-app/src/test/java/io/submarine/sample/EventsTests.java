@@ -56,6 +56,13 @@ class EventsTests {
 		}
 	}
 
+	@ParameterizedTest
+	@ValueSource(strings = { "null", "{ }", "[1.10, 1e400]", "\"text\"" })
+	void payloadIsAnyJson(String payload) {
+		HttpResponse<String> answer = this.server.post("/api/events/message", payload);
+		assertThat(answer.statusCode()).as(answer.body()).isEqualTo(202);
+	}
+
 	@Test
 	void streamFromARevisionBeginsWithItAndLastEventIdGoesOnAfterIt() throws Exception {
 		String first = published("/api/events/message").get("revision").asString();

@@ -70,6 +70,15 @@ public interface Cluster {
 	ClusterDirectory members();
 
 	/**
+	 * Registers the attributes of this process again, because what a
+	 * {@link io.submarine.cluster.discovery.ClusterMemberCustomizer} adds has changed.
+	 * Returns at once, and repeats the write until it succeeds. Other members receive a
+	 * {@code CHANGED} event. Does nothing while this process is not a member: it
+	 * registers its present attributes when it joins.
+	 */
+	void refreshAttributes();
+
+	/**
 	 * The server in this process.
 	 * @return the server; empty in a client
 	 */

@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A process that has registered itself in its cluster, as it was at one moment.
  *
- * @param id the unique id within its kind: the address of a server, the interpreter group
- * or name of a client
+ * @param id the unique id within its kind: the address of a server, the
+ * {@code submarine.cluster.member.id} or generated name of a client
  * @param kind the kind of member
  * @param cluster the name of the cluster
  * @param host the host of the member; of a server, that of its cluster port; empty if it
@@ -48,8 +48,8 @@ public record ClusterMember(String id, Kind kind, String cluster, String host, i
 		/** A server of the cluster. */
 		SERVER,
 
-		/** A client of the cluster, such as an interpreter. */
-		INTERPRETER
+		/** A client of the cluster: any process that is not a listed server. */
+		CLIENT
 
 	}
 

@@ -1,10 +1,13 @@
 package io.submarine.cluster;
 
+import java.lang.reflect.Type;
 import java.util.Optional;
 import java.util.function.Function;
 
 import io.submarine.cluster.NotAppliedException.Reason;
 import org.jspecify.annotations.Nullable;
+
+import org.springframework.core.ParameterizedTypeReference;
 
 /**
  * A condition of the caller did not hold, because another writer had changed the entry.
@@ -18,7 +21,7 @@ public final class ConditionFailedException extends NotAppliedException {
 
 	private final long foundVersion;
 
-	private final transient @Nullable Function<Class<?>, Object> foundValue;
+	private final transient @Nullable Function<Type, Object> foundValue;
 
 	/**
 	 * Creates an exception for tests of code that handles it.
@@ -39,7 +42,7 @@ public final class ConditionFailedException extends NotAppliedException {
 	 * @param foundValue reads the value as the given type; null for no entry
 	 */
 	public ConditionFailedException(String message, String key, long foundVersion,
-			@Nullable Function<Class<?>, Object> foundValue) {
+			@Nullable Function<Type, Object> foundValue) {
 		super(Reason.CONDITION_FAILED, message, null);
 		this.key = key;
 		this.foundVersion = foundVersion;
@@ -72,7 +75,18 @@ public final class ConditionFailedException extends NotAppliedException {
 	 * @throws ReadFailedException if the value is not of that type
 	 */
 	public <T> Optional<T> foundValue(Class<T> type) {
-		return Optional.ofNullable(this.foundValue).map((value) -> type.cast(value.apply(type)));
+		return foundValue(ParameterizedTypeReference.<T>forType(type));
+	}
+
+	/**
+	 * As {@link #foundValue(Class)}, for a generic type such as {@code List<Note>}.
+	 * @param type the type of the value
+	 * @param <T> the type of the value
+	 * @return the value; empty if there was no entry, or if {@link #foundVersion()} is -1
+	 */
+	@SuppressWarnings("unchecked")
+	public <T> Optional<T> foundValue(ParameterizedTypeReference<T> type) {
+		return Optional.ofNullable(this.foundValue).map((value) -> (T) value.apply(type.getType()));
 	}
 
 }

@@ -7,8 +7,7 @@
  * <li>{@code discovery}: the members and what they report</li>
  * <li>{@code event}: events between members, and their listeners</li>
  * <li>{@code workbench}: what is specific to Submarine, such as interpreters</li>
- * <li>{@code autoconfigure}, {@code health}, {@code metrics}, {@code endpoint}: Spring
- * Boot</li>
+ * <li>{@code autoconfigure}, {@code health}, {@code endpoint}: Spring Boot</li>
  * <li>{@code bridge}: Spring's scheduling and caches, ShedLock, Spring Cloud and Spring
  * Integration</li>
  * <li>{@code internal}: the engine</li>
@@ -26,13 +25,14 @@
  * by revision ({@code internal.state.RetainedFeed}).
  * {@code internal.server.read.FeedStreams} sends it to the processes, where
  * {@code internal.feed.FeedReader} hands it to watches, the directory and
- * {@code event.ListenerContainer}, which calls the listener and stores its position.
+ * {@code internal.event.ListenerContainer}, which calls the listener and stores its
+ * position.
  * <p>
  * <b>Liveness</b>: {@code internal.monitor} registers this process under a lease and
  * sends heartbeats, which end in the memory of the leader:
  * {@code internal.server.liveness.Leases} decides when a lease ends, and
  * {@code MemberTracker} when a member is suspect. That goes through the Raft log, and
- * {@code discovery} reads it from the feed.
+ * {@code internal.discovery} reads it from the feed.
  * <p>
  * <b>A lock</b> is a queue of entries under leases. {@code internal.lock.LockQueue} adds
  * one, and reads the feed until the older ones are deleted.

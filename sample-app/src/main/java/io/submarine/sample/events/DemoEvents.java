@@ -1,12 +1,19 @@
 package io.submarine.sample.events;
 
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Function;
 
-import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
 import io.submarine.cluster.event.ClusterEventType;
 import io.submarine.sample.web.RawJson;
+import io.submarine.sample.web.RawJsonDeserializer;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonParser;
+import tools.jackson.databind.BeanProperty;
+import tools.jackson.databind.DeserializationContext;
+import tools.jackson.databind.ValueDeserializer;
+import tools.jackson.databind.annotation.JsonDeserialize;
 
 /** Events for demonstrations. The payload is any JSON. */
 final class DemoEvents {
@@ -19,37 +26,54 @@ final class DemoEvents {
 	}
 
 	@ClusterEventType("message")
+	@JsonDeserialize(using = Reader.class)
 	record Message(@JsonValue RawJson json) {
-
-		@JsonCreator(mode = JsonCreator.Mode.DELEGATING)
-		Message {
-		}
 
 	}
 
 	@ClusterEventType("notice")
+	@JsonDeserialize(using = Reader.class)
 	record Notice(@JsonValue RawJson json) {
-
-		@JsonCreator(mode = JsonCreator.Mode.DELEGATING)
-		Notice {
-		}
 
 	}
 
 	@ClusterEventType("demo")
+	@JsonDeserialize(using = Reader.class)
 	record Demo(@JsonValue RawJson json) {
-
-		@JsonCreator(mode = JsonCreator.Mode.DELEGATING)
-		Demo {
-		}
 
 	}
 
 	@ClusterEventType("test")
+	@JsonDeserialize(using = Reader.class)
 	record Test(@JsonValue RawJson json) {
 
-		@JsonCreator(mode = JsonCreator.Mode.DELEGATING)
-		Test {
+	}
+
+	/**
+	 * A delegating constructor would get an object without its beginning, and never null.
+	 */
+	static final class Reader extends ValueDeserializer<Object> {
+
+		private final RawJsonDeserializer json = new RawJsonDeserializer();
+
+		private Function<RawJson, Object> event = (payload) -> payload;
+
+		@Override
+		public ValueDeserializer<?> createContextual(DeserializationContext context, @Nullable BeanProperty property) {
+			Reader reader = new Reader();
+			String type = context.getContextualType().getRawClass().getAnnotation(ClusterEventType.class).value();
+			reader.event = Objects.requireNonNull(BY_TYPE.get(type));
+			return reader;
+		}
+
+		@Override
+		public Object deserialize(JsonParser parser, DeserializationContext context) {
+			return this.event.apply(this.json.deserialize(parser, context));
+		}
+
+		@Override
+		public Object getNullValue(DeserializationContext context) {
+			return this.event.apply(this.json.getNullValue(context));
 		}
 
 	}

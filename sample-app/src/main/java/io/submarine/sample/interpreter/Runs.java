@@ -26,7 +26,7 @@ final class Runs {
 
 	private static final String PREFIX = "runs/";
 
-	private static final String INTERPRETERS = "_cluster/interpreters/";
+	private static final String CLIENTS = "_cluster/interpreters/";
 
 	private final Cluster cluster;
 
@@ -53,7 +53,7 @@ final class Runs {
 
 	/** Whether a group has an interpreter now, whatever the directory shows. */
 	boolean hasInterpreter(String groupId) {
-		return this.cluster.metadata().get(INTERPRETERS + groupId, byte[].class).isPresent();
+		return this.cluster.metadata().get(CLIENTS + groupId, byte[].class).isPresent();
 	}
 
 	/** Requests a run, unless there is one. */
@@ -82,7 +82,7 @@ final class Runs {
 		step(run,
 				(paragraph, when) -> hasInterpreter(groupId)
 						? Optional.of(new RunStep(NoteEventType.PARAGRAPH_UPDATE_OUTPUT, ParagraphStatus.RUNNING, null,
-								when.and(INTERPRETERS + groupId).isPresent().thenPut(run.key(), run.value().taken(by))))
+								when.and(CLIENTS + groupId).isPresent().thenPut(run.key(), run.value().taken(by))))
 						: Optional.empty());
 		return find(run.value().noteId(), run.value().paragraphId())
 			.filter((found) -> by.equals(found.value().takenBy()));
@@ -115,7 +115,7 @@ final class Runs {
 			if (!succeeded && hasInterpreter(groupId)) {
 				return Optional.empty();
 			}
-			Transaction ended = (succeeded ? when : when.and(INTERPRETERS + groupId).isAbsent()).thenDelete(run.key());
+			Transaction ended = (succeeded ? when : when.and(CLIENTS + groupId).isAbsent()).thenDelete(run.key());
 			String shown = (paragraph.result() != null) ? paragraph.result() : "";
 			return Optional.of(new RunStep(NoteEventType.PARAGRAPH_UPDATE_OUTPUT, ParagraphStatus.ERROR, shown
 					+ "Interpreter '%s' ended during this run. Its definitions are lost; the next run uses a new one\n"

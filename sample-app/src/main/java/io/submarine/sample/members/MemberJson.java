@@ -13,12 +13,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * A member as JSON.
  *
+ * @param kind {@code SERVER}, or {@code INTERPRETER}: each client of the notebook is one
  * @param usage empty until the leader has published a report
  * @param meta all known data of the member, with the field names of its kind
  */
-public record MemberJson(String id, ClusterMember.Kind kind, String cluster, String host, int port,
-		ClusterMember.State state, long incarnation, Instant startedAt, @Nullable Instant heartbeat,
-		Map<String, Object> usage, Map<String, String> attributes, @Nullable Object meta) {
+public record MemberJson(String id, String kind, String cluster, String host, int port, ClusterMember.State state,
+		long incarnation, Instant startedAt, @Nullable Instant heartbeat, Map<String, Object> usage,
+		Map<String, String> attributes, @Nullable Object meta) {
 
 	static MemberJson of(ClusterMember member, ClusterDirectory directory, Map<String, MemberReport> reports) {
 		MemberReport report = reports.get(member.id());
@@ -34,9 +35,9 @@ public record MemberJson(String id, ClusterMember.Kind kind, String cluster, Str
 			meta = interpreter;
 			heartbeat = (interpreter != null) ? interpreter.heartbeat() : null;
 		}
-		return new MemberJson(member.id(), member.kind(), member.cluster(), member.host(), member.port(),
-				member.state(), member.incarnation(), member.startedAt(), heartbeat,
-				(report != null) ? report.usage() : Map.of(), member.attributes(), meta);
+		return new MemberJson(member.id(), (member.kind() == ClusterMember.Kind.SERVER) ? "SERVER" : "INTERPRETER",
+				member.cluster(), member.host(), member.port(), member.state(), member.incarnation(),
+				member.startedAt(), heartbeat, (report != null) ? report.usage() : Map.of(), member.attributes(), meta);
 	}
 
 }

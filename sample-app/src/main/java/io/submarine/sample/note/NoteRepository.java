@@ -34,8 +34,7 @@ final class NoteRepository {
 	}
 
 	List<MetadataEntry<NoteHead>> heads(Predicate<NoteHead> which) {
-		return this.metadata.list(NoteKeys.HEADS, NoteHead.class)
-			.entries()
+		return whole(this.metadata.list(NoteKeys.HEADS, NoteHead.class)).entries()
 			.stream()
 			.filter((entry) -> which.test(entry.value()))
 			.toList();
@@ -47,8 +46,8 @@ final class NoteRepository {
 	 */
 	StoredNote require(String id, ReadOptions... options) {
 		return Attempts.make("reading note '%s'".formatted(id), () -> {
-			MetadataList<StoredParagraph> stored = this.metadata.list(NoteKeys.paragraphs(id), StoredParagraph.class,
-					options);
+			MetadataList<StoredParagraph> stored = whole(
+					this.metadata.list(NoteKeys.paragraphs(id), StoredParagraph.class, options));
 			Map<String, MetadataEntry<StoredParagraph>> paragraphs = stored.entries()
 				.stream()
 				.collect(Collectors.toMap((entry) -> NoteKeys.lastSegment(entry.key()), (entry) -> entry));
@@ -99,6 +98,14 @@ final class NoteRepository {
 	private static NoteSummary summary(MetadataEntry<NoteHead> entry) {
 		NoteHead head = entry.value();
 		return new NoteSummary(NoteKeys.lastSegment(entry.key()), head.name(), head.trashed(), entry.modRevision());
+	}
+
+	/** A change that is computed from a part of the entries would lose the others. */
+	private static <T> MetadataList<T> whole(MetadataList<T> found) {
+		if (!found.unreadable().isEmpty()) {
+			throw found.unreadable().values().iterator().next();
+		}
+		return found;
 	}
 
 }

@@ -6,8 +6,8 @@ import com.alipay.sofa.jraft.Node;
 import io.submarine.cluster.Cluster;
 import io.submarine.cluster.ClusterServer;
 import io.submarine.cluster.discovery.ClusterDirectory;
-import io.submarine.cluster.event.ClusterEventListeners;
 import io.submarine.cluster.event.ClusterEventPublisher;
+import io.submarine.cluster.internal.event.ClusterEventListeners;
 import io.submarine.cluster.lock.ClusterLocks;
 import io.submarine.cluster.lock.LeaderElection;
 import io.submarine.cluster.metadata.ClusterMetadataOperations;
@@ -25,6 +25,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.context.annotation.Primary;
 
@@ -43,6 +44,7 @@ import org.springframework.context.annotation.Primary;
  */
 @AutoConfiguration
 @ConditionalOnCluster
+@Import(ClusterPropertiesConfiguration.class)
 public final class ClusterAutoConfiguration {
 
 	private static final String SUBMARINE = "submarine.cluster";

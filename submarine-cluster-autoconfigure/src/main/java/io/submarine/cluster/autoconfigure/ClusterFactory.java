@@ -13,16 +13,16 @@ import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.ClusterView;
 import io.submarine.cluster.autoconfigure.ClusterProperties.Role;
 import io.submarine.cluster.discovery.ClusterMemberCustomizer;
-import io.submarine.cluster.discovery.FeedClusterDirectory;
-import io.submarine.cluster.event.ClusterEventListeners;
-import io.submarine.cluster.event.ClusterEventTemplate;
 import io.submarine.cluster.internal.client.ClusterClient;
 import io.submarine.cluster.internal.client.RoutedClusterClient;
+import io.submarine.cluster.internal.discovery.FeedClusterDirectory;
+import io.submarine.cluster.internal.event.ClusterEventListeners;
+import io.submarine.cluster.internal.event.ClusterEventTemplate;
 import io.submarine.cluster.internal.lock.TicketLocks;
+import io.submarine.cluster.internal.metadata.MetadataTemplates;
 import io.submarine.cluster.internal.server.JRaftClusterServer;
 import io.submarine.cluster.internal.server.storage.KnownData;
 import io.submarine.cluster.internal.transport.GrpcConnector;
-import io.submarine.cluster.metadata.ClusterMetadataTemplate;
 import io.submarine.cluster.metadata.JsonMetadataSerializer;
 import io.submarine.cluster.metadata.MetadataSerializer;
 import io.submarine.cluster.workbench.ShutdownRequest;
@@ -102,7 +102,11 @@ final class ClusterFactory implements SmartInitializingSingleton {
 	RunningCluster create(ClusterName name) {
 		ClusterProperties properties = name.bind(this.environment);
 		ClusterPlacement placement = ClusterPlacement.of(name, this.environment, properties);
+		// Again, because conditions do not run in an application that was processed ahead
+		// of time.
+		SupportedLibraries.check();
 		if (placement.server()) {
+			SupportedLibraries.checkForServer();
 			JRaftVersion.check(ClusterFactory.class.getClassLoader(), name, properties.untestedJraftVersion());
 		}
 		EngineSettings settings = new EngineSettings(name, placement, properties, options(name),
@@ -114,8 +118,8 @@ final class ClusterFactory implements SmartInitializingSingleton {
 		String clientName = clientName();
 		RoutedClusterClient client = client(placement, settings, server, clientName);
 		Duration timeout = properties.operationTimeout();
-		OwnMembers own = new OwnMembers(name, placement, server, this.application, clientName, this.environment,
-				this.context.getBeanProvider(ClusterMemberCustomizer.class));
+		OwnMembers own = new OwnMembers(name, placement, properties.member(), server, this.application, clientName,
+				this.environment, this.context.getBeanProvider(ClusterMemberCustomizer.class));
 		CompletableFuture<Void> accepted = accepted(server);
 		ClusterRegistration registration = new ClusterRegistration(client, own, settings.heartbeats(),
 				() -> settings.usage(data), settings.registered(), this::closeOrphan,
@@ -135,7 +139,7 @@ final class ClusterFactory implements SmartInitializingSingleton {
 		}
 		return new RunningCluster(this.context, this.applicationEvents, placement, QuorumWait.of(properties), server,
 				client, registration, members,
-				new ClusterMetadataTemplate(client, this.serializer, timeout, this.observations), events, locks);
+				MetadataTemplates.of(client, this.serializer, timeout, this.observations), events, locks);
 	}
 
 	/**
@@ -181,7 +185,7 @@ final class ClusterFactory implements SmartInitializingSingleton {
 			@Nullable Path data) {
 		try {
 			return new ClusterEventTemplate(client, this.eventTypes, this.mapper, memberId,
-					(data != null) ? ClusterMember.Kind.SERVER : ClusterMember.Kind.INTERPRETER,
+					(data != null) ? ClusterMember.Kind.SERVER : ClusterMember.Kind.CLIENT,
 					(data != null) ? data.resolve("listeners") : null,
 					settings.listeners(Threading.VIRTUAL.isActive(this.environment), this.observations));
 		}

@@ -19,10 +19,10 @@ enum ClusterName {
 	WORKBENCH("workbench-server", "workbench.server.addr", "workbench.cluster");
 
 	/**
-	 * A test empties the lists of servers, and sets this property for each cluster that
-	 * the application has listed servers for.
+	 * {@link IsolatedCluster} empties the lists of servers, and sets this property for
+	 * each cluster that the application has listed servers for.
 	 */
-	static final String TESTED = "tested";
+	static final String ISOLATED = "isolated";
 
 	private final String cluster;
 
@@ -57,7 +57,7 @@ enum ClusterName {
 	 * the submarine cluster also if no servers are listed at all.
 	 */
 	boolean isWanted(Environment environment) {
-		return isListed(environment) || environment.containsProperty(property(TESTED))
+		return isListed(environment) || environment.containsProperty(property(ISOLATED))
 				|| (this == SUBMARINE && !WORKBENCH.isWanted(environment));
 	}
 

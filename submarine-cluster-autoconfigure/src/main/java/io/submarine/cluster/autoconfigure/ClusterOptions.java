@@ -7,12 +7,9 @@ import java.util.function.Consumer;
 
 import com.alipay.sofa.jraft.option.NodeOptions;
 import com.alipay.sofa.jraft.option.RaftOptions;
-import io.submarine.cluster.internal.client.retry.RetryQueueSettings;
-import org.jspecify.annotations.Nullable;
 
 import org.springframework.util.backoff.BackOff;
 import org.springframework.util.backoff.ExponentialBackOff;
-import org.springframework.util.unit.DataSize;
 
 /**
  * Options of a cluster whose defaults suit nearly every application, so that they have no
@@ -37,29 +34,11 @@ public final class ClusterOptions {
 
 	Duration listenerShutdownTimeout = Duration.ofSeconds(5);
 
-	int maxSubmissions = 10_000;
-
-	DataSize maxSubmissionSize = DataSize.ofBytes(RetryQueueSettings.DEFAULT.maxBytes());
-
 	Duration submissionShutdownTimeout = Duration.ofSeconds(5);
-
-	long maxFeedItems = 100_000;
-
-	@Nullable DataSize maxFeedSize;
-
-	int maxPendingWrites = 10_000;
-
-	@Nullable DataSize maxPendingWriteSize;
 
 	int maxLogEntriesInFlight = 4;
 
 	Duration snapshotInterval = Duration.ofMinutes(10);
-
-	DataSize snapshotLogSize = DataSize.ofMegabytes(64);
-
-	int maxConnections = 8192;
-
-	int maxConnectionsPerAddress = 256;
 
 	final List<Consumer<NodeOptions>> nodeOptions = new ArrayList<>();
 
@@ -147,62 +126,11 @@ public final class ClusterOptions {
 	}
 
 	/**
-	 * Sets the maximum number of submitted changes that wait to be committed.
-	 * @param submissions 10,000 by default
-	 */
-	public void setMaxSubmissions(int submissions) {
-		this.maxSubmissions = submissions;
-	}
-
-	/**
-	 * Sets the maximum size of all submitted changes that wait to be committed.
-	 * @param size by default a sixteenth of the heap, at most 16 MB
-	 */
-	public void setMaxSubmissionSize(DataSize size) {
-		this.maxSubmissionSize = size;
-	}
-
-	/**
 	 * Sets how long a stopping application waits until submitted changes are committed.
 	 * @param timeout 5 s by default
 	 */
 	public void setSubmissionShutdownTimeout(Duration timeout) {
 		this.submissionShutdownTimeout = timeout;
-	}
-
-	/**
-	 * Sets how many changes and events the cluster keeps for watches and listeners that
-	 * were disconnected. The leader's value applies to the whole cluster.
-	 * @param items 100,000 by default
-	 */
-	public void setMaxFeedItems(long items) {
-		this.maxFeedItems = items;
-	}
-
-	/**
-	 * Sets the maximum size of these changes and events. The leader's value applies to
-	 * the whole cluster.
-	 * @param size by default, a sixteenth of the smallest heap among the servers, and at
-	 * most 64 MB
-	 */
-	public void setMaxFeedSize(DataSize size) {
-		this.maxFeedSize = size;
-	}
-
-	/**
-	 * Sets the maximum number of writes that wait in the leader. It rejects further ones.
-	 * @param writes 10,000 by default
-	 */
-	public void setMaxPendingWrites(int writes) {
-		this.maxPendingWrites = writes;
-	}
-
-	/**
-	 * Sets the maximum size of all writes that wait in the leader.
-	 * @param size by default, a sixteenth of the leader's heap, and at most 64 MB
-	 */
-	public void setMaxPendingWriteSize(DataSize size) {
-		this.maxPendingWriteSize = size;
 	}
 
 	/**
@@ -220,34 +148,6 @@ public final class ClusterOptions {
 	 */
 	public void setSnapshotInterval(Duration interval) {
 		this.snapshotInterval = interval;
-	}
-
-	/**
-	 * Sets the size of the log after which a server writes a snapshot early. It also
-	 * writes one after 100,000 log entries.
-	 * @param size 64 MB by default; four times the size of the last snapshot if that is
-	 * more
-	 */
-	public void setSnapshotLogSize(DataSize size) {
-		this.snapshotLogSize = size;
-	}
-
-	/**
-	 * Sets the maximum number of connections to the cluster port.
-	 * @param connections 8192 by default
-	 */
-	public void setMaxConnections(int connections) {
-		this.maxConnections = connections;
-	}
-
-	/**
-	 * Sets the maximum number of connections from one IP address to the cluster port. All
-	 * processes behind a network address translation share one. An eighth of them is
-	 * reserved for new connections. Those of servers do not count.
-	 * @param connections 256 by default
-	 */
-	public void setMaxConnectionsPerAddress(int connections) {
-		this.maxConnectionsPerAddress = connections;
 	}
 
 	/**

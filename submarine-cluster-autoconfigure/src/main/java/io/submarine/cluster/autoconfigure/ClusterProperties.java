@@ -48,6 +48,11 @@ import org.springframework.util.unit.DataSize;
  * its locks are free; best at least three times the interval.
  * @param caches Names of local Spring caches whose evictions and updates evict the entry
  * on all other instances.
+ * @param member What a client registers as.
+ * @param discovery Bridge to the service discovery of Spring Cloud.
+ * @param feed Changes and events that the cluster keeps for readers that were
+ * disconnected.
+ * @param server Limits of a server.
  * @param events Events.
  * @param client Connection of this process to the cluster.
  * @param metadata Limits of the stored data.
@@ -61,9 +66,10 @@ record ClusterProperties(@DefaultValue("true") boolean enabled, @DefaultValue("a
 		@DefaultValue("0") Duration awaitQuorum, @DefaultValue("degrade") OnQuorumLoss onQuorumLoss,
 		@DefaultValue("5s") Duration operationTimeout, @DefaultValue("700ms") Duration electionTimeout,
 		@Nullable Duration stallTimeout, @DefaultValue("3s") Duration heartbeatInterval,
-		@DefaultValue("9s") Duration heartbeatTimeout, @DefaultValue List<String> caches, @DefaultValue Events events,
-		@DefaultValue Client client, @DefaultValue Metadata metadata, @DefaultValue RetryQueue retryQueue,
-		@DefaultValue Security security) {
+		@DefaultValue("9s") Duration heartbeatTimeout, @DefaultValue List<String> caches, @DefaultValue Member member,
+		@DefaultValue Discovery discovery, @DefaultValue Feed feed, @DefaultValue Server server,
+		@DefaultValue Events events, @DefaultValue Client client, @DefaultValue Metadata metadata,
+		@DefaultValue RetryQueue retryQueue, @DefaultValue Security security) {
 
 	static final String PREFIX = "submarine.cluster";
 
@@ -81,6 +87,69 @@ record ClusterProperties(@DefaultValue("true") boolean enabled, @DefaultValue("a
 	enum OnQuorumLoss {
 
 		DEGRADE, REFUSE
+
+	}
+
+	/**
+	 * What a client registers as.
+	 *
+	 * @param id Id of this process as a member; by default a new one at each start.
+	 * @param host Host under which other members reach this process; by default the
+	 * address of its web server, or the one from which this machine reaches the cluster.
+	 * @param port Port under which other members reach this process; by default the port
+	 * of its web server.
+	 */
+	record Member(@Nullable String id, @Nullable String host, @Nullable Integer port) {
+
+		Member {
+			id = StringUtils.hasText(id) ? id : null;
+			host = StringUtils.hasText(host) ? host : null;
+		}
+
+	}
+
+	/**
+	 * Bridge to the service discovery of Spring Cloud.
+	 *
+	 * @param enabled Whether members are service instances for Spring Cloud, if that
+	 * library is present.
+	 * @param shutdownDelay Time for which a stopping instance still serves requests after
+	 * it has left the cluster, so that its callers learn of that first.
+	 */
+	record Discovery(@DefaultValue("true") boolean enabled, @DefaultValue("1s") Duration shutdownDelay) {
+
+	}
+
+	/**
+	 * Changes and events that the cluster keeps for readers that were disconnected. The
+	 * leader's values apply to the whole cluster.
+	 *
+	 * @param maxItems Maximum number of changes and events that the cluster keeps for
+	 * watches and listeners that were disconnected.
+	 * @param maxSize Maximum size of these changes and events; by default a sixteenth of
+	 * the smallest heap among the servers, and at most 64MB.
+	 */
+	record Feed(@DefaultValue("100000") long maxItems, @Nullable DataSize maxSize) {
+
+	}
+
+	/**
+	 * Limits of a server.
+	 *
+	 * @param maxConnections Maximum number of connections to the cluster port.
+	 * @param maxConnectionsPerAddress Maximum number of connections from one IP address,
+	 * which all processes behind a network address translation share; those of servers do
+	 * not count.
+	 * @param maxPendingWrites Maximum number of writes that wait in the leader, which
+	 * rejects further ones.
+	 * @param maxPendingWriteSize Maximum size of all writes that wait in the leader; by
+	 * default a sixteenth of its heap, and at most 64MB.
+	 * @param snapshotLogSize Size of the log after which a server writes a snapshot
+	 * early; four times the size of the last snapshot if that is more.
+	 */
+	record Server(@DefaultValue("8192") int maxConnections, @DefaultValue("256") int maxConnectionsPerAddress,
+			@DefaultValue("10000") int maxPendingWrites, @Nullable DataSize maxPendingWriteSize,
+			@DefaultValue("64MB") DataSize snapshotLogSize) {
 
 	}
 
@@ -126,8 +195,12 @@ record ClusterProperties(@DefaultValue("true") boolean enabled, @DefaultValue("a
 	 * @param journal Directory for a journal that keeps submitted changes when the
 	 * process ends, and that no other process may use; by default they are kept in
 	 * memory.
+	 * @param maxSubmissions Maximum number of submitted changes that wait to be
+	 * committed.
+	 * @param maxSize Maximum size of all submitted changes that wait to be committed; by
+	 * default a sixteenth of the heap, and at most 16MB.
 	 */
-	record RetryQueue(@Nullable Path journal) {
+	record RetryQueue(@Nullable Path journal, @DefaultValue("10000") int maxSubmissions, @Nullable DataSize maxSize) {
 
 	}
 
@@ -146,6 +219,12 @@ record ClusterProperties(@DefaultValue("true") boolean enabled, @DefaultValue("a
 	record Security(@DefaultValue("auto") Mode mode, @DefaultValue List<String> secret, @Nullable Path secretFile,
 			@DefaultValue Ssl ssl) {
 
+		@Override
+		public String toString() {
+			return "Security[mode=%s, secrets=%s, secretFile=%s, ssl=%s]".formatted(this.mode, this.secret.size(),
+					this.secretFile, this.ssl);
+		}
+
 		enum Mode {
 
 			AUTO, MTLS, SECRET, NONE
@@ -161,6 +240,10 @@ record ClusterProperties(@DefaultValue("true") boolean enabled, @DefaultValue("a
 		 * '*.example.com'; by default each server's host in the list of servers.
 		 */
 		record Ssl(@Nullable String bundle, @DefaultValue List<String> serverNames) {
+
+			Ssl {
+				bundle = StringUtils.hasText(bundle) ? bundle : null;
+			}
 
 		}
 

@@ -100,6 +100,13 @@ final class ClusterRegistration {
 		}
 	}
 
+	void refresh() {
+		MemberRegistration present = this.presence;
+		if (present != null) {
+			present.refresh();
+		}
+	}
+
 	private void endIfOrphaned() {
 		if (this.own.isStartedByServer() && this.presence != null && this.ending.compareAndSet(false, true)) {
 			log.error("This process stops, because its group has another process, or will have one");

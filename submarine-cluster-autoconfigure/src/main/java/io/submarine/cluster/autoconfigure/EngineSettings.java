@@ -7,9 +7,9 @@ import java.util.function.Supplier;
 import io.micrometer.observation.ObservationRegistry;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.autoconfigure.ClusterProperties.OnQuorumLoss;
-import io.submarine.cluster.event.ClusterEventTemplate;
 import io.submarine.cluster.internal.client.ClientSettings;
 import io.submarine.cluster.internal.client.retry.RetryQueueSettings;
+import io.submarine.cluster.internal.event.ClusterEventTemplate;
 import io.submarine.cluster.internal.monitor.HeartbeatSettings;
 import io.submarine.cluster.internal.monitor.UsageSampler;
 import io.submarine.cluster.internal.protocol.Limits;
@@ -69,7 +69,8 @@ final class EngineSettings {
 				.reportInterval(this.options.reportInterval)
 				.limits(limits())
 				.snapshots(new SnapshotPolicy.Triggers(this.options.snapshotInterval,
-						this.options.snapshotLogSize.toBytes(), SnapshotPolicy.Triggers.DEFAULT.logEntries()))
+						positive("server.snapshot-log-size", this.properties.server().snapshotLogSize().toBytes()),
+						SnapshotPolicy.Triggers.DEFAULT.logEntries()))
 				.writes(writes())
 				.restoreFrom(this.properties.restoreFrom())
 				.minFreeDisk(this.properties.minFreeDisk().toBytes());
@@ -90,7 +91,11 @@ final class EngineSettings {
 
 	private RetryQueueSettings retryQueue() {
 		Path journal = this.properties.retryQueue().journal();
-		return new RetryQueueSettings(this.options.maxSubmissions, this.options.maxSubmissionSize.toBytes(),
+		DataSize size = this.properties.retryQueue().maxSize();
+		return new RetryQueueSettings(
+				(int) positive("retry-queue.max-submissions", this.properties.retryQueue().maxSubmissions()),
+				(size != null) ? positive("retry-queue.max-size", size.toBytes())
+						: RetryQueueSettings.DEFAULT.maxBytes(),
 				this.options.submissionShutdownTimeout,
 				(journal != null) ? journal.resolve(this.placement.cluster() + ".retry-queue") : null);
 	}
@@ -108,7 +113,10 @@ final class EngineSettings {
 
 	TransportSettings transport() {
 		return checked(() -> new TransportSettings(
-				new PortLimits(messageBytes(), this.options.maxConnectionsPerAddress, this.options.maxConnections),
+				new PortLimits(messageBytes(),
+						(int) positive("server.max-connections-per-address",
+								this.properties.server().maxConnectionsPerAddress()),
+						(int) positive("server.max-connections", this.properties.server().maxConnections())),
 				LinkSettings.DEFAULT, this.security, List.of(), this.properties.environment()));
 	}
 
@@ -152,16 +160,18 @@ final class EngineSettings {
 			.setMaxTransactionOperations(
 					(int) positive("metadata.max-transaction-operations", metadata.maxTransactionOperations()))
 			.setMaxLeases((int) positive("metadata.max-leases", metadata.maxLeases()))
-			.setFeedMaxItems(positive("maxFeedItems", this.options.maxFeedItems))
-			.setFeedMaxBytes(positiveIfSet("maxFeedSize", this.options.maxFeedSize))
+			.setFeedMaxItems(positive("feed.max-items", this.properties.feed().maxItems()))
+			.setFeedMaxBytes(positiveIfSet("feed.max-size", this.properties.feed().maxSize()))
 			.setMaxSessionWindow((int) positive("client.max-pending", this.properties.client().maxPending()))
 			.build();
 	}
 
 	private GroupCommit.Limits writes() {
-		DataSize pending = this.options.maxPendingWriteSize;
-		return new GroupCommit.Limits(this.options.maxPendingWrites,
-				(pending != null) ? pending.toBytes() : GroupCommit.Limits.DEFAULT.maxPendingBytes(),
+		DataSize pending = this.properties.server().maxPendingWriteSize();
+		return new GroupCommit.Limits(
+				(int) positive("server.max-pending-writes", this.properties.server().maxPendingWrites()),
+				(pending != null) ? positive("server.max-pending-write-size", pending.toBytes())
+						: GroupCommit.Limits.DEFAULT.maxPendingBytes(),
 				GroupCommit.Limits.DEFAULT.maxBatchBytes(), this.options.maxLogEntriesInFlight);
 	}
 

@@ -1,5 +1,6 @@
 package io.submarine.cluster.autoconfigure;
 
+import io.submarine.cluster.autoconfigure.ClusterProperties.Member;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.context.properties.ConfigurationProperties;
@@ -8,13 +9,11 @@ import org.springframework.core.env.Environment;
 import org.springframework.util.StringUtils;
 
 /**
- * What a client registers as.
+ * The names that Apache Submarine has for {@code submarine.cluster.member.*}.
  *
- * @param groupId Id of this process as a member; by default a new one at each start.
- * @param host Host under which other members reach this process; by default the address
- * of its web server, or the one from which this machine reaches the cluster.
- * @param port Port under which other members reach this process; by default the port of
- * its web server.
+ * @param groupId Another name for 'submarine.cluster.member.id'.
+ * @param host Another name for 'submarine.cluster.member.host'.
+ * @param port Another name for 'submarine.cluster.member.port'.
  */
 @ConfigurationProperties(InterpreterProperties.PREFIX)
 record InterpreterProperties(@Nullable String groupId, @Nullable String host, @Nullable Integer port) {
@@ -28,6 +27,21 @@ record InterpreterProperties(@Nullable String groupId, @Nullable String host, @N
 
 	static InterpreterProperties of(Environment environment) {
 		return Binder.get(environment).bindOrCreate(PREFIX, InterpreterProperties.class);
+	}
+
+	/** Adds the values that are set under these names. */
+	Member addTo(Member member, ClusterName cluster) {
+		return new Member(either(cluster.property("member.id"), member.id(), "group-id", this.groupId),
+				either(cluster.property("member.host"), member.host(), "host", this.host),
+				either(cluster.property("member.port"), member.port(), "port", this.port));
+	}
+
+	private static <T> @Nullable T either(String property, @Nullable T value, String otherName, @Nullable T other) {
+		if (value != null && other != null && !value.equals(other)) {
+			throw new ClusterStartException("%s is '%s', but %s.%s, which is another name for it, is '%s'"
+				.formatted(property, value, PREFIX, otherName, other), "Set only one of them.");
+		}
+		return (value != null) ? value : other;
 	}
 
 	/**

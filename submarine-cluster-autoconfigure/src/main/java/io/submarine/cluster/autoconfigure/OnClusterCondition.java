@@ -34,6 +34,8 @@ class OnClusterCondition extends SpringBootCondition implements ConfigurationCon
 				continue;
 			}
 			if (name.isEnabled(context.getEnvironment())) {
+				// Before any bean needs a class that may be missing.
+				SupportedLibraries.check();
 				return annotation.getBoolean("server") ? server(name, context, message)
 						: ConditionOutcome.match(message.because("this process belongs to it"));
 			}

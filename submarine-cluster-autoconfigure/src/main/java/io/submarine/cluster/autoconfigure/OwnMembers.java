@@ -9,6 +9,7 @@ import java.util.TreeMap;
 
 import io.submarine.cluster.ClusterServer;
 import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.autoconfigure.ClusterProperties.Member;
 import io.submarine.cluster.discovery.ClusterMemberCustomizer;
 import io.submarine.cluster.internal.monitor.MemberRecord;
 import io.submarine.cluster.internal.protocol.Keys;
@@ -36,7 +37,7 @@ final class OwnMembers {
 
 	private final String clientName;
 
-	private final InterpreterProperties interpreter;
+	private final Member member;
 
 	private final InterpreterProperties.Start start;
 
@@ -44,39 +45,41 @@ final class OwnMembers {
 
 	private final @Nullable ClusterServer server;
 
-	OwnMembers(ClusterName name, ClusterPlacement placement, @Nullable ClusterServer server, String application,
-			String clientName, Environment environment, ObjectProvider<ClusterMemberCustomizer> customizers) {
+	OwnMembers(ClusterName name, ClusterPlacement placement, Member member, @Nullable ClusterServer server,
+			String application, String clientName, Environment environment,
+			ObjectProvider<ClusterMemberCustomizer> customizers) {
 		this.name = name;
 		this.placement = placement;
 		this.application = application;
 		this.clientName = clientName;
 		this.server = server;
 		this.environment = environment;
-		this.interpreter = InterpreterProperties.of(environment);
+		this.member = InterpreterProperties.of(environment).addTo(member, name);
 		this.start = InterpreterProperties.Start.of(environment);
 		this.customizers = customizers;
-		check(this.interpreter.groupId());
-		checkHost(this.interpreter.host());
+		checkId((member.id() != null) ? name.property("member.id") : InterpreterProperties.PREFIX + ".group-id",
+				this.member.id());
+		checkHost((member.host() != null) ? name.property("member.host") : InterpreterProperties.PREFIX + ".host",
+				this.member.host());
 	}
 
-	private static void checkHost(@Nullable String host) {
+	private static void checkHost(String property, @Nullable String host) {
 		try {
 			if (host != null) {
 				new ServerAddress(host, 0);
 			}
 		}
 		catch (IllegalArgumentException ex) {
-			throw new ClusterStartException("submarine.interpreter.host: " + ex.getMessage(),
+			throw new ClusterStartException(property + ": " + ex.getMessage(),
 					"Write a host name or an address without port and brackets, such as '10.0.0.9' or 'fd00::9'.", ex);
 		}
 	}
 
-	private static void check(@Nullable String groupId) {
-		String problem = (groupId != null) ? Keys.problem(MemberKeys.INTERPRETERS + groupId) : null;
+	private static void checkId(String property, @Nullable String id) {
+		String problem = (id != null) ? Keys.problem(MemberKeys.CLIENTS + id) : null;
 		if (problem != null) {
-			throw new ClusterStartException(
-					"submarine.interpreter.group-id '%s' cannot be an id: %s".formatted(groupId, problem),
-					"Use letters, digits and '-', such as 'python-1'.");
+			throw new ClusterStartException("%s '%s' cannot be an id: %s".formatted(property, id, problem),
+					"Use letters, digits and '-', such as 'worker-1'.");
 		}
 	}
 
@@ -84,8 +87,8 @@ final class OwnMembers {
 		if (this.server != null) {
 			return this.server.address().toString();
 		}
-		String groupId = this.interpreter.groupId();
-		return (groupId != null) ? groupId : this.clientName;
+		String id = this.member.id();
+		return (id != null) ? id : this.clientName;
 	}
 
 	boolean isStartedByServer() {
@@ -94,7 +97,7 @@ final class OwnMembers {
 
 	/** With what customizers add, and with the port of the web server once it runs. */
 	MemberRecord describe() {
-		MemberRecord.Builder member = (this.server != null) ? server(this.server.address()) : interpreter();
+		MemberRecord.Builder member = (this.server != null) ? server(this.server.address()) : client();
 		Map<String, String> attributes = new TreeMap<>();
 		this.customizers.orderedStream().forEach((customizer) -> customizer.customize(attributes));
 		return member.process(this.application, LocalAddresses.hostName(), STARTED_AT).build(attributes);
@@ -120,11 +123,11 @@ final class OwnMembers {
 		return properties.enabled() ? ClusterPlacement.of(other, this.environment, properties).self() : null;
 	}
 
-	private MemberRecord.Builder interpreter() {
-		Integer port = this.interpreter.port();
+	private MemberRecord.Builder client() {
+		Integer port = this.member.port();
 		int webPort = webPort();
 		String host = host();
-		MemberRecord.Builder member = MemberRecord.interpreter(id()).reachedAt(host, (port != null) ? port : webPort);
+		MemberRecord.Builder member = MemberRecord.client(id()).reachedAt(host, (port != null) ? port : webPort);
 		if (webPort > 0) {
 			member.web(uri(host, webPort));
 		}
@@ -133,7 +136,7 @@ final class OwnMembers {
 	}
 
 	private String host() {
-		String host = this.interpreter.host();
+		String host = this.member.host();
 		return (host != null) ? host : webHost().orElseGet(() -> LocalAddresses.towards(this.placement.servers()));
 	}
 

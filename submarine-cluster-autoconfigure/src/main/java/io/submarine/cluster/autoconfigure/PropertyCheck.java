@@ -51,7 +51,7 @@ final class PropertyCheck {
 	/** Also those that the library sets. */
 	private static final List<String> KNOWN = Stream
 		.of(DOCUMENTED.stream(), names(InterpreterProperties.PREFIX, InterpreterProperties.Start.class),
-				Stream.of(ClusterName.values()).map((name) -> name.property(ClusterName.TESTED)))
+				Stream.of(ClusterName.values()).map((name) -> name.property(ClusterName.ISOLATED)))
 		.flatMap((names) -> names)
 		.toList();
 
@@ -214,7 +214,7 @@ final class PropertyCheck {
 		}
 		ClusterName cluster = name.startsWith("workbench.") ? ClusterName.WORKBENCH : ClusterName.SUBMARINE;
 		if (WORDS_FOR_THE_LIST.matcher(lastWord(name)).matches() && !name.startsWith(InterpreterProperties.PREFIX)
-				&& !cluster.isListed(this.environment)) {
+				&& !name.startsWith(cluster.property("member.")) && !cluster.isListed(this.environment)) {
 			return cluster.addressProperty();
 		}
 		return DOCUMENTED.stream()
@@ -234,7 +234,7 @@ final class PropertyCheck {
 	 */
 	private static boolean isInAnotherGroup(String name, String known, ClusterName cluster) {
 		return (known.startsWith(cluster.prefix()) || known.equals(cluster.addressProperty()))
-				&& !lastWord(known).equals("enabled")
+				&& !lastWord(known).equals("enabled") && !known.startsWith(cluster.property("member."))
 				&& Stream.of(lastWord(known), lastWord(known).replace('-', '.'), letters(lastWord(known)))
 					.anyMatch((word) -> name.endsWith("." + word));
 	}

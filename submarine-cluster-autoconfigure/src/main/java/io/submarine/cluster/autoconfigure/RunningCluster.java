@@ -18,9 +18,9 @@ import io.submarine.cluster.ClusterRole;
 import io.submarine.cluster.ClusterServer;
 import io.submarine.cluster.ClusterView;
 import io.submarine.cluster.RetryQueueView;
-import io.submarine.cluster.discovery.FeedClusterDirectory;
-import io.submarine.cluster.event.ClusterEventTemplate;
 import io.submarine.cluster.internal.client.RoutedClusterClient;
+import io.submarine.cluster.internal.discovery.FeedClusterDirectory;
+import io.submarine.cluster.internal.event.ClusterEventTemplate;
 import io.submarine.cluster.internal.lock.TicketLocks;
 import io.submarine.cluster.internal.server.JRaftClusterServer;
 import io.submarine.cluster.metadata.ClusterMetadataTemplate;
@@ -123,6 +123,11 @@ final class RunningCluster implements Cluster {
 	@Override
 	public FeedClusterDirectory members() {
 		return this.members;
+	}
+
+	@Override
+	public void refreshAttributes() {
+		this.registration.refresh();
 	}
 
 	@Override

@@ -1,16 +1,14 @@
 package io.submarine.cluster.autoconfigure;
 
-import java.nio.file.Path;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.UUID;
+import java.util.Set;
 
 import org.springframework.beans.factory.support.DefaultSingletonBeanRegistry;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.MutablePropertySources;
+import org.springframework.core.env.PropertySource;
 import org.springframework.core.env.StandardEnvironment;
 import org.springframework.test.context.ContextConfigurationAttributes;
 import org.springframework.test.context.ContextCustomizer;
@@ -19,10 +17,8 @@ import org.springframework.test.context.MergedContextConfiguration;
 import org.springframework.util.FileSystemUtils;
 
 /**
- * Makes the application of a test a cluster of its own, or both where it is in both,
- * without data: it never reaches the servers that the application's configuration lists,
- * nor what they keep. Properties of the test itself count more. Only Spring's test
- * framework reads this.
+ * Gives the application of a test an {@link IsolatedCluster}. Properties of the test
+ * itself count more. Only Spring's test framework reads this.
  */
 final class TestClusterCustomizerFactory implements ContextCustomizerFactory {
 
@@ -35,54 +31,43 @@ final class TestClusterCustomizerFactory implements ContextCustomizerFactory {
 	/** All are equal, so that tests go on sharing contexts. */
 	record TestCluster() implements ContextCustomizer {
 
-		private static final String JSON = "spring.application.json";
+		private static final Set<String> BELOW_THE_TEST = Set.of("spring.application.json",
+				StandardEnvironment.SYSTEM_PROPERTIES_PROPERTY_SOURCE_NAME);
+
+		/**
+		 * What Spring Cloud reads from a server would precede even the properties of a
+		 * test.
+		 */
+		private static final String SPRING_CLOUD = "bootstrapProperties";
 
 		@Override
 		public void customizeContext(ConfigurableApplicationContext context, MergedContextConfiguration merged) {
-			Path folder = Path.of(System.getProperty("java.io.tmpdir"), "submarine-cluster-test-" + UUID.randomUUID());
+			IsolatedCluster cluster = new IsolatedCluster();
 			ConfigurableEnvironment environment = context.getEnvironment();
-			MapPropertySource properties = new MapPropertySource("submarineClusterTest",
-					properties(environment, folder));
+			MapPropertySource properties = cluster.properties(environment);
 			MutablePropertySources sources = environment.getPropertySources();
-			String next = sources.contains(JSON) ? JSON : StandardEnvironment.SYSTEM_PROPERTIES_PROPERTY_SOURCE_NAME;
-			if (sources.contains(next)) {
-				sources.addBefore(next, properties);
+			String next = sources.stream()
+				.map(PropertySource::getName)
+				.filter(BELOW_THE_TEST::contains)
+				.findFirst()
+				.orElse(null);
+			if (next == null) {
+				sources.addFirst(properties);
 			}
 			else {
-				sources.addFirst(properties);
+				sources.addBefore(next, properties);
+				sources.stream()
+					.filter((source) -> source.getName().startsWith(SPRING_CLOUD)
+							&& sources.precedenceOf(source) < sources.precedenceOf(properties))
+					.toList()
+					.forEach((source) -> sources.addBefore(next, source));
 			}
 			if (context.getBeanFactory() instanceof DefaultSingletonBeanRegistry beans) {
 				// The first to be registered is the last to be destroyed: after the
 				// server.
 				beans.registerDisposableBean("submarineClusterTestFolder",
-						() -> FileSystemUtils.deleteRecursively(folder));
+						() -> FileSystemUtils.deleteRecursively(cluster.folder()));
 			}
-		}
-
-		private static Map<String, Object> properties(ConfigurableEnvironment environment, Path folder) {
-			Map<String, Object> properties = new HashMap<>();
-			for (ClusterName name : ClusterName.values()) {
-				if (name.isListed(environment)) {
-					properties.put(name.property(ClusterName.TESTED), true);
-				}
-				properties.put(name.addressProperty(), "");
-				properties.put(name.property("self"), "");
-				properties.put(name.property("role"), "auto");
-				properties.put(name.property("bind-address"), "127.0.0.1");
-				properties.put(name.property("data-dir"), folder.toString());
-				properties.put(name.property("restore-from"), "");
-				// A test needs no variable that only the deployment has.
-				for (String property : List.of(name.property("security.secret"), name.property("environment"))) {
-					if (new PropertyCheck(environment).unresolved(property) != null) {
-						properties.put(property, folder.getFileName().toString());
-					}
-				}
-				String journal = name.property("retry-queue.journal");
-				if (environment.containsProperty(journal)) {
-					properties.put(journal, folder.resolve("journal").toString());
-				}
-			}
-			return properties;
 		}
 
 	}

@@ -4,8 +4,8 @@ import java.util.Map;
 
 /**
  * Adds attributes to the registration of this process. Beans of this type are called in
- * their order, for each cluster, whenever the process registers: at its start, and again
- * if it was removed from the cluster.
+ * their order, for each cluster, whenever the process registers: at its start, again if
+ * it was removed from the cluster, and after {@code Cluster.refreshAttributes()}.
  */
 @FunctionalInterface
 public interface ClusterMemberCustomizer {

@@ -6,8 +6,6 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
-import org.springframework.aot.hint.annotation.Reflective;
-
 /**
  * Calls a method for each event of a type.
  *
@@ -26,9 +24,13 @@ import org.springframework.aot.hint.annotation.Reflective;
  * Each method has its own thread. It is called with one event at a time, in the order of
  * revisions, and may block. It receives each event at least once: after a crash, events
  * of the last second may be repeated with the same id. If the method throws, it is called
- * again. After the last attempt, the event is published as a {@link DeadLetter}. Return
- * values are ignored, except that the listener waits for a
- * {@link java.util.concurrent.CompletionStage} to complete.
+ * again. After the last attempt, the event is published as a {@link DeadLetter}.
+ * <p>
+ * The method may return a future or a reactive type such as {@code Mono}, or be a
+ * suspending function of Kotlin. The listener subscribes, and waits for the end before
+ * the next event; an error counts as a failed call. As with {@code @EventListener},
+ * values that the method returns are published as application events, in this process
+ * only.
  * <p>
  * Methods with the same id and an
  * {@link org.springframework.core.annotation.Order @Order} each receive every event one
@@ -38,7 +40,7 @@ import org.springframework.aot.hint.annotation.Reflective;
 @Target({ ElementType.METHOD, ElementType.ANNOTATION_TYPE })
 @Retention(RetentionPolicy.RUNTIME)
 @Documented
-@Reflective(ListenerReflection.class)
+
 public @interface ClusterEventListener {
 
 	/**
@@ -57,8 +59,8 @@ public @interface ClusterEventListener {
 
 	/**
 	 * A SpEL expression that selects events. It can use {@code #payload}, the parameters
-	 * by their names, the {@link ClusterEvent} as root object, and beans as
-	 * {@code @name}.
+	 * by their names, the {@link ClusterEvent} as root object, {@code event} and
+	 * {@code args} as with {@code @EventListener}, and beans as {@code @name}.
 	 * @return the condition; by default all events are handled
 	 */
 	String condition() default "";

@@ -1,5 +1,7 @@
 package io.submarine.cluster.event;
 
+import java.util.concurrent.CompletableFuture;
+
 import io.submarine.cluster.metadata.Watch;
 import io.submarine.cluster.metadata.WatchListener;
 import io.submarine.cluster.metadata.WatchOptions;
@@ -20,8 +22,8 @@ public interface ClusterEventPublisher {
 	 * @param event an instance of a class with {@link ClusterEventType}
 	 * @return its id and revision
 	 * @throws io.submarine.cluster.NotAppliedException if the event was not published:
-	 * its class is not an event type or cannot be written as JSON, a limit is exceeded,
-	 * or there is no quorum
+	 * its class is not an event type or would not be read back from its JSON as it is, a
+	 * limit is exceeded, or there is no quorum
 	 * @throws io.submarine.cluster.OutcomeUnknownException if no answer came in time: the
 	 * event may be published, now or later
 	 */
@@ -38,6 +40,23 @@ public interface ClusterEventPublisher {
 	 * {@link #publish(Object)}
 	 */
 	PublishedEvent send(String memberId, Object event);
+
+	/**
+	 * As {@link #publish}, without blocking.
+	 * @param event an instance of a class with {@link ClusterEventType}
+	 * @return completes within the operation timeout, or fails with the exception of
+	 * {@link #publish}. Dependent stages may block. To cancel it does not cancel the
+	 * event
+	 */
+	CompletableFuture<PublishedEvent> publishAsync(Object event);
+
+	/**
+	 * As {@link #send}, without blocking.
+	 * @param memberId the id of a server or client
+	 * @param event an instance of a class with {@link ClusterEventType}
+	 * @return as for {@link #publishAsync}
+	 */
+	CompletableFuture<PublishedEvent> sendAsync(String memberId, Object event);
 
 	/**
 	 * Receives events while the watch is open, for example in a gateway that forwards

@@ -9,7 +9,9 @@ import java.lang.annotation.Target;
 /**
  * Declares a class as an event. Only instances of annotated classes and of their
  * subclasses can be published and received. The name of the type is sent instead of the
- * class name, so that an event can never instantiate another class.
+ * class name, so that an event can never instantiate another class. A subclass needs
+ * {@code @JsonTypeInfo} on the annotated class: an event that would not be read back as
+ * it is, is not published.
  * <p>
  * Annotated classes in the packages of the application are found at its start. Others are
  * registered when a listener or a publisher uses them.

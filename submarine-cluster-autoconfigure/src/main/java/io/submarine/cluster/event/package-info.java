@@ -4,11 +4,8 @@
  * them with {@link io.submarine.cluster.event.ClusterEventListener} methods. An event is
  * an instance of a class with {@link io.submarine.cluster.event.ClusterEventType}.
  * <p>
- * {@code ClusterEventTemplate} writes an event as JSON ({@code ClusterEventCodec}) and
- * submits it to the Raft log. In each member, {@code ClusterEventListeners} has a
- * {@code ListenerContainer} for each method. Its {@code ListenerRun} reads the feed from
- * the {@code ListenerPosition}, and {@code EventDelivery} calls the method. If all
- * attempts fail, it publishes a {@link io.submarine.cluster.event.DeadLetter}.
+ * Types here are thread-safe or immutable. Publishing fails as a write does; an event
+ * that a listener cannot handle becomes a {@link io.submarine.cluster.event.DeadLetter}.
  */
 @NullMarked
 package io.submarine.cluster.event;

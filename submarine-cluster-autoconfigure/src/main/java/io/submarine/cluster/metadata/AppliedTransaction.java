@@ -14,6 +14,8 @@ import io.submarine.cluster.internal.protocol.Put;
 import io.submarine.cluster.internal.protocol.Reply;
 import io.submarine.cluster.metadata.Transaction.KeyCondition;
 
+import org.springframework.core.ParameterizedTypeReference;
+
 /**
  * Reads the result of a transaction: the keys are in the command, the rest in the reply.
  */
@@ -42,7 +44,7 @@ final class AppliedTransaction implements TransactionResult {
 	}
 
 	@Override
-	public <T> Optional<MetadataEntry<T>> entry(String key, Class<T> type) {
+	public <T> Optional<MetadataEntry<T>> entry(String key, ParameterizedTypeReference<T> type) {
 		for (int step = this.operations.size() - 1; step >= 0; step--) {
 			Operation operation = this.operations.get(step);
 			if (Stream.of(operation.getPut().getKey(), operation.getGet().getKey(), operation.getDelete().getKey())
@@ -54,7 +56,7 @@ final class AppliedTransaction implements TransactionResult {
 	}
 
 	@Override
-	public <T> Optional<MetadataEntry<T>> entry(int step, Class<T> type) {
+	public <T> Optional<MetadataEntry<T>> entry(int step, ParameterizedTypeReference<T> type) {
 		if (result(step).hasPut()) {
 			Put put = this.operations.get(step).getPut();
 			return Optional.of(stored(step, this.codec.read(put.getKey(), put.getValue(), type)));
@@ -93,8 +95,8 @@ final class AppliedTransaction implements TransactionResult {
 				return new ConditionFailedException(
 						"%s not applied: '%s' has %s, expected %s".formatted(what, condition.key(),
 								condition.expected().of(found), condition.expected()),
-						condition.key(), found.getVersion(), (found.getVersion() != 0)
-								? (type) -> this.codec.read(condition.key(), found.getValue(), type) : null);
+						condition.key(), found.getVersion(), (found.getVersion() != 0) ? (type) -> this.codec
+							.read(condition.key(), found.getValue(), ParameterizedTypeReference.forType(type)) : null);
 			}
 		}
 		return new ConditionFailedException(

@@ -6,6 +6,8 @@ import java.util.function.Function;
 
 import org.jspecify.annotations.Nullable;
 
+import org.springframework.core.ParameterizedTypeReference;
+
 /**
  * The calls of {@link ClusterMetadataOperations} without blocking. Thread-safe.
  * <p>
@@ -23,7 +25,20 @@ public interface AsyncClusterMetadataOperations {
 	 * @param <T> the type of the value
 	 * @return the value; empty if there is no such key
 	 */
-	<T> CompletableFuture<Optional<T>> get(String key, Class<T> type, ReadOptions... options);
+	default <T> CompletableFuture<Optional<T>> get(String key, Class<T> type, ReadOptions... options) {
+		return get(key, ParameterizedTypeReference.<T>forType(type), options);
+	}
+
+	/**
+	 * As {@link #get(String, Class, ReadOptions...)}, for a generic type such as
+	 * {@code List<Note>}.
+	 * @param key the key
+	 * @param type the type of the value
+	 * @param options the required consistency
+	 * @param <T> the type of the value
+	 * @return the value; empty if there is no such key
+	 */
+	<T> CompletableFuture<Optional<T>> get(String key, ParameterizedTypeReference<T> type, ReadOptions... options);
 
 	/**
 	 * As {@link ClusterMetadataOperations#getEntry}.
@@ -33,7 +48,22 @@ public interface AsyncClusterMetadataOperations {
 	 * @param <T> the type of the value
 	 * @return the entry; empty if there is no such key
 	 */
-	<T> CompletableFuture<Optional<MetadataEntry<T>>> getEntry(String key, Class<T> type, ReadOptions... options);
+	default <T> CompletableFuture<Optional<MetadataEntry<T>>> getEntry(String key, Class<T> type,
+			ReadOptions... options) {
+		return getEntry(key, ParameterizedTypeReference.<T>forType(type), options);
+	}
+
+	/**
+	 * As {@link #getEntry(String, Class, ReadOptions...)}, for a generic type such as
+	 * {@code List<Note>}.
+	 * @param key the key
+	 * @param type the type of the value
+	 * @param options the required consistency
+	 * @param <T> the type of the value
+	 * @return the entry; empty if there is no such key
+	 */
+	<T> CompletableFuture<Optional<MetadataEntry<T>>> getEntry(String key, ParameterizedTypeReference<T> type,
+			ReadOptions... options);
 
 	/**
 	 * As {@link ClusterMetadataOperations#list}.
@@ -43,7 +73,21 @@ public interface AsyncClusterMetadataOperations {
 	 * @param <T> the type of the values
 	 * @return the entries in the order of their keys
 	 */
-	<T> CompletableFuture<MetadataList<T>> list(String keyOrPrefix, Class<T> type, ReadOptions... options);
+	default <T> CompletableFuture<MetadataList<T>> list(String keyOrPrefix, Class<T> type, ReadOptions... options) {
+		return list(keyOrPrefix, ParameterizedTypeReference.<T>forType(type), options);
+	}
+
+	/**
+	 * As {@link #list(String, Class, ReadOptions...)}, for a generic type such as
+	 * {@code List<Note>}.
+	 * @param keyOrPrefix one key, or a prefix that ends with a slash
+	 * @param type the type of the values
+	 * @param options the required consistency, or a page
+	 * @param <T> the type of the values
+	 * @return the entries in the order of their keys
+	 */
+	<T> CompletableFuture<MetadataList<T>> list(String keyOrPrefix, ParameterizedTypeReference<T> type,
+			ReadOptions... options);
 
 	/**
 	 * As {@link ClusterMetadataOperations#put}.
@@ -73,8 +117,23 @@ public interface AsyncClusterMetadataOperations {
 	 * @param <T> the type of the value
 	 * @return the entry as committed
 	 */
-	<T> CompletableFuture<MetadataEntry<T>> update(String key, Class<T> type, Function<@Nullable T, T> change,
-			WriteOptions... options);
+	default <T> CompletableFuture<MetadataEntry<T>> update(String key, Class<T> type, Function<@Nullable T, T> change,
+			WriteOptions... options) {
+		return update(key, ParameterizedTypeReference.<T>forType(type), change, options);
+	}
+
+	/**
+	 * As {@link #update(String, Class, Function, WriteOptions...)}, for a generic type
+	 * such as {@code List<Note>}.
+	 * @param key the key
+	 * @param type the type of the value
+	 * @param change returns the new value for the present one, which may be null
+	 * @param options how long the entry lives
+	 * @param <T> the type of the value
+	 * @return the entry as committed
+	 */
+	<T> CompletableFuture<MetadataEntry<T>> update(String key, ParameterizedTypeReference<T> type,
+			Function<@Nullable T, T> change, WriteOptions... options);
 
 	/**
 	 * As {@link ClusterMetadataOperations#delete}.
@@ -101,7 +160,22 @@ public interface AsyncClusterMetadataOperations {
 	 * @param <T> the type of the values
 	 * @return completes when the present entries are handled
 	 */
-	<T> CompletableFuture<Watch> watch(String keyOrPrefix, Class<T> type, WatchListener<MetadataChange<T>> listener,
-			WatchOptions... options);
+	default <T> CompletableFuture<Watch> watch(String keyOrPrefix, Class<T> type,
+			WatchListener<MetadataChange<T>> listener, WatchOptions... options) {
+		return watch(keyOrPrefix, ParameterizedTypeReference.<T>forType(type), listener, options);
+	}
+
+	/**
+	 * As {@link #watch(String, Class, WatchListener, WatchOptions...)}, for a generic
+	 * type such as {@code List<Note>}.
+	 * @param keyOrPrefix the entries to watch
+	 * @param type the type of the values
+	 * @param listener receives the entries and changes
+	 * @param options where to begin, and the executor of the listener
+	 * @param <T> the type of the values
+	 * @return completes when the present entries are handled
+	 */
+	<T> CompletableFuture<Watch> watch(String keyOrPrefix, ParameterizedTypeReference<T> type,
+			WatchListener<MetadataChange<T>> listener, WatchOptions... options);
 
 }

@@ -5,8 +5,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
+import io.submarine.cluster.internal.client.AsyncCalls;
 import io.submarine.cluster.internal.client.ReplyReader;
 import org.jspecify.annotations.Nullable;
+
+import org.springframework.core.ParameterizedTypeReference;
 
 /** The asynchronous calls of the {@link ClusterMetadataTemplate}. */
 final class AsyncTemplate implements AsyncClusterMetadataOperations {
@@ -25,17 +28,18 @@ final class AsyncTemplate implements AsyncClusterMetadataOperations {
 	}
 
 	@Override
-	public <T> CompletableFuture<Optional<T>> get(String key, Class<T> type, ReadOptions... options) {
+	public <T> CompletableFuture<Optional<T>> get(String key, ParameterizedTypeReference<T> type,
+			ReadOptions... options) {
 		return get(key, type, options, (found) -> found.first().map(MetadataEntry::value));
 	}
 
 	@Override
-	public <T> CompletableFuture<Optional<MetadataEntry<T>>> getEntry(String key, Class<T> type,
+	public <T> CompletableFuture<Optional<MetadataEntry<T>>> getEntry(String key, ParameterizedTypeReference<T> type,
 			ReadOptions... options) {
 		return get(key, type, options, MetadataList::first);
 	}
 
-	private <T, R> CompletableFuture<R> get(String key, Class<T> type, ReadOptions[] options,
+	private <T, R> CompletableFuture<R> get(String key, ParameterizedTypeReference<T> type, ReadOptions[] options,
 			Function<MetadataList<T>, R> reader) {
 		return this.async.start(() -> {
 			ReadOptions all = ReadOptions.of(options);
@@ -46,7 +50,8 @@ final class AsyncTemplate implements AsyncClusterMetadataOperations {
 	}
 
 	@Override
-	public <T> CompletableFuture<MetadataList<T>> list(String keyOrPrefix, Class<T> type, ReadOptions... options) {
+	public <T> CompletableFuture<MetadataList<T>> list(String keyOrPrefix, ParameterizedTypeReference<T> type,
+			ReadOptions... options) {
 		return start(() -> this.calls.list(keyOrPrefix, type, ReadOptions.of(options)));
 	}
 
@@ -61,8 +66,8 @@ final class AsyncTemplate implements AsyncClusterMetadataOperations {
 	}
 
 	@Override
-	public <T> CompletableFuture<MetadataEntry<T>> update(String key, Class<T> type, Function<@Nullable T, T> change,
-			WriteOptions... options) {
+	public <T> CompletableFuture<MetadataEntry<T>> update(String key, ParameterizedTypeReference<T> type,
+			Function<@Nullable T, T> change, WriteOptions... options) {
 		return this.async.start(() -> {
 			Update<T> update = new Update<>(this.calls, key, type, change,
 					WriteOptions.unconditional("update", options));
@@ -87,7 +92,7 @@ final class AsyncTemplate implements AsyncClusterMetadataOperations {
 	}
 
 	@Override
-	public <T> CompletableFuture<Watch> watch(String keyOrPrefix, Class<T> type,
+	public <T> CompletableFuture<Watch> watch(String keyOrPrefix, ParameterizedTypeReference<T> type,
 			WatchListener<MetadataChange<T>> listener, WatchOptions... options) {
 		CompletableFuture<Watch> opened = new CompletableFuture<>();
 		this.calls.client.callbacks().execute(() -> {

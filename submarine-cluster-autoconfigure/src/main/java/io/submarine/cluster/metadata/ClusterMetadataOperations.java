@@ -8,6 +8,8 @@ import java.util.function.Function;
 import io.submarine.cluster.RequestId;
 import org.jspecify.annotations.Nullable;
 
+import org.springframework.core.ParameterizedTypeReference;
+
 /**
  * Stores small values under keys, on every server of the cluster. Data survives as long
  * as the disks of a majority of the servers do. Thread-safe.
@@ -15,8 +17,10 @@ import org.jspecify.annotations.Nullable;
  * <b>Keys</b> are segments joined by {@code /}, 1 to 512 bytes of UTF-8. Keys that begin
  * with {@code _cluster/} can be read and watched, but not written. <b>Values</b> are
  * stored as JSON by the {@link MetadataSerializer}, with at most 64 KiB each unless
- * configured. A {@code byte[]} is stored unchanged. To store a list, wrap it in a record:
- * it can get more fields later.
+ * configured. A {@code byte[]} is stored unchanged. A value that would not be read back
+ * as it is, is refused: see {@link JsonMetadataSerializer}. Each method that takes a
+ * class also takes a {@link ParameterizedTypeReference}, for types such as
+ * {@code List<Note>}.
  * <p>
  * <b>Reads</b> are linearizable unless an option says otherwise: a read sees every change
  * that was acknowledged anywhere before the read began. A key that does not exist gives
@@ -48,7 +52,20 @@ public interface ClusterMetadataOperations {
 	 * @param <T> the type of the value
 	 * @return the value; empty if there is no such key
 	 */
-	<T> Optional<T> get(String key, Class<T> type, ReadOptions... options);
+	default <T> Optional<T> get(String key, Class<T> type, ReadOptions... options) {
+		return get(key, ParameterizedTypeReference.<T>forType(type), options);
+	}
+
+	/**
+	 * As {@link #get(String, Class, ReadOptions...)}, for a generic type such as
+	 * {@code List<Note>}.
+	 * @param key the key
+	 * @param type the type of the value
+	 * @param options the required consistency
+	 * @param <T> the type of the value
+	 * @return the value; empty if there is no such key
+	 */
+	<T> Optional<T> get(String key, ParameterizedTypeReference<T> type, ReadOptions... options);
 
 	/**
 	 * Reads an entry: a value with its version and revisions.
@@ -58,19 +75,47 @@ public interface ClusterMetadataOperations {
 	 * @param <T> the type of the value
 	 * @return the entry; empty if there is no such key
 	 */
-	<T> Optional<MetadataEntry<T>> getEntry(String key, Class<T> type, ReadOptions... options);
+	default <T> Optional<MetadataEntry<T>> getEntry(String key, Class<T> type, ReadOptions... options) {
+		return getEntry(key, ParameterizedTypeReference.<T>forType(type), options);
+	}
+
+	/**
+	 * As {@link #getEntry(String, Class, ReadOptions...)}, for a generic type such as
+	 * {@code List<Note>}.
+	 * @param key the key
+	 * @param type the type of the value
+	 * @param options the required consistency
+	 * @param <T> the type of the value
+	 * @return the entry; empty if there is no such key
+	 */
+	<T> Optional<MetadataEntry<T>> getEntry(String key, ParameterizedTypeReference<T> type, ReadOptions... options);
 
 	/**
 	 * Reads all entries below a prefix, as they were at one revision. Their number is not
-	 * limited.
+	 * limited. An entry whose value is not of the requested type is logged, and is in
+	 * {@link MetadataList#unreadable()} instead of among the others.
 	 * @param keyOrPrefix {@code "notes/"} for all keys that begin with it, {@code ""} for
-	 * all keys, {@code "notes"} for that key only
+	 * all keys but those under {@code _cluster/}, {@code "notes"} for that key only
 	 * @param type the type of the values
 	 * @param options the required consistency, or a page
 	 * @param <T> the type of the values
 	 * @return the entries in the order of their keys
 	 */
-	<T> MetadataList<T> list(String keyOrPrefix, Class<T> type, ReadOptions... options);
+	default <T> MetadataList<T> list(String keyOrPrefix, Class<T> type, ReadOptions... options) {
+		return list(keyOrPrefix, ParameterizedTypeReference.<T>forType(type), options);
+	}
+
+	/**
+	 * As {@link #list(String, Class, ReadOptions...)}, for a generic type such as
+	 * {@code List<Note>}.
+	 * @param keyOrPrefix {@code "notes/"} for all keys that begin with it, {@code ""} for
+	 * all keys but those under {@code _cluster/}, {@code "notes"} for that key only
+	 * @param type the type of the values
+	 * @param options the required consistency, or a page
+	 * @param <T> the type of the values
+	 * @return the entries in the order of their keys
+	 */
+	<T> MetadataList<T> list(String keyOrPrefix, ParameterizedTypeReference<T> type, ReadOptions... options);
 
 	/**
 	 * Stores a value. The entry loses its expiry and lease unless an option keeps them.
@@ -94,7 +139,8 @@ public interface ClusterMetadataOperations {
 
 	/**
 	 * Computes a new value from the present one and stores it. Tries again if another
-	 * writer was faster.
+	 * writer was faster. If the new value has the same bytes and no option is given,
+	 * nothing is written: the entry keeps its version, and no watch is called.
 	 * @param key the key
 	 * @param type the type of the value
 	 * @param change returns the new value for the present one, which is null if there is
@@ -105,7 +151,24 @@ public interface ClusterMetadataOperations {
 	 * @throws io.submarine.cluster.ConditionFailedException if other writers were faster
 	 * in each attempt until the timeout
 	 */
-	<T> MetadataEntry<T> update(String key, Class<T> type, Function<@Nullable T, T> change, WriteOptions... options);
+	default <T> MetadataEntry<T> update(String key, Class<T> type, Function<@Nullable T, T> change,
+			WriteOptions... options) {
+		return update(key, ParameterizedTypeReference.<T>forType(type), change, options);
+	}
+
+	/**
+	 * As {@link #update(String, Class, Function, WriteOptions...)}, for a generic type
+	 * such as {@code List<Note>}.
+	 * @param key the key
+	 * @param type the type of the value
+	 * @param change returns the new value for the present one, which is null if there is
+	 * no entry; may be called several times
+	 * @param options how long the entry lives; by default it keeps its expiry and lease
+	 * @param <T> the type of the value
+	 * @return the entry as committed
+	 */
+	<T> MetadataEntry<T> update(String key, ParameterizedTypeReference<T> type, Function<@Nullable T, T> change,
+			WriteOptions... options);
 
 	/**
 	 * Deletes an entry.
@@ -126,7 +189,8 @@ public interface ClusterMetadataOperations {
 
 	/**
 	 * Calls a listener for each present entry, then for each change. So the listener can
-	 * keep a local copy up to date.
+	 * keep a local copy up to date. An entry whose value is not of the requested type is
+	 * reported as absent, with {@link MetadataChange#unreadable()}.
 	 * <p>
 	 * This method calls the listener for the present entries on the calling thread, and
 	 * returns when all are handled. Before the application has started, for example in a
@@ -139,7 +203,22 @@ public interface ClusterMetadataOperations {
 	 * @param <T> the type of the values
 	 * @return the watch, which ends when it is closed or the application stops
 	 */
-	<T> Watch watch(String keyOrPrefix, Class<T> type, WatchListener<MetadataChange<T>> listener,
+	default <T> Watch watch(String keyOrPrefix, Class<T> type, WatchListener<MetadataChange<T>> listener,
+			WatchOptions... options) {
+		return watch(keyOrPrefix, ParameterizedTypeReference.<T>forType(type), listener, options);
+	}
+
+	/**
+	 * As {@link #watch(String, Class, WatchListener, WatchOptions...)}, for a generic
+	 * type such as {@code List<Note>}.
+	 * @param keyOrPrefix the entries to watch, as for {@link #list}
+	 * @param type the type of the values
+	 * @param listener receives the entries and changes
+	 * @param options where to begin, and the executor of the listener
+	 * @param <T> the type of the values
+	 * @return the watch, which ends when it is closed or the application stops
+	 */
+	<T> Watch watch(String keyOrPrefix, ParameterizedTypeReference<T> type, WatchListener<MetadataChange<T>> listener,
 			WatchOptions... options);
 
 	/**

@@ -7,42 +7,23 @@ import java.util.function.Function;
 
 import io.micrometer.observation.ObservationRegistry;
 import io.submarine.cluster.RequestId;
+import io.submarine.cluster.internal.client.AsyncCalls;
 import io.submarine.cluster.internal.client.ClusterClient;
-import io.submarine.cluster.internal.client.TimeLimit;
 import io.submarine.cluster.internal.observation.ObservedClient;
 import org.jspecify.annotations.Nullable;
 
-/** Stores and reads the data of one cluster. Thread-safe. Nothing needs to be closed. */
+import org.springframework.core.ParameterizedTypeReference;
+
+/**
+ * Stores and reads the data of one cluster. It is a bean, and is returned by
+ * {@code Cluster.metadata()}. Thread-safe. Nothing needs to be closed.
+ */
 public final class ClusterMetadataTemplate implements ClusterMetadataOperations {
 
 	private final MetadataCalls calls;
 
-	/**
-	 * Creates a template that stores values as JSON, with a timeout of 5 seconds.
-	 * @param client the client of the cluster
-	 */
-	public ClusterMetadataTemplate(ClusterClient client) {
-		this(client, new JsonMetadataSerializer(), TimeLimit.DEFAULT);
-	}
-
-	/**
-	 * Creates a template.
-	 * @param client the client of the cluster
-	 * @param serializer writes and reads the values
-	 * @param timeout the maximum time of each call, from 1 ms to 1 hour
-	 */
-	public ClusterMetadataTemplate(ClusterClient client, MetadataSerializer serializer, Duration timeout) {
-		this(client, serializer, timeout, ObservationRegistry.NOOP);
-	}
-
-	/**
-	 * Creates a template whose calls are observed.
-	 * @param client the client of the cluster
-	 * @param serializer writes and reads the values
-	 * @param timeout how long each call may take, from 1 ms to 1 hour
-	 * @param observations where calls are observed
-	 */
-	public ClusterMetadataTemplate(ClusterClient client, MetadataSerializer serializer, Duration timeout,
+	/** Called by {@code internal.metadata.MetadataTemplates}. */
+	ClusterMetadataTemplate(ClusterClient client, MetadataSerializer serializer, Duration timeout,
 			ObservationRegistry observations) {
 		this(new MetadataCalls(client, new ObservedClient(client, observations), new ValueCodec(serializer), timeout));
 	}
@@ -52,12 +33,13 @@ public final class ClusterMetadataTemplate implements ClusterMetadataOperations 
 	}
 
 	@Override
-	public <T> Optional<T> get(String key, Class<T> type, ReadOptions... options) {
+	public <T> Optional<T> get(String key, ParameterizedTypeReference<T> type, ReadOptions... options) {
 		return getEntry(key, type, options).map(MetadataEntry::value);
 	}
 
 	@Override
-	public <T> Optional<MetadataEntry<T>> getEntry(String key, Class<T> type, ReadOptions... options) {
+	public <T> Optional<MetadataEntry<T>> getEntry(String key, ParameterizedTypeReference<T> type,
+			ReadOptions... options) {
 		ReadOptions all = ReadOptions.of(options);
 		MetadataList<T> found = this.calls.localGet(key, type, all);
 		found = (found != null) ? found : this.calls.get(key, type, all).await();
@@ -65,7 +47,7 @@ public final class ClusterMetadataTemplate implements ClusterMetadataOperations 
 	}
 
 	@Override
-	public <T> MetadataList<T> list(String keyOrPrefix, Class<T> type, ReadOptions... options) {
+	public <T> MetadataList<T> list(String keyOrPrefix, ParameterizedTypeReference<T> type, ReadOptions... options) {
 		return this.calls.list(keyOrPrefix, type, ReadOptions.of(options)).await();
 	}
 
@@ -80,7 +62,7 @@ public final class ClusterMetadataTemplate implements ClusterMetadataOperations 
 	}
 
 	@Override
-	public <T> MetadataEntry<T> update(String key, Class<T> type, Function<@Nullable T, T> change,
+	public <T> MetadataEntry<T> update(String key, ParameterizedTypeReference<T> type, Function<@Nullable T, T> change,
 			WriteOptions... options) {
 		Update<T> update = new Update<>(this.calls, key, type, change, WriteOptions.unconditional("update", options));
 		Update.Step<T> step = update.begin().await();
@@ -103,8 +85,8 @@ public final class ClusterMetadataTemplate implements ClusterMetadataOperations 
 	}
 
 	@Override
-	public <T> Watch watch(String keyOrPrefix, Class<T> type, WatchListener<MetadataChange<T>> listener,
-			WatchOptions... options) {
+	public <T> Watch watch(String keyOrPrefix, ParameterizedTypeReference<T> type,
+			WatchListener<MetadataChange<T>> listener, WatchOptions... options) {
 		return MetadataWatch.open(this.calls, keyOrPrefix, type, listener, WatchOptions.of(options));
 	}
 

@@ -32,6 +32,8 @@ import io.submarine.cluster.metadata.Transaction.Step;
 import io.submarine.cluster.metadata.WriteOptions.Life;
 import org.jspecify.annotations.Nullable;
 
+import org.springframework.core.ParameterizedTypeReference;
+
 /**
  * Checks and builds requests, and reads the replies, for the blocking and the
  * asynchronous template. Nothing here blocks.
@@ -71,7 +73,7 @@ final class MetadataCalls {
 	 * Reads one entry from the server in this process. Returns null if the read is not
 	 * local or that server cannot answer: then the request must go through the client.
 	 */
-	<T> @Nullable MetadataList<T> localGet(String key, Class<T> type, ReadOptions options) {
+	<T> @Nullable MetadataList<T> localGet(String key, ParameterizedTypeReference<T> type, ReadOptions options) {
 		LocalServer server = this.client.localServer();
 		if (server == null || !options.local) {
 			return null;
@@ -92,7 +94,7 @@ final class MetadataCalls {
 				List.of(this.codec.entry(entry, type)), false, Math.max(revision, entry.getModRevision()), staleness);
 	}
 
-	<T> ReplyReader<?, MetadataList<T>> get(String key, Class<T> type, ReadOptions options) {
+	<T> ReplyReader<?, MetadataList<T>> get(String key, ParameterizedTypeReference<T> type, ReadOptions options) {
 		checkRead("get", "key", key, key);
 		if (options.isPage()) {
 			throw new IllegalArgumentException(
@@ -110,7 +112,8 @@ final class MetadataCalls {
 	}
 
 	/** Reads a single key if the name does not end with a slash. */
-	<T> ReplyReader<?, MetadataList<T>> list(String keyOrPrefix, Class<T> type, ReadOptions options) {
+	<T> ReplyReader<?, MetadataList<T>> list(String keyOrPrefix, ParameterizedTypeReference<T> type,
+			ReadOptions options) {
 		if (!isPrefix(keyOrPrefix)) {
 			return get(keyOrPrefix, type, options);
 		}
@@ -119,9 +122,7 @@ final class MetadataCalls {
 		return ReplyReader.ofRead(what, new EntryReader(this.observed, what, this.timeout).read(keyOrPrefix, options),
 				(found) -> {
 					options.checkStaleness("list", keyOrPrefix, found.staleness());
-					return new MetadataList<>(
-							found.entries().stream().map((entry) -> this.codec.entry(entry, type)).toList(),
-							found.more(), found.revision(), found.staleness());
+					return this.codec.list(what, found, type);
 				});
 	}
 

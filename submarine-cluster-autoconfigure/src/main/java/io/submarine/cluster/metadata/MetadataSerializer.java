@@ -16,10 +16,22 @@ public interface MetadataSerializer {
 	 * Writes a value.
 	 * @param value the value
 	 * @return the bytes; the serializer must not change them later
-	 * @throws RuntimeException if the value cannot be written; it becomes the cause of an
-	 * {@code INVALID_REQUEST}
+	 * @throws RuntimeException if the value cannot be written, or could not be read back
+	 * whole; it becomes the cause of an {@code INVALID_REQUEST}
 	 */
 	byte[] serialize(Object value);
+
+	/**
+	 * Writes a value whose readers use a known type, as in an update. The default
+	 * implementation ignores the type.
+	 * @param value the value
+	 * @param type the type as which it is read
+	 * @return as for {@link #serialize(Object)}
+	 * @throws RuntimeException as for {@link #serialize(Object)}
+	 */
+	default byte[] serialize(Object value, Type type) {
+		return serialize(value);
+	}
 
 	/**
 	 * Reads a value.

@@ -23,10 +23,13 @@ import io.submarine.cluster.internal.feed.FeedFilter;
 import io.submarine.cluster.internal.feed.FeedItem;
 import io.submarine.cluster.internal.feed.FeedWatch;
 import io.submarine.cluster.internal.protocol.Entry;
+import io.submarine.cluster.internal.protocol.Keys;
 import io.submarine.cluster.metadata.EntryReader.Found;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+
+import org.springframework.core.ParameterizedTypeReference;
 
 /**
  * A watch of entries. A watch that begins with the present entries remembers the revision
@@ -44,14 +47,14 @@ final class MetadataWatch<T> extends FeedWatch implements Watch {
 
 	private final String what;
 
-	private final Class<T> type;
+	private final ParameterizedTypeReference<T> type;
 
 	private final WatchListener<MetadataChange<T>> listener;
 
 	/** The revision of each present entry; null if this watch reports only changes. */
 	private final @Nullable Map<String, Long> present;
 
-	private MetadataWatch(MetadataCalls calls, String keyOrPrefix, Class<T> type,
+	private MetadataWatch(MetadataCalls calls, String keyOrPrefix, ParameterizedTypeReference<T> type,
 			WatchListener<MetadataChange<T>> listener, WatchOptions options) {
 		super(calls.client, "watch '" + keyOrPrefix + "'", FeedFilter.nothing().withEntries(keyOrPrefix),
 				options.executorOr(calls.client.watchers()), options.revision(), calls.timeout);
@@ -63,7 +66,7 @@ final class MetadataWatch<T> extends FeedWatch implements Watch {
 		this.present = options.beginsWithPresent() ? new HashMap<>() : null;
 	}
 
-	static <T> MetadataWatch<T> open(MetadataCalls calls, String keyOrPrefix, Class<T> type,
+	static <T> MetadataWatch<T> open(MetadataCalls calls, String keyOrPrefix, ParameterizedTypeReference<T> type,
 			WatchListener<MetadataChange<T>> listener, WatchOptions options) {
 		MetadataCalls.checkPrefix("watch", keyOrPrefix);
 		MetadataWatch<T> watch = new MetadataWatch<>(calls, keyOrPrefix, type, listener, options);
@@ -150,6 +153,9 @@ final class MetadataWatch<T> extends FeedWatch implements Watch {
 	}
 
 	private boolean isWatched(String key) {
+		if (this.keyOrPrefix.isEmpty()) {
+			return !Keys.isReserved(key);
+		}
 		return MetadataCalls.isPrefix(this.keyOrPrefix) || this.keyOrPrefix.equals(key);
 	}
 
@@ -160,6 +166,8 @@ final class MetadataWatch<T> extends FeedWatch implements Watch {
 					entry.getModRevision()));
 		}
 		catch (ReadFailedException ex) {
+			changes
+				.add(new MetadataChange<>(entry.getKey(), Optional.empty(), entry.getModRevision(), Optional.of(ex)));
 			this.listener.onError(ex);
 		}
 	}

@@ -2,6 +2,8 @@ package io.submarine.cluster.metadata;
 
 import java.util.Optional;
 
+import org.springframework.core.ParameterizedTypeReference;
+
 /** What a transaction did. Immutable. */
 public interface TransactionResult {
 
@@ -28,7 +30,19 @@ public interface TransactionResult {
 	 * @throws IllegalArgumentException if no step that was applied has this key
 	 * @throws io.submarine.cluster.ReadFailedException if the value is not of that type
 	 */
-	<T> Optional<MetadataEntry<T>> entry(String key, Class<T> type);
+	default <T> Optional<MetadataEntry<T>> entry(String key, Class<T> type) {
+		return entry(key, ParameterizedTypeReference.<T>forType(type));
+	}
+
+	/**
+	 * As {@link #entry(String, Class)}, for a generic type such as {@code List<Note>}.
+	 * @param key the key of the entry
+	 * @param type the type of the value
+	 * @param <T> the type of the value
+	 * @return the entry as the last step with this key stored or found it; empty if that
+	 * step found no entry or deleted it
+	 */
+	<T> Optional<MetadataEntry<T>> entry(String key, ParameterizedTypeReference<T> type);
 
 	/**
 	 * Returns the entry that one step stored or read, for a transaction with several
@@ -40,7 +54,18 @@ public interface TransactionResult {
 	 * @throws IndexOutOfBoundsException if fewer steps were applied
 	 * @throws io.submarine.cluster.ReadFailedException if the value is not of that type
 	 */
-	<T> Optional<MetadataEntry<T>> entry(int step, Class<T> type);
+	default <T> Optional<MetadataEntry<T>> entry(int step, Class<T> type) {
+		return entry(step, ParameterizedTypeReference.<T>forType(type));
+	}
+
+	/**
+	 * As {@link #entry(int, Class)}, for a generic type such as {@code List<Note>}.
+	 * @param step the number of the step among those that were applied, from 0
+	 * @param type the type of the value
+	 * @param <T> the type of the value
+	 * @return the entry as that step stored or found it; empty if it found none
+	 */
+	<T> Optional<MetadataEntry<T>> entry(int step, ParameterizedTypeReference<T> type);
 
 	/**
 	 * Whether the transaction deleted an entry.

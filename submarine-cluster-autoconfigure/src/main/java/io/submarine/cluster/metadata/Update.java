@@ -1,5 +1,7 @@
 package io.submarine.cluster.metadata;
 
+import java.util.Arrays;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 import com.google.protobuf.UnsafeByteOperations;
@@ -9,6 +11,8 @@ import io.submarine.cluster.NotAppliedException.Reason;
 import io.submarine.cluster.internal.client.ReplyReader;
 import io.submarine.cluster.metadata.WriteOptions.Life;
 import org.jspecify.annotations.Nullable;
+
+import org.springframework.core.ParameterizedTypeReference;
 
 /**
  * The attempts of one update. Each attempt stores the new value only if the entry is
@@ -23,17 +27,20 @@ final class Update<T> {
 
 	private final String what;
 
-	private final Class<T> type;
+	private final ParameterizedTypeReference<T> type;
 
 	private final Function<@Nullable T, T> change;
 
 	private final Life life;
 
+	private final boolean withoutOptions;
+
 	private final long deadline;
 
 	private boolean tried;
 
-	Update(MetadataCalls calls, String key, Class<T> type, Function<@Nullable T, T> change, WriteOptions options) {
+	Update(MetadataCalls calls, String key, ParameterizedTypeReference<T> type, Function<@Nullable T, T> change,
+			WriteOptions options) {
 		this.what = MetadataCalls.what("update", key);
 		MetadataCalls.checkWrite(this.what, key);
 		this.calls = calls;
@@ -41,12 +48,13 @@ final class Update<T> {
 		this.type = type;
 		this.change = change;
 		this.life = (options.life != null) ? options.life : new Life(Life.Kind.KEEP, 0);
+		this.withoutOptions = options.life == null;
 		this.deadline = System.nanoTime() + calls.timeout.toNanos();
 	}
 
 	/** Reads the present entry. */
 	ReplyReader<?, Step<T>> begin() {
-		return this.calls.get(this.key, byte[].class, ReadOptions.of())
+		return this.calls.get(this.key, ValueCodec.BYTES, ReadOptions.of())
 			.map((found) -> new Step<>(found.first().orElse(null), null));
 	}
 
@@ -62,17 +70,26 @@ final class Update<T> {
 			throw new NotAppliedException(Reason.INVALID_REQUEST,
 					this.what + " not applied: the change returned no value", null);
 		}
+		byte[] encoded = this.calls.codec.write(this.what, value, this.type.getType()).toByteArray();
+		if (found != null && this.withoutOptions && Arrays.equals(encoded, found.value())) {
+			// The entry was read during this call, so the update takes effect at that
+			// moment.
+			MetadataEntry<T> unchanged = new MetadataEntry<>(this.key, value, found.createRevision(),
+					found.modRevision(), found.version(), found.leaseId());
+			return ReplyReader.ofRead(this.what, CompletableFuture.completedFuture(unchanged),
+					(entry) -> new Step<>(null, entry));
+		}
 		Transaction transaction = ((found != null) ? Transaction.when(this.key).isUnchanged(found)
 				: Transaction.when(this.key).isAbsent())
-			.then(new Transaction.Step(Transaction.Step.Kind.PUT, this.key, value, this.life))
+			.then(new Transaction.Step(Transaction.Step.Kind.PUT, this.key, encoded, this.life))
 			.otherwiseGet(this.key);
 		return this.calls.until(this.deadline)
 			.commit(this.what, transaction)
 			.map((result) -> result.succeeded() ? new Step<>(null, result.stored(0, value))
-					: new Step<>(result.entry(this.key, byte[].class).orElse(null), null));
+					: new Step<>(result.entry(this.key, ValueCodec.BYTES).orElse(null), null));
 	}
 
-	private <V> V read(MetadataEntry<byte[]> found, Class<V> as) {
+	private <V> V read(MetadataEntry<byte[]> found, ParameterizedTypeReference<V> as) {
 		return this.calls.codec.read(this.key, UnsafeByteOperations.unsafeWrap(found.value()), as);
 	}
 
@@ -80,7 +97,8 @@ final class Update<T> {
 		return new ConditionFailedException(
 				"%s not applied within %s: another writer changed the entry before each attempt".formatted(this.what,
 						this.calls.timeout),
-				this.key, (found != null) ? found.version() : 0, (found != null) ? (as) -> read(found, as) : null);
+				this.key, (found != null) ? found.version() : 0,
+				(found != null) ? (as) -> read(found, ParameterizedTypeReference.forType(as)) : null);
 	}
 
 	/** Either the entry stored, or the present entry for the next attempt. */

@@ -6,7 +6,7 @@ import java.util.Optional;
 
 import io.submarine.cluster.ClusterMember;
 import io.submarine.cluster.discovery.ClusterDirectory;
-import io.submarine.cluster.discovery.FeedClusterDirectory;
+import io.submarine.cluster.internal.discovery.FeedClusterDirectory;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.PropertyNamingStrategies.UpperSnakeCaseStrategy;
 import tools.jackson.databind.annotation.JsonNaming;
@@ -58,8 +58,8 @@ public record InterpreterMeta(@Nullable String intpTserverHost, @Nullable Intege
 	 */
 	public static Optional<InterpreterMeta> find(ClusterDirectory directory, String id) {
 		return FeedClusterDirectory.of(directory)
-			.details(ClusterMember.Kind.INTERPRETER, id)
-			.map((all) -> JsonMapper.shared().treeToValue(all, InterpreterMeta.class));
+			.details(ClusterMember.Kind.CLIENT, id)
+			.map((all) -> JsonMapper.shared().convertValue(all, InterpreterMeta.class));
 	}
 
 }

@@ -14,8 +14,8 @@ import io.submarine.cluster.ClusterMember;
 import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.NotAppliedException.Reason;
 import io.submarine.cluster.discovery.ClusterDirectory;
-import io.submarine.cluster.discovery.FeedClusterDirectory;
 import io.submarine.cluster.discovery.MemberReport;
+import io.submarine.cluster.internal.discovery.FeedClusterDirectory;
 import io.submarine.cluster.internal.lock.TicketLocks;
 import io.submarine.cluster.internal.monitor.MemberRecord;
 import io.submarine.cluster.internal.protocol.MemberKeys;
@@ -160,7 +160,7 @@ public final class InterpreterStarter {
 
 	/** Reads linearizably, because the directory may lag behind. */
 	private Optional<ClusterMember> registered(String groupId) {
-		String key = MemberKeys.INTERPRETERS + groupId;
+		String key = MemberKeys.CLIENTS + groupId;
 		return this.metadata.getEntry(key, byte[].class)
 			.map((entry) -> MemberRecord.member(cluster(), key,
 					MemberRecord.parse(key, ByteString.copyFrom(entry.value())), ClusterMember.State.UP,

@@ -7,7 +7,7 @@ import java.util.Optional;
 
 import io.submarine.cluster.ClusterMember;
 import io.submarine.cluster.discovery.ClusterDirectory;
-import io.submarine.cluster.discovery.FeedClusterDirectory;
+import io.submarine.cluster.internal.discovery.FeedClusterDirectory;
 import io.submarine.cluster.internal.monitor.MemberRecord;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.PropertyNamingStrategies.UpperSnakeCaseStrategy;
@@ -67,16 +67,16 @@ public record ServerMeta(@Nullable String submarineServerHost, @Nullable Integer
 			List<String> started = startedFor(members, id);
 			all.put("INTP_PROCESS_COUNT", started.size())
 				.set("INTP_PROCESS_LIST", JsonMapper.shared().valueToTree(started));
-			return JsonMapper.shared().treeToValue(all, ServerMeta.class);
+			return JsonMapper.shared().convertValue(all, ServerMeta.class);
 		});
 	}
 
 	private static List<String> startedFor(FeedClusterDirectory members, String server) {
 		return members.all()
 			.stream()
-			.filter((member) -> member.kind() == ClusterMember.Kind.INTERPRETER)
+			.filter((member) -> member.kind() == ClusterMember.Kind.CLIENT)
 			.map(ClusterMember::id)
-			.filter((id) -> members.record(ClusterMember.Kind.INTERPRETER, id)
+			.filter((id) -> members.record(ClusterMember.Kind.CLIENT, id)
 				.filter((record) -> server.equals(record.path(MemberRecord.STARTED_FOR).asString("")))
 				.isPresent())
 			.toList();

@@ -33,6 +33,7 @@ import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.assignableTo;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.equivalentTo;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.simpleName;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
@@ -40,7 +41,7 @@ import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.sli
 /** The rules, for a library whose packages are below {@code base}. */
 final class ArchitectureRules {
 
-	private static final String[] WIRING = { "autoconfigure", "health", "metrics", "endpoint" };
+	private static final String[] WIRING = { "autoconfigure", "health", "internal.metrics", "endpoint" };
 
 	private static final String[] BRIDGES = { "bridge.cache", "bridge.cloud", "bridge.integration", "bridge.scheduling",
 			"bridge.shedlock" };
@@ -132,7 +133,9 @@ final class ArchitectureRules {
 	ArchRule engineDoesNotKnowSpring() {
 		return noClasses().that(not(inWiring()))
 			.and(not(this.layers.in(BRIDGES)))
-			.and(not(this.layers.in("metadata", "event", "discovery", "workbench")))
+			.and(not(this.layers.in("metadata", "event", "discovery", "workbench", "internal.event", "internal.json",
+					"internal.metadata")))
+			.and(not(simpleName("ConditionFailedException")))
 			.should()
 			.dependOnClassesThat(resideInAnyPackage("org.springframework.."))
 			.because("the engine and its vocabulary are plain Java; Spring is for what users meet");
@@ -199,7 +202,7 @@ final class ArchitectureRules {
 		return new ArchCondition<>("show no internal type") {
 			@Override
 			public void check(JavaClass type, ConditionEvents events) {
-				type.getMethods()
+				type.getCodeUnits()
 					.stream()
 					.filter(ArchitectureRules::isVisible)
 					.forEach((method) -> check(method, events));

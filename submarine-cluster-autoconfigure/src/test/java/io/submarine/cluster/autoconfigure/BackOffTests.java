@@ -11,7 +11,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
-import io.submarine.cluster.event.ClusterEventListeners;
+import io.submarine.cluster.internal.event.ClusterEventListeners;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;

@@ -1,51 +1,67 @@
 package io.submarine.cluster.autoconfigure;
 
-import java.util.Map;
+import java.util.List;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import org.springframework.boot.EnvironmentPostProcessor;
 import org.springframework.boot.SpringApplication;
-import org.springframework.core.env.MapPropertySource;
-import org.springframework.core.env.StandardEnvironment;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
+import org.springframework.context.ApplicationContextInitializer;
+import org.springframework.context.support.DefaultLifecycleProcessor;
+import org.springframework.context.support.GenericApplicationContext;
+import org.springframework.core.SpringProperties;
+import org.springframework.core.env.PropertySource;
 import org.springframework.core.io.support.SpringFactoriesLoader;
+import org.springframework.mock.env.MockEnvironment;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 class ClusterEnvironmentPostProcessorTests {
 
-	private static final String PROTOBUF = "com.google.protobuf.use_unsafe_pre22_gencode";
+	private static final String LEVEL = "logging.level.com.alipay.sofa.jraft";
 
-	private final StandardEnvironment environment = new StandardEnvironment();
+	private final SpringApplication application = new SpringApplication();
+
+	private final MockEnvironment environment = new MockEnvironment();
 
 	@Test
-	void whatTheUserSetStays() {
-		String level = "logging.level.com.alipay.sofa.jraft";
-		this.environment.getPropertySources().addFirst(new MapPropertySource("users", Map.of(level, "DEBUG")));
-		String before = System.getProperty(PROTOBUF);
-		try {
-			System.setProperty(PROTOBUF, "false");
-			process();
-			assertThat(System.getProperty(PROTOBUF)).isEqualTo("false");
-			assertThat(this.environment.getProperty(level)).isEqualTo("DEBUG");
-		}
-		finally {
-			restore(before);
-		}
+	void jraftIsQuietUnlessTheUserHasSetItsLevel() {
+		process();
+		assertThat(this.environment.getProperty(LEVEL)).isEqualTo("ERROR");
+		assertThat(this.environment.withProperty(LEVEL, "DEBUG").getProperty(LEVEL)).isEqualTo("DEBUG");
 	}
 
 	@Test
-	void restIsQuiet() {
-		String before = System.getProperty(PROTOBUF);
+	void disabledClusterChangesNothing() {
+		this.environment.setProperty("submarine.cluster.enabled", "false");
+		ConfigurationPropertySources.attach(this.environment);
+		List<PropertySource<?>> sources = this.environment.getPropertySources().stream().toList();
+		process();
+		assertThat(this.environment.getPropertySources()).containsExactlyElementsOf(sources);
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "spring.aot.processing, true", "spring.context.exit, onRefresh" })
+	void stepOfABuildNeedsNothingOfProduction(String flag, String value) {
+		// Spring reads the flag once, and would end this JVM at each later refresh.
+		new DefaultLifecycleProcessor().isRunning();
+		this.application.setInitializers(List.of());
+		this.environment.withProperty("submarine.server.addr", "${SERVERS}")
+			.withProperty("submarine.cluster.security.secret-file", "/run/secrets/cluster");
+		ConfigurationPropertySources.attach(this.environment);
+		SpringProperties.setProperty(flag, value);
 		try {
-			System.clearProperty(PROTOBUF);
 			process();
-			assertThat(System.getProperty(PROTOBUF)).isEqualTo("true");
-			assertThat(this.environment.getProperty("logging.level.com.alipay.sofa.jraft")).isEqualTo("ERROR");
 		}
 		finally {
-			restore(before);
+			SpringProperties.setProperty(flag, null);
 		}
+		initialize();
+		assertThat(ClusterName.SUBMARINE.isListed(this.environment)).isFalse();
+		assertThat(ClusterName.SUBMARINE.bind(this.environment).security().secretFile()).isNull();
 	}
 
 	@Test
@@ -56,17 +72,17 @@ class ClusterEnvironmentPostProcessorTests {
 			.hasAtLeastOneElementOfType(ClusterEnvironmentPostProcessor.class);
 	}
 
-	private void process() {
-		new ClusterEnvironmentPostProcessor().postProcessEnvironment(this.environment, new SpringApplication());
+	@SuppressWarnings("unchecked")
+	private void initialize() {
+		GenericApplicationContext context = new GenericApplicationContext();
+		context.setEnvironment(this.environment);
+		this.application.getInitializers()
+			.forEach((initializer) -> ((ApplicationContextInitializer<GenericApplicationContext>) initializer)
+				.initialize(context));
 	}
 
-	private static void restore(String value) {
-		if (value != null) {
-			System.setProperty(PROTOBUF, value);
-		}
-		else {
-			System.clearProperty(PROTOBUF);
-		}
+	private void process() {
+		new ClusterEnvironmentPostProcessor().postProcessEnvironment(this.environment, this.application);
 	}
 
 }

@@ -27,7 +27,8 @@ class ConfigurationMetadataTests {
 			"management.endpoint.cluster.", "management.endpoint.clusterbackup.", "management.info.submarine-");
 
 	/** Names that only the user knows. */
-	private static final Pattern FREE_TEXT = Pattern.compile("submarine\\.interpreter\\..+|.+\\.security\\..+");
+	private static final Pattern FREE_TEXT = Pattern
+		.compile("submarine\\.(interpreter|cluster\\.member)\\..+|.+\\.security\\..+");
 
 	private static List<JsonNode> properties;
 

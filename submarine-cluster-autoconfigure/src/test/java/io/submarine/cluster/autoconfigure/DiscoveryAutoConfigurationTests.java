@@ -119,7 +119,7 @@ class DiscoveryAutoConfigurationTests {
 			ClusterDirectory directory = server.getBean(ClusterDirectory.class);
 			client(port, "submarine.interpreter.group-id=python-1", "submarine.interpreter.port=9000").run((client) -> {
 				ClusterMember python = directory.await("python-1", PATIENCE).orElseThrow();
-				assertThat(python.kind()).isEqualTo(ClusterMember.Kind.INTERPRETER);
+				assertThat(python.kind()).isEqualTo(ClusterMember.Kind.CLIENT);
 				assertThat(python.host()).isEqualTo("127.0.0.1");
 				assertThat(python.port()).isEqualTo(9000);
 				assertThat(awaitSelf(client)).isEqualTo(python);
@@ -149,7 +149,7 @@ class DiscoveryAutoConfigurationTests {
 				Awaitility.await()
 					.atMost(PATIENCE)
 					.untilAsserted(() -> assertThat(server.getBean(ClusterDirectory.class).all())
-						.filteredOn((member) -> member.kind() == ClusterMember.Kind.INTERPRETER)
+						.filteredOn((member) -> member.kind() == ClusterMember.Kind.CLIENT)
 						.hasSize(2));
 			});
 		}));

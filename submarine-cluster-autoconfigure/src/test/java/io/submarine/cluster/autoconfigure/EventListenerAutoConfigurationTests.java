@@ -7,9 +7,9 @@ import java.util.concurrent.CopyOnWriteArrayList;
 
 import io.submarine.cluster.autoconfigure.events.AnnotatedEvent;
 import io.submarine.cluster.event.ClusterEventListener;
-import io.submarine.cluster.event.ClusterEventListeners;
 import io.submarine.cluster.event.ClusterEventPublisher;
 import io.submarine.cluster.event.DeadLetter;
+import io.submarine.cluster.internal.event.ClusterEventListeners;
 import io.submarine.cluster.testing.FreePorts;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledForJreRange;

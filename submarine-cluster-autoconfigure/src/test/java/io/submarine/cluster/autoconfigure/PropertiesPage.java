@@ -35,7 +35,7 @@ final class PropertiesPage {
 			.distinct()
 			.sorted()
 			.forEach((group) -> page.table("`" + group + "*`", (name) -> name.startsWith(group)));
-		page.table("How a client registers", (name) -> name.startsWith("submarine.interpreter."));
+		page.table("Apache Submarine's names", (name) -> name.startsWith("submarine.interpreter."));
 		page.table("Actuator", (name) -> name.startsWith("management."));
 		page.text
 			.append("""

@@ -1,6 +1,7 @@
 package io.submarine.cluster.autoconfigure;
 
 import java.nio.file.Path;
+import java.util.Map;
 
 import io.submarine.cluster.Cluster;
 import io.submarine.cluster.event.ClusterEventListener;
@@ -10,6 +11,7 @@ import io.submarine.cluster.testing.FreePorts;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.mockito.Mockito;
 
@@ -17,6 +19,8 @@ import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.support.GenericApplicationContext;
+import org.springframework.core.env.MapPropertySource;
 import org.springframework.test.annotation.DirtiesContext.HierarchyMode;
 import org.springframework.test.context.DynamicPropertyRegistry;
 import org.springframework.test.context.DynamicPropertySource;
@@ -75,6 +79,34 @@ class TestClusterCustomizerFactoryTests {
 		assertThat(test.getApplicationContext().getBeanProvider(Cluster.class).stream()).extracting(Cluster::name)
 			.containsExactly("workbench-server");
 		test.markApplicationContextDirty(HierarchyMode.EXHAUSTIVE);
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "security.secret-file, /run/secrets/cluster", "security.ssl.bundle, cluster",
+			"security.ssl.server-names, a.example", "security.mode, mtls", "security.secret, changeme",
+			"member.id, ${POD_NAME}", "member.port, ${POD_PORT}" })
+	void whatOnlyProductionHasIsNotNeeded(String name, String value) throws Exception {
+		System.setProperty("submarine.cluster." + name, value);
+		try {
+			TestContext test = new TestContextManager(UsersTests.class).getTestContext();
+			assertThat(countVisit(test.getApplicationContext().getBean(ClusterMetadataOperations.class))).isEqualTo(1);
+			test.markApplicationContextDirty(HierarchyMode.EXHAUSTIVE);
+		}
+		finally {
+			System.clearProperty("submarine.cluster." + name);
+		}
+	}
+
+	@Test
+	void serversFromAConfigurationServerAreNotUsed() {
+		GenericApplicationContext context = new GenericApplicationContext();
+		context.getEnvironment()
+			.getPropertySources()
+			.addFirst(new MapPropertySource("bootstrapProperties-vault",
+					Map.of("submarine.server.addr", "192.0.2.1", "other", "kept")));
+		new TestClusterCustomizerFactory.TestCluster().customizeContext(context, Mockito.mock());
+		assertThat(context.getEnvironment().getProperty("submarine.server.addr")).isEmpty();
+		assertThat(context.getEnvironment().getProperty("other")).isEqualTo("kept");
 	}
 
 	@Test

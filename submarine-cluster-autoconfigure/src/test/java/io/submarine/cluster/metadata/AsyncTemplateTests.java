@@ -17,6 +17,7 @@ import io.submarine.cluster.OutcomeUnknownException;
 import io.submarine.cluster.ReadFailedException;
 import io.submarine.cluster.internal.client.StateMachineClient;
 import io.submarine.cluster.internal.client.StateMachineServer;
+import io.submarine.cluster.internal.metadata.MetadataTemplates;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -28,7 +29,7 @@ class AsyncTemplateTests {
 
 	private final StateMachineClient client = new StateMachineClient();
 
-	private final AsyncClusterMetadataOperations metadata = new ClusterMetadataTemplate(this.client).async();
+	private final AsyncClusterMetadataOperations metadata = MetadataTemplates.of(this.client).async();
 
 	@AfterEach
 	void stop() {
@@ -82,7 +83,7 @@ class AsyncTemplateTests {
 	@Test
 	void serializerNeverRunsOnThreadsOfTheEngine() throws Exception {
 		List<String> threads = new CopyOnWriteArrayList<>();
-		AsyncClusterMetadataOperations recorded = new ClusterMetadataTemplate(this.client, new MetadataSerializer() {
+		AsyncClusterMetadataOperations recorded = MetadataTemplates.of(this.client, new MetadataSerializer() {
 
 			@Override
 			public byte[] serialize(Object value) {

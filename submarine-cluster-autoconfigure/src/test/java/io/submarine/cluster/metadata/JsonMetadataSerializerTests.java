@@ -15,6 +15,7 @@ import io.submarine.cluster.NotAppliedException.Reason;
 import io.submarine.cluster.ReadFailedException;
 import io.submarine.cluster.internal.client.StateMachineClient;
 import io.submarine.cluster.internal.client.TimeLimit;
+import io.submarine.cluster.internal.metadata.MetadataTemplates;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
@@ -30,7 +31,7 @@ class JsonMetadataSerializerTests {
 
 	private final StateMachineClient client = new StateMachineClient();
 
-	private final ClusterMetadataTemplate metadata = new ClusterMetadataTemplate(this.client);
+	private final ClusterMetadataTemplate metadata = MetadataTemplates.of(this.client);
 
 	@AfterEach
 	void stop() {
@@ -72,7 +73,7 @@ class JsonMetadataSerializerTests {
 		JsonMapper mapper = JsonMapper.builder()
 			.propertyNamingStrategy(PropertyNamingStrategies.UPPER_CAMEL_CASE)
 			.build();
-		ClusterMetadataTemplate other = new ClusterMetadataTemplate(this.client, new JsonMetadataSerializer(mapper),
+		ClusterMetadataTemplate other = MetadataTemplates.of(this.client, new JsonMetadataSerializer(mapper),
 				TimeLimit.DEFAULT);
 		other.put("a", new Note("x", 2));
 		assertThat(this.metadata.get("a", Map.class)).contains(Map.of("Name", "x", "Paragraphs", 2));

@@ -5,10 +5,15 @@ import java.time.Duration;
 import io.submarine.cluster.NotAppliedException.Reason;
 import io.submarine.cluster.ReadFailedException;
 import io.submarine.cluster.internal.client.StateMachineClient;
+import io.submarine.cluster.internal.metadata.MetadataTemplates;
 import io.submarine.cluster.internal.protocol.ListResult;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 
 import static io.submarine.cluster.NotApplied.assertThatNotApplied;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -17,11 +22,12 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.awaitility.Awaitility.await;
 
 /** Lists that need more than one answer. */
+@ExtendWith(OutputCaptureExtension.class)
 class ListTests {
 
 	private final StateMachineClient client = new StateMachineClient();
 
-	private final ClusterMetadataTemplate metadata = new ClusterMetadataTemplate(this.client);
+	private final ClusterMetadataTemplate metadata = MetadataTemplates.of(this.client);
 
 	@BeforeEach
 	void fill() {
@@ -76,10 +82,16 @@ class ListTests {
 	}
 
 	@Test
-	void valueOfAnotherTypeIsAFailure() {
+	void valueOfAnotherTypeIsReportedOnceAndHidesNoOther(CapturedOutput output) {
 		this.metadata.put("a/1500", "five");
-		assertThatExceptionOfType(ReadFailedException.class).isThrownBy(() -> this.metadata.list("a/", Integer.class))
-			.withMessageContaining("'a/1500'");
+		MetadataList<Integer> all = this.metadata.list("a/", Integer.class);
+		assertThat(all.values()).hasSize(1_099);
+		assertThat(all.unreadable()).containsOnlyKeys("a/1500");
+		MetadataList<Integer> page = this.metadata.list("a/", Integer.class, ReadOptions.after("a/1499"),
+				ReadOptions.limit(1));
+		assertThat(page.entries()).isEmpty();
+		assertThat(page.lastKey()).contains("a/1500");
+		assertThat(output).containsOnlyOnce("the value of 'a/1500'");
 	}
 
 	@Test

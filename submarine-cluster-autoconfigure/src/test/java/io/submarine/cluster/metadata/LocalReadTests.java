@@ -6,6 +6,7 @@ import io.submarine.cluster.NotAppliedException.Reason;
 import io.submarine.cluster.ReadFailedException;
 import io.submarine.cluster.internal.client.StateMachineClient;
 import io.submarine.cluster.internal.client.StateMachineServer;
+import io.submarine.cluster.internal.metadata.MetadataTemplates;
 import io.submarine.cluster.internal.protocol.Query;
 import io.submarine.cluster.internal.protocol.Refusal;
 import org.junit.jupiter.api.AfterEach;
@@ -23,7 +24,7 @@ class LocalReadTests {
 
 	private final StateMachineServer server = new StateMachineServer(this.client);
 
-	private final ClusterMetadataTemplate metadata = new ClusterMetadataTemplate(this.client);
+	private final ClusterMetadataTemplate metadata = MetadataTemplates.of(this.client);
 
 	@BeforeEach
 	void serve() {

@@ -8,6 +8,7 @@ import java.util.List;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.client.ClientSettings;
 import io.submarine.cluster.internal.client.RoutedClusterClient;
+import io.submarine.cluster.internal.metadata.MetadataTemplates;
 import io.submarine.cluster.internal.protocol.LocalServer;
 import io.submarine.cluster.internal.server.JRaftClusterServer;
 import io.submarine.cluster.internal.server.ServerSettings;
@@ -39,7 +40,7 @@ public final class OneServer implements AutoCloseable {
 
 	/** A template that is not put off by a slow machine. */
 	static ClusterMetadataTemplate patient(RoutedClusterClient client) {
-		return new ClusterMetadataTemplate(client, new JsonMetadataSerializer(), Duration.ofSeconds(60));
+		return MetadataTemplates.of(client, new JsonMetadataSerializer(), Duration.ofSeconds(60));
 	}
 
 	/** A client that reads the server's state directly. */

@@ -7,6 +7,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 
 import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.ReadFailedException;
+import io.submarine.cluster.internal.metadata.MetadataTemplates;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -23,8 +24,8 @@ class OneServerLifeTests {
 	@Test
 	void stoppedServerIsNotAnEmptyOne() {
 		try (OneServer server = new OneServer(this.directory)) {
-			ClusterMetadataTemplate metadata = new ClusterMetadataTemplate(server.clientInside(),
-					new JsonMetadataSerializer(), Duration.ofMillis(300));
+			ClusterMetadataTemplate metadata = MetadataTemplates.of(server.clientInside(), new JsonMetadataSerializer(),
+					Duration.ofMillis(300));
 			MetadataEntry<String> stored = firstPut(metadata);
 			server.server().stop();
 			assertThatExceptionOfType(ReadFailedException.class)

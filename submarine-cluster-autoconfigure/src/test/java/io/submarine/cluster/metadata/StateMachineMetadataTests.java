@@ -1,6 +1,7 @@
 package io.submarine.cluster.metadata;
 
 import io.submarine.cluster.internal.client.StateMachineClient;
+import io.submarine.cluster.internal.metadata.MetadataTemplates;
 import org.junit.jupiter.api.AfterEach;
 
 /** The contract on the state machine alone. */
@@ -8,7 +9,7 @@ class StateMachineMetadataTests extends ClusterMetadataOperationsContract {
 
 	private final StateMachineClient client = new StateMachineClient();
 
-	private final ClusterMetadataTemplate metadata = new ClusterMetadataTemplate(this.client);
+	private final ClusterMetadataTemplate metadata = MetadataTemplates.of(this.client);
 
 	@AfterEach
 	void stop() {

@@ -8,6 +8,7 @@ import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.NotAppliedException.Reason;
 import io.submarine.cluster.internal.client.ClusterClient;
 import io.submarine.cluster.internal.client.StateMachineClient;
+import io.submarine.cluster.internal.metadata.MetadataTemplates;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -28,7 +29,7 @@ class SubmitTests {
 
 	private final StateMachineClient client = new StateMachineClient();
 
-	private final ClusterMetadataTemplate metadata = new ClusterMetadataTemplate(this.client);
+	private final ClusterMetadataTemplate metadata = MetadataTemplates.of(this.client);
 
 	/** It would end the life that it is to keep. */
 	@Test
@@ -36,7 +37,7 @@ class SubmitTests {
 		ClusterClient recorded = mock(ClusterClient.class);
 		given(recorded.enqueue(any(), any(), anyBoolean())).willReturn(CompletableFuture.completedFuture(1L));
 		given(recorded.callbacks()).willReturn(Runnable::run);
-		ClusterMetadataTemplate template = new ClusterMetadataTemplate(recorded);
+		ClusterMetadataTemplate template = MetadataTemplates.of(recorded);
 		template.submit("a", 1, WriteOptions.expireAfter(Duration.ofMinutes(1))).join();
 		verify(recorded).enqueue(any(), any(), eq(true));
 		template.submit("a", 2, WriteOptions.keepExpiry()).join();

@@ -15,6 +15,7 @@ import io.submarine.cluster.NotAppliedException.Reason;
 import io.submarine.cluster.OutcomeUnknownException;
 import io.submarine.cluster.ReadFailedException;
 import io.submarine.cluster.internal.client.StateMachineClient;
+import io.submarine.cluster.internal.metadata.MetadataTemplates;
 import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.Delete;
 import io.submarine.cluster.internal.protocol.Put;
@@ -30,7 +31,7 @@ class UpdateTests {
 
 	private final StateMachineClient client = new StateMachineClient();
 
-	private final ClusterMetadataTemplate metadata = new ClusterMetadataTemplate(this.client);
+	private final ClusterMetadataTemplate metadata = MetadataTemplates.of(this.client);
 
 	@AfterEach
 	void stop() {
@@ -141,7 +142,7 @@ class UpdateTests {
 
 	@Test
 	void unknownOutcomeIsNotTriedAgain() {
-		this.metadata.put("a", 1);
+		this.metadata.put("a", 0);
 		AtomicInteger calls = new AtomicInteger();
 		this.client.beforeApply((command) -> {
 			throw new OutcomeUnknownException("update 'a' may be applied", null, null);

@@ -8,6 +8,7 @@ import io.submarine.cluster.NotAppliedException.Reason;
 import io.submarine.cluster.OutcomeUnknownException;
 import io.submarine.cluster.ReadFailedException;
 import io.submarine.cluster.internal.client.StateMachineClient;
+import io.submarine.cluster.internal.metadata.MetadataTemplates;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -22,8 +23,8 @@ class WaitingTests {
 
 	private final StateMachineClient client = new StateMachineClient();
 
-	private final ClusterMetadataTemplate metadata = new ClusterMetadataTemplate(this.client,
-			new JsonMetadataSerializer(), Duration.ofSeconds(7));
+	private final ClusterMetadataTemplate metadata = MetadataTemplates.of(this.client, new JsonMetadataSerializer(),
+			Duration.ofSeconds(7));
 
 	@AfterEach
 	void stop() {

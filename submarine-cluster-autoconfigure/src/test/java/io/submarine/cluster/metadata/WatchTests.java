@@ -17,6 +17,7 @@ import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.NotAppliedException.Reason;
 import io.submarine.cluster.ReadFailedException;
 import io.submarine.cluster.internal.client.StateMachineClient;
+import io.submarine.cluster.internal.metadata.MetadataTemplates;
 import io.submarine.cluster.internal.state.DefaultLimits;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -38,7 +39,7 @@ class WatchTests {
 	private final StateMachineClient client = new StateMachineClient(
 			DefaultLimits.limits().toBuilder().setFeedMaxItems(20).build());
 
-	private final ClusterMetadataTemplate metadata = new ClusterMetadataTemplate(this.client);
+	private final ClusterMetadataTemplate metadata = MetadataTemplates.of(this.client);
 
 	@AfterEach
 	void stop() {

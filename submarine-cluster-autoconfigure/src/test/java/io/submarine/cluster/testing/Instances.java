@@ -54,7 +54,7 @@ public final class Instances implements AfterEachCallback {
 		TestPropertyValues
 			.of("submarine.server.addr=127.0.0.1:" + this.port, "submarine.cluster.data-dir=" + this.folder,
 					"submarine.cluster.role=" + (this.started.isEmpty() ? "server" : "client"),
-					"submarine.interpreter.group-id=client-" + this.started.size(),
+					"submarine.cluster.member.id=client-" + this.started.size(),
 					"submarine.cluster.operation-timeout=30s")
 			.and(properties)
 			.applyTo(context);

@@ -8,13 +8,13 @@ import java.util.Optional;
 
 import io.submarine.cluster.ClusterMember;
 import io.submarine.cluster.NotAppliedException.Reason;
-import io.submarine.cluster.discovery.FeedClusterDirectory;
-import io.submarine.cluster.discovery.Registrations;
 import io.submarine.cluster.internal.client.StateMachineClient;
+import io.submarine.cluster.internal.discovery.FeedClusterDirectory;
+import io.submarine.cluster.internal.discovery.Registrations;
 import io.submarine.cluster.internal.lock.TicketLocks;
+import io.submarine.cluster.internal.metadata.MetadataTemplates;
 import io.submarine.cluster.internal.protocol.MemberKeys;
 import io.submarine.cluster.internal.protocol.MemberState;
-import io.submarine.cluster.metadata.ClusterMetadataTemplate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -41,7 +41,7 @@ class InterpreterStarterTests {
 	});
 
 	private final InterpreterStarter starter = new InterpreterStarter(this.directory, this.locks,
-			new ClusterMetadataTemplate(this.client), PlacementStrategy.leastProcesses());
+			MetadataTemplates.of(this.client), PlacementStrategy.leastProcesses());
 
 	private final List<String> launchedAt = new ArrayList<>();
 
@@ -61,7 +61,7 @@ class InterpreterStarterTests {
 	private void register(InterpreterStart start) {
 		this.launchedAt.add(start.server());
 
-		this.registrations.join(MemberKeys.INTERPRETERS + start.groupId(), """
+		this.registrations.join(MemberKeys.CLIENTS + start.groupId(), """
 				{"INTP_SERVER":"%s","INTP_START_ID":"%s"}""".formatted(start.server(), start.id()));
 	}
 

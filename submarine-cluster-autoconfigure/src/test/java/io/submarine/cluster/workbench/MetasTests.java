@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.Map;
 
 import io.submarine.cluster.ClusterMember;
-import io.submarine.cluster.discovery.FeedClusterDirectory;
-import io.submarine.cluster.discovery.Registrations;
 import io.submarine.cluster.internal.client.StateMachineClient;
+import io.submarine.cluster.internal.discovery.FeedClusterDirectory;
+import io.submarine.cluster.internal.discovery.Registrations;
 import io.submarine.cluster.internal.protocol.MemberKeys;
 import io.submarine.cluster.internal.protocol.MemberState;
 import org.junit.jupiter.api.AfterEach;
@@ -45,9 +45,9 @@ class MetasTests {
 				{"SUBMARINE_SERVER_HOST":"10.0.0.1","SUBMARINE_SERVER_PORT":6060,"WORKBENCH_SERVER_HOST":null,
 				 "WORKBENCH_SERVER_PORT":null,"NODE_NAME":"n1","SERVER_START_TIME":"2026-01-02T03:04:05Z",
 				 "FROM_A_NEWER_VERSION":{}}""");
-		this.registrations.join(MemberKeys.INTERPRETERS + "b", "{\"INTP_SERVER\":\"" + SERVER + "\"}");
-		this.registrations.join(MemberKeys.INTERPRETERS + "a", "{\"INTP_SERVER\":\"" + SERVER + "\"}");
-		this.registrations.join(MemberKeys.INTERPRETERS + "c", "{\"INTP_SERVER\":\"10.0.0.2:6060\"}");
+		this.registrations.join(MemberKeys.CLIENTS + "b", "{\"INTP_SERVER\":\"" + SERVER + "\"}");
+		this.registrations.join(MemberKeys.CLIENTS + "a", "{\"INTP_SERVER\":\"" + SERVER + "\"}");
+		this.registrations.join(MemberKeys.CLIENTS + "c", "{\"INTP_SERVER\":\"10.0.0.2:6060\"}");
 		this.directory.start();
 		ServerMeta unreported = ServerMeta.find(this.directory, SERVER).orElseThrow();
 		assertThat(unreported.heartbeat()).isNull();
@@ -62,7 +62,7 @@ class MetasTests {
 
 	@Test
 	void interpreterHasTheNamesOfItsFieldsInCapitals() {
-		String key = MemberKeys.INTERPRETERS + "python-1";
+		String key = MemberKeys.CLIENTS + "python-1";
 		long lease = this.registrations.join(key, """
 				{"INTP_TSERVER_HOST":"10.0.0.9","INTP_TSERVER_PORT":9000,"INTP_START_TIME":"2026-01-02T03:04:05Z",
 				 "INTP_PROCESS_NAME":"python"}""");
@@ -81,7 +81,7 @@ class MetasTests {
 
 	@Test
 	void reportOfAnEarlierIncarnationIsNotShown() {
-		String key = MemberKeys.INTERPRETERS + "a";
+		String key = MemberKeys.CLIENTS + "a";
 		long first = this.registrations.joinInterpreter("a");
 		this.registrations.report(key, first, MemberState.MEMBER_STATE_UP, USAGE);
 		this.directory.start();

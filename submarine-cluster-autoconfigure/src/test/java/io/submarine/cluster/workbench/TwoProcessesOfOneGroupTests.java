@@ -13,14 +13,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
 import io.submarine.cluster.ClusterRole;
-import io.submarine.cluster.discovery.LivingMember;
-import io.submarine.cluster.discovery.ThreeServers;
 import io.submarine.cluster.internal.client.RoutedClusterClient;
+import io.submarine.cluster.internal.discovery.LivingMember;
+import io.submarine.cluster.internal.discovery.ThreeServers;
 import io.submarine.cluster.internal.lock.TicketLocks;
+import io.submarine.cluster.internal.metadata.MetadataTemplates;
 import io.submarine.cluster.internal.monitor.MemberRecord;
 import io.submarine.cluster.lock.ClusterLock;
 import io.submarine.cluster.lock.ClusterLocks;
-import io.submarine.cluster.metadata.ClusterMetadataTemplate;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -121,7 +121,7 @@ class TwoProcessesOfOneGroupTests {
 		RoutedClusterClient process = this.cluster.newClient("python-1");
 		for (int i = 0; i < 3; i++) {
 			InterpreterStarter starter = new InterpreterStarter(this.cluster.directory(i), this.locks.get(i),
-					new ClusterMetadataTemplate(this.cluster.client(i)), PlacementStrategy.leastProcesses());
+					MetadataTemplates.of(this.cluster.client(i)), PlacementStrategy.leastProcesses());
 			starts.add(CompletableFuture.supplyAsync(() -> starter.start("python-1", ThreeServers.PATIENCE, (start) -> {
 				launched.add(start);
 				this.members.add(LivingMember.startedFor(process, start));

@@ -3,8 +3,8 @@ package io.submarine.cluster.autoconfigure.actuate;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.submarine.cluster.Cluster;
 import io.submarine.cluster.autoconfigure.ClusterAutoConfiguration;
-import io.submarine.cluster.event.ClusterEventListeners;
-import io.submarine.cluster.metrics.ClusterMetrics;
+import io.submarine.cluster.internal.event.ClusterEventListeners;
+import io.submarine.cluster.internal.metrics.ClusterMetrics;
 
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -14,7 +14,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean
 import org.springframework.context.annotation.Bean;
 
 /**
- * Auto-configuration for {@link ClusterMetrics}.
+ * Auto-configuration for the meters of the clusters.
  */
 @AutoConfiguration(after = ClusterAutoConfiguration.class,
 		afterName = "org.springframework.boot.micrometer.metrics.autoconfigure.CompositeMeterRegistryAutoConfiguration")
@@ -26,7 +26,7 @@ public final class ClusterMetricsAutoConfiguration {
 	}
 
 	@Bean
-	@ConditionalOnMissingBean(value = ClusterMetrics.class, name = "submarineClusterMetrics")
+	@ConditionalOnMissingBean(name = "submarineClusterMetrics")
 	ClusterMetrics submarineClusterMetrics(ObjectProvider<Cluster> clusters,
 			ObjectProvider<ClusterEventListeners> listeners) {
 		return new ClusterMetrics(clusters.stream().toList(), listeners.getIfAvailable());

@@ -2,18 +2,21 @@ package io.submarine.cluster.bridge.cache;
 
 import java.lang.reflect.Modifier;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 import io.submarine.cluster.Cluster;
 import io.submarine.cluster.FeedGap;
 import io.submarine.cluster.event.ClusterEvent;
-import io.submarine.cluster.event.ClusterEventTemplate;
+import io.submarine.cluster.internal.event.ClusterEventTemplate;
 import io.submarine.cluster.metadata.WatchListener;
 import io.submarine.cluster.metadata.WatchOptions;
 import org.aopalliance.intercept.MethodInterceptor;
@@ -55,16 +58,20 @@ final class CacheEvictions implements BeanPostProcessor, SmartInitializingSingle
 
 	private final List<CacheManager> managers = new CopyOnWriteArrayList<>();
 
-	private final EvictionOutbox outbox = new EvictionOutbox();
+	private final EvictionQueue outbox = new EvictionQueue();
 
-	/** Counts the evictions received, by their hash codes. */
-	private final AtomicLongArray received = new AtomicLongArray(1024);
+	/** One for each cache: an eviction waits while a value is loaded for its key. */
+	private final Map<String, EvictionQueue> inboxes;
+
+	/** Counts the changes, made here or received, by the hash codes of their keys. */
+	private final AtomicLongArray changes = new AtomicLongArray(1024);
 
 	private final Set<String> warned = ConcurrentHashMap.newKeySet();
 
 	CacheEvictions(Set<String> names, Supplier<Cluster> cluster) {
 		this.names = names;
 		this.cluster = cluster;
+		this.inboxes = names.stream().collect(Collectors.toMap((name) -> name, (name) -> new EvictionQueue()));
 	}
 
 	/** Returns a subclass, because applications inject managers by their classes. */
@@ -96,15 +103,21 @@ final class CacheEvictions implements BeanPostProcessor, SmartInitializingSingle
 		}
 		// A mock of the cluster has no events.
 		if (this.cluster.get().events() instanceof ClusterEventTemplate events) {
+			this.inboxes.forEach((name, inbox) -> inbox.start("cluster-cache-" + name,
+					(evictions) -> evictions.forEach(this::apply)));
 			// From the beginning: caches may be filled before the cluster answers.
 			events.subscribe(Eviction.Batch.class, this, WatchOptions.after(0));
-			this.outbox.start((evictions) -> events.publish(new Eviction.Batch(this.sender, evictions)));
+			this.outbox.start("cluster-cache-evictions",
+					(evictions) -> events.publish(new Eviction.Batch(this.sender, evictions)));
 		}
 	}
 
 	@Override
 	public void destroy() throws InterruptedException {
 		this.outbox.stop();
+		for (EvictionQueue inbox : this.inboxes.values()) {
+			inbox.stop();
+		}
 	}
 
 	void send(String cache, Object key) {
@@ -119,27 +132,36 @@ final class CacheEvictions implements BeanPostProcessor, SmartInitializingSingle
 	}
 
 	void send(Eviction eviction) {
-		if (localOnly.get() == null) {
+		if (!isLocalOnly()) {
 			this.outbox.add(eviction);
 			// Until the commit, other instances can load the old value again.
-			afterTransaction(() -> this.outbox.add(eviction));
+			afterTransaction((committed) -> this.outbox.add(eviction));
 		}
 	}
 
-	/** Does nothing outside of a transaction. */
-	static void afterTransaction(Runnable task) {
+	/**
+	 * The task learns whether it was committed. Does nothing outside of a transaction.
+	 */
+	static void afterTransaction(Consumer<Boolean> task) {
 		if (TRANSACTIONS) {
 			AfterTransaction.register(task);
 		}
 	}
 
-	/** A number that changes when an eviction of the key is received. */
+	/**
+	 * Makes the loads in flight drop their values; those of all keys if the key is null.
+	 */
+	void changed(String cache, @Nullable Object key) {
+		this.changes.incrementAndGet(slot(cache, key));
+	}
+
+	/** A number that changes with each change of the key. */
 	long version(String cache, Object key) {
-		return this.received.get(slot(cache, key)) + this.received.get(slot(cache, null));
+		return this.changes.get(slot(cache, key)) + this.changes.get(slot(cache, null));
 	}
 
 	private int slot(String cache, @Nullable Object key) {
-		return Math.floorMod(Objects.hash(cache, key), this.received.length());
+		return Math.floorMod(Objects.hash(cache, key), this.changes.length());
 	}
 
 	@Override
@@ -149,7 +171,7 @@ final class CacheEvictions implements BeanPostProcessor, SmartInitializingSingle
 				.evictions()
 				.stream()
 				.filter((eviction) -> this.names.contains(eviction.cache()))
-				.forEach(this::apply);
+				.forEach(this::receive);
 		}
 	}
 
@@ -165,12 +187,17 @@ final class CacheEvictions implements BeanPostProcessor, SmartInitializingSingle
 	}
 
 	private void clearAll() {
-		this.names.stream().map(Eviction::ofAll).forEach(this::apply);
+		this.names.stream().map(Eviction::ofAll).forEach(this::receive);
+	}
+
+	private void receive(Eviction eviction) {
+		changed(eviction.cache(), eviction.toKey());
+		Objects.requireNonNull(this.inboxes.get(eviction.cache())).add(eviction);
 	}
 
 	private void apply(Eviction eviction) {
 		Object key = eviction.toKey();
-		this.received.incrementAndGet(slot(eviction.cache(), key));
+
 		for (CacheManager manager : this.managers) {
 			try {
 				evict(manager, eviction.cache(), key);
@@ -190,6 +217,10 @@ final class CacheEvictions implements BeanPostProcessor, SmartInitializingSingle
 		}
 	}
 
+	static boolean isLocalOnly() {
+		return localOnly.get() != null;
+	}
+
 	static void locally(Runnable change) {
 		localOnly.set(true);
 		try {
@@ -201,9 +232,9 @@ final class CacheEvictions implements BeanPostProcessor, SmartInitializingSingle
 	}
 
 	/** A class of its own, because its library is optional. */
-	private record AfterTransaction(Runnable task) implements TransactionSynchronization {
+	private record AfterTransaction(Consumer<Boolean> task) implements TransactionSynchronization {
 
-		static void register(Runnable task) {
+		static void register(Consumer<Boolean> task) {
 			if (TransactionSynchronizationManager.isSynchronizationActive()) {
 				TransactionSynchronizationManager.registerSynchronization(new AfterTransaction(task));
 			}
@@ -211,7 +242,7 @@ final class CacheEvictions implements BeanPostProcessor, SmartInitializingSingle
 
 		@Override
 		public void afterCompletion(int status) {
-			this.task.run();
+			this.task.accept(status == STATUS_COMMITTED);
 		}
 
 	}

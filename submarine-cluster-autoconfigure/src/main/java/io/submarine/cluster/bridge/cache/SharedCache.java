@@ -3,6 +3,7 @@ package io.submarine.cluster.bridge.cache;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 import org.jspecify.annotations.Nullable;
@@ -87,11 +88,13 @@ final class SharedCache implements Cache {
 	public void put(Object key, @Nullable Object value) {
 		this.used = true;
 		Load load = this.miss.getAndSet(null);
-		this.local.put(key, value);
 		if (load != null && load.key().equals(key)) {
+			this.local.put(key, value);
 			endLoad(load);
 		}
 		else {
+			beforeChange(key, () -> holds(key, value));
+			this.local.put(key, value);
 			this.evictions.send(getName(), key);
 		}
 	}
@@ -105,12 +108,12 @@ final class SharedCache implements Cache {
 		return new Load(key, this.evictions.version(getName(), key));
 	}
 
-	/** A value may be outdated if an eviction arrived while it was loaded. */
+	/** A value may be outdated if its key changed while it was loaded. */
 	private void endLoad(@Nullable Load load) {
 		if (load != null) {
 			evictIfChanged(load);
 			// A cache that knows of transactions stores the value only at the commit.
-			CacheEvictions.afterTransaction(() -> evictIfChanged(load));
+			CacheEvictions.afterTransaction((committed) -> evictIfChanged(load));
 		}
 	}
 
@@ -122,12 +125,14 @@ final class SharedCache implements Cache {
 
 	@Override
 	public void evict(Object key) {
+		beforeChange(key, () -> false);
 		this.local.evict(key);
 		this.evictions.send(getName(), key);
 	}
 
 	@Override
 	public boolean evictIfPresent(Object key) {
+		beforeChange(key, () -> false);
 		boolean present = this.local.evictIfPresent(key);
 		this.evictions.send(getName(), key);
 		return present;
@@ -135,15 +140,40 @@ final class SharedCache implements Cache {
 
 	@Override
 	public void clear() {
+		beforeChange(null, () -> false);
 		this.local.clear();
 		this.evictions.send(Eviction.ofAll(getName()));
 	}
 
 	@Override
 	public boolean invalidate() {
+		beforeChange(null, () -> false);
 		boolean present = this.local.invalidate();
 		this.evictions.send(Eviction.ofAll(getName()));
 		return present;
+	}
+
+	/**
+	 * Loads in flight in this process have the old value, and so have those that other
+	 * threads begin before the commit. A value that was put is right only if its
+	 * transaction is committed, and no load has replaced it.
+	 */
+	private void beforeChange(@Nullable Object key, BooleanSupplier current) {
+		if (CacheEvictions.isLocalOnly()) {
+			return;
+		}
+		this.evictions.changed(getName(), key);
+		CacheEvictions.afterTransaction((committed) -> {
+			this.evictions.changed(getName(), key);
+			if (!(committed && current.getAsBoolean())) {
+				CacheEvictions.locally((key != null) ? () -> this.local.evictIfPresent(key) : this.local::invalidate);
+			}
+		});
+	}
+
+	private boolean holds(Object key, @Nullable Object value) {
+		ValueWrapper present = this.local.get(key);
+		return present != null && present.get() == value;
 	}
 
 	private record Load(Object key, long version) {

@@ -1,14 +1,13 @@
 package io.submarine.cluster.bridge.cloud;
 
+import java.net.URI;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 
 import io.submarine.cluster.Cluster;
 import io.submarine.cluster.ClusterMember;
-import io.submarine.cluster.discovery.ClusterMemberCustomizer;
 import io.submarine.cluster.discovery.MemberEvent;
 
 import org.springframework.cloud.client.DefaultServiceInstance;
@@ -17,32 +16,33 @@ import org.springframework.cloud.client.discovery.DiscoveryClient;
 import org.springframework.cloud.client.discovery.event.HeartbeatEvent;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.event.EventListener;
+import org.springframework.core.Ordered;
 
 /**
- * Finds members by the name of their application, which it also registers for this
- * process. An instance is a member that has a web server and is not suspect.
+ * Finds members by the name of their application. An instance is a member that has a web
+ * server, is ready, and is not suspect.
  */
-final class ClusterDiscoveryClient implements DiscoveryClient, ClusterMemberCustomizer {
-
-	private static final String SERVICE = "service";
+final class ClusterDiscoveryClient implements DiscoveryClient {
 
 	private final Cluster cluster;
-
-	private final String application;
 
 	private final ApplicationEventPublisher events;
 
 	private final AtomicLong changes = new AtomicLong();
 
-	ClusterDiscoveryClient(Cluster cluster, String application, ApplicationEventPublisher events) {
+	ClusterDiscoveryClient(Cluster cluster, ApplicationEventPublisher events) {
 		this.cluster = cluster;
-		this.application = application;
+
 		this.events = events;
 	}
 
+	/**
+	 * Spring Cloud takes the first answer that is not empty, so other registries keep
+	 * theirs.
+	 */
 	@Override
-	public void customize(Map<String, String> attributes) {
-		attributes.putIfAbsent(SERVICE, this.application);
+	public int getOrder() {
+		return Ordered.LOWEST_PRECEDENCE;
 	}
 
 	@Override
@@ -63,13 +63,13 @@ final class ClusterDiscoveryClient implements DiscoveryClient, ClusterMemberCust
 	private List<ServiceInstance> instances() {
 		List<ServiceInstance> instances = new ArrayList<>();
 		for (ClusterMember member : this.cluster.members().all()) {
-			String service = member.attribute(SERVICE);
-			if (service != null && member.state() == ClusterMember.State.UP) {
+			String service = member.attribute(ServiceRegistration.SERVICE);
+			if (service != null && member.state() == ClusterMember.State.UP
+					&& !"false".equals(member.attribute(ServiceRegistration.READY))) {
 				// A host that URI rejects, such as one with '_', cannot be called.
 				member.uri()
 					.filter((uri) -> uri.getHost() != null)
-					.ifPresent((uri) -> instances.add(new DefaultServiceInstance(member.id(), service, uri.getHost(),
-							uri.getPort(), "https".equals(uri.getScheme()), new HashMap<>(member.attributes()))));
+					.ifPresent((uri) -> instances.add(new Instance(member, service, uri)));
 			}
 		}
 		return instances;
@@ -81,6 +81,16 @@ final class ClusterDiscoveryClient implements DiscoveryClient, ClusterMemberCust
 		if (event.member().cluster().equals(this.cluster.name())) {
 			this.events.publishEvent(new HeartbeatEvent(this, this.changes.incrementAndGet()));
 		}
+	}
+
+	/** An instance that is a member. */
+	static final class Instance extends DefaultServiceInstance {
+
+		Instance(ClusterMember member, String service, URI uri) {
+			super(member.id(), service, uri.getHost(), uri.getPort(), "https".equals(uri.getScheme()),
+					new HashMap<>(member.attributes()));
+		}
+
 	}
 
 }

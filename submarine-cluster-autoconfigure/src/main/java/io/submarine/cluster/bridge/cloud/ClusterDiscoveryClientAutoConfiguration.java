@@ -1,5 +1,7 @@
 package io.submarine.cluster.bridge.cloud;
 
+import java.time.Duration;
+
 import io.submarine.cluster.Cluster;
 import reactor.core.publisher.Flux;
 
@@ -7,8 +9,13 @@ import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.availability.AvailabilityChangeEvent;
+import org.springframework.boot.availability.ReadinessState;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
+import org.springframework.cloud.loadbalancer.cache.LoadBalancerCacheManager;
 import org.springframework.context.ApplicationEventPublisher;
+import org.springframework.context.ApplicationListener;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.core.env.Environment;
@@ -18,16 +25,52 @@ import org.springframework.core.env.Environment;
 @ConditionalOnClass(DiscoveryClient.class)
 @ConditionalOnBean(Cluster.class)
 @ConditionalOnBooleanProperty(name = "spring.cloud.discovery.enabled", matchIfMissing = true)
+@ConditionalOnBooleanProperty(name = "submarine.cluster.discovery.enabled", matchIfMissing = true)
 final class ClusterDiscoveryClientAutoConfiguration {
 
 	@Bean("submarine.discoveryClient")
-	ClusterDiscoveryClient discoveryClient(Cluster cluster, Environment environment, ApplicationEventPublisher events) {
-		return new ClusterDiscoveryClient(cluster, environment.getProperty("spring.application.name", "application"),
-				events);
+	ClusterDiscoveryClient discoveryClient(Cluster cluster, ApplicationEventPublisher events) {
+		return new ClusterDiscoveryClient(cluster, events);
+	}
+
+	@Configuration(proxyBeanMethods = false)
+	@ConditionalOnBooleanProperty(name = "spring.cloud.service-registry.auto-registration.enabled",
+			matchIfMissing = true)
+	static final class RegistrationConfiguration {
+
+		@Bean("submarine.serviceRegistration")
+		ServiceRegistration serviceRegistration(Cluster cluster, Environment environment) {
+			return new ServiceRegistration(cluster, environment,
+					Binder.get(environment)
+						.bind("submarine.cluster.discovery.shutdown-delay", Duration.class)
+						.orElseGet(() -> Duration.ofSeconds(1)));
+		}
+
+		@Bean("submarine.serviceReadiness")
+		ApplicationListener<AvailabilityChangeEvent<?>> serviceReadiness(ServiceRegistration registration) {
+			return (event) -> {
+				if (event.getState() instanceof ReadinessState state) {
+					registration.setReady(state == ReadinessState.ACCEPTING_TRAFFIC);
+				}
+			};
+		}
+
+	}
+
+	@Configuration(proxyBeanMethods = false)
+	@ConditionalOnClass(LoadBalancerCacheManager.class)
+	static final class LoadBalancerConfiguration {
+
+		@Bean("submarine.uncachedInstances")
+		static UncachedInstances uncachedInstances() {
+			return new UncachedInstances();
+		}
+
 	}
 
 	@Configuration(proxyBeanMethods = false)
 	@ConditionalOnClass(Flux.class)
+	@ConditionalOnBooleanProperty(name = "spring.cloud.discovery.reactive.enabled", matchIfMissing = true)
 	static final class ReactiveConfiguration {
 
 		@Bean("submarine.reactiveDiscoveryClient")

@@ -16,6 +16,11 @@ import org.springframework.cloud.client.discovery.ReactiveDiscoveryClient;
 record ReactiveClusterDiscoveryClient(ClusterDiscoveryClient blocking) implements ReactiveDiscoveryClient {
 
 	@Override
+	public int getOrder() {
+		return this.blocking.getOrder();
+	}
+
+	@Override
 	public String description() {
 		return this.blocking.description();
 	}

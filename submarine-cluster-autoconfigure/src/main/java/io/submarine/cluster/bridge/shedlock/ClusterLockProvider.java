@@ -3,10 +3,14 @@ package io.submarine.cluster.bridge.shedlock;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Future;
 
 import io.submarine.cluster.ClusterException;
 import io.submarine.cluster.ConditionFailedException;
+import io.submarine.cluster.internal.client.EngineTimer;
 import io.submarine.cluster.lock.ClusterLock;
 import io.submarine.cluster.lock.ClusterLocks;
 import io.submarine.cluster.metadata.ClusterMetadataOperations;
@@ -18,16 +22,24 @@ import net.javacrumbs.shedlock.core.ExtensibleLockProvider;
 import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.SimpleLock;
 import net.javacrumbs.shedlock.support.LockException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * Holds a lock of the cluster while a task runs. {@code lockAtMostFor} is ignored: the
- * lock ends with its process. The end of {@code lockAtLeastFor} is stored before the task
- * begins, in an entry with the name of the lock, so that it also holds after a crash.
+ * Holds a lock of the cluster while a task runs. {@code lockAtMostFor} does not end it,
+ * because the lock ends with its process; a task that runs longer is logged. The end of
+ * {@code lockAtLeastFor} is stored before the task begins, in an entry with the name of
+ * the lock, so that it also holds after a crash.
  */
 final class ClusterLockProvider implements ExtensibleLockProvider {
 
+	private static final Logger logger = LoggerFactory.getLogger(ClusterLockProvider.class);
+
 	/** An entry stays so much longer, for instances whose clocks are behind. */
 	private static final Duration CLOCK_MARGIN = Duration.ofHours(1);
+
+	/** More does not fit into the nanoseconds of a timer. */
+	private static final Duration MAX_DELAY = Duration.ofDays(36_500);
 
 	private final ClusterLocks locks;
 
@@ -82,13 +94,24 @@ final class ClusterLockProvider implements ExtensibleLockProvider {
 
 		private final ClusterLock lock;
 
+		private final Future<?> warning;
+
 		TaskLock(ClusterLock lock, LockConfiguration configuration) {
 			super(configuration);
 			this.lock = lock;
+			this.warning = EngineTimer.schedule(() -> {
+				if (lock.isHeld()) {
+					logger.warn(
+							"Task '{}' runs longer than its lockAtMostFor of {}. It keeps its lock, and no other instance"
+									+ " runs it, until it returns or this process ends",
+							configuration.getName(), configuration.getLockAtMostFor());
+				}
+			}, Collections.min(List.of(configuration.getLockAtMostFor(), MAX_DELAY)));
 		}
 
 		@Override
 		protected void doUnlock() {
+			this.warning.cancel(false);
 			this.lock.close();
 		}
 
@@ -99,6 +122,7 @@ final class ClusterLockProvider implements ExtensibleLockProvider {
 			}
 			try {
 				storeEnd(this.lock, extended);
+				this.warning.cancel(false);
 				return Optional.of(new TaskLock(this.lock, extended));
 			}
 			catch (ConditionFailedException ex) {

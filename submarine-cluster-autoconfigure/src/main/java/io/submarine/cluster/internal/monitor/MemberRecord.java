@@ -76,12 +76,13 @@ public record MemberRecord(String key, ByteString json, @Nullable String lockKey
 	}
 
 	/**
-	 * Begins the record of an interpreter, or of another client.
-	 * @param id the group id
+	 * Begins the record of a client. Its key and fields have the names that Submarine
+	 * gives those of an interpreter.
+	 * @param id the id of the member
 	 * @return a builder for the fields
 	 */
-	public static Builder interpreter(String id) {
-		return new Builder(MemberKeys.INTERPRETERS + id);
+	public static Builder client(String id) {
+		return new Builder(MemberKeys.CLIENTS + id);
 	}
 
 	/**
@@ -128,7 +129,7 @@ public record MemberRecord(String key, ByteString json, @Nullable String lockKey
 		fields.path(ATTRIBUTES)
 			.properties()
 			.forEach((value) -> attributes.put(value.getKey(), value.getValue().asString("")));
-		return new ClusterMember(id, server ? Kind.SERVER : Kind.INTERPRETER, cluster, host, port,
+		return new ClusterMember(id, server ? Kind.SERVER : Kind.CLIENT, cluster, host, port,
 				read(fields.path(WEB_URI).asString(""), URI::create).filter((uri) -> !uri.toString().isEmpty()), state,
 				lease, read(fields.path(server ? SERVER_START : INTERPRETER_START).asString(""), Instant::parse)
 					.orElse(registeredAt),
@@ -145,8 +146,7 @@ public record MemberRecord(String key, ByteString json, @Nullable String lockKey
 	}
 
 	private static String id(String key) {
-		return key
-			.substring((key.startsWith(MemberKeys.SERVERS) ? MemberKeys.SERVERS : MemberKeys.INTERPRETERS).length());
+		return key.substring((key.startsWith(MemberKeys.SERVERS) ? MemberKeys.SERVERS : MemberKeys.CLIENTS).length());
 	}
 
 	/** Collects the fields of a record. Used by one thread. */
@@ -163,9 +163,9 @@ public record MemberRecord(String key, ByteString json, @Nullable String lockKey
 		}
 
 		/**
-		 * Adds the address of an interpreter.
+		 * Adds the address of a client.
 		 * @param host the host
-		 * @param port the port that the interpreter listens on; 0 for none
+		 * @param port the port that the client listens on; 0 for none
 		 * @return this
 		 */
 		public Builder reachedAt(String host, int port) {

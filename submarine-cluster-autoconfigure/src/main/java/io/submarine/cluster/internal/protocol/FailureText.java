@@ -58,7 +58,7 @@ public final class FailureText {
 			case SESSION_REQUIRED -> "the command names no session to close";
 			case EVENT_ID_AND_TYPE -> "an event has an id and a type";
 			case MEMBER_KIND -> "kind of member '%s': there are %s and %s".formatted(subject, MemberKeys.SERVER_KIND,
-					MemberKeys.INTERPRETER_KIND);
+					MemberKeys.CLIENT_KIND);
 			case VALUES_ARE_UNORDERED -> "values are equal or not, they have no order";
 			case NO_VERSION_IN_TRANSACTION -> "an operation of a transaction has no expected version, a compare has";
 			case VALUE_SIZE -> "value has %s bytes, limit %s (%s)".formatted(actual, bound, MAX_VALUE);

@@ -9,16 +9,16 @@ public final class MemberKeys {
 	public static final String SERVERS = "_cluster/servers/";
 
 	/** Clients, by their id. */
-	public static final String INTERPRETERS = "_cluster/interpreters/";
+	public static final String CLIENTS = "_cluster/interpreters/";
 
 	/** The prefixes of members, in the order of keys. */
-	public static final List<String> PREFIXES = List.of(INTERPRETERS, SERVERS);
+	public static final List<String> PREFIXES = List.of(CLIENTS, SERVERS);
 
 	/** The kind of the members under {@link #SERVERS}, in events. */
 	public static final String SERVER_KIND = "SERVER";
 
-	/** The kind of the members under {@link #INTERPRETERS}, in events. */
-	public static final String INTERPRETER_KIND = "INTERPRETER";
+	/** The kind of the members under {@link #CLIENTS}, in events. */
+	public static final String CLIENT_KIND = "CLIENT";
 
 	private MemberKeys() {
 	}
@@ -29,7 +29,7 @@ public final class MemberKeys {
 	 * @return true under one of the prefixes
 	 */
 	public static boolean isMember(String key) {
-		return key.startsWith(SERVERS) || key.startsWith(INTERPRETERS);
+		return key.startsWith(SERVERS) || key.startsWith(CLIENTS);
 	}
 
 }

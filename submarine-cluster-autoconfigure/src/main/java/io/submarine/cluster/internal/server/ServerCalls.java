@@ -48,7 +48,7 @@ class ServerCalls implements ClusterService {
 
 	/** Clients try again, which slows them down to the speed of the snapshots. */
 	private static final Refusal LOG_FULL = RequestRefusals.unavailable("the leader's Raft log is at its limit until"
-			+ " a snapshot makes room (snapshotLogSize in a ClusterCustomizer)");
+			+ " a snapshot makes room (submarine.cluster.server.snapshot-log-size)");
 
 	private static final Refusal OTHER_DATA = RequestRefusals
 		.unavailable("this server does not have the data set that the client has used so far");

@@ -223,7 +223,7 @@ public final class ClusterState {
 	 * Returns a page of entries in the order of their keys. A page ends at the limit, at
 	 * 1 MiB or at 1,000 entries, whichever comes first, but holds at least one entry if
 	 * there is one.
-	 * @param prefix the beginning of the keys; empty for all
+	 * @param prefix the beginning of the keys; empty for all that are not reserved
 	 * @param after the key after which the page begins; empty for the first page
 	 * @param limit the maximum number of entries; 0 for no limit of the caller
 	 * @return the page, and whether further entries follow it

@@ -27,7 +27,7 @@ final class PublishOperation {
 			throw RefusedException.invalid(Rule.EVENT_ID_AND_TYPE, event.getType());
 		}
 		String kind = event.getTargetKind();
-		if (!kind.isEmpty() && !kind.equals(MemberKeys.SERVER_KIND) && !kind.equals(MemberKeys.INTERPRETER_KIND)) {
+		if (!kind.isEmpty() && !kind.equals(MemberKeys.SERVER_KIND) && !kind.equals(MemberKeys.CLIENT_KIND)) {
 			throw RefusedException.invalid(Rule.MEMBER_KIND, kind);
 		}
 		int payload = event.getPayload().size();
@@ -50,10 +50,10 @@ final class PublishOperation {
 	}
 
 	private static boolean isMember(Draft draft, Event event) {
-		boolean server = !event.getTargetKind().equals(MemberKeys.INTERPRETER_KIND);
+		boolean server = !event.getTargetKind().equals(MemberKeys.CLIENT_KIND);
 		boolean interpreter = !event.getTargetKind().equals(MemberKeys.SERVER_KIND);
 		return (server && draft.entries.containsKey(MemberKeys.SERVERS + event.getTarget()))
-				|| (interpreter && draft.entries.containsKey(MemberKeys.INTERPRETERS + event.getTarget()));
+				|| (interpreter && draft.entries.containsKey(MemberKeys.CLIENTS + event.getTarget()));
 	}
 
 }

@@ -3,6 +3,7 @@ package io.submarine.cluster.internal.state;
 import io.submarine.cluster.internal.protocol.Entry;
 import io.submarine.cluster.internal.protocol.Failure.Rule;
 import io.submarine.cluster.internal.protocol.GetResult;
+import io.submarine.cluster.internal.protocol.Keys;
 import io.submarine.cluster.internal.protocol.ListQuery;
 import io.submarine.cluster.internal.protocol.ListResult;
 import io.submarine.cluster.internal.protocol.Member;
@@ -68,6 +69,9 @@ final class Queries {
 		for (Entry entry : entriesFrom(state, prefix, after)) {
 			if (!entry.getKey().startsWith(prefix)) {
 				break;
+			}
+			if (prefix.isEmpty() && Keys.isReserved(entry.getKey())) {
+				continue;
 			}
 			bytes += entry.getSerializedSize();
 			if (isFull(page.getEntriesCount(), limit, bytes)) {

@@ -2,7 +2,6 @@ package io.submarine.cluster.autoconfigure.actuate;
 
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 import io.micrometer.core.instrument.Measurement;
@@ -16,7 +15,6 @@ import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.autoconfigure.ClusterAutoConfiguration;
 import io.submarine.cluster.internal.stats.LeaderChangedEvent;
 import io.submarine.cluster.metadata.ClusterMetadataOperations;
-import io.submarine.cluster.metrics.ClusterMetrics;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -147,8 +145,7 @@ class ClusterMetricsAutoConfigurationTests {
 		})
 			.run((context) -> assertThat(context.getBean(MeterRegistry.class).find("submarine.cluster.term").meter())
 				.isNull());
-		inDirectory(this.runner).withBean("own", ClusterMetrics.class, () -> new ClusterMetrics(List.of(), null))
-			.run((context) -> assertThat(context).hasSingleBean(ClusterMetrics.class).doesNotHaveBean(BEAN));
+
 	}
 
 	private ApplicationContextRunner inDirectory(ApplicationContextRunner contexts) {

@@ -15,7 +15,6 @@ import java.util.stream.Stream;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.submarine.cluster.Cluster;
-import io.submarine.cluster.autoconfigure.ClusterCustomizer;
 import io.submarine.cluster.metadata.Transaction;
 import io.submarine.cluster.testing.Instances;
 import org.junit.jupiter.api.Test;
@@ -142,6 +141,55 @@ class SharedCacheTests {
 	}
 
 	@Test
+	void writerKeepsNoValueThatWasLoadedBeforeItsCommitOrPutBeforeItsRollback() {
+		Instance writer = start(Prices.class);
+		inTransaction(TransactionSynchronization.STATUS_COMMITTED, () -> {
+			writer.prices().remove("tea");
+			writer.prices().update("milk", 2);
+			writer.prices().update("rice", 2);
+			CompletableFuture.runAsync(() -> {
+				writer.prices().remove("rice");
+				Stream.of("tea", "rice").forEach((key) -> writer.prices().find(key, () -> 1));
+			}).join();
+		});
+		inTransaction(TransactionSynchronization.STATUS_ROLLED_BACK, () -> writer.prices().update("salt", 2));
+		assertThat(writer.keys("prices")).containsOnly("milk");
+	}
+
+	private static void inTransaction(int outcome, Runnable work) {
+		TransactionSynchronizationManager.initSynchronization();
+		try {
+			work.run();
+			TransactionSynchronizationUtils.triggerAfterCompletion(outcome);
+		}
+		finally {
+			TransactionSynchronizationManager.clear();
+		}
+	}
+
+	@Test
+	void valueThatThisInstanceChangesWhileItIsLoadedIsNotKept() {
+		Instance writer = start(Prices.class);
+		writer.prices().find("tea", () -> {
+			writer.prices().remove("tea");
+			return 1;
+		});
+		assertThat(writer.keys("prices")).isEmpty();
+	}
+
+	@Test
+	void slowLoadInOneCacheDelaysNoEvictionInAnother() {
+		Instance a = start(Prices.class);
+		Instance b = start(Prices.class);
+		b.prices().findOnce("tea", () -> {
+			a.prices().remove("tea");
+			sync(a, b);
+			return 1;
+		});
+		await().until(() -> b.keys("prices").isEmpty());
+	}
+
+	@Test
 	void valueThatIsStoredAtTheCommitIsNotKeptIfItHasChangedSince() {
 		Instance a = start(Prices.class);
 		Instance b = start(Transactional.class);
@@ -177,7 +225,7 @@ class SharedCacheTests {
 
 	@Test
 	void gapClearsTheListedCaches() {
-		Instance server = start(ShortFeed.class);
+		Instance server = start(Prices.class, "submarine.cluster.feed.max-items=1000");
 		Instance away = start(Prices.class);
 		away.prices().find("tea", () -> 1);
 		away.cache("private").put("tea", 1);
@@ -215,9 +263,9 @@ class SharedCacheTests {
 		List<Eviction> sent = IntStream.range(0, 1000).mapToObj((i) -> Eviction.of("prices", i)).toList();
 		List<Eviction> published = new CopyOnWriteArrayList<>();
 		AtomicInteger attempts = new AtomicInteger();
-		EvictionOutbox outbox = new EvictionOutbox();
+		EvictionQueue outbox = new EvictionQueue();
 		sent.forEach(outbox::add);
-		outbox.start((batch) -> {
+		outbox.start("outbox", (batch) -> {
 			if (attempts.incrementAndGet() == 2) {
 				throw new IllegalStateException("an observation handler failed");
 			}
@@ -270,15 +318,6 @@ class SharedCacheTests {
 
 		@CacheEvict("prices")
 		public void remove(Object key) {
-		}
-
-	}
-
-	static class ShortFeed extends Prices {
-
-		@Bean
-		static ClusterCustomizer options() {
-			return (options) -> options.setMaxFeedItems(1000);
 		}
 
 	}

@@ -2,14 +2,22 @@ package io.submarine.cluster.bridge.cloud;
 
 import java.util.List;
 
+import io.submarine.cluster.Cluster;
 import io.submarine.cluster.testing.Instances;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
+import org.springframework.boot.availability.AvailabilityChangeEvent;
+import org.springframework.boot.availability.ReadinessState;
+import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
 import org.springframework.cloud.client.discovery.ReactiveDiscoveryClient;
 import org.springframework.cloud.client.discovery.composite.CompositeDiscoveryClientAutoConfiguration;
 import org.springframework.cloud.client.discovery.event.HeartbeatEvent;
+import org.springframework.cloud.client.discovery.simple.SimpleDiscoveryClientAutoConfiguration;
+import org.springframework.cloud.commons.util.UtilAutoConfiguration;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.event.EventListener;
 
@@ -20,13 +28,15 @@ class ClusterDiscoveryClientTests {
 
 	@RegisterExtension
 	final Instances instances = new Instances(ClusterDiscoveryClientAutoConfiguration.class,
-			CompositeDiscoveryClientAutoConfiguration.class);
+			CompositeDiscoveryClientAutoConfiguration.class, SimpleDiscoveryClientAutoConfiguration.class,
+			UtilAutoConfiguration.class);
 
 	@Test
 	void membersWithAWebServerAreInstancesOfTheirApplication() {
 		ConfigurableApplicationContext gateway = this.instances.start(Gateway.class);
 		ConfigurableApplicationContext notes = this.instances.start(Object.class, "spring.application.name=notes",
-				"local.server.port=8443", "server.ssl.enabled=true");
+				"local.server.port=8443", "server.ssl.enabled=true", "submarine.cluster.discovery.shutdown-delay=0");
+		AvailabilityChangeEvent.publish(notes, ReadinessState.ACCEPTING_TRAFFIC);
 		await().until(() -> gateway.getBean(Gateway.class).services.equals(List.of("notes")));
 		DiscoveryClient discovery = gateway.getBean(DiscoveryClient.class);
 		assertThat(discovery.getInstances("notes")).singleElement().satisfies((instance) -> {
@@ -44,9 +54,35 @@ class ClusterDiscoveryClientTests {
 	}
 
 	@Test
-	void springCloudsPropertySwitchesItOff() {
-		assertThat(this.instances.start(Object.class, "spring.cloud.discovery.enabled=false")
-			.getBeansOfType(ClusterDiscoveryClient.class)).isEmpty();
+	void instanceIsOfferedOnlyWhileItAcceptsTraffic() {
+		ConfigurableApplicationContext notes = this.instances.start(Object.class, "spring.application.name=notes",
+				"local.server.port=8080");
+		DiscoveryClient discovery = notes.getBean(DiscoveryClient.class);
+		await().until(() -> notes.getBean(Cluster.class).self().isPresent());
+		assertThat(discovery.getInstances("notes")).isEmpty();
+		AvailabilityChangeEvent.publish(notes, ReadinessState.ACCEPTING_TRAFFIC);
+		await().until(() -> discovery.getInstances("notes").size() == 1);
+		AvailabilityChangeEvent.publish(notes, ReadinessState.REFUSING_TRAFFIC);
+		await().until(() -> discovery.getInstances("notes").isEmpty());
+	}
+
+	@Test
+	void anotherRegistryKeepsItsAnswer() {
+		ConfigurableApplicationContext notes = this.instances.start(Object.class, "spring.application.name=notes",
+				"local.server.port=8080",
+				"spring.cloud.discovery.client.simple.instances.notes[0].uri=http://notes.example:8080");
+		AvailabilityChangeEvent.publish(notes, ReadinessState.ACCEPTING_TRAFFIC);
+		await().until(() -> !notes.getBean(ClusterDiscoveryClient.class).getInstances("notes").isEmpty());
+		assertThat(notes.getBean(DiscoveryClient.class).getInstances("notes")).extracting(ServiceInstance::getHost)
+			.containsExactly("notes.example");
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "spring.cloud.discovery.enabled=false", "submarine.cluster.discovery.enabled=false" })
+	void propertySwitchesItOff(String property) {
+		ConfigurableApplicationContext context = this.instances.start(Object.class, property);
+		assertThat(context.getBeansOfType(ClusterDiscoveryClient.class)).isEmpty();
+		assertThat(context.getBeansOfType(ServiceRegistration.class)).isEmpty();
 	}
 
 	static class Gateway {

@@ -15,8 +15,11 @@ import net.javacrumbs.shedlock.spring.annotation.EnableSchedulerLock;
 import net.javacrumbs.shedlock.spring.annotation.SchedulerLock;
 import net.javacrumbs.shedlock.support.LockException;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
 
 import static io.submarine.cluster.testing.Instances.await;
@@ -52,10 +55,12 @@ class ClusterLockProviderTests {
 	}
 
 	@Test
-	void lockOutlastsLockAtMostForWhileItsProcessLives() {
+	@ExtendWith(OutputCaptureExtension.class)
+	void lockOutlastsLockAtMostForWithAWarning(CapturedOutput output) {
 		SimpleLock lock = provider().lock(task(Duration.ofMillis(1), Duration.ZERO)).orElseThrow();
 		LockProvider other = provider();
 		assertThat(other.lock(task(HOUR, Duration.ZERO))).isEmpty();
+		await().until(() -> output.toString().contains("Task 'task' runs longer than its lockAtMostFor of PT0.001S"));
 		lock.unlock();
 		assertThat(other.lock(task(HOUR, Duration.ZERO))).isPresent();
 	}

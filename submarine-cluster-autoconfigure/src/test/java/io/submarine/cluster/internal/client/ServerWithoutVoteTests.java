@@ -5,9 +5,9 @@ import java.util.List;
 
 import io.submarine.cluster.ClusterRole;
 import io.submarine.cluster.ClusterStatus;
+import io.submarine.cluster.internal.metadata.MetadataTemplates;
 import io.submarine.cluster.internal.protocol.LocalServer;
 import io.submarine.cluster.internal.protocol.Query.Consistency;
-import io.submarine.cluster.metadata.ClusterMetadataTemplate;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
@@ -29,7 +29,7 @@ class ServerWithoutVoteTests {
 			.statusInterval(Duration.ofMillis(50))
 			.build(), this.servers, local);
 		this.client.start();
-		new ClusterMetadataTemplate(this.client).watch("watched/", String.class, (change) -> {
+		MetadataTemplates.of(this.client).watch("watched/", String.class, (change) -> {
 		});
 	}
 

@@ -19,6 +19,7 @@ import java.util.stream.IntStream;
 import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.NotAppliedException.Reason;
 import io.submarine.cluster.internal.client.StateMachineClient;
+import io.submarine.cluster.internal.metadata.MetadataTemplates;
 import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.Delete;
 import io.submarine.cluster.internal.protocol.Moment;
@@ -182,7 +183,7 @@ class TicketLocksTests {
 
 	@Test
 	void keyIsAConditionThatEndsWithTheLock() {
-		ClusterMetadataTemplate metadata = new ClusterMetadataTemplate(this.client);
+		ClusterMetadataTemplate metadata = MetadataTemplates.of(this.client);
 		ClusterLock lock = this.a.acquire("x");
 		metadata.commit(Transaction.when(lock.key()).isPresent().thenPut("k", 1));
 		lock.close();
@@ -260,7 +261,7 @@ class TicketLocksTests {
 		this.client.apply(
 				Command.newBuilder().setReservedKeys(true).setDelete(Delete.newBuilder().setKey(lock.key())).build());
 		if (when.contains("gap")) {
-			ClusterMetadataTemplate metadata = new ClusterMetadataTemplate(this.client);
+			ClusterMetadataTemplate metadata = MetadataTemplates.of(this.client);
 			IntStream.range(0, 1000).forEach((i) -> metadata.put("k", i));
 		}
 		resumed.complete(null);
@@ -290,7 +291,7 @@ class TicketLocksTests {
 		this.client.ownTasks().execute(resumed::join);
 		// The subscription has asked for one chunk, which this uses up.
 		this.client.expire(leaseOf(other.key()));
-		ClusterMetadataTemplate metadata = new ClusterMetadataTemplate(this.client);
+		ClusterMetadataTemplate metadata = MetadataTemplates.of(this.client);
 		metadata.put("k", 0);
 		this.client.expire(leaseOf(first.key()));
 		IntStream.range(0, 1000).forEach((i) -> metadata.put("k", i));
@@ -302,7 +303,7 @@ class TicketLocksTests {
 
 	@Test
 	void olderTicketOnALaterPageCounts() {
-		long lease = new ClusterMetadataTemplate(this.client).leases().grant(LONG);
+		long lease = MetadataTemplates.of(this.client).leases().grant(LONG);
 		IntStream.range(0, 1500)
 			.forEach((i) -> this.client.apply(Command.newBuilder()
 				.setReservedKeys(true)

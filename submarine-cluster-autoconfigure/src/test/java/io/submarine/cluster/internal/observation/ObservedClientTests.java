@@ -18,10 +18,11 @@ import io.micrometer.observation.tck.TestObservationRegistry;
 import io.submarine.cluster.ClusterMember;
 import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.NotAppliedException.Reason;
-import io.submarine.cluster.event.ClusterEventTemplate;
 import io.submarine.cluster.event.ClusterEventType;
 import io.submarine.cluster.internal.client.ClusterClient;
 import io.submarine.cluster.internal.client.StateMachineClient;
+import io.submarine.cluster.internal.event.ClusterEventTemplate;
+import io.submarine.cluster.internal.metadata.MetadataTemplates;
 import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.LinkException;
 import io.submarine.cluster.internal.protocol.Put;
@@ -63,8 +64,8 @@ class ObservedClientTests {
 
 	private final StateMachineClient plain = new StateMachineClient();
 
-	private final ClusterMetadataTemplate metadata = new ClusterMetadataTemplate(this.plain,
-			new JsonMetadataSerializer(), Duration.ofSeconds(30), this.registry);
+	private final ClusterMetadataTemplate metadata = MetadataTemplates.of(this.plain, new JsonMetadataSerializer(),
+			Duration.ofSeconds(30), this.registry);
 
 	@AfterEach
 	void stop() {

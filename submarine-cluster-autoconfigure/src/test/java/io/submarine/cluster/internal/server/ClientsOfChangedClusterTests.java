@@ -11,6 +11,7 @@ import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.ReadFailedException;
 import io.submarine.cluster.internal.client.ClientSettings;
 import io.submarine.cluster.internal.client.RoutedClusterClient;
+import io.submarine.cluster.internal.metadata.MetadataTemplates;
 import io.submarine.cluster.internal.protocol.LocalServer;
 import io.submarine.cluster.internal.transport.GrpcConnector;
 import io.submarine.cluster.internal.transport.TransportSettings;
@@ -52,7 +53,7 @@ class ClientsOfChangedClusterTests {
 				ClientSettings.of(TestCluster.NAME, "test", this.cluster.addresses(list)), this.connector, local);
 		this.clients.add(client);
 		client.start();
-		ClusterMetadataTemplate metadata = new ClusterMetadataTemplate(client, new JsonMetadataSerializer(), LIMIT);
+		ClusterMetadataTemplate metadata = MetadataTemplates.of(client, new JsonMetadataSerializer(), LIMIT);
 		metadata.watch("k", String.class, (change) -> this.watched.add(change.key()));
 		return metadata;
 	}

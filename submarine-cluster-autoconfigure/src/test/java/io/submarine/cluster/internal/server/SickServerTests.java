@@ -19,6 +19,7 @@ import io.submarine.cluster.ClusterRole;
 import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.internal.client.ClientSettings;
 import io.submarine.cluster.internal.client.RoutedClusterClient;
+import io.submarine.cluster.internal.metadata.MetadataTemplates;
 import io.submarine.cluster.internal.protocol.Query;
 import io.submarine.cluster.internal.stats.ServerObserver;
 import io.submarine.cluster.internal.transport.GrpcConnector;
@@ -96,7 +97,7 @@ class SickServerTests {
 			awaitFailure(sick, "its Raft node has been blocked");
 			await().until(() -> client.view().status() == ClusterStatus.AVAILABLE);
 			assertThat(client.view().role()).isEqualTo(ClusterRole.CLIENT);
-			ClusterMetadataTemplate metadata = new ClusterMetadataTemplate(client);
+			ClusterMetadataTemplate metadata = MetadataTemplates.of(client);
 			metadata.put("key", "as a client");
 			assertThat(metadata.get("key", String.class)).hasValue("as a client");
 			this.faults.heal();

@@ -192,7 +192,7 @@ class SnapshotTests {
 			refusal = writeRound(server);
 		}
 		assertThat(bytes(data(server))).isLessThan(MAX_DISK_USAGE);
-		assertThat(refusal.getMessage()).contains("is at its limit", "snapshotLogSize");
+		assertThat(refusal.getMessage()).contains("is at its limit", "submarine.cluster.server.snapshot-log-size");
 		this.snapshotsMayEnd.complete(null);
 		Awaitility.await().atMost(TIMEOUT).until(() -> writeRound(server) == null);
 	}

@@ -114,7 +114,7 @@ class FormatsOf01Tests {
 	}
 
 	private static String text(MessageOrBuilder message) {
-		return TextFormat.printer().emittingSingleLine(true).printToString(message).strip();
+		return TextFormat.printer().shortDebugString(message).strip();
 	}
 
 }

@@ -145,7 +145,7 @@ final class RandomCommands {
 		Event.Builder event = Event.newBuilder().setId("e").setType("t").setPayload(bytes(60));
 		switch (this.random.nextInt(6)) {
 			case 0 -> event.setTarget("h:1");
-			case 1 -> event.setTarget("py").setTargetKind("INTERPRETER");
+			case 1 -> event.setTarget("py").setTargetKind("CLIENT");
 			case 2 -> event.setTarget("h:2").setTargetKind("SERVER");
 			case 3 -> event.setTargetKind(this.random.nextInt(4) == 0 ? "?" : "SERVER");
 			case 4 -> event.setType(this.random.nextInt(4) == 0 ? "" : "u");

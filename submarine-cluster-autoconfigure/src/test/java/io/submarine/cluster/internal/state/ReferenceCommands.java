@@ -149,7 +149,7 @@ final class ReferenceCommands {
 		if (event.getId().isEmpty() || event.getType().isEmpty()) {
 			throw Refused.because(Failure.Code.INVALID, event.getType());
 		}
-		if (!List.of("", "SERVER", "INTERPRETER").contains(event.getTargetKind())) {
+		if (!List.of("", "SERVER", "CLIENT").contains(event.getTargetKind())) {
 			throw Refused.because(Failure.Code.INVALID, event.getTargetKind());
 		}
 		tooLarge(event.getType(), event.getPayload().size(), this.model.limits.getMaxValueBytes());
@@ -245,7 +245,7 @@ final class ReferenceCommands {
 		if (!event.getTargetKind().equals("SERVER")) {
 			places.add("_cluster/interpreters/" + target);
 		}
-		if (!event.getTargetKind().equals("INTERPRETER")) {
+		if (!event.getTargetKind().equals("CLIENT")) {
 			places.add("_cluster/servers/" + target);
 		}
 		if (!target.isEmpty() && places.stream().noneMatch(this.model.entries::containsKey)) {

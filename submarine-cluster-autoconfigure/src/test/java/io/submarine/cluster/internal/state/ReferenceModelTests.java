@@ -164,7 +164,7 @@ class ReferenceModelTests {
 			}
 		}
 		if (random.nextBoolean()) {
-			request.setMemberId("h:1").setMemberKind(random.nextBoolean() ? "SERVER" : "INTERPRETER");
+			request.setMemberId("h:1").setMemberKind(random.nextBoolean() ? "SERVER" : "CLIENT");
 		}
 		long from = Math.max(1, state.revision() - random.nextInt(100) + 3);
 		int maxItems = 1 + random.nextInt(20);

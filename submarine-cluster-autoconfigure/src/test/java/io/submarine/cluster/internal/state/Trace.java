@@ -35,6 +35,9 @@ final class Trace {
 
 	private static final Pattern REPEATED = Pattern.compile("\\$\\{(.)\\*(\\d+)}");
 
+	/** A constant of a newer release, which the text format of protobuf 3 cannot read. */
+	private static final Pattern UNKNOWN_CONSTANT = Pattern.compile("(?:relation|state): (\\d+)");
+
 	private final UnaryOperator<ClusterState> afterEach;
 
 	private final List<String> out = new ArrayList<>();
@@ -143,12 +146,22 @@ final class Trace {
 		Matcher matcher = REPEATED.matcher(text);
 		String full = matcher
 			.replaceAll((match) -> Matcher.quoteReplacement(match.group(1).repeat(Integer.parseInt(match.group(2)))));
-		TextFormat.merge(full, builder);
+		Matcher unknown = UNKNOWN_CONSTANT.matcher(full);
+		TextFormat.merge(unknown.replaceFirst(""), builder);
+		if (unknown.find(0) && builder instanceof Command.Builder command) {
+			int number = Integer.parseInt(unknown.group(1));
+			if (command.hasTransaction()) {
+				command.getTransactionBuilder().getCompareBuilder(0).setRelationValue(number);
+			}
+			else {
+				command.getMemberReportBuilder().getMembersBuilder(0).setStateValue(number);
+			}
+		}
 		return builder;
 	}
 
 	private static String text(MessageOrBuilder message) {
-		return TextFormat.printer().emittingSingleLine(true).printToString(message).strip();
+		return TextFormat.printer().shortDebugString(message).strip();
 	}
 
 }

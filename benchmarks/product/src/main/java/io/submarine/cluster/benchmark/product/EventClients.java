@@ -15,9 +15,9 @@ import io.submarine.cluster.ClusterMember;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.benchmark.CommandLoop;
 import io.submarine.cluster.benchmark.Message;
-import io.submarine.cluster.event.ClusterEventListeners;
-import io.submarine.cluster.event.ClusterEventTemplate;
 import io.submarine.cluster.internal.client.RoutedClusterClient;
+import io.submarine.cluster.internal.event.ClusterEventListeners;
+import io.submarine.cluster.internal.event.ClusterEventTemplate;
 import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.EventContent;
 import io.submarine.cluster.internal.protocol.Reply;
@@ -56,7 +56,7 @@ public final class EventClients {
 
 	private static ClusterEventTemplate events(RoutedClusterClient client, String name) {
 		return new ClusterEventTemplate(client, List.of(Stamp.class), JsonMetadataSerializer.mapperBuilder().build(),
-				() -> name, ClusterMember.Kind.INTERPRETER, null, SETTINGS);
+				() -> name, ClusterMember.Kind.CLIENT, null, SETTINGS);
 	}
 
 	/**

@@ -24,6 +24,7 @@ import io.submarine.cluster.internal.feed.FeedItem;
 import io.submarine.cluster.internal.feed.FeedListener;
 import io.submarine.cluster.internal.feed.FeedReader;
 import io.submarine.cluster.internal.feed.MemberChanged;
+import io.submarine.cluster.internal.metadata.MetadataTemplates;
 import io.submarine.cluster.internal.protocol.MemberChange;
 import io.submarine.cluster.metadata.ClusterMetadataTemplate;
 
@@ -59,7 +60,7 @@ public final class MemberObserver implements FeedListener {
 		RoutedClusterClient client = ProductClient.start("observer", ProductClient.addresses(arguments[0]));
 		MemberObserver observer = new MemberObserver();
 		new FeedReader(client).subscribe(FeedFilter.nothing().withMemberChanges(), FeedCursor.from(1), observer);
-		ClusterMetadataTemplate metadata = new ClusterMetadataTemplate(client);
+		ClusterMetadataTemplate metadata = MetadataTemplates.of(client);
 		CommandLoop
 			.run(Map.of("members", (request) -> observer.state(), "put", (request) -> observer.put(metadata, request),
 					"store", (request) -> observer.store(metadata, request.number("bytes"))));

@@ -18,6 +18,7 @@ import io.submarine.cluster.benchmark.CommandLoop;
 import io.submarine.cluster.benchmark.Message;
 import io.submarine.cluster.benchmark.client.LatencyHistogram;
 import io.submarine.cluster.internal.client.RoutedClusterClient;
+import io.submarine.cluster.internal.metadata.MetadataTemplates;
 import io.submarine.cluster.internal.monitor.HeartbeatSettings;
 import io.submarine.cluster.internal.monitor.MemberRecord;
 import io.submarine.cluster.internal.monitor.UsageSampler;
@@ -30,7 +31,6 @@ import io.submarine.cluster.internal.transport.GrpcConnector;
 import io.submarine.cluster.internal.transport.LinkSettings;
 import io.submarine.cluster.internal.transport.TransportSettings;
 import io.submarine.cluster.internal.transport.guard.PortLimits;
-import io.submarine.cluster.metadata.ClusterMetadataTemplate;
 import io.submarine.cluster.metadata.WatchOptions;
 
 /**
@@ -137,7 +137,7 @@ public final class MemberSwarm {
 	}
 
 	private CompletableFuture<SwarmMember> registerOnce(int number) {
-		MemberRecord own = MemberRecord.interpreter(this.name + "-" + number)
+		MemberRecord own = MemberRecord.client(this.name + "-" + number)
 			.process(this.name, "localhost", Instant.now())
 			.build(Map.of());
 		RoutedClusterClient client = this.clients.get(number % this.clients.size());
@@ -179,11 +179,11 @@ public final class MemberSwarm {
 	/** Each put's value is the time at which it was sent, by the machine's clock. */
 	private Message watch(Message request) {
 		for (int i = 0; i < request.number("watchers"); i++) {
-			new ClusterMetadataTemplate(this.clients.get(i % this.clients.size())).watch(request.text("key"),
-					byte[].class, (change) -> change.value().ifPresent((value) -> {
-						long sentAt = ByteBuffer.wrap(value).getLong();
-						this.latencies.record(Math.max(0, System.nanoTime() - sentAt));
-					}), WatchOptions.fromNow());
+			MetadataTemplates.of(this.clients.get(i % this.clients.size()))
+				.watch(request.text("key"), byte[].class, (change) -> change.value().ifPresent((value) -> {
+					long sentAt = ByteBuffer.wrap(value).getLong();
+					this.latencies.record(Math.max(0, System.nanoTime() - sentAt));
+				}), WatchOptions.fromNow());
 		}
 		return Message.of("done");
 	}

@@ -12,6 +12,7 @@ import io.submarine.cluster.benchmark.client.ClientProgram;
 import io.submarine.cluster.benchmark.server.ServerProgram;
 import io.submarine.cluster.internal.client.ClientSettings;
 import io.submarine.cluster.internal.client.RoutedClusterClient;
+import io.submarine.cluster.internal.metadata.MetadataTemplates;
 import io.submarine.cluster.internal.server.JRaftClusterServer;
 import io.submarine.cluster.internal.server.ServerSettings;
 import io.submarine.cluster.internal.server.write.GroupCommit;
@@ -44,7 +45,7 @@ public final class ProductServer {
 				ClientSettings.of(ProductClient.CLUSTER, self.toString(), peers),
 				new GrpcConnector(ProductClient.CLUSTER, self.toString(), Secured.transport()), server.local());
 		client.start();
-		ClusterMetadataTemplate template = new ClusterMetadataTemplate(client);
+		ClusterMetadataTemplate template = MetadataTemplates.of(client);
 		ServerProgram.run(() -> status(server.view()),
 				Map.of("load", ClientProgram.load(new ProductTarget(client)), "local-reads",
 						(request) -> LocalReads.run(template, request), "heartbeats", new HeartbeatCounter(server)));

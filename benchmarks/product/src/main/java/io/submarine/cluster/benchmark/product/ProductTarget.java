@@ -10,6 +10,7 @@ import java.util.function.LongConsumer;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.benchmark.client.Target;
 import io.submarine.cluster.internal.client.ClusterClient;
+import io.submarine.cluster.internal.metadata.MetadataTemplates;
 import io.submarine.cluster.metadata.AsyncClusterMetadataOperations;
 import io.submarine.cluster.metadata.ClusterMetadataTemplate;
 import io.submarine.cluster.metadata.ReadOptions;
@@ -26,7 +27,7 @@ final class ProductTarget implements Target {
 	private final Map<String, ClusterMetadataTemplate> watching = new ConcurrentHashMap<>();
 
 	ProductTarget(ClusterClient client) {
-		this.metadata = new ClusterMetadataTemplate(client).async();
+		this.metadata = MetadataTemplates.of(client).async();
 	}
 
 	@Override
@@ -52,8 +53,8 @@ final class ProductTarget implements Target {
 
 	@Override
 	public Watch watch(String server, String key, LongConsumer onNumber) {
-		ClusterMetadataTemplate client = this.watching.computeIfAbsent(server, (address) -> new ClusterMetadataTemplate(
-				ProductClient.start("watcher", List.of(ServerAddress.parse(address)))));
+		ClusterMetadataTemplate client = this.watching.computeIfAbsent(server, (address) -> MetadataTemplates
+			.of(ProductClient.start("watcher", List.of(ServerAddress.parse(address)))));
 		var watch = client.watch(key, byte[].class,
 				(change) -> change.value().ifPresent((value) -> onNumber.accept(ByteBuffer.wrap(value).getLong())),
 				WatchOptions.fromNow());

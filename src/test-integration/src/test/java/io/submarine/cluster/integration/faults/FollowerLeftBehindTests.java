@@ -22,7 +22,7 @@ class FollowerLeftBehindTests {
 	private static final int CALLS = FaultForm.choose(100, 500);
 
 	@RegisterExtension
-	final ClusterProcesses cluster = ClusterProcesses.listening("--feed.max-items=100");
+	final ClusterProcesses cluster = ClusterProcesses.listening("--submarine.cluster.feed.max-items=100");
 
 	@Test
 	void catchesUpByASnapshotVotesAgainAndReportsAGapToItsListener() throws InterruptedException, IOException {

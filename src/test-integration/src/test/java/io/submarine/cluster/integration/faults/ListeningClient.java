@@ -7,12 +7,12 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 
 import io.micrometer.observation.ObservationRegistry;
 import io.submarine.cluster.ClusterMember;
-import io.submarine.cluster.event.ClusterEventListeners;
-import io.submarine.cluster.event.ClusterEventListeners.ListenerObserver;
-import io.submarine.cluster.event.ClusterEventTemplate;
 import io.submarine.cluster.event.DeadLetter;
 import io.submarine.cluster.integration.processes.ListeningServerMain.Numbered;
 import io.submarine.cluster.internal.client.RoutedClusterClient;
+import io.submarine.cluster.internal.event.ClusterEventListeners;
+import io.submarine.cluster.internal.event.ClusterEventListeners.ListenerObserver;
+import io.submarine.cluster.internal.event.ClusterEventTemplate;
 import io.submarine.cluster.metadata.JsonMetadataSerializer;
 
 import org.springframework.util.backoff.FixedBackOff;
@@ -40,7 +40,7 @@ final class ListeningClient {
 		this.client = client;
 		this.cluster = client.cluster();
 		this.events = new ClusterEventTemplate(client, List.of(Numbered.class, DeadLetter.class),
-				JsonMetadataSerializer.mapperBuilder().build(), () -> "listening", ClusterMember.Kind.INTERPRETER, null,
+				JsonMetadataSerializer.mapperBuilder().build(), () -> "listening", ClusterMember.Kind.CLIENT, null,
 				new ClusterEventTemplate.Settings(new FixedBackOff(0, 0), Duration.ofSeconds(5), false,
 						Duration.ofSeconds(10), ObservationRegistry.NOOP));
 		this.listeners.observe((cluster, listener, lag) -> new ListenerObserver() {

@@ -20,6 +20,7 @@ import io.submarine.cluster.integration.processes.SampleJar;
 import io.submarine.cluster.integration.processes.TestFolder;
 import io.submarine.cluster.internal.client.ClientSettings;
 import io.submarine.cluster.internal.client.RoutedClusterClient;
+import io.submarine.cluster.internal.metadata.MetadataTemplates;
 import io.submarine.cluster.internal.transport.GrpcConnector;
 import io.submarine.cluster.internal.transport.TransportSettings;
 import io.submarine.cluster.metadata.ClusterMetadataTemplate;
@@ -67,7 +68,7 @@ class PodOrderTests {
 				RoutedClusterClient client = new RoutedClusterClient(
 						ClientSettings.of(ClusterProcesses.CLUSTER, "client", addresses(3)), connector, null)) {
 			client.start();
-			ClusterMetadataTemplate metadata = new ClusterMetadataTemplate(client);
+			ClusterMetadataTemplate metadata = MetadataTemplates.of(client);
 			this.load.start(metadata, 1, 1);
 			apply(5, 5);
 			awaitVoters(client, 5);

@@ -15,6 +15,7 @@ import io.submarine.cluster.ReadFailedException;
 import io.submarine.cluster.integration.processes.ClusterProcesses;
 import io.submarine.cluster.integration.processes.SharedCluster;
 import io.submarine.cluster.internal.client.RoutedClusterClient;
+import io.submarine.cluster.internal.metadata.MetadataTemplates;
 import io.submarine.cluster.metadata.ClusterMetadataTemplate;
 import io.submarine.cluster.metadata.MetadataList;
 import io.submarine.cluster.metadata.ReadOptions;
@@ -60,7 +61,7 @@ class QuorumLostAndBackTests {
 	@Test
 	void lossIsReportedAndSubmissionsAreCommittedOnceAndInOrder() throws InterruptedException {
 		RoutedClusterClient client = this.cluster.routedClient("client");
-		ClusterMetadataTemplate metadata = new ClusterMetadataTemplate(client);
+		ClusterMetadataTemplate metadata = MetadataTemplates.of(client);
 		Workload load = new Workload().start(this.cluster.client("load"), 2, 1);
 		load.awaitProgress(CALLS);
 		try (Watch watch = metadata.watch("queued/", String.class, (change) -> this.seen.add(change.key()),

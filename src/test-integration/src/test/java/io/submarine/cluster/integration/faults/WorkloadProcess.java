@@ -16,6 +16,7 @@ import io.submarine.cluster.integration.processes.Jvm;
 import io.submarine.cluster.integration.processes.OwnedProcess;
 import io.submarine.cluster.internal.client.ClientSettings;
 import io.submarine.cluster.internal.client.RoutedClusterClient;
+import io.submarine.cluster.internal.metadata.MetadataTemplates;
 import io.submarine.cluster.internal.security.SharedSecret;
 import io.submarine.cluster.internal.transport.GrpcConnector;
 import io.submarine.cluster.internal.transport.TransportSettings;
@@ -79,7 +80,7 @@ record WorkloadProcess(OwnedProcess process, Path log) {
 				ClientSettings.of(ClusterProcesses.CLUSTER, "workload", servers),
 				new GrpcConnector(ClusterProcesses.CLUSTER, "workload", transport), null);
 		client.start();
-		ClusterMetadataTemplate metadata = new ClusterMetadataTemplate(client);
+		ClusterMetadataTemplate metadata = MetadataTemplates.of(client);
 		Workload load = new Workload().start(metadata, 1, 1);
 		BufferedReader in = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
 		for (String line = in.readLine(); line != null; line = in.readLine()) {

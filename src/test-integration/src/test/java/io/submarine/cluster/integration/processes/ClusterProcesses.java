@@ -17,6 +17,7 @@ import java.util.stream.IntStream;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.client.ClientSettings;
 import io.submarine.cluster.internal.client.RoutedClusterClient;
+import io.submarine.cluster.internal.metadata.MetadataTemplates;
 import io.submarine.cluster.internal.protocol.StatusReply;
 import io.submarine.cluster.internal.transport.GrpcConnector;
 import io.submarine.cluster.internal.transport.TransportSettings;
@@ -243,7 +244,7 @@ public final class ClusterProcesses implements BeforeEachCallback, AfterEachCall
 	 * @return the metadata operations of the client
 	 */
 	public ClusterMetadataTemplate client(String name) {
-		return new ClusterMetadataTemplate(routedClient(name));
+		return MetadataTemplates.of(routedClient(name));
 	}
 
 	/**

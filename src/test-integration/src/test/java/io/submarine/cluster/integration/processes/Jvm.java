@@ -23,7 +23,7 @@ public final class Jvm {
 
 	private static final List<String> OPTIONS = List.of("-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1",
 			"-XX:MetaspaceSize=128m", "-XX:+IgnoreUnrecognizedVMOptions", "-XX:+UseTransparentHugePages",
-			"-Dcom.google.protobuf.use_unsafe_pre22_gencode=true",
+
 			"-D%s=%s".formatted(EventLoopWatchdog.ENABLED, Boolean.getBoolean(EventLoopWatchdog.ENABLED)));
 
 	private static @Nullable Path archive;

@@ -7,6 +7,7 @@ import java.util.Arrays;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.client.ClientSettings;
 import io.submarine.cluster.internal.client.RoutedClusterClient;
+import io.submarine.cluster.internal.metadata.MetadataTemplates;
 import io.submarine.cluster.internal.transport.GrpcConnector;
 import io.submarine.cluster.internal.transport.TransportSettings;
 import io.submarine.cluster.metadata.ClusterLease;
@@ -44,7 +45,7 @@ public final class LeaseHolderMain {
 				new GrpcConnector(ClusterProcesses.CLUSTER, "holder", TransportSettings.DEFAULT), null);
 		System.out.println(CLOCK + System.currentTimeMillis());
 		client.start();
-		new LeaseHolderMain(new ClusterMetadataTemplate(client).withTimeout(PATIENCE), arguments[1]).hold();
+		new LeaseHolderMain(MetadataTemplates.of(client).withTimeout(PATIENCE), arguments[1]).hold();
 		while (System.in.read() >= 0) {
 			Thread.onSpinWait();
 		}

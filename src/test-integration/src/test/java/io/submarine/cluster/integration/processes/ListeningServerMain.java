@@ -10,12 +10,11 @@ import io.submarine.cluster.autoconfigure.ClusterAutoConfiguration;
 import io.submarine.cluster.autoconfigure.ClusterCustomizer;
 import io.submarine.cluster.event.ClusterEvent;
 import io.submarine.cluster.event.ClusterEventListener;
-import io.submarine.cluster.event.ClusterEventListeners;
 import io.submarine.cluster.event.ClusterEventType;
+import io.submarine.cluster.internal.event.ClusterEventListeners;
 import io.submarine.cluster.internal.server.JRaftClusterServer;
 import io.submarine.cluster.internal.stats.LeaderChangedEvent;
 
-import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
@@ -90,9 +89,9 @@ public class ListeningServerMain {
 	}
 
 	@Bean
-	ClusterCustomizer options(@Value("${feed.max-items:100000}") long feedItems) {
+	ClusterCustomizer options() {
 		return (options) -> {
-			options.setMaxFeedItems(feedItems);
+
 			options.setListenerShutdownTimeout(Duration.ofMillis(500));
 		};
 	}

@@ -11,6 +11,7 @@ import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.client.ClientSettings;
 import io.submarine.cluster.internal.client.RoutedClusterClient;
 import io.submarine.cluster.internal.client.retry.RetryQueueSettings;
+import io.submarine.cluster.internal.metadata.MetadataTemplates;
 import io.submarine.cluster.internal.transport.GrpcConnector;
 import io.submarine.cluster.internal.transport.TransportSettings;
 import io.submarine.cluster.metadata.ClusterMetadataTemplate;
@@ -42,7 +43,7 @@ public final class SubmitterMain {
 						new RetryQueueSettings(1_000_000, 64 << 20, Duration.ZERO, Path.of(arguments[1])), true),
 				new GrpcConnector(ClusterProcesses.CLUSTER, "submitter", TransportSettings.DEFAULT), null);
 		client.start();
-		ClusterMetadataTemplate metadata = new ClusterMetadataTemplate(client);
+		ClusterMetadataTemplate metadata = MetadataTemplates.of(client);
 		int end = Integer.parseInt(arguments[3]);
 		for (int number = Integer.parseInt(arguments[2]); number < end; number++) {
 			var unused = metadata.submit(PREFIX + number, number);

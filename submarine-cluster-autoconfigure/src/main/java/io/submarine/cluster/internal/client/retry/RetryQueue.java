@@ -107,7 +107,7 @@ public final class RetryQueue {
 			dropped.completeExceptionally(new NotAppliedException(Reason.QUEUE_FULL,
 					"%s not applied: newer submissions have replaced it, and too many callers wait for their result, limit %s (%s)"
 						.formatted(submission.what, this.settings.maxSubmissions(),
-								RetryQueueSettings.MAX_SUBMISSIONS_OPTION),
+								RetryQueueSettings.MAX_SUBMISSIONS_PROPERTY),
 					null));
 		}
 		commitSoon();

@@ -21,9 +21,9 @@ public record RetryQueueSettings(int maxSubmissions, long maxBytes, Duration dra
 	public static final RetryQueueSettings DEFAULT = new RetryQueueSettings(10_000,
 			Math.min(16 << 20, Runtime.getRuntime().maxMemory() / 16), Duration.ofSeconds(5), null);
 
-	static final String MAX_SUBMISSIONS_OPTION = "maxSubmissions in a ClusterCustomizer";
+	static final String MAX_SUBMISSIONS_PROPERTY = "submarine.cluster.retry-queue.max-submissions";
 
-	static final String MAX_BYTES_OPTION = "maxSubmissionSize in a ClusterCustomizer";
+	static final String MAX_BYTES_PROPERTY = "submarine.cluster.retry-queue.max-size";
 
 	/**
 	 * Checks the values.

@@ -107,11 +107,11 @@ final class SubmissionQueue {
 		String full = null;
 		if (older == null && this.depth >= this.settings.maxSubmissions()) {
 			full = "%s submissions wait, limit %s (%s)".formatted(this.depth, this.settings.maxSubmissions(),
-					RetryQueueSettings.MAX_SUBMISSIONS_OPTION);
+					RetryQueueSettings.MAX_SUBMISSIONS_PROPERTY);
 		}
 		else if (waitingBytes + submission.bytes() > this.settings.maxBytes()) {
 			full = "submissions of %s bytes wait and this one has %s bytes, limit %s (%s)".formatted(waitingBytes,
-					submission.bytes(), this.settings.maxBytes(), RetryQueueSettings.MAX_BYTES_OPTION);
+					submission.bytes(), this.settings.maxBytes(), RetryQueueSettings.MAX_BYTES_PROPERTY);
 		}
 		if (full != null) {
 			this.rejected++;

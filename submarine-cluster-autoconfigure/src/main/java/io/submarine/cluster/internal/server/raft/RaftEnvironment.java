@@ -7,6 +7,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.logging.Filter;
 
 import com.alipay.sofa.jraft.option.NodeOptions;
 import com.alipay.sofa.jraft.rpc.ProtobufMsgFactory;
@@ -37,7 +38,17 @@ public final class RaftEnvironment {
 
 	private static final int CLOSURE_QUEUE = 16 * 1024;
 
+	/**
+	 * Warns of each class of JRaft's messages, because an old protobuf has generated
+	 * them. Only servers of the cluster can send these. Warnings of the application's own
+	 * classes are kept.
+	 */
+	private static final java.util.logging.Logger PROTOBUF_LOGGER = java.util.logging.Logger
+		.getLogger("com.google.protobuf.GeneratedMessage");
+
 	private static boolean prepared;
+
+	private static boolean filtered;
 
 	/**
 	 * Replaces the threads that JRaft shares between nodes, once a node was abandoned.
@@ -51,8 +62,8 @@ public final class RaftEnvironment {
 	public static synchronized void prepare() {
 		if (!prepared) {
 			prepared = true;
-			System.getProperties().putIfAbsent("sofa.middleware.log.disable", "true");
-			System.getProperties().putIfAbsent("com.google.protobuf.use_unsafe_pre22_gencode", "true");
+
+			filterProtobufWarnings();
 			// Otherwise each thread keeps up to 256 buffers of requests, of up to 4 MiB
 			// each.
 			System.getProperties().putIfAbsent("jraft.max_collector_size_per_thread", "0");
@@ -62,6 +73,17 @@ public final class RaftEnvironment {
 			messages.setDaemon(true);
 			messages.start();
 			loadNodeWithoutSignalHandler();
+		}
+	}
+
+	/** Call it before a message of JRaft is read. */
+	public static synchronized void filterProtobufWarnings() {
+		if (!filtered) {
+			filtered = true;
+			Filter before = PROTOBUF_LOGGER.getFilter();
+			PROTOBUF_LOGGER
+				.setFilter((message) -> !String.valueOf(message.getMessage()).contains("com.alipay.sofa.jraft.")
+						&& (before == null || before.isLoggable(message)));
 		}
 	}
 

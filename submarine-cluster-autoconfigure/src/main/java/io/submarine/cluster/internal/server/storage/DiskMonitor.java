@@ -128,7 +128,7 @@ public final class DiskMonitor {
 		}
 		else if (nowNanos - this.logRoomNanos > FULL_LOG_NANOS) {
 			this.logProblem = ("the Raft log at %s is at its limit, because snapshots are too slow or fail"
-					+ " (snapshotLogSize in a ClusterCustomizer)")
+					+ " (submarine.cluster.server.snapshot-log-size)")
 				.formatted(this.directory);
 		}
 	}

@@ -207,12 +207,12 @@ public final class GroupCommit {
 		}
 		if (this.pending >= this.limits.maxPending()) {
 			return RequestRefusals.queueFull(
-					"%s changes are waiting or in flight, which is the limit (maxPendingWrites in a ClusterCustomizer)"
+					"%s changes are waiting or in flight, which is the limit (submarine.cluster.server.max-pending-writes)"
 						.formatted(this.pending));
 		}
 		if (this.pending > 0 && this.pendingBytes + command.bytes() > this.limits.maxPendingBytes()) {
 			return RequestRefusals.queueFull(("changes of %s bytes are waiting or in flight, the limit is %s"
-					+ " (maxPendingWriteSize in a ClusterCustomizer)")
+					+ " (submarine.cluster.server.max-pending-write-size)")
 				.formatted(this.pendingBytes, this.limits.maxPendingBytes()));
 		}
 		return null;

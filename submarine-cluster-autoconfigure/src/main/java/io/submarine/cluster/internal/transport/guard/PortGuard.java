@@ -157,8 +157,9 @@ public final class PortGuard {
 		AcceptedConnection connection = new AcceptedConnection(channel, this);
 		AcceptedConnection replaced = this.quota.enter(connection, remote.getAddress());
 		if (replaced != null) {
-			count(ConnectionRefusal.TOO_MANY, replaced, "at most %s from one address and %s in total"
-				.formatted(this.limits.connectionsPerAddress(), this.limits.connections()));
+			count(ConnectionRefusal.TOO_MANY, replaced,
+					"at most %s from one address and %s in total (submarine.cluster.server.max-connections-per-address, max-connections)"
+						.formatted(this.limits.connectionsPerAddress(), this.limits.connections()));
 			if (replaced == connection) {
 				return false;
 			}

@@ -133,7 +133,7 @@ class RetryQueueTests {
 		results.subList(0, 6)
 			.forEach((dropped) -> assertThat(failure(dropped)).satisfies(notApplied(Reason.QUEUE_FULL))
 				.hasMessageContaining("put 'a' not applied: newer submissions have replaced it")
-				.hasMessageContaining("limit 3 (maxSubmissions in a ClusterCustomizer)"));
+				.hasMessageContaining("limit 3 (submarine.cluster.retry-queue.max-submissions)"));
 		this.cluster.apply();
 		this.cluster.apply();
 		assertThat(results.subList(6, 10)).extracting(CompletableFuture::join).containsOnly(2L);
@@ -271,7 +271,7 @@ class RetryQueueTests {
 		put("a", "1");
 		assertThatNotApplied(Reason.QUEUE_FULL).isThrownBy(() -> put("b", "1"))
 			.withMessageContaining("put 'b' not applied")
-			.withMessageContaining("limit 2 (maxSubmissions in a ClusterCustomizer)");
+			.withMessageContaining("limit 2 (submarine.cluster.retry-queue.max-submissions)");
 		put("a", "2");
 		assertThat(this.queue.view().depth()).isEqualTo(2);
 		assertThat(this.queue.view().rejected()).isEqualTo(1);
@@ -283,7 +283,7 @@ class RetryQueueTests {
 		occupy();
 		put("a", "x".repeat(2_000));
 		assertThatNotApplied(Reason.QUEUE_FULL).isThrownBy(() -> put("b", "x".repeat(3_000)))
-			.withMessageContaining("maxSubmissionSize in a ClusterCustomizer");
+			.withMessageContaining("submarine.cluster.retry-queue.max-size");
 		put("a", "x".repeat(3_000));
 	}
 

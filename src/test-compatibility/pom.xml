@@ -1,0 +1,75 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd">
+	<modelVersion>4.0.0</modelVersion>
+	<parent>
+		<groupId>io.submarine</groupId>
+		<artifactId>submarine-cluster</artifactId>
+		<version>0.1.0-SNAPSHOT</version>
+		<relativePath>../../pom.xml</relativePath>
+	</parent>
+
+	<artifactId>submarine-cluster-compatibility-tests</artifactId>
+	<packaging>pom</packaging>
+	<name>Submarine Cluster Compatibility Tests</name>
+	<description>The starter in applications with other versions and libraries than it was built with</description>
+
+	<!-- The first and the newest release of each line of Spring Boot run the tests in shared/. -->
+	<modules>
+		<module>boot-4.0.0</module>
+		<module>boot-4.0.10</module>
+		<module>boot-4.1.0</module>
+		<module>boot-4.1.3</module>
+		<module>boot-4.2.0</module>
+		<module>libraries</module>
+	</modules>
+
+	<properties>
+		<!-- That their libraries differ from those of our build is the point. -->
+		<enforcer.skip>true</enforcer.skip>
+		<mdep.analyze.skip>true</mdep.analyze.skip>
+	</properties>
+
+	<dependencies>
+		<dependency>
+			<groupId>io.submarine</groupId>
+			<artifactId>submarine-cluster-spring-boot-starter</artifactId>
+			<scope>test</scope>
+		</dependency>
+		<dependency>
+			<groupId>org.springframework.boot</groupId>
+			<artifactId>spring-boot-starter-webmvc</artifactId>
+			<scope>test</scope>
+		</dependency>
+		<dependency>
+			<groupId>org.springframework.boot</groupId>
+			<artifactId>spring-boot-starter-actuator</artifactId>
+			<scope>test</scope>
+		</dependency>
+		<dependency>
+			<groupId>org.springframework.boot</groupId>
+			<artifactId>spring-boot-starter-test</artifactId>
+			<scope>test</scope>
+		</dependency>
+		<dependency>
+			<groupId>com.tngtech.archunit</groupId>
+			<artifactId>archunit</artifactId>
+			<scope>test</scope>
+		</dependency>
+	</dependencies>
+
+	<build>
+		<testSourceDirectory>${maven.multiModuleProjectDirectory}/src/test-compatibility/shared/java</testSourceDirectory>
+		<plugins>
+			<plugin>
+				<groupId>org.apache.maven.plugins</groupId>
+				<artifactId>maven-surefire-plugin</artifactId>
+				<configuration>
+					<systemPropertyVariables>
+						<tests.spring-boot>${spring-boot.version}</tests.spring-boot>
+					</systemPropertyVariables>
+				</configuration>
+			</plugin>
+		</plugins>
+	</build>
+</project>

@@ -1,8 +1,0 @@
-/**
- * Applications on an older Spring Boot than the library was built with. Nothing here is
- * for use by others.
- */
-@NullMarked
-package io.submarine.cluster.compatibility;
-
-import org.jspecify.annotations.NullMarked;

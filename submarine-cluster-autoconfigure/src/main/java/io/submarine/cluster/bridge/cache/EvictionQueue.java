@@ -1,0 +1,130 @@
+package io.submarine.cluster.bridge.cache;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+
+import io.submarine.cluster.NotAppliedException;
+import io.submarine.cluster.NotAppliedException.Reason;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+/**
+ * Passes evictions on in their order on a thread of its own, and repeats that until it
+ * succeeds. When too many wait, it clears their caches instead. Thread-safe.
+ */
+final class EvictionQueue {
+
+	private static final Logger logger = LoggerFactory.getLogger(EvictionQueue.class);
+
+	private static final int MAX_WAITING = 10_000;
+
+	/** In characters; far below the default limit of an event. */
+	private static final int BATCH_LENGTH = 8_000;
+
+	private static final Duration PAUSE = Duration.ofMillis(200);
+
+	private static final Duration STOP_LIMIT = Duration.ofSeconds(5);
+
+	// The fields below are guarded by "this".
+
+	private Set<Eviction> waiting = new LinkedHashSet<>();
+
+	private @Nullable Thread thread;
+
+	private boolean stopping;
+
+	synchronized void add(Eviction eviction) {
+		this.waiting.add(eviction);
+		if (this.waiting.size() > MAX_WAITING) {
+			this.waiting = new LinkedHashSet<>(wholeCaches(this.waiting));
+		}
+		notifyAll();
+	}
+
+	private static List<Eviction> wholeCaches(Collection<Eviction> evictions) {
+		return evictions.stream().map((eviction) -> Eviction.ofAll(eviction.cache())).distinct().toList();
+	}
+
+	synchronized void start(String name, Consumer<List<Eviction>> publisher) {
+		this.thread = new Thread(() -> run(publisher), name);
+		this.thread.setDaemon(true);
+		this.thread.start();
+	}
+
+	private void run(Consumer<List<Eviction>> publisher) {
+		try {
+			for (List<Eviction> batch = take(); !batch.isEmpty(); batch = take()) {
+				publish(batch, publisher);
+			}
+		}
+		catch (InterruptedException ex) {
+			logger.warn(
+					"This process stops before {} is done. Other instances serve the old values of evictions"
+							+ " that were not published until these expire or are evicted again",
+					Thread.currentThread().getName());
+		}
+	}
+
+	/** Waits for evictions. Returns none only after the stop. */
+	private synchronized List<Eviction> take() throws InterruptedException {
+		while (this.waiting.isEmpty() && !this.stopping) {
+			wait();
+		}
+		List<Eviction> batch = new ArrayList<>();
+		int length = 0;
+		for (Iterator<Eviction> all = this.waiting.iterator(); all.hasNext() && length < BATCH_LENGTH; all.remove()) {
+			Eviction next = all.next();
+			batch.add(next);
+			length += next.length();
+		}
+		return batch;
+	}
+
+	private static void publish(List<Eviction> batch, Consumer<List<Eviction>> publisher) throws InterruptedException {
+		List<Eviction> next = batch;
+		for (Level level = Level.WARN;; level = Level.DEBUG) {
+			try {
+				publisher.accept(next);
+				return;
+			}
+			catch (RuntimeException ex) {
+				logger.atLevel(level)
+					.log("Other instances serve old values until evictions can be published: {}", ex.getMessage());
+				if (ex instanceof NotAppliedException rejected && (rejected.reason() == Reason.LIMIT_EXCEEDED
+						|| rejected.reason() == Reason.INVALID_REQUEST)) {
+					next = wholeCaches(batch);
+				}
+				// Without a quorum an attempt fails at once. Later evictions must wait
+				// anyway.
+				Thread.sleep(PAUSE.toMillis());
+			}
+		}
+	}
+
+	/** Passes on what waits, within a time limit. */
+	void stop() throws InterruptedException {
+		Thread publishing;
+		synchronized (this) {
+			this.stopping = true;
+			publishing = this.thread;
+			notifyAll();
+		}
+		if (publishing != null) {
+			try {
+				publishing.join(STOP_LIMIT.toMillis());
+			}
+			finally {
+				publishing.interrupt();
+			}
+		}
+	}
+
+}

@@ -1,0 +1,102 @@
+package io.submarine.cluster.internal.event;
+
+import java.nio.charset.StandardCharsets;
+import java.util.EnumSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Supplier;
+
+import io.submarine.cluster.NotAppliedException;
+import io.submarine.cluster.NotAppliedException.Reason;
+import io.submarine.cluster.OutcomeUnknownException;
+import io.submarine.cluster.event.ClusterEventListener;
+import io.submarine.cluster.event.DeadLetter;
+import io.submarine.cluster.internal.event.ClusterEventListeners.ListenerObserver;
+import io.submarine.cluster.internal.event.ClusterEventListeners.SkipReason;
+import io.submarine.cluster.internal.event.EventDelivery.StopSignal;
+import io.submarine.cluster.internal.feed.EventMessage;
+import io.submarine.cluster.internal.feed.EventPublished;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Publishes the events that a listener could not handle, before it continues with the
+ * next one.
+ */
+final class DeadLetters {
+
+	private static final Logger logger = LoggerFactory.getLogger(ClusterEventListener.class);
+
+	private static final Set<Reason> TEMPORARY = EnumSet.of(Reason.NO_QUORUM, Reason.SERVER_UNAVAILABLE,
+			Reason.QUEUE_FULL);
+
+	private static final long PAUSE_MILLIS = 1_000;
+
+	private static final int MAX_ERROR = 1_000;
+
+	private final String listener;
+
+	private final ClusterEventTemplate events;
+
+	private final Supplier<ListenerObserver> observer;
+
+	DeadLetters(String listener, ClusterEventTemplate events, Supplier<ListenerObserver> observer) {
+		this.listener = listener;
+		this.events = events;
+		this.observer = observer;
+	}
+
+	/**
+	 * Publishes a dead letter, however long that takes: without a quorum, no further
+	 * events are waiting for this listener. Returns false if the listener stops first.
+	 */
+	boolean publish(EventPublished event, int attempts, Throwable error, StopSignal stop) {
+		if (event.type().equals(DeadLetter.TYPE)) {
+			return drop(event, "a dead letter that fails does not cause another one", null);
+		}
+		String text = error.toString();
+		text = text.substring(0, Math.min(text.length(), MAX_ERROR));
+		String payload = new String(event.payload(), StandardCharsets.UTF_8);
+		EventMessage message = null;
+		while (!stop.isGiven()) {
+			try {
+				// Encoded once, so that each attempt publishes the same id.
+				message = (message != null) ? message : this.events.encode(letter(event, attempts, text, payload), "");
+				this.events.publish(message);
+				this.observer.get().deadLettered();
+				return true;
+			}
+			catch (RuntimeException ex) {
+				Reason reason = (ex instanceof NotAppliedException rejected) ? rejected.reason() : null;
+				if (payload != null && reason == Reason.LIMIT_EXCEEDED) {
+					payload = null;
+					message = null;
+				}
+				else if (ex instanceof OutcomeUnknownException || (reason != null && TEMPORARY.contains(reason))) {
+					logger.warn("The dead letter of {} cannot be published yet, next attempt in {} ms: {}", event,
+							PAUSE_MILLIS, ex.getMessage());
+					stop.pause(PAUSE_MILLIS);
+				}
+				else {
+					return drop(event, "it cannot be published", ex);
+				}
+			}
+		}
+		return false;
+	}
+
+	private boolean drop(EventPublished event, String reason, @Nullable Throwable cause) {
+		logger.error("Listener '{}' continues without a dead letter of {}: {}", this.listener, event, reason, cause);
+		this.observer.get().skipped(SkipReason.FAILED);
+		return true;
+	}
+
+	/** Leaves out the headers with the payload: either may exceed the limit. */
+	private DeadLetter letter(EventPublished event, int attempts, String error, @Nullable String payload) {
+		return new DeadLetter(this.listener, this.events.memberId(), event.id(), event.type(), event.origin(),
+				event.revision(), event.time(), (payload != null) ? event.headers() : Map.of(), attempts, error,
+				payload);
+	}
+
+}

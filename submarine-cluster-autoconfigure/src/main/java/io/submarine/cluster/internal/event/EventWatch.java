@@ -1,0 +1,85 @@
+package io.submarine.cluster.internal.event;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+import io.submarine.cluster.FeedGap;
+import io.submarine.cluster.event.ClusterEvent;
+import io.submarine.cluster.event.ClusterEventPublisher;
+import io.submarine.cluster.internal.feed.EventPublished;
+import io.submarine.cluster.internal.feed.FeedCursor;
+import io.submarine.cluster.internal.feed.FeedFilter;
+import io.submarine.cluster.internal.feed.FeedItem;
+import io.submarine.cluster.internal.feed.FeedWatch;
+import io.submarine.cluster.metadata.Watch;
+import io.submarine.cluster.metadata.WatchListener;
+import io.submarine.cluster.metadata.WatchOptions;
+
+/** Reads the feed for {@link ClusterEventPublisher#subscribe}. */
+final class EventWatch<T> extends FeedWatch implements Watch {
+
+	private final ClusterEventTemplate events;
+
+	private final Class<T> type;
+
+	private final WatchListener<ClusterEvent<T>> listener;
+
+	private EventWatch(ClusterEventTemplate events, Class<T> type, WatchListener<ClusterEvent<T>> listener,
+			WatchOptions options) {
+		super(events.client, "events of " + type.getSimpleName(), FeedFilter.nothing().withEvents(),
+				options.executorOr(events.client.watchers()), options.revision(), events.settings.timeout());
+		this.events = events;
+		this.type = type;
+		this.listener = listener;
+	}
+
+	static <T> EventWatch<T> open(ClusterEventTemplate events, Class<T> type, WatchListener<ClusterEvent<T>> listener,
+			WatchOptions options) {
+		if (type != byte[].class && events.codec.register(type) == null) {
+			throw new IllegalArgumentException("%s has no @ClusterEventType".formatted(type.getName()));
+		}
+		EventWatch<T> watch = new EventWatch<>(events, type, listener, options);
+		watch.open();
+		return watch;
+	}
+
+	@Override
+	public void onItems(List<FeedItem> items) {
+		List<ClusterEvent<T>> found = new ArrayList<>();
+		for (FeedItem item : items) {
+			if (!isClosed() && item instanceof EventPublished event) {
+				read(event).ifPresent(found::add);
+			}
+		}
+		if (!found.isEmpty()) {
+			this.listener.onBatch(found);
+		}
+	}
+
+	/** The JSON of all events includes those that are addressed to other members. */
+	@SuppressWarnings("unchecked")
+	private Optional<ClusterEvent<T>> read(EventPublished event) {
+		if (this.type == byte[].class) {
+			return Optional.of((ClusterEvent<T>) ClusterEventCodec.readRaw(event));
+		}
+		Class<?> payload = this.events.codec.payloadOf(event.type());
+		if (payload == null || !(this.type.isAssignableFrom(payload) || payload.isAssignableFrom(this.type))
+				|| !(event.target().isEmpty() || event.target().equals(this.events.memberId()))) {
+			return Optional.empty();
+		}
+		ClusterEvent<?> read = this.events.codec.read(event);
+		return this.type.isInstance(read.payload()) ? Optional.of((ClusterEvent<T>) read) : Optional.empty();
+	}
+
+	@Override
+	public void onGap(FeedGap gap) {
+		this.listener.onGap(gap);
+	}
+
+	@Override
+	public void onError(Throwable error, FeedCursor cursor) {
+		this.listener.onError(error);
+	}
+
+}

@@ -1,0 +1,252 @@
+package io.submarine.cluster.internal.event;
+
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.ExecutionException;
+import java.util.stream.Stream;
+
+import io.submarine.cluster.FeedGap;
+import io.submarine.cluster.event.ClusterEvent;
+import io.submarine.cluster.event.ClusterEventListener;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.aop.support.AopUtils;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.context.ApplicationEventPublisher;
+import org.springframework.context.expression.BeanFactoryResolver;
+import org.springframework.context.expression.MethodBasedEvaluationContext;
+import org.springframework.core.CoroutinesUtils;
+import org.springframework.core.DefaultParameterNameDiscoverer;
+import org.springframework.core.KotlinDetector;
+import org.springframework.core.ResolvableType;
+import org.springframework.core.annotation.OrderUtils;
+import org.springframework.expression.AccessException;
+import org.springframework.expression.EvaluationContext;
+import org.springframework.expression.Expression;
+import org.springframework.expression.ParseException;
+import org.springframework.expression.PropertyAccessor;
+import org.springframework.expression.TypedValue;
+import org.springframework.expression.spel.standard.SpelExpressionParser;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
+
+/**
+ * An annotated method of a bean. The bean is looked up for each call, because its scope
+ * may have another instance by then. Thread-safe.
+ */
+final class ListenerMethod implements ListenerTarget {
+
+	private static final DefaultParameterNameDiscoverer NAMES = new DefaultParameterNameDiscoverer();
+
+	private final ConfigurableListableBeanFactory beans;
+
+	private final String bean;
+
+	private final Method method;
+
+	private final ClusterEventListener annotation;
+
+	private final ListenerResults results;
+
+	private final boolean suspending;
+
+	/** Without the continuation of a suspending function. */
+	private final Class<?>[] parameters;
+
+	private final List<Class<?>> payloads;
+
+	private final @Nullable Expression condition;
+
+	/** The methods of the same bean that receive gaps. */
+	private List<ListenerMethod> gapMethods = List.of();
+
+	/** Fails if the annotation or the parameters are invalid. */
+	ListenerMethod(ConfigurableListableBeanFactory beans, ApplicationEventPublisher results, String bean, Class<?> type,
+			Method method, ClusterEventListener annotation) {
+		this.beans = beans;
+		this.bean = bean;
+		this.method = method;
+		this.annotation = annotation;
+		this.results = new ListenerResults(method, results);
+		this.suspending = KotlinDetector.isSuspendingFunction(method);
+		this.parameters = Arrays.copyOf(method.getParameterTypes(),
+				method.getParameterCount() - (this.suspending ? 1 : 0));
+		Class<?> seen = beans.getType(bean);
+		if (seen != null) {
+			AopUtils.selectInvocableMethod(method, seen);
+		}
+		this.results.check(beans, type);
+		this.payloads = payloads(type);
+		this.condition = condition();
+	}
+
+	private List<Class<?>> payloads(Class<?> type) {
+		Class<?>[] parameters = this.parameters;
+		Class<?> found = Object.class;
+		boolean valid = isGapMethod() || (Stream.of(parameters).filter(ClusterEvent.class::equals).count() < 2
+				&& Stream.of(parameters).filter((parameter) -> parameter != ClusterEvent.class).count() < 2);
+		for (int i = 0; i < parameters.length && !isGapMethod(); i++) {
+			ResolvableType parameter = ResolvableType.forMethodParameter(this.method, i, type);
+			Class<?> payload = ClassUtils.resolvePrimitiveIfNecessary(
+					((parameters[i] == ClusterEvent.class) ? parameter.getGeneric(0) : parameter)
+						.resolve(Object.class));
+			valid &= found.isAssignableFrom(payload) || payload.isAssignableFrom(found);
+			found = found.isAssignableFrom(payload) ? payload : found;
+		}
+		if (!valid) {
+			throw new IllegalStateException(
+					"listener method %s takes a payload, the ClusterEvent around one, or both; or a FeedGap alone"
+						.formatted(this.method));
+		}
+		for (Class<?> named : this.annotation.value()) {
+			if (!found.isAssignableFrom(named)) {
+				throw new IllegalArgumentException("listener method %s cannot take a %s as %s".formatted(this.method,
+						named.getName(), found.getName()));
+			}
+		}
+		return (this.annotation.value().length > 0) ? List.of(this.annotation.value()) : List.of(found);
+	}
+
+	private @Nullable Expression condition() {
+		String text = this.annotation.condition();
+		try {
+			return text.isEmpty() ? null : new SpelExpressionParser().parseExpression(text);
+		}
+		catch (ParseException ex) {
+			throw new IllegalArgumentException(
+					"condition '%s' of listener method %s is malformed".formatted(text, this.method), ex);
+		}
+	}
+
+	boolean isGapMethod() {
+		return this.parameters.length == 1 && this.parameters[0] == FeedGap.class;
+	}
+
+	void callAfterGap(List<ListenerMethod> methods) {
+		this.gapMethods = methods;
+	}
+
+	String bean() {
+		return this.bean;
+	}
+
+	Method method() {
+		return this.method;
+	}
+
+	ClusterEventListener annotation() {
+		return this.annotation;
+	}
+
+	@Override
+	public List<Class<?>> payloads() {
+		return this.payloads;
+	}
+
+	/**
+	 * The position among the methods that share a listener; none for its own listener.
+	 */
+	@Nullable Integer order() {
+		return OrderUtils.getOrder(this.method);
+	}
+
+	/** Resolves the placeholders in an attribute. */
+	String resolve(String attribute) {
+		String resolved = this.beans.resolveEmbeddedValue(attribute);
+		return (resolved != null) ? resolved.strip() : "";
+	}
+
+	@Override
+	public boolean matches(ClusterEvent<?> event) {
+		if (this.condition == null) {
+			return true;
+		}
+		MethodBasedEvaluationContext context = new MethodBasedEvaluationContext(event, this.method, arguments(event),
+				NAMES);
+		context.setBeanResolver(new BeanFactoryResolver(this.beans));
+		context.addPropertyAccessor(new SpringRoot(arguments(event)));
+		context.setVariable("payload", event.payload());
+		return Boolean.TRUE.equals(this.condition.getValue(context, Boolean.class));
+	}
+
+	@Override
+	public void handle(ClusterEvent<?> event) throws Exception {
+		call(arguments(event));
+	}
+
+	@Override
+	public void onGap(FeedGap gap) throws Exception {
+		for (ListenerMethod gapMethod : this.gapMethods) {
+			gapMethod.call(gap);
+		}
+	}
+
+	private Object[] arguments(ClusterEvent<?> event) {
+		return Stream.of(this.parameters)
+			.map((type) -> (type == ClusterEvent.class) ? event : event.payload())
+			.toArray();
+	}
+
+	private void call(Object... arguments) throws Exception {
+		Object instance = this.beans.getBean(this.bean);
+		Method called = AopUtils.selectInvocableMethod(this.method, instance.getClass());
+		ReflectionUtils.makeAccessible(called);
+		try {
+			this.results.await(this.suspending ? CoroutinesUtils.invokeSuspendingFunction(called, instance, arguments)
+					: called.invoke(instance, arguments));
+		}
+		catch (InvocationTargetException | ExecutionException ex) {
+			throw unwrap(ex);
+		}
+	}
+
+	private static Exception unwrap(Exception wrapper) {
+		if (wrapper.getCause() instanceof Error error) {
+			throw error;
+		}
+		return (wrapper.getCause() instanceof Exception exception) ? exception : wrapper;
+	}
+
+	/**
+	 * Adds {@code event} and {@code args}, which the root object of
+	 * {@code @EventListener} has.
+	 */
+	private static final class SpringRoot implements PropertyAccessor {
+
+		private final Object[] arguments;
+
+		SpringRoot(Object[] arguments) {
+			this.arguments = arguments;
+		}
+
+		@Override
+		public Class<?>[] getSpecificTargetClasses() {
+			return new Class<?>[] { ClusterEvent.class };
+		}
+
+		@Override
+		public boolean canRead(EvaluationContext context, @Nullable Object target, String name) {
+			return name.equals("event") || name.equals("args");
+		}
+
+		@Override
+		public TypedValue read(EvaluationContext context, @Nullable Object target, String name) {
+			return new TypedValue(name.equals("event") ? target : this.arguments);
+		}
+
+		@Override
+		public boolean canWrite(EvaluationContext context, @Nullable Object target, String name) {
+			return false;
+		}
+
+		@Override
+		public void write(EvaluationContext context, @Nullable Object target, String name, @Nullable Object value)
+				throws AccessException {
+			throw new AccessException(name + " cannot be changed");
+		}
+
+	}
+
+}

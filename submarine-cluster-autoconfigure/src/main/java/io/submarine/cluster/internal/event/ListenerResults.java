@@ -1,0 +1,128 @@
+package io.submarine.cluster.internal.event;
+
+import java.lang.reflect.Method;
+import java.util.Collection;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Flow;
+import java.util.concurrent.Future;
+import java.util.stream.Stream;
+
+import io.submarine.cluster.event.ClusterEventListener;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import reactor.core.Exceptions;
+import reactor.core.publisher.Flux;
+
+import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.context.ApplicationEventPublisher;
+import org.springframework.core.KotlinDetector;
+import org.springframework.core.ReactiveAdapter;
+import org.springframework.core.ReactiveAdapterRegistry;
+import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.scheduling.annotation.Async;
+import org.springframework.scheduling.annotation.AsyncAnnotationBeanPostProcessor;
+import org.springframework.util.ClassUtils;
+
+/**
+ * Handles what a listener method returns: waits until its work is done, and publishes its
+ * values as application events, as {@code @EventListener} does.
+ */
+final class ListenerResults {
+
+	private static final Logger logger = LoggerFactory.getLogger(ClusterEventListener.class);
+
+	private static final boolean REACTOR = isPresent("reactor.core.publisher.Flux");
+
+	private final Method method;
+
+	private final ApplicationEventPublisher events;
+
+	ListenerResults(Method method, ApplicationEventPublisher events) {
+		this.method = method;
+		this.events = events;
+	}
+
+	private static boolean isPresent(String name) {
+		return ClassUtils.isPresent(name, ListenerResults.class.getClassLoader());
+	}
+
+	/**
+	 * Fails if the work of the method could not be run, and warns if it cannot be
+	 * awaited.
+	 */
+	void check(ListableBeanFactory beans, Class<?> bean) {
+		Class<?> returned = this.method.getReturnType();
+		if ((KotlinDetector.isSuspendingFunction(this.method) || returned.getName().startsWith("kotlinx.coroutines."))
+				&& !isPresent("kotlinx.coroutines.reactor.MonoKt")) {
+			throw missing("org.jetbrains.kotlinx:kotlinx-coroutines-reactor");
+		}
+		if (!REACTOR && (Flow.Publisher.class.isAssignableFrom(returned)
+				|| ReactiveAdapterRegistry.getSharedInstance().getAdapter(returned) != null
+				|| returned.getName().startsWith("org.reactivestreams."))) {
+			throw missing("io.projectreactor:reactor-core");
+		}
+		if (returned == void.class
+				&& Stream.of(this.method, bean)
+					.anyMatch((element) -> AnnotatedElementUtils.hasAnnotation(element, Async.class))
+				&& beans.getBeanNamesForType(AsyncAnnotationBeanPostProcessor.class, false, false).length > 0) {
+			logger.warn("Listener method {} is @Async and returns nothing, so its events lose their order, and a failed"
+					+ " call is not repeated. It has its own thread anyway: remove @Async, or return a CompletableFuture",
+					this.method);
+		}
+	}
+
+	private IllegalStateException missing(String library) {
+		return new IllegalStateException("the work of listener method %s would never run: add the dependency %s"
+			.formatted(this.method, library));
+	}
+
+	void await(@Nullable Object result) throws InterruptedException, ExecutionException {
+		if (result instanceof CompletionStage<?> stage) {
+			publish(stage.toCompletableFuture().get());
+		}
+		else if (result instanceof Future<?> future) {
+			publish(future.get());
+		}
+		else if (result != null && !(REACTOR && new Reactive().await(result))) {
+			publish(result);
+		}
+	}
+
+	private void publish(@Nullable Object value) {
+		if (value instanceof Object[] array) {
+			Stream.of(array).forEach(this::publish);
+		}
+		else if (value instanceof Collection<?> collection) {
+			collection.forEach(this::publish);
+		}
+		else if (value != null) {
+			this.events.publishEvent(value);
+		}
+	}
+
+	/** A class of its own, because its library is optional. */
+	private final class Reactive {
+
+		/**
+		 * Returns false if the result is of no reactive type. An interrupt cancels it.
+		 */
+		boolean await(Object result) throws ExecutionException {
+			ReactiveAdapter adapter = ReactiveAdapterRegistry.getSharedInstance().getAdapter(result.getClass());
+			if (adapter == null) {
+				return false;
+			}
+			// The values are taken on this thread, because their listeners may block.
+			try (Stream<Object> values = Flux.from(adapter.toPublisher(result)).toStream()) {
+				values.forEach(ListenerResults.this::publish);
+				return true;
+			}
+			catch (RuntimeException ex) {
+				throw new ExecutionException(Exceptions.unwrap(ex));
+			}
+		}
+
+	}
+
+}

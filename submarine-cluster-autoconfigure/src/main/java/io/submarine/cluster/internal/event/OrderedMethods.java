@@ -1,0 +1,79 @@
+package io.submarine.cluster.internal.event;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+
+import io.submarine.cluster.FeedGap;
+import io.submarine.cluster.event.ClusterEvent;
+import io.submarine.cluster.event.ClusterEventListener;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Methods that share a listener. Each event is passed to one method after the other. If a
+ * method fails, the methods before it are not called again. Not thread-safe.
+ */
+final class OrderedMethods implements ListenerTarget {
+
+	private final List<ListenerMethod> methods;
+
+	private final List<Class<?>> payloads;
+
+	/** The event in progress, and the number of methods that have handled it. */
+	private @Nullable String event;
+
+	private int done;
+
+	OrderedMethods(String id, List<ListenerMethod> methods) {
+		this.methods = methods.stream()
+			.sorted(Comparator.comparing((method) -> Objects.requireNonNullElse(method.order(), 0)))
+			.toList();
+		this.payloads = methods.stream().flatMap((method) -> method.payloads().stream()).distinct().toList();
+		ClusterEventListener first = methods.get(0).annotation();
+		if (!methods.stream()
+			.allMatch((method) -> method.isRaw() == isRaw() && method.annotation().cluster().equals(first.cluster())
+					&& method.annotation().ownEvents() == first.ownEvents()
+					&& method.annotation().autoStartup().equals(first.autoStartup()))) {
+			throw new IllegalArgumentException(
+					"methods that share listener '%s' must have the same cluster, ownEvents and autoStartup"
+						.formatted(id));
+		}
+	}
+
+	@Override
+	public List<Class<?>> payloads() {
+		return this.payloads;
+	}
+
+	@Override
+	public boolean matches(ClusterEvent<?> event) {
+		return this.methods.stream().anyMatch((method) -> isFor(method, event));
+	}
+
+	private static boolean isFor(ListenerMethod method, ClusterEvent<?> event) {
+		return method.takes(event.payload().getClass()) && method.matches(event);
+	}
+
+	@Override
+	public void handle(ClusterEvent<?> event) throws Exception {
+		if (!event.id().equals(this.event)) {
+			this.event = event.id();
+			this.done = 0;
+		}
+		for (; this.done < this.methods.size(); this.done++) {
+			ListenerMethod method = this.methods.get(this.done);
+			if (isFor(method, event)) {
+				method.handle(event);
+			}
+		}
+		this.event = null;
+	}
+
+	@Override
+	public void onGap(FeedGap gap) throws Exception {
+		for (ListenerMethod method : this.methods) {
+			method.onGap(gap);
+		}
+	}
+
+}

@@ -1,0 +1,87 @@
+package io.submarine.cluster.internal.metrics;
+
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+import java.util.function.DoubleSupplier;
+import java.util.function.Supplier;
+
+import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.DistributionSummary;
+import io.micrometer.core.instrument.FunctionCounter;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Tags;
+import io.micrometer.core.instrument.TimeGauge;
+import io.micrometer.core.instrument.Timer;
+import org.jspecify.annotations.Nullable;
+
+/** Registers meters with common tags and a common unit. */
+record Meters(MeterRegistry registry, Tags tags, @Nullable String unit) {
+
+	private static final String PREFIX = "submarine.cluster.";
+
+	Meters(MeterRegistry registry, Tags tags) {
+		this(registry, tags, null);
+	}
+
+	Meters with(String tag, String value) {
+		return new Meters(this.registry, this.tags.and(tag, value), this.unit);
+	}
+
+	Meters bytes() {
+		return new Meters(this.registry, this.tags, "bytes");
+	}
+
+	void gauge(String name, String description, DoubleSupplier value) {
+		Gauge.builder(PREFIX + name, value::getAsDouble)
+			.tags(this.tags)
+			.baseUnit(this.unit)
+			.description(description)
+			.register(this.registry);
+	}
+
+	/** No duration is shown as NaN. */
+	void time(String name, String description, Supplier<@Nullable Duration> value) {
+		TimeGauge.builder(PREFIX + name, () -> {
+			Duration duration = value.get();
+			return (duration != null) ? duration.toNanos() : Double.NaN;
+		}, TimeUnit.NANOSECONDS).tags(this.tags).description(description).register(this.registry);
+	}
+
+	/** A counter whose value is counted elsewhere. */
+	void count(String name, String description, DoubleSupplier value) {
+		// The meter refers to its object weakly: only the function keeps the supplier.
+		FunctionCounter.builder(PREFIX + name, value, (same) -> value.getAsDouble())
+			.tags(this.tags)
+			.baseUnit(this.unit)
+			.description(description)
+			.register(this.registry);
+	}
+
+	Counter counter(String name, String description) {
+		return Counter.builder(PREFIX + name).tags(this.tags).description(description).register(this.registry);
+	}
+
+	DistributionSummary summary(String name, String description) {
+		return DistributionSummary.builder(PREFIX + name)
+			.tags(this.tags)
+			.description(description)
+			.register(this.registry);
+	}
+
+	Timer timer(String name, String description) {
+		return Timer.builder(PREFIX + name).tags(this.tags).description(description).register(this.registry);
+	}
+
+	/** The expected values limit it to some dozen buckets. */
+	Timer histogram(String name, String description) {
+		return Timer.builder(PREFIX + name)
+			.tags(this.tags)
+			.description(description)
+			.publishPercentileHistogram()
+			.minimumExpectedValue(Duration.ofNanos(100_000))
+			.maximumExpectedValue(Duration.ofSeconds(10))
+			.register(this.registry);
+	}
+
+}

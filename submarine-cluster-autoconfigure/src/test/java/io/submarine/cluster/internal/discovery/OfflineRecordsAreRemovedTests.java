@@ -1,0 +1,105 @@
+package io.submarine.cluster.internal.discovery;
+
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+
+import io.submarine.cluster.internal.client.RoutedClusterClient;
+import io.submarine.cluster.internal.monitor.MemberRecord;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/**
+ * The predecessors' mistakes 8 and 11: records of the dead stayed for ever, or came back
+ * with half of their fields; and two servers on one host shared one record.
+ */
+class OfflineRecordsAreRemovedTests {
+
+	@TempDir
+	private Path root;
+
+	private ThreeServers cluster;
+
+	@BeforeEach
+	void start() {
+		this.cluster = new ThreeServers(this.root);
+	}
+
+	@AfterEach
+	void stop() {
+		this.cluster.close();
+	}
+
+	@Test
+	void processThatDiesWithoutAWordIsRemovedEverywhereAndDoesNotComeBack() {
+		RoutedClusterClient process = this.cluster.newClient("python-1");
+		RecordingListener listener = new RecordingListener();
+		this.cluster.directory(1).listen(listener);
+		LivingMember member = LivingMember.of(process,
+				MemberRecord.client("python-1").reachedAt("127.0.0.1", 9000).build(Map.of()));
+		listener.awaitReceived("JOINED python-1");
+		process.stop();
+		Awaitility.await().atMost(ThreeServers.PATIENCE).until(() -> listener.received().contains("LOST python-1"));
+		for (int i = 0; i < 3; i++) {
+			FeedClusterDirectory directory = this.cluster.directory(i);
+			Awaitility.await().atMost(ThreeServers.PATIENCE).until(() -> directory.find("python-1").isEmpty());
+		}
+		assertThat(listener.received().stream().filter("JOINED python-1"::equals)).hasSize(1);
+		member.close();
+	}
+
+	@Test
+	void processThatLeavesIsRemovedAtOnce() {
+		RoutedClusterClient process = this.cluster.newClient("python-1");
+		RecordingListener listener = new RecordingListener();
+		// A member that comes and leaves before the first read is not reported.
+		assertThat(this.cluster.directory(1).all()).isEmpty();
+		this.cluster.directory(1).listen(listener);
+		LivingMember.of(process, MemberRecord.client("python-1").build(Map.of())).close();
+		listener.awaitReceived("JOINED python-1", "LEFT python-1");
+	}
+
+	@Test
+	void memberRemovedWhileAliveComesBackWithAllItsFields() {
+		RoutedClusterClient process = this.cluster.newClient("python-1");
+		try (LivingMember member = LivingMember.of(process,
+				MemberRecord.client("python-1").reachedAt("127.0.0.1", 9000).build(Map.of("gpu", "true")))) {
+			long first = member.leaseId();
+			new Registrations(this.cluster.client(0)).leave(first);
+			var back = Awaitility.await()
+				.atMost(60, TimeUnit.SECONDS)
+				.until(() -> this.cluster.directory(2).find("python-1").orElse(null),
+						(found) -> found != null && found.incarnation() > first);
+			assertThat(back.port()).isEqualTo(9000);
+			assertThat(back.attribute("gpu")).isEqualTo("true");
+		}
+	}
+
+	@Test
+	void twoServersOnOneHostHaveTwoRecords() {
+		try (LivingMember first = LivingMember.of(this.cluster.client(0), server(0));
+				LivingMember second = LivingMember.of(this.cluster.client(1), server(1))) {
+			assertThat(first.leaseId()).isNotEqualTo(second.leaseId());
+			FeedClusterDirectory directory = this.cluster.directory(2);
+			for (int i = 0; i < 2; i++) {
+				var found = directory.await(this.cluster.address(i), ThreeServers.PATIENCE).orElseThrow();
+				assertThat(found.host()).isEqualTo("127.0.0.1");
+				assertThat(found.port()).isEqualTo(this.cluster.servers().get(i).address().port());
+				assertThat(
+						directory.record(found.kind(), found.id()).orElseThrow().path("SUBMARINE_SERVER_PORT").asInt())
+					.isEqualTo(found.port());
+			}
+		}
+	}
+
+	private MemberRecord server(int index) {
+		var address = this.cluster.servers().get(index).address();
+		return MemberRecord.server(address).addressIn("SUBMARINE", address).build(Map.of());
+	}
+
+}

@@ -1,0 +1,93 @@
+package io.submarine.cluster.internal.discovery;
+
+import java.nio.file.Path;
+import java.time.Duration;
+
+import io.submarine.cluster.ClusterMember;
+import io.submarine.cluster.ClusterStatus;
+import io.submarine.cluster.ReadFailedException;
+import io.submarine.cluster.internal.client.RoutedClusterClient;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+
+/**
+ * The predecessors' mistake 3: without a quorum the map of members was empty, and running
+ * processes were started a second time.
+ */
+class QuorumLostIsNotNoDataTests {
+
+	@TempDir
+	private Path root;
+
+	private ThreeServers cluster;
+
+	private RoutedClusterClient outside;
+
+	private FeedClusterDirectory outsider;
+
+	@BeforeEach
+	void start() {
+		this.cluster = new ThreeServers(this.root);
+		this.outside = this.cluster.newClient("outside");
+		this.outsider = this.cluster.directory(this.outside, "outside");
+		new Registrations(this.outside).joinInterpreter("python-1");
+		assertThat(this.outsider.await("python-1", ThreeServers.PATIENCE)).isPresent();
+		assertThat(this.cluster.directory(0).await("python-1", ThreeServers.PATIENCE)).isPresent();
+	}
+
+	@AfterEach
+	void stop() {
+		this.cluster.close();
+	}
+
+	@Test
+	void directoriesKeepWhatIsKnownAndSayThatItIsOld() {
+		this.cluster.servers().get(1).stop();
+		this.cluster.servers().get(2).stop();
+		awaitOld(this.cluster.client(0), this.cluster.directory(0));
+		awaitOld(this.outside, this.outsider);
+		assertThatExceptionOfType(ReadFailedException.class)
+			.isThrownBy(() -> this.outsider.await("python-2", Duration.ofMillis(100)))
+			.withMessageContaining("the known members may be outdated")
+			.withMessageContaining("The member may have joined");
+		this.cluster.servers().get(1).start();
+		Awaitility.await()
+			.atMost(ThreeServers.PATIENCE)
+			.until(() -> this.outside.view().status() == ClusterStatus.AVAILABLE);
+		new Registrations(this.outside).joinInterpreter("python-2");
+		assertThat(this.cluster.directory(0).await("python-2", ThreeServers.PATIENCE)).isPresent();
+		assertThat(this.outsider.await("python-2", ThreeServers.PATIENCE)).isPresent();
+	}
+
+	private static void awaitOld(RoutedClusterClient client, FeedClusterDirectory directory) {
+		Awaitility.await().atMost(ThreeServers.PATIENCE).until(() -> client.view().status() != ClusterStatus.AVAILABLE);
+		assertThat(directory.all()).extracting(ClusterMember::id).containsExactly("python-1");
+		assertThat(directory.find("python-1")).isPresent();
+	}
+
+	@Test
+	void directoryThatWasNeverReadFailsInsteadOfBeingEmpty() {
+		this.cluster.servers().forEach((server) -> server.stop());
+		RoutedClusterClient late = this.cluster.newClient("late");
+		FeedClusterDirectory unread = new FeedClusterDirectory(late, () -> null, Duration.ofSeconds(1),
+				Duration.ofMillis(500));
+		unread.start();
+		try {
+			assertThatExceptionOfType(ReadFailedException.class).isThrownBy(unread::all);
+			assertThatExceptionOfType(ReadFailedException.class)
+				.isThrownBy(() -> unread.await("python-1", Duration.ofMillis(100)))
+				.withMessageContaining("the members could not be read")
+				.withMessageContaining("The member may have joined");
+		}
+		finally {
+			unread.stop();
+		}
+	}
+
+}

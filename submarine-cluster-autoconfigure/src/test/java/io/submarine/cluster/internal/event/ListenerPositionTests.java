@@ -1,0 +1,267 @@
+package io.submarine.cluster.internal.event;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.LongStream;
+
+import com.google.protobuf.ByteString;
+import io.submarine.cluster.FeedGap;
+import io.submarine.cluster.ReadFailedException;
+import io.submarine.cluster.event.ClusterEvent;
+import io.submarine.cluster.fuzz.Fuzz;
+import io.submarine.cluster.internal.event.ClusterEventListeners.ListenerObserver;
+import io.submarine.cluster.internal.feed.FeedCursor;
+import io.submarine.cluster.internal.protocol.Command;
+import io.submarine.cluster.internal.protocol.Put;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** Where a listener begins, and continues after a restart. */
+class ListenerPositionTests {
+
+	private final TestListeners listeners = new TestListeners();
+
+	private final RecordingHandler handler = new RecordingHandler();
+
+	@AfterEach
+	void stop() {
+		this.listeners.close();
+	}
+
+	/** Starts the same listener again, as a restarted process does. */
+	private ListenerContainer restart() {
+		return this.listeners.start("a", this.handler);
+	}
+
+	@Test
+	void damagedFileIsNeverReadAsAnotherPosition() throws IOException {
+		this.listeners.save("a", 7);
+		Path file = this.listeners.directory.resolve("a.cursor");
+		assertThat(ListenerPosition.read(file)).isEqualTo(FeedCursor.from(7));
+		Fuzz.run(List.of(Files.readAllBytes(file)), (input) -> {
+			Files.write(file, input);
+			try {
+				assertThat(ListenerPosition.read(file)).isEqualTo(FeedCursor.from(7));
+			}
+			catch (IOException ex) {
+				// The damage was detected.
+			}
+		});
+	}
+
+	@Test
+	void firstOfAllItBeginsAtTheEnd() {
+		this.listeners.publish(5);
+		restart();
+		this.listeners.other.publish(new Note("new"));
+		this.handler.awaitEvents(1);
+		assertThat(this.handler.notes()).containsExactly("new");
+	}
+
+	@Test
+	void firstPositionIsSavedBeforeAnythingComes() throws IOException {
+		this.listeners.publish(5);
+		ListenerContainer container = restart();
+		assertThat(this.listeners.saved("a")).isEqualTo(6);
+		// As if it was killed now, and away while something happens.
+		Path file = this.listeners.directory.resolve("a.cursor");
+		byte[] killed = Files.readAllBytes(file);
+		this.listeners.publish(3);
+		this.handler.awaitEvents(3);
+		container.stop();
+		Files.write(file, killed);
+		RecordingHandler next = new RecordingHandler();
+		this.listeners.start("a", next);
+		next.awaitEvents(3);
+		assertThat(next.notes()).containsExactly("0", "1", "2");
+	}
+
+	@Test
+	void continuesAfterARestartAndRepeatsNothing() {
+		ListenerContainer first = restart();
+		this.listeners.publish(10);
+		this.handler.awaitEvents(10);
+		first.stop();
+		assertThat(this.listeners.saved("a")).isEqualTo(11);
+		this.listeners.publish(10);
+		restart();
+		this.handler.awaitEvents(20);
+		assertThat(this.handler.events).extracting(ClusterEvent::revision)
+			.isEqualTo(LongStream.rangeClosed(1, 20).boxed().toList());
+		assertThat(this.handler.gaps).isEmpty();
+	}
+
+	@Test
+	void continuesFromAKnownPositionWithoutAQuorum() {
+		this.listeners.publish(5);
+		this.listeners.save("a", 3);
+		this.listeners.client.fallSilent(true);
+		ListenerContainer container = restart();
+		this.handler.awaitEvents(3);
+		assertThat(this.handler.notes()).containsExactly("2", "3", "4");
+		assertThat(container.positioned()).isCompleted();
+		this.listeners.client.fallSilent(false);
+	}
+
+	@Test
+	void listenerThatMissedChangesReceivesAGapWhichIsCountedAndContinues() {
+		List<Long> counted = new CopyOnWriteArrayList<>();
+		ListenerContainer container = restart();
+		container.stop();
+		this.listeners.publish(TestListeners.RETAINED + 100);
+		container.observe(new ListenerObserver() {
+
+			@Override
+			public void gap(long revisions) {
+				counted.add(revisions);
+			}
+
+		});
+		container.start();
+		this.handler.awaitEvents(TestListeners.RETAINED);
+		assertThat(counted).containsExactly(100L);
+		assertThat(this.handler.gaps).containsExactly(new FeedGap(1, 100));
+		assertThat(this.handler.notes()).startsWith("100");
+	}
+
+	@Test
+	void failedGapIsReportedAgainAndThenAbandoned() {
+		List<FeedGap> reported = new CopyOnWriteArrayList<>();
+		restart().stop();
+		this.listeners.publish(TestListeners.RETAINED + 100);
+		RecordingHandler failing = new RecordingHandler() {
+
+			@Override
+			public void onGap(FeedGap gap) throws Exception {
+				reported.add(gap);
+				assertThat(this.events).isEmpty();
+				throw new IllegalStateException("cannot reload");
+			}
+
+		};
+		this.listeners.start("a", failing);
+		failing.awaitEvents(TestListeners.RETAINED);
+		assertThat(reported).hasSize(3).containsOnly(new FeedGap(1, 100));
+	}
+
+	@Test
+	void damagedFileIsAGap() throws IOException {
+		this.listeners.publish(5);
+		this.listeners.save("a", 3);
+		Path file = this.listeners.directory.resolve("a.cursor");
+		Files.writeString(file, Files.readString(file).replace("next-revision=3", "next-revision=4"));
+		restart();
+		TestListeners.await().until(() -> this.listeners.saved("a") == 6);
+		assertThat(this.handler.gaps).containsExactly(new FeedGap(1, 5));
+		this.listeners.publish(1);
+		this.handler.awaitEvents(1);
+		assertThat(this.handler.events).hasSize(1);
+	}
+
+	@Test
+	void positionAheadOfAClusterWhoseDataWasReplacedIsAGap() {
+		this.listeners.save("a", 1_000);
+		this.listeners.publish(5);
+		restart();
+		TestListeners.await().until(() -> !this.handler.gaps.isEmpty());
+		this.listeners.publish(1);
+		this.handler.awaitEvents(1);
+		assertThat(this.handler.gaps).containsExactly(new FeedGap(1, 5));
+		assertThat(this.handler.notes()).containsExactly("0");
+	}
+
+	@Test
+	void positionThatCannotBeSavedEndsNothing() throws IOException {
+		Files.createDirectory(this.listeners.directory.resolve("a.cursor.tmp"));
+		ListenerContainer container = restart();
+		this.listeners.publish(300);
+		this.handler.awaitEvents(300);
+		container.stop();
+		assertThat(this.handler.events).hasSize(300);
+		assertThat(this.listeners.saved("a")).isZero();
+	}
+
+	@Test
+	void interruptedThreadSavesToo() {
+		Thread.currentThread().interrupt();
+		try {
+			this.listeners.save("a", 7);
+		}
+		finally {
+			assertThat(Thread.interrupted()).isTrue();
+		}
+		assertThat(this.listeners.saved("a")).isEqualTo(7);
+	}
+
+	@Test
+	void positionMovesOnOverWhatIsNotForTheListener() {
+		restart();
+		for (int i = 0; i < 1_500; i++) {
+			this.listeners.client.apply(Command.newBuilder()
+				.setPut(Put.newBuilder().setKey("k").setValue(ByteString.copyFromUtf8("x")))
+				.build());
+		}
+		TestListeners.await().until(() -> this.listeners.saved("a") > 500);
+		assertThat(this.handler.events).isEmpty();
+	}
+
+	@Test
+	void positionIsSavedASecondLaterAtMost() {
+		ListenerContainer container = restart();
+		this.listeners.publish(3);
+		TestListeners.await().until(() -> this.listeners.saved("a") == 4);
+		assertThat(container.isRunning()).isTrue();
+	}
+
+	@Test
+	void positionIsSavedWhileAnEventTakesLong() {
+		Gate gate = new Gate();
+		this.listeners.start("slow", (event) -> {
+			if (event.revision() == 2) {
+				gate.pass();
+			}
+		});
+		this.listeners.publish(2);
+		gate.awaitReached();
+		try {
+			TestListeners.await().until(() -> this.listeners.saved("slow") == 2);
+		}
+		finally {
+			gate.open();
+		}
+	}
+
+	@Test
+	void clientThatIsNotThereYetIsWaitedFor() {
+		this.listeners.client.failNext(() -> new ReadFailedException("find the end failed: no server", null));
+		this.listeners.client.failNext(() -> new ReadFailedException("find the end failed: no server", null));
+		restart();
+		this.listeners.publish(1);
+		this.handler.awaitEvents(1);
+		assertThat(this.handler.notes()).containsExactly("0");
+	}
+
+	@Test
+	void functionBeginsAtTheEndInEachProcess() {
+		for (int i = 0; i < 2; i++) {
+			ClusterEventListeners processes = new ClusterEventListeners(0);
+			List<String> seen = new CopyOnWriteArrayList<>();
+			processes.listen(this.listeners.events(), "function", Note.class,
+					(event) -> seen.add(event.payload().id()));
+			processes.start();
+			TestListeners.await().until(() -> processes.positioned("submarine-server").isDone());
+			this.listeners.other.publish(new Note("a"));
+			TestListeners.await().until(() -> !seen.isEmpty());
+			processes.stop();
+			this.listeners.other.publish(new Note("away"));
+			assertThat(seen).containsExactly("a");
+		}
+		assertThat(this.listeners.saved("function")).isZero();
+	}
+
+}

@@ -1,0 +1,9 @@
+package io.submarine.cluster.internal.event;
+
+import io.submarine.cluster.event.ClusterEventType;
+
+/** An event for tests. */
+@ClusterEventType("note.renamed")
+record NoteRenamed(String noteId, String name) {
+
+}

@@ -1,0 +1,57 @@
+package io.submarine.cluster.internal.event;
+
+import java.util.List;
+
+import io.submarine.cluster.event.ClusterEvent;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/**
+ * The predecessors' mistake 6: a receiver could not tell its own events, and broadcast
+ * again what it received.
+ */
+class OwnEventsAreIgnoredTests {
+
+	private final TestListeners listeners = new TestListeners();
+
+	private final RecordingHandler handler = new RecordingHandler();
+
+	@AfterEach
+	void stop() {
+		this.listeners.close();
+	}
+
+	@Test
+	void ownEventsAreKnownByTheirOrigin() {
+		this.listeners.start("a", this.handler);
+		this.listeners.own.publish(new Note("mine"));
+		this.listeners.other.publish(new Note("theirs"));
+		this.handler.awaitEvents(2);
+		assertThat(this.handler.events).extracting(ClusterEvent::origin).containsExactly("me", "other");
+	}
+
+	@Test
+	void ownEventsAreLeftOutWhereTheyAreNotWanted() {
+		TestListeners.start(this.listeners.create("a", this.handler.forPayloads(Note.class), false));
+		this.listeners.own.publish(new Note("mine"));
+		this.listeners.other.publish(new Note("theirs"));
+		this.handler.awaitEvents(1);
+		assertThat(this.handler.notes()).containsExactly("theirs");
+	}
+
+	@Test
+	void listenerThatPublishesWhatItReceivesAsItsOwnDoesNotHearItself() {
+		TestHandler forwarding = (event) -> this.listeners.own.publish(new Note("forwarded"));
+		TestListeners.start(this.listeners.create("forwarding", forwarding.forPayloads(Note.class), false));
+		this.listeners.start("all", this.handler);
+		this.listeners.other.publish(new Note("first"));
+		this.handler.awaitEvents(2);
+		this.listeners.other.publish(new Note("last"));
+		this.handler.awaitEvents(4);
+		assertThat(this.handler.notes()).isEqualTo(List.of("first", "forwarded", "last", "forwarded"));
+		assertThat(this.listeners.client.view().revision()).isEqualTo(4);
+	}
+
+}

@@ -1,0 +1,198 @@
+package io.submarine.cluster.internal.event;
+
+import java.lang.reflect.Proxy;
+import java.util.function.Consumer;
+
+import io.submarine.cluster.Cluster;
+import io.submarine.cluster.FeedGap;
+import io.submarine.cluster.event.ClusterEventListener;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+import org.springframework.beans.factory.ObjectFactory;
+import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.context.annotation.AnnotationConfigApplicationContext;
+import org.springframework.context.annotation.Scope;
+import org.springframework.context.annotation.ScopedProxyMode;
+import org.springframework.context.support.SimpleThreadScope;
+import org.springframework.core.NestedExceptionUtils;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.assertj.core.api.Assertions.catchThrowable;
+
+/** Listener methods that could never be called fail the start, with the reason. */
+class RefusedListenerTests {
+
+	private final TestListeners listeners = new TestListeners();
+
+	private final AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext();
+
+	@AfterEach
+	void stop() {
+		this.context.close();
+		this.listeners.close();
+	}
+
+	private ClusterEventListeners start(Class<?> bean) {
+		this.context.registerBean(Cluster.class, this.listeners::cluster);
+		this.context.register(AnnotatedListenerTests.Infrastructure.class, bean);
+		this.context.refresh();
+		return this.context.getBean(ClusterEventListeners.class);
+	}
+
+	private void assertRefused(Class<?> bean, String reason) {
+		Throwable thrown = catchThrowable(() -> start(bean));
+		assertThat(thrown).isNotNull();
+		assertThat(NestedExceptionUtils.getMostSpecificCause(thrown)).hasMessageContaining(reason);
+	}
+
+	@Test
+	void forATypeThatIsNotRegistered() {
+		assertRefused(Unregistered.class, "listener 'refusedListenerTests.Unregistered.on' would never be called");
+	}
+
+	static class Unregistered {
+
+		@ClusterEventListener
+		void on(String text) {
+		}
+
+	}
+
+	@Test
+	void withAnotherParameter() {
+		assertRefused(TwoPayloads.class, "takes a payload, the ClusterEvent around one, or both");
+	}
+
+	static class TwoPayloads {
+
+		@ClusterEventListener
+		void on(Note note, Ping ping) {
+		}
+
+	}
+
+	@Test
+	void withAMalformedExpression() {
+		assertRefused(Malformed.class, "Expression [#payload.]");
+	}
+
+	static class Malformed {
+
+		@ClusterEventListener(condition = "#payload.")
+		void on(Note note) {
+		}
+
+	}
+
+	@Test
+	void ofAnotherCluster() {
+		assertRefused(OtherCluster.class, "cluster 'workbench-server', but this process does not belong to it");
+	}
+
+	static class OtherCluster {
+
+		@ClusterEventListener(cluster = "workbench-server")
+		void on(Note note) {
+		}
+
+	}
+
+	@Test
+	void withTheIdOfAnother() {
+		assertRefused(SameIds.class, "there are two listeners with the id 'a'");
+	}
+
+	static class SameIds {
+
+		@ClusterEventListener(id = "a")
+		void first(Note note) {
+		}
+
+		@ClusterEventListener(id = "a")
+		void second(Note note) {
+		}
+
+	}
+
+	@Test
+	void hiddenByAProxy() {
+		this.context.registerBean(BeanPostProcessor.class, () -> new BeanPostProcessor() {
+
+			@Override
+			public Object postProcessAfterInitialization(Object bean, String name) {
+				return (bean instanceof Hidden) ? Proxy.newProxyInstance(getClass().getClassLoader(),
+						new Class<?>[] { Consumer.class }, (proxy, method, arguments) -> null) : bean;
+			}
+
+		});
+		assertRefused(Hidden.class, "Need to invoke method 'on'");
+	}
+
+	static class Hidden implements Consumer<String> {
+
+		@ClusterEventListener
+		void on(Note note) {
+		}
+
+		@Override
+		public void accept(String text) {
+		}
+
+	}
+
+	@Test
+	void gapMethodWithAnotherParameter() {
+		assertRefused(WrongGap.class, "takes a payload, the ClusterEvent around one, or both; or a FeedGap alone");
+	}
+
+	static class WrongGap {
+
+		@ClusterEventListener
+		void gap(Note note, FeedGap gap) {
+		}
+
+	}
+
+	@Test
+	void gapMethodInABeanWithoutListeners() {
+		assertRefused(OnlyGap.class,
+				"it receives the gaps of the other listener methods of its bean, and there are none");
+	}
+
+	static class OnlyGap {
+
+		@ClusterEventListener
+		void gap(FeedGap gap) {
+		}
+
+	}
+
+	@Test
+	void ofAScopeThatIsNotActiveWhereEventsArrive() {
+		this.context.getBeanFactory().registerScope("request", new Requests());
+		assertThatIllegalStateException().isThrownBy(() -> start(OfARequest.class))
+			.withMessageContaining("its scope 'request' is not active where cluster events arrive");
+	}
+
+	@Scope(scopeName = "request", proxyMode = ScopedProxyMode.TARGET_CLASS)
+	static class OfARequest {
+
+		@ClusterEventListener
+		void on(Note note) {
+		}
+
+	}
+
+	/** As that of Spring's web module, on a thread without a request. */
+	private static final class Requests extends SimpleThreadScope {
+
+		@Override
+		public Object get(String name, ObjectFactory<?> bean) {
+			throw new IllegalStateException("No thread-bound request found");
+		}
+
+	}
+
+}

@@ -1,0 +1,154 @@
+package io.submarine.cluster.internal.event;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+
+import io.micrometer.observation.ObservationRegistry;
+import io.submarine.cluster.Cluster;
+import io.submarine.cluster.ClusterMember;
+import io.submarine.cluster.event.DeadLetter;
+import io.submarine.cluster.internal.client.ClusterClient;
+import io.submarine.cluster.internal.client.StateMachineClient;
+import io.submarine.cluster.internal.feed.FeedCursor;
+import io.submarine.cluster.internal.state.DefaultLimits;
+import io.submarine.cluster.metadata.JsonMetadataSerializer;
+import io.submarine.cluster.workbench.NoteEvent;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionFactory;
+
+import org.springframework.util.FileSystemUtils;
+import org.springframework.util.backoff.BackOff;
+import org.springframework.util.backoff.FixedBackOff;
+
+import static org.mockito.BDDMockito.given;
+import static org.mockito.Mockito.mock;
+
+/** Listeners of a cluster that is a state machine alone, and what publishes there. */
+final class TestListeners implements AutoCloseable {
+
+	static final int RETAINED = 2_000;
+
+	/** Of this process: its publisher and its listeners know the same. */
+	final ClusterEventCodec codec = codec();
+
+	final StateMachineClient client = new StateMachineClient(
+			DefaultLimits.limits().toBuilder().setFeedMaxItems(RETAINED).build());
+
+	/** Publishes as this process. */
+	final ClusterEventTemplate own = publisher("me");
+
+	/** Publishes as another one. */
+	final ClusterEventTemplate other = publisher("other");
+
+	/** Where positions are saved. */
+	final Path directory;
+
+	Duration shutdownLimit = Duration.ofSeconds(20);
+
+	boolean virtualThreads;
+
+	/** Tries three times. */
+	BackOff retries = new FixedBackOff(1, 2);
+
+	private final List<ListenerContainer> containers = new CopyOnWriteArrayList<>();
+
+	TestListeners() {
+		try {
+			this.directory = Files.createTempDirectory("listeners");
+		}
+		catch (IOException ex) {
+			throw new UncheckedIOException(ex);
+		}
+	}
+
+	static ClusterEventCodec codec(Class<?>... types) {
+		return new ClusterEventCodec(List.of(types), JsonMetadataSerializer.mapperBuilder().build());
+	}
+
+	static ClusterEventCodec codec() {
+		return codec(Note.class, Ping.class, DeadLetter.class, NoteEvent.class, ListenersGuide.CacheEvicted.class,
+				ListenersGuide.NotePrinted.class);
+	}
+
+	ClusterEventTemplate publisher(String member) {
+		return publisher(this.client, this.codec, member);
+	}
+
+	static ClusterEventTemplate publisher(ClusterClient client, ClusterEventCodec codec, String member) {
+		return new ClusterEventTemplate(client, codec, () -> member, ClusterMember.Kind.SERVER, null,
+				new ClusterEventTemplate.Settings(new FixedBackOff(1, 2), Duration.ofSeconds(20), false,
+						Duration.ofSeconds(60), ObservationRegistry.NOOP));
+	}
+
+	static ConditionFactory await() {
+		return Awaitility.await().atMost(Duration.ofSeconds(30)).pollInterval(Duration.ofMillis(2));
+	}
+
+	/** The cluster that the listeners of an application find. */
+	Cluster cluster() {
+		Cluster cluster = mock(Cluster.class);
+		given(cluster.name()).willReturn(this.client.cluster());
+		given(cluster.events()).willReturn(events());
+		return cluster;
+	}
+
+	/** The events as this process receives them. */
+	ClusterEventTemplate events() {
+		return new ClusterEventTemplate(this.client, this.codec, () -> "me", ClusterMember.Kind.SERVER, this.directory,
+				new ClusterEventTemplate.Settings(this.retries, this.shutdownLimit, this.virtualThreads,
+						Duration.ofSeconds(30), ObservationRegistry.NOOP));
+	}
+
+	ListenerContainer create(String id, ListenerTarget target, boolean ownEvents) {
+		ListenerContainer container = new ListenerContainer(id, events(), target,
+				new ListenerContainer.Options(ownEvents, true, true));
+		this.containers.add(container);
+		return container;
+	}
+
+	ListenerContainer create(String id, Class<?> payload, TestHandler handler) {
+		return create(id, handler.forPayloads(payload), true);
+	}
+
+	/** Starts a listener for notes, and returns when it has found its position. */
+	ListenerContainer start(String id, TestHandler handler) {
+		return start(create(id, Note.class, handler));
+	}
+
+	static ListenerContainer start(ListenerContainer container) {
+		container.start();
+		await().until(() -> container.positioned().isDone());
+		return container;
+	}
+
+	/** The saved position of a listener: the first revision that it has not handled. */
+	long saved(String id) {
+		ListenerPosition position = new ListenerPosition(id, this.directory, Runnable::run);
+		position.resume();
+		return position.next();
+	}
+
+	void save(String id, long next) {
+		new ListenerPosition(id, this.directory, Runnable::run).restart(FeedCursor.from(next));
+	}
+
+	/** Publishes notes with the ids 0, 1, ... as another process. */
+	void publish(int notes) {
+		for (int i = 0; i < notes; i++) {
+			this.other.publish(new Note(String.valueOf(i)));
+		}
+	}
+
+	@Override
+	public void close() {
+		this.containers.forEach(ListenerContainer::stop);
+		this.client.stop();
+		FileSystemUtils.deleteRecursively(this.directory.toFile());
+	}
+
+}

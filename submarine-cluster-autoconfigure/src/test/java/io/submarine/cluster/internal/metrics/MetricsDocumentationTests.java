@@ -1,0 +1,139 @@
+package io.submarine.cluster.internal.metrics;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+
+import io.micrometer.core.instrument.Meter;
+import io.micrometer.core.instrument.Tag;
+import io.micrometer.core.instrument.Tags;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.submarine.cluster.Cluster;
+import io.submarine.cluster.ClusterRole;
+import io.submarine.cluster.ClusterServer;
+import io.submarine.cluster.ClusterStatus;
+import io.submarine.cluster.ClusterView;
+import io.submarine.cluster.RetryQueueView;
+import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.client.ClusterClient;
+import io.submarine.cluster.internal.lock.TicketLocks;
+import io.submarine.cluster.internal.stats.MonitoredServer;
+import io.submarine.cluster.internal.stats.ServerStats;
+import org.junit.jupiter.api.Test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.mockito.BDDMockito.given;
+import static org.mockito.Mockito.mock;
+
+/** Compares the tables of {@code docs/metrics.md} with the registered meters. */
+class MetricsDocumentationTests {
+
+	private static final Pattern ROW = Pattern
+		.compile("(?m)^\\| `(submarine\\.cluster\\.[^`]+)` \\| (\\w+) \\| ([^|]*) \\| ([^|]*) \\| [^|]+ \\|$");
+
+	private final SimpleMeterRegistry registry = new SimpleMeterRegistry();
+
+	private final Cluster cluster = mock(Cluster.class);
+
+	private final MonitoredServer server = mock(MonitoredServer.class);
+
+	@Test
+	void tablesListTheMetersOfAServer() throws IOException {
+		bind(Optional.of(this.server));
+		bindListener();
+		Map<String, String> documented = documented("Every process");
+		documented.putAll(documented("Event listeners"));
+		documented.putAll(documented("Servers"));
+		assertThat(registered()).isEqualTo(documented);
+	}
+
+	@Test
+	void tablesListTheMetersOfAClient() throws IOException {
+		bind(Optional.empty());
+		assertThat(registered()).isEqualTo(documented("Every process"));
+		bindListener();
+		Map<String, String> documented = documented("Every process");
+		documented.putAll(documented("Event listeners"));
+		assertThat(registered()).isEqualTo(documented);
+	}
+
+	private static Map<String, String> documented(String heading) throws IOException {
+		String text = Files.readString(Path.of("../docs/metrics.md"));
+		String section = text.substring(text.indexOf("## " + heading + "\n")).split("\n## ", 2)[0];
+		Map<String, String> documented = new TreeMap<>();
+		ROW.matcher(section)
+			.results()
+			.forEach((row) -> assertThat(documented.put(row.group(1),
+					"%s, unit '%s', tags '%s'".formatted(row.group(2), row.group(3).strip(), row.group(4).strip())))
+				.as("only one row of " + row.group(1))
+				.isNull());
+		return documented;
+	}
+
+	@Test
+	void everyMeterHasADescription() {
+		bind(Optional.of(this.server));
+		bindListener();
+		assertThat(this.registry.getMeters())
+			.allSatisfy((meter) -> assertThat(meter.getId().getDescription()).as(meter.getId().getName()).isNotBlank());
+	}
+
+	@Test
+	void numberOfMetersIsLimited() {
+		bind(Optional.of(this.server));
+		bindListener();
+		assertThat(this.registry.getMeters()).hasSizeBetween(40, 90);
+	}
+
+	private void bind(Optional<ClusterServer> server) {
+		given(this.cluster.name()).willReturn("submarine-server");
+		ClusterView view = new ClusterView("submarine-server", "a:1", ClusterRole.LEADER, ClusterStatus.AVAILABLE, null,
+				1, 1, 1, List.of(new ServerAddress("a", 1), new ServerAddress("b", 1)), Duration.ZERO, null);
+		given(this.cluster.view()).willReturn(view);
+		given(this.cluster.retryQueue()).willReturn(RetryQueueView.EMPTY);
+		TicketLocks locks = new TicketLocks(mock(ClusterClient.class), () -> "a:1", Duration.ofSeconds(9),
+				Duration.ofSeconds(5), (event) -> {
+				});
+		locks.election("imports");
+		given(this.cluster.locks()).willReturn(locks);
+		given(this.cluster.server()).willReturn(server);
+		given(this.server.stats()).willReturn(ServerStats.NONE);
+		given(this.server.address()).willReturn(new ServerAddress("a", 1));
+		given(this.server.view()).willReturn(view);
+		new ClusterMetrics(List.of(this.cluster), null).bindTo(this.registry);
+	}
+
+	private void bindListener() {
+		new ListenerMeters(new Meters(this.registry, Tags.of("cluster", "submarine-server", "listener", "notes")),
+				() -> 7);
+	}
+
+	private Map<String, String> registered() {
+		Map<String, String> found = new TreeMap<>();
+		for (Meter meter : this.registry.getMeters()) {
+			Meter.Id id = meter.getId();
+			assertThat(id.getTag("cluster")).as(id.getName()).isEqualTo("submarine-server");
+			Set<String> tags = new TreeSet<>(id.getTags().stream().map(Tag::getKey).toList());
+			tags.remove("cluster");
+			String unit = (id.getBaseUnit() != null) ? id.getBaseUnit() : "";
+			String type = switch (id.getType()) {
+				case GAUGE -> "gauge";
+				case COUNTER -> "counter";
+				case TIMER -> "timer";
+				case DISTRIBUTION_SUMMARY -> "summary";
+				default -> id.getType().name();
+			};
+			found.put(id.getName(), "%s, unit '%s', tags '%s'".formatted(type, unit, String.join(", ", tags)));
+		}
+		return found;
+	}
+
+}
