@@ -5,6 +5,8 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Consumer;
 
 import com.alipay.sofa.jraft.Status;
@@ -81,6 +83,8 @@ final class JRaftNode extends NodeImpl {
 	private volatile boolean holdsElections;
 
 	private volatile @Nullable RaftStorageFactory storage;
+
+	private final ReadWriteLock voting = new ReentrantReadWriteLock();
 
 	/** The last known voters, sorted. */
 	private volatile List<PeerId> voters = List.of();
@@ -251,7 +255,37 @@ final class JRaftNode extends NodeImpl {
 
 	@Override
 	public Message handleRequestVoteRequest(RequestVoteRequest request) {
-		return super.handleRequestVoteRequest(trustingOnlyVoter(request));
+		this.voting.readLock().lock();
+		try {
+			return super.handleRequestVoteRequest(trustingOnlyVoter(request));
+		}
+		finally {
+			this.voting.readLock().unlock();
+		}
+	}
+
+	/**
+	 * Lets a vote in flight end first, unless the disk hangs. A leader that stops is
+	 * asked for its vote by its successor at just this moment, and JRaft would log an
+	 * error because it can no longer store the vote.
+	 */
+	@Override
+	public void shutdown() {
+		boolean locked = false;
+		try {
+			locked = this.voting.writeLock().tryLock(this.electionTimeoutNanos, TimeUnit.NANOSECONDS);
+		}
+		catch (InterruptedException ex) {
+			Thread.currentThread().interrupt();
+		}
+		try {
+			super.shutdown();
+		}
+		finally {
+			if (locked) {
+				this.voting.writeLock().unlock();
+			}
+		}
 	}
 
 	/**
