@@ -1,7 +1,9 @@
 package io.submarine.cluster.autoconfigure;
 
-import java.util.LinkedHashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -24,6 +26,9 @@ final class SupportedLibraries {
 
 	private static final int OLDEST_GRPC = 75;
 
+	private static final Map<String, String> GRPC_MODULES = Map.of("grpc-api", "io.grpc.Status", "grpc-core",
+			"io.grpc.internal.GrpcUtil", "grpc-netty", "io.grpc.netty.NegotiationType");
+
 	private static final Pattern VERSION = Pattern.compile("(\\d+)\\.(\\d+).*");
 
 	private static final ClassLoader LOADER = SupportedLibraries.class.getClassLoader();
@@ -38,11 +43,7 @@ final class SupportedLibraries {
 		}
 		checkBoot(SpringBootVersion.getVersion());
 		checkNetty(LOADER);
-		Map<String, String> grpc = new LinkedHashMap<>();
-		addVersion(grpc, "io.grpc.Status");
-		addVersion(grpc, "io.grpc.internal.GrpcUtil");
-		addVersion(grpc, "io.grpc.netty.NegotiationType");
-		checkGrpc(grpc);
+		checkGrpc(grpcVersions());
 		// Not a method reference, which would link the class here.
 		checkProtobuf(() -> Messages.own());
 	}
@@ -69,20 +70,26 @@ final class SupportedLibraries {
 	}
 
 	/**
-	 * Adds nothing if the classes were repackaged: their manifest is not that of gRPC
-	 * then.
+	 * Empty if the modules were repackaged into one jar, whose manifest is not theirs.
 	 */
-	private static void addVersion(Map<String, String> versions, String className) {
-		try {
-			Package library = Class.forName(className, false, LOADER).getPackage();
-			String title = library.getImplementationTitle();
-			if (title != null && title.startsWith("grpc-") && library.getImplementationVersion() != null) {
-				versions.put(title, library.getImplementationVersion());
+	static Map<String, String> grpcVersions() {
+		Map<String, String> versions = new TreeMap<>();
+		Set<String> jars = new HashSet<>();
+		GRPC_MODULES.forEach((module, className) -> {
+			try {
+				Class<?> type = Class.forName(className, false, LOADER);
+				jars.add(String.valueOf(type.getProtectionDomain().getCodeSource()));
+				String version = type.getPackage().getImplementationVersion();
+				if (version != null) {
+					versions.put(module, version);
+				}
 			}
-		}
-		catch (ClassNotFoundException | LinkageError ex) {
-			versions.put(className, "missing or of another version");
-		}
+			catch (ClassNotFoundException | LinkageError ex) {
+				jars.add(module);
+				versions.put(module, "missing");
+			}
+		});
+		return (jars.size() > 1) ? versions : Map.of();
 	}
 
 	/** The modules of gRPC use internal classes of each other. */
@@ -113,7 +120,7 @@ final class SupportedLibraries {
 		catch (Exception | LinkageError ex) {
 			throw new ClusterStartException(
 					"Submarine Cluster does not work with the protobuf-java of the application: " + ex,
-					"Use com.google.protobuf:protobuf-java 3.25.5, a 3.25 from 3.25.8, or 4.31 or newer, and not protobuf-javalite.",
+					"Use com.google.protobuf:protobuf-java 3.25.5, 3.25.8, or 4.32.1 or newer, and not protobuf-javalite.",
 					ex);
 		}
 	}

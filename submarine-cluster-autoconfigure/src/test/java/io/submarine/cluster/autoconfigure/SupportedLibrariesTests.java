@@ -7,6 +7,7 @@ import org.junit.jupiter.api.Test;
 
 import org.springframework.boot.test.context.FilteredClassLoader;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatNoException;
 
@@ -31,6 +32,12 @@ class SupportedLibrariesTests {
 		assertRefused(() -> SupportedLibraries.checkGrpc(Map.of("grpc-core", "1.74.0")), "1.75 or newer");
 		assertThatNoException()
 			.isThrownBy(() -> SupportedLibraries.checkGrpc(Map.of("grpc-core", "1.84.0", "grpc-netty", "1.84.1")));
+	}
+
+	@Test
+	void versionsOfGrpcAreReadFromItsJars() {
+		assertThat(SupportedLibraries.grpcVersions()).containsOnlyKeys("grpc-api", "grpc-core", "grpc-netty")
+			.allSatisfy((module, version) -> assertThat(version).startsWith("1."));
 	}
 
 	@Test

@@ -58,10 +58,15 @@ class SharedCacheTests {
 
 	/** Waits until the evictions of one instance so far have reached the other. */
 	private static void sync(Instance from, Instance to) {
+		sync(from, to, "prices");
+	}
+
+	/** Only the evictions of one cache keep their order. */
+	private static void sync(Instance from, Instance to, String cache) {
 		String mark = UUID.randomUUID().toString();
-		to.cache("marks").putIfAbsent(mark, "");
-		from.cache("marks").evict(mark);
-		await().until(() -> to.cache("marks").get(mark) == null);
+		to.cache(cache).putIfAbsent(mark, "");
+		from.cache(cache).evict(mark);
+		await().until(() -> !to.keys(cache).contains(mark));
 	}
 
 	@Test
@@ -183,7 +188,7 @@ class SharedCacheTests {
 		Instance b = start(Prices.class);
 		b.prices().findOnce("tea", () -> {
 			a.prices().remove("tea");
-			sync(a, b);
+			sync(a, b, "marks");
 			return 1;
 		});
 		await().until(() -> b.keys("prices").isEmpty());
