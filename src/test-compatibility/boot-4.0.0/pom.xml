@@ -15,9 +15,14 @@
 		<spring-boot.version>4.0.0</spring-boot.version>
 	</properties>
 
-	<!-- The oldest that is supported. The oldest protobuf comes with the starter. -->
+	<!-- The oldest that is supported. -->
 	<dependencyManagement>
 		<dependencies>
+			<dependency>
+				<groupId>com.google.protobuf</groupId>
+				<artifactId>protobuf-java</artifactId>
+				<version>${oldest-protobuf.version}</version>
+			</dependency>
 			<dependency>
 				<groupId>io.grpc</groupId>
 				<artifactId>grpc-bom</artifactId>

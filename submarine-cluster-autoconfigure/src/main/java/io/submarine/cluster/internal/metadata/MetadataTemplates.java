@@ -1,6 +1,8 @@
 package io.submarine.cluster.internal.metadata;
 
+import java.lang.reflect.Constructor;
 import java.time.Duration;
+import java.util.stream.Stream;
 
 import io.micrometer.observation.ObservationRegistry;
 import io.submarine.cluster.internal.client.ClusterClient;
@@ -17,6 +19,11 @@ import org.springframework.beans.BeanUtils;
  */
 public final class MetadataTemplates {
 
+	private static final Constructor<?> CONSTRUCTOR = Stream.of(ClusterMetadataTemplate.class.getDeclaredConstructors())
+		.filter((constructor) -> constructor.getParameterTypes()[0] == ClusterClient.class)
+		.findFirst()
+		.orElseThrow();
+
 	private MetadataTemplates() {
 	}
 
@@ -31,15 +38,8 @@ public final class MetadataTemplates {
 
 	public static ClusterMetadataTemplate of(ClusterClient client, MetadataSerializer serializer, Duration timeout,
 			ObservationRegistry observations) {
-		try {
-			return BeanUtils.instantiateClass(
-					ClusterMetadataTemplate.class.getDeclaredConstructor(ClusterClient.class, MetadataSerializer.class,
-							Duration.class, ObservationRegistry.class),
-					client, serializer, TimeLimit.check(timeout), observations);
-		}
-		catch (NoSuchMethodException ex) {
-			throw new IllegalStateException(ex);
-		}
+		return (ClusterMetadataTemplate) BeanUtils.instantiateClass(CONSTRUCTOR, client, serializer,
+				TimeLimit.check(timeout), observations);
 	}
 
 }
