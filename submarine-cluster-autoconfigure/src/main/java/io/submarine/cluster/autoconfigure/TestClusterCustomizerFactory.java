@@ -4,6 +4,9 @@ import java.util.List;
 import java.util.Set;
 
 import org.springframework.beans.factory.support.DefaultSingletonBeanRegistry;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.MapPropertySource;
@@ -35,8 +38,8 @@ final class TestClusterCustomizerFactory implements ContextCustomizerFactory {
 				StandardEnvironment.SYSTEM_PROPERTIES_PROPERTY_SOURCE_NAME);
 
 		/**
-		 * What Spring Cloud reads from a server would precede even the properties of a
-		 * test.
+		 * What Spring Cloud reads from a server precedes the properties of a test, but is
+		 * none of them.
 		 */
 		private static final String SPRING_CLOUD = "bootstrapProperties";
 
@@ -46,28 +49,28 @@ final class TestClusterCustomizerFactory implements ContextCustomizerFactory {
 			ConfigurableEnvironment environment = context.getEnvironment();
 			MapPropertySource properties = cluster.properties(environment);
 			MutablePropertySources sources = environment.getPropertySources();
-			String next = sources.stream()
-				.map(PropertySource::getName)
-				.filter(BELOW_THE_TEST::contains)
-				.findFirst()
-				.orElse(null);
-			if (next == null) {
-				sources.addFirst(properties);
-			}
-			else {
-				sources.addBefore(next, properties);
-				sources.stream()
-					.filter((source) -> source.getName().startsWith(SPRING_CLOUD)
-							&& sources.precedenceOf(source) < sources.precedenceOf(properties))
-					.toList()
-					.forEach((source) -> sources.addBefore(next, source));
-			}
+			Binder test = new Binder(ConfigurationPropertySources.from(sourcesOfTheTest(sources)));
+			properties.getSource()
+				.keySet()
+				.removeIf((name) -> test.bind(name, Bindable.listOf(String.class)).isBound());
+			sources.addFirst(properties);
 			if (context.getBeanFactory() instanceof DefaultSingletonBeanRegistry beans) {
 				// The first to be registered is the last to be destroyed: after the
 				// server.
 				beans.registerDisposableBean("submarineClusterTestFolder",
 						() -> FileSystemUtils.deleteRecursively(cluster.folder()));
 			}
+		}
+
+		private static List<PropertySource<?>> sourcesOfTheTest(MutablePropertySources sources) {
+			if (BELOW_THE_TEST.stream().noneMatch(sources::contains)) {
+				return List.of();
+			}
+			return sources.stream()
+				.takeWhile((source) -> !BELOW_THE_TEST.contains(source.getName()))
+				.filter((source) -> !source.getName().startsWith(SPRING_CLOUD)
+						&& !ConfigurationPropertySources.isAttachedConfigurationPropertySource(source))
+				.toList();
 		}
 
 	}

@@ -17,6 +17,7 @@ import org.mockito.Mockito;
 
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.test.context.SpringBootTest;
+import org.springframework.boot.test.util.TestPropertyValues;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.support.GenericApplicationContext;
@@ -98,8 +99,12 @@ class TestClusterCustomizerFactoryTests {
 	}
 
 	@Test
-	void serversFromAConfigurationServerAreNotUsed() {
+	void serversFromAConfigurationServerAreNotUsedAndItsOtherPropertiesKeepTheirRank() {
 		GenericApplicationContext context = new GenericApplicationContext();
+		TestPropertyValues.of("other=of the test").applyTo(context);
+		context.getEnvironment()
+			.getPropertySources()
+			.addFirst(new MapPropertySource("of the test", Map.of("submarine.cluster.role", "server")));
 		context.getEnvironment()
 			.getPropertySources()
 			.addFirst(new MapPropertySource("bootstrapProperties-vault",
@@ -107,6 +112,7 @@ class TestClusterCustomizerFactoryTests {
 		new TestClusterCustomizerFactory.TestCluster().customizeContext(context, Mockito.mock());
 		assertThat(context.getEnvironment().getProperty("submarine.server.addr")).isEmpty();
 		assertThat(context.getEnvironment().getProperty("other")).isEqualTo("kept");
+		assertThat(context.getEnvironment().getProperty("submarine.cluster.role")).isEqualTo("server");
 	}
 
 	@Test
