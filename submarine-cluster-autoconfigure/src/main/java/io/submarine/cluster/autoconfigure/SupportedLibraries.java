@@ -33,10 +33,16 @@ final class SupportedLibraries {
 
 	private static final ClassLoader LOADER = SupportedLibraries.class.getClassLoader();
 
+	private static volatile boolean supported;
+
 	private SupportedLibraries() {
 	}
 
+	/** Checks once: each condition calls this, and the libraries do not change. */
 	static void check() {
+		if (supported) {
+			return;
+		}
 		if (NativeDetector.inNativeImage()) {
 			throw new ClusterStartException("Submarine Cluster does not run in a native image",
 					"Run the application on a JVM.");
@@ -46,6 +52,7 @@ final class SupportedLibraries {
 		checkGrpc(grpcVersions());
 		// Not a method reference, which would link the class here.
 		checkProtobuf(() -> Messages.own());
+		supported = true;
 	}
 
 	/** Only servers use the messages of JRaft. */
