@@ -118,6 +118,14 @@ record ClusterProperties(@DefaultValue("true") boolean enabled, @DefaultValue("a
 	 */
 	record Discovery(@DefaultValue("true") boolean enabled, @DefaultValue("1s") Duration shutdownDelay) {
 
+		Discovery {
+			if (shutdownDelay.isNegative()) {
+				throw new ClusterStartException(
+						"%s.discovery.shutdown-delay is %s, but must not be negative".formatted(PREFIX, shutdownDelay),
+						"Set it to 0 to stop without a delay.");
+			}
+		}
+
 	}
 
 	/**

@@ -23,6 +23,7 @@ import org.springframework.context.event.EventListener;
 
 import static io.submarine.cluster.testing.Instances.await;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatException;
 
 class ClusterDiscoveryClientTests {
 
@@ -64,6 +65,24 @@ class ClusterDiscoveryClientTests {
 		await().until(() -> discovery.getInstances("notes").size() == 1);
 		AvailabilityChangeEvent.publish(notes, ReadinessState.REFUSING_TRAFFIC);
 		await().until(() -> discovery.getInstances("notes").isEmpty());
+	}
+
+	@Test
+	void processThatDoesNotRegisterItselfIsNotOffered() {
+		ConfigurableApplicationContext notes = this.instances.start(Object.class, "spring.application.name=notes",
+				"local.server.port=8080", "spring.cloud.service-registry.auto-registration.enabled=false");
+		AvailabilityChangeEvent.publish(notes, ReadinessState.ACCEPTING_TRAFFIC);
+		await().until(() -> notes.getBean(Cluster.class).self().isPresent());
+		assertThat(notes.getBean(Cluster.class).self().orElseThrow().attributes()).isEmpty();
+		assertThat(notes.getBean(DiscoveryClient.class).getServices()).isEmpty();
+	}
+
+	@Test
+	void negativeShutdownDelayIsRefused() {
+		assertThatException()
+			.isThrownBy(() -> this.instances.start(Object.class, "submarine.cluster.discovery.shutdown-delay=-1s"))
+			.havingRootCause()
+			.withMessageContaining("submarine.cluster.discovery.shutdown-delay is PT-1S");
 	}
 
 	@Test
