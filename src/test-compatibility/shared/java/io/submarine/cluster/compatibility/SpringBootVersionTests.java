@@ -35,6 +35,13 @@ class SpringBootVersionTests {
 
 	private static final String SECRET = "--submarine.cluster.security.secret=words that nobody may see";
 
+	/**
+	 * The JDK, the bridged libraries, which are absent, and our classes that inherit from
+	 * theirs.
+	 */
+	private static final String NOT_CHECKED = "(java|reactor|net\\.javacrumbs|io\\.submarine\\.cluster\\.bridge"
+			+ "|org\\.springframework\\.(cloud|integration|transaction|boot\\.cache))\\..*";
+
 	@TempDir
 	static Path directory;
 
@@ -100,18 +107,17 @@ class SpringBootVersionTests {
 			.doesNotContain("nobody may see");
 	}
 
-	/** Also finds what no test calls. The libraries of the bridges are absent. */
+	/** Also finds what no test calls. */
 	@Test
 	void allThatTheLibraryUsesExistsInTheseVersions() {
 		JavaClasses library = new ClassFileImporter()
 			.importUrl(Cluster.class.getProtectionDomain().getCodeSource().getLocation());
 		assertThat(library.size()).isGreaterThan(500);
 		assertThat(library.stream()
-			.filter((type) -> !type.getPackageName().contains(".bridge."))
+
 			.flatMap((type) -> type.getAccessesFromSelf().stream())
 			.map((access) -> access.getTarget())
-			.filter((target) -> !target.getOwner().isArray()
-					&& !target.getOwner().getName().matches("(java|reactor)\\..*"))
+			.filter((target) -> !target.getOwner().isArray() && !target.getOwner().getName().matches(NOT_CHECKED))
 			.distinct()
 			.filter((target) -> target.resolveMember().isEmpty())
 			.map((target) -> target.getFullName())).isEmpty();

@@ -265,6 +265,19 @@ class AnnotatedListenerTests {
 	}
 
 	@Test
+	void eventThatIsSentWithoutBlockingNeedsItsMember() {
+		new Registrations(this.listeners.client).joinServer("me");
+		start(SpringsCondition.class);
+		assertThat(this.listeners.other.sendAsync("nobody", new Ping(2))).failsWithin(Duration.ofSeconds(30))
+			.withThrowableThat()
+			.havingCause()
+			.isInstanceOf(NotAppliedException.class)
+			.withMessageContaining("nobody");
+		this.listeners.other.sendAsync("me", new Ping(2)).join();
+		awaitSeen(this.context.getBean(SpringsCondition.class).seen, 2);
+	}
+
+	@Test
 	void eventThatWouldLoseAFieldFailsItsFuture() {
 		assertThat(this.listeners.own.publishAsync(new Lossy(7))).failsWithin(Duration.ofSeconds(30))
 			.withThrowableThat()
