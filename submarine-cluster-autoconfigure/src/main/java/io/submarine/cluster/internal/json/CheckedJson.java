@@ -17,7 +17,7 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.module.SimpleModule;
 
 /**
- * Writes and reads JSON without losing anything. Jackson leaves out what has no getter,
+ * Writes only JSON that can be read back whole. Jackson leaves out what has no getter,
  * and skips what has no setter. Which class does so can depend on the value, so each
  * value is read back and compared with the original.
  */

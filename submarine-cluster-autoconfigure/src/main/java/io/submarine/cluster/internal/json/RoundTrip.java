@@ -41,7 +41,8 @@ import org.springframework.util.ReflectionUtils;
  * that is the whole value. The copy has maps there, but a later reader can name the type.
  * So the copy is first converted to the class of the original.
  * <p>
- * Messages name fields and classes but no values, which may be confidential.
+ * Our own messages name fields and classes but no values, which may be confidential.
+ * Jackson's, which are passed on, may quote a value.
  */
 final class RoundTrip {
 
