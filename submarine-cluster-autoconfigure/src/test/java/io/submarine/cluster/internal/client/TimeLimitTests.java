@@ -146,7 +146,9 @@ class TimeLimitTests {
 
 	@Test
 	void renewalThatWasNotSentIsNotApplied() {
-		this.servers.elect(-1);
+		// A server without a leader would be asked again and again, perhaps just when the
+		// time is up.
+		this.servers.addresses().forEach((address) -> this.servers.server(address).kill());
 		assertThat(failureInTime(this.client.keepAlive(List.of(5L), LIMIT))).satisfies(notApplied(Reason.NO_QUORUM))
 			.hasMessage("leases [5] not renewed: no leader answered within 300 ms");
 	}
