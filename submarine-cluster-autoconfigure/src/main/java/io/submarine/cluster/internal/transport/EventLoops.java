@@ -41,6 +41,12 @@ final class EventLoops implements AutoCloseable {
 	/** Ends the threads, and waits for them unless the caller is one of them. */
 	@Override
 	public void close() {
+		try {
+			ServerNameResolver.awaitDeliveries(CLOSE_SECONDS);
+		}
+		catch (InterruptedException ex) {
+			Thread.currentThread().interrupt();
+		}
 		var unused = this.group.shutdownGracefully(0, CLOSE_SECONDS, TimeUnit.SECONDS);
 		try {
 			if (StreamSupport.stream(this.group.spliterator(), false).noneMatch(EventExecutor::inEventLoop)) {

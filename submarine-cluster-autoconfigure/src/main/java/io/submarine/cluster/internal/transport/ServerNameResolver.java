@@ -9,9 +9,13 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
 
 import io.grpc.EquivalentAddressGroup;
 import io.grpc.NameResolver;
+import io.grpc.NameResolver.Listener2;
+import io.grpc.NameResolver.ResolutionResult;
 import io.grpc.NameResolverProvider;
 import io.grpc.NameResolverRegistry;
 import io.grpc.StatusOr;
@@ -35,6 +39,9 @@ final class ServerNameResolver extends NameResolverProvider {
 	 * to connect.
 	 */
 	static final NameResolver.Args.Key<Runnable> ON_UNKNOWN_HOST = NameResolver.Args.Key.create("onUnknownHost");
+
+	/** Held for reading while gRPC begins to connect on one of the threads. */
+	private static final ReadWriteLock DELIVERIES = new ReentrantReadWriteLock();
 
 	private static final String SCHEME = "submarine";
 
@@ -75,8 +82,7 @@ final class ServerNameResolver extends NameResolverProvider {
 						Objects.requireNonNull(args.getArg(ON_UNKNOWN_HOST)).run();
 					}
 					else {
-						listener.onResult(
-								ResolutionResult.newBuilder().setAddressesOrError(StatusOr.fromValue(found)).build());
+						deliver(found, listener);
 					}
 				});
 			}
@@ -85,6 +91,27 @@ final class ServerNameResolver extends NameResolverProvider {
 			public void shutdown() {
 			}
 		};
+	}
+
+	private static void deliver(List<EquivalentAddressGroup> found, Listener2 listener) {
+		DELIVERIES.readLock().lock();
+		try {
+			listener.onResult(ResolutionResult.newBuilder().setAddressesOrError(StatusOr.fromValue(found)).build());
+		}
+		finally {
+			DELIVERIES.readLock().unlock();
+		}
+	}
+
+	/**
+	 * Waits until gRPC has handled the addresses that it is handling now. A channel that
+	 * is shut down meanwhile still begins to connect, and logs errors if its event loop
+	 * has ended. It ignores addresses that come later.
+	 */
+	static void awaitDeliveries(long seconds) throws InterruptedException {
+		if (DELIVERIES.writeLock().tryLock(seconds, TimeUnit.SECONDS)) {
+			DELIVERIES.writeLock().unlock();
+		}
 	}
 
 	private static List<EquivalentAddressGroup> lookUp(ServerAddress server) {
