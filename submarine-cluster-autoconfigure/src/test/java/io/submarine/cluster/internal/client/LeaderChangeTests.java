@@ -95,6 +95,7 @@ class LeaderChangeTests {
 
 	@Test
 	void linearizableReadsGoToTheLeader() {
+		this.servers.inline = true;
 		this.client.start();
 		Calls.put(this.client, "a");
 		int before = this.servers.server(0).queries.get();

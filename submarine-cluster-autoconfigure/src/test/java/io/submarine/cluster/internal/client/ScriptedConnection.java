@@ -73,7 +73,12 @@ final class ScriptedConnection implements Connection {
 			return;
 		}
 		long term = this.servers.term();
-		reached.run(() -> handle(reached, request, flight, term));
+		if (this.servers.inline) {
+			handle(reached, request, flight, term);
+		}
+		else {
+			reached.run(() -> handle(reached, request, flight, term));
+		}
 	}
 
 	private void handle(ScriptedServer reached, CallRequest request, Flight flight, long term) {

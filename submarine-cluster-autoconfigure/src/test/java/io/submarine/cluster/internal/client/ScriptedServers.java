@@ -54,6 +54,12 @@ final class ScriptedServers implements Connector {
 	/** Calls made on connections, whether or not there was a server. */
 	final AtomicInteger attempts = new AtomicInteger();
 
+	/**
+	 * Whether servers answer on the caller's thread, so that no time limit ends between a
+	 * request and its answer.
+	 */
+	volatile boolean inline;
+
 	private volatile ClusterState state;
 
 	private volatile int leader;

@@ -3,6 +3,7 @@ package io.submarine.cluster.internal.client;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 
 import io.submarine.cluster.NotAppliedException.Reason;
@@ -141,14 +142,18 @@ class SessionTests {
 		assertThat(this.servers.state().get("b").getVersion()).isEqualTo(1);
 	}
 
+	private void failNextCommand(Fault fault) {
+		AtomicBoolean hit = new AtomicBoolean();
+		this.servers.script((server, request) -> (request.hasCommand() && !hit.getAndSet(true)) ? fault : Fault.NONE);
+	}
+
 	@Test
 	void unknownOutcomeCanBeAskedForAgainUnderItsRequestId() {
 		this.client.start();
 		Calls.put(this.client, "a");
-		this.servers.script((server, request) -> request.hasCommand() ? Fault.SILENT_DONE : Fault.NONE);
+		failNextCommand(Fault.SILENT_DONE);
 		OutcomeUnknownException unknown = (OutcomeUnknownException) Calls
 			.failure(Calls.put(this.client, "b", Duration.ofMillis(100)));
-		this.servers.script((server, request) -> Fault.NONE);
 		for (int i = 0; i < 10; i++) {
 			Calls.put(this.client, "b");
 		}
@@ -161,10 +166,9 @@ class SessionTests {
 	void unknownOutcomeThatWasNeverAppliedIsAppliedWhenAskedForAgain() {
 		this.client.start();
 		Calls.put(this.client, "a");
-		this.servers.script((server, request) -> request.hasCommand() ? Fault.SILENT : Fault.NONE);
+		failNextCommand(Fault.SILENT);
 		OutcomeUnknownException unknown = (OutcomeUnknownException) Calls
 			.failure(Calls.put(this.client, "b", Duration.ofMillis(100)));
-		this.servers.script((server, request) -> Fault.NONE);
 		Reply late = this.client.resubmit(unknown.request(), Calls.LIMIT).join();
 		assertThat(late.getPut().getVersion()).isEqualTo(1);
 		assertThat(Calls.failure(this.client.resubmit(unknown.request(), Calls.LIMIT)))

@@ -29,7 +29,8 @@ class TimeLimitTests {
 
 	@BeforeEach
 	void start() {
-		this.client.start();
+		// The first call starts the client, when the test has prepared the servers.
+		this.servers.inline = true;
 		this.begun = System.nanoTime();
 	}
 

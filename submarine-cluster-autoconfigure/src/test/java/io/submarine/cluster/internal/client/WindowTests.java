@@ -116,12 +116,13 @@ class WindowTests {
 			Calls.put(greedy, "a");
 			this.servers.script((server, request) -> request.getCommand().getPut().getKey().equals("held")
 					? Fault.SILENT_DONE : Fault.NONE);
-			CompletableFuture<Reply> held = Calls.put(greedy, "held", Duration.ofSeconds(2));
+			CompletableFuture<Reply> held = Calls.put(greedy, "held", Calls.LIMIT);
 			for (int i = 0; i < SIZE - 1; i++) {
 				Calls.put(greedy, "k" + i);
 			}
 			assertThat(Calls.failure(Calls.put(greedy, "more", Calls.LIMIT))).satisfies(notApplied(Reason.QUEUE_FULL))
 				.hasMessageContaining("submarine.cluster.client.max-pending");
+			greedy.stop();
 			assertThat(Calls.failure(held)).isInstanceOf(OutcomeUnknownException.class);
 		}
 	}

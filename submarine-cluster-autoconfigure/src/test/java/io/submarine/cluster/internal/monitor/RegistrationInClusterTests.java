@@ -178,7 +178,7 @@ class RegistrationInClusterTests {
 			.join();
 		await().atMost(LocalCluster.PATIENCE).until(() -> presence.leaseId() > first);
 		assertThat(member(client, KEY).getEntry().getValue().toStringUtf8()).isEqualTo(FIELDS);
-		assertThat(this.told).startsWith("registered", "lost");
+		await().untilAsserted(() -> assertThat(this.told).startsWith("registered", "lost"));
 	}
 
 	@Test

@@ -43,8 +43,8 @@ class DiskShortageTests {
 	@BeforeEach
 	void start() {
 		this.cluster = new TestCluster(this.root, FreePorts.addresses(3),
-				(settings) -> settings.minFreeDisk(MIN_FREE)
-					.snapshots(new SnapshotPolicy.Triggers(Duration.ofHours(1), 50, 1 << 20)),
+				TestCluster.STEADY.andThen((settings) -> settings.minFreeDisk(MIN_FREE)
+					.snapshots(new SnapshotPolicy.Triggers(Duration.ofHours(1), 50, 1 << 20))),
 				TransportSettings.DEFAULT, this::free)
 			.start();
 	}

@@ -237,11 +237,14 @@ class SickServerTests {
 			for (int i = 0; i < 600; i++) {
 				this.cluster.put("key", "value");
 			}
+			// Either may lead by now.
 			TestClient.await(leader.takeSnapshot());
+			TestClient.await(followers.get(1).takeSnapshot());
 		}
 		this.faults.hang(newcomer, "onSnapshotLoad");
 		newcomer.start();
-		await().untilAsserted(() -> assertThat(leader.membership().waitingFor()).contains("the last attempt failed"));
+		await().untilAsserted(
+				() -> assertThat(this.cluster.leader().membership().waitingFor()).contains("the last attempt failed"));
 		this.faults.heal();
 		TestCluster.awaitStatus(newcomer, ClusterStatus.AVAILABLE);
 	}

@@ -37,7 +37,8 @@ class StoreLimitTests {
 	private TestCluster cluster(Limits limits, long... shares) {
 		Iterator<Long> next = Arrays.stream(shares).iterator();
 		return new TestCluster(this.root, this.addresses.subList(0, shares.length),
-				(settings) -> settings.limits(limits).storeShare(next.next()), TransportSettings.DEFAULT);
+				TestCluster.STEADY.andThen((settings) -> settings.limits(limits).storeShare(next.next())),
+				TransportSettings.DEFAULT);
 	}
 
 	private static long feedLimit(JRaftClusterServer server) {
