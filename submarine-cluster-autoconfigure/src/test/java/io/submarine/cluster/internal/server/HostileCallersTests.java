@@ -15,6 +15,7 @@ import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.fuzz.Fuzz;
 import io.submarine.cluster.internal.protocol.CallRequest;
 import io.submarine.cluster.internal.protocol.Command;
+import io.submarine.cluster.internal.protocol.Connection;
 import io.submarine.cluster.internal.protocol.Delete;
 import io.submarine.cluster.internal.protocol.Failure;
 import io.submarine.cluster.internal.protocol.FeedRequest;
@@ -27,6 +28,7 @@ import io.submarine.cluster.internal.protocol.ScanRequest;
 import io.submarine.cluster.internal.protocol.StatusQuery;
 import io.submarine.cluster.internal.stats.ServerStats.ConnectionRefusal;
 import io.submarine.cluster.internal.transport.GrpcConnector;
+import io.submarine.cluster.internal.transport.Loopback;
 import io.submarine.cluster.internal.transport.RawConnection;
 import io.submarine.cluster.internal.transport.TransportSettings;
 import org.awaitility.Awaitility;
@@ -125,7 +127,9 @@ class HostileCallersTests {
 			.getId();
 		cluster.apply(ofHolder.setPut(Put.newBuilder().setKey(key).setLeaseId(lease)).build());
 		try (GrpcConnector connector = new GrpcConnector(TestCluster.NAME, "stranger", TransportSettings.DEFAULT)) {
-			TestClient client = new TestClient(connector.connect(leader.address()));
+			Connection connection = connector.connect(leader.address());
+			Loopback.ask(connection);
+			TestClient client = new TestClient(connection);
 			Command.Builder command = Command.newBuilder()
 				.setReservedKeys(true)
 				.setPut(Put.newBuilder().setKey(key + "0"));

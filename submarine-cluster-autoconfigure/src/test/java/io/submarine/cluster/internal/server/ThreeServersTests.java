@@ -14,12 +14,14 @@ import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.protocol.CallReply;
 import io.submarine.cluster.internal.protocol.CallRequest;
 import io.submarine.cluster.internal.protocol.Command;
+import io.submarine.cluster.internal.protocol.Connection;
 import io.submarine.cluster.internal.protocol.LeaseExpire;
 import io.submarine.cluster.internal.protocol.Query;
 import io.submarine.cluster.internal.protocol.Refusal;
 import io.submarine.cluster.internal.protocol.StatusQuery;
 import io.submarine.cluster.internal.protocol.StatusReply;
 import io.submarine.cluster.internal.transport.GrpcConnector;
+import io.submarine.cluster.internal.transport.Loopback;
 import io.submarine.cluster.internal.transport.TransportSettings;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
@@ -193,7 +195,9 @@ class ThreeServersTests {
 	void portServesTheSameCalls() {
 		JRaftClusterServer leader = cluster.leader();
 		try (GrpcConnector connector = new GrpcConnector(TestCluster.NAME, "a-client", TransportSettings.DEFAULT)) {
-			TestClient client = new TestClient(connector.connect(leader.address()));
+			Connection connection = connector.connect(leader.address());
+			Loopback.ask(connection);
+			TestClient client = new TestClient(connection);
 			client.apply(TestClient.put("over/the/wire", "v"));
 			assertThat(client.read("over/the/wire")).isEqualTo("v");
 		}

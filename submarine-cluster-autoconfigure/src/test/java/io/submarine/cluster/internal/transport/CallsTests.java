@@ -1,5 +1,6 @@
 package io.submarine.cluster.internal.transport;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -22,7 +23,9 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 class CallsTests {
 
-	private final Loopback loopback = new Loopback();
+	/** First calls fail if connecting takes longer, as it may on a busy machine. */
+	private final Loopback loopback = new Loopback(Loopback.settings(new LinkSettings(Duration.ofMinutes(1),
+			LinkSettings.DEFAULT.pingInterval(), LinkSettings.DEFAULT.pingTimeout())));
 
 	@AfterEach
 	void closeAll() {

@@ -72,7 +72,7 @@ public final class Loopback implements AutoCloseable {
 	}
 
 	/** Calls until there is a reply. */
-	static void ask(Connection connection) {
+	public static void ask(Connection connection) {
 		soon().until(() -> {
 			Inbox inbox = new Inbox();
 			connection.call(request(Long.MAX_VALUE), inbox);
