@@ -74,8 +74,14 @@ record QuietLog(SampleServers servers) {
 		await().atMost(LIMIT).until(() -> IntStream.range(0, 3).anyMatch(this::runsTheTasks));
 	}
 
+	/** By its last word on that: its log also has the lines of earlier runs. */
 	private boolean runsTheTasks(int server) {
-		return lines(server).contain("This process leads election");
+		return lines(server).lines()
+			.stream()
+			.filter((line) -> line.contains("leads election"))
+			.reduce((earlier, later) -> later)
+			.filter((last) -> last.contains("This process leads election"))
+			.isPresent();
 	}
 
 	private LogLines lines(int server) {
