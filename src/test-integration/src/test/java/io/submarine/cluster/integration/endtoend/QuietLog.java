@@ -22,25 +22,13 @@ record QuietLog(SampleServers servers) {
 	void checkStart() {
 		awaitScheduledTasks();
 		for (int server = 0; server < 3; server++) {
-			LogLines start = withoutWaitForWatches(lines(server));
+			LogLines start = lines(server);
 			// A server that started a little later may be reported as unreachable.
 			String[] others = { this.servers.address((server + 1) % 3), this.servers.address((server + 2) % 3) };
 			assertThat(start.aboveInfo().lines())
 				.allMatch((line) -> line.contains(others[0]) || line.contains(others[1]));
 			assertThat(start.ofTheCluster().lines()).as("lines of server %s", server).hasSizeBetween(1, 10);
 		}
-	}
-
-	/**
-	 * A server that had to wait for the others may have been without its watches
-	 * meanwhile.
-	 */
-	private static LogLines withoutWaitForWatches(LogLines start) {
-		if (!start.contain("the first start of a cluster needs all of its servers")) {
-			return start;
-		}
-		return new LogLines(
-				start.lines().stream().filter((line) -> !line.contains("before these watches are open")).toList());
 	}
 
 	void killAFollower() {

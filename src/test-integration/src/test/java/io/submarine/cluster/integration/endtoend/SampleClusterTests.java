@@ -35,6 +35,8 @@ class SampleClusterTests {
 		// Leadership moves only when a test wants it to, also on a busy machine.
 		properties.add("submarine.cluster.election-timeout=3s");
 		properties.add("submarine.cluster.heartbeat-interval=1s");
+		// Otherwise a server that is far ahead of the others starts without its watches.
+		properties.add("submarine.cluster.await-quorum=3m");
 		return properties.toArray(String[]::new);
 	}
 
