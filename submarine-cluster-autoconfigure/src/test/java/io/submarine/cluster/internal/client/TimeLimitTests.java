@@ -2,6 +2,7 @@ package io.submarine.cluster.internal.client;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 
 import io.submarine.cluster.NotAppliedException.Reason;
@@ -15,6 +16,8 @@ import org.junit.jupiter.api.Test;
 
 import static io.submarine.cluster.NotApplied.notApplied;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.mockito.BDDMockito.given;
+import static org.mockito.Mockito.mock;
 
 class TimeLimitTests {
 
@@ -152,6 +155,28 @@ class TimeLimitTests {
 		this.servers.addresses().forEach((address) -> this.servers.server(address).kill());
 		assertThat(failureInTime(this.client.keepAlive(List.of(5L), LIMIT))).satisfies(notApplied(Reason.NO_QUORUM))
 			.hasMessage("leases [5] not renewed: no leader answered within 300 ms");
+	}
+
+	@Test
+	void renewalThatWasRefusedIsNotApplied() {
+		this.servers.elect(-1);
+		// The server is lost after its refusal, so that no further attempt is in flight.
+		Router router = mock(Router.class);
+		given(router.used()).willReturn(ServerRoute.over(this.servers, this.servers.addresses().get(0), () -> 0))
+			.willReturn(null);
+		ClientThread thread = new ClientThread("flock");
+		try {
+			KeepAlives renewals = new KeepAlives(thread, router, new BackOff(LIMIT, new Random(1)));
+			// It is sent at once, and its time limit is watched only after the refusal.
+			CompletableFuture<Long> renewal = renewals.renewWithOthers(5, LIMIT, LIMIT);
+			thread.execute(renewals::send);
+			assertThat(failureInTime(renewal)).satisfies(notApplied(Reason.NO_QUORUM))
+				.hasMessage("leases [5] not renewed: no leader answered within 300 ms");
+			assertThat(this.servers.keepAlives()).isOne();
+		}
+		finally {
+			thread.close(Calls.LIMIT);
+		}
 	}
 
 	@Test
