@@ -10,6 +10,7 @@ import java.util.stream.Stream;
 
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.autoconfigure.ClusterProperties.Role;
+import io.submarine.cluster.internal.concurrent.Clock;
 import io.submarine.cluster.internal.server.storage.StoredServer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -169,11 +170,11 @@ final class ClusterPlacementResolver {
 	 * Waits until all hosts are known, or one is local. Else returns the unknown ones.
 	 */
 	private List<String> await(List<String> hosts) {
-		long begun = System.nanoTime();
+		long begun = Clock.SYSTEM.nanoTime();
 		Duration nextLog = Duration.ZERO;
 		while (true) {
 			List<String> unknown = unknownUnlessLocal(hosts);
-			Duration waited = Duration.ofNanos(System.nanoTime() - begun);
+			Duration waited = Duration.ofNanos(Clock.SYSTEM.nanoTime() - begun);
 			if (unknown.isEmpty() || waited.compareTo(this.nameTimeout) >= 0) {
 				return unknown;
 			}

@@ -9,6 +9,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
+import io.submarine.cluster.internal.concurrent.Clock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,7 +38,7 @@ final class ClusterSecrets implements Supplier<List<String>> {
 
 	private List<String> present;
 
-	private long readNanos = System.nanoTime();
+	private long readNanos = Clock.SYSTEM.nanoTime();
 
 	private @Nullable String lastProblem;
 
@@ -49,7 +50,7 @@ final class ClusterSecrets implements Supplier<List<String>> {
 
 	@Override
 	public synchronized List<String> get() {
-		long now = System.nanoTime();
+		long now = Clock.SYSTEM.nanoTime();
 		if (this.file != null && now - this.readNanos >= READ_INTERVAL_NANOS) {
 			this.readNanos = now;
 			try {

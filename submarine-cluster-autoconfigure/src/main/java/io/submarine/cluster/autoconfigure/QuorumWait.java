@@ -10,6 +10,7 @@ import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.ClusterView;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.client.RoutedClusterClient;
+import io.submarine.cluster.internal.concurrent.Clock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -42,9 +43,9 @@ final class QuorumWait {
 		if (this.limit.isZero()) {
 			return;
 		}
-		long begun = System.nanoTime();
+		long begun = Clock.SYSTEM.nanoTime();
 		while (client.view().status() != ClusterStatus.AVAILABLE) {
-			Duration waited = Duration.ofNanos(System.nanoTime() - begun);
+			Duration waited = Duration.ofNanos(Clock.SYSTEM.nanoTime() - begun);
 			if (isProcessEnding() || Thread.currentThread().isInterrupted()) {
 				logger.info("The start was aborted, because this process was stopped while it waited for a leader");
 				throw failure(client, waited);

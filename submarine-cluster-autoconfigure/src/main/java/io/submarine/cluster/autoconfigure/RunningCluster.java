@@ -19,6 +19,7 @@ import io.submarine.cluster.ClusterServer;
 import io.submarine.cluster.ClusterView;
 import io.submarine.cluster.RetryQueueView;
 import io.submarine.cluster.internal.client.RoutedClusterClient;
+import io.submarine.cluster.internal.concurrent.Clock;
 import io.submarine.cluster.internal.discovery.FeedClusterDirectory;
 import io.submarine.cluster.internal.event.ClusterEventTemplate;
 import io.submarine.cluster.internal.lock.TicketLocks;
@@ -165,9 +166,9 @@ final class RunningCluster implements Cluster {
 	 * the cluster answers in time.
 	 */
 	private static void awaitWatches(Map<String, CompletableFuture<?>> watches) {
-		long begun = System.nanoTime();
+		long begun = Clock.SYSTEM.nanoTime();
 		while (!watches.values().stream().allMatch(CompletableFuture::isDone)) {
-			if (System.nanoTime() - begun >= WATCH_LIMIT.toNanos()) {
+			if (Clock.SYSTEM.nanoTime() - begun >= WATCH_LIMIT.toNanos()) {
 				log.warn(
 						"The application starts before these watches are open: {}. No server has answered within {} s."
 								+ " They will open as soon as a server answers",

@@ -8,7 +8,7 @@ import java.util.concurrent.Future;
 import io.submarine.cluster.ClusterException;
 import io.submarine.cluster.internal.client.EngineTimer;
 import io.submarine.cluster.internal.client.ReplyReader;
-import io.submarine.cluster.internal.protocol.Moment;
+import io.submarine.cluster.internal.concurrent.Moment;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -192,7 +192,7 @@ final class HeldLease implements ClusterLease {
 
 			@Override
 			public Moment now() {
-				return Moment.now();
+				return io.submarine.cluster.internal.concurrent.Clock.SYSTEM.now();
 			}
 
 			@Override

@@ -74,7 +74,7 @@ final class ArchitectureRules {
 		return noClasses().that(this.layers.in("internal.state"))
 			.should()
 			.dependOnClassesThat(resideInAnyPackage("com.alipay..", "org.springframework..", "io.grpc..", "io.netty..",
-					"java.nio.file..", "java.net..", "java.util.concurrent.."))
+					"java.nio.file..", "java.net..", "..concurrent.."))
 			.orShould()
 			.dependOnClassesThat(resideInAnyPackage("java.time..").and(not(equivalentTo(Duration.class))))
 			.orShould()

@@ -25,13 +25,16 @@ final class Layers {
 	/** What the engine reports of itself. As the base package, all others may use it. */
 	private static final String STATS = "internal.stats";
 
+	/** Time and threads, which all packages may use but the state machine. */
+	private static final String CONCURRENT = "internal.concurrent";
+
 	/** What the API packages are made of, but never show. */
 	private static final Set<String> ENGINE = Set.of("internal.client", "internal.protocol");
 
 	private static final Set<String> API = Set.of(ROOT, "metadata", "event", "discovery", "lock", "workbench");
 
 	private static final Map<String, Set<String>> MAY_USE = Map.ofEntries(entry(ROOT, Set.of()),
-			entry(STATS, Set.of(ROOT)), entry("internal.feed", plus(ENGINE, ROOT)),
+			entry(STATS, Set.of(ROOT)), entry(CONCURRENT, Set.of()), entry("internal.feed", plus(ENGINE, ROOT)),
 			entry("metadata", plus(ENGINE, ROOT, "internal.feed", "internal.json", "internal.observation")),
 			entry("internal.json", Set.of()), entry("internal.metadata", plus(ENGINE, "metadata")),
 			entry("internal.observation", plus(ENGINE, ROOT, "internal.feed")),
@@ -129,7 +132,8 @@ final class Layers {
 				for (Dependency dependency : type.getDirectDependenciesFromSelf()) {
 					JavaClass target = dependency.getTargetClass().getBaseComponentType();
 					if (contains(target) && !target.getPackageName().equals(type.getPackageName())
-							&& !allowed.contains(nameOf(target)) && !nameOf(target).equals(STATS)) {
+							&& !allowed.contains(nameOf(target)) && !nameOf(target).equals(STATS)
+							&& !nameOf(target).equals(CONCURRENT)) {
 						events.add(SimpleConditionEvent.violated(dependency, dependency.getDescription()));
 					}
 				}

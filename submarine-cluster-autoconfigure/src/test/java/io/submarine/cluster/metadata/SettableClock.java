@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 
-import io.submarine.cluster.internal.protocol.Moment;
+import io.submarine.cluster.internal.concurrent.Moment;
 
 /** Time that passes when a test says so, and runs then what is due, in order. */
 final class SettableClock implements HeldLease.Clock {

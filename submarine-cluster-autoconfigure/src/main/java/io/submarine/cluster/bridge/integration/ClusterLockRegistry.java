@@ -14,6 +14,7 @@ import java.util.concurrent.locks.ReentrantLock;
 
 import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.NotAppliedException.Reason;
+import io.submarine.cluster.internal.concurrent.Clock;
 import io.submarine.cluster.lock.ClusterLock;
 import io.submarine.cluster.lock.ClusterLocks;
 import org.jspecify.annotations.Nullable;
@@ -102,13 +103,13 @@ final class ClusterLockRegistry implements LockRegistry<Lock> {
 
 		@Override
 		public boolean tryLock(long time, TimeUnit unit) throws InterruptedException {
-			long deadline = System.nanoTime() + Math.max(0, unit.toNanos(time));
+			long deadline = Clock.SYSTEM.nanoTime() + Math.max(0, unit.toNanos(time));
 			InUse lock = Objects.requireNonNull(addUsers(1));
 			boolean local = false;
 			boolean locked = false;
 			try {
 				local = lock.local.tryLock(time, unit);
-				locked = local && lockInCluster(lock, Duration.ofNanos(deadline - System.nanoTime()));
+				locked = local && lockInCluster(lock, Duration.ofNanos(deadline - Clock.SYSTEM.nanoTime()));
 				return locked;
 			}
 			finally {

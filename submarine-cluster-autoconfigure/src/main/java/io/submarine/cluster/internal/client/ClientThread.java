@@ -3,13 +3,10 @@ package io.submarine.cluster.internal.client;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import io.submarine.cluster.internal.concurrent.Loop;
+import io.submarine.cluster.internal.concurrent.Scheduler;
 
 /**
  * The thread of a client's engine: retries, time limits, the search for servers. State
@@ -20,11 +17,9 @@ import org.slf4j.LoggerFactory;
  */
 final class ClientThread {
 
-	private static final Logger logger = LoggerFactory.getLogger(ClientThread.class);
-
 	private static final long SWEEP_INTERVAL = Duration.ofMillis(10).toNanos();
 
-	private final ScheduledThreadPoolExecutor executor;
+	private final Loop loop;
 
 	private final Set<Call<?>> calls = ConcurrentHashMap.newKeySet();
 
@@ -33,8 +28,7 @@ final class ClientThread {
 	private volatile boolean callsStopped;
 
 	ClientThread(String cluster) {
-		this.executor = new ScheduledThreadPoolExecutor(1, new DaemonThreads("cluster-client-" + cluster),
-				new ThreadPoolExecutor.DiscardPolicy());
+		this.loop = Scheduler.SYSTEM.newLoop("cluster-client-" + cluster);
 	}
 
 	/** Runs a task soon; never after {@link #close}. */
@@ -43,16 +37,7 @@ final class ClientThread {
 	}
 
 	void schedule(Runnable task, long delayNanos) {
-		var unused = this.executor.schedule(() -> run(task), delayNanos, TimeUnit.NANOSECONDS);
-	}
-
-	private static void run(Runnable task) {
-		try {
-			task.run();
-		}
-		catch (RuntimeException | Error ex) {
-			logger.error("A task of the cluster client failed; the client continues", ex);
-		}
+		this.loop.schedule(task, delayNanos);
 	}
 
 	void add(Call<?> call) {
@@ -109,8 +94,7 @@ final class ClientThread {
 	 * Drops tasks that have not begun and waits for the others, but not for its caller.
 	 */
 	void close(Duration limit) {
-		this.executor.shutdownNow();
-		DaemonThreads.join(this.executor, limit);
+		this.loop.close(limit);
 	}
 
 }

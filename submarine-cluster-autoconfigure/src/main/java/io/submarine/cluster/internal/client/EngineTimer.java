@@ -6,6 +6,8 @@ import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
+import io.submarine.cluster.internal.concurrent.DaemonThreads;
+
 /**
  * The library's own timer for futures: one thread for all clients, which ends when it is
  * idle. It runs no user code and nothing that may block.

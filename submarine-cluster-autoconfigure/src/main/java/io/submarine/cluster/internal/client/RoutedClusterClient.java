@@ -18,6 +18,8 @@ import io.submarine.cluster.ReadFailedException;
 import io.submarine.cluster.RequestId;
 import io.submarine.cluster.RetryQueueView;
 import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.concurrent.Pool;
+import io.submarine.cluster.internal.concurrent.Scheduler;
 import io.submarine.cluster.internal.protocol.ClusterService;
 import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.Connector;
@@ -60,11 +62,11 @@ public final class RoutedClusterClient implements ClusterClient {
 
 	private final RandomGenerator random;
 
-	private final CallbackExecutor callbacks;
+	private final Pool callbacks;
 
-	private final CallbackExecutor watchers;
+	private final Pool watchers;
 
-	private final CallbackExecutor ownTasks;
+	private final Pool ownTasks;
 
 	private final ClusterViews views;
 
@@ -100,9 +102,9 @@ public final class RoutedClusterClient implements ClusterClient {
 		this.connector = connector;
 		this.local = local;
 		this.random = random;
-		this.callbacks = new CallbackExecutor("cluster-callback-" + settings.cluster(), MAX_CALLBACKS);
-		this.watchers = new CallbackExecutor("cluster-watch-" + settings.cluster(), settings.callbackThreads());
-		this.ownTasks = new CallbackExecutor("cluster-task-" + settings.cluster(), 1);
+		this.callbacks = Scheduler.SYSTEM.newPool("cluster-callback-" + settings.cluster(), MAX_CALLBACKS);
+		this.watchers = Scheduler.SYSTEM.newPool("cluster-watch-" + settings.cluster(), settings.callbackThreads());
+		this.ownTasks = Scheduler.SYSTEM.newPool("cluster-task-" + settings.cluster(), 1);
 		this.views = new ClusterViews(settings, local, this.callbacks);
 		this.dataSets = new DataSetChoice(settings.cluster(), settings.servers().size());
 	}

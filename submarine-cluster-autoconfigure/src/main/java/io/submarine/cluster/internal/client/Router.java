@@ -12,6 +12,7 @@ import java.util.function.LongPredicate;
 import io.submarine.cluster.ClusterRole;
 import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.concurrent.BackOff;
 import io.submarine.cluster.internal.protocol.CallReply;
 import io.submarine.cluster.internal.protocol.CallRequest;
 import io.submarine.cluster.internal.protocol.LinkException;

@@ -14,6 +14,9 @@ import java.util.random.RandomGenerator;
 import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.ClusterView;
 import io.submarine.cluster.internal.client.retry.RetryQueue;
+import io.submarine.cluster.internal.concurrent.BackOff;
+import io.submarine.cluster.internal.concurrent.Pool;
+import io.submarine.cluster.internal.concurrent.Scheduler;
 import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.Connector;
 import io.submarine.cluster.internal.protocol.LeaseRevoke;
@@ -41,7 +44,7 @@ final class RunningClient implements Router.Listener {
 
 	private final ClientThread thread;
 
-	private final CallbackExecutor commitThread;
+	private final Pool commitThread;
 
 	private final WriteQueue queue;
 
@@ -77,7 +80,7 @@ final class RunningClient implements Router.Listener {
 		Supplier<BackOff> backOff = () -> new BackOff(settings.maxBackOff(), random);
 		this.views = views;
 		this.thread = new ClientThread(settings.cluster());
-		this.commitThread = new CallbackExecutor("cluster-commit-" + settings.cluster(), 1);
+		this.commitThread = Scheduler.SYSTEM.newPool("cluster-commit-" + settings.cluster(), 1);
 		this.routes = new ServerRoutes(connector, local, settings.servers(), random.nextInt(settings.servers().size()),
 				dataSets::chosen);
 		this.maxPending = settings.maxPending();

@@ -2,6 +2,8 @@ package io.submarine.cluster.internal.client;
 
 import java.time.Duration;
 
+import io.submarine.cluster.internal.concurrent.BackOff;
+
 /**
  * Times the rounds of a search for servers. While calls wait for the result, rounds
  * follow each other quickly at first and then ever more slowly. Otherwise they are slow

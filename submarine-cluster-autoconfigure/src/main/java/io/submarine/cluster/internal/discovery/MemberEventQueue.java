@@ -7,7 +7,7 @@ import java.util.function.Consumer;
 
 import io.submarine.cluster.discovery.ClusterDirectory;
 import io.submarine.cluster.discovery.MemberEvent;
-import io.submarine.cluster.internal.client.SerialExecutor;
+import io.submarine.cluster.internal.concurrent.SerialExecutor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

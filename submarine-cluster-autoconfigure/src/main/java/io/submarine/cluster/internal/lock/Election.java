@@ -9,7 +9,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 import io.submarine.cluster.internal.client.EngineTimer;
-import io.submarine.cluster.internal.client.SerialExecutor;
+import io.submarine.cluster.internal.concurrent.SerialExecutor;
 import io.submarine.cluster.lock.LeaderElection;
 import io.submarine.cluster.lock.LeadershipEvent;
 import org.jspecify.annotations.Nullable;

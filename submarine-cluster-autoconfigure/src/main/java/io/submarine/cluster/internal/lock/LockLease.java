@@ -6,7 +6,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.function.BiConsumer;
 
-import io.submarine.cluster.internal.protocol.Moment;
+import io.submarine.cluster.internal.concurrent.Moment;
 import io.submarine.cluster.lock.ClusterLocks;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -14,7 +14,7 @@ import com.google.protobuf.ByteString;
 import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.NotAppliedException.Reason;
-import io.submarine.cluster.internal.client.BackOff;
+import io.submarine.cluster.internal.concurrent.BackOff;
 import io.submarine.cluster.internal.feed.FeedCursor;
 import io.submarine.cluster.internal.lock.LockCalls.Listing;
 import io.submarine.cluster.internal.protocol.Entry;

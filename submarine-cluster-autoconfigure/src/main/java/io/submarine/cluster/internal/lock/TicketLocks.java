@@ -24,7 +24,8 @@ import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.NotAppliedException.Reason;
 import io.submarine.cluster.internal.client.ClusterClient;
 import io.submarine.cluster.internal.client.ReplyReader;
-import io.submarine.cluster.internal.protocol.Moment;
+import io.submarine.cluster.internal.concurrent.Clock;
+import io.submarine.cluster.internal.concurrent.Moment;
 import io.submarine.cluster.internal.protocol.Query;
 import io.submarine.cluster.lock.ClusterLock;
 import io.submarine.cluster.lock.ClusterLocks;
@@ -84,7 +85,7 @@ public final class TicketLocks implements ClusterLocks {
 	 */
 	public TicketLocks(ClusterClient client, Supplier<String> self, Duration ttl, Duration timeout,
 			Consumer<LeadershipEvent> events) {
-		this(new LockCalls(client, timeout, Moment::now), self, ttl, events);
+		this(new LockCalls(client, timeout, Clock.SYSTEM::now), self, ttl, events);
 	}
 
 	TicketLocks(LockCalls calls, Supplier<String> self, Duration ttl, Consumer<LeadershipEvent> events) {

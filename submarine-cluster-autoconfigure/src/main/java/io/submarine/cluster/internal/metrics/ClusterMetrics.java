@@ -12,6 +12,7 @@ import io.submarine.cluster.Cluster;
 import io.submarine.cluster.ClusterRole;
 import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.concurrent.Clock;
 import io.submarine.cluster.internal.event.ClusterEventListeners;
 import io.submarine.cluster.internal.lock.TicketLocks;
 import io.submarine.cluster.internal.stats.LeaderChangedEvent;
@@ -76,7 +77,7 @@ public final class ClusterMetrics implements MeterBinder {
 				locks.observe(new LockMeters(locks, meters));
 			}
 			MonitoredServer.of(cluster)
-				.ifPresent((server) -> server.observe(new ServerMeters(server, meters, System::nanoTime)));
+				.ifPresent((server) -> server.observe(new ServerMeters(server, meters, Clock.SYSTEM::nanoTime)));
 		}
 		if (this.listeners != null) {
 			this.listeners.observe((cluster, listener, lag) -> new ListenerMeters(

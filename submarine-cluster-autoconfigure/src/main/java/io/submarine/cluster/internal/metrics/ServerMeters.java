@@ -13,6 +13,7 @@ import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.DistributionSummary;
 import io.micrometer.core.instrument.Timer;
 import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.concurrent.Clock;
 import io.submarine.cluster.internal.stats.MonitoredServer;
 import io.submarine.cluster.internal.stats.ServerObserver;
 import io.submarine.cluster.internal.stats.ServerStats;
@@ -136,7 +137,7 @@ final class ServerMeters implements ServerObserver {
 		meters.bytes().gauge("snapshot.size", "Size of the newest snapshot", () -> stats().disk().snapshotBytes());
 		meters.time("snapshot.age", "Age of the newest snapshot; NaN without one", () -> {
 			Instant written = stats().disk().snapshotAt();
-			Duration age = (written != null) ? Duration.between(written, Instant.now()) : null;
+			Duration age = (written != null) ? Duration.between(written, Clock.SYSTEM.instant()) : null;
 			return (age != null && age.isNegative()) ? Duration.ZERO : age;
 		});
 	}

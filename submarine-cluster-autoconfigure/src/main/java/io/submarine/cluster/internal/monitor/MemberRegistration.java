@@ -17,12 +17,13 @@ import com.google.protobuf.ByteString;
 import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.NotAppliedException.Reason;
-import io.submarine.cluster.internal.client.BackOff;
 import io.submarine.cluster.internal.client.ClusterClient;
 import io.submarine.cluster.internal.client.HeartbeatReply;
-import io.submarine.cluster.internal.client.SerialExecutor;
+import io.submarine.cluster.internal.concurrent.BackOff;
+import io.submarine.cluster.internal.concurrent.Clock;
+import io.submarine.cluster.internal.concurrent.Moment;
+import io.submarine.cluster.internal.concurrent.SerialExecutor;
 import io.submarine.cluster.internal.protocol.Heartbeat;
-import io.submarine.cluster.internal.protocol.Moment;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -81,7 +82,7 @@ public final class MemberRegistration {
 	private volatile long registered;
 
 	/** The time at which the last confirmed heartbeat was sent. */
-	private volatile Moment confirmedAt = Moment.now();
+	private volatile Moment confirmedAt = Clock.SYSTEM.now();
 
 	/**
 	 * The lease with which a process that was started under a lock has last registered;
@@ -195,7 +196,8 @@ public final class MemberRegistration {
 	 * @return false also while that is uncertain
 	 */
 	public boolean isRegistered() {
-		return this.registered != 0 && Moment.now().nanosSince(this.confirmedAt) < this.settings.timeout().toNanos();
+		return this.registered != 0
+				&& Clock.SYSTEM.now().nanosSince(this.confirmedAt) < this.settings.timeout().toNanos();
 	}
 
 	/**
@@ -245,7 +247,7 @@ public final class MemberRegistration {
 			return;
 		}
 		if (this.lease == 0) {
-			Moment sentAt = Moment.now();
+			Moment sentAt = Clock.SYSTEM.now();
 			call(() -> this.client.submit("grant a lease to a member", MemberCommands.grant(this.settings.timeout()),
 					this.settings.callLimit()), (reply) -> granted(reply.getLease().getId(), sentAt));
 		}
@@ -390,7 +392,7 @@ public final class MemberRegistration {
 			return;
 		}
 		this.thread.schedule(() -> sendHeartbeats(of), this.settings.nanosToNextHeartbeat(System.currentTimeMillis()));
-		Moment sentAt = Moment.now();
+		Moment sentAt = Clock.SYSTEM.now();
 		Heartbeat heartbeat = Heartbeat.newBuilder()
 			.setKey(this.key)
 			.setLeaseId(of)

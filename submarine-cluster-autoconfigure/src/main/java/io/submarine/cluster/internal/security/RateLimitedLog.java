@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
+import io.submarine.cluster.internal.concurrent.Clock;
 import org.slf4j.Logger;
 
 /**
@@ -35,7 +36,7 @@ public final class RateLimitedLog {
 	 * @param log receives the warnings
 	 */
 	public RateLimitedLog(Logger log) {
-		this(log, System::nanoTime);
+		this(log, Clock.SYSTEM::nanoTime);
 	}
 
 	RateLimitedLog(Logger log, LongSupplier clock) {

@@ -8,6 +8,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 import io.submarine.cluster.ReadFailedException;
+import io.submarine.cluster.internal.concurrent.Clock;
 import io.submarine.cluster.internal.protocol.Query;
 import io.submarine.cluster.internal.protocol.Refusal;
 import io.submarine.cluster.internal.server.read.PendingRead;
@@ -48,7 +49,7 @@ final class Backup {
 	private static void awaitAcknowledgedChanges(ServerRuntime server) {
 		CompletableFuture<Optional<Refusal>> outcome = new CompletableFuture<>();
 		server.reader.await(Query.Consistency.LINEARIZABLE, 0, server.status.now().linearizableReadRefusal(),
-				new PendingRead(System.nanoTime() + TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS),
+				new PendingRead(Clock.SYSTEM.nanoTime() + TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS),
 						() -> outcome.complete(Optional.empty()), (refusal) -> outcome.complete(Optional.of(refusal))));
 		try {
 			Optional<Refusal> refusal = outcome.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);

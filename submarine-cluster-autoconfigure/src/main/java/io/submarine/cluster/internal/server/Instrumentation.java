@@ -4,6 +4,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.ObjLongConsumer;
 
+import io.submarine.cluster.internal.concurrent.Clock;
 import io.submarine.cluster.internal.protocol.Query;
 import io.submarine.cluster.internal.protocol.Refusal;
 import io.submarine.cluster.internal.protocol.Reply;
@@ -32,7 +33,7 @@ final class Instrumentation {
 
 	/** The time at which something begins; 0 while there is no observer. */
 	long begin() {
-		return (this.observer != ServerObserver.NONE) ? System.nanoTime() : 0;
+		return (this.observer != ServerObserver.NONE) ? Clock.SYSTEM.nanoTime() : 0;
 	}
 
 	void applied(long begin, Reply reply) {
@@ -85,7 +86,7 @@ final class Instrumentation {
 	 */
 	private void reportSince(long begin, ObjLongConsumer<ServerObserver> event) {
 		if (begin != 0) {
-			report((to) -> event.accept(to, Math.max(0, System.nanoTime() - begin)));
+			report((to) -> event.accept(to, Math.max(0, Clock.SYSTEM.nanoTime() - begin)));
 		}
 	}
 

@@ -3,6 +3,7 @@ package io.submarine.cluster.internal.server;
 import java.util.Objects;
 
 import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.concurrent.Clock;
 import io.submarine.cluster.internal.server.liveness.Liveness;
 import org.jspecify.annotations.Nullable;
 
@@ -24,7 +25,7 @@ final class LeaderContact {
 
 	private @Nullable ServerAddress leader;
 
-	private long checkedNanos = System.nanoTime();
+	private long checkedNanos = Clock.SYSTEM.nanoTime();
 
 	LeaderContact(ServerRuntime server) {
 		this.server = server;

@@ -20,6 +20,7 @@ import java.util.stream.Stream;
 import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.entity.PeerId;
 import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.concurrent.Clock;
 import io.submarine.cluster.internal.protocol.Limits;
 import io.submarine.cluster.internal.protocol.Overview;
 import io.submarine.cluster.internal.protocol.ServerReport;
@@ -82,9 +83,9 @@ final class MembershipManager {
 	 */
 	private final Set<ServerAddress> askedBack = ConcurrentHashMap.newKeySet();
 
-	private final long createdNanos = System.nanoTime();
+	private final long createdNanos = Clock.SYSTEM.nanoTime();
 
-	private final long startedMillis = System.currentTimeMillis();
+	private final long startedMillis = Clock.SYSTEM.wallMillis();
 
 	/** The end of the log in the data directory that is to be restored; else 0. */
 	private final LogId restoredEnd;
@@ -326,7 +327,7 @@ final class MembershipManager {
 	}
 
 	private Map<ServerAddress, ServerReport> awaitNewReports() {
-		long begin = System.nanoTime();
+		long begin = Clock.SYSTEM.nanoTime();
 		ask(this.others);
 		while (!isAnswered(this.others, begin)) {
 			LockSupport.parkNanos(POLL_NANOS);
@@ -338,7 +339,7 @@ final class MembershipManager {
 	 * Whether each server has answered since a moment, is down, or has had enough time.
 	 */
 	private boolean isAnswered(Collection<ServerAddress> servers, long sinceNanos) {
-		if (System.nanoTime() - sinceNanos > ServerReports.VALID_NANOS) {
+		if (Clock.SYSTEM.nanoTime() - sinceNanos > ServerReports.VALID_NANOS) {
 			return true;
 		}
 		return servers.stream()
@@ -355,7 +356,7 @@ final class MembershipManager {
 		}
 		ServerStatus status = this.server.status.now();
 		boolean calm = isCalm(status);
-		long now = System.nanoTime();
+		long now = Clock.SYSTEM.nanoTime();
 		this.askedBack.clear();
 		if (now - this.roundNanos >= (calm ? CALM_NANOS : WAITING_NANOS)) {
 			this.roundNanos = now;
@@ -378,7 +379,7 @@ final class MembershipManager {
 	}
 
 	private boolean needsDecision() {
-		return this.undecided || System.nanoTime() - this.changedNanos < WAITING_NANOS;
+		return this.undecided || Clock.SYSTEM.nanoTime() - this.changedNanos < WAITING_NANOS;
 	}
 
 	private void ask(Collection<ServerAddress> servers) {
@@ -390,7 +391,7 @@ final class MembershipManager {
 	 * wait for a round.
 	 */
 	private void changed() {
-		this.changedNanos = System.nanoTime();
+		this.changedNanos = Clock.SYSTEM.nanoTime();
 		ask(this.others);
 	}
 
@@ -508,7 +509,7 @@ final class MembershipManager {
 	 * the election.
 	 */
 	private boolean expectsAnswers(Membership rules, Map<ServerAddress, ServerReport> reports) {
-		long now = System.nanoTime();
+		long now = Clock.SYSTEM.nanoTime();
 		if (this.quorumNanos == 0 && rules.hasQuorum()) {
 			this.quorumNanos = now;
 		}
@@ -617,7 +618,7 @@ final class MembershipManager {
 			return "%s has data and counts this server among its own, but is not in the list of this server: correct the lists"
 				.formatted(caller);
 		}
-		if (System.nanoTime() - this.createdNanos > ServerReports.CALL_NANOS) {
+		if (Clock.SYSTEM.nanoTime() - this.createdNanos > ServerReports.CALL_NANOS) {
 			found();
 		}
 		return "this server is founding the cluster";
@@ -628,7 +629,7 @@ final class MembershipManager {
 		ClusterState backup = readBackup();
 		if (backup != null) {
 			// Without a data set in its state, the cluster waits for all of its servers.
-			this.server.directory.replace(founder, backup.restored(0, System.currentTimeMillis()));
+			this.server.directory.replace(founder, backup.restored(0, Clock.SYSTEM.wallMillis()));
 			logger.info("{} is restored from {}, with the data of {} at revision {}", founder.cluster(),
 					this.server.settings.restoreFrom(), Instant.ofEpochMilli(backup.timeMillis()), backup.revision());
 		}
@@ -762,7 +763,7 @@ final class MembershipManager {
 
 	private void change(List<PeerId> before, List<PeerId> after) {
 		Attempt tried = Objects.requireNonNullElse(this.attempt,
-				new Attempt(Instant.now().truncatedTo(ChronoUnit.SECONDS), ""));
+				new Attempt(Clock.SYSTEM.instant().truncatedTo(ChronoUnit.SECONDS), ""));
 		this.attempt = tried;
 		this.proposed = after;
 		this.server.node.changeVoters(before, after, (status) -> {
@@ -773,7 +774,7 @@ final class MembershipManager {
 				this.attempt = null;
 				this.confirmed = after;
 				if (!before.equals(after)) {
-					this.changedNanos = System.nanoTime();
+					this.changedNanos = Clock.SYSTEM.nanoTime();
 					// JRaft may have locked its node.
 					this.server.threads.raft.execute(() -> ask(this.others));
 					logger.info("The voters of {} are now {}", this.identity.cluster(), PeerIds.addresses(after));
@@ -796,11 +797,11 @@ final class MembershipManager {
 				.formatted(reason.isEmpty() ? "" : ". ", String.join("; ", refusals));
 		}
 		if (!reason.equals(this.overview.getWaitingFor())) {
-			this.waitingSinceNanos = System.nanoTime();
+			this.waitingSinceNanos = Clock.SYSTEM.nanoTime();
 			this.warned = false;
 			this.server.status.waiting(reason.isEmpty() ? null : reason);
 		}
-		else if (!reason.isEmpty() && !this.warned && System.nanoTime() - this.waitingSinceNanos > QUIET_NANOS) {
+		else if (!reason.isEmpty() && !this.warned && Clock.SYSTEM.nanoTime() - this.waitingSinceNanos > QUIET_NANOS) {
 			this.warned = true;
 			logger.warn("{} at {} is waiting: {}", this.identity.cluster(), this.server.address, reason);
 		}

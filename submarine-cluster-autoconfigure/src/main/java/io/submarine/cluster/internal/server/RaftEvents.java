@@ -18,6 +18,7 @@ import com.alipay.sofa.jraft.storage.snapshot.SnapshotReader;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.concurrent.Clock;
 import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.CommandBatch;
 import io.submarine.cluster.internal.protocol.Configure;
@@ -304,7 +305,7 @@ final class RaftEvents extends StateMachineAdapter {
 		if (status.canCatchUp() && this.server.membership.hasVote() && status.leader() != null
 				&& this.catchingUp.compareAndSet(false, true)) {
 			this.server.reader.await(Query.Consistency.LINEARIZABLE, 0, null,
-					new PendingRead(System.nanoTime() + CATCH_UP_NANOS, () -> {
+					new PendingRead(Clock.SYSTEM.nanoTime() + CATCH_UP_NANOS, () -> {
 						this.server.clock.caughtUp();
 						status.caughtUp();
 						this.catchingUp.set(false);

@@ -8,6 +8,7 @@ import java.util.concurrent.atomic.AtomicReference;
 
 import io.submarine.cluster.ClusterView;
 import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.concurrent.Clock;
 import io.submarine.cluster.internal.protocol.CallReply;
 import io.submarine.cluster.internal.protocol.CallRequest;
 import io.submarine.cluster.internal.protocol.ClusterService;
@@ -261,7 +262,7 @@ class ServerCalls implements ClusterService {
 
 	private static long deadline(long timeoutMillis) {
 		long millis = (timeoutMillis > 0) ? timeoutMillis : DEFAULT_TIMEOUT_MILLIS;
-		return System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
+		return Clock.SYSTEM.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
 	}
 
 	/**

@@ -24,6 +24,7 @@ import com.alipay.sofa.jraft.option.NodeOptions;
 import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.ClusterView;
 import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.concurrent.Clock;
 import io.submarine.cluster.internal.protocol.ClusterService;
 import io.submarine.cluster.internal.protocol.Failure;
 import io.submarine.cluster.internal.protocol.RequestRefusals;
@@ -165,7 +166,7 @@ final class ServerRuntime {
 		this.open = open;
 		this.threads = new Threads(settings.cluster() + "@" + settings.self(), this.failure::report);
 		open.push(this.threads::close);
-		this.ticker = new Ticker(this.threads.timer::after, System::nanoTime, Liveness.TICK_NANOS,
+		this.ticker = new Ticker(this.threads.timer::after, Clock.SYSTEM::nanoTime, Liveness.TICK_NANOS,
 				Liveness.IDLE_TICK_NANOS);
 		this.port = new ClusterPort(settings.cluster(), settings.bind(), transport);
 		open.push(this.port::close);
@@ -196,10 +197,11 @@ final class ServerRuntime {
 				RaftMetaFile.read(this.directory.metaFolder()).term(), this.replica, this.node, this.reports, listeners,
 				this.threads.listeners, before, recovering, this.reader::quorumLost);
 		this.replicators = new Replicators(this.node, this.raft::replicators);
-		CommitNotifier followers = new CommitNotifier(this.threads.timer::after, System::nanoTime, this.replicators);
+		CommitNotifier followers = new CommitNotifier(this.threads.timer::after, Clock.SYSTEM::nanoTime,
+				this.replicators);
 		this.raft.afterResponseToEntries(followers::sendHeartbeats);
-		this.commits = new GroupCommit(settings.writes(), this.node::apply, this.threads.timer::after, System::nanoTime,
-				this.clock, () -> RequestRefusals.notLeader(this.status.leader()), () -> {
+		this.commits = new GroupCommit(settings.writes(), this.node::apply, this.threads.timer::after,
+				Clock.SYSTEM::nanoTime, this.clock, () -> RequestRefusals.notLeader(this.status.leader()), () -> {
 					if (this.status.peers().size() > 1) {
 						followers.committed(this.replica.appliedIndex());
 					}
@@ -317,7 +319,8 @@ final class ServerRuntime {
 		if (!this.corruption.isPending()) {
 			return;
 		}
-		Map<ServerAddress, ServerReport> recent = this.reports.since(System.nanoTime() - ServerReports.VALID_NANOS);
+		Map<ServerAddress, ServerReport> recent = this.reports
+			.since(Clock.SYSTEM.nanoTime() - ServerReports.VALID_NANOS);
 		String reason = this.corruption.compare(Objects.requireNonNull(recent.get(this.address)), recent.values());
 		if (reason != null) {
 			this.threads.raft.execute(() -> diverged(reason));
@@ -345,7 +348,7 @@ final class ServerRuntime {
 			return;
 		}
 		this.reports.disk().check();
-		this.reports.disk().checkLog(System.nanoTime());
+		this.reports.disk().checkLog(Clock.SYSTEM.nanoTime());
 		if (this.reports.disk().problem() != null) {
 			this.ticker.tickSoon();
 		}
@@ -407,7 +410,7 @@ final class ServerRuntime {
 	private long tick() {
 		this.snapshots.tick();
 		this.reports.check(this.status.peers().size(), this.node::alive);
-		boolean reachesLeader = this.leaderContact.check(System.nanoTime());
+		boolean reachesLeader = this.leaderContact.check(Clock.SYSTEM.nanoTime());
 		this.status.update();
 		if (reachesLeader) {
 			this.events.catchUp();
@@ -416,7 +419,7 @@ final class ServerRuntime {
 		if (now.leading() && this.status.peers().size() > 1) {
 			this.commits.setRoundTrip(this.raft.quorumRoundTripNanos());
 		}
-		this.transfer.check(System.nanoTime(), now.leading());
+		this.transfer.check(Clock.SYSTEM.nanoTime(), now.leading());
 		boolean settled = now.status() == ClusterStatus.AVAILABLE && now.leader() != null
 				&& this.reports.allHaveDiskSpace() && !(now.leading() && this.transfer.avoidsLeadership());
 		return settled ? Long.MAX_VALUE : 0;

@@ -3,7 +3,7 @@ package io.submarine.cluster.internal.server;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-import io.submarine.cluster.internal.protocol.Moment;
+import io.submarine.cluster.internal.concurrent.Moment;
 
 /**
  * Notices that the machine has slept, which JRaft's monotonic times leave out. One thread

@@ -12,7 +12,7 @@ import io.submarine.cluster.ClusterRole;
 import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.ClusterView;
 import io.submarine.cluster.ServerAddress;
-import io.submarine.cluster.internal.protocol.Moment;
+import io.submarine.cluster.internal.concurrent.Clock;
 import io.submarine.cluster.internal.protocol.Refusal;
 import io.submarine.cluster.internal.protocol.RequestRefusals;
 import io.submarine.cluster.internal.server.raft.RaftNode;
@@ -89,9 +89,9 @@ final class StatusTracker {
 	private volatile @Nullable Long behindNanos;
 
 	/** When this server last led, or was created. */
-	private volatile long lastLedNanos = System.nanoTime();
+	private volatile long lastLedNanos = Clock.SYSTEM.nanoTime();
 
-	private final SleepMonitor sleep = new SleepMonitor(Moment::now);
+	private final SleepMonitor sleep = new SleepMonitor(Clock.SYSTEM::now);
 
 	private volatile List<ServerAddress> peers;
 
@@ -150,7 +150,7 @@ final class StatusTracker {
 	void leaderLost() {
 		update(() -> {
 			if (this.leading) {
-				this.lastLedNanos = System.nanoTime();
+				this.lastLedNanos = Clock.SYSTEM.nanoTime();
 			}
 			setLeader(false, null, this.term);
 		});
@@ -284,7 +284,7 @@ final class StatusTracker {
 		}
 		if (this.reports.disk().isFull()) {
 			if (this.behindNanos == null) {
-				this.behindNanos = System.nanoTime();
+				this.behindNanos = Clock.SYSTEM.nanoTime();
 			}
 			return behind("it accepts no log entries until there is disk space: " + this.reports.disk().problem());
 		}
@@ -346,12 +346,12 @@ final class StatusTracker {
 			return TimeUnit.NANOSECONDS.toMillis(this.sleep.sleptWithin(2 * this.settings.electionTimeout().toNanos()));
 		}
 		Long behind = this.behindNanos;
-		long awake = Math.max(sinceLeaderNanos(), (behind != null) ? System.nanoTime() - behind : 0);
+		long awake = Math.max(sinceLeaderNanos(), (behind != null) ? Clock.SYSTEM.nanoTime() - behind : 0);
 		return TimeUnit.NANOSECONDS.toMillis(awake + this.sleep.sleptWithin(awake));
 	}
 
 	private long sinceLeaderNanos() {
-		long now = System.nanoTime();
+		long now = Clock.SYSTEM.nanoTime();
 		return Math.max(0, Math.min(now - this.node.lastContactNanos(), now - this.lastLedNanos));
 	}
 

@@ -6,6 +6,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.UnaryOperator;
 
+import io.submarine.cluster.internal.concurrent.Clock;
 import io.submarine.cluster.internal.server.storage.ServerStartException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -46,7 +47,7 @@ final class Supervisor {
 
 	private long pauseNanos;
 
-	private long startedNanos = System.nanoTime();
+	private long startedNanos = Clock.SYSTEM.nanoTime();
 
 	private String logged = "";
 
@@ -125,9 +126,9 @@ final class Supervisor {
 			return CLOSE_CHECK_NANOS;
 		}
 		if (this.closedNanos == null) {
-			this.closedNanos = System.nanoTime();
+			this.closedNanos = Clock.SYSTEM.nanoTime();
 		}
-		long left = this.closedNanos + this.pauseNanos - System.nanoTime();
+		long left = this.closedNanos + this.pauseNanos - Clock.SYSTEM.nanoTime();
 		return (left > 0) ? left : startAgain(server);
 	}
 
@@ -136,7 +137,7 @@ final class Supervisor {
 				server.failure.isPermanent() ? "It stays closed"
 						: "It tries to start again as soon as its disk and its threads respond");
 		server.stepAside(detail);
-		if (System.nanoTime() - this.startedNanos > MAX_PAUSE_NANOS) {
+		if (Clock.SYSTEM.nanoTime() - this.startedNanos > MAX_PAUSE_NANOS) {
 			this.pauseNanos = 0;
 			this.logged = "";
 		}
@@ -165,7 +166,7 @@ final class Supervisor {
 					(ex instanceof ServerStartException) ? null : ex);
 			return 0;
 		}
-		this.startedNanos = System.nanoTime();
+		this.startedNanos = Clock.SYSTEM.nanoTime();
 		if (!replace(next)) {
 			next.stop();
 		}

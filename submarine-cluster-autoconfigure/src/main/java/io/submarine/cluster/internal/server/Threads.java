@@ -14,6 +14,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
+import io.submarine.cluster.internal.concurrent.Clock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -129,9 +130,9 @@ final class Threads implements AutoCloseable {
 	 * @return whether it has ended
 	 */
 	static boolean join(Thread thread, Duration limit) {
-		long deadline = System.nanoTime() + limit.toNanos();
+		long deadline = Clock.SYSTEM.nanoTime() + limit.toNanos();
 		boolean interrupted = false;
-		for (long left = limit.toNanos(); left > 0 && thread.isAlive(); left = deadline - System.nanoTime()) {
+		for (long left = limit.toNanos(); left > 0 && thread.isAlive(); left = deadline - Clock.SYSTEM.nanoTime()) {
 			try {
 				TimeUnit.NANOSECONDS.timedJoin(thread, left);
 			}
@@ -166,8 +167,8 @@ final class Threads implements AutoCloseable {
 		List<ExecutorService> all = List.of(this.timer.executor, this.disk.executor, this.raft, this.entries,
 				this.readers, this.streams, this.background, this.listeners);
 		all.forEach(ExecutorService::shutdown);
-		long deadline = System.nanoTime() + CLOSE_TIMEOUT.toNanos();
-		all.forEach((executor) -> await(executor, deadline - System.nanoTime()));
+		long deadline = Clock.SYSTEM.nanoTime() + CLOSE_TIMEOUT.toNanos();
+		all.forEach((executor) -> await(executor, deadline - Clock.SYSTEM.nanoTime()));
 	}
 
 	private static void await(ExecutorService executor, long nanos) {

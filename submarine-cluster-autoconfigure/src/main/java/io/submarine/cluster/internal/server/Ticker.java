@@ -41,7 +41,7 @@ final class Ticker {
 
 	/**
 	 * Creates one that is not started.
-	 * @param nanoTime a clock like {@link System#nanoTime()}
+	 * @param nanoTime a clock like {@link System#nanoTime}
 	 * @param minNanos the minimum delay between two ticks
 	 * @param maxNanos the maximum delay
 	 */

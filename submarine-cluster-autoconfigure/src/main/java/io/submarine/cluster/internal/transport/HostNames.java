@@ -5,6 +5,8 @@ import java.net.UnknownHostException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
+import io.submarine.cluster.internal.concurrent.Clock;
+
 /**
  * Looks host names up, and finds a new name within about a second.
  * <p>
@@ -25,7 +27,8 @@ public final class HostNames {
 	 */
 	public static List<InetAddress> lookUp(String host) {
 		List<InetAddress> found = addresses(host);
-		return found.isEmpty() ? addresses(spelling(host, TimeUnit.NANOSECONDS.toSeconds(System.nanoTime()))) : found;
+		return found.isEmpty() ? addresses(spelling(host, TimeUnit.NANOSECONDS.toSeconds(Clock.SYSTEM.nanoTime())))
+				: found;
 	}
 
 	private static List<InetAddress> addresses(String host) {

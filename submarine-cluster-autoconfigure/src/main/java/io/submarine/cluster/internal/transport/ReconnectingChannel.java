@@ -23,6 +23,7 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.concurrent.Clock;
 import io.submarine.cluster.internal.security.Identity;
 import io.submarine.cluster.internal.transport.guard.CallMetadata;
 import io.submarine.cluster.internal.transport.guard.PortLimits;
@@ -170,7 +171,7 @@ public final class ReconnectingChannel {
 	 */
 	public void open(ReconnectingStream<?, ?, ?>... opened) {
 		this.streams = List.of(opened);
-		this.openedNanos = System.nanoTime();
+		this.openedNanos = Clock.SYSTEM.nanoTime();
 		later(this::startStreams);
 		scheduleTick();
 	}
@@ -186,7 +187,7 @@ public final class ReconnectingChannel {
 		// up together.
 		long interval = this.settings.links().reconnectInterval().toNanos();
 		try {
-			var unused = this.loop.schedule(this::tick, interval - Math.floorMod(System.nanoTime(), interval),
+			var unused = this.loop.schedule(this::tick, interval - Math.floorMod(Clock.SYSTEM.nanoTime(), interval),
 					TimeUnit.NANOSECONDS);
 		}
 		catch (RejectedExecutionException ex) {
@@ -204,7 +205,7 @@ public final class ReconnectingChannel {
 			scheduleTick();
 		}
 		Duration timeout = this.settings.links().connectTimeout();
-		if (this.state == State.FIRST_ATTEMPT && System.nanoTime() - this.openedNanos > timeout.toNanos()) {
+		if (this.state == State.FIRST_ATTEMPT && Clock.SYSTEM.nanoTime() - this.openedNanos > timeout.toNanos()) {
 			down(State.DOWN, Status.UNAVAILABLE.withDescription("no answer within " + timeout));
 		}
 		if (this.lost && --this.ticksLeft <= 0 && renew()) {

@@ -11,6 +11,7 @@ import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
+import io.submarine.cluster.internal.concurrent.Clock;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -165,7 +166,7 @@ public abstract class ReconnectingStream<Q, R, A> {
 	}
 
 	final void failOverdue() {
-		long now = System.nanoTime();
+		long now = Clock.SYSTEM.nanoTime();
 		for (PendingRequest<A> request : this.pending.values()) {
 			if (now - request.deadlineNanos > 0) {
 				fail(request, Status.DEADLINE_EXCEEDED.withDescription("no answer in time"));
@@ -239,7 +240,7 @@ public abstract class ReconnectingStream<Q, R, A> {
 		protected PendingRequest(long id, int bytes, long timeoutMillis) {
 			this.id = id;
 			this.bytes = bytes;
-			this.deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
+			this.deadlineNanos = Clock.SYSTEM.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
 		}
 
 		final int bytes() {

@@ -24,6 +24,8 @@ import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.NotAppliedException.Reason;
 import io.submarine.cluster.RequestId;
 import io.submarine.cluster.RetryQueueView;
+import io.submarine.cluster.internal.concurrent.Pool;
+import io.submarine.cluster.internal.concurrent.Scheduler;
 import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.CommandBatch;
 import io.submarine.cluster.internal.protocol.Entry;
@@ -64,11 +66,11 @@ public final class StateMachineClient implements ClusterClient {
 
 	private final ExecutorService engine = Executors.newSingleThreadExecutor((task) -> new Thread(task, ENGINE));
 
-	private final CallbackExecutor ownTasks = new CallbackExecutor("own", 1);
+	private final Pool ownTasks = Scheduler.SYSTEM.newPool("own", 1);
 
-	private final CallbackExecutor callbacks = new CallbackExecutor(CALLBACK + "any", 256);
+	private final Pool callbacks = Scheduler.SYSTEM.newPool(CALLBACK + "any", 256);
 
-	private final CallbackExecutor watchers = new CallbackExecutor(CALLBACK + "watch", 3);
+	private final Pool watchers = Scheduler.SYSTEM.newPool(CALLBACK + "watch", 3);
 
 	private final Set<StateFeed> feeds = ConcurrentHashMap.newKeySet();
 

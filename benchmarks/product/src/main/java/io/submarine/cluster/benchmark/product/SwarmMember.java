@@ -8,12 +8,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 import com.google.protobuf.ByteString;
-import io.submarine.cluster.internal.client.BackOff;
+import io.submarine.cluster.internal.concurrent.BackOff;
 import io.submarine.cluster.internal.monitor.HeartbeatSettings;
-import io.submarine.cluster.internal.protocol.Heartbeat;
 import io.submarine.cluster.internal.protocol.CallReply;
 import io.submarine.cluster.internal.protocol.CallRequest;
 import io.submarine.cluster.internal.protocol.Connection;
+import io.submarine.cluster.internal.protocol.Heartbeat;
 import io.submarine.cluster.internal.protocol.KeepAlive;
 import io.submarine.cluster.internal.protocol.LinkException;
 import io.submarine.cluster.internal.protocol.ReplyReceiver;

@@ -10,6 +10,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.concurrent.Clock;
 import io.submarine.cluster.internal.protocol.CallReply;
 import io.submarine.cluster.internal.protocol.CallRequest;
 import io.submarine.cluster.internal.protocol.Connection;
@@ -224,7 +225,7 @@ final class HeartbeatRelay {
 
 		private void failed(Refusal refusal, boolean inDoubt) {
 			this.packed.callers()
-				.forEach((caller) -> retry(inDoubt ? caller.putInDoubt() : caller, refusal, System.nanoTime()));
+				.forEach((caller) -> retry(inDoubt ? caller.putInDoubt() : caller, refusal, Clock.SYSTEM.nanoTime()));
 		}
 
 	}

@@ -10,13 +10,13 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.concurrent.Clock;
 import io.submarine.cluster.internal.protocol.CallReply;
 import io.submarine.cluster.internal.protocol.CallRequest;
 import io.submarine.cluster.internal.protocol.Connection;
 import io.submarine.cluster.internal.protocol.Refusal;
 import io.submarine.cluster.internal.server.read.PendingRead;
 import io.submarine.cluster.internal.state.ClusterState;
-import io.submarine.cluster.internal.stats.ServerObserver;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,7 +37,7 @@ public final class Liveness {
 
 	private final Supplier<@Nullable ServerAddress> leader;
 
-	private final RunningTime time = new RunningTime(TICK_NANOS, System.nanoTime());
+	private final RunningTime time = new RunningTime(TICK_NANOS, Clock.SYSTEM.nanoTime());
 
 	private final Leases leases;
 
@@ -51,7 +51,7 @@ public final class Liveness {
 
 	private final Runnable tickSoon;
 
-	private long expiredNanos = System.nanoTime();
+	private long expiredNanos = Clock.SYSTEM.nanoTime();
 
 	/**
 	 * Creates one for a server that does not lead.
@@ -79,14 +79,14 @@ public final class Liveness {
 		this.leader = leader;
 		this.leases = new Leases(state, this.time, log, leasesExpired);
 		this.entries = new EntryExpiry(state, clock, log);
-		this.members = new MemberTracker(state, this.time, reportInterval.toNanos(), System::currentTimeMillis, log);
+		this.members = new MemberTracker(state, this.time, reportInterval.toNanos(), Clock.SYSTEM::wallMillis, log);
 		this.heartbeats = new Heartbeats(notLeading, confirmLeadership, this.leases, this.members, heartbeatsReceived);
 		this.relay = new HeartbeatRelay(self, leader, this.heartbeats::take, connect);
 	}
 
 	/** Gives every lease and every member its full time. */
 	public void startLeading(long term) {
-		this.time.raiseUpperBound(System.nanoTime());
+		this.time.raiseUpperBound(Clock.SYSTEM.nanoTime());
 		this.leases.startLeading(term);
 		this.members.startLeading();
 	}
@@ -98,7 +98,7 @@ public final class Liveness {
 
 	/** The time of a new lease begins. */
 	public void granted(long lease) {
-		this.time.raiseUpperBound(System.nanoTime());
+		this.time.raiseUpperBound(Clock.SYSTEM.nanoTime());
 		this.leases.renew(List.of(lease));
 	}
 
@@ -124,7 +124,7 @@ public final class Liveness {
 	 * @return the nanoseconds until the next call is needed
 	 */
 	public long tick() {
-		long now = System.nanoTime();
+		long now = Clock.SYSTEM.nanoTime();
 		// The next tick follows up on them: it repeats them, or reports their members.
 		boolean requests = !this.relay.isEmpty() || !this.heartbeats.isEmpty();
 		this.time.tick(now);

@@ -2,6 +2,8 @@ package io.submarine.cluster.internal.server.liveness;
 
 import java.util.function.LongSupplier;
 
+import io.submarine.cluster.internal.concurrent.Clock;
+
 /**
  * The time that log entries carry. Entries with a time to live end by it. Each server
  * continues the time of the last entries by its monotonic clock. So nothing ends early or
@@ -32,7 +34,7 @@ public final class LogClock implements LongSupplier {
 	private boolean appliedNewEntry;
 
 	public LogClock() {
-		this(System::currentTimeMillis, () -> System.nanoTime() / 1_000_000);
+		this(Clock.SYSTEM::wallMillis, () -> Clock.SYSTEM.nanoTime() / 1_000_000);
 	}
 
 	LogClock(LongSupplier wallClock, LongSupplier runningMillis) {

@@ -6,6 +6,7 @@ import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
+import io.submarine.cluster.internal.concurrent.Clock;
 import io.submarine.cluster.internal.protocol.CallReply;
 import io.submarine.cluster.internal.protocol.CallRequest;
 import io.submarine.cluster.internal.protocol.KeepAlive;
@@ -30,7 +31,7 @@ record PendingKeepAlive(long id, KeepAlive request, long deadlineNanos, boolean 
 	static PendingKeepAlive of(CallRequest request, Consumer<CallReply> answer) {
 		long millis = (request.getTimeoutMillis() > 0) ? request.getTimeoutMillis() : DEFAULT_TIMEOUT_MILLIS;
 		return new PendingKeepAlive(request.getId(), request.getKeepAlive(),
-				System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis) / 2, false, answer);
+				Clock.SYSTEM.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis) / 2, false, answer);
 	}
 
 	/** Empties a queue. */

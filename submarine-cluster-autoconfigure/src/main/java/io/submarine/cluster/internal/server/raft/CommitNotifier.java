@@ -49,7 +49,7 @@ public final class CommitNotifier {
 
 	/**
 	 * Creates one.
-	 * @param nanoTime a clock like {@link System#nanoTime()}
+	 * @param nanoTime a clock like {@link System#nanoTime}
 	 */
 	public CommitNotifier(Scheduler scheduler, LongSupplier nanoTime, Followers followers) {
 		this.scheduler = scheduler;

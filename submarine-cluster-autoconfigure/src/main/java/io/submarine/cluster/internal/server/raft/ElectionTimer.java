@@ -38,7 +38,7 @@ final class ElectionTimer implements Timer {
 	 * Creates one.
 	 * @param timer runs the tasks
 	 * @param startNanos from when the election timeout counts
-	 * @param nanoTime a clock like {@link System#nanoTime()}
+	 * @param nanoTime a clock like {@link System#nanoTime}
 	 */
 	ElectionTimer(Timer timer, LongSupplier startNanos, LongSupplier nanoTime) {
 		this.timer = timer;

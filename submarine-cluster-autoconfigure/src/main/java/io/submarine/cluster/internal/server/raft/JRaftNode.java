@@ -30,6 +30,7 @@ import com.alipay.sofa.jraft.rpc.RpcResponseClosure;
 import com.alipay.sofa.jraft.util.RpcFactoryHelper;
 import com.alipay.sofa.jraft.util.timer.Timer;
 import com.google.protobuf.Message;
+import io.submarine.cluster.internal.concurrent.Clock;
 import io.submarine.cluster.internal.server.storage.DiskMonitor;
 import io.submarine.cluster.internal.server.storage.RaftStorageFactory;
 import org.jspecify.annotations.Nullable;
@@ -60,7 +61,7 @@ final class JRaftNode extends NodeImpl {
 
 	final AtomicLong snapshotPartsSent = new AtomicLong();
 
-	private final long createdNanos = System.nanoTime();
+	private final long createdNanos = Clock.SYSTEM.nanoTime();
 
 	private volatile long lastContactNanos = this.createdNanos;
 
@@ -103,12 +104,12 @@ final class JRaftNode extends NodeImpl {
 	public boolean init(NodeOptions options) {
 		this.electionTimeoutNanos = TimeUnit.MILLISECONDS.toNanos(options.getElectionTimeoutMs());
 		boolean started = ElectionTimer.Factory.start(this, () -> super.init(options));
-		this.startedNanos = System.nanoTime();
+		this.startedNanos = Clock.SYSTEM.nanoTime();
 		return started;
 	}
 
 	ElectionTimer electionTimer(Timer timer) {
-		ElectionTimer created = new ElectionTimer(timer, this::timeoutStartNanos, System::nanoTime);
+		ElectionTimer created = new ElectionTimer(timer, this::timeoutStartNanos, Clock.SYSTEM::nanoTime);
 		this.electionTimer = created;
 		return created;
 	}
@@ -139,8 +140,8 @@ final class JRaftNode extends NodeImpl {
 	void holdElections(boolean hold) {
 		boolean released = this.holdsElections && !hold;
 		this.holdsElections = hold;
-		if (released
-				&& System.nanoTime() - Math.max(this.startedNanos, this.lastContactNanos) > this.electionTimeoutNanos) {
+		if (released && Clock.SYSTEM.nanoTime()
+				- Math.max(this.startedNanos, this.lastContactNanos) > this.electionTimeoutNanos) {
 			electAfter(ownDelayNanos());
 		}
 	}
@@ -162,7 +163,7 @@ final class JRaftNode extends NodeImpl {
 	/** From when the election timeout counts. */
 	long timeoutStartNanos() {
 		if (this.holdsElections) {
-			return System.nanoTime();
+			return Clock.SYSTEM.nanoTime();
 		}
 		long start = this.createdNanos
 				+ Math.max(this.lastContactNanos - this.createdNanos, this.yieldedNanos - this.createdNanos);
@@ -178,7 +179,7 @@ final class JRaftNode extends NodeImpl {
 	 * node asks twice more, if nothing has happened by then.
 	 */
 	void leaderDown() {
-		this.leaderDownNanos = System.nanoTime();
+		this.leaderDownNanos = Clock.SYSTEM.nanoTime();
 		for (int attempt = 0; attempt < 3; attempt++) {
 			electAfter(ownDelayNanos() + attempt * this.electionTimeoutNanos / 2);
 		}
@@ -189,8 +190,8 @@ final class JRaftNode extends NodeImpl {
 	 * message of a leader.
 	 */
 	void electAfterRestart() {
-		this.leaderDownNanos = System.nanoTime();
-		electAfter(Math.max(0, this.startedNanos + this.electionTimeoutNanos / 3 - System.nanoTime()));
+		this.leaderDownNanos = Clock.SYSTEM.nanoTime();
+		electAfter(Math.max(0, this.startedNanos + this.electionTimeoutNanos / 3 - Clock.SYSTEM.nanoTime()));
 	}
 
 	private long ownDelayNanos() {
@@ -211,7 +212,7 @@ final class JRaftNode extends NodeImpl {
 	 */
 	boolean isLeaderDown() {
 		return this.leaderDownNanos - this.lastContactNanos > 0
-				&& System.nanoTime() - this.leaderDownNanos < this.electionTimeoutNanos;
+				&& Clock.SYSTEM.nanoTime() - this.leaderDownNanos < this.electionTimeoutNanos;
 	}
 
 	/**
@@ -227,11 +228,11 @@ final class JRaftNode extends NodeImpl {
 				&& request.getLastLogTerm() > vote.getTerm() && !isLeader(false)) {
 			// The candidate has entries of a later leader. So the one that this node
 			// trusts has been replaced, and its messages were old.
-			this.leaderDownNanos = System.nanoTime();
+			this.leaderDownNanos = Clock.SYSTEM.nanoTime();
 			response = preVote(request);
 		}
 		if (response instanceof RequestVoteResponse vote && vote.getGranted()) {
-			long now = System.nanoTime();
+			long now = Clock.SYSTEM.nanoTime();
 			if (now - this.yieldedNanos > YIELD_INTERVAL * this.electionTimeoutNanos) {
 				this.yieldedNanos = now;
 				this.yieldedToLowerName = request.getServerId().compareTo(getServerId().toString()) < 0;
@@ -247,7 +248,7 @@ final class JRaftNode extends NodeImpl {
 	@Override
 	public void handlePreVoteResponse(PeerId voter, long term, RequestVoteResponse response) {
 		boolean yields = this.yieldedToLowerName
-				&& System.nanoTime() - this.yieldedNanos < this.electionTimeoutNanos / 2;
+				&& Clock.SYSTEM.nanoTime() - this.yieldedNanos < this.electionTimeoutNanos / 2;
 		if (!yields || !response.getGranted()) {
 			super.handlePreVoteResponse(voter, term, response);
 		}
@@ -337,7 +338,7 @@ final class JRaftNode extends NodeImpl {
 			return response;
 		}
 		if (getLastLogIndex() == 0) {
-			boolean silent = System.nanoTime() - this.lastContactNanos > this.electionTimeoutNanos;
+			boolean silent = Clock.SYSTEM.nanoTime() - this.lastContactNanos > this.electionTimeoutNanos;
 			return vote.toBuilder().setGranted(silent && request.getTerm() >= vote.getTerm()).build();
 		}
 		for (PeerId voter : this.voters) {
@@ -392,7 +393,7 @@ final class JRaftNode extends NodeImpl {
 		// Null means that the entries are accepted, and answered when they are on disk.
 		if (response == null
 				|| (response instanceof AppendEntriesResponse answer && answer.getTerm() == request.getTerm())) {
-			this.lastContactNanos = System.nanoTime();
+			this.lastContactNanos = Clock.SYSTEM.nanoTime();
 			this.followedTerm = request.getTerm();
 		}
 		// Only that question has data, which is empty; a heartbeat has none. A negative
@@ -435,7 +436,7 @@ final class JRaftNode extends NodeImpl {
 		}
 		Message response = super.handleInstallSnapshot(request, done);
 		if (response == null) {
-			this.lastContactNanos = System.nanoTime();
+			this.lastContactNanos = Clock.SYSTEM.nanoTime();
 		}
 		return response;
 	}

@@ -11,6 +11,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.concurrent.Clock;
 
 /**
  * Notices soon that the process of the leader has died: its machine then refuses
@@ -41,7 +42,7 @@ public final class LeaderProbe {
 	 * @return the nanoseconds until it counts as silent; negative if it does
 	 */
 	public long check(ServerAddress leader) {
-		long left = this.node.lastContactNanos() + this.silenceNanos - System.nanoTime();
+		long left = this.node.lastContactNanos() + this.silenceNanos - Clock.SYSTEM.nanoTime();
 		if (left < 0 && !this.node.isLeaderDown() && this.probing.compareAndSet(false, true)) {
 			this.background.execute(() -> probe(leader));
 		}

@@ -8,6 +8,7 @@ import java.util.concurrent.TimeUnit;
 import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.error.RaftError;
 import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.concurrent.Clock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -69,7 +70,7 @@ public final class LeadershipTransfer {
 	public CompletableFuture<Void> begin(@Nullable ServerAddress target, Duration limit) {
 		CompletableFuture<Void> done = new CompletableFuture<>();
 		this.last = done;
-		attempt(target, done, System.nanoTime() + limit.toNanos(), "no other server has taken over");
+		attempt(target, done, Clock.SYSTEM.nanoTime() + limit.toNanos(), "no other server has taken over");
 		return done;
 	}
 
@@ -78,7 +79,7 @@ public final class LeadershipTransfer {
 		if (done.isDone()) {
 			return;
 		}
-		if (System.nanoTime() - deadline >= 0) {
+		if (Clock.SYSTEM.nanoTime() - deadline >= 0) {
 			done.completeExceptionally(
 					new IllegalStateException("leadership was not transferred in time: " + lastReason));
 			return;

@@ -13,6 +13,7 @@ import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 
 import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.concurrent.Clock;
 import io.submarine.cluster.internal.protocol.Overview;
 import io.submarine.cluster.internal.protocol.ServerReport;
 import io.submarine.cluster.internal.server.storage.DiskMonitor;
@@ -100,7 +101,7 @@ public final class ServerReports {
 	 */
 	public void ask(Collection<ServerAddress> servers, Runnable news) {
 		ServerReport own = own();
-		long now = System.nanoTime();
+		long now = Clock.SYSTEM.nanoTime();
 		for (ServerAddress server : servers) {
 			this.exchange.ask(server, own, (report) -> {
 				Received received = new Received(report, now);
@@ -135,7 +136,7 @@ public final class ServerReports {
 			this.ofLeader = caller;
 		}
 		if (caller.getHasData() && caller.getHasVote() && !own.getListedList().contains(caller.getAddress())) {
-			this.unlisted = new Received(caller, System.nanoTime());
+			this.unlisted = new Received(caller, Clock.SYSTEM.nanoTime());
 		}
 		return own;
 	}
@@ -186,7 +187,8 @@ public final class ServerReports {
 	 */
 	public @Nullable String unlistedCaller() {
 		Received last = this.unlisted;
-		return (last != null && System.nanoTime() - last.askedNanos < CALL_NANOS) ? last.report.getAddress() : null;
+		return (last != null && Clock.SYSTEM.nanoTime() - last.askedNanos < CALL_NANOS) ? last.report.getAddress()
+				: null;
 	}
 
 	/**
@@ -239,7 +241,7 @@ public final class ServerReports {
 	 * does not lead. Used only if a disk is short of space.
 	 */
 	public void check(int servers, Supplier<List<ServerAddress>> alive) {
-		long now = System.nanoTime();
+		long now = Clock.SYSTEM.nanoTime();
 		this.others.values().removeIf((received) -> now - received.askedNanos > VALID_NANOS);
 		this.misdirected.values().removeIf((received) -> now - received.askedNanos > VALID_NANOS);
 		String problem = this.disk.problem();

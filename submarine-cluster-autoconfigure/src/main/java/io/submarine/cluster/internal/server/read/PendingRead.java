@@ -22,7 +22,7 @@ public final class PendingRead {
 
 	/**
 	 * Creates one.
-	 * @param deadlineNanos until when the caller waits, by {@link System#nanoTime()}
+	 * @param deadlineNanos until when the caller waits, by {@link System#nanoTime}
 	 * @param onReady reads; must not block
 	 * @param onRefused receives the reason if the state does not become new enough
 	 */

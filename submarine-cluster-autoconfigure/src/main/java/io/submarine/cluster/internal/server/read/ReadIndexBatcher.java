@@ -13,6 +13,7 @@ import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.rpc.RpcRequests.ReadIndexResponse;
 import com.alipay.sofa.jraft.rpc.RpcResponseClosure;
 import com.alipay.sofa.jraft.rpc.RpcResponseClosureAdapter;
+import io.submarine.cluster.internal.concurrent.Clock;
 import io.submarine.cluster.internal.protocol.Refusal;
 import io.submarine.cluster.internal.protocol.RequestRefusals;
 import org.jspecify.annotations.Nullable;
@@ -122,7 +123,7 @@ final class ReadIndexBatcher {
 			}
 			List<PendingRead> reads = takeWaiting();
 			this.round = reads;
-			this.roundStart = System.nanoTime();
+			this.roundStart = Clock.SYSTEM.nanoTime();
 			return reads;
 		}
 	}

@@ -6,6 +6,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
+import io.submarine.cluster.internal.concurrent.Clock;
 import io.submarine.cluster.internal.protocol.LinkException;
 import io.submarine.cluster.internal.protocol.ListResult;
 import io.submarine.cluster.internal.protocol.ScanPage;
@@ -54,7 +55,7 @@ final class ScanStreams {
 
 		private volatile @Nullable ClusterState state;
 
-		private volatile long requestedNanos = System.nanoTime();
+		private volatile long requestedNanos = Clock.SYSTEM.nanoTime();
 
 		private String after = "";
 
@@ -70,7 +71,7 @@ final class ScanStreams {
 
 		@Override
 		public void request(int parts) {
-			this.requestedNanos = System.nanoTime();
+			this.requestedNanos = Clock.SYSTEM.nanoTime();
 			super.request(parts);
 		}
 

@@ -5,6 +5,7 @@ import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
+import io.submarine.cluster.internal.concurrent.Clock;
 import io.submarine.cluster.internal.protocol.FeedChunk;
 import io.submarine.cluster.internal.protocol.FeedRequest;
 import io.submarine.cluster.internal.protocol.Query;
@@ -159,7 +160,7 @@ public final class StateReader {
 	 * @return the nanoseconds until the next call is needed
 	 */
 	public long tick() {
-		long now = System.nanoTime();
+		long now = Clock.SYSTEM.nanoTime();
 		this.scans.expire(now);
 		if (this.indexes.isEmpty() && this.revisions.isEmpty() && this.reads.isEmpty()
 				&& this.confirmations.isEmpty()) {

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Objects;
 
 import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.concurrent.Clock;
 import io.submarine.cluster.internal.file.DurableFile;
 import io.submarine.cluster.internal.file.LockFile;
 import io.submarine.cluster.internal.server.storage.ServerStartException.Problem;
@@ -247,7 +248,7 @@ public final class DataDirectory implements AutoCloseable {
 	private Path continueAs(IdentityFile before, IdentityFile identity, SnapshotFiles snapshots) {
 		try {
 			ClusterState state = LogReplay.read(before, this, snapshots);
-			return replaceFiles(identity, state.restored(identity.dataSet(), System.currentTimeMillis()));
+			return replaceFiles(identity, state.restored(identity.dataSet(), Clock.SYSTEM.wallMillis()));
 		}
 		catch (IOException ex) {
 			throw ServerStartException.directoryUnusable(this.root, "it cannot be read: " + ex, ex);

@@ -12,6 +12,7 @@ import java.util.function.LongSupplier;
 import com.alipay.sofa.jraft.Closure;
 import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.error.RaftError;
+import io.submarine.cluster.internal.concurrent.Clock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -75,7 +76,7 @@ public final class SnapshotPolicy {
 		this.logBytes = logBytes;
 		this.snapshot = snapshot;
 		this.background = background;
-		this.lastNanos = System.nanoTime();
+		this.lastNanos = Clock.SYSTEM.nanoTime();
 		this.notBeforeNanos = this.lastNanos;
 	}
 
@@ -104,14 +105,14 @@ public final class SnapshotPolicy {
 	 * since the last snapshot, JRaft writes none, but deletes the log up to that one.
 	 */
 	public void tick() {
-		if (isLogFull() || (System.nanoTime() - this.lastNanos >= this.triggers.interval().toNanos()
+		if (isLogFull() || (Clock.SYSTEM.nanoTime() - this.lastNanos >= this.triggers.interval().toNanos()
 				&& this.entries.get() > 0)) {
 			begin();
 		}
 	}
 
 	private void begin() {
-		if (System.nanoTime() - this.notBeforeNanos >= 0 && this.inProgress.compareAndSet(false, true)) {
+		if (Clock.SYSTEM.nanoTime() - this.notBeforeNanos >= 0 && this.inProgress.compareAndSet(false, true)) {
 			this.maxSnapshotBytes = Math.max(this.maxSnapshotBytes, this.lastBytes.getAsLong());
 			this.background.execute(() -> {
 				long entriesBefore = this.entries.get();
@@ -123,7 +124,7 @@ public final class SnapshotPolicy {
 
 	/** What was applied while the snapshot was written counts towards the next one. */
 	private void done(Status status, long entriesBefore, long bytesBefore) {
-		long now = System.nanoTime();
+		long now = Clock.SYSTEM.nanoTime();
 		if (status.isOk()) {
 			this.entries.addAndGet(-entriesBefore);
 			this.bytes.addAndGet(-bytesBefore);

@@ -19,6 +19,7 @@ import com.alipay.sofa.jraft.Closure;
 import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.entity.Task;
 import com.alipay.sofa.jraft.error.RaftError;
+import io.submarine.cluster.internal.concurrent.Clock;
 import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.CommandBatch;
 import io.submarine.cluster.internal.protocol.Refusal;
@@ -103,7 +104,7 @@ public final class GroupCommit {
 	 * @param log proposes an entry to the Raft node, and returns whether the node has
 	 * already accepted or refused it
 	 * @param scheduler runs a task after some nanoseconds; false if it has stopped
-	 * @param nanoTime a clock like {@link System#nanoTime()}
+	 * @param nanoTime a clock like {@link System#nanoTime}
 	 * @param clock the time that entries carry, in milliseconds
 	 * @param notLeader the refusal while this server does not lead
 	 * @param idle called when all commands have been answered
@@ -291,7 +292,7 @@ public final class GroupCommit {
 		long time = this.clock.getAsLong();
 		CommandBatch.Builder content = CommandBatch.newBuilder()
 			.setTimeMillis(time)
-			.setWallOffsetMillis(System.currentTimeMillis() - time);
+			.setWallOffsetMillis(Clock.SYSTEM.wallMillis() - time);
 		commands.forEach((command) -> content.addCommands(command.command()));
 		this.proposed.accept(commands.size());
 		LogEntry entry = new LogEntry(content.build(), commands);
@@ -324,9 +325,9 @@ public final class GroupCommit {
 
 	/** Waits until no entry is in flight, at most for the given time. */
 	public void awaitIdle(long nanos) throws InterruptedException {
-		long deadline = System.nanoTime() + nanos;
+		long deadline = Clock.SYSTEM.nanoTime() + nanos;
 		synchronized (this.lock) {
-			for (long left = nanos; this.inFlight > 0 && left > 0; left = deadline - System.nanoTime()) {
+			for (long left = nanos; this.inFlight > 0 && left > 0; left = deadline - Clock.SYSTEM.nanoTime()) {
 				TimeUnit.NANOSECONDS.timedWait(this.lock, left);
 			}
 		}

@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
  * @param command the command
  * @param term the term in which the caller takes this server for the leader; 0 for any
  * @param flow the caller's flow, within which commands stay in order; 0 for no order
- * @param deadlineNanos until when the caller waits, by {@link System#nanoTime()}
+ * @param deadlineNanos until when the caller waits, by {@link System#nanoTime}
  * @param onApplied receives the reply when the command was committed and applied
  * @param onRefused receives the reason when the command was not applied or, if the code
  * is {@code OUTCOME_UNKNOWN}, may be applied

@@ -7,6 +7,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPromise;
+import io.submarine.cluster.internal.concurrent.Clock;
 
 /**
  * Counts the bytes of a connection as they are on the wire, and reports when gRPC closes
@@ -24,7 +25,7 @@ final class ConnectionMonitor extends ChannelDuplexHandler {
 
 	private final Runnable onSilentPeer;
 
-	private long lastReadNanos = System.nanoTime();
+	private long lastReadNanos = Clock.SYSTEM.nanoTime();
 
 	private boolean closing;
 
@@ -37,7 +38,7 @@ final class ConnectionMonitor extends ChannelDuplexHandler {
 
 	@Override
 	public void channelRead(ChannelHandlerContext context, Object message) {
-		this.lastReadNanos = System.nanoTime();
+		this.lastReadNanos = Clock.SYSTEM.nanoTime();
 		count(message, this.received);
 		context.fireChannelRead(message);
 	}
@@ -57,7 +58,7 @@ final class ConnectionMonitor extends ChannelDuplexHandler {
 	@Override
 	public void close(ChannelHandlerContext context, ChannelPromise promise) {
 		// HTTP/2 closes once more for each call that ends with the connection.
-		if (!this.closing && System.nanoTime() - this.lastReadNanos >= this.silenceNanos) {
+		if (!this.closing && Clock.SYSTEM.nanoTime() - this.lastReadNanos >= this.silenceNanos) {
 			this.onSilentPeer.run();
 		}
 		this.closing = true;

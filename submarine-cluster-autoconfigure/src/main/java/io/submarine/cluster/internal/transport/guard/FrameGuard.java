@@ -7,6 +7,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.util.ReferenceCountUtil;
+import io.submarine.cluster.internal.concurrent.Clock;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,7 +39,7 @@ final class FrameGuard extends ChannelInboundHandlerAdapter {
 
 	private int count;
 
-	private long windowStart = System.nanoTime();
+	private long windowStart = Clock.SYSTEM.nanoTime();
 
 	/** Received bytes of the preface. */
 	private int prefaceBytes;
@@ -125,7 +126,7 @@ final class FrameGuard extends ChannelInboundHandlerAdapter {
 	}
 
 	private boolean newWindow() {
-		long now = System.nanoTime();
+		long now = Clock.SYSTEM.nanoTime();
 		if (now - this.windowStart < PortLimits.WINDOW.toNanos()) {
 			return false;
 		}

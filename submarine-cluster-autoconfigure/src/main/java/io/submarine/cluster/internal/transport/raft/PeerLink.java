@@ -15,6 +15,7 @@ import io.grpc.Metadata;
 import io.grpc.Status;
 import io.netty.channel.EventLoop;
 import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.concurrent.Clock;
 import io.submarine.cluster.internal.protocol.CallReply;
 import io.submarine.cluster.internal.protocol.CallRequest;
 import io.submarine.cluster.internal.protocol.Connection;
@@ -74,7 +75,7 @@ final class PeerLink {
 	PeerLink(ServerAddress address, EventLoop loop, TransportSettings settings, Identity self, Runnable onConnected) {
 		this.address = address;
 		this.channel = new ReconnectingChannel(address, self, loop, settings, () -> {
-			this.returnedNanos = this.stopped ? System.nanoTime() : null;
+			this.returnedNanos = this.stopped ? Clock.SYSTEM.nanoTime() : null;
 			this.stopped = false;
 			onConnected.run();
 		});
@@ -104,7 +105,7 @@ final class PeerLink {
 	 */
 	boolean isRestarting() {
 		Long returned = this.returnedNanos;
-		return this.stopped || (returned != null && isUp() && System.nanoTime() - returned < START.toNanos());
+		return this.stopped || (returned != null && isUp() && Clock.SYSTEM.nanoTime() - returned < START.toNanos());
 	}
 
 	/** Why the settings of the two servers do not let them connect; none if they do. */

@@ -11,6 +11,7 @@ import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.concurrent.Clock;
 import io.submarine.cluster.internal.transport.ReconnectingChannel;
 import io.submarine.cluster.internal.transport.ReconnectingStream;
 
@@ -39,7 +40,7 @@ final class RaftStream extends ReconnectingStream<RaftFrame, RaftFrame, Message>
 	 */
 	void invoke(RaftRequestType type, Message request, InvokeCallback callback, Executor executor, long timeoutMillis) {
 		long number = this.numbers.incrementAndGet();
-		long sentNanos = System.nanoTime();
+		long sentNanos = Clock.SYSTEM.nanoTime();
 		long term = (request instanceof AppendEntriesRequest append) ? append.getTerm() : 0;
 		boolean keepsUp = request instanceof AppendEntriesRequest append && keepsUp(append);
 		this.unfinished.incrementAndGet();
@@ -54,7 +55,7 @@ final class RaftStream extends ReconnectingStream<RaftFrame, RaftFrame, Message>
 		PendingRequest<Message> pending = new PendingRequest<>(number, request.getSerializedSize(), timeoutMillis) {
 			@Override
 			protected void onAnswer(Message response) {
-				noteRoundTrip(System.nanoTime() - sentNanos);
+				noteRoundTrip(Clock.SYSTEM.nanoTime() - sentNanos);
 				// After a rejection, JRaft may lock its node and write a file.
 				if (isAccepted(response, term) && keepsUp && (type == RaftRequestType.HEARTBEAT || isAlone(number))) {
 					counted.complete(response, null);

@@ -30,6 +30,7 @@ import com.alipay.sofa.jraft.util.Endpoint;
 import com.google.protobuf.Message;
 import com.google.protobuf.StringValue;
 import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.concurrent.Clock;
 import io.submarine.cluster.internal.protocol.Connection;
 import io.submarine.cluster.internal.protocol.ServerReport;
 import io.submarine.cluster.internal.security.Identity;
@@ -331,12 +332,12 @@ public final class RaftTransport {
 	 * @param duration for how long
 	 */
 	public void suspend(Collection<ServerAddress> peers, Duration duration) {
-		this.suspendedUntilNanos = System.nanoTime() + duration.toNanos();
+		this.suspendedUntilNanos = Clock.SYSTEM.nanoTime() + duration.toNanos();
 		this.suspended = Set.copyOf(peers);
 	}
 
 	boolean isSuspended(ServerAddress peer) {
-		return this.suspended.contains(peer) && System.nanoTime() - this.suspendedUntilNanos < 0;
+		return this.suspended.contains(peer) && Clock.SYSTEM.nanoTime() - this.suspendedUntilNanos < 0;
 	}
 
 	void handledResponseToEntries() {

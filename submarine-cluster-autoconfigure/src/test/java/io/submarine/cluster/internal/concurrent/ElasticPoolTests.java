@@ -1,4 +1,4 @@
-package io.submarine.cluster.internal.client;
+package io.submarine.cluster.internal.concurrent;
 
 import java.time.Duration;
 import java.util.List;
@@ -12,9 +12,9 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-class CallbackExecutorTests {
+class ElasticPoolTests {
 
-	private final CallbackExecutor callbacks = new CallbackExecutor("callbacks-under-test", 50);
+	private final ElasticPool callbacks = new ElasticPool("callbacks-under-test", 50);
 
 	private final CountDownLatch release = new CountDownLatch(1);
 
@@ -82,7 +82,7 @@ class CallbackExecutorTests {
 
 	@Test
 	void taskThatFailsOrIsInterruptedLeavesNoTraceInTheNext() {
-		CallbackExecutor one = new CallbackExecutor("callbacks-under-test-one", 1);
+		ElasticPool one = new ElasticPool("callbacks-under-test-one", 1);
 		List<Boolean> interrupted = new CopyOnWriteArrayList<>();
 		one.execute(() -> Thread.currentThread().interrupt());
 		one.execute(() -> interrupted.add(Thread.currentThread().isInterrupted()));

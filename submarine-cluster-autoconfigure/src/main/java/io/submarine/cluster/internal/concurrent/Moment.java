@@ -1,4 +1,4 @@
-package io.submarine.cluster.internal.protocol;
+package io.submarine.cluster.internal.concurrent;
 
 import java.util.concurrent.TimeUnit;
 
@@ -12,11 +12,6 @@ import java.util.concurrent.TimeUnit;
  * @param wallMillis of the wall clock
  */
 public record Moment(long nanos, long wallMillis) {
-
-	/** Reads the clocks of this machine. */
-	public static Moment now() {
-		return new Moment(System.nanoTime(), System.currentTimeMillis());
-	}
 
 	/** The time that may have passed since an earlier moment. */
 	public long nanosSince(Moment earlier) {

@@ -1,4 +1,4 @@
-package io.submarine.cluster.internal.client;
+package io.submarine.cluster.internal.concurrent;
 
 import java.time.Duration;
 import java.util.concurrent.ThreadFactory;
@@ -6,14 +6,14 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** The daemon threads of one executor. */
-final class DaemonThreads implements ThreadFactory {
+/** Creates numbered daemon threads of one name. */
+public final class DaemonThreads implements ThreadFactory {
 
 	private final String name;
 
 	private final AtomicInteger count = new AtomicInteger();
 
-	DaemonThreads(String name) {
+	public DaemonThreads(String name) {
 		this.name = name;
 	}
 

@@ -1,4 +1,4 @@
-package io.submarine.cluster.internal.client;
+package io.submarine.cluster.internal.concurrent;
 
 import java.time.Duration;
 import java.util.random.RandomGenerator;

@@ -1,10 +1,9 @@
-package io.submarine.cluster.internal.client;
+package io.submarine.cluster.internal.concurrent;
 
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
-import java.util.concurrent.Executor;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -17,13 +16,10 @@ import org.slf4j.LoggerFactory;
  * Threads for tasks that may block, up to a limit. While tasks wait, one more thread than
  * those that run a task is started. So a task that blocks delays no other until the limit
  * is reached, and short tasks share a few threads. Idle threads end.
- * <p>
- * A task never runs on the thread that submits it, which may be one of the engine. Tasks
- * submitted after {@link #stop} run, too, so that each future gets its continuation.
  */
-final class CallbackExecutor implements Executor {
+final class ElasticPool implements Pool {
 
-	private static final Logger logger = LoggerFactory.getLogger(CallbackExecutor.class);
+	private static final Logger logger = LoggerFactory.getLogger(ElasticPool.class);
 
 	private static final long IDLE_SECONDS = 10;
 
@@ -33,7 +29,7 @@ final class CallbackExecutor implements Executor {
 
 	private Threads threads;
 
-	CallbackExecutor(String name, int limit) {
+	ElasticPool(String name, int limit) {
 		this.name = name;
 		this.limit = limit;
 		this.threads = new Threads();
@@ -44,11 +40,8 @@ final class CallbackExecutor implements Executor {
 		this.threads.add(task);
 	}
 
-	/**
-	 * Waits for the tasks, then interrupts them. Tasks that have not begun by then still
-	 * run, on other threads.
-	 */
-	void stop(Duration limit) {
+	@Override
+	public void stop(Duration limit) {
 		Threads stopping;
 		synchronized (this) {
 			stopping = this.threads;
@@ -61,7 +54,7 @@ final class CallbackExecutor implements Executor {
 	private final class Threads {
 
 		private final ThreadPoolExecutor pool = new ThreadPoolExecutor(0, Integer.MAX_VALUE, IDLE_SECONDS,
-				TimeUnit.SECONDS, new SynchronousQueue<>(), new DaemonThreads(CallbackExecutor.this.name));
+				TimeUnit.SECONDS, new SynchronousQueue<>(), new DaemonThreads(ElasticPool.this.name));
 
 		private final Queue<Runnable> waiting = new ArrayDeque<>();
 
@@ -79,8 +72,7 @@ final class CallbackExecutor implements Executor {
 		private void wake() {
 			// One thread that looks for a task is enough while tasks are short. The more
 			// threads run one, the more of them block: then several start at a time.
-			int wanted = Math.min(this.busy + Math.min(this.waiting.size(), 1 + this.busy / 4),
-					CallbackExecutor.this.limit);
+			int wanted = Math.min(this.busy + Math.min(this.waiting.size(), 1 + this.busy / 4), ElasticPool.this.limit);
 			while (this.active < wanted && !this.pool.isShutdown()) {
 				this.pool.execute(this::work);
 				this.active++;
@@ -93,7 +85,7 @@ final class CallbackExecutor implements Executor {
 					task.run();
 				}
 				catch (Throwable ex) {
-					logger.error("A task of {} failed", CallbackExecutor.this.name, ex);
+					logger.error("A task of {} failed", ElasticPool.this.name, ex);
 				}
 				// An interrupt was meant for this task, not for the next.
 				Thread.interrupted();

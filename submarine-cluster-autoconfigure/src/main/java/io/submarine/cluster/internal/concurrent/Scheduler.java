@@ -1,0 +1,29 @@
+package io.submarine.cluster.internal.concurrent;
+
+import java.time.Duration;
+import java.util.concurrent.Executor;
+
+/** The source of time and threads for the parts of a process. Thread-safe. */
+public interface Scheduler {
+
+	/** The clocks of this machine, and daemon threads. */
+	Scheduler SYSTEM = new SystemScheduler();
+
+	Clock clock();
+
+	/** Creates a loop with a thread of its own, which the caller closes. */
+	Loop newLoop(String name);
+
+	/** Creates a pool that runs at most so many tasks at a time. */
+	Pool newPool(String name, int maxThreads);
+
+	/**
+	 * Hands a task to an executor after a delay, for parts that have no loop of their
+	 * own. The application cannot delay that, as it can with the timer of
+	 * {@code CompletableFuture}.
+	 * @param executor neither blocks nor runs user code on the thread that calls it; a
+	 * task that it rejects is dropped
+	 */
+	Loop.Task schedule(Runnable task, Duration delay, Executor executor);
+
+}

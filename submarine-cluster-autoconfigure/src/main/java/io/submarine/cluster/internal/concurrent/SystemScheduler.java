@@ -1,0 +1,45 @@
+package io.submarine.cluster.internal.concurrent;
+
+import java.time.Duration;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The scheduler of a real process. */
+final class SystemScheduler implements Scheduler {
+
+	private static final Logger logger = LoggerFactory.getLogger(SystemScheduler.class);
+
+	/** Shared by all clients, and never closed: its thread ends when it is idle. */
+	private final Loop timer = new ThreadLoop("cluster-timer").endingWhenIdle();
+
+	@Override
+	public Clock clock() {
+		return Clock.SYSTEM;
+	}
+
+	@Override
+	public Loop newLoop(String name) {
+		return new ThreadLoop(name);
+	}
+
+	@Override
+	public Pool newPool(String name, int maxThreads) {
+		return new ElasticPool(name, maxThreads);
+	}
+
+	@Override
+	public Loop.Task schedule(Runnable task, Duration delay, Executor executor) {
+		return this.timer.schedule(() -> {
+			try {
+				executor.execute(task);
+			}
+			catch (RejectedExecutionException ex) {
+				logger.debug("A delayed task was dropped, because its executor is closed", ex);
+			}
+		}, delay);
+	}
+
+}
