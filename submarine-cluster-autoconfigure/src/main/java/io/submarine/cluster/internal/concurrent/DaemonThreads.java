@@ -22,12 +22,40 @@ public final class DaemonThreads implements ThreadFactory {
 		return new OwnedThread(this, task);
 	}
 
+	/** Creates a single daemon thread with exactly this name, and does not start it. */
+	public static Thread create(String name, Runnable task) {
+		Thread thread = new Thread(task, name);
+		thread.setDaemon(true);
+		return thread;
+	}
+
+	/**
+	 * Waits for the end of a thread, also if the caller is interrupted.
+	 * @return whether it has ended
+	 */
+	public static boolean join(Thread thread, Duration limit) {
+		long deadline = Clock.SYSTEM.nanoTime() + limit.toNanos();
+		boolean interrupted = false;
+		for (long left = limit.toNanos(); left > 0 && thread.isAlive(); left = deadline - Clock.SYSTEM.nanoTime()) {
+			try {
+				TimeUnit.NANOSECONDS.timedJoin(thread, left);
+			}
+			catch (InterruptedException ex) {
+				interrupted = true;
+			}
+		}
+		if (interrupted) {
+			Thread.currentThread().interrupt();
+		}
+		return !thread.isAlive();
+	}
+
 	/**
 	 * Waits for an executor that was shut down. Interrupts what does not end in time.
 	 * Does not wait on one of the executor's own threads, which would wait for its own
 	 * end.
 	 */
-	static void join(ThreadPoolExecutor executor, Duration limit) {
+	public static void join(ThreadPoolExecutor executor, Duration limit) {
 		if (Thread.currentThread() instanceof OwnedThread thread && thread.owner == executor.getThreadFactory()) {
 			return;
 		}

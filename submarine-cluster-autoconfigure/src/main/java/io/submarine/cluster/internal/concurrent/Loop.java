@@ -30,6 +30,21 @@ public interface Loop extends Executor {
 		return schedule(task, delay.toNanos());
 	}
 
+	/** Runs a task now, and again this long after each end, also if it has failed. */
+	default void repeat(Runnable task, long delayNanos) {
+		execute(new Runnable() {
+			@Override
+			public void run() {
+				try {
+					task.run();
+				}
+				finally {
+					schedule(this, delayNanos);
+				}
+			}
+		});
+	}
+
 	/**
 	 * Drops the tasks that have not begun, interrupts the present one, and waits for its
 	 * end, unless that task is the caller.

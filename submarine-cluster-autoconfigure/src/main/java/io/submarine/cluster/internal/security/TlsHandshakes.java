@@ -1,15 +1,13 @@
 package io.submarine.cluster.internal.security;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.concurrent.Executor;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 
 import javax.net.ssl.SSLException;
 
 import io.netty.handler.ssl.SslClosedEngineException;
-import io.netty.util.concurrent.DefaultThreadFactory;
+import io.submarine.cluster.internal.concurrent.BoundedPool;
 
 /** What the handshakes with certificates and with a secret have in common. */
 final class TlsHandshakes {
@@ -18,16 +16,9 @@ final class TlsHandshakes {
 	 * Computes with keys. Each step takes milliseconds, and callers could otherwise
 	 * occupy the event loops with them.
 	 */
-	static final Executor THREAD = thread();
+	static final Executor THREAD = new BoundedPool("submarine-cluster-tls", 1, Duration.ofSeconds(1));
 
 	private TlsHandshakes() {
-	}
-
-	private static Executor thread() {
-		ThreadPoolExecutor executor = new ThreadPoolExecutor(1, 1, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(),
-				new DefaultThreadFactory("submarine-cluster-tls", true));
-		executor.allowCoreThreadTimeOut(true);
-		return executor;
 	}
 
 	/**

@@ -23,6 +23,7 @@ import io.submarine.cluster.ClusterRole;
 import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.ClusterView;
 import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.concurrent.DaemonThreads;
 import io.submarine.cluster.internal.protocol.LocalServer;
 import io.submarine.cluster.internal.server.raft.Membership;
 import io.submarine.cluster.internal.server.raft.NodeHandle;
@@ -166,9 +167,7 @@ public final class JRaftClusterServer implements MonitoredServer {
 
 	/** Called by a thread of the server, which ends with it. */
 	private void restartLater(ServerRuntime server) {
-		Thread restart = new Thread(() -> restart(server), "submarine-cluster-restart");
-		restart.setDaemon(true);
-		restart.start();
+		DaemonThreads.create("submarine-cluster-restart", () -> restart(server)).start();
 	}
 
 	private synchronized void restart(ServerRuntime server) {

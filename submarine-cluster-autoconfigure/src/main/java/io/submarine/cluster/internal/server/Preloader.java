@@ -4,6 +4,7 @@ import java.lang.invoke.MethodHandles;
 import java.math.BigDecimal;
 import java.util.concurrent.atomic.AtomicBoolean;
 
+import io.submarine.cluster.internal.concurrent.DaemonThreads;
 import io.submarine.cluster.internal.server.raft.RaftEnvironment;
 import io.submarine.cluster.internal.transport.ClusterPort;
 import org.slf4j.Logger;
@@ -29,9 +30,7 @@ public final class Preloader {
 	/** Returns at once. Only the first call in a process has an effect. */
 	public static void start() {
 		if (STARTED.compareAndSet(false, true)) {
-			Thread thread = new Thread(Preloader::load, "submarine-cluster-preloader");
-			thread.setDaemon(true);
-			thread.start();
+			DaemonThreads.create("submarine-cluster-preloader", Preloader::load).start();
 		}
 	}
 

@@ -24,7 +24,9 @@ import com.alipay.sofa.jraft.option.NodeOptions;
 import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.ClusterView;
 import io.submarine.cluster.ServerAddress;
-import io.submarine.cluster.internal.concurrent.Clock;
+import io.submarine.cluster.internal.concurrent.DaemonThreads;
+import io.submarine.cluster.internal.concurrent.Loop;
+import io.submarine.cluster.internal.concurrent.Ticker;
 import io.submarine.cluster.internal.protocol.ClusterService;
 import io.submarine.cluster.internal.protocol.Failure;
 import io.submarine.cluster.internal.protocol.RequestRefusals;
@@ -66,7 +68,7 @@ import org.slf4j.LoggerFactory;
 /**
  * One run of a server, from its start to its stop. The constructor opens the port and the
  * data directory and connects the parts. Then the Raft node starts, and calls
- * {@link RaftEvents}.
+ * {@link RaftStateMachine}.
  */
 final class ServerRuntime {
 
@@ -154,7 +156,7 @@ final class ServerRuntime {
 
 	final MembershipManager membership;
 
-	private final RaftEvents events;
+	private final RaftStateMachine stateMachine;
 
 	private ServerRuntime(ServerSettings settings, TransportSettings transport, ClusterService calls,
 			List<BiConsumer<ClusterView, ClusterView>> listeners, ClusterView before, @Nullable String recovering,
@@ -166,8 +168,7 @@ final class ServerRuntime {
 		this.open = open;
 		this.threads = new Threads(settings.cluster() + "@" + settings.self(), this.failure::report);
 		open.push(this.threads::close);
-		this.ticker = new Ticker(this.threads.timer::after, Clock.SYSTEM::nanoTime, Liveness.TICK_NANOS,
-				Liveness.IDLE_TICK_NANOS);
+		this.ticker = new Ticker(this.threads.timer, Liveness.TICK_NANOS, Liveness.IDLE_TICK_NANOS);
 		this.port = new ClusterPort(settings.cluster(), settings.bind(), transport);
 		open.push(this.port::close);
 		this.raft = new RaftTransport(this.port);
@@ -188,7 +189,7 @@ final class ServerRuntime {
 				() -> this.replica.state().snapshotBytes(), freeSpace);
 		this.reports = new ServerReports(this.address, disk, settings.storeShare(), this::report, this::exchange);
 		this.node = new RaftNode(settings.cluster(), identity.peer(), disk, this.threads.raft, this.failure::report);
-		Executor retry = (read) -> this.threads.timer.after(READ_RETRY_NANOS, read);
+		Executor retry = (read) -> this.threads.timer.schedule(read, READ_RETRY_NANOS);
 		this.reader = new StateReader(this.replica, this.node, retry, this.threads.readers, this.threads.streams,
 				settings.electionTimeout());
 		List<ServerAddress> peers = (settings.self().port() == 0) ? List.of(this.address) : identity.isVoter()
@@ -197,11 +198,10 @@ final class ServerRuntime {
 				RaftMetaFile.read(this.directory.metaFolder()).term(), this.replica, this.node, this.reports, listeners,
 				this.threads.listeners, before, recovering, this.reader::quorumLost);
 		this.replicators = new Replicators(this.node, this.raft::replicators);
-		CommitNotifier followers = new CommitNotifier(this.threads.timer::after, Clock.SYSTEM::nanoTime,
-				this.replicators);
+		CommitNotifier followers = new CommitNotifier(this.threads.timer, this.replicators);
 		this.raft.afterResponseToEntries(followers::sendHeartbeats);
-		this.commits = new GroupCommit(settings.writes(), this.node::apply, this.threads.timer::after,
-				Clock.SYSTEM::nanoTime, this.clock, () -> RequestRefusals.notLeader(this.status.leader()), () -> {
+		this.commits = new GroupCommit(settings.writes(), this.node::apply, this.threads.timer, this.clock,
+				() -> RequestRefusals.notLeader(this.status.leader()), () -> {
 					if (this.status.peers().size() > 1) {
 						followers.committed(this.replica.appliedIndex());
 					}
@@ -223,11 +223,11 @@ final class ServerRuntime {
 				(done) -> snapshot(done, BATCH_CHECKS), this.threads.background);
 		disk.watchLog(this.snapshots::isLogFull);
 		this.corruption = new CorruptionCheck(this.node::voters, this.threads.background, instrumentation);
-		this.transfer = new LeadershipTransfer(this.address, this.node, this.reports, this.threads.timer::after,
+		this.transfer = new LeadershipTransfer(this.address, this.node, this.reports, this.threads.timer,
 				settings.electionTimeout());
 		// These only store the reference; they use it from start() on.
 		this.membership = new MembershipManager(this, settings, identity);
-		this.events = new RaftEvents(this);
+		this.stateMachine = new RaftStateMachine(this);
 		this.leaderContact = new LeaderContact(this);
 		this.watchdog = new Watchdog(this);
 	}
@@ -281,7 +281,7 @@ final class ServerRuntime {
 
 	private void start() {
 		this.reports.disk().check();
-		this.threads.disk.every(DISK_CHECK_NANOS, this::checkDisk);
+		this.threads.disk.repeat(this::checkDisk, DISK_CHECK_NANOS);
 		this.open.push(this::stopNode);
 		this.raft.serveReports(this.membership::answer, this.threads.raft);
 		this.membership.start();
@@ -290,20 +290,24 @@ final class ServerRuntime {
 		PeerMonitor peers = new PeerMonitor(this.address, () -> PeerIds.addresses(this.node.voters()), this.node::alive,
 				this.raft::isRestarting);
 		CatchUpMonitor newcomers = new CatchUpMonitor(this);
-		Threads.Timer timer = this.threads.timer;
+
 		this.ticker.start(List.of(this.reader::tick, this::tick, this.membership::tick, this.liveness::tick,
 				() -> checkLeader(probe)));
 		this.directory.updateUsage();
-		timer.every(SECOND_NANOS, () -> {
+		this.threads.timer.repeat(() -> {
 			this.threads.background.execute(this.directory::tidyLog);
 			this.threads.background.execute(this.directory::updateUsage);
 			peers.check();
 			compareState();
 			newcomers.check(SECOND_NANOS);
 			if (this.status.now().leading()) {
-				this.events.configure();
+				this.stateMachine.configure();
 			}
-		});
+		}, SECOND_NANOS);
+	}
+
+	private long nanoTime() {
+		return this.threads.timer.clock().nanoTime();
 	}
 
 	private long checkLeader(LeaderProbe probe) {
@@ -319,8 +323,7 @@ final class ServerRuntime {
 		if (!this.corruption.isPending()) {
 			return;
 		}
-		Map<ServerAddress, ServerReport> recent = this.reports
-			.since(Clock.SYSTEM.nanoTime() - ServerReports.VALID_NANOS);
+		Map<ServerAddress, ServerReport> recent = this.reports.since(nanoTime() - ServerReports.VALID_NANOS);
 		String reason = this.corruption.compare(Objects.requireNonNull(recent.get(this.address)), recent.values());
 		if (reason != null) {
 			this.threads.raft.execute(() -> diverged(reason));
@@ -348,7 +351,7 @@ final class ServerRuntime {
 			return;
 		}
 		this.reports.disk().check();
-		this.reports.disk().checkLog(Clock.SYSTEM.nanoTime());
+		this.reports.disk().checkLog(nanoTime());
 		if (this.reports.disk().problem() != null) {
 			this.ticker.tickSoon();
 		}
@@ -379,7 +382,7 @@ final class ServerRuntime {
 		RaftStorageFactory storage = new RaftStorageFactory(this.directory, this.instrumentation::begin,
 				this.instrumentation::logForced);
 		NodeOptions options = RaftSettings.nodeOptions(this.node, this.settings.electionTimeout(),
-				this.settings.writes().maxBatchBytes(), founder, this.directory, this.events, storage);
+				this.settings.writes().maxBatchBytes(), founder, this.directory, this.stateMachine, storage);
 		this.settings.nodeOptions().accept(options);
 		this.raft.attach(options, this.node::voter);
 		this.raft.replicateToAllVoters(this.node::leads);
@@ -399,8 +402,9 @@ final class ServerRuntime {
 	 * failed.
 	 */
 	private void snapshot(Closure done, int checks) {
-		boolean waits = checks > 0 && this.node.lastApplied() < this.replica.appliedIndex() && this.threads.timer
-			.after(BATCH_CHECK_NANOS, () -> this.threads.background.execute(() -> snapshot(done, checks - 1)));
+		boolean waits = checks > 0 && this.node.lastApplied() < this.replica.appliedIndex()
+				&& this.threads.timer.schedule(() -> this.threads.background.execute(() -> snapshot(done, checks - 1)),
+						BATCH_CHECK_NANOS) != Loop.Task.DROPPED;
 		if (!waits) {
 			this.node.snapshot(done);
 		}
@@ -410,16 +414,16 @@ final class ServerRuntime {
 	private long tick() {
 		this.snapshots.tick();
 		this.reports.check(this.status.peers().size(), this.node::alive);
-		boolean reachesLeader = this.leaderContact.check(Clock.SYSTEM.nanoTime());
+		boolean reachesLeader = this.leaderContact.check(nanoTime());
 		this.status.update();
 		if (reachesLeader) {
-			this.events.catchUp();
+			this.stateMachine.catchUp();
 		}
 		ServerStatus now = this.status.now();
 		if (now.leading() && this.status.peers().size() > 1) {
 			this.commits.setRoundTrip(this.raft.quorumRoundTripNanos());
 		}
-		this.transfer.check(Clock.SYSTEM.nanoTime(), now.leading());
+		this.transfer.check(nanoTime(), now.leading());
 		boolean settled = now.status() == ClusterStatus.AVAILABLE && now.leader() != null
 				&& this.reports.allHaveDiskSpace() && !(now.leading() && this.transfer.avoidsLeadership());
 		return settled ? Long.MAX_VALUE : 0;
@@ -458,7 +462,7 @@ final class ServerRuntime {
 			this.reader.close(RequestRefusals.unavailable("server %s is stopping".formatted(this.address)));
 		});
 		Duration limit = this.settings.stallTimeout().multipliedBy(this.failure.hasHappened() ? 1 : STOP_TIMEOUTS);
-		if (!Threads.join(thread, limit)) {
+		if (!DaemonThreads.join(thread, limit)) {
 			logger.warn(
 					"{} at {} has not stopped within {} ms: its disk or one of its threads hangs. {} stays locked"
 							+ " until they respond, or this process ends",
@@ -502,13 +506,13 @@ final class ServerRuntime {
 			this.node.stop();
 			stopped.set(true);
 		});
-		if (Threads.join(stopping, this.settings.stallTimeout()) && stopped.get()) {
+		if (DaemonThreads.join(stopping, this.settings.stallTimeout()) && stopped.get()) {
 			return;
 		}
 		this.node.closeStorage();
 		this.directory.closeLog();
 		this.threads.finishBackground();
-		if (!Threads.join(stopping, this.settings.stallTimeout()) || !stopped.get()) {
+		if (!DaemonThreads.join(stopping, this.settings.stallTimeout()) || !stopped.get()) {
 			logger.warn(
 					"The Raft node of {} at {} does not stop, and is abandoned. Its threads stay until this process ends",
 					this.settings.cluster(), this.address);

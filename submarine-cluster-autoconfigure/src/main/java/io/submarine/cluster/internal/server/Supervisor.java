@@ -7,6 +7,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.UnaryOperator;
 
 import io.submarine.cluster.internal.concurrent.Clock;
+import io.submarine.cluster.internal.concurrent.DaemonThreads;
 import io.submarine.cluster.internal.server.storage.ServerStartException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -59,8 +60,7 @@ final class Supervisor {
 	Supervisor(String name, AtomicReference<@Nullable ServerRuntime> running, UnaryOperator<ServerRuntime> restart) {
 		this.running = running;
 		this.restart = restart;
-		this.thread = new Thread(this::run, name + "-supervisor");
-		this.thread.setDaemon(true);
+		this.thread = DaemonThreads.create(name + "-supervisor", this::run);
 	}
 
 	void start() {
@@ -76,7 +76,7 @@ final class Supervisor {
 			this.stopped = true;
 		}
 		LockSupport.unpark(this.thread);
-		Threads.join(this.thread, limit);
+		DaemonThreads.join(this.thread, limit);
 	}
 
 	private void run() {

@@ -2,19 +2,16 @@ package io.submarine.cluster.internal.server;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.RejectedExecutionHandler;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
+import io.submarine.cluster.internal.concurrent.BoundedPool;
 import io.submarine.cluster.internal.concurrent.Clock;
+import io.submarine.cluster.internal.concurrent.DaemonThreads;
+import io.submarine.cluster.internal.concurrent.Loop;
+import io.submarine.cluster.internal.concurrent.ThreadLoop;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,28 +26,28 @@ final class Threads implements AutoCloseable {
 	private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
 
 	/** For periodic and delayed tasks, which must not block. */
-	final Timer timer;
+	final Loop timer;
 
 	/** For checks of the free disk space, which may be slow and must not wait. */
-	final Timer disk;
+	final Loop disk;
 
 	/** For requests of peers, which may wait for the disk. */
-	final ExecutorService raft;
+	final BoundedPool raft;
 
 	/** For entries of the leader that an event loop cannot take, in their order. */
-	final ExecutorService entries;
+	final BoundedPool entries;
 
 	/** For reads that had to wait. */
-	final ExecutorService readers;
+	final BoundedPool readers;
 
 	/** For feeds and scans, which may keep their threads busy for long. */
-	final ExecutorService streams;
+	final BoundedPool streams;
 
 	/** For snapshots and other slow tasks. */
-	final ExecutorService background;
+	final BoundedPool background;
 
 	/** For status listeners, which may block. */
-	final ExecutorService listeners;
+	final BoundedPool listeners;
 
 	private final String name;
 
@@ -65,8 +62,8 @@ final class Threads implements AutoCloseable {
 	Threads(String name, Consumer<Throwable> errors) {
 		this.name = name;
 		this.errors = errors;
-		this.timer = new Timer(name + "-timer", errors);
-		this.disk = new Timer(name + "-disk", errors);
+		this.timer = new ThreadLoop(name + "-timer", errors);
+		this.disk = new ThreadLoop(name + "-disk", errors);
 		// When the queue is full, the sender handles its message itself: no vote is lost.
 		this.raft = pool(name + "-raft", 8, 4096, new ThreadPoolExecutor.CallerRunsPolicy());
 		this.entries = pool(name + "-entries", 1, Integer.MAX_VALUE, new ThreadPoolExecutor.DiscardPolicy());
@@ -74,36 +71,20 @@ final class Threads implements AutoCloseable {
 		// without an answer would not look for another server.
 		this.readers = pool(name + "-readers", 2, Integer.MAX_VALUE, (task, stopped) -> task.run());
 		this.streams = pool(name + "-streams", 2, Integer.MAX_VALUE, (task, stopped) -> task.run());
-		ThreadFactory writers = daemons(name + "-background");
-		this.background = pool((worker) -> writers.newThread(() -> {
+		ThreadFactory writers = new DaemonThreads(name + "-background");
+		this.background = new BoundedPool((worker) -> writers.newThread(() -> {
 			this.backgroundThread = Thread.currentThread();
 			guarded(worker, errors);
-		}), 1, Integer.MAX_VALUE, new ThreadPoolExecutor.DiscardPolicy());
+		}), 1, IDLE, Integer.MAX_VALUE, new ThreadPoolExecutor.DiscardPolicy());
 		// An error of a listener is the application's.
-		this.listeners = pool(daemons(name + "-listeners"), 1, Integer.MAX_VALUE,
+		this.listeners = new BoundedPool(new DaemonThreads(name + "-listeners"), 1, IDLE, Integer.MAX_VALUE,
 				new ThreadPoolExecutor.DiscardPolicy());
 	}
 
-	private ExecutorService pool(String prefix, int threads, int queue, RejectedExecutionHandler onFull) {
-		ThreadFactory daemons = daemons(prefix);
-		return pool((worker) -> daemons.newThread(() -> guarded(worker, this.errors)), threads, queue, onFull);
-	}
-
-	private static ExecutorService pool(ThreadFactory factory, int threads, int queue,
-			RejectedExecutionHandler onFull) {
-		ThreadPoolExecutor pool = new ThreadPoolExecutor(threads, threads, IDLE.toMillis(), TimeUnit.MILLISECONDS,
-				new LinkedBlockingQueue<>(queue), factory, onFull);
-		pool.allowCoreThreadTimeOut(true);
-		return pool;
-	}
-
-	private static ThreadFactory daemons(String name) {
-		AtomicInteger counter = new AtomicInteger();
-		return (task) -> {
-			Thread thread = new Thread(task, name + "-" + counter.incrementAndGet());
-			thread.setDaemon(true);
-			return thread;
-		};
+	private BoundedPool pool(String prefix, int threads, int queue, RejectedExecutionHandler onRejected) {
+		ThreadFactory daemons = new DaemonThreads(prefix);
+		return new BoundedPool((worker) -> daemons.newThread(() -> guarded(worker, this.errors)), threads, IDLE, queue,
+				onRejected);
 	}
 
 	private static void guarded(Runnable task, Consumer<Throwable> errors) {
@@ -120,30 +101,9 @@ final class Threads implements AutoCloseable {
 
 	/** Runs a task that may hang on a thread of its own. */
 	Thread start(String purpose, Runnable task) {
-		Thread thread = daemons(this.name + "-" + purpose).newThread(task);
+		Thread thread = new DaemonThreads(this.name + "-" + purpose).newThread(task);
 		thread.start();
 		return thread;
-	}
-
-	/**
-	 * Waits for the end of a thread, also if the caller is interrupted.
-	 * @return whether it has ended
-	 */
-	static boolean join(Thread thread, Duration limit) {
-		long deadline = Clock.SYSTEM.nanoTime() + limit.toNanos();
-		boolean interrupted = false;
-		for (long left = limit.toNanos(); left > 0 && thread.isAlive(); left = deadline - Clock.SYSTEM.nanoTime()) {
-			try {
-				TimeUnit.NANOSECONDS.timedJoin(thread, left);
-			}
-			catch (InterruptedException ex) {
-				interrupted = true;
-			}
-		}
-		if (interrupted) {
-			Thread.currentThread().interrupt();
-		}
-		return !thread.isAlive();
 	}
 
 	/**
@@ -152,7 +112,7 @@ final class Threads implements AutoCloseable {
 	 */
 	void finishBackground() {
 		this.background.shutdownNow();
-		for (Thread thread = this.backgroundThread; thread != null && !join(thread, IDLE);) {
+		for (Thread thread = this.backgroundThread; thread != null && !DaemonThreads.join(thread, IDLE);) {
 			if (thread.getState() == Thread.State.WAITING) {
 				return;
 			}
@@ -162,68 +122,16 @@ final class Threads implements AutoCloseable {
 	/** Ends all threads, except that of a listener that does not return. */
 	@Override
 	public void close() {
-		this.timer.close();
-		this.disk.close();
-		List<ExecutorService> all = List.of(this.timer.executor, this.disk.executor, this.raft, this.entries,
-				this.readers, this.streams, this.background, this.listeners);
-		all.forEach(ExecutorService::shutdown);
-		long deadline = Clock.SYSTEM.nanoTime() + CLOSE_TIMEOUT.toNanos();
-		all.forEach((executor) -> await(executor, deadline - Clock.SYSTEM.nanoTime()));
-	}
-
-	private static void await(ExecutorService executor, long nanos) {
-		try {
-			if (!executor.awaitTermination(Math.max(0, nanos), TimeUnit.NANOSECONDS)) {
-				executor.shutdownNow();
-			}
-		}
-		catch (InterruptedException ex) {
-			executor.shutdownNow();
-			Thread.currentThread().interrupt();
-		}
-	}
-
-	/**
-	 * One thread for periodic and delayed tasks. An exception is logged, an error is
-	 * reported, and neither ends the thread.
-	 */
-	static final class Timer {
-
-		private final ScheduledExecutorService executor;
-
-		private final Consumer<Throwable> errors;
-
-		Timer(String name, Consumer<Throwable> errors) {
-			this.errors = errors;
-			this.executor = Executors.newSingleThreadScheduledExecutor(daemons(name));
-		}
-
-		/**
-		 * Runs a task once; returns false if the timer is closed and the task will not
-		 * run.
-		 */
-		boolean after(long nanos, Runnable task) {
-			try {
-				// A timer that is being closed cancels the task without an exception.
-				return !this.executor.schedule(() -> guarded(task, this.errors), nanos, TimeUnit.NANOSECONDS)
-					.isCancelled();
-			}
-			catch (RejectedExecutionException ex) {
-				return false;
-			}
-		}
-
-		/** Runs a task now, and again each time this long after it has ended. */
-		void every(long nanos, Runnable task) {
-			var unused = this.executor.scheduleWithFixedDelay(() -> guarded(task, this.errors), 0, nanos,
-					TimeUnit.NANOSECONDS);
-		}
-
-		/** Drops the tasks that have not begun. */
-		void close() {
-			this.executor.shutdownNow();
-		}
-
+		List<Loop> loops = List.of(this.timer, this.disk);
+		List<BoundedPool> pools = List.of(this.raft, this.entries, this.readers, this.streams, this.background,
+				this.listeners);
+		// All begin to end before the first is awaited.
+		loops.forEach((loop) -> loop.close(Duration.ZERO));
+		pools.forEach(BoundedPool::shutdown);
+		Clock clock = this.timer.clock();
+		long deadline = clock.nanoTime() + CLOSE_TIMEOUT.toNanos();
+		loops.forEach((loop) -> loop.close(Duration.ofNanos(deadline - clock.nanoTime())));
+		pools.forEach((pool) -> DaemonThreads.join(pool, Duration.ofNanos(deadline - clock.nanoTime())));
 	}
 
 }

@@ -85,7 +85,7 @@ final class Watchdog {
 				longest = nanos;
 			}
 		}
-		this.server.threads.timer.after(0, this::readProgress);
+		this.server.threads.timer.execute(this::readProgress);
 		return problem;
 	}
 

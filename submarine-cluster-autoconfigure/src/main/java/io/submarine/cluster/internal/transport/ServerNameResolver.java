@@ -3,11 +3,10 @@ package io.submarine.cluster.internal.transport;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.URISyntaxException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Executor;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
@@ -19,8 +18,8 @@ import io.grpc.NameResolver.ResolutionResult;
 import io.grpc.NameResolverProvider;
 import io.grpc.NameResolverRegistry;
 import io.grpc.StatusOr;
-import io.netty.util.concurrent.DefaultThreadFactory;
 import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.concurrent.BoundedPool;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 final class ServerNameResolver extends NameResolverProvider {
 
 	/** For look-ups, which block. Idle threads end. */
-	static final Executor THREADS = threads();
+	static final Executor THREADS = new BoundedPool("submarine-cluster-names", 2, Duration.ofSeconds(1));
 
 	/**
 	 * Runs instead of an error for gRPC, which would log it as a warning for each attempt
@@ -135,13 +134,6 @@ final class ServerNameResolver extends NameResolverProvider {
 	@Override
 	protected int priority() {
 		return 0;
-	}
-
-	private static Executor threads() {
-		ThreadPoolExecutor executor = new ThreadPoolExecutor(2, 2, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(),
-				new DefaultThreadFactory("submarine-cluster-names", true));
-		executor.allowCoreThreadTimeOut(true);
-		return executor;
 	}
 
 }

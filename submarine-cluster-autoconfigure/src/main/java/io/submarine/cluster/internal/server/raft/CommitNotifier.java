@@ -3,9 +3,9 @@ package io.submarine.cluster.internal.server.raft;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.LongSupplier;
 
 import com.alipay.sofa.jraft.entity.PeerId;
+import io.submarine.cluster.internal.concurrent.Loop;
 
 /**
  * Informs followers that an entry is committed, so that their watches and reads see it.
@@ -24,9 +24,7 @@ public final class CommitNotifier {
 	/** The longer a series lasts, the less often the timer looks for its end. */
 	private static final long MAX_DELAY_NANOS = 8 * PAUSE_NANOS;
 
-	private final Scheduler scheduler;
-
-	private final LongSupplier nanoTime;
+	private final Loop loop;
 
 	private final Followers followers;
 
@@ -47,15 +45,10 @@ public final class CommitNotifier {
 
 	private long delayNanos = PAUSE_NANOS;
 
-	/**
-	 * Creates one.
-	 * @param nanoTime a clock like {@link System#nanoTime}
-	 */
-	public CommitNotifier(Scheduler scheduler, LongSupplier nanoTime, Followers followers) {
-		this.scheduler = scheduler;
-		this.nanoTime = nanoTime;
+	public CommitNotifier(Loop loop, Followers followers) {
+		this.loop = loop;
 		this.followers = followers;
-		this.committedNanos = nanoTime.getAsLong() - PAUSE_NANOS;
+		this.committedNanos = loop.clock().nanoTime() - PAUSE_NANOS;
 	}
 
 	/** An entry is proposed, which informs the followers of all commits so far. */
@@ -69,14 +62,14 @@ public final class CommitNotifier {
 	}
 
 	private boolean hasPaused() {
-		return this.paused && this.nanoTime.getAsLong() - this.committedNanos >= PAUSE_NANOS;
+		return this.paused && this.loop.clock().nanoTime() - this.committedNanos >= PAUSE_NANOS;
 	}
 
 	/** The log is committed up to an index, and no entry is in flight. */
 	public void committed(long index) {
 		synchronized (this) {
 			this.paused = true;
-			this.committedNanos = this.nanoTime.getAsLong();
+			this.committedNanos = this.loop.clock().nanoTime();
 			this.committedIndex = index;
 			if (this.inSeries) {
 				schedule();
@@ -90,7 +83,7 @@ public final class CommitNotifier {
 
 	private void schedule() {
 		if (!this.scheduled) {
-			this.scheduled = this.scheduler.after(this.delayNanos, this::checkSeries);
+			this.scheduled = this.loop.schedule(this::checkSeries, this.delayNanos) != Loop.Task.DROPPED;
 			this.delayNanos = Math.min(2 * this.delayNanos, MAX_DELAY_NANOS);
 		}
 	}

@@ -8,7 +8,7 @@ import java.util.concurrent.TimeUnit;
 import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.error.RaftError;
 import io.submarine.cluster.ServerAddress;
-import io.submarine.cluster.internal.concurrent.Clock;
+import io.submarine.cluster.internal.concurrent.Loop;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,7 +34,7 @@ public final class LeadershipTransfer {
 
 	private final ServerReports reports;
 
-	private final Scheduler scheduler;
+	private final Loop loop;
 
 	private final Duration timeout;
 
@@ -51,12 +51,11 @@ public final class LeadershipTransfer {
 	 * Creates one.
 	 * @param timeout how long a transfer may take that this class begins itself
 	 */
-	public LeadershipTransfer(ServerAddress self, RaftNode node, ServerReports reports, Scheduler scheduler,
-			Duration timeout) {
+	public LeadershipTransfer(ServerAddress self, RaftNode node, ServerReports reports, Loop loop, Duration timeout) {
 		this.self = self;
 		this.node = node;
 		this.reports = reports;
-		this.scheduler = scheduler;
+		this.loop = loop;
 		this.timeout = timeout;
 	}
 
@@ -70,7 +69,7 @@ public final class LeadershipTransfer {
 	public CompletableFuture<Void> begin(@Nullable ServerAddress target, Duration limit) {
 		CompletableFuture<Void> done = new CompletableFuture<>();
 		this.last = done;
-		attempt(target, done, Clock.SYSTEM.nanoTime() + limit.toNanos(), "no other server has taken over");
+		attempt(target, done, this.loop.clock().nanoTime() + limit.toNanos(), "no other server has taken over");
 		return done;
 	}
 
@@ -79,7 +78,7 @@ public final class LeadershipTransfer {
 		if (done.isDone()) {
 			return;
 		}
-		if (Clock.SYSTEM.nanoTime() - deadline >= 0) {
+		if (this.loop.clock().nanoTime() - deadline >= 0) {
 			done.completeExceptionally(
 					new IllegalStateException("leadership was not transferred in time: " + lastReason));
 			return;
@@ -93,7 +92,7 @@ public final class LeadershipTransfer {
 		// Other errors pass: the first entry of a new leader is not committed yet, a
 		// transfer is in flight, or no follower has answered yet.
 		String reason = status.isOk() ? lastReason : String.valueOf(status.getErrorMsg());
-		if (!this.scheduler.after(RETRY_NANOS, () -> attempt(target, done, deadline, reason))) {
+		if (this.loop.schedule(() -> attempt(target, done, deadline, reason), RETRY_NANOS) == Loop.Task.DROPPED) {
 			done.completeExceptionally(new IllegalStateException("the server has stopped"));
 		}
 	}

@@ -1,12 +1,11 @@
 package io.submarine.cluster.internal.server.raft;
 
 import java.lang.reflect.Method;
+import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.logging.Filter;
 
 import com.alipay.sofa.jraft.option.NodeOptions;
@@ -23,6 +22,8 @@ import com.alipay.sofa.jraft.util.ThreadPoolsFactory;
 import com.alipay.sofa.jraft.util.Utils;
 import com.alipay.sofa.jraft.util.concurrent.DefaultFixedThreadsExecutorGroupFactory;
 import com.alipay.sofa.jraft.util.concurrent.FixedThreadsExecutorGroup;
+import io.submarine.cluster.internal.concurrent.BoundedPool;
+import io.submarine.cluster.internal.concurrent.DaemonThreads;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -69,9 +70,7 @@ public final class RaftEnvironment {
 			System.getProperties().putIfAbsent("jraft.max_collector_size_per_thread", "0");
 			// The slowest part of the start of a node runs while port and files are
 			// opened.
-			Thread messages = new Thread(ProtobufMsgFactory::load, "submarine-cluster-messages");
-			messages.setDaemon(true);
-			messages.start();
+			DaemonThreads.create("submarine-cluster-messages", ProtobufMsgFactory::load).start();
 			loadNodeWithoutSignalHandler();
 		}
 	}
@@ -162,9 +161,8 @@ public final class RaftEnvironment {
 	/** One pool for all groups, because JRaft cannot unregister the pool of a group. */
 	private static final class Closures {
 
-		private static final ThreadPoolExecutor POOL = new ThreadPoolExecutor(CLOSURE_THREADS, CLOSURE_THREADS, 2,
-				TimeUnit.SECONDS, new LinkedBlockingQueue<>(CLOSURE_QUEUE),
-				new NamedThreadFactory("raft-closures-", true), new ThreadPoolExecutor.CallerRunsPolicy()) {
+		private static final ThreadPoolExecutor POOL = new BoundedPool(new NamedThreadFactory("raft-closures-", true),
+				CLOSURE_THREADS, Duration.ofSeconds(2), CLOSURE_QUEUE, new ThreadPoolExecutor.CallerRunsPolicy()) {
 
 			@Override
 			public void execute(Runnable task) {
@@ -174,10 +172,6 @@ public final class RaftEnvironment {
 			}
 
 		};
-
-		static {
-			POOL.allowCoreThreadTimeOut(true);
-		}
 
 	}
 

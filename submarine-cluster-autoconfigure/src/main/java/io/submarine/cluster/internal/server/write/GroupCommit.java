@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import java.util.function.LongPredicate;
@@ -19,7 +18,7 @@ import com.alipay.sofa.jraft.Closure;
 import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.entity.Task;
 import com.alipay.sofa.jraft.error.RaftError;
-import io.submarine.cluster.internal.concurrent.Clock;
+import io.submarine.cluster.internal.concurrent.Loop;
 import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.CommandBatch;
 import io.submarine.cluster.internal.protocol.Refusal;
@@ -48,9 +47,7 @@ public final class GroupCommit {
 
 	private final Predicate<Task> log;
 
-	private final BiPredicate<Long, Runnable> scheduler;
-
-	private final LongSupplier nanoTime;
+	private final Loop loop;
 
 	private final LongSupplier clock;
 
@@ -82,7 +79,7 @@ public final class GroupCommit {
 
 	private long proposedNanos;
 
-	/** Whether the scheduler will propose what waits for that time. */
+	/** Whether the loop will propose what waits for that time. */
 	private boolean scheduled;
 
 	/**
@@ -103,21 +100,18 @@ public final class GroupCommit {
 	 * @param limits limits of the queue and of log entries
 	 * @param log proposes an entry to the Raft node, and returns whether the node has
 	 * already accepted or refused it
-	 * @param scheduler runs a task after some nanoseconds; false if it has stopped
-	 * @param nanoTime a clock like {@link System#nanoTime}
+	 * @param loop proposes the entries that have to wait for their turn
 	 * @param clock the time that entries carry, in milliseconds
 	 * @param notLeader the refusal while this server does not lead
 	 * @param idle called when all commands have been answered
 	 * @param sessionEnded whether a session has certainly ended
 	 * @param proposed receives the number of commands in each proposed entry
 	 */
-	public GroupCommit(Limits limits, Predicate<Task> log, BiPredicate<Long, Runnable> scheduler, LongSupplier nanoTime,
-			LongSupplier clock, Supplier<Refusal> notLeader, Runnable idle, LongPredicate sessionEnded,
-			IntConsumer proposed) {
+	public GroupCommit(Limits limits, Predicate<Task> log, Loop loop, LongSupplier clock, Supplier<Refusal> notLeader,
+			Runnable idle, LongPredicate sessionEnded, IntConsumer proposed) {
 		this.limits = limits;
 		this.log = log;
-		this.scheduler = scheduler;
-		this.nanoTime = nanoTime;
+		this.loop = loop;
 		this.clock = clock;
 		this.notLeader = notLeader;
 		this.idle = idle;
@@ -191,8 +185,8 @@ public final class GroupCommit {
 
 	/** Submits a command of the leader itself. */
 	public void submit(Command command, Consumer<Reply> onApplied, Consumer<Refusal> onRefused) {
-		submit(new PendingCommand(command, 0, 0, this.nanoTime.getAsLong() + OWN_COMMAND_NANOS, onApplied, onRefused),
-				null);
+		submit(new PendingCommand(command, 0, 0, this.loop.clock().nanoTime() + OWN_COMMAND_NANOS, onApplied,
+				onRefused), null);
 	}
 
 	private @Nullable Refusal refusal(PendingCommand command) {
@@ -251,10 +245,10 @@ public final class GroupCommit {
 		if (this.proposing || this.queue.isEmpty() || this.inFlight >= (this.queued ? 1 : this.window)) {
 			return List.of();
 		}
-		long now = this.nanoTime.getAsLong();
+		long now = this.loop.clock().nanoTime();
 		long early = this.proposedNanos + this.spacingNanos - now;
 		if (this.inFlight > 0 && early > 0) {
-			this.scheduled = this.scheduled || this.scheduler.test(early, this::proposeScheduled);
+			this.scheduled = this.scheduled || this.loop.schedule(this::proposeScheduled, early) != Loop.Task.DROPPED;
 			return List.of();
 		}
 		List<PendingCommand> batch = new ArrayList<>(Math.min(this.queue.size(), 64));
@@ -292,7 +286,7 @@ public final class GroupCommit {
 		long time = this.clock.getAsLong();
 		CommandBatch.Builder content = CommandBatch.newBuilder()
 			.setTimeMillis(time)
-			.setWallOffsetMillis(Clock.SYSTEM.wallMillis() - time);
+			.setWallOffsetMillis(this.loop.clock().wallMillis() - time);
 		commands.forEach((command) -> content.addCommands(command.command()));
 		this.proposed.accept(commands.size());
 		LogEntry entry = new LogEntry(content.build(), commands);
@@ -325,9 +319,9 @@ public final class GroupCommit {
 
 	/** Waits until no entry is in flight, at most for the given time. */
 	public void awaitIdle(long nanos) throws InterruptedException {
-		long deadline = Clock.SYSTEM.nanoTime() + nanos;
+		long deadline = this.loop.clock().nanoTime() + nanos;
 		synchronized (this.lock) {
-			for (long left = nanos; this.inFlight > 0 && left > 0; left = deadline - Clock.SYSTEM.nanoTime()) {
+			for (long left = nanos; this.inFlight > 0 && left > 0; left = deadline - this.loop.clock().nanoTime()) {
 				TimeUnit.NANOSECONDS.timedWait(this.lock, left);
 			}
 		}

@@ -1,12 +1,14 @@
 package io.submarine.cluster.internal.server.raft;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
 import com.alipay.sofa.jraft.entity.PeerId;
-import org.jspecify.annotations.Nullable;
+import io.submarine.cluster.internal.concurrent.CountingLoop;
+import io.submarine.cluster.internal.concurrent.SimulatedScheduler;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -21,23 +23,13 @@ class CommitNotifierTests implements CommitNotifier.Followers {
 
 	private final List<PeerId> heartbeats = new ArrayList<>();
 
-	private long micros;
+	private final SimulatedScheduler time = new SimulatedScheduler();
+
+	private final CountingLoop loop = new CountingLoop(this.time);
+
+	private final CommitNotifier notifier = new CommitNotifier(this.loop, this);
 
 	private long index;
-
-	private @Nullable Runnable timer;
-
-	private long timerMicros;
-
-	private int timers;
-
-	private final CommitNotifier notifier = new CommitNotifier((nanos, task) -> {
-		assertThat(this.timer).isNull();
-		this.timer = task;
-		this.timerMicros = this.micros + nanos / 1000;
-		this.timers++;
-		return true;
-	}, () -> this.micros * 1000, this);
 
 	@Test
 	void singleEntriesAreFollowedByHeartbeatsAtOnceWithoutATimer() {
@@ -47,7 +39,7 @@ class CommitNotifierTests implements CommitNotifier.Followers {
 			this.heartbeats.clear();
 			pass(50_000);
 		}
-		assertThat(this.timers).isZero();
+		assertThat(this.loop.scheduled()).isZero();
 	}
 
 	@Test
@@ -71,10 +63,10 @@ class CommitNotifierTests implements CommitNotifier.Followers {
 	void callerInALoopCausesNoHeartbeatsAndFewTimers() {
 		writeInALoop(1000, 500);
 		assertThat(this.heartbeats).isEmpty();
-		assertThat(this.timers).isLessThan(100);
+		assertThat(this.loop.scheduled()).isLessThan(100);
 		pass(9000);
 		assertThat(this.heartbeats).containsExactlyInAnyOrder(FAST, SLOW);
-		assertThat(this.timer).isNull();
+		assertThat(this.loop.pending()).isZero();
 	}
 
 	@Test
@@ -136,14 +128,11 @@ class CommitNotifierTests implements CommitNotifier.Followers {
 		this.notifier.sendHeartbeats();
 	}
 
-	private void pass(long time) {
-		long end = this.micros + time;
-		for (Runnable due = this.timer; due != null && this.timerMicros <= end; due = this.timer) {
-			this.micros = this.timerMicros;
-			this.timer = null;
-			due.run();
-		}
-		this.micros = end;
+	private void pass(long micros) {
+		this.time.advance(Duration.ofNanos(micros * 1000), () -> {
+			assertThat(this.loop.pending()).isLessThanOrEqualTo(1);
+			return false;
+		});
 	}
 
 	@Override

@@ -1,15 +1,16 @@
 package io.submarine.cluster.internal.server.write;
 
+import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
 import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.entity.Task;
 import com.alipay.sofa.jraft.error.RaftError;
+import io.submarine.cluster.internal.concurrent.CountingLoop;
+import io.submarine.cluster.internal.concurrent.SimulatedScheduler;
 import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.CommandBatch;
 import io.submarine.cluster.internal.protocol.Reply;
@@ -27,9 +28,9 @@ class GroupCommitTests {
 
 	private final List<String> outcomes = new ArrayList<>();
 
-	private final Map<Runnable, Long> scheduled = new HashMap<>();
+	private final SimulatedScheduler time = new SimulatedScheduler();
 
-	private long now = System.nanoTime();
+	private final CountingLoop loop = new CountingLoop(this.time);
 
 	private int idle;
 
@@ -37,27 +38,15 @@ class GroupCommitTests {
 	private boolean direct = true;
 
 	private GroupCommit commits(GroupCommit.Limits limits) {
-		GroupCommit commits = new GroupCommit(limits, (task) -> this.log.add(task) && this.direct, this::schedule,
-				() -> this.now, () -> 77, () -> RequestRefusals.notLeader(null), () -> this.idle++, (session) -> false,
-				(commands) -> {
+		GroupCommit commits = new GroupCommit(limits, (task) -> this.log.add(task) && this.direct, this.loop, () -> 77,
+				() -> RequestRefusals.notLeader(null), () -> this.idle++, (session) -> false, (commands) -> {
 				});
 		commits.startLeading(3);
 		return commits;
 	}
 
-	private boolean schedule(long nanos, Runnable task) {
-		this.scheduled.put(task, this.now + nanos);
-		return true;
-	}
-
 	private void advance(long millis) {
-		this.now += TimeUnit.MILLISECONDS.toNanos(millis);
-		List<Runnable> due = this.scheduled.keySet()
-			.stream()
-			.filter((task) -> this.scheduled.get(task) - this.now <= 0)
-			.toList();
-		due.forEach(this.scheduled::remove);
-		due.forEach(Runnable::run);
+		this.time.advance(Duration.ofMillis(millis));
 	}
 
 	private GroupCommit commits() {
@@ -65,7 +54,7 @@ class GroupCommitTests {
 	}
 
 	private void submit(GroupCommit commits, String key) {
-		submit(commits, TestClient.put(key, "v"), this.now + TimeUnit.MINUTES.toNanos(1));
+		submit(commits, TestClient.put(key, "v"), this.time.nanoTime() + TimeUnit.MINUTES.toNanos(1));
 	}
 
 	private void submit(GroupCommit commits, Command command, long deadline) {
@@ -147,7 +136,7 @@ class GroupCommitTests {
 		submit(commits, "d");
 		advance(10);
 		assertThat(this.log).map(GroupCommitTests::keys).containsExactly(List.of("a"), List.of("b", "c"), List.of("d"));
-		assertThat(this.scheduled).isEmpty();
+		assertThat(this.loop.pending()).isZero();
 	}
 
 	// JRaft could refuse that entry, and accept the next.
@@ -208,7 +197,7 @@ class GroupCommitTests {
 	void lateCommandIsNotProposed() {
 		GroupCommit commits = commits();
 		submit(commits, "a");
-		submit(commits, TestClient.put("late", "v"), this.now - 1);
+		submit(commits, TestClient.put("late", "v"), this.time.nanoTime() - 1);
 		submit(commits, "c");
 		apply(this.log.get(0));
 		assertThat(keys(this.log.get(1))).containsExactly("c");

@@ -1,14 +1,15 @@
 package io.submarine.cluster.internal.server.write;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicLong;
 
 import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.entity.Task;
 import com.alipay.sofa.jraft.error.RaftError;
+import io.submarine.cluster.internal.concurrent.SimulatedScheduler;
 import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.Refusal;
 import io.submarine.cluster.internal.protocol.Reply;
@@ -31,8 +32,10 @@ class RefusedFlowsTests {
 
 	private final List<String> outcomes = new ArrayList<>();
 
+	private final SimulatedScheduler time = new SimulatedScheduler();
+
 	private final GroupCommit commits = new GroupCommit(new GroupCommit.Limits(100, 1 << 20, 1 << 16, 1), this.log::add,
-			(nanos, task) -> false, System::nanoTime, () -> 77, () -> RequestRefusals.notLeader(null), () -> {
+			this.time.newLoop("timer"), () -> 77, () -> RequestRefusals.notLeader(null), () -> {
 			}, (session) -> false, (commands) -> {
 			});
 
@@ -143,15 +146,17 @@ class RefusedFlowsTests {
 
 	@Test
 	void commandDoesNotOvertakeSeveralEntriesWithAnUnknownOutcome() {
-		AtomicLong now = new AtomicLong(System.nanoTime());
+
 		GroupCommit distant = new GroupCommit(new GroupCommit.Limits(100, 1 << 20, 1 << 16, 2), this.log::add,
-				(nanos, task) -> false, () -> now.addAndGet(1_000_000), () -> 77, () -> RequestRefusals.notLeader(null),
-				() -> {
+				this.time.newLoop("timer"), () -> 77, () -> RequestRefusals.notLeader(null), () -> {
 				}, (session) -> false, (commands) -> {
 				});
 		distant.startLeading(TERM);
 		distant.setRoundTrip(1_000_000);
-		List.of("a", "b", "c").forEach((key) -> distant.submit(command(SESSION, 1, key), null));
+		List.of("a", "b", "c").forEach((key) -> {
+			this.time.advance(Duration.ofMillis(1));
+			distant.submit(command(SESSION, 1, key), null);
+		});
 		assertThat(this.log).hasSize(2);
 		List.copyOf(this.log)
 			.forEach((entry) -> entry.getDone().run(new Status(RaftError.EPERM, "Leader stepped down.")));

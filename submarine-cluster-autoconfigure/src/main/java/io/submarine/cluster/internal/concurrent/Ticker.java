@@ -1,9 +1,8 @@
-package io.submarine.cluster.internal.server;
+package io.submarine.cluster.internal.concurrent;
 
 import java.util.List;
 import java.util.function.LongSupplier;
 
-import io.submarine.cluster.internal.server.raft.Scheduler;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -12,13 +11,11 @@ import org.slf4j.LoggerFactory;
  * while the server is idle. A check that nobody has asked for is late by at most the
  * maximum delay. Thread-safe.
  */
-final class Ticker {
+public final class Ticker {
 
 	private static final Logger logger = LoggerFactory.getLogger(Ticker.class);
 
-	private final Scheduler scheduler;
-
-	private final LongSupplier nanoTime;
+	private final Loop loop;
 
 	private final long minNanos;
 
@@ -41,13 +38,11 @@ final class Ticker {
 
 	/**
 	 * Creates one that is not started.
-	 * @param nanoTime a clock like {@link System#nanoTime}
 	 * @param minNanos the minimum delay between two ticks
 	 * @param maxNanos the maximum delay
 	 */
-	Ticker(Scheduler scheduler, LongSupplier nanoTime, long minNanos, long maxNanos) {
-		this.scheduler = scheduler;
-		this.nanoTime = nanoTime;
+	public Ticker(Loop loop, long minNanos, long maxNanos) {
+		this.loop = loop;
 		this.minNanos = minNanos;
 		this.maxNanos = maxNanos;
 	}
@@ -55,20 +50,20 @@ final class Ticker {
 	/**
 	 * Begins to tick. Each check returns the nanoseconds until it needs the next tick.
 	 */
-	synchronized void start(List<LongSupplier> all) {
+	public synchronized void start(List<LongSupplier> all) {
 		this.checks = all;
 		schedule(0);
 	}
 
 	/** Has the next tick follow the last one with the minimum delay, or now. */
-	void tickSoon() {
+	public void tickSoon() {
 		if (this.requested) {
 			return;
 		}
 		synchronized (this) {
 			this.requested = true;
 			if (this.resting) {
-				schedule(Math.max(0, this.endedNanos + this.minNanos - this.nanoTime.getAsLong()));
+				schedule(Math.max(0, this.endedNanos + this.minNanos - this.loop.clock().nanoTime()));
 				this.resting = false;
 			}
 		}
@@ -76,7 +71,7 @@ final class Ticker {
 
 	private void schedule(long nanos) {
 		long number = ++this.next;
-		this.scheduler.after(nanos, () -> tick(number));
+		this.loop.schedule(() -> tick(number), nanos);
 	}
 
 	private void tick(long number) {
@@ -92,7 +87,7 @@ final class Ticker {
 			delay = Math.min(delay, run(check));
 		}
 		synchronized (this) {
-			this.endedNanos = this.nanoTime.getAsLong();
+			this.endedNanos = this.loop.clock().nanoTime();
 			this.resting = !this.requested && delay > this.minNanos;
 			schedule(this.resting ? delay : this.minNanos);
 		}

@@ -1,9 +1,8 @@
-package io.submarine.cluster.internal.server;
+package io.submarine.cluster.internal.concurrent;
 
+import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
-import java.util.PriorityQueue;
 import java.util.function.LongSupplier;
 
 import org.junit.jupiter.api.Test;
@@ -14,14 +13,11 @@ class TickerTests {
 
 	private static final long IDLE = Long.MAX_VALUE;
 
-	private final PriorityQueue<Task> tasks = new PriorityQueue<>(Comparator.comparingLong(Task::at));
+	private final SimulatedScheduler time = new SimulatedScheduler();
 
 	private final List<Long> ticks = new ArrayList<>();
 
-	private long now;
-
-	private final Ticker ticker = new Ticker((nanos, task) -> this.tasks.add(new Task(this.now + nanos, task)),
-			() -> this.now, 50, 250);
+	private final Ticker ticker = new Ticker(this.time.newLoop("timer"), 50, 250);
 
 	@Test
 	void idleServerTicksWithTheMaximumDelay() {
@@ -32,7 +28,7 @@ class TickerTests {
 
 	@Test
 	void tickComesWhenACheckNeedsItButNotWithinTheMinimumDelay() {
-		start(() -> (this.now < 200) ? 120 - this.now : IDLE);
+		start(() -> (now() < 200) ? 120 - now() : IDLE);
 		passUntil(500);
 		assertThat(this.ticks).containsExactly(0L, 120L, 170L, 220L, 470L);
 	}
@@ -49,8 +45,8 @@ class TickerTests {
 	@Test
 	void manyRequestsShareTheirTicks() {
 		start(() -> IDLE);
-		for (long time = 0; time < 150; time++) {
-			passUntil(time);
+		for (long nanos = 0; nanos < 150; nanos++) {
+			passUntil(nanos);
 			this.ticker.tickSoon();
 		}
 		passUntil(400);
@@ -60,7 +56,7 @@ class TickerTests {
 	@Test
 	void requestDuringATickIsNotLost() {
 		start(() -> {
-			if (this.now == 0) {
+			if (now() == 0) {
 				this.ticker.tickSoon();
 			}
 			return IDLE;
@@ -90,21 +86,17 @@ class TickerTests {
 
 	private void start(LongSupplier check) {
 		this.ticker.start(List.of(check, () -> {
-			this.ticks.add(this.now);
+			this.ticks.add(now());
 			return IDLE;
 		}));
 	}
 
 	private void passUntil(long end) {
-		while (this.tasks.element().at() <= end) {
-			Task due = this.tasks.remove();
-			this.now = due.at();
-			due.task().run();
-		}
-		this.now = end;
+		this.time.advance(Duration.ofNanos(end - now()));
 	}
 
-	private record Task(long at, Runnable task) {
+	private long now() {
+		return this.time.elapsed().toNanos();
 	}
 
 }

@@ -50,9 +50,9 @@ import org.slf4j.LoggerFactory;
  * No exception reaches JRaft. When an entry cannot be applied, this server stops before
  * it. Otherwise it would continue with another state than its peers.
  */
-final class RaftEvents extends StateMachineAdapter {
+final class RaftStateMachine extends StateMachineAdapter {
 
-	private static final Logger logger = LoggerFactory.getLogger(RaftEvents.class);
+	private static final Logger logger = LoggerFactory.getLogger(RaftStateMachine.class);
 
 	/** The ratio in the limits that a new cluster has. */
 	private static final int STORE_PER_FEED = 4;
@@ -72,7 +72,7 @@ final class RaftEvents extends StateMachineAdapter {
 	/** Published events are counted up to this revision. */
 	private long countedRevision;
 
-	RaftEvents(ServerRuntime server) {
+	RaftStateMachine(ServerRuntime server) {
 		this.server = server;
 	}
 
