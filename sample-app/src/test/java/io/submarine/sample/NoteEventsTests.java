@@ -21,7 +21,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Events between servers when notes change. R17. */
+/** A change of a note on one server reaches the others as an event. */
 @ExtendWith(SharedSampleServer.class)
 class NoteEventsTests {
 

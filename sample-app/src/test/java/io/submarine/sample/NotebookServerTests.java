@@ -15,7 +15,7 @@ import org.springframework.web.socket.CloseStatus;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-/** The WebSocket {@code /ws}. R16, R17. */
+/** The WebSocket {@code /ws}. */
 @ExtendWith(SharedSampleServer.class)
 class NotebookServerTests {
 

@@ -15,7 +15,7 @@ import static io.submarine.sample.SampleServer.json;
 import static io.submarine.sample.SampleServer.problem;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** {@code /api/notes}. R16. */
+/** {@code /api/notes}. */
 @ExtendWith(SharedSampleServer.class)
 class NotesTests {
 

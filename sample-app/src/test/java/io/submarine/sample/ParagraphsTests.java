@@ -23,7 +23,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-/** Edits of paragraphs, those of several people at once among them. R1, R16. */
+/** Edits of paragraphs, those of several people at once among them. */
 @ExtendWith(SharedSampleServer.class)
 class ParagraphsTests {
 

@@ -21,7 +21,6 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /**
  * Applications that are in both clusters: what happens to one does not concern the other.
- * R6.
  */
 class ClustersSideBySideTests {
 

@@ -18,7 +18,7 @@ import tools.jackson.databind.json.JsonMapper;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** What is known of a member, under the names of R10 and R11. */
+/** What is known of a member, under the names that the workbench uses. */
 class MetasTests {
 
 	private static final String SERVER = "10.0.0.1:6060";

@@ -30,8 +30,8 @@ import org.junit.jupiter.api.io.TempDir;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * The predecessors' mistake 2: placement was "look, then start" without a lock, so one
- * group had two processes, and the orphan kept the record alive.
+ * A group gets only one process. If placement looked and then started without a lock, it
+ * could get two, and the orphan would keep the record alive.
  */
 class TwoProcessesOfOneGroupTests {
 

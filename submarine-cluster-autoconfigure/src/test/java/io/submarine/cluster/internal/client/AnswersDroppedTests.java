@@ -26,8 +26,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * R12: requests and answers are dropped at random, and what was applied is counted: a
- * put, a transaction and an event once each, however often they were sent.
+ * Requests and answers are dropped at random, and what was applied is counted: a put, a
+ * transaction and an event once each, however often they were sent.
  */
 class AnswersDroppedTests {
 

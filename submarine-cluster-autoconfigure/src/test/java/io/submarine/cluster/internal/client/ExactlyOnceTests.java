@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** R12: whatever is lost on the way, a change is applied once or its caller knows. */
+/** Whatever is lost on the way, a change is applied once or its caller knows. */
 class ExactlyOnceTests {
 
 	private static final int CALLERS = 8;

@@ -27,8 +27,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /**
  * Half or more of the servers are down, and the others report it. Time limits are far
- * longer than the tests' own, so that only a call that fails early passes. R5; mistake 3
- * of the predecessors.
+ * longer than the tests' own, so that only a call that fails early passes.
  */
 @Timeout(value = 30, unit = TimeUnit.SECONDS)
 class QuorumLossTests {

@@ -22,7 +22,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /**
  * Requests and answers are lost and leaders change, while one thread submits and writes
- * directly, to few keys, in turn. R12; mistake 10 of the predecessors.
+ * directly, to few keys, in turn.
  */
 @Timeout(value = 60, unit = TimeUnit.SECONDS)
 class RetryQueueOverFaultsTests {

@@ -15,8 +15,8 @@ import org.junit.jupiter.api.io.TempDir;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * The predecessors' mistakes 8 and 11: records of the dead stayed for ever, or came back
- * with half of their fields; and two servers on one host shared one record.
+ * The record of a dead member is removed, and does not come back with half of its fields.
+ * Two servers on one host have a record each.
  */
 class OfflineRecordsAreRemovedTests {
 

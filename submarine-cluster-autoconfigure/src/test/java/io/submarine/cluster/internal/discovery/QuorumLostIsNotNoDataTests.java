@@ -17,8 +17,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /**
- * The predecessors' mistake 3: without a quorum the map of members was empty, and running
- * processes were started a second time.
+ * Without a quorum the members must not appear to be gone: running processes would be
+ * started a second time.
  */
 class QuorumLostIsNotNoDataTests {
 

@@ -26,8 +26,8 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * The predecessors' mistake 5: an event said that a note had changed, and the note itself
- * was not there, so another server showed and saved the old one.
+ * A server that receives an event also has the change that the event reports. Otherwise
+ * it would show and save an old note.
  */
 class ChangesTravelWithTheirEventsTests {
 

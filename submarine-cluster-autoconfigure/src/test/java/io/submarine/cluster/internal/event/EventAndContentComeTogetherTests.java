@@ -16,10 +16,8 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * The predecessors' mistake 5: an event carried the whole note as text in text, the note
- * itself was not replicated, and another server showed what was old and wrote it over
- * what was new. Here an event says what happened, and comes with the content or not at
- * all.
+ * An event says what happened, and comes with the content or not at all. Otherwise
+ * another server would show old content, and write it over the new.
  */
 class EventAndContentComeTogetherTests {
 

@@ -19,9 +19,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /**
- * The predecessors' mistake 4: events had no order, no answer and no second attempt, a
- * failure was logged as success, who was away never caught up, and interpreters could
- * receive none at all.
+ * Events have an order, a failure to publish is not reported as success, a member that
+ * was away catches up, and interpreters receive events, too.
  */
 class EventsAreNeitherLostNorFakedTests {
 

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** The predecessors' mistake 6: a receiver sent on to all what it had received. */
+/** A receiver does not send on what it has received. */
 class NoEchoTests {
 
 	private final StateMachineClient client = new StateMachineClient();

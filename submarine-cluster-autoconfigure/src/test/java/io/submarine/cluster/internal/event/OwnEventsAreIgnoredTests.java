@@ -9,8 +9,8 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * The predecessors' mistake 6: a receiver could not tell its own events, and broadcast
- * again what it received.
+ * A receiver can tell its own events, so that it does not broadcast again what it has
+ * received.
  */
 class OwnEventsAreIgnoredTests {
 

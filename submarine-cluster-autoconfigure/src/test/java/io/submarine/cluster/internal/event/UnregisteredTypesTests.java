@@ -21,8 +21,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 /**
- * The predecessors' mistake 12: what came in decided what was run. An event of a type
- * that is not registered is never made into an object, whatever its name or text says.
+ * An event of a type that is not registered is never made into an object, whatever its
+ * name or text says.
  */
 class UnregisteredTypesTests {
 

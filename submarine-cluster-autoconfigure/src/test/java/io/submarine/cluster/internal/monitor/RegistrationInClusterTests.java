@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** Members over real servers: R9, R13, R14. */
+/** Members register, send heartbeats and expire, over real servers. */
 class RegistrationInClusterTests {
 
 	private static final Duration LIMIT = Duration.ofSeconds(5);

@@ -24,7 +24,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.within;
 import static org.awaitility.Awaitility.await;
 
-/** Usage as others read it: R15. */
+/** Usage as others read it. */
 @ExtendWith(OutputCaptureExtension.class)
 class UsageSamplerTests {
 

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** Members of a real cluster: R13, R14. */
+/** Members of a real cluster. */
 class MembersTests {
 
 	private static final Duration HEARTBEAT = Duration.ofSeconds(1);

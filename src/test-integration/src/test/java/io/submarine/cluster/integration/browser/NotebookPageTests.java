@@ -25,7 +25,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /**
  * Two windows show the same note, each through another server. All tests share a cluster;
- * those that kill servers run last. R16, R17.
+ * those that kill servers run last.
  */
 @EnabledIf(value = "io.submarine.cluster.integration.browser.Chromium#isThereOrMustBe",
 		disabledReason = "needs chromium and chromedriver, of Debian's packages chromium and chromium-driver")

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** A client needs far less than a server. R9. */
+/** A client needs far less than a server. */
 @ExtendWith(SharedCluster.class)
 class ClientFootprintTests {
 

@@ -13,10 +13,7 @@ import org.awaitility.Awaitility;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/**
- * Interpreter processes run paragraphs while a server and an interpreter are killed. R2,
- * R3, R16.
- */
+/** Interpreter processes run paragraphs while a server and an interpreter are killed. */
 record Interpreters(SampleServers servers) {
 
 	private static final Duration PATIENCE = Duration.ofMinutes(3);

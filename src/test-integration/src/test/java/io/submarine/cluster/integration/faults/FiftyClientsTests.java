@@ -13,7 +13,7 @@ import static org.awaitility.Awaitility.await;
 
 /**
  * The leader is killed while fifty clients write. All run in this JVM, each with its own
- * connection, session and thread. R9, R12.
+ * connection, session and thread.
  */
 @ExtendWith(SharedCluster.class)
 class FiftyClientsTests {

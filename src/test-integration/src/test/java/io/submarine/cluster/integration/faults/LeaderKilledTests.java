@@ -13,7 +13,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /**
  * The leader is killed several times while clients write, read, publish, watch and
- * listen. All tests check the results of one run. R12, R16.
+ * listen. All tests check the results of one run.
  */
 class LeaderKilledTests {
 

@@ -24,7 +24,7 @@ import static org.awaitility.Awaitility.await;
  * The network loses messages between servers, in both directions or in one, without an
  * error. Clients still reach every server. The servers run in network namespaces; without
  * permission for these the tests are skipped, and only tests of the library with links in
- * one JVM cover partitions. R5.
+ * one JVM cover partitions.
  */
 @EnabledIf(value = "namespacesAreAllowed", disabledReason = "needs root, the command ip and network namespaces")
 class PartitionTests {

@@ -30,9 +30,8 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
 /**
- * Two of three servers are killed and started again while clients write. R5, R12;
- * mistakes 3 (a lost quorum looked like no data) and 10 (the retry queue had no order) of
- * the predecessors.
+ * Two of three servers are killed and started again while clients write. A lost quorum
+ * must not look like missing data, and the retry queue must keep its order.
  */
 @Timeout(240)
 @ExtendWith(SharedCluster.class)

@@ -24,7 +24,7 @@ import static org.awaitility.Awaitility.await;
 
 /**
  * A process dies as {@code kill -9} ends it, while its retry queue has a journal and
- * holds much. R12; mistake 10 of the predecessors: their queue was in memory only.
+ * holds much. What it has submitted must outlive it.
  */
 @ExtendWith(SharedCluster.class)
 class SubmitterKilledTests {

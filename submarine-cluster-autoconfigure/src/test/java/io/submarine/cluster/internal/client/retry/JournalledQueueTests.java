@@ -24,7 +24,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /**
  * Submissions that outlive their process. A process that is killed is one whose journal
- * another one opens as it was at that moment. Mistake 10 of the predecessors.
+ * another one opens as it was at that moment.
  */
 @SuppressWarnings("FutureReturnValueIgnored")
 class JournalledQueueTests {

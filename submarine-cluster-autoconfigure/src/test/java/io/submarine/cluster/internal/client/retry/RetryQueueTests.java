@@ -24,7 +24,7 @@ import static io.submarine.cluster.NotApplied.assertThatNotApplied;
 import static io.submarine.cluster.NotApplied.notApplied;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** R12. */
+/** A submission is retried until it is applied, in the order of submission. */
 // A future is only checked where the test is about it.
 @SuppressWarnings("FutureReturnValueIgnored")
 class RetryQueueTests {

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** The state of members by their heartbeats, with a simulated clock: R13, R14. */
+/** The state of members by their heartbeats, with a simulated clock. */
 class MemberTrackerTests {
 
 	private static final Duration TICK = Duration.ofMillis(100);
