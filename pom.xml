@@ -23,7 +23,6 @@
 		<module>sample-app</module>
 		<module>src/test-integration</module>
 		<module>src/test-compatibility</module>
-		<module>benchmarks</module>
 	</modules>
 
 	<properties>
@@ -51,6 +50,8 @@
 		<argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:ReservedCodeCacheSize=128m -XX:MetaspaceSize=128m -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</argLine>
 		<tests.timeout>5 m</tests.timeout>
 		<tests.jvm-seconds>1500</tests.jvm-seconds>
+		<!-- JVMs that run the library's tests side by side. There are eight ranges of ports for them: see FreePorts. -->
+		<tests.forks>8</tests.forks>
 	</properties>
 
 	<dependencyManagement>
@@ -219,7 +220,7 @@
 					<version>3.5.4</version>
 					<configuration>
 						<trimStackTrace>false</trimStackTrace>
-						<!-- The same on every machine, and with no long class at the end, when other JVMs have nothing to do. -->
+						<!-- The same on every machine. -->
 						<runOrder>alphabetical</runOrder>
 						<!-- What hangs fails: first the test, by name, then its JVM. -->
 						<forkedProcessTimeoutInSeconds>${tests.jvm-seconds}</forkedProcessTimeoutInSeconds>
@@ -361,6 +362,28 @@
 	</build>
 
 	<profiles>
+		<profile>
+			<id>benchmarks</id>
+			<modules>
+				<module>benchmarks</module>
+			</modules>
+		</profile>
+		<profile>
+			<!-- Most tests wait for elections and timeouts, so three JVMs share a core well. Maven cannot compute a minimum,
+			     so this asks Linux whether the machine has a third core. -->
+			<id>few-cores</id>
+			<activation>
+				<os>
+					<name>linux</name>
+				</os>
+				<file>
+					<missing>/sys/devices/system/cpu/cpu2</missing>
+				</file>
+			</activation>
+			<properties>
+				<tests.forks>3C</tests.forks>
+			</properties>
+		</profile>
 		<profile>
 			<!-- What an earlier run of some tests has covered says nothing. -->
 			<id>without-tests</id>

@@ -22,7 +22,7 @@
 
 	<build>
 		<plugins>
-			<!-- What bin/run starts the processes with: the systems have class paths of their own. -->
+			<!-- What benchmarks/run starts the processes with: the systems have class paths of their own. -->
 			<plugin>
 				<groupId>org.apache.maven.plugins</groupId>
 				<artifactId>maven-dependency-plugin</artifactId>

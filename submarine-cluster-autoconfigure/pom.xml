@@ -395,12 +395,7 @@
 				<groupId>org.apache.maven.plugins</groupId>
 				<artifactId>maven-surefire-plugin</artifactId>
 				<configuration>
-					<!-- Most tests wait for elections and timeouts, so six JVMs share two cores well. -->
-					<forkCount>6</forkCount>
-					<!-- Mixes the packages whose tests wait with those whose tests compute. The order also depends on the file system
-					     and on the number of classes: if a long class comes last and runs alone, try another seed. -->
-					<runOrder>random</runOrder>
-					<runOrderRandomSeed>19</runOrderRandomSeed>
+					<forkCount>${tests.forks}</forkCount>
 				</configuration>
 			</plugin>
 			<plugin>
