@@ -37,6 +37,9 @@
  * <b>A lock</b> is a queue of entries under leases. {@code internal.lock.LockQueue} adds
  * one, and reads the feed until the older ones are deleted.
  * <p>
+ * <b>Start and stop</b>: {@code internal.node} creates the parts of a process, and
+ * starts, drains and stops them in order.
+ * <p>
  * Every failure is a {@link io.submarine.cluster.ClusterException}. After a
  * {@link io.submarine.cluster.NotAppliedException} nothing has changed, after an
  * {@link io.submarine.cluster.OutcomeUnknownException} the change may have been made, and

@@ -8,6 +8,8 @@ import io.submarine.cluster.ClusterServer;
 import io.submarine.cluster.discovery.ClusterDirectory;
 import io.submarine.cluster.event.ClusterEventPublisher;
 import io.submarine.cluster.internal.event.ClusterEventListeners;
+import io.submarine.cluster.internal.node.ClusterNode;
+import io.submarine.cluster.internal.server.JRaftClusterServer;
 import io.submarine.cluster.lock.ClusterLocks;
 import io.submarine.cluster.lock.LeaderElection;
 import io.submarine.cluster.metadata.ClusterMetadataOperations;
@@ -64,14 +66,14 @@ public final class ClusterAutoConfiguration {
 	@Primary
 	@ConditionalOnCluster(ClusterName.SUBMARINE)
 	@ConditionalOnMissingBean(Cluster.class)
-	RunningCluster submarineCluster(ClusterFactory factory) {
+	ClusterNode submarineCluster(ClusterFactory factory) {
 		return factory.create(ClusterName.SUBMARINE);
 	}
 
 	@Bean(WORKBENCH)
 	@ConditionalOnCluster(ClusterName.WORKBENCH)
 	@ConditionalOnMissingBean(name = WORKBENCH)
-	RunningCluster workbenchCluster(ClusterFactory factory) {
+	ClusterNode workbenchCluster(ClusterFactory factory) {
 		return factory.create(ClusterName.WORKBENCH);
 	}
 
@@ -99,7 +101,7 @@ public final class ClusterAutoConfiguration {
 		return cluster.members();
 	}
 
-	@Bean(LastClosed.SERVER)
+	@Bean(ClusterCloser.SERVER)
 	@ConditionalOnCluster(server = true)
 	@ConditionalOnMissingBean
 	@Nullable ClusterServer clusterServer(Cluster cluster) {
@@ -108,16 +110,17 @@ public final class ClusterAutoConfiguration {
 
 	@Lazy
 	@Bean(name = "submarine.raftNode", destroyMethod = "")
-	@ConditionalOnBean({ RunningCluster.class, ClusterServer.class })
+	@ConditionalOnBean({ ClusterNode.class, ClusterServer.class })
 	@ConditionalOnMissingBean
-	@Nullable Node raftNode(RunningCluster cluster) {
-		return cluster.raftNode();
+	@Nullable Node raftNode(ClusterNode cluster) {
+		JRaftClusterServer server = cluster.raftServer();
+		return (server != null) ? server.node() : null;
 	}
 
 	@Lazy
 	@Bean("submarine.interpreterStarter")
 	@Primary
-	@ConditionalOnBean(RunningCluster.class)
+	@ConditionalOnBean(ClusterNode.class)
 	@ConditionalOnMissingBean
 	InterpreterStarter interpreterStarter(Cluster cluster, ObjectProvider<PlacementStrategy> strategy) {
 		return new InterpreterStarter(cluster.members(), cluster.locks(), cluster.metadata(),
@@ -125,22 +128,27 @@ public final class ClusterAutoConfiguration {
 	}
 
 	@Bean("submarine.clusterFactory")
-	ClusterFactory clusterFactory(ConfigurableApplicationContext context, LastClosed last,
+	ClusterFactory clusterFactory(ConfigurableApplicationContext context, ClusterCloser closer,
 			ClusterEventListeners listeners) {
-		return new ClusterFactory(context, last, listeners);
+		return new ClusterFactory(context, closer, listeners);
 	}
 
 	@Bean("submarine.clusterLifecycle")
-	ClusterLifecycle clusterLifecycle(ListableBeanFactory beans) {
-		return new ClusterLifecycle(ClusterLifecycle.FIRST, beans, RunningCluster::start, (cluster) -> {
-			cluster.stop();
+	ClusterLifecycle clusterLifecycle(ListableBeanFactory beans, ConfigurableApplicationContext context) {
+		return new ClusterLifecycle(ClusterLifecycle.FIRST, beans, ClusterNode::start, (cluster) -> {
+			if (context.isClosed()) {
+				cluster.prepareToClose();
+			}
+			else {
+				cluster.stop();
+			}
 			return CompletableFuture.completedFuture(null);
 		});
 	}
 
-	@Bean("submarine.clusterMembership")
-	ClusterLifecycle clusterMembership(ListableBeanFactory beans) {
-		return new ClusterLifecycle(ClusterLifecycle.LAST, beans, RunningCluster::join, RunningCluster::leave);
+	@Bean("submarine.clusterRegistration")
+	ClusterLifecycle clusterRegistration(ListableBeanFactory beans) {
+		return new ClusterLifecycle(ClusterLifecycle.LAST, beans, ClusterNode::join, ClusterNode::leave);
 	}
 
 	@Bean("submarine.clusterEventListenerRegistry")
@@ -162,9 +170,9 @@ public final class ClusterAutoConfiguration {
 		return new IsolatingListenerFactory();
 	}
 
-	@Bean("submarine.clusterLastClosed")
-	static LastClosed clusterLastClosed() {
-		return new LastClosed();
+	@Bean("submarine.clusterCloser")
+	static ClusterCloser clusterCloser() {
+		return new ClusterCloser();
 	}
 
 }

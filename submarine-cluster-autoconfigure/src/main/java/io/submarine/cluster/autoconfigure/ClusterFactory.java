@@ -1,7 +1,6 @@
 package io.submarine.cluster.autoconfigure;
 
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -9,20 +8,24 @@ import java.util.function.Supplier;
 
 import io.micrometer.observation.ObservationRegistry;
 import io.submarine.cluster.ClusterMember;
-import io.submarine.cluster.ClusterStatus;
+import io.submarine.cluster.ClusterServer;
 import io.submarine.cluster.ClusterView;
 import io.submarine.cluster.autoconfigure.ClusterProperties.Role;
 import io.submarine.cluster.discovery.ClusterMemberCustomizer;
+import io.submarine.cluster.discovery.MemberEvent;
 import io.submarine.cluster.internal.client.ClusterClient;
-import io.submarine.cluster.internal.client.RoutedClusterClient;
-import io.submarine.cluster.internal.discovery.FeedClusterDirectory;
+import io.submarine.cluster.internal.concurrent.DaemonThreads;
+import io.submarine.cluster.internal.concurrent.Scheduler;
 import io.submarine.cluster.internal.event.ClusterEventListeners;
 import io.submarine.cluster.internal.event.ClusterEventTemplate;
-import io.submarine.cluster.internal.lock.TicketLocks;
 import io.submarine.cluster.internal.metadata.MetadataTemplates;
-import io.submarine.cluster.internal.server.JRaftClusterServer;
+import io.submarine.cluster.internal.node.ClusterNode;
+import io.submarine.cluster.internal.node.ClusterStartException;
+import io.submarine.cluster.internal.node.OwnNameCheck;
+import io.submarine.cluster.internal.node.ProcessRole;
 import io.submarine.cluster.internal.server.storage.KnownData;
-import io.submarine.cluster.internal.transport.GrpcConnector;
+import io.submarine.cluster.lock.LeadershipEvent;
+import io.submarine.cluster.metadata.ClusterMetadataTemplate;
 import io.submarine.cluster.metadata.JsonMetadataSerializer;
 import io.submarine.cluster.metadata.MetadataSerializer;
 import io.submarine.cluster.workbench.ShutdownRequest;
@@ -37,14 +40,14 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.env.Environment;
 import org.springframework.util.StringUtils;
 
-/** Makes a cluster from its properties and the beans of the application. */
+/** Creates the node of a cluster from its properties and the beans of the application. */
 final class ClusterFactory implements SmartInitializingSingleton {
 
 	private final ConfigurableApplicationContext context;
 
 	private final Environment environment;
 
-	private final LastClosed last;
+	private final ClusterCloser closer;
 
 	private final ViewChangePublisher applicationEvents;
 
@@ -60,10 +63,10 @@ final class ClusterFactory implements SmartInitializingSingleton {
 
 	private final List<Class<?>> eventTypes;
 
-	ClusterFactory(ConfigurableApplicationContext context, LastClosed last, ClusterEventListeners listeners) {
+	ClusterFactory(ConfigurableApplicationContext context, ClusterCloser closer, ClusterEventListeners listeners) {
 		this.context = context;
 		this.environment = context.getEnvironment();
-		this.last = last;
+		this.closer = closer;
 		this.applicationEvents = new ViewChangePublisher(context);
 		this.listeners = listeners;
 		this.application = applicationName();
@@ -99,75 +102,44 @@ final class ClusterFactory implements SmartInitializingSingleton {
 		this.applicationEvents.publishEarly();
 	}
 
-	RunningCluster create(ClusterName name) {
+	ClusterNode create(ClusterName name) {
 		ClusterProperties properties = name.bind(this.environment);
-		ClusterPlacement placement = ClusterPlacement.of(name, this.environment, properties);
+		ProcessRole processRole = ProcessRoleResolver.roleIn(name, this.environment, properties);
 		// Again, because conditions do not run in an application that was processed ahead
 		// of time.
 		SupportedLibraries.check();
-		if (placement.server()) {
+		if (processRole.server()) {
 			SupportedLibraries.checkForServer();
 			JRaftVersion.check(ClusterFactory.class.getClassLoader(), name, properties.untestedJraftVersion());
 		}
-		EngineSettings settings = new EngineSettings(name, placement, properties, options(name),
+		EngineSettings settings = new EngineSettings(name, processRole, properties, options(name),
 				this.context.getBeanProvider(SslBundles.class).getIfAvailable());
 		// What is added later is closed earlier.
-		Path data = placement.server()
-				? this.last.add(ServerDirectory.of(name, placement, properties, this.application)).path() : null;
-		JRaftClusterServer server = (data != null) ? server(settings, data) : null;
+		Path data = processRole.server()
+				? this.closer.add(DataDirectoryChoice.of(name, processRole, properties, this.application)).path()
+				: null;
 		String clientName = clientName();
-		RoutedClusterClient client = client(placement, settings, server, clientName);
-		Duration timeout = properties.operationTimeout();
-		OwnMembers own = new OwnMembers(name, placement, properties.member(), server, this.application, clientName,
-				this.environment, this.context.getBeanProvider(ClusterMemberCustomizer.class));
-		CompletableFuture<Void> accepted = accepted(server);
-		ClusterRegistration registration = new ClusterRegistration(client, own, settings.heartbeats(),
-				() -> settings.usage(data), settings.registered(), this::closeOrphan,
-				() -> CompletableFuture.allOf(this.listeners.positioned(name.cluster()), accepted));
-		FeedClusterDirectory members = new FeedClusterDirectory(client, registration::id,
-				properties.heartbeatInterval(), timeout);
-		this.last.add(members::stop);
-		TicketLocks locks = new TicketLocks(client, own::id, properties.heartbeatTimeout(), timeout,
-				this.context::publishEvent);
-		this.last.add(locks::stop);
-		ClusterEventTemplate events = events(settings, client, own::id, data);
+		ClusterNode node = new ClusterNode(settings.node(data, clientName),
+				new SpringBeans(name, processRole, properties, settings, data, clientName), this.closer::add);
 		if (properties.events().allowShutdown()) {
-			obeyShutdownRequests(name, events);
+			obeyShutdownRequests(name, node.events());
 		}
-		if (!placement.server() && properties.role() == Role.AUTO && properties.self() == null) {
-			endIfListedLater(name, placement, properties, client);
+		if (!processRole.server() && properties.role() == Role.AUTO && properties.self() == null) {
+			endIfListedLater(name, processRole, properties, node);
 		}
-		return new RunningCluster(this.context, this.applicationEvents, placement, QuorumWait.of(properties), server,
-				client, registration, members,
-				MetadataTemplates.of(client, this.serializer, timeout, this.observations), events, locks);
+		return node;
 	}
 
-	/**
-	 * Completes when the server has started in its cluster. Until then another process
-	 * may be the server at its address, whose registration it must not take.
-	 */
-	private static CompletableFuture<Void> accepted(@Nullable JRaftClusterServer server) {
-		if (server == null) {
-			return CompletableFuture.completedFuture(null);
-		}
-		CompletableFuture<Void> accepted = new CompletableFuture<>();
-		server.addListener((before, now) -> {
-			if (now.status() != ClusterStatus.STARTING && now.status() != ClusterStatus.STOPPED) {
-				accepted.complete(null);
-			}
-		});
-		return accepted;
-	}
-
-	private void endIfListedLater(ClusterName name, ClusterPlacement placement, ClusterProperties properties,
-			RoutedClusterClient client) {
-		this.last.add(
-				new OwnNameCheck(placement.servers(), LocalAddresses.ofThisMachine(), OwnNameCheck.INTERVAL, (self) -> {
-					ClusterView view = client.view();
+	private void endIfListedLater(ClusterName name, ProcessRole processRole, ClusterProperties properties,
+			ClusterNode node) {
+		LocalAddresses local = LocalAddresses.ofThisMachine();
+		this.closer.add(new OwnNameCheck(Scheduler.SYSTEM, () -> local.soleLocal(processRole.servers()),
+				OwnNameCheck.INTERVAL, (self) -> {
+					ClusterView view = node.view();
 					if (view.revision() > 0 && view.peers().contains(self)) {
 						// The names of all servers may have been switched to empty
 						// machines.
-						KnownData.remember(ServerDirectory.path(name.cluster(), self, properties.dataDir()));
+						KnownData.remember(DataDirectoryChoice.path(name.cluster(), self, properties.dataDir()));
 					}
 					shutdown().endForRestart(
 							"it runs as a client, but %s in %s is now an address of this machine. To keep it a client, set %s=client"
@@ -181,30 +153,12 @@ final class ClusterFactory implements SmartInitializingSingleton {
 			.getIfAvailable(() -> new ProcessShutdown(this.context, System::exit));
 	}
 
-	private ClusterEventTemplate events(EngineSettings settings, ClusterClient client, Supplier<String> memberId,
-			@Nullable Path data) {
-		try {
-			return new ClusterEventTemplate(client, this.eventTypes, this.mapper, memberId,
-					(data != null) ? ClusterMember.Kind.SERVER : ClusterMember.Kind.CLIENT,
-					(data != null) ? data.resolve("listeners") : null,
-					settings.listeners(Threading.VIRTUAL.isActive(this.environment), this.observations));
-		}
-		catch (IllegalArgumentException ex) {
-			throw new ClusterStartException("A type of cluster events is invalid: " + ex.getMessage(),
-					"Correct the name in @ClusterEventType.");
-		}
-	}
-
 	private ClusterOptions options(ClusterName name) {
 		ClusterOptions options = new ClusterOptions(name.cluster());
 		this.context.getBeanProvider(ClusterCustomizer.class)
 			.orderedStream()
 			.forEach((customizer) -> customizer.customize(options));
 		return options;
-	}
-
-	private JRaftClusterServer server(EngineSettings settings, Path directory) {
-		return this.last.add(new JRaftClusterServer(settings.server(directory), settings.transport()));
 	}
 
 	/**
@@ -214,32 +168,6 @@ final class ClusterFactory implements SmartInitializingSingleton {
 	private String clientName() {
 		return "%s@%s:%s-%s".formatted(this.application, LocalAddresses.hostName(), ProcessHandle.current().pid(),
 				UUID.randomUUID().toString().substring(0, 8));
-	}
-
-	private RoutedClusterClient client(ClusterPlacement placement, EngineSettings settings,
-			@Nullable JRaftClusterServer server, String clientName) {
-		String name = (placement.self() != null) ? placement.self().toString() : clientName;
-		GrpcConnector connector = this.last.add(new GrpcConnector(placement.cluster(), name, settings.transport()));
-		RoutedClusterClient client = this.last
-			.add(new RoutedClusterClient(settings.client(name), connector, (server != null) ? server.local() : null));
-		if (server == null) {
-			client.addListener(this.applicationEvents::changed);
-		}
-		else {
-			ViewChangePublisher.ServerProcess views = new ViewChangePublisher.ServerProcess(client::view,
-					this.applicationEvents::changed);
-			server.addListener(views::serverChanged);
-			client.addListener((before, now) -> views.clientChanged());
-		}
-		return client;
-	}
-
-	/**
-	 * Ends a process whose start was abandoned: its group has another process, or will
-	 * have one. On a separate thread, because the caller's ends with the context.
-	 */
-	private void closeOrphan() {
-		new Thread(this.context::close, "cluster-orphaned-process").start();
 	}
 
 	/**
@@ -253,6 +181,87 @@ final class ClusterFactory implements SmartInitializingSingleton {
 				shutdown.shutDown(request);
 			}
 		});
+	}
+
+	/** The application context, as the node of one cluster sees it. */
+	private final class SpringBeans implements ClusterNode.Application {
+
+		private final ClusterName name;
+
+		private final ProcessRole role;
+
+		private final ClusterProperties properties;
+
+		private final EngineSettings settings;
+
+		private final @Nullable Path data;
+
+		private final String clientName;
+
+		SpringBeans(ClusterName name, ProcessRole role, ClusterProperties properties, EngineSettings settings,
+				@Nullable Path data, String clientName) {
+			this.name = name;
+			this.role = role;
+			this.properties = properties;
+			this.settings = settings;
+			this.data = data;
+			this.clientName = clientName;
+		}
+
+		@Override
+		public LocalMember member(@Nullable ClusterServer server) {
+			return new LocalMember(this.name, this.role, this.properties.member(), server,
+					ClusterFactory.this.application, this.clientName, ClusterFactory.this.environment,
+					ClusterFactory.this.context.getBeanProvider(ClusterMemberCustomizer.class));
+		}
+
+		@Override
+		public ClusterMetadataTemplate metadata(ClusterClient client) {
+			return MetadataTemplates.of(client, ClusterFactory.this.serializer, this.properties.operationTimeout(),
+					ClusterFactory.this.observations);
+		}
+
+		@Override
+		public ClusterEventTemplate events(ClusterClient client, Supplier<String> memberId) {
+			try {
+				return new ClusterEventTemplate(client, ClusterFactory.this.eventTypes, ClusterFactory.this.mapper,
+						memberId, (this.data != null) ? ClusterMember.Kind.SERVER : ClusterMember.Kind.CLIENT,
+						(this.data != null) ? this.data.resolve("listeners") : null,
+						this.settings.listeners(Threading.VIRTUAL.isActive(ClusterFactory.this.environment),
+								ClusterFactory.this.observations));
+			}
+			catch (IllegalArgumentException ex) {
+				throw new ClusterStartException("A type of cluster events is invalid: " + ex.getMessage(),
+						"Correct the name in @ClusterEventType.");
+			}
+		}
+
+		@Override
+		public CompletableFuture<Void> listenersPositioned() {
+			return ClusterFactory.this.listeners.positioned(this.name.cluster());
+		}
+
+		@Override
+		public void viewChanged(ClusterView before, ClusterView now) {
+			ClusterFactory.this.applicationEvents.changed(before, now);
+		}
+
+		@Override
+		public void memberChanged(MemberEvent event) {
+			ClusterFactory.this.applicationEvents.publish(event);
+		}
+
+		@Override
+		public void leadershipChanged(LeadershipEvent event) {
+			ClusterFactory.this.context.publishEvent(event);
+		}
+
+		/** On a separate thread, because the caller's ends with the context. */
+		@Override
+		public void orphaned() {
+			DaemonThreads.startNonDaemon("cluster-orphaned-process", ClusterFactory.this.context::close);
+		}
+
 	}
 
 }

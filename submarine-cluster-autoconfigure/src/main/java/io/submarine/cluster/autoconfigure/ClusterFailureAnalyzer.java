@@ -3,6 +3,7 @@ package io.submarine.cluster.autoconfigure;
 import io.submarine.cluster.ClusterException;
 import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.internal.client.retry.JournalException;
+import io.submarine.cluster.internal.node.ClusterStartException;
 import io.submarine.cluster.internal.protocol.LinkException;
 import io.submarine.cluster.internal.server.storage.ServerStartException;
 import org.jspecify.annotations.Nullable;

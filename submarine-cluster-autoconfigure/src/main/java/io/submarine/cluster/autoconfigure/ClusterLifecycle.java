@@ -8,6 +8,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
+import io.submarine.cluster.internal.node.ClusterNode;
+
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.context.SmartLifecycle;
 
@@ -27,14 +29,14 @@ final class ClusterLifecycle implements SmartLifecycle {
 
 	private final ListableBeanFactory beans;
 
-	private final Consumer<RunningCluster> start;
+	private final Consumer<ClusterNode> start;
 
-	private final Function<RunningCluster, CompletableFuture<?>> stop;
+	private final Function<ClusterNode, CompletableFuture<?>> stop;
 
 	private volatile boolean running;
 
-	ClusterLifecycle(int phase, ListableBeanFactory beans, Consumer<RunningCluster> start,
-			Function<RunningCluster, CompletableFuture<?>> stop) {
+	ClusterLifecycle(int phase, ListableBeanFactory beans, Consumer<ClusterNode> start,
+			Function<ClusterNode, CompletableFuture<?>> stop) {
 		this.phase = phase;
 		this.beans = beans;
 		this.start = start;
@@ -57,15 +59,15 @@ final class ClusterLifecycle implements SmartLifecycle {
 	@Override
 	public void stop(Runnable stopped) {
 		this.running = false;
-		List<RunningCluster> reversed = new ArrayList<>(clusters());
+		List<ClusterNode> reversed = new ArrayList<>(clusters());
 		Collections.reverse(reversed);
 		var unused = CompletableFuture.allOf(reversed.stream().map(this.stop).toArray(CompletableFuture[]::new))
 			.whenComplete((done, failure) -> stopped.run());
 	}
 
 	/** Without those of a parent context, which runs them itself. */
-	private Collection<RunningCluster> clusters() {
-		return this.beans.getBeansOfType(RunningCluster.class).values();
+	private Collection<ClusterNode> clusters() {
+		return this.beans.getBeansOfType(ClusterNode.class).values();
 	}
 
 	@Override

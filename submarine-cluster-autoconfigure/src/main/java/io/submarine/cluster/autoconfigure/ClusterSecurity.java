@@ -5,6 +5,7 @@ import java.util.List;
 
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.autoconfigure.ClusterProperties.Security.Mode;
+import io.submarine.cluster.internal.node.ClusterStartException;
 import io.submarine.cluster.internal.security.ConnectionSecurity;
 import io.submarine.cluster.internal.security.MutualTls;
 import io.submarine.cluster.internal.security.ServerNames;

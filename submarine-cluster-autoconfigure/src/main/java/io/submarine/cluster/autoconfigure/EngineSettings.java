@@ -12,6 +12,9 @@ import io.submarine.cluster.internal.client.retry.RetryQueueSettings;
 import io.submarine.cluster.internal.event.ClusterEventTemplate;
 import io.submarine.cluster.internal.monitor.HeartbeatSettings;
 import io.submarine.cluster.internal.monitor.UsageSampler;
+import io.submarine.cluster.internal.node.ClusterNode;
+import io.submarine.cluster.internal.node.ClusterStartException;
+import io.submarine.cluster.internal.node.ProcessRole;
 import io.submarine.cluster.internal.protocol.Limits;
 import io.submarine.cluster.internal.security.ConnectionSecurity;
 import io.submarine.cluster.internal.server.ServerSettings;
@@ -34,7 +37,7 @@ final class EngineSettings {
 
 	private final ClusterName name;
 
-	private final ClusterPlacement placement;
+	private final ProcessRole role;
 
 	private final ClusterProperties properties;
 
@@ -42,26 +45,29 @@ final class EngineSettings {
 
 	private final ConnectionSecurity security;
 
-	EngineSettings(ClusterName name, ClusterPlacement placement, ClusterProperties properties, ClusterOptions options,
+	EngineSettings(ClusterName name, ProcessRole role, ClusterProperties properties, ClusterOptions options,
 			@Nullable SslBundles bundles) {
 		this.name = name;
-		this.placement = placement;
+		this.role = role;
 		this.properties = properties;
 		this.options = options;
 		this.security = new ClusterSecurity(name, properties.security(), bundles).decide(servers(),
-				placement.server() ? bind(self()) : null);
+				role.server() ? bind(self()) : null);
 	}
 
-	/** Whether this process registers as a member. */
-	boolean registered() {
-		return this.options.registered;
+	/** The directory is that of the server, and {@code null} in a client. */
+	ClusterNode.Settings node(@Nullable Path directory, String clientName) {
+		ServerSettings server = (directory != null) ? server(directory) : null;
+		TransportSettings transport = transport();
+		ClientSettings client = client((this.role.self() != null) ? this.role.self().toString() : clientName);
+		return new ClusterNode.Settings(this.role, server, client, transport, this.options.registered, heartbeats(),
+				() -> usage(directory), this.properties.awaitQuorum());
 	}
 
-	ServerSettings server(Path directory) {
+	private ServerSettings server(Path directory) {
 		return checked(() -> {
 			ServerAddress self = self();
-			ServerSettings.Builder settings = ServerSettings
-				.builder(this.placement.cluster(), self, servers(), directory)
+			ServerSettings.Builder settings = ServerSettings.builder(this.role.cluster(), self, servers(), directory)
 				.bind(bind(self))
 				.electionTimeout(this.properties.electionTimeout())
 				.stallTimeout(this.properties.stallTimeout())
@@ -82,8 +88,8 @@ final class EngineSettings {
 		});
 	}
 
-	ClientSettings client(String memberName) {
-		return checked(() -> new ClientSettings(this.placement.cluster(), memberName, servers(),
+	private ClientSettings client(String memberName) {
+		return checked(() -> new ClientSettings(this.role.cluster(), memberName, servers(),
 				this.properties.operationTimeout(), this.options.sessionTimeout, this.properties.client().maxPending(),
 				ClientSettings.STATUS_INTERVAL, ClientSettings.MAX_BACK_OFF, this.options.watchThreads, retryQueue(),
 				this.properties.onQuorumLoss() == OnQuorumLoss.DEGRADE));
@@ -97,21 +103,21 @@ final class EngineSettings {
 				(size != null) ? positive("retry-queue.max-size", size.toBytes())
 						: RetryQueueSettings.DEFAULT.maxBytes(),
 				this.options.submissionShutdownTimeout,
-				(journal != null) ? journal.resolve(this.placement.cluster() + ".retry-queue") : null);
+				(journal != null) ? journal.resolve(this.role.cluster() + ".retry-queue") : null);
 	}
 
-	HeartbeatSettings heartbeats() {
+	private HeartbeatSettings heartbeats() {
 		return checked(() -> new HeartbeatSettings(this.properties.heartbeatInterval(),
 				this.properties.heartbeatTimeout(), this.properties.operationTimeout()));
 	}
 
 	/** For the caller to close. */
-	UsageSampler usage(@Nullable Path directory) {
+	private UsageSampler usage(@Nullable Path directory) {
 		return checked(
 				() -> new UsageSampler(this.properties.heartbeatInterval(), this.options.usageWindow, directory));
 	}
 
-	TransportSettings transport() {
+	private TransportSettings transport() {
 		return checked(() -> new TransportSettings(
 				new PortLimits(messageBytes(),
 						(int) positive("server.max-connections-per-address",
@@ -127,15 +133,15 @@ final class EngineSettings {
 	}
 
 	private ServerAddress self() {
-		return (this.placement.self() != null) ? this.placement.self() : EMBEDDED;
+		return (this.role.self() != null) ? this.role.self() : EMBEDDED;
 	}
 
 	private List<ServerAddress> servers() {
-		return this.placement.embedded() ? List.of(EMBEDDED) : this.placement.servers();
+		return this.role.embedded() ? List.of(EMBEDDED) : this.role.servers();
 	}
 
 	private ServerAddress bind(ServerAddress self) {
-		String bindAddress = this.placement.bindAddress();
+		String bindAddress = this.role.bindAddress();
 		try {
 			return (bindAddress != null) ? new ServerAddress(bindAddress, self.port()) : self;
 		}

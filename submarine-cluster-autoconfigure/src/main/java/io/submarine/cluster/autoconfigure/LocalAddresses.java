@@ -11,6 +11,7 @@ import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 import io.submarine.cluster.ServerAddress;
@@ -39,6 +40,13 @@ interface LocalAddresses {
 			.filter((family) -> family.stream().anyMatch(this::isLocal) && !family.stream().allMatch(this::isLocal))
 			.findFirst()
 			.orElse(List.of());
+	}
+
+	/** The listed server on this machine, if there is just one and it is on no other. */
+	default Optional<ServerAddress> soleLocal(List<ServerAddress> servers) {
+		List<ServerAddress> own = servers.stream().filter((server) -> isLocal(server.host())).toList();
+		return (own.size() == 1 && sharedAddresses(own.get(0).host()).isEmpty()) ? Optional.of(own.get(0))
+				: Optional.empty();
 	}
 
 	/** The IP addresses of a host. */

@@ -3,6 +3,7 @@ package io.submarine.cluster.autoconfigure;
 import java.util.ArrayList;
 import java.util.List;
 
+import io.submarine.cluster.internal.node.ProcessRole;
 import io.submarine.cluster.internal.server.Preloader;
 
 import org.springframework.boot.autoconfigure.condition.ConditionMessage;
@@ -50,14 +51,14 @@ class OnClusterCondition extends SpringBootCondition implements ConfigurationCon
 			// Where the application will run is not known yet: ClusterFactory decides.
 			return ConditionOutcome.match(message.because("it is processed ahead of time"));
 		}
-		ClusterPlacement placement = ClusterPlacement.of(name, context.getEnvironment(),
+		ProcessRole role = ProcessRoleResolver.roleIn(name, context.getEnvironment(),
 				name.bind(context.getEnvironment()));
-		if (placement.server()) {
+		if (role.server()) {
 			// This is the earliest moment at which a process knows that it is a server.
 			Preloader.start();
 		}
-		return new ConditionOutcome(placement.server(),
-				message.because("%s: %s".formatted(placement.server() ? "server" : "client", placement.reason())));
+		return new ConditionOutcome(role.server(),
+				message.because("%s: %s".formatted(role.server() ? "server" : "client", role.reason())));
 	}
 
 }

@@ -12,6 +12,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
+import io.submarine.cluster.internal.node.ClusterStartException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -199,7 +200,7 @@ final class PropertyCheck {
 		return PREFIXES.stream().anyMatch(name::startsWith);
 	}
 
-	/** The property of which an unknown name is a near miss; none if there is none. */
+	/** The property of which an unknown name is a near miss, or {@code null}. */
 	private @Nullable String meant(String unknown) {
 		String name = withoutSpring(unknown);
 		String nearest = Collections.min(DOCUMENTED,

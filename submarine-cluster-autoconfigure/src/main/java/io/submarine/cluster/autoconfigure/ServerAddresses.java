@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Set;
 
 import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.node.ClusterStartException;
 
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;

@@ -3,10 +3,7 @@ package io.submarine.cluster.autoconfigure;
 import java.util.ArrayDeque;
 import java.util.Objects;
 import java.util.Queue;
-import java.util.function.BiConsumer;
-import java.util.function.Supplier;
 
-import io.submarine.cluster.ClusterRole;
 import io.submarine.cluster.ClusterStatusChangedEvent;
 import io.submarine.cluster.ClusterView;
 import io.submarine.cluster.internal.stats.LeaderChangedEvent;
@@ -27,7 +24,7 @@ final class ViewChangePublisher {
 
 	private final ConfigurableApplicationContext context;
 
-	/** Guarded by "this"; none once all beans are made. */
+	/** Guarded by "this"; {@code null} once all beans are made. */
 	private @Nullable Queue<Object> early = new ArrayDeque<>();
 
 	ViewChangePublisher(ConfigurableApplicationContext context) {
@@ -88,52 +85,6 @@ final class ViewChangePublisher {
 	 */
 	private boolean takesEvents() {
 		return this.context.isActive() && !this.context.isClosed();
-	}
-
-	/**
-	 * Makes one sequence of the views of a process with a server: those of the server,
-	 * and while that has the role of a client, those of the client.
-	 */
-	static final class ServerProcess {
-
-		private final Supplier<ClusterView> client;
-
-		private final BiConsumer<ClusterView, ClusterView> listener;
-
-		private @Nullable ClusterView last;
-
-		private volatile boolean asClient;
-
-		ServerProcess(Supplier<ClusterView> client, BiConsumer<ClusterView, ClusterView> listener) {
-			this.client = client;
-			this.listener = listener;
-		}
-
-		synchronized void serverChanged(ClusterView before, ClusterView now) {
-			if (this.last == null) {
-				this.last = before;
-			}
-			this.asClient = now.role() == ClusterRole.CLIENT;
-			show(this.asClient ? this.client.get() : now);
-		}
-
-		void clientChanged() {
-			if (this.asClient) {
-				synchronized (this) {
-					show(this.client.get());
-				}
-			}
-		}
-
-		private void show(ClusterView now) {
-			ClusterView before = this.last;
-			// Otherwise the role has changed again, which the server reports next.
-			if (before != null && this.asClient == (now.role() == ClusterRole.CLIENT)) {
-				this.last = now;
-				this.listener.accept(before, now);
-			}
-		}
-
 	}
 
 }

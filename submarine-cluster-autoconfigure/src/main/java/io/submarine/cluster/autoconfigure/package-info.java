@@ -3,8 +3,11 @@
  * {@code workbench.server.addr} and the properties in
  * {@link io.submarine.cluster.autoconfigure.ClusterProperties}. Start at
  * {@link io.submarine.cluster.autoconfigure.ClusterAutoConfiguration}.
- * {@code ClusterFactory} builds a cluster, and {@code EngineSettings} turns its
- * properties into settings of the engine.
+ * {@code ProcessRoleResolver} decides whether this process is a server,
+ * {@code EngineSettings} turns the properties into settings of the engine, and
+ * {@code ClusterFactory} creates a node from them. {@code internal.node} describes what
+ * happens at a start and at a stop; {@code ClusterLifecycle} and {@code ClusterCloser}
+ * only tie those steps to the phases of Spring.
  * <p>
  * Wiring only. An invalid property, or a server that cannot start, fails the start of the
  * application with a message that says what to do.

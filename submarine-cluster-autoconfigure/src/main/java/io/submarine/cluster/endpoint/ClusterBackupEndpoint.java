@@ -27,10 +27,6 @@ public class ClusterBackupEndpoint {
 
 	private final Map<String, Cluster> clusters = new LinkedHashMap<>();
 
-	/**
-	 * Creates the endpoint.
-	 * @param clusters the clusters of this process
-	 */
 	public ClusterBackupEndpoint(Collection<? extends Cluster> clusters) {
 		clusters.forEach((cluster) -> this.clusters.put(cluster.name(), cluster));
 	}

@@ -54,11 +54,6 @@ public class ClusterEndpoint {
 
 	private final ShowEntries showEntries;
 
-	/**
-	 * Creates the endpoint.
-	 * @param clusters the clusters of this process
-	 * @param showEntries what the part {@code entries} shows
-	 */
 	public ClusterEndpoint(Collection<? extends Cluster> clusters, ShowEntries showEntries) {
 		this.showEntries = showEntries;
 		clusters.forEach((cluster) -> this.clusters.put(cluster.name(), cluster));

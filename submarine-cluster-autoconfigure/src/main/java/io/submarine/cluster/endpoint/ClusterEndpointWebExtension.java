@@ -24,10 +24,6 @@ public class ClusterEndpointWebExtension {
 
 	private final ClusterEndpoint endpoint;
 
-	/**
-	 * Creates the extension.
-	 * @param endpoint the endpoint
-	 */
 	public ClusterEndpointWebExtension(ClusterEndpoint endpoint) {
 		this.endpoint = endpoint;
 	}

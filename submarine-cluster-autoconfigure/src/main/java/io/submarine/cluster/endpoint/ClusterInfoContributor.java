@@ -21,10 +21,6 @@ public class ClusterInfoContributor implements InfoContributor {
 
 	private final List<Cluster> clusters;
 
-	/**
-	 * Creates a contributor.
-	 * @param clusters the clusters of this process
-	 */
 	public ClusterInfoContributor(Collection<? extends Cluster> clusters) {
 		this.clusters = List.copyOf(clusters);
 	}

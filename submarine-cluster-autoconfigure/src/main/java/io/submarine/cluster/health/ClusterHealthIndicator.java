@@ -30,10 +30,6 @@ public class ClusterHealthIndicator extends AbstractHealthIndicator {
 
 	private final Cluster cluster;
 
-	/**
-	 * Creates an indicator.
-	 * @param cluster the cluster
-	 */
 	public ClusterHealthIndicator(Cluster cluster) {
 		super("Cluster health check failed");
 		this.cluster = cluster;

@@ -19,13 +19,13 @@ import tools.jackson.databind.json.JsonMapper;
  * on.
  *
  * @param intpTserverHost the host of the process
- * @param intpTserverPort the port of the process; none if it has none
+ * @param intpTserverPort the port of the process; {@code null} if it has none
  * @param intpStartTime when the process was started, by its own clock
  * @param intpProcessName the name of the process
- * @param intpServer the server of its {@link InterpreterStart}; none if it was started by
- * hand
- * @param intpStartId the id of that start; none if it was started by hand
- * @param intpFencing the token of that start; none if it was started by hand
+ * @param intpServer the server of its {@link InterpreterStart}; {@code null} if it was
+ * started by hand
+ * @param intpStartId the id of that start; {@code null} if it was started by hand
+ * @param intpFencing the token of that start; {@code null} if it was started by hand
  * @param nodeName the name of the machine
  * @param cpuCapacity the number of processors that it may use
  * @param memoryCapacity the memory that it may use, in bytes

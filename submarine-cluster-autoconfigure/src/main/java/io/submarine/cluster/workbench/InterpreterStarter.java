@@ -41,7 +41,7 @@ public final class InterpreterStarter {
 	private static final String PURPOSE = "start on ";
 
 	/** A rival that saw the previous attempt may still be leaving the queue. */
-	private static final Duration RETRY_PATIENCE = Duration.ofSeconds(1);
+	private static final Duration RETRY_WAIT = Duration.ofSeconds(1);
 
 	private final ClusterDirectory directory;
 
@@ -135,7 +135,7 @@ public final class InterpreterStarter {
 		for (ServerLoad choice : this.strategy.rank(loads())) {
 			String server = choice.server().id();
 			try (ClusterLock lock = TicketLocks.of(this.locks)
-				.tryAcquire(LOCKS + groupId, failures.isEmpty() ? Duration.ZERO : RETRY_PATIENCE, PURPOSE + server)) {
+				.tryAcquire(LOCKS + groupId, failures.isEmpty() ? Duration.ZERO : RETRY_WAIT, PURPOSE + server)) {
 				Optional<ClusterMember> running = registered(groupId);
 				if (lock == null || running.isPresent()) {
 					return running;

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * @param server the server
  * @param running the number of interpreters that were started for it
  * @param starting the number of interpreters that are being started for it
- * @param report the last report on the server; none if there is no report yet
+ * @param report the last report on the server; {@code null} if there is no report yet
  */
 public record ServerLoad(ClusterMember server, int running, int starting, @Nullable MemberReport report) {
 

@@ -20,13 +20,13 @@ import tools.jackson.databind.json.JsonMapper;
  * under {@code _cluster/servers/<host:port>}. {@link #find} adds those from
  * {@code cpuUsed} on.
  *
- * @param submarineServerHost the host of its address in the submarine cluster; none if it
- * is no server there
+ * @param submarineServerHost the host of its address in the submarine cluster;
+ * {@code null} if it is no server there
  * @param submarineServerPort the port of that address
- * @param workbenchServerHost the host of its address in the workbench cluster; none if it
- * is no server there
+ * @param workbenchServerHost the host of its address in the workbench cluster;
+ * {@code null} if it is no server there
  * @param workbenchServerPort the port of that address
- * @param webServerPort the port of its web server; none without one
+ * @param webServerPort the port of its web server; {@code null} without one
  * @param nodeName the name of the machine
  * @param serverStartTime when the process was started, by its own clock
  * @param cpuCapacity the number of processors that it may use

@@ -27,6 +27,11 @@ import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
+import io.submarine.cluster.Cluster;
+import io.submarine.cluster.ClusterServer;
+import io.submarine.cluster.discovery.ClusterDirectory;
+import io.submarine.cluster.event.ClusterEventPublisher;
+import io.submarine.cluster.lock.ClusterLocks;
 import org.jspecify.annotations.NullMarked;
 
 import static com.tngtech.archunit.base.DescribedPredicate.not;
@@ -167,6 +172,40 @@ final class ArchitectureRules {
 			.arePublic()
 			.should(showNoInternalType())
 			.because("what a method shows must be kept; internal types may change with each version");
+	}
+
+	/**
+	 * Three packages are exempt: their public constructors and methods take the
+	 * interfaces from the application, and may show no internal type.
+	 */
+	ArchRule partsAreGiven() {
+		return noClasses().that(not(this.layers.in("health", "endpoint", "workbench")))
+			.should(testTheClassOfAPart())
+			.because("code that asks whether a part of a cluster is ours does nothing for a wrapper or a mock;"
+					+ " let the wiring give it the part of a ClusterNode");
+	}
+
+	private static ArchCondition<JavaClass> testTheClassOfAPart() {
+		DescribedPredicate<JavaClass> part = assignableTo(Cluster.class).or(assignableTo(ClusterServer.class))
+			.or(assignableTo(ClusterLocks.class))
+			.or(assignableTo(ClusterDirectory.class))
+			.or(assignableTo(ClusterEventPublisher.class));
+		return new ArchCondition<>("test the class of a part of a cluster, by instanceof or by its method 'of'") {
+
+			@Override
+			public void check(JavaClass type, ConditionEvents events) {
+				type.getInstanceofChecks()
+					.stream()
+					.filter((check) -> part.test(check.getRawType()) && !check.getRawType().equals(type))
+					.forEach((check) -> events.add(SimpleConditionEvent.satisfied(check,
+							check.getOwner().getFullName() + " tests for " + check.getRawType().getSimpleName())));
+				type.getAccessesFromSelf()
+					.stream()
+					.filter((access) -> part.test(access.getTargetOwner()) && access.getName().equals("of"))
+					.forEach((access) -> events.add(SimpleConditionEvent.satisfied(access, access.getDescription())));
+			}
+
+		};
 	}
 
 	ArchRule packagesAreNullMarked() {

@@ -36,7 +36,7 @@ class ArchitectureTests {
 	static Stream<ArchRule> libraryObeys() {
 		ArchitectureRules rules = new ArchitectureRules(BASE);
 		return Stream.of(rules.layersLookDownOnly(), rules.packagesHaveNoCycles(), rules.packagesAreNullMarked(),
-				rules.stateIsPure(), rules.clientReadsNoWallClock(), rules.bootIsWiringOnly(),
+				rules.partsAreGiven(), rules.stateIsPure(), rules.clientReadsNoWallClock(), rules.bootIsWiringOnly(),
 				rules.engineDoesNotKnowSpring(), rules.raftStaysInTheServer(), rules.grpcStaysInTheTransport(),
 				rules.apiHidesTheEngine(), rules.noThreadIsSharedWithTheApplication());
 	}
@@ -62,6 +62,8 @@ class ArchitectureTests {
 				arguments(rules.packagesHaveNoCycles(), "Slice internal.feed"),
 				arguments(rules.packagesAreNullMarked(), "HasNoPlace"), arguments(rules.stateIsPure(), "ReadsClock"),
 				arguments(rules.stateIsPure(), "OpensFile"), arguments(rules.stateIsPure(), "StartsThread"),
+				arguments(rules.partsAreGiven(), "AsksForOurClass.byInstanceof"),
+				arguments(rules.partsAreGiven(), "AsksForOurClass.byOf"),
 				arguments(rules.bootIsWiringOnly(), "KnowsBoot"),
 				arguments(rules.engineDoesNotKnowSpring(), "KnowsBoot"),
 				arguments(rules.raftStaysInTheServer(), "KnowsRaft"),

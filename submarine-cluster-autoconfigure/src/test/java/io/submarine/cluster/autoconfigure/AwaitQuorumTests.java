@@ -7,6 +7,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import io.submarine.cluster.Cluster;
 import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.ClusterStatusChangedEvent;
+import io.submarine.cluster.internal.node.ClusterStartException;
 import io.submarine.cluster.internal.stats.LeaderChangedEvent;
 import io.submarine.cluster.metadata.ClusterMetadataOperations;
 import io.submarine.cluster.testing.FreePorts;

@@ -20,6 +20,9 @@ import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.autoconfigure.events.AnnotatedEvent;
 import io.submarine.cluster.discovery.ClusterDirectory;
 import io.submarine.cluster.event.ClusterEventListener;
+import io.submarine.cluster.internal.event.ClusterEventListeners;
+import io.submarine.cluster.internal.node.ClusterNode;
+import io.submarine.cluster.internal.node.ClusterStartException;
 import io.submarine.cluster.metadata.AsyncClusterMetadataOperations;
 import io.submarine.cluster.metadata.ClusterMetadataOperations;
 import io.submarine.cluster.metadata.ClusterMetadataTemplate;
@@ -329,6 +332,20 @@ class ClusterAutoConfigurationTests {
 			assertThat(context).hasNotFailed().hasSingleBean(Cluster.class).doesNotHaveBean(Node.class);
 			assertThat(context.getBean(ClusterDirectory.class)).isSameAs(members);
 		});
+	}
+
+	@Test
+	void secondClusterDoesNotTakeThePlaceOfAReplacedOne() {
+		Cluster own = mock(Cluster.class);
+		this.runner.withBean(Cluster.class, () -> own, (definition) -> definition.setPrimary(true))
+			.withBean(Listening.class)
+			.withPropertyValues("workbench.server.addr=127.0.0.1:" + FreePorts.next(), "workbench.cluster.role=client")
+			.run((context) -> {
+				Cluster second = context.getBean("workbenchCluster", Cluster.class);
+				assertThat(context.getBean(ClusterEventListeners.class).ids()).isEmpty();
+				assertThat(ClusterNode.find(context.getBeanProvider(ClusterNode.class), own)).isEmpty();
+				assertThat(ClusterNode.find(context.getBeanProvider(ClusterNode.class), second)).get().isSameAs(second);
+			});
 	}
 
 	static class Listening {

@@ -13,6 +13,7 @@ import io.submarine.cluster.ClusterServer;
 import io.submarine.cluster.discovery.ClusterDirectory;
 import io.submarine.cluster.discovery.ClusterMemberCustomizer;
 import io.submarine.cluster.discovery.MemberEvent;
+import io.submarine.cluster.internal.node.ClusterStartException;
 import io.submarine.cluster.lock.ClusterLock;
 import io.submarine.cluster.lock.ClusterLocks;
 import io.submarine.cluster.testing.FreePorts;
@@ -171,9 +172,9 @@ class DiscoveryAutoConfigurationTests {
 	@Test
 	void registersAfterTheWebServerAndLeavesBeforeIt() {
 		server(FreePorts.next()).run((context) -> {
-			SmartLifecycle membership = context.getBean("submarine.clusterMembership", SmartLifecycle.class);
-			assertThat(membership.getPhase()).isEqualTo(SmartLifecycle.DEFAULT_PHASE);
-			assertThat(membership.isPauseable()).isFalse();
+			SmartLifecycle registration = context.getBean("submarine.clusterRegistration", SmartLifecycle.class);
+			assertThat(registration.getPhase()).isEqualTo(SmartLifecycle.DEFAULT_PHASE);
+			assertThat(registration.isPauseable()).isFalse();
 		});
 	}
 

@@ -11,6 +11,8 @@ import io.submarine.cluster.Cluster;
 import io.submarine.cluster.NotAppliedException.Reason;
 import io.submarine.cluster.endpoint.ClusterEndpoint;
 import io.submarine.cluster.internal.metrics.ClusterMetrics;
+import io.submarine.cluster.internal.metrics.ClusterMetrics.Parts;
+import io.submarine.cluster.internal.node.ClusterNode;
 import io.submarine.cluster.lock.ClusterLock;
 import io.submarine.cluster.lock.ClusterLocks;
 import io.submarine.cluster.lock.LeaderElection;
@@ -108,10 +110,10 @@ class LockAutoConfigurationTests {
 
 	@Test
 	void operatorsSeeWhoHoldsAndWhoWaits() {
-		Cluster server = candidate(true).getBean(Cluster.class);
+		ClusterNode server = candidate(true).getBean(ClusterNode.class);
 		Cluster client = candidate(false).getBean(Cluster.class);
 		SimpleMeterRegistry meters = new SimpleMeterRegistry();
-		new ClusterMetrics(List.of(server), null).bindTo(meters);
+		new ClusterMetrics(List.of(new Parts(server, server.locks(), server.raftServer())), null).bindTo(meters);
 		ClusterLock lock = server.locks().acquire("orders/7");
 		assertThat(server.locks().tryAcquire("orders/7", Duration.ZERO)).isNull();
 		for (Cluster cluster : List.of(server, client)) {

@@ -5,6 +5,8 @@ import io.submarine.cluster.Cluster;
 import io.submarine.cluster.autoconfigure.ClusterAutoConfiguration;
 import io.submarine.cluster.internal.event.ClusterEventListeners;
 import io.submarine.cluster.internal.metrics.ClusterMetrics;
+import io.submarine.cluster.internal.metrics.ClusterMetrics.Parts;
+import io.submarine.cluster.internal.node.ClusterNode;
 
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -27,9 +29,16 @@ public final class ClusterMetricsAutoConfiguration {
 
 	@Bean
 	@ConditionalOnMissingBean(name = "submarineClusterMetrics")
-	ClusterMetrics submarineClusterMetrics(ObjectProvider<Cluster> clusters,
+	ClusterMetrics submarineClusterMetrics(ObjectProvider<Cluster> clusters, ObjectProvider<ClusterNode> nodes,
 			ObjectProvider<ClusterEventListeners> listeners) {
-		return new ClusterMetrics(clusters.stream().toList(), listeners.getIfAvailable());
+		return new ClusterMetrics(clusters.stream().map((cluster) -> parts(cluster, nodes)).toList(),
+				listeners.getIfAvailable());
+	}
+
+	private static Parts parts(Cluster cluster, ObjectProvider<ClusterNode> nodes) {
+		return ClusterNode.find(nodes, cluster)
+			.map((node) -> new Parts(cluster, node.locks(), node.raftServer()))
+			.orElseGet(() -> new Parts(cluster, null, null));
 	}
 
 }

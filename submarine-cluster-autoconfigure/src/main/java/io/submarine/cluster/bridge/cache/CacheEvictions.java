@@ -4,6 +4,7 @@ import java.lang.reflect.Modifier;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
@@ -13,10 +14,9 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-import io.submarine.cluster.Cluster;
 import io.submarine.cluster.FeedGap;
 import io.submarine.cluster.event.ClusterEvent;
-import io.submarine.cluster.internal.event.ClusterEventTemplate;
+import io.submarine.cluster.event.ClusterEventPublisher;
 import io.submarine.cluster.metadata.WatchListener;
 import io.submarine.cluster.metadata.WatchOptions;
 import org.aopalliance.intercept.MethodInterceptor;
@@ -54,7 +54,8 @@ final class CacheEvictions implements BeanPostProcessor, SmartInitializingSingle
 
 	private final Set<String> names;
 
-	private final Supplier<Cluster> cluster;
+	/** Empty for a mock of the cluster, which has no events. */
+	private final Supplier<Optional<ClusterEventPublisher>> events;
 
 	private final List<CacheManager> managers = new CopyOnWriteArrayList<>();
 
@@ -68,9 +69,9 @@ final class CacheEvictions implements BeanPostProcessor, SmartInitializingSingle
 
 	private final Set<String> warned = ConcurrentHashMap.newKeySet();
 
-	CacheEvictions(Set<String> names, Supplier<Cluster> cluster) {
+	CacheEvictions(Set<String> names, Supplier<Optional<ClusterEventPublisher>> events) {
 		this.names = names;
-		this.cluster = cluster;
+		this.events = events;
 		this.inboxes = names.stream().collect(Collectors.toMap((name) -> name, (name) -> new EvictionQueue()));
 	}
 
@@ -101,23 +102,22 @@ final class CacheEvictions implements BeanPostProcessor, SmartInitializingSingle
 					"submarine.cluster.caches lists {}, but there is no CacheManager bean yet. Only the caches of such beans are evicted on other instances",
 					this.names);
 		}
-		// A mock of the cluster has no events.
-		if (this.cluster.get().events() instanceof ClusterEventTemplate events) {
-			this.inboxes.forEach((name, inbox) -> inbox.start("cluster-cache-" + name,
-					(evictions) -> evictions.forEach(this::apply)));
-			// From the beginning: caches may be filled before the cluster answers.
-			events.subscribe(Eviction.Batch.class, this, WatchOptions.after(0));
-			this.outbox.start("cluster-cache-evictions",
-					(evictions) -> events.publish(new Eviction.Batch(this.sender, evictions)));
-		}
+		this.events.get().ifPresent(this::connect);
+	}
+
+	private void connect(ClusterEventPublisher events) {
+		this.inboxes.forEach(
+				(name, inbox) -> inbox.start("cluster-cache-" + name, (evictions) -> evictions.forEach(this::apply)));
+		// From the beginning: caches may be filled before the cluster answers.
+		events.subscribe(Eviction.Batch.class, this, WatchOptions.after(0));
+		this.outbox.start("cluster-cache-evictions",
+				(evictions) -> events.publish(new Eviction.Batch(this.sender, evictions)));
 	}
 
 	@Override
-	public void destroy() throws InterruptedException {
+	public void destroy() {
 		this.outbox.stop();
-		for (EvictionQueue inbox : this.inboxes.values()) {
-			inbox.stop();
-		}
+		this.inboxes.values().forEach(EvictionQueue::stop);
 	}
 
 	void send(String cache, Object key) {

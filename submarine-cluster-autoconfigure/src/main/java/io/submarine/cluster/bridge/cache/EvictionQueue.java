@@ -11,6 +11,8 @@ import java.util.function.Consumer;
 
 import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.NotAppliedException.Reason;
+import io.submarine.cluster.internal.concurrent.Pool;
+import io.submarine.cluster.internal.concurrent.Scheduler;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,7 +39,7 @@ final class EvictionQueue {
 
 	private Set<Eviction> waiting = new LinkedHashSet<>();
 
-	private @Nullable Thread thread;
+	private @Nullable Pool pool;
 
 	private boolean stopping;
 
@@ -54,26 +56,23 @@ final class EvictionQueue {
 	}
 
 	synchronized void start(String name, Consumer<List<Eviction>> publisher) {
-		this.thread = new Thread(() -> run(publisher), name);
-		this.thread.setDaemon(true);
-		this.thread.start();
+		this.pool = Scheduler.SYSTEM.newPool(name, 1);
+		this.pool.execute(() -> run(name, publisher));
 	}
 
-	private void run(Consumer<List<Eviction>> publisher) {
+	private void run(String name, Consumer<List<Eviction>> publisher) {
 		try {
 			for (List<Eviction> batch = take(); !batch.isEmpty(); batch = take()) {
 				publish(batch, publisher);
 			}
 		}
 		catch (InterruptedException ex) {
-			logger.warn(
-					"This process stops before {} is done. Other instances serve the old values of evictions"
-							+ " that were not published until these expire or are evicted again",
-					Thread.currentThread().getName());
+			logger.warn("This process stops before {} is done. Other instances serve the old values of evictions"
+					+ " that were not published until these expire or are evicted again", name);
 		}
 	}
 
-	/** Waits for evictions. Returns none only after the stop. */
+	/** Waits for evictions. The list is empty only after the stop. */
 	private synchronized List<Eviction> take() throws InterruptedException {
 		while (this.waiting.isEmpty() && !this.stopping) {
 			wait();
@@ -110,20 +109,15 @@ final class EvictionQueue {
 	}
 
 	/** Passes on what waits, within a time limit. */
-	void stop() throws InterruptedException {
-		Thread publishing;
+	void stop() {
+		Pool publishing;
 		synchronized (this) {
 			this.stopping = true;
-			publishing = this.thread;
+			publishing = this.pool;
 			notifyAll();
 		}
 		if (publishing != null) {
-			try {
-				publishing.join(STOP_LIMIT.toMillis());
-			}
-			finally {
-				publishing.interrupt();
-			}
+			publishing.stop(STOP_LIMIT);
 		}
 	}
 

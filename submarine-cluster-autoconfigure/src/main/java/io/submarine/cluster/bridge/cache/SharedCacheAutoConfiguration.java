@@ -6,6 +6,7 @@ import java.util.Set;
 import io.micrometer.core.instrument.Tag;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.submarine.cluster.Cluster;
+import io.submarine.cluster.internal.node.ClusterNode;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.beans.factory.ObjectProvider;
@@ -31,8 +32,10 @@ import org.springframework.core.type.AnnotatedTypeMetadata;
 final class SharedCacheAutoConfiguration {
 
 	@Bean("submarine.cacheEvictions")
-	static CacheEvictions cacheEvictions(Environment environment, ObjectProvider<Cluster> cluster) {
-		return new CacheEvictions(names(environment), cluster::getObject);
+	static CacheEvictions cacheEvictions(Environment environment, ObjectProvider<Cluster> cluster,
+			ObjectProvider<ClusterNode> nodes) {
+		return new CacheEvictions(names(environment),
+				() -> ClusterNode.find(nodes, cluster.getObject()).map(ClusterNode::events));
 	}
 
 	private static Set<String> names(Environment environment) {

@@ -124,7 +124,7 @@ final class ServiceRegistration implements ClusterMemberCustomizer, SmartLifecyc
 		return this.running;
 	}
 
-	/** As the membership, which lasts while Spring pauses an idle test context. */
+	/** A member stays registered while Spring pauses an idle test context. */
 	@Override
 	public boolean isPauseable() {
 		return false;

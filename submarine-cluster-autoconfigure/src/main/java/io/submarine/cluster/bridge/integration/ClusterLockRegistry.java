@@ -122,9 +122,9 @@ final class ClusterLockRegistry implements LockRegistry<Lock> {
 			}
 		}
 
-		private boolean lockInCluster(InUse lock, Duration patience) throws InterruptedException {
+		private boolean lockInCluster(InUse lock, Duration wait) throws InterruptedException {
 			if (lock.held == null) {
-				lock.held = acquire(patience);
+				lock.held = acquire(wait);
 			}
 			else if (!lock.held.isHeld()) {
 				// After "false", a LockRegistryLeaderInitiator would never unlock.
@@ -136,9 +136,9 @@ final class ClusterLockRegistry implements LockRegistry<Lock> {
 			return lock.held != null;
 		}
 
-		private @Nullable ClusterLock acquire(Duration patience) throws InterruptedException {
+		private @Nullable ClusterLock acquire(Duration wait) throws InterruptedException {
 			try {
-				return ClusterLockRegistry.this.locks.tryAcquire(this.name, patience);
+				return ClusterLockRegistry.this.locks.tryAcquire(this.name, wait);
 			}
 			catch (NotAppliedException ex) {
 				if (ex.reason() == Reason.INTERRUPTED && Thread.interrupted()) {

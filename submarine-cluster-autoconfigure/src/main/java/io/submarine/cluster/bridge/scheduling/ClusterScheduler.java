@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashSet;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Delayed;
@@ -14,7 +15,6 @@ import java.util.function.BiFunction;
 import java.util.function.Supplier;
 
 import io.submarine.cluster.internal.lock.TicketLocks;
-import io.submarine.cluster.lock.ClusterLocks;
 import io.submarine.cluster.lock.LeaderElection;
 import io.submarine.cluster.lock.LeadershipEvent;
 import org.jspecify.annotations.Nullable;
@@ -41,7 +41,8 @@ final class ClusterScheduler implements TaskScheduler {
 
 	private final TaskScheduler target;
 
-	private final Supplier<ClusterLocks> locks;
+	/** Empty for a mock of the cluster: it has no elections, so the tasks do not run. */
+	private final Supplier<Optional<TicketLocks>> locks;
 
 	private final Environment environment;
 
@@ -57,7 +58,7 @@ final class ClusterScheduler implements TaskScheduler {
 
 	private int runs;
 
-	ClusterScheduler(TaskScheduler target, Supplier<ClusterLocks> locks, Environment environment) {
+	ClusterScheduler(TaskScheduler target, Supplier<Optional<TicketLocks>> locks, Environment environment) {
 		this.environment = environment;
 		this.target = target;
 		this.locks = locks;
@@ -119,10 +120,8 @@ final class ClusterScheduler implements TaskScheduler {
 		if (this.leadership != null) {
 			added.begin(this.leadership);
 		}
-		// A mock of the cluster has no elections, so the tasks do not run.
-		if (this.election == null && this.locks.get() instanceof TicketLocks real) {
-
-			this.election = real.election(ELECTION, this::changed);
+		if (this.election == null) {
+			this.election = this.locks.get().map((locks) -> locks.election(ELECTION, this::changed)).orElse(null);
 		}
 		return added;
 	}

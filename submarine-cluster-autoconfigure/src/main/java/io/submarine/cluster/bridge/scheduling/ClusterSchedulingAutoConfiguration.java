@@ -3,6 +3,7 @@ package io.submarine.cluster.bridge.scheduling;
 import java.util.Objects;
 
 import io.submarine.cluster.Cluster;
+import io.submarine.cluster.internal.node.ClusterNode;
 
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -21,18 +22,23 @@ final class ClusterSchedulingAutoConfiguration implements SchedulingConfigurer {
 
 	private final ObjectProvider<Cluster> cluster;
 
+	private final ObjectProvider<ClusterNode> nodes;
+
 	private final Environment environment;
 
-	ClusterSchedulingAutoConfiguration(ObjectProvider<Cluster> cluster, Environment environment) {
+	ClusterSchedulingAutoConfiguration(ObjectProvider<Cluster> cluster, ObjectProvider<ClusterNode> nodes,
+			Environment environment) {
 		this.environment = environment;
 		this.cluster = cluster;
+		this.nodes = nodes;
 	}
 
 	/** Runs after the configurers of the application, whose beans are defined earlier. */
 	@Override
 	public void configureTasks(ScheduledTaskRegistrar registrar) {
 		registrar.setTaskScheduler(new ClusterScheduler(Objects.requireNonNull(registrar.getScheduler()),
-				() -> this.cluster.getObject().locks(), this.environment));
+				() -> ClusterNode.find(this.nodes, this.cluster.getObject()).map(ClusterNode::locks),
+				this.environment));
 	}
 
 }

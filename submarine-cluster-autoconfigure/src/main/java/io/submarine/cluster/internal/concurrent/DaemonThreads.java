@@ -51,6 +51,16 @@ public final class DaemonThreads implements ThreadFactory {
 	}
 
 	/**
+	 * Runs a task that ends the application. Its thread belongs to no part, so it
+	 * outlives them all, and the JVM waits for it.
+	 */
+	public static void startNonDaemon(String name, Runnable task) {
+		Thread thread = new Thread(task, name);
+		thread.setDaemon(false);
+		thread.start();
+	}
+
+	/**
 	 * Waits for an executor that was shut down. Interrupts what does not end in time.
 	 * Does not wait on one of the executor's own threads, which would wait for its own
 	 * end.

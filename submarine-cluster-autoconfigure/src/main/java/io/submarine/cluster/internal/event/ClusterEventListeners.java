@@ -6,6 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -154,12 +155,8 @@ public final class ClusterEventListeners implements ClusterEventListenerRegistry
 		return Objects.requireNonNull(this.beanFactory, "no bean factory");
 	}
 
-	/** Leaves out those that the application has created itself, as in a test. */
-	private List<Cluster> clusters() {
-		return beans().getBeanProvider(Cluster.class)
-			.stream()
-			.filter((cluster) -> cluster.events() instanceof ClusterEventTemplate)
-			.toList();
+	private List<EventSource> clusters() {
+		return beans().getBeanProvider(EventSource.class).stream().toList();
 	}
 
 	/** Events arrive on a thread without a request or session, as this one. */
@@ -200,18 +197,15 @@ public final class ClusterEventListeners implements ClusterEventListenerRegistry
 		String autoStartup = first.resolve(first.annotation().autoStartup());
 		ListenerContainer.Options options = new ListenerContainer.Options(first.annotation().ownEvents(),
 				autoStartup.isEmpty() || Boolean.parseBoolean(autoStartup), true);
-		if (cluster(first.resolve(first.annotation().cluster())).events() instanceof ClusterEventTemplate events) {
-			add(new ListenerContainer(id, events, target, options));
+		String selected = first.resolve(first.annotation().cluster());
+		String name = selected.isEmpty() ? beans().getBean(Cluster.class).name() : selected;
+		Optional<EventSource> source = clusters().stream().filter((cluster) -> cluster.name().equals(name)).findFirst();
+		if (source.isEmpty() && !selected.isEmpty()) {
+			throw new IllegalArgumentException(
+					"a listener selects cluster '%s', but this process does not belong to it".formatted(name));
 		}
-	}
-
-	private Cluster cluster(String name) {
-		return name.isEmpty() ? beans().getBean(Cluster.class)
-				: clusters().stream()
-					.filter((cluster) -> cluster.name().equals(name))
-					.findFirst()
-					.orElseThrow(() -> new IllegalArgumentException(
-							"a listener selects cluster '%s', but this process does not belong to it".formatted(name)));
+		// Otherwise the application has replaced the first cluster, as by a mock.
+		source.ifPresent((cluster) -> add(new ListenerContainer(id, cluster.events(), target, options)));
 	}
 
 	private synchronized void add(ListenerContainer listener) {

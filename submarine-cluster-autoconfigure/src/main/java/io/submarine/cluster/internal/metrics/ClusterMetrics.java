@@ -30,7 +30,7 @@ import org.springframework.context.event.EventListener;
  */
 public final class ClusterMetrics implements MeterBinder {
 
-	private final List<Cluster> clusters;
+	private final List<Parts> clusters;
 
 	private final @Nullable ClusterEventListeners listeners;
 
@@ -39,13 +39,8 @@ public final class ClusterMetrics implements MeterBinder {
 
 	private final Map<String, Integer> leaderChanges = new ConcurrentHashMap<>();
 
-	/**
-	 * Creates a binder.
-	 * @param clusters the clusters of this process
-	 * @param listeners its event listeners, if it has any; listeners that are registered
-	 * later have meters, too
-	 */
-	public ClusterMetrics(Collection<? extends Cluster> clusters, @Nullable ClusterEventListeners listeners) {
+	/** Listeners that are registered later have meters, too. */
+	public ClusterMetrics(Collection<Parts> clusters, @Nullable ClusterEventListeners listeners) {
 		this.clusters = List.copyOf(clusters);
 		this.listeners = listeners;
 	}
@@ -69,15 +64,19 @@ public final class ClusterMetrics implements MeterBinder {
 
 	@Override
 	public void bindTo(MeterRegistry registry) {
-		for (Cluster cluster : this.clusters) {
+		for (Parts parts : this.clusters) {
+			Cluster cluster = parts.cluster();
 			Meters meters = new Meters(registry, Tags.of("cluster", cluster.name()));
 			bindView(cluster, meters);
 			bindRetryQueue(cluster, meters);
-			if (cluster.locks() instanceof TicketLocks locks) {
+			TicketLocks locks = parts.locks();
+			if (locks != null) {
 				locks.observe(new LockMeters(locks, meters));
 			}
-			MonitoredServer.of(cluster)
-				.ifPresent((server) -> server.observe(new ServerMeters(server, meters, Clock.SYSTEM::nanoTime)));
+			MonitoredServer server = parts.server();
+			if (server != null) {
+				server.observe(new ServerMeters(server, meters, Clock.SYSTEM::nanoTime));
+			}
 		}
 		if (this.listeners != null) {
 			this.listeners.observe((cluster, listener, lag) -> new ListenerMeters(
@@ -110,6 +109,16 @@ public final class ClusterMetrics implements MeterBinder {
 		meters.count("retry.rejected", "Submissions rejected because the queue was full",
 				() -> cluster.retryQueue().rejected());
 		meters.count("retry.retried", "Attempts that failed and were repeated", () -> cluster.retryQueue().retried());
+	}
+
+	/**
+	 * What is measured of a cluster.
+	 *
+	 * @param cluster shows its view and its retry queue
+	 * @param locks {@code null} if the application has replaced the cluster
+	 * @param server {@code null} then too, and in a client
+	 */
+	public record Parts(Cluster cluster, @Nullable TicketLocks locks, @Nullable MonitoredServer server) {
 	}
 
 }

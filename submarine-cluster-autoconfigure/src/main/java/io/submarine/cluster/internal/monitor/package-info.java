@@ -1,5 +1,7 @@
 /**
  * Makes this process a member of its cluster.
+ * {@link io.submarine.cluster.internal.monitor.ClusterRegistration} begins and ends that
+ * when the node joins, drains or leaves.
  * {@link io.submarine.cluster.internal.monitor.MemberRegistration} registers its record
  * under a lease, sends heartbeats, registers again if the cluster has removed the running
  * process, and leaves at the end.

@@ -264,7 +264,7 @@ class SharedCacheTests {
 	}
 
 	@Test
-	void outboxGoesOnAfterAnyFailureAndKeepsTheOrder() throws InterruptedException {
+	void outboxGoesOnAfterAnyFailureAndKeepsTheOrder() {
 		List<Eviction> sent = IntStream.range(0, 1000).mapToObj((i) -> Eviction.of("prices", i)).toList();
 		List<Eviction> published = new CopyOnWriteArrayList<>();
 		AtomicInteger attempts = new AtomicInteger();

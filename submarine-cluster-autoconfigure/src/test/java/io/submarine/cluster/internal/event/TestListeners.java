@@ -91,7 +91,7 @@ final class TestListeners implements AutoCloseable {
 
 	/** The cluster that the listeners of an application find. */
 	Cluster cluster() {
-		Cluster cluster = mock(Cluster.class);
+		EventSource cluster = mock(EventSource.class);
 		given(cluster.name()).willReturn(this.client.cluster());
 		given(cluster.events()).willReturn(events());
 		return cluster;

@@ -18,13 +18,13 @@ import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.submarine.cluster.Cluster;
 import io.submarine.cluster.ClusterRole;
-import io.submarine.cluster.ClusterServer;
 import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.ClusterView;
 import io.submarine.cluster.RetryQueueView;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.client.ClusterClient;
 import io.submarine.cluster.internal.lock.TicketLocks;
+import io.submarine.cluster.internal.metrics.ClusterMetrics.Parts;
 import io.submarine.cluster.internal.stats.MonitoredServer;
 import io.submarine.cluster.internal.stats.ServerStats;
 import org.junit.jupiter.api.Test;
@@ -93,7 +93,7 @@ class MetricsDocumentationTests {
 		assertThat(this.registry.getMeters()).hasSizeBetween(40, 90);
 	}
 
-	private void bind(Optional<ClusterServer> server) {
+	private void bind(Optional<MonitoredServer> server) {
 		given(this.cluster.name()).willReturn("submarine-server");
 		ClusterView view = new ClusterView("submarine-server", "a:1", ClusterRole.LEADER, ClusterStatus.AVAILABLE, null,
 				1, 1, 1, List.of(new ServerAddress("a", 1), new ServerAddress("b", 1)), Duration.ZERO, null);
@@ -103,12 +103,11 @@ class MetricsDocumentationTests {
 				Duration.ofSeconds(5), (event) -> {
 				});
 		locks.election("imports");
-		given(this.cluster.locks()).willReturn(locks);
-		given(this.cluster.server()).willReturn(server);
+
 		given(this.server.stats()).willReturn(ServerStats.NONE);
 		given(this.server.address()).willReturn(new ServerAddress("a", 1));
 		given(this.server.view()).willReturn(view);
-		new ClusterMetrics(List.of(this.cluster), null).bindTo(this.registry);
+		new ClusterMetrics(List.of(new Parts(this.cluster, locks, server.orElse(null))), null).bindTo(this.registry);
 	}
 
 	private void bindListener() {

@@ -14,6 +14,10 @@ import java.util.stream.Stream;
 import io.submarine.cluster.Cluster;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.autoconfigure.ClusterProperties.Role;
+import io.submarine.cluster.internal.concurrent.Scheduler;
+import io.submarine.cluster.internal.node.ClusterStartException;
+import io.submarine.cluster.internal.node.OwnNameCheck;
+import io.submarine.cluster.internal.node.ProcessRole;
 import io.submarine.cluster.internal.server.storage.CheckedProperties;
 import io.submarine.cluster.internal.transport.raft.PeerIds;
 import org.jspecify.annotations.Nullable;
@@ -34,7 +38,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
 @ExtendWith(OutputCaptureExtension.class)
-class ClusterPlacementResolverTests {
+class ProcessRoleResolverTests {
 
 	private static final String THREE = "10.0.0.1,10.0.0.2,10.0.0.3";
 
@@ -61,30 +65,30 @@ class ClusterPlacementResolverTests {
 
 	@Test
 	void processWithOneListedAddressIsThatServer() {
-		ClusterPlacement placement = resolve(THREE, Role.AUTO, null, "10.0.0.2");
-		assertThat(placement.server()).isTrue();
-		assertThat(placement.self()).isEqualTo(ServerAddress.parse("10.0.0.2"));
-		assertThat(placement.embedded()).isFalse();
-		assertThat(placement.describe(placement.self())).isEqualTo(
+		ProcessRole processRole = resolve(THREE, Role.AUTO, null, "10.0.0.2");
+		assertThat(processRole.server()).isTrue();
+		assertThat(processRole.self()).isEqualTo(ServerAddress.parse("10.0.0.2"));
+		assertThat(processRole.embedded()).isFalse();
+		assertThat(processRole.describe(processRole.self())).isEqualTo(
 				"Server 10.0.0.2:6060 of cluster submarine-server (10.0.0.1:6060, 10.0.0.2:6060, 10.0.0.3:6060): "
 						+ "10.0.0.2:6060 is the only listed address of this machine");
 	}
 
 	@Test
 	void processWithNoListedAddressIsClientAndSaysWhy() {
-		ClusterPlacement placement = resolve(THREE, Role.AUTO, null, "10.0.0.9", "127.0.0.1");
-		assertThat(placement.server()).isFalse();
-		assertThat(placement.self()).isNull();
-		assertThat(placement.describe(null)).startsWith("Client of cluster submarine-server (")
+		ProcessRole processRole = resolve(THREE, Role.AUTO, null, "10.0.0.9", "127.0.0.1");
+		assertThat(processRole.server()).isFalse();
+		assertThat(processRole.self()).isNull();
+		assertThat(processRole.describe(null)).startsWith("Client of cluster submarine-server (")
 			.endsWith("is an address of this machine (10.0.0.9, 127.0.0.1)");
 	}
 
 	@Test
 	void processWithSeveralListedAddressesIsClientUnlessToldWhichItIs() {
-		ClusterPlacement client = resolve(ONE_MACHINE, Role.AUTO, null, "localhost");
+		ProcessRole client = resolve(ONE_MACHINE, Role.AUTO, null, "localhost");
 		assertThat(client.server()).isFalse();
 		assertThat(client.reason()).contains("set submarine.cluster.self");
-		ClusterPlacement server = resolve(ONE_MACHINE, Role.AUTO, "localhost:6062", "localhost");
+		ProcessRole server = resolve(ONE_MACHINE, Role.AUTO, "localhost:6062", "localhost");
 		assertThat(server.self()).isEqualTo(ServerAddress.parse("localhost:6062"));
 	}
 
@@ -125,10 +129,10 @@ class ClusterPlacementResolverTests {
 	@Test
 	void selfThatIsNotListedMakesAClientWithAWarning() throws IOException {
 		store("10.0.0.5", THREE + ",10.0.0.5");
-		ClusterPlacement placement = resolve(THREE, Role.AUTO, "10.0.0.4", "10.0.0.4");
-		assertThat(placement.server()).isFalse();
-		assertThat(placement.suspicious()).isTrue();
-		assertThat(placement.reason()).contains("10.0.0.4:6060, which is not in submarine.server.addr");
+		ProcessRole processRole = resolve(THREE, Role.AUTO, "10.0.0.4", "10.0.0.4");
+		assertThat(processRole.server()).isFalse();
+		assertThat(processRole.suspicious()).isTrue();
+		assertThat(processRole.reason()).contains("10.0.0.4:6060, which is not in submarine.server.addr");
 	}
 
 	@ParameterizedTest
@@ -137,10 +141,10 @@ class ClusterPlacementResolverTests {
 		this.dataDir = configured ? this.home : null;
 		Path directory = store("fd00::4", THREE + ",fd00::4");
 		assertThat(List.of(resolve(THREE, role, null, "fd00::4"), resolve(THREE, role, "fd00::4")))
-			.allSatisfy((placement) -> {
-				assertThat(placement.self()).isEqualTo(ServerAddress.parse("fd00::4"));
-				assertThat(placement.servers()).isEqualTo(addresses(THREE));
-				assertThat(placement.reason()).contains(directory.toString());
+			.allSatisfy((processRole) -> {
+				assertThat(processRole.self()).isEqualTo(ServerAddress.parse("fd00::4"));
+				assertThat(processRole.servers()).isEqualTo(addresses(THREE));
+				assertThat(processRole.reason()).contains(directory.toString());
 			});
 		assertThat(resolve(THREE, Role.CLIENT, null, "fd00::4").server()).isFalse();
 		assertThat(resolve(THREE, Role.AUTO, null, "10.0.0.9").server()).isFalse();
@@ -177,7 +181,7 @@ class ClusterPlacementResolverTests {
 		String servers = "10.0.0.1,10.0.0.2,dead.invalid";
 		assertThat(resolve(servers, Role.SERVER, null, "10.0.0.1").server()).isTrue();
 		assertThat(resolve("dead.invalid", Role.CLIENT, null).suspicious()).isFalse();
-		ClusterPlacement client = resolve(servers, Role.AUTO, null, "10.0.0.9");
+		ProcessRole client = resolve(servers, Role.AUTO, null, "10.0.0.9");
 		assertThat(client.suspicious()).isTrue();
 		assertThat(client.reason()).contains("unknown: dead.invalid");
 		this.bindAddress = "0.0.0.0";
@@ -252,8 +256,9 @@ class ClusterPlacementResolverTests {
 	void clientNoticesThatAListedNameHasBecomeItsOwn() {
 		List<String> local = new CopyOnWriteArrayList<>(List.of("app", "10.0.0.1"));
 		CompletableFuture<ServerAddress> found = new CompletableFuture<>();
-		try (OwnNameCheck check = new OwnNameCheck(addresses("app,other"), new FixedLocalAddresses(local),
-				Duration.ofMillis(1), found::complete)) {
+		try (OwnNameCheck check = new OwnNameCheck(Scheduler.SYSTEM,
+				() -> new FixedLocalAddresses(local).soleLocal(addresses("app,other")), Duration.ofMillis(1),
+				found::complete)) {
 			check.start();
 			await("a name of several machines").during(Duration.ofMillis(200)).until(() -> !found.isDone());
 			local.add("10.0.0.2");
@@ -277,9 +282,9 @@ class ClusterPlacementResolverTests {
 	@ParameterizedTest
 	@EnumSource(value = Role.class, names = { "AUTO", "SERVER" })
 	void processWithoutListIsClusterOfItsOwn(Role role) {
-		ClusterPlacement placement = resolve("", role, null, "127.0.0.1");
-		assertThat(placement.embedded()).isTrue();
-		assertThat(placement.describe(ServerAddress.parse("127.0.0.1:40000")))
+		ProcessRole processRole = resolve("", role, null, "127.0.0.1");
+		assertThat(processRole.embedded()).isTrue();
+		assertThat(processRole.describe(ServerAddress.parse("127.0.0.1:40000")))
 			.isEqualTo("This process is cluster submarine-server on its own, at 127.0.0.1:40000: "
 					+ "submarine.server.addr is not set");
 	}
@@ -321,9 +326,9 @@ class ClusterPlacementResolverTests {
 		return directory;
 	}
 
-	private ClusterPlacement resolve(String servers, Role role, @Nullable String self, String... local) {
-		return new ClusterPlacementResolver(ClusterName.SUBMARINE, new FixedLocalAddresses(List.of(local)),
-				this.dataDir, this.bindAddress, Duration.ofMillis(100))
+	private ProcessRole resolve(String servers, Role role, @Nullable String self, String... local) {
+		return new ProcessRoleResolver(ClusterName.SUBMARINE, new FixedLocalAddresses(List.of(local)), this.dataDir,
+				this.bindAddress, Duration.ofMillis(100))
 			.resolve(addresses(servers), role, self);
 	}
 

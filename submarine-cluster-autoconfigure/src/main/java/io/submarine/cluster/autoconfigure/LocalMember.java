@@ -11,7 +11,10 @@ import io.submarine.cluster.ClusterServer;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.autoconfigure.ClusterProperties.Member;
 import io.submarine.cluster.discovery.ClusterMemberCustomizer;
+import io.submarine.cluster.internal.monitor.ClusterRegistration;
 import io.submarine.cluster.internal.monitor.MemberRecord;
+import io.submarine.cluster.internal.node.ClusterStartException;
+import io.submarine.cluster.internal.node.ProcessRole;
 import io.submarine.cluster.internal.protocol.Keys;
 import io.submarine.cluster.internal.protocol.MemberKeys;
 import org.jspecify.annotations.Nullable;
@@ -23,13 +26,13 @@ import org.springframework.core.env.Environment;
 import org.springframework.util.StringUtils;
 
 /** Describes this process as a member of a cluster. */
-final class OwnMembers {
+final class LocalMember implements ClusterRegistration.Registrant {
 
 	private static final Instant STARTED_AT = Instant.ofEpochMilli(ManagementFactory.getRuntimeMXBean().getStartTime());
 
 	private final ClusterName name;
 
-	private final ClusterPlacement placement;
+	private final ProcessRole role;
 
 	private final Environment environment;
 
@@ -45,11 +48,10 @@ final class OwnMembers {
 
 	private final @Nullable ClusterServer server;
 
-	OwnMembers(ClusterName name, ClusterPlacement placement, Member member, @Nullable ClusterServer server,
-			String application, String clientName, Environment environment,
-			ObjectProvider<ClusterMemberCustomizer> customizers) {
+	LocalMember(ClusterName name, ProcessRole role, Member member, @Nullable ClusterServer server, String application,
+			String clientName, Environment environment, ObjectProvider<ClusterMemberCustomizer> customizers) {
 		this.name = name;
-		this.placement = placement;
+		this.role = role;
 		this.application = application;
 		this.clientName = clientName;
 		this.server = server;
@@ -83,7 +85,8 @@ final class OwnMembers {
 		}
 	}
 
-	String id() {
+	@Override
+	public String id() {
 		if (this.server != null) {
 			return this.server.address().toString();
 		}
@@ -91,12 +94,14 @@ final class OwnMembers {
 		return (id != null) ? id : this.clientName;
 	}
 
-	boolean isStartedByServer() {
+	@Override
+	public boolean isStartedByServer() {
 		return this.server == null && this.start.startId() != null;
 	}
 
 	/** With what customizers add, and with the port of the web server once it runs. */
-	MemberRecord describe() {
+	@Override
+	public MemberRecord describe() {
 		MemberRecord.Builder member = (this.server != null) ? server(this.server.address()) : client();
 		Map<String, String> attributes = new TreeMap<>();
 		this.customizers.orderedStream().forEach((customizer) -> customizer.customize(attributes));
@@ -120,7 +125,7 @@ final class OwnMembers {
 			return null;
 		}
 		ClusterProperties properties = other.bind(this.environment);
-		return properties.enabled() ? ClusterPlacement.of(other, this.environment, properties).self() : null;
+		return properties.enabled() ? ProcessRoleResolver.roleIn(other, this.environment, properties).self() : null;
 	}
 
 	private MemberRecord.Builder client() {
@@ -137,10 +142,10 @@ final class OwnMembers {
 
 	private String host() {
 		String host = this.member.host();
-		return (host != null) ? host : webHost().orElseGet(() -> LocalAddresses.towards(this.placement.servers()));
+		return (host != null) ? host : webHost().orElseGet(() -> LocalAddresses.towards(this.role.servers()));
 	}
 
-	/** The one address that the web server listens on; none if it listens on all. */
+	/** The one address that the web server listens on; empty if it listens on all. */
 	private Optional<String> webHost() {
 		return Optional.ofNullable(this.environment.getProperty("server.address"))
 			.filter(StringUtils::hasText)

@@ -15,12 +15,12 @@ import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
  * cluster until they are destroyed. Spring destroys beans in reverse order of creation,
  * and creates post-processors of the bean factory first.
  */
-final class LastClosed implements BeanFactoryPostProcessor, DisposableBean {
+final class ClusterCloser implements BeanFactoryPostProcessor, DisposableBean {
 
 	/** The bean of this process's server in its first cluster. */
 	static final String SERVER = "submarine.clusterServer";
 
-	private static final Logger log = LoggerFactory.getLogger(LastClosed.class);
+	private static final Logger log = LoggerFactory.getLogger(ClusterCloser.class);
 
 	/** The newest first: a client closes its session through the server. */
 	private final Deque<AutoCloseable> open = new ConcurrentLinkedDeque<>();

@@ -1,4 +1,4 @@
-package io.submarine.cluster.autoconfigure;
+package io.submarine.cluster.internal.node;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -22,7 +22,7 @@ class ServerProcessViewsTests {
 	@Test
 	void changesAreThoseOfTheClientWhileTheServerHasNoVote() {
 		List<String> changes = new ArrayList<>();
-		ViewChangePublisher.ServerProcess views = new ViewChangePublisher.ServerProcess(() -> this.present,
+		ServerProcessViews views = new ServerProcessViews(() -> this.present,
 				(before, now) -> changes.add(before.status() + " > " + now.status()));
 		ClusterView voting = this.present;
 		ClusterView removed = view(ClusterRole.CLIENT, ClusterStatus.UNAVAILABLE);

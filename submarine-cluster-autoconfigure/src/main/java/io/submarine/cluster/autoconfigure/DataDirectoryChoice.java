@@ -15,6 +15,8 @@ import java.util.stream.Stream;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.file.DurableFile;
 import io.submarine.cluster.internal.file.LockFile;
+import io.submarine.cluster.internal.node.ClusterStartException;
+import io.submarine.cluster.internal.node.ProcessRole;
 import io.submarine.cluster.internal.server.storage.ServerStartException;
 import io.submarine.cluster.internal.server.storage.StoredServer;
 import org.jspecify.annotations.Nullable;
@@ -35,12 +37,12 @@ import org.springframework.util.FileSystemUtils;
  * The last one belongs to the first process that runs the application, and to the first
  * application context in it. The others get a temporary directory.
  */
-final class ServerDirectory implements AutoCloseable {
+final class DataDirectoryChoice implements AutoCloseable {
 
 	/** The file with the name of the application that a directory belongs to. */
 	private static final String APPLICATION = "application";
 
-	private static final Logger log = LoggerFactory.getLogger(ServerDirectory.class);
+	private static final Logger log = LoggerFactory.getLogger(DataDirectoryChoice.class);
 
 	private final Path path;
 
@@ -48,31 +50,31 @@ final class ServerDirectory implements AutoCloseable {
 
 	private final boolean temporary;
 
-	private ServerDirectory(Path path, @Nullable LockFile claim, boolean temporary) {
+	private DataDirectoryChoice(Path path, @Nullable LockFile claim, boolean temporary) {
 		this.path = path;
 		this.claim = claim;
 		this.temporary = temporary;
 	}
 
-	static ServerDirectory of(ClusterName name, ClusterPlacement placement, ClusterProperties properties,
+	static DataDirectoryChoice of(ClusterName name, ProcessRole role, ClusterProperties properties,
 			String application) {
 		Path configured = properties.dataDir();
-		ServerAddress self = placement.self();
+		ServerAddress self = role.self();
 		if (self == null) {
-			return (configured != null) ? new ServerDirectory(configured.resolve(name.cluster()), null, false)
+			return (configured != null) ? new DataDirectoryChoice(configured.resolve(name.cluster()), null, false)
 					: claim(embedded(defaultRoot(name.cluster()), application), application);
 		}
 		Path path = path(name.cluster(), self, configured);
 		if (configured == null && properties.restoreFrom() == null && !Files.exists(path)) {
-			checkOtherDirectories(name, placement.servers(), self, path);
-			String grow = (placement.servers().size() == 1) ? ""
+			checkOtherDirectories(name, role.servers(), self, path);
+			String grow = (role.servers().size() == 1) ? ""
 					: ". Start it once as the only listed server, and then add the others with empty data directories";
-			ranAlone(placement.cluster(), application).forEach((old) -> log.warn(
+			ranAlone(role.cluster(), application).forEach((old) -> log.warn(
 					"Server {} starts without data. If it ran alone before, its data is in {}. To continue with"
 							+ " that data, stop this server and replace {} by that directory{}",
 					self, old, path, grow));
 		}
-		return new ServerDirectory(path, null, false);
+		return new DataDirectoryChoice(path, null, false);
 	}
 
 	/** The directory of a listed server. */
@@ -163,7 +165,7 @@ final class ServerDirectory implements AutoCloseable {
 		return text.replaceAll("[^A-Za-z0-9._-]+", "_");
 	}
 
-	private static ServerDirectory claim(Path path, String application) {
+	private static DataDirectoryChoice claim(Path path, String application) {
 		LockFile claim = null;
 		try {
 			claim = LockFile.tryLock(Files.createDirectories(path), "claim");
@@ -171,14 +173,14 @@ final class ServerDirectory implements AutoCloseable {
 				if (owner(path).isEmpty()) {
 					DurableFile.write(path.resolve(APPLICATION), application.getBytes(StandardCharsets.UTF_8));
 				}
-				return new ServerDirectory(path, claim, false);
+				return new DataDirectoryChoice(path, claim, false);
 			}
 			return temporary(path);
 		}
 		catch (IOException ex) {
 			// The server fails in the same way when it starts, and says what to do.
 			log.debug("{} cannot be claimed", path, ex);
-			return new ServerDirectory(path, claim, false);
+			return new DataDirectoryChoice(path, claim, false);
 		}
 	}
 
@@ -192,13 +194,13 @@ final class ServerDirectory implements AutoCloseable {
 		}
 	}
 
-	private static ServerDirectory temporary(Path taken) {
+	private static DataDirectoryChoice temporary(Path taken) {
 		try {
 			Path temporary = Files.createTempDirectory("submarine-cluster-");
 			log.warn("This application is running already, with its data in {}. This instance starts without data. It"
 					+ " keeps its own data in {} and deletes it when it stops. To keep the data, set"
 					+ " submarine.cluster.data-dir to a directory of its own", taken, temporary);
-			return new ServerDirectory(temporary, null, true);
+			return new DataDirectoryChoice(temporary, null, true);
 		}
 		catch (IOException ex) {
 			throw new ClusterStartException(

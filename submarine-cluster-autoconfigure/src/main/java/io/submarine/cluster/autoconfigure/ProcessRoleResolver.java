@@ -2,8 +2,12 @@ package io.submarine.cluster.autoconfigure;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.WeakHashMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -11,19 +15,33 @@ import java.util.stream.Stream;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.autoconfigure.ClusterProperties.Role;
 import io.submarine.cluster.internal.concurrent.Clock;
+import io.submarine.cluster.internal.node.ClusterStartException;
+import io.submarine.cluster.internal.node.ProcessRole;
+import io.submarine.cluster.internal.node.QuorumWait;
 import io.submarine.cluster.internal.server.storage.StoredServer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+
+import org.springframework.core.env.Environment;
 
 /**
  * Decides whether this process is a server, and which one. A server that has left the
  * list is recognized by its files. It must run until the cluster has removed it, or the
  * quorum could be lost.
  */
-final class ClusterPlacementResolver {
+final class ProcessRoleResolver {
 
-	private static final Logger log = LoggerFactory.getLogger(ClusterPlacementResolver.class);
+	private static final Logger log = LoggerFactory.getLogger(ProcessRoleResolver.class);
+
+	private static final Duration NAME_TIMEOUT = Duration.ofSeconds(30);
+
+	/**
+	 * Conditions and beans ask for the role. They must get the same answer although names
+	 * change, and wait for a name only once.
+	 */
+	private static final Map<Environment, Map<List<?>, ProcessRole>> DECIDED = Collections
+		.synchronizedMap(new WeakHashMap<>());
 
 	private static final Duration LOOK_UP_INTERVAL = Duration.ofMillis(200);
 
@@ -42,8 +60,8 @@ final class ClusterPlacementResolver {
 	/** The servers that have files where this process would keep its own. */
 	private List<StoredServer> stored = List.of();
 
-	ClusterPlacementResolver(ClusterName name, LocalAddresses local, @Nullable Path dataDir,
-			@Nullable String bindAddress, Duration nameTimeout) {
+	ProcessRoleResolver(ClusterName name, LocalAddresses local, @Nullable Path dataDir, @Nullable String bindAddress,
+			Duration nameTimeout) {
 		this.name = name;
 		this.local = local;
 		this.dataDir = dataDir;
@@ -51,26 +69,38 @@ final class ClusterPlacementResolver {
 		this.nameTimeout = nameTimeout;
 	}
 
-	ClusterPlacement resolve(List<ServerAddress> servers, Role role, @Nullable String self) {
+	static ProcessRole roleIn(ClusterName name, Environment environment, ClusterProperties properties) {
+		List<ServerAddress> servers = ServerAddresses.read(environment, name.addressProperty());
+		List<?> inputs = Arrays.asList(name, servers, properties.role(), properties.self(), properties.dataDir(),
+				properties.bindAddress());
+		return DECIDED.computeIfAbsent(environment, (key) -> new ConcurrentHashMap<>())
+			.computeIfAbsent(inputs,
+					(key) -> new ProcessRoleResolver(name, LocalAddresses.ofThisMachine(), properties.dataDir(),
+							properties.bindAddress(), NAME_TIMEOUT)
+						.resolve(servers, properties.role(), properties.self()));
+	}
+
+	ProcessRole resolve(List<ServerAddress> servers, Role role, @Nullable String self) {
 		if (servers.isEmpty()) {
 			return alone(role, self);
 		}
 		if (role == Role.CLIENT) {
 			return client(servers, "%s is 'client'".formatted(this.name.property("role")));
 		}
-		this.stored = ServerDirectory.stored(this.name.cluster(), this.dataDir);
-		ClusterPlacement placement = (self != null)
+		this.stored = DataDirectoryChoice.stored(this.name.cluster(), this.dataDir);
+		ProcessRole processRole = (self != null)
 				? named(servers, role, ServerAddresses.parse(this.name.property("self"), self)) : search(servers, role);
-		if (placement.self() != null) {
-			checkOneMachine(placement.self(), self != null && servers.size() > 1);
+		if (processRole.self() != null) {
+			checkOneMachine(processRole.self(), self != null && servers.size() > 1);
 		}
-		return placement;
+		return processRole;
 	}
 
 	/**
 	 * Each machine with the name would take itself for this server.
 	 * @param chosen whether the user has chosen it from several. Its name may then have
-	 * the old address of a pod beside the new one, and no second cluster can be founded
+	 * the old address of a pod beside the new one, and no second cluster can be
+	 * bootstrapped
 	 */
 	private void checkOneMachine(ServerAddress self, boolean chosen) {
 		List<String> shared = this.local.sharedAddresses(self.host());
@@ -88,7 +118,7 @@ final class ClusterPlacementResolver {
 		log.warn(problem);
 	}
 
-	private ClusterPlacement search(List<ServerAddress> servers, Role role) {
+	private ProcessRole search(List<ServerAddress> servers, Role role) {
 		List<String> unknown = awaitOwnName(servers, role);
 		List<ServerAddress> candidates = servers.stream()
 			.filter((server) -> this.local.isLocal(server.host()))
@@ -200,7 +230,7 @@ final class ClusterPlacementResolver {
 						this.name.addressProperty(), this.name.property("self"), this.name.property("bind-address")));
 	}
 
-	private ClusterPlacement alone(Role role, @Nullable String self) {
+	private ProcessRole alone(Role role, @Nullable String self) {
 		if (role == Role.CLIENT || self != null) {
 			throw new ClusterStartException(
 					"%s is '%s', but %s names no server".formatted(
@@ -209,11 +239,11 @@ final class ClusterPlacementResolver {
 					"Set %s to the addresses of the servers, such as '10.0.0.1:6060, 10.0.0.2:6060, 10.0.0.3:6060'."
 						.formatted(this.name.addressProperty()));
 		}
-		return new ClusterPlacement(this.name.cluster(), List.of(), null, this.bindAddress, true,
+		return new ProcessRole(this.name.cluster(), List.of(), null, this.bindAddress, true,
 				"%s is not set".formatted(this.name.addressProperty()), false);
 	}
 
-	private ClusterPlacement named(List<ServerAddress> servers, Role role, ServerAddress self) {
+	private ProcessRole named(List<ServerAddress> servers, Role role, ServerAddress self) {
 		if (servers.contains(self)) {
 			return server(servers, self, "%s is set".formatted(this.name.property("self")));
 		}
@@ -241,7 +271,7 @@ final class ClusterPlacementResolver {
 				&& (this.dataDir != null || !Collections.disjoint(server.voters(), servers));
 	}
 
-	private ClusterPlacement leaving(List<ServerAddress> servers, StoredServer server) {
+	private ProcessRole leaving(List<ServerAddress> servers, StoredServer server) {
 		return server(servers, server.address(),
 				"it is not listed, but has data in %s. It votes until the cluster has removed it, and is a client afterwards"
 					.formatted(server.directory()));
@@ -274,7 +304,7 @@ final class ClusterPlacementResolver {
 						candidates.get(0)));
 	}
 
-	private ClusterPlacement server(List<ServerAddress> servers, ServerAddress self, String reason) {
+	private ProcessRole server(List<ServerAddress> servers, ServerAddress self, String reason) {
 		if (this.bindAddress == null) {
 			if (!await(List.of(self.host())).isEmpty()) {
 				throw stillUnknown(List.of(self.host()));
@@ -283,10 +313,10 @@ final class ClusterPlacementResolver {
 				log.info(
 						"Server {} listens on all interfaces: its name means loopback on this machine, but other servers are elsewhere. To choose one, set {}",
 						self, this.name.property("bind-address"));
-				return new ClusterPlacement(this.name.cluster(), servers, self, "0.0.0.0", true, reason, false);
+				return new ProcessRole(this.name.cluster(), servers, self, "0.0.0.0", true, reason, false);
 			}
 		}
-		return new ClusterPlacement(this.name.cluster(), servers, self, this.bindAddress, true, reason, false);
+		return new ProcessRole(this.name.cluster(), servers, self, this.bindAddress, true, reason, false);
 	}
 
 	/** Debian, for example, maps the name of a machine to 127.0.1.1 on that machine. */
@@ -299,12 +329,12 @@ final class ClusterPlacementResolver {
 				&& Stream.concat(servers.stream(), voters).anyMatch((other) -> !this.local.isLocal(other.host()));
 	}
 
-	private ClusterPlacement client(List<ServerAddress> servers, String reason) {
-		return new ClusterPlacement(this.name.cluster(), servers, null, null, false, reason, false);
+	private ProcessRole client(List<ServerAddress> servers, String reason) {
+		return new ProcessRole(this.name.cluster(), servers, null, null, false, reason, false);
 	}
 
-	private ClusterPlacement suspiciousClient(List<ServerAddress> servers, String reason) {
-		return new ClusterPlacement(this.name.cluster(), servers, null, null, false, reason, true);
+	private ProcessRole suspiciousClient(List<ServerAddress> servers, String reason) {
+		return new ProcessRole(this.name.cluster(), servers, null, null, false, reason, true);
 	}
 
 	private String localAddresses() {

@@ -1,4 +1,4 @@
-package io.submarine.cluster.autoconfigure;
+package io.submarine.cluster.internal.monitor;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -6,15 +6,12 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 
 import io.submarine.cluster.internal.client.ClusterClient;
-import io.submarine.cluster.internal.monitor.HeartbeatSettings;
-import io.submarine.cluster.internal.monitor.MemberRegistration;
-import io.submarine.cluster.internal.monitor.UsageSampler;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Registers this process as a member, and drains it. */
-final class ClusterRegistration {
+public final class ClusterRegistration {
 
 	private static final Logger log = LoggerFactory.getLogger(ClusterRegistration.class);
 
@@ -22,7 +19,7 @@ final class ClusterRegistration {
 
 	private final ClusterClient client;
 
-	private final OwnMembers own;
+	private final Registrant member;
 
 	private final HeartbeatSettings heartbeats;
 
@@ -47,11 +44,11 @@ final class ClusterRegistration {
 
 	private final AtomicBoolean ending = new AtomicBoolean();
 
-	ClusterRegistration(ClusterClient client, OwnMembers own, HeartbeatSettings heartbeats,
+	public ClusterRegistration(ClusterClient client, Registrant member, HeartbeatSettings heartbeats,
 			Supplier<UsageSampler> usage, boolean enabled, Runnable orphaned,
 			Supplier<CompletableFuture<Void>> listening) {
 		this.client = client;
-		this.own = own;
+		this.member = member;
 		this.heartbeats = heartbeats;
 		this.usage = usage;
 		this.enabled = enabled;
@@ -59,12 +56,12 @@ final class ClusterRegistration {
 		this.listening = listening;
 	}
 
-	/** None if it does not register. */
-	@Nullable String id() {
-		return this.enabled ? this.own.id() : null;
+	/** The id of this member; {@code null} if it does not register. */
+	public @Nullable String id() {
+		return this.enabled ? this.member.id() : null;
 	}
 
-	synchronized void start() {
+	public synchronized void start() {
 		if (this.enabled) {
 			this.drained = false;
 			this.running = true;
@@ -74,8 +71,8 @@ final class ClusterRegistration {
 
 	private void join() {
 		UsageSampler sampling = this.usage.get();
-		MemberRegistration starting = new MemberRegistration(this.client, this.own::describe, this.heartbeats, sampling,
-				(lease, replaced) -> {
+		MemberRegistration starting = new MemberRegistration(this.client, this.member::describe, this.heartbeats,
+				sampling, (lease, replaced) -> {
 					if (replaced) {
 						endIfOrphaned();
 					}
@@ -100,7 +97,7 @@ final class ClusterRegistration {
 		}
 	}
 
-	void refresh() {
+	public void refresh() {
 		MemberRegistration present = this.presence;
 		if (present != null) {
 			present.refresh();
@@ -108,13 +105,13 @@ final class ClusterRegistration {
 	}
 
 	private void endIfOrphaned() {
-		if (this.own.isStartedByServer() && this.presence != null && this.ending.compareAndSet(false, true)) {
+		if (this.member.isStartedByServer() && this.presence != null && this.ending.compareAndSet(false, true)) {
 			log.error("This process stops, because its group has another process, or will have one");
 			this.orphaned.run();
 		}
 	}
 
-	synchronized void stop() {
+	public synchronized void stop() {
 		this.running = false;
 		this.drained = false;
 		leave();
@@ -132,20 +129,33 @@ final class ClusterRegistration {
 		}
 	}
 
-	synchronized void drain() {
+	public synchronized void drain() {
 		this.drained = true;
 		leave();
 	}
 
-	synchronized void undrain() {
+	public synchronized void undrain() {
 		if (this.drained && this.running) {
 			join();
 		}
 		this.drained = false;
 	}
 
-	boolean isDrained() {
+	public boolean isDrained() {
 		return this.drained;
+	}
+
+	/** The process that registers. */
+	public interface Registrant {
+
+		String id();
+
+		/** Whether a server has started it as the one process of an interpreter group. */
+		boolean isStartedByServer();
+
+		/** Its present record. Runs code of the application. */
+		MemberRecord describe();
+
 	}
 
 }

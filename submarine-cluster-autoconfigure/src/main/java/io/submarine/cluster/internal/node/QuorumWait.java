@@ -1,4 +1,4 @@
-package io.submarine.cluster.autoconfigure;
+package io.submarine.cluster.internal.node;
 
 import java.time.Duration;
 import java.util.List;
@@ -15,7 +15,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Lets the start of the application wait for a leader. */
-final class QuorumWait {
+public final class QuorumWait {
 
 	private static final Logger logger = LoggerFactory.getLogger(QuorumWait.class);
 
@@ -23,17 +23,12 @@ final class QuorumWait {
 
 	private final Duration limit;
 
-	private QuorumWait(Duration limit) {
-		this.limit = limit;
-	}
-
-	static QuorumWait of(ClusterProperties properties) {
-		Duration limit = properties.awaitQuorum();
+	QuorumWait(Duration limit) {
 		if (limit.isNegative()) {
 			throw new ClusterStartException("The property await-quorum is %s.".formatted(limit),
 					"Set a duration in submarine.cluster.await-quorum, or 0 to start without waiting.");
 		}
-		return new QuorumWait(limit);
+		this.limit = limit;
 	}
 
 	/**
@@ -62,9 +57,9 @@ final class QuorumWait {
 	 * The context cannot be closed while it starts, so nobody else would end the wait.
 	 * Java says that it ends by refusing changes of its shutdown hooks.
 	 */
-	static boolean isProcessEnding() {
+	public static boolean isProcessEnding() {
 		try {
-			Runtime.getRuntime().removeShutdownHook(new Thread());
+			Runtime.getRuntime().removeShutdownHook(Thread.currentThread());
 			return false;
 		}
 		catch (IllegalStateException ex) {
