@@ -4,11 +4,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Future;
 
 import io.submarine.cluster.ReadFailedException;
-import io.submarine.cluster.internal.client.EngineTimer;
-import io.submarine.cluster.internal.observation.ObservedClient;
+import io.submarine.cluster.internal.concurrent.Loop;
 import io.submarine.cluster.internal.protocol.Entry;
 import io.submarine.cluster.internal.protocol.LinkException;
 import io.submarine.cluster.internal.protocol.ListQuery;
@@ -28,7 +26,7 @@ final class EntryReader implements StreamReceiver<ScanPage> {
 	/** Asks for no entries at all if they do not fit: the stream brings them. */
 	private static final int ALL_OR_NONE = Integer.MAX_VALUE;
 
-	private final ObservedClient client;
+	private final MetadataCalls calls;
 
 	private final String what;
 
@@ -47,10 +45,10 @@ final class EntryReader implements StreamReceiver<ScanPage> {
 
 	private volatile @Nullable StreamCall pages;
 
-	EntryReader(ObservedClient client, String what, Duration timeout) {
-		this.client = client;
+	EntryReader(MetadataCalls calls, String what) {
+		this.calls = calls;
 		this.what = what;
-		this.deadline = System.nanoTime() + timeout.toNanos();
+		this.deadline = this.calls.nanoTime() + calls.timeout.toNanos();
 	}
 
 	CompletableFuture<Found> read(String prefix, ReadOptions options) {
@@ -60,7 +58,7 @@ final class EntryReader implements StreamReceiver<ScanPage> {
 				.setLimit(options.isPage() ? options.limit : ALL_OR_NONE)
 				.setAfter(options.after))
 			.build();
-		var unused = this.client.query(this.what, query, remaining()).whenComplete((reply, failure) -> {
+		var unused = this.calls.observed.query(this.what, query, remaining()).whenComplete((reply, failure) -> {
 			if (failure != null) {
 				this.result.completeExceptionally(failure);
 			}
@@ -78,24 +76,24 @@ final class EntryReader implements StreamReceiver<ScanPage> {
 	}
 
 	private void readPages(String prefix, ReadOptions options) {
-		StreamCall opened = this.client.scan(ScanRequest.newBuilder()
+		StreamCall opened = this.calls.observed.scan(ScanRequest.newBuilder()
 			.setPrefix(prefix)
 			.setConsistency(options.consistency())
 			.setMinRevision(options.minRevision)
 			.build(), this);
 		this.pages = opened;
-		Future<?> end = EngineTimer.schedule(() -> {
+		Loop.Task end = this.calls.client.scheduler().schedule(() -> {
 			if (this.result.completeExceptionally(new ReadFailedException(
 					"%s failed: not all entries arrived within its time limit".formatted(this.what), null))) {
 				opened.cancel();
 			}
-		}, remaining());
-		var unused = this.result.whenComplete((found, failure) -> end.cancel(false));
+		}, remaining(), Runnable::run);
+		var unused = this.result.whenComplete((found, failure) -> end.cancel());
 		opened.request(1);
 	}
 
 	private Duration remaining() {
-		return Duration.ofNanos(Math.max(1_000_000, this.deadline - System.nanoTime()));
+		return Duration.ofNanos(Math.max(1_000_000, this.deadline - this.calls.nanoTime()));
 	}
 
 	@Override

@@ -1,24 +1,21 @@
 package io.submarine.cluster.metadata;
 
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Future;
+import java.util.concurrent.CompletableFuture;
 
 import io.submarine.cluster.ClusterException;
-import io.submarine.cluster.internal.client.EngineTimer;
 import io.submarine.cluster.internal.client.ReplyReader;
+import io.submarine.cluster.internal.concurrent.Clock;
+import io.submarine.cluster.internal.concurrent.Loop;
 import io.submarine.cluster.internal.concurrent.Moment;
-import org.jspecify.annotations.Nullable;
+import io.submarine.cluster.internal.lease.LeaseKeeper;
+import io.submarine.cluster.internal.lease.LeaseKeeper.Loss;
+import io.submarine.cluster.internal.lease.LeaseKeeper.Policy;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Renews a lease three times within its time to live. The lease counts as held for its
- * time to live after the last confirmed request was sent. The leader counts from a later
- * moment, when it received the request. So {@link #isHeld()} turns false before the lease
- * ends.
- */
+/** A lease of the application. It is trusted for its whole time to live. */
 final class HeldLease implements ClusterLease {
 
 	private static final Logger logger = LoggerFactory.getLogger(ClusterLease.class);
@@ -29,183 +26,111 @@ final class HeldLease implements ClusterLease {
 
 	private final MetadataCalls calls;
 
-	private final long id;
-
 	private final Duration ttl;
 
-	private final Clock clock;
+	private final LeaseKeeper keeper;
 
-	// The fields below are guarded by "this".
+	private final CompletableFuture<Void> lost = new CompletableFuture<>();
 
-	private final List<Runnable> lostTasks = new ArrayList<>();
-
-	private State state = State.HELD;
-
-	private Moment confirmedAt;
-
-	private @Nullable Future<?> nextRenewal;
-
-	private HeldLease(MetadataCalls calls, long id, Duration ttl, Clock clock, Moment sentAt) {
+	private HeldLease(MetadataCalls calls, long id, Duration ttl, Loop loop, Moment sentAt) {
 		this.calls = calls;
-		this.id = id;
 		this.ttl = ttl;
-		this.clock = clock;
-		this.confirmedAt = sentAt;
+		this.keeper = new LeaseKeeper(id, sentAt, new Policy(ttl.dividedBy(RENEWALS), ttl, true), loop,
+				(left) -> calls.client.keepAlive(List.of(id), left).thenApply((ttls) -> ttls.get(0)), this::lost);
 	}
 
-	static ReplyReader<?, ClusterLease> grant(MetadataCalls calls, Duration ttl, Clock clock) {
+	static ReplyReader<?, ClusterLease> grant(MetadataCalls calls, Duration ttl, Loop loop) {
 		if (ttl.compareTo(MIN_TTL) < 0) {
 			throw new IllegalArgumentException(
 					"a time to live of %s is too short to be renewed: at least %s".formatted(ttl, MIN_TTL));
 		}
-		Moment sentAt = clock.now();
-		return calls.grant(ttl).map((id) -> {
-			HeldLease lease = new HeldLease(calls, id, ttl, clock, sentAt);
-			lease.begin();
-			return lease;
+		Moment sentAt = loop.clock().now();
+		CompletableFuture<HeldLease> held = new CompletableFuture<>();
+		var unused = calls.grant(ttl).toFuture(calls.client.ownTasks()).whenComplete((id, failure) -> {
+			if (failure != null) {
+				held.completeExceptionally(failure);
+			}
+			else {
+				var unusedToo = confirm(calls, id, ttl, loop.clock(), sentAt)
+					.thenAccept((at) -> held.complete(new HeldLease(calls, id, ttl, loop, at)));
+			}
 		});
+		return ReplyReader.ofWrite("grant a lease of " + ttl, held, HeldLease::start);
 	}
 
-	private void begin() {
-		if (this.calls.client.revokeAtStop(this.id, () -> end(State.CLOSED), () -> end(State.LOST))) {
-			scheduleRenewal();
+	/**
+	 * Renews a lease whose grant has waited, as for a start or an election. Its holder
+	 * would get it lost otherwise.
+	 * @return when the last confirmed request was sent
+	 */
+	private static CompletableFuture<Moment> confirm(MetadataCalls calls, long id, Duration ttl, Clock clock,
+			Moment sentAt) {
+		Moment now = clock.now();
+		if (now.nanosSince(sentAt) < ttl.toNanos() / RENEWALS) {
+			return CompletableFuture.completedFuture(sentAt);
+		}
+		return calls.client.keepAlive(List.of(id), calls.timeout)
+			.handle((ttls, failure) -> (failure == null && ttls.get(0) > 0) ? now : sentAt);
+	}
+
+	private ClusterLease start() {
+		if (this.keeper.revokeAtStop(this.calls.client.heldLeases())) {
+			this.keeper.start();
 		}
 		else {
-			var unused = this.calls.revoke(this.id);
-			end(State.CLOSED);
+			var unused = this.calls.revoke(id());
 		}
+		return this;
 	}
 
 	@Override
 	public long id() {
-		return this.id;
+		return this.keeper.id();
 	}
 
 	@Override
-	public synchronized boolean isHeld() {
-		return this.state == State.HELD && left() > 0;
+	public boolean isHeld() {
+		return this.keeper.isHeld();
+	}
+
+	private void lost(Loss loss) {
+		if (loss == Loss.STOPPED) {
+			return;
+		}
+		if (loss == Loss.UNCONFIRMED) {
+			logger.warn(
+					"Lease {} is lost: the cluster has confirmed no renewal for {} ms. It is no longer renewed, and its entries are deleted when it ends",
+					id(), this.ttl.toMillis());
+		}
+		else {
+			logger.info("Lease {} has ended, and its entries were deleted", id());
+		}
+		this.lost.complete(null);
 	}
 
 	@Override
 	public void onLost(Runnable task) {
-		synchronized (this) {
-			if (this.state == State.HELD) {
-				this.lostTasks.add(task);
-				return;
-			}
-			if (this.state == State.CLOSED) {
-				return;
-			}
-		}
-		run(task);
-	}
-
-	private void run(Runnable task) {
-		this.calls.client.callbacks().execute(() -> {
+		var unused = this.lost.thenRunAsync(() -> {
 			try {
 				task.run();
 			}
 			catch (Throwable ex) {
-				logger.error("The task for the end of lease {} failed", this.id, ex);
+				logger.error("The task for the end of lease {} failed", id(), ex);
 			}
-		});
+		}, this.calls.client.callbacks());
 	}
 
 	@Override
 	public void close() {
-		if (!end(State.CLOSED)) {
+		if (!this.keeper.close()) {
 			return;
 		}
 		try {
-			this.calls.revoke(this.id).await();
+			this.calls.revoke(id()).await();
 		}
 		catch (ClusterException ex) {
 			logger.info("{}. The lease is no longer renewed and ends within {}", ex.getMessage(), this.ttl);
 		}
-	}
-
-	private Duration period() {
-		return this.ttl.dividedBy(RENEWALS);
-	}
-
-	private void renew() {
-		Moment sentAt = this.clock.now();
-		var unused = this.calls.client.keepAlive(List.of(this.id), period()).whenComplete((ttls, failure) -> {
-			if (ttls == null) {
-				logger.debug("Lease {} was not renewed, trying again", this.id, failure);
-			}
-			else if (ttls.get(0) == 0) {
-				end(State.LOST);
-			}
-			else {
-				synchronized (this) {
-					this.confirmedAt = sentAt;
-				}
-			}
-			scheduleRenewal();
-		});
-	}
-
-	private synchronized void scheduleRenewal() {
-		if (this.state == State.HELD) {
-			this.nextRenewal = this.clock.schedule(this::renew, period());
-		}
-	}
-
-	/** Returns false if the lease had ended before. */
-	private boolean end(State last) {
-		List<Runnable> tasks;
-		synchronized (this) {
-			if (this.state != State.HELD) {
-				return false;
-			}
-			this.state = last;
-			if (this.nextRenewal != null) {
-				this.nextRenewal.cancel(false);
-			}
-			tasks = List.copyOf(this.lostTasks);
-			this.lostTasks.clear();
-		}
-		this.calls.client.forgetLease(this.id);
-		if (last == State.LOST) {
-			logger.info("Lease {} has ended, and its entries were deleted", this.id);
-			tasks.forEach(this::run);
-		}
-		return true;
-	}
-
-	private long left() {
-		return this.ttl.toNanos() - this.clock.now().nanosSince(this.confirmedAt);
-	}
-
-	private enum State {
-
-		HELD, LOST, CLOSED
-
-	}
-
-	/** The time by which a lease is renewed. */
-	interface Clock {
-
-		/** The clocks of this machine, and a timer that no application can block. */
-		Clock SYSTEM = new Clock() {
-
-			@Override
-			public Moment now() {
-				return io.submarine.cluster.internal.concurrent.Clock.SYSTEM.now();
-			}
-
-			@Override
-			public Future<?> schedule(Runnable task, Duration delay) {
-				return EngineTimer.schedule(task, delay);
-			}
-
-		};
-
-		Moment now();
-
-		Future<?> schedule(Runnable task, Duration delay);
-
 	}
 
 }

@@ -2,12 +2,15 @@ package io.submarine.cluster.metadata;
 
 import java.time.Duration;
 
+import io.submarine.cluster.internal.client.ClusterClient;
+
 /** Waits for the answers of calls on leases. */
 record LeaseTemplate(MetadataCalls calls) implements ClusterLeases {
 
 	@Override
 	public ClusterLease hold(Duration ttl) {
-		return HeldLease.grant(this.calls, ttl, HeldLease.Clock.SYSTEM).await();
+		ClusterClient client = this.calls.client;
+		return HeldLease.grant(this.calls, ttl, client.scheduler().newLoop("a lease", client.ownTasks())).await();
 	}
 
 	@Override

@@ -65,8 +65,12 @@ final class MetadataCalls {
 		return new MetadataCalls(this.client, this.observed, this.codec, newTimeout);
 	}
 
+	long nanoTime() {
+		return this.client.scheduler().clock().nanoTime();
+	}
+
 	MetadataCalls until(long deadline) {
-		return withTimeout(Duration.ofNanos(Math.max(1_000_000, deadline - System.nanoTime())));
+		return withTimeout(Duration.ofNanos(Math.max(1_000_000, deadline - nanoTime())));
 	}
 
 	/**
@@ -119,11 +123,10 @@ final class MetadataCalls {
 		}
 		checkPrefix("list", keyOrPrefix);
 		String what = "list '" + keyOrPrefix + "'";
-		return ReplyReader.ofRead(what, new EntryReader(this.observed, what, this.timeout).read(keyOrPrefix, options),
-				(found) -> {
-					options.checkStaleness("list", keyOrPrefix, found.staleness());
-					return this.codec.list(what, found, type);
-				});
+		return ReplyReader.ofRead(what, new EntryReader(this, what).read(keyOrPrefix, options), (found) -> {
+			options.checkStaleness("list", keyOrPrefix, found.staleness());
+			return this.codec.list(what, found, type);
+		});
 	}
 
 	static boolean isPrefix(String keyOrPrefix) {

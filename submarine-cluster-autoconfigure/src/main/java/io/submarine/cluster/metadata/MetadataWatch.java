@@ -1,6 +1,5 @@
 package io.submarine.cluster.metadata;
 
-import java.time.Duration;
 import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -10,12 +9,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 import io.submarine.cluster.FeedGap;
 import io.submarine.cluster.ReadFailedException;
-import io.submarine.cluster.internal.client.ReplyReader;
 import io.submarine.cluster.internal.feed.EntryDeleted;
 import io.submarine.cluster.internal.feed.EntryPut;
 import io.submarine.cluster.internal.feed.FeedCursor;
@@ -26,8 +24,6 @@ import io.submarine.cluster.internal.protocol.Entry;
 import io.submarine.cluster.internal.protocol.Keys;
 import io.submarine.cluster.metadata.EntryReader.Found;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 import org.springframework.core.ParameterizedTypeReference;
 
@@ -36,10 +32,6 @@ import org.springframework.core.ParameterizedTypeReference;
  * of each. So it can report only the differences after a gap or a restart of the client.
  */
 final class MetadataWatch<T> extends FeedWatch implements Watch {
-
-	private static final Logger logger = LoggerFactory.getLogger(Watch.class);
-
-	private static final long PAUSE_NANOS = Duration.ofSeconds(1).toNanos();
 
 	private final MetadataCalls calls;
 
@@ -75,10 +67,10 @@ final class MetadataWatch<T> extends FeedWatch implements Watch {
 	}
 
 	@Override
-	protected void readPresent() {
-		if (this.present != null) {
-			readPresent(this.present);
-		}
+	protected @Nullable CompletableFuture<Runnable> readPresent() {
+		Map<String, Long> known = this.present;
+		return (known == null) ? null : new EntryReader(this.calls, this.what).read(this.keyOrPrefix, ReadOptions.of())
+			.thenApply((found) -> () -> reportDifferences(known, found));
 	}
 
 	/** The keys stay, so that those which the new data lacks are reported as deleted. */
@@ -89,13 +81,7 @@ final class MetadataWatch<T> extends FeedWatch implements Watch {
 		}
 	}
 
-	private void readPresent(Map<String, Long> known) {
-		Found found = ReplyReader
-			.ofRead(this.what,
-					new EntryReader(this.calls.observed, this.what, this.calls.timeout).read(this.keyOrPrefix,
-							ReadOptions.of()),
-					(read) -> read)
-			.await();
+	private void reportDifferences(Map<String, Long> known, Found found) {
 		enter(found.dataSet());
 		List<MetadataChange<T>> changes = new ArrayList<>();
 		Set<String> deleted = new HashSet<>(known.keySet());
@@ -123,19 +109,9 @@ final class MetadataWatch<T> extends FeedWatch implements Watch {
 
 	@Override
 	public void onItems(List<FeedItem> items) {
-		if (this.present != null && isFeedReplaced()) {
-			// The data was replaced during a gap: these items may be older than what was
-			// reported.
-			readDifferences(this.present);
-			return;
-		}
 		List<MetadataChange<T>> changes = new ArrayList<>(items.size());
-		long handled = revision();
+
 		for (FeedItem item : items) {
-			// After a gap, the feed repeats what was read with the present entries.
-			if (item.revision() <= handled) {
-				continue;
-			}
 			if (item instanceof EntryPut put && isWatched(put.key())) {
 				if (this.present != null) {
 					this.present.put(put.key(), put.revision());
@@ -190,27 +166,13 @@ final class MetadataWatch<T> extends FeedWatch implements Watch {
 		return !batch.cut;
 	}
 
-	/** Blocks the thread of the listener: later changes must wait. */
 	@Override
 	public void onGap(FeedGap gap) {
 		if (this.present == null) {
 			this.listener.onGap(gap);
 		}
 		else {
-			readDifferences(this.present);
-		}
-	}
-
-	private void readDifferences(Map<String, Long> known) {
-		while (!isClosed() && this.calls.client.isRunning()) {
-			try {
-				readPresent(known);
-				return;
-			}
-			catch (ReadFailedException ex) {
-				logger.debug("{} cannot read the differences after a gap yet", this.what, ex);
-				LockSupport.parkNanos(PAUSE_NANOS);
-			}
+			restart();
 		}
 	}
 

@@ -49,7 +49,7 @@ final class Update<T> {
 		this.change = change;
 		this.life = (options.life != null) ? options.life : new Life(Life.Kind.KEEP, 0);
 		this.withoutOptions = options.life == null;
-		this.deadline = System.nanoTime() + calls.timeout.toNanos();
+		this.deadline = this.calls.nanoTime() + calls.timeout.toNanos();
 	}
 
 	/** Reads the present entry. */
@@ -60,7 +60,7 @@ final class Update<T> {
 
 	/** Computes the new value from the present entry, and tries to store it. */
 	ReplyReader<?, Step<T>> attempt(@Nullable MetadataEntry<byte[]> found) {
-		if (this.tried && this.deadline - System.nanoTime() <= 0) {
+		if (this.tried && this.deadline - this.calls.nanoTime() <= 0) {
 			throw tooLate(found);
 		}
 		this.tried = true;

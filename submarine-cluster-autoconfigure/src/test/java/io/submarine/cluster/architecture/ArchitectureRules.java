@@ -109,7 +109,7 @@ final class ArchitectureRules {
 			.orShould()
 			.dependOnClassesThat(equivalentTo(ForkJoinPool.class))
 			.because("the application can block the JDK's common pool and its one timer for futures, and leases, time"
-					+ " limits and what else must happen in time with them; use EngineTimer, and name an executor");
+					+ " limits and what else must happen in time with them; use the Scheduler, and name an executor");
 	}
 
 	private static boolean isShared(JavaAccess<?> access) {

@@ -29,7 +29,7 @@ final class Layers {
 	private static final String CONCURRENT = "internal.concurrent";
 
 	/** What the API packages are made of, but never show. */
-	private static final Set<String> ENGINE = Set.of("internal.client", "internal.protocol");
+	private static final Set<String> ENGINE = Set.of("internal.client", "internal.protocol", "internal.lease");
 
 	private static final Set<String> API = Set.of(ROOT, "metadata", "event", "discovery", "lock", "workbench");
 
@@ -67,8 +67,9 @@ final class Layers {
 					Set.of(ROOT, "internal.protocol", "internal.security", "internal.transport",
 							"internal.transport.guard")),
 			entry("internal.client.retry", Set.of(ROOT, "internal.protocol", "internal.file")),
-			entry("internal.client", Set.of(ROOT, "internal.protocol", "internal.transport", "internal.client.retry")),
-			entry("internal.file", Set.of()),
+			entry("internal.client",
+					Set.of(ROOT, "internal.protocol", "internal.transport", "internal.client.retry", "internal.lease")),
+			entry("internal.file", Set.of()), entry("internal.lease", Set.of()),
 			entry("internal.server.storage",
 					Set.of(ROOT, "internal.protocol", "internal.file", "internal.state", "internal.transport.raft")),
 			entry("internal.server.raft",
@@ -83,7 +84,7 @@ final class Layers {
 							"internal.transport.guard", "internal.transport.raft", "internal.server.storage",
 							"internal.server.raft", "internal.server.write", "internal.server.read",
 							"internal.server.liveness")),
-			entry("internal.monitor", Set.of(ROOT, "internal.protocol", "internal.client")));
+			entry("internal.monitor", plus(ENGINE, ROOT)));
 
 	private final String base;
 

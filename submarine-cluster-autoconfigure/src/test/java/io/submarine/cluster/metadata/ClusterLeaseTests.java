@@ -14,6 +14,8 @@ import io.submarine.cluster.internal.client.ReplyReader;
 import io.submarine.cluster.internal.client.StateMachineClient;
 import io.submarine.cluster.internal.client.TimeLimit;
 import io.submarine.cluster.internal.observation.ObservedClient;
+import io.submarine.cluster.internal.protocol.Get;
+import io.submarine.cluster.internal.protocol.Query;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -59,19 +61,35 @@ class ClusterLeaseTests {
 	}
 
 	@Test
-	void isNotHeldAfterItsTimeWithoutARenewalAndHeldAgainAfterOne() {
+	void outlastsAFailedRenewal() {
 		ClusterLease lease = hold();
-		for (int i = 0; i < 3; i++) {
-			this.client.failNext(() -> new NotAppliedException(Reason.NO_QUORUM, "not applied: no leader", null));
+		this.client.failNext(() -> new NotAppliedException(Reason.NO_QUORUM, "not applied: no leader", null));
+		for (int i = 0; i < 6; i++) {
+			renew();
 		}
-		renew();
-		renew();
-		assertThat(lease.isHeld()).isTrue();
-		renew();
-		assertThat(lease.isHeld()).isFalse();
-		renew();
 		assertThat(lease.isHeld()).isTrue();
 		assertThat(this.lost).isEmpty();
+	}
+
+	@Test
+	void isLostForGoodByItsOwnDeadlineWhileNoServerAnswers(CapturedOutput output) {
+		ClusterLease lease = hold();
+		this.client.fallSilent(true);
+		this.clock.pass(TTL.minusNanos(1));
+		assertThat(lease.isHeld()).isTrue();
+		this.clock.pass(Duration.ofNanos(1));
+		await().until(() -> this.lost.size() == 1);
+		assertThat(output).contains("is lost: the cluster has confirmed no renewal for 9000 ms");
+		this.client.fallSilent(false);
+		this.clock.pass(TTL);
+		assertThat(lease.isHeld()).isFalse();
+		assertThat(this.client.keepAlives()).isEqualTo(2);
+	}
+
+	@Test
+	void isHeldAlthoughItsGrantTookLongerThanItsTimeToLive() {
+		this.client.beforeApply((grant) -> this.clock.jump(TTL.multipliedBy(2)));
+		assertThat(hold().isHeld()).isTrue();
 	}
 
 	@Test
@@ -188,8 +206,8 @@ class ClusterLeaseTests {
 		});
 		answer.orTimeout(1, TimeUnit.MILLISECONDS);
 		await().until(() -> blocked.getCount() == 0);
-		try (ClusterLease lease = new LeaseTemplate(this.calls).hold(Duration.ofMillis(300))) {
-			await().until(() -> this.client.keepAlives() > 3);
+		try (ClusterLease lease = new LeaseTemplate(this.calls).hold(TTL)) {
+			await().until(() -> this.client.keepAlives() > 0);
 			assertThat(lease.id()).isPositive();
 			assertThat(fallback).isNotDone();
 		}
@@ -207,12 +225,12 @@ class ClusterLeaseTests {
 	}
 
 	@Test
-	void renewalsAreLimitedToTheirPeriod() {
+	void noRenewalOutlastsTheLease() {
 		hold();
 		this.clock.pass(PERIOD);
 		await().until(() -> this.client.keepAlives() == 1);
 		List<Duration> timeouts = this.client.timeouts();
-		assertThat(timeouts.get(timeouts.size() - 1)).isEqualTo(PERIOD);
+		assertThat(timeouts.get(timeouts.size() - 1)).isEqualTo(TTL.minus(PERIOD));
 	}
 
 	private ClusterLease hold() {
@@ -221,10 +239,11 @@ class ClusterLeaseTests {
 		return lease;
 	}
 
-	/** Lets a renewal become due and waits until the next one is scheduled. */
+	/** Lets a renewal become due and waits until its answer is handled. */
 	private void renew() {
 		this.clock.pass(PERIOD);
-		await().until(() -> this.clock.scheduled() == 1);
+		// The answers come in order.
+		this.client.query("wait", Query.newBuilder().setGet(Get.newBuilder().setKey("a")).build(), TTL).join();
 	}
 
 }

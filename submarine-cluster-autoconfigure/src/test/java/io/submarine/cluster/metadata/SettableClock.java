@@ -4,13 +4,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Future;
 
-import io.submarine.cluster.internal.concurrent.Moment;
+import io.submarine.cluster.internal.concurrent.Clock;
+import io.submarine.cluster.internal.concurrent.Loop;
 
-/** Time that passes when a test says so, and runs then what is due, in order. */
-final class SettableClock implements HeldLease.Clock {
+/** A loop whose time passes when a test says so. Other threads may use it meanwhile. */
+final class SettableClock implements Loop, Clock {
 
 	private final List<Due> due = new ArrayList<>();
 
@@ -19,8 +18,18 @@ final class SettableClock implements HeldLease.Clock {
 	private long now = Long.MAX_VALUE - 5;
 
 	@Override
-	public synchronized Moment now() {
-		return new Moment(this.now, this.wallMillis);
+	public Clock clock() {
+		return this;
+	}
+
+	@Override
+	public synchronized long nanoTime() {
+		return this.now;
+	}
+
+	@Override
+	public synchronized long wallMillis() {
+		return this.wallMillis;
 	}
 
 	/** As while the machine sleeps: only the wall clock advances. */
@@ -29,18 +38,15 @@ final class SettableClock implements HeldLease.Clock {
 	}
 
 	@Override
-	public synchronized Future<?> schedule(Runnable task, Duration delay) {
-		Due next = new Due(this.now + delay.toNanos(), task);
+	public synchronized Task schedule(Runnable task, long delayNanos) {
+		Due next = new Due(this.now + Math.max(0, delayNanos), task);
 		this.due.add(next);
-		return new CompletableFuture<>() {
+		return () -> forget(next);
+	}
 
-			@Override
-			public boolean cancel(boolean mayInterrupt) {
-				forget(next);
-				return super.cancel(mayInterrupt);
-			}
-
-		};
+	@Override
+	public synchronized void close(Duration limit) {
+		this.due.clear();
 	}
 
 	private synchronized void forget(Due task) {

@@ -8,7 +8,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import io.submarine.cluster.Cluster;
 import io.submarine.cluster.discovery.ClusterMemberCustomizer;
 import io.submarine.cluster.discovery.MemberEvent;
-import io.submarine.cluster.internal.client.EngineTimer;
+import io.submarine.cluster.internal.concurrent.Scheduler;
 
 import org.springframework.context.SmartLifecycle;
 import org.springframework.context.event.EventListener;
@@ -112,7 +112,7 @@ final class ServiceRegistration implements ClusterMemberCustomizer, SmartLifecyc
 		stop();
 		// A cluster of one process, as in a test, has no callers.
 		if (this.offered && this.members.size() > 1) {
-			var unused = EngineTimer.schedule(stopped, this.shutdownDelay);
+			Scheduler.SYSTEM.schedule(stopped, this.shutdownDelay, Runnable::run);
 		}
 		else {
 			stopped.run();

@@ -6,11 +6,11 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Future;
 
 import io.submarine.cluster.ClusterException;
 import io.submarine.cluster.ConditionFailedException;
-import io.submarine.cluster.internal.client.EngineTimer;
+import io.submarine.cluster.internal.concurrent.Loop;
+import io.submarine.cluster.internal.concurrent.Scheduler;
 import io.submarine.cluster.lock.ClusterLock;
 import io.submarine.cluster.lock.ClusterLocks;
 import io.submarine.cluster.metadata.ClusterMetadataOperations;
@@ -94,24 +94,24 @@ final class ClusterLockProvider implements ExtensibleLockProvider {
 
 		private final ClusterLock lock;
 
-		private final Future<?> warning;
+		private final Loop.Task warning;
 
 		TaskLock(ClusterLock lock, LockConfiguration configuration) {
 			super(configuration);
 			this.lock = lock;
-			this.warning = EngineTimer.schedule(() -> {
+			this.warning = Scheduler.SYSTEM.schedule(() -> {
 				if (lock.isHeld()) {
 					logger.warn(
 							"Task '{}' runs longer than its lockAtMostFor of {}. It keeps its lock, and no other instance"
 									+ " runs it, until it returns or this process ends",
 							configuration.getName(), configuration.getLockAtMostFor());
 				}
-			}, Collections.min(List.of(configuration.getLockAtMostFor(), MAX_DELAY)));
+			}, Collections.min(List.of(configuration.getLockAtMostFor(), MAX_DELAY)), Runnable::run);
 		}
 
 		@Override
 		protected void doUnlock() {
-			this.warning.cancel(false);
+			this.warning.cancel();
 			this.lock.close();
 		}
 
@@ -122,7 +122,7 @@ final class ClusterLockProvider implements ExtensibleLockProvider {
 			}
 			try {
 				storeEnd(this.lock, extended);
-				this.warning.cancel(false);
+				this.warning.cancel();
 				return Optional.of(new TaskLock(this.lock, extended));
 			}
 			catch (ConditionFailedException ex) {

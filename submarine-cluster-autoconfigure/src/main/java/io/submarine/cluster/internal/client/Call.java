@@ -25,7 +25,7 @@ abstract class Call<T> {
 
 	final Duration limit;
 
-	final long begin = System.nanoTime();
+	final long begin;
 
 	final long deadline;
 
@@ -37,12 +37,13 @@ abstract class Call<T> {
 	Call(ClientThread thread, Duration limit) {
 		this.thread = thread;
 		this.limit = limit;
+		this.begin = thread.nanoTime();
 		this.deadline = this.begin + limit.toNanos();
 	}
 
 	/** The remaining time, at least 1, as requests carry it. */
 	final int remainingMillis() {
-		return (int) Math.max(1, Math.min(Integer.MAX_VALUE, (this.deadline - System.nanoTime()) / 1_000_000));
+		return (int) Math.max(1, Math.min(Integer.MAX_VALUE, (this.deadline - this.thread.nanoTime()) / 1_000_000));
 	}
 
 	/** Returns false if it had an outcome already. */
@@ -67,6 +68,20 @@ abstract class Call<T> {
 
 	/** It has no outcome yet. Called on the client's thread, every few milliseconds. */
 	void waits(long now) {
+	}
+
+	/**
+	 * Not the identity's, which differs from run to run: calls are swept in the order of
+	 * their hash codes, and a simulation must replay that order.
+	 */
+	@Override
+	public final int hashCode() {
+		return Long.hashCode(this.begin);
+	}
+
+	@Override
+	public final boolean equals(@Nullable Object other) {
+		return this == other;
 	}
 
 }

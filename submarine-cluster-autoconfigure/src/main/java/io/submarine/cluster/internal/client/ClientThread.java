@@ -6,7 +6,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 import io.submarine.cluster.internal.concurrent.Loop;
-import io.submarine.cluster.internal.concurrent.Scheduler;
 
 /**
  * The thread of a client's engine: retries, time limits, the search for servers. State
@@ -19,7 +18,7 @@ final class ClientThread {
 
 	private static final long SWEEP_INTERVAL = Duration.ofMillis(10).toNanos();
 
-	private final Loop loop;
+	final Loop loop;
 
 	private final Set<Call<?>> calls = ConcurrentHashMap.newKeySet();
 
@@ -27,8 +26,12 @@ final class ClientThread {
 
 	private volatile boolean callsStopped;
 
-	ClientThread(String cluster) {
-		this.loop = Scheduler.SYSTEM.newLoop("cluster-client-" + cluster);
+	ClientThread(Loop loop) {
+		this.loop = loop;
+	}
+
+	long nanoTime() {
+		return this.loop.clock().nanoTime();
 	}
 
 	/** Runs a task soon; never after {@link #close}. */
@@ -71,7 +74,7 @@ final class ClientThread {
 
 	private void sweep() {
 		try {
-			long now = System.nanoTime();
+			long now = nanoTime();
 			for (Call<?> call : this.calls) {
 				if (now - call.deadline >= 0) {
 					call.expired();

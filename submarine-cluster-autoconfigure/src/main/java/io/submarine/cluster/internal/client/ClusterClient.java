@@ -9,6 +9,8 @@ import java.util.function.Supplier;
 import io.submarine.cluster.ClusterView;
 import io.submarine.cluster.RequestId;
 import io.submarine.cluster.RetryQueueView;
+import io.submarine.cluster.internal.concurrent.Scheduler;
+import io.submarine.cluster.internal.lease.HeldLeases;
 import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.EventEncoder;
 import io.submarine.cluster.internal.protocol.FeedChunk;
@@ -151,19 +153,10 @@ public interface ClusterClient extends AutoCloseable {
 	CompletableFuture<List<Long>> keepAlive(List<Long> leaseIds, Duration timeout);
 
 	/**
-	 * Has a lease revoked when this client stops, while writes are still possible.
-	 * @param lease a lease that its holder renews
-	 * @param onStop called once before the lease is revoked; must not block
-	 * @param onLost called instead if the data of the cluster is replaced; must not block
-	 * @return false if this client does not run, and so will not revoke the lease
+	 * The leases that this client revokes when it stops, while writes are still possible.
+	 * @return those of the present run; while there is none, it accepts no lease
 	 */
-	boolean revokeAtStop(long lease, Runnable onStop, Runnable onLost);
-
-	/**
-	 * Undoes {@link #revokeAtStop}: the lease has ended, or its holder revokes it.
-	 * @param lease the lease
-	 */
-	void forgetLease(long lease);
+	HeldLeases heldLeases();
 
 	/**
 	 * Sends a member's heartbeat, which renews its lease. Many travel in one message.
@@ -219,6 +212,12 @@ public interface ClusterClient extends AutoCloseable {
 	 * because it has no vote or is starting
 	 */
 	@Nullable LocalServer localServer();
+
+	/**
+	 * The time and the threads of this client, and of all parts that use it.
+	 * @return the scheduler
+	 */
+	Scheduler scheduler();
 
 	/**
 	 * Runs user code: functions that are chained to futures, and listeners of leases,

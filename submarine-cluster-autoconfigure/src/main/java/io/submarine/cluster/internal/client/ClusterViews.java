@@ -12,6 +12,7 @@ import io.submarine.cluster.ClusterRole;
 import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.ClusterView;
 import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.concurrent.Clock;
 import io.submarine.cluster.internal.concurrent.SerialExecutor;
 import io.submarine.cluster.internal.protocol.LocalServer;
 import io.submarine.cluster.internal.protocol.StatusReply;
@@ -35,13 +36,16 @@ final class ClusterViews {
 
 	private final List<BiConsumer<ClusterView, ClusterView>> listeners = new CopyOnWriteArrayList<>();
 
+	private final Clock clock;
+
 	private final Executor executor;
 
 	private final AtomicLong revision = new AtomicLong();
 
 	private ClusterView last;
 
-	ClusterViews(ClientSettings settings, @Nullable LocalServer local, Executor callbacks) {
+	ClusterViews(ClientSettings settings, @Nullable LocalServer local, Clock clock, Executor callbacks) {
+		this.clock = clock;
 		this.settings = settings;
 		this.local = local;
 		this.executor = new SerialExecutor(callbacks);
@@ -180,8 +184,8 @@ final class ClusterViews {
 		};
 	}
 
-	private static Duration age(Router.Status answer) {
-		return Duration.ofNanos(Math.max(0, System.nanoTime() - answer.receivedAt()));
+	private Duration age(Router.Status answer) {
+		return Duration.ofNanos(Math.max(0, this.clock.nanoTime() - answer.receivedAt()));
 	}
 
 	private ClusterView view(ClusterStatus status, Router.@Nullable Status answer, @Nullable Router router,

@@ -63,9 +63,8 @@ final class KeepAlives {
 	 * its time limit nor a stop of the client completes the result.
 	 * @return the remaining time to live in milliseconds; 0 if the lease has ended
 	 */
-	CompletableFuture<Long> renewWithOthers(long lease, Duration limit, Duration patience) {
-		return add(KeepAlive.newBuilder().addLeaseIds(lease), limit, patience)
-			.thenApply((reply) -> reply.getTtlMillis(0));
+	CompletableFuture<Long> renewWithOthers(long lease, Duration limit, Duration wait) {
+		return add(KeepAlive.newBuilder().addLeaseIds(lease), limit, wait).thenApply((reply) -> reply.getTtlMillis(0));
 	}
 
 	CompletableFuture<HeartbeatReply> heartbeat(Heartbeat heartbeat, Duration limit) {
@@ -74,14 +73,14 @@ final class KeepAlives {
 			.thenApply((reply) -> new HeartbeatReply(reply.getTtlMillis(0), reply.getMemberLeaseIds(0)));
 	}
 
-	private CompletableFuture<KeepAliveReply> add(KeepAlive.Builder request, Duration limit, Duration patience) {
+	private CompletableFuture<KeepAliveReply> add(KeepAlive.Builder request, Duration limit, Duration wait) {
 		Renewal renewal = new Renewal(this.thread, request.build(), limit);
-		if (patience.isZero()) {
+		if (wait.isZero()) {
 			this.thread.add(renewal);
 		}
 		this.thread.execute(() -> {
 			this.waiting.add(renewal);
-			if (patience.isZero()) {
+			if (wait.isZero()) {
 				send();
 			}
 			else {
@@ -89,7 +88,7 @@ final class KeepAlives {
 				this.thread.schedule(() -> {
 					this.thread.add(renewal);
 					send();
-				}, patience.toNanos());
+				}, wait.toNanos());
 			}
 		});
 		return renewal.result;
@@ -157,7 +156,7 @@ final class KeepAlives {
 				KeepAlives.this.waiting.add(renewal);
 			}
 			KeepAlives.this.thread.schedule(KeepAlives.this::send,
-					Math.max(MIN_PAUSE, KeepAlives.this.backOff.pause(System.nanoTime())));
+					Math.max(MIN_PAUSE, KeepAlives.this.backOff.pause(KeepAlives.this.thread.nanoTime())));
 		}
 
 	}

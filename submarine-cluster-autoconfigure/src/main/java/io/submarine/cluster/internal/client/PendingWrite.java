@@ -115,13 +115,14 @@ final class PendingWrite extends Call<Reply> {
 
 		private final long acknowledgedBelow;
 
-		final long sentAt = System.nanoTime();
+		final long sentAt;
 
 		/** Whether it was answered. Guarded by the lock of {@link WriteQueue}. */
 		boolean settled;
 
 		Attempt(PendingWrite write, Window window, ServerRoute leader, long term, long flow) {
 			this.write = write;
+			this.sentAt = write.thread.nanoTime();
 			this.leader = leader;
 			this.term = term;
 			this.flow = flow;

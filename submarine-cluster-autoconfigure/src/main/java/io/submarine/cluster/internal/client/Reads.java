@@ -127,7 +127,7 @@ final class Reads {
 			this.thread.schedule(() -> {
 				this.retryPlanned.set(false);
 				retry();
-			}, this.backOff.pause(System.nanoTime()));
+			}, this.backOff.pause(this.thread.nanoTime()));
 		}
 	}
 
@@ -165,7 +165,7 @@ final class Reads {
 		}
 
 		void send(ServerRoute server) {
-			Attempt attempt = new Attempt(this, server, this.attempts + 1, System.nanoTime());
+			Attempt attempt = new Attempt(this, server, this.attempts + 1, this.thread.nanoTime());
 			this.attempts = attempt.number;
 			this.latest.set(attempt);
 			server.call(CallRequest.newBuilder().setTimeoutMillis(remainingMillis()).setQuery(this.query), attempt);

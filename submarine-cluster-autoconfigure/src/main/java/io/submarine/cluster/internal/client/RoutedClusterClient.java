@@ -4,12 +4,10 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
-import java.util.random.RandomGenerator;
 
 import io.submarine.cluster.ClusterView;
 import io.submarine.cluster.NotAppliedException;
@@ -20,6 +18,7 @@ import io.submarine.cluster.RetryQueueView;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.concurrent.Pool;
 import io.submarine.cluster.internal.concurrent.Scheduler;
+import io.submarine.cluster.internal.lease.HeldLeases;
 import io.submarine.cluster.internal.protocol.ClusterService;
 import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.Connector;
@@ -60,7 +59,7 @@ public final class RoutedClusterClient implements ClusterClient {
 
 	private final @Nullable LocalServer local;
 
-	private final RandomGenerator random;
+	private final Scheduler scheduler;
 
 	private final Pool callbacks;
 
@@ -93,19 +92,20 @@ public final class RoutedClusterClient implements ClusterClient {
 	 * @param local the server in this process, if there is one
 	 */
 	public RoutedClusterClient(ClientSettings settings, Connector connector, @Nullable LocalServer local) {
-		this(settings, connector, local, new SplittableRandom());
+		this(settings, connector, local, Scheduler.SYSTEM);
 	}
 
-	RoutedClusterClient(ClientSettings settings, Connector connector, @Nullable LocalServer local,
-			RandomGenerator random) {
+	/** Creates a client that is not started, with the time and threads of a scheduler. */
+	public RoutedClusterClient(ClientSettings settings, Connector connector, @Nullable LocalServer local,
+			Scheduler scheduler) {
 		this.settings = settings;
 		this.connector = connector;
 		this.local = local;
-		this.random = random;
-		this.callbacks = Scheduler.SYSTEM.newPool("cluster-callback-" + settings.cluster(), MAX_CALLBACKS);
-		this.watchers = Scheduler.SYSTEM.newPool("cluster-watch-" + settings.cluster(), settings.callbackThreads());
-		this.ownTasks = Scheduler.SYSTEM.newPool("cluster-task-" + settings.cluster(), 1);
-		this.views = new ClusterViews(settings, local, this.callbacks);
+		this.scheduler = scheduler;
+		this.callbacks = scheduler.newPool("cluster-callback-" + settings.cluster(), MAX_CALLBACKS);
+		this.watchers = scheduler.newPool("cluster-watch-" + settings.cluster(), settings.callbackThreads());
+		this.ownTasks = scheduler.newPool("cluster-task-" + settings.cluster(), 1);
+		this.views = new ClusterViews(settings, local, scheduler.clock(), this.callbacks);
 		this.dataSets = new DataSetChoice(settings.cluster(), settings.servers().size());
 	}
 
@@ -170,7 +170,7 @@ public final class RoutedClusterClient implements ClusterClient {
 	private synchronized void run() {
 		this.stopped = false;
 		if (this.run == null) {
-			RunningClient created = new RunningClient(this.settings, this.connector, this.local, this.random,
+			RunningClient created = new RunningClient(this.settings, this.connector, this.local, this.scheduler,
 					this.views, this.dataSets);
 			this.views.update(created.router);
 			created.start();
@@ -296,17 +296,19 @@ public final class RoutedClusterClient implements ClusterClient {
 	}
 
 	@Override
-	public boolean revokeAtStop(long lease, Runnable onStop, Runnable onLost) {
+	public HeldLeases heldLeases() {
 		RunningClient running = this.run;
-		return running != null && running.leases.add(lease, onStop, onLost);
+		if (running != null) {
+			return running.leases;
+		}
+		HeldLeases none = new HeldLeases();
+		none.stop();
+		return none;
 	}
 
 	@Override
-	public void forgetLease(long lease) {
-		RunningClient running = this.run;
-		if (running != null) {
-			running.leases.remove(lease);
-		}
+	public Scheduler scheduler() {
+		return this.scheduler;
 	}
 
 	@Override

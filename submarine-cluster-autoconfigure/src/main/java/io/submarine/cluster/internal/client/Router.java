@@ -110,7 +110,7 @@ final class Router {
 	/** All servers are to be asked after this moment. */
 	private long askAllFrom;
 
-	private long askedAllAt = System.nanoTime() - ASK_ALL_PAUSE;
+	private long askedAllAt;
 
 	private boolean askAllPlanned;
 
@@ -133,7 +133,7 @@ final class Router {
 	/** The leader by the word of the server in use, while it does not answer here. */
 	private volatile @Nullable Lost lostLeader;
 
-	private volatile long verifiedAt = System.nanoTime() - VERIFY_PAUSE;
+	private volatile long verifiedAt;
 
 	/** When the server in use last sent its status with another answer. */
 	private long statusAt;
@@ -147,6 +147,8 @@ final class Router {
 		this.search = new Search(thread, backOff, this::searchRound);
 		this.listener = listener;
 		this.statusInterval = settings.statusInterval().toNanos();
+		this.askedAllAt = thread.nanoTime() - ASK_ALL_PAUSE;
+		this.verifiedAt = thread.nanoTime() - VERIFY_PAUSE;
 	}
 
 	void start() {
@@ -155,7 +157,7 @@ final class Router {
 			this.search.begin(true);
 			searchRound();
 		});
-		this.statusAt = System.nanoTime() - this.statusInterval;
+		this.statusAt = this.thread.nanoTime() - this.statusInterval;
 		this.thread.schedule(this::poll, this.statusInterval);
 	}
 
@@ -264,8 +266,8 @@ final class Router {
 
 	/** Checks the servers in use: an answer is late, or the leader cannot do its work. */
 	void verify() {
-		if (System.nanoTime() - this.verifiedAt >= VERIFY_PAUSE) {
-			this.verifiedAt = System.nanoTime();
+		if (this.thread.nanoTime() - this.verifiedAt >= VERIFY_PAUSE) {
+			this.verifiedAt = this.thread.nanoTime();
 			this.thread.execute(this::askUsedAndNext);
 		}
 	}
@@ -273,7 +275,7 @@ final class Router {
 	/** Asks every server for its status, because what is known may be out of date. */
 	void refresh() {
 		this.thread.execute(() -> {
-			this.askAllFrom = System.nanoTime();
+			this.askAllFrom = this.thread.nanoTime();
 			planAskAll();
 		});
 	}
@@ -281,13 +283,13 @@ final class Router {
 	private void planAskAll() {
 		if (!this.askAllPlanned) {
 			this.askAllPlanned = true;
-			this.thread.schedule(this::askAll, Math.max(0, this.askedAllAt + ASK_ALL_PAUSE - System.nanoTime()));
+			this.thread.schedule(this::askAll, Math.max(0, this.askedAllAt + ASK_ALL_PAUSE - this.thread.nanoTime()));
 		}
 	}
 
 	private void askAll() {
 		this.askAllPlanned = false;
-		this.askedAllAt = System.nanoTime();
+		this.askedAllAt = this.thread.nanoTime();
 		for (ServerAddress server : this.routes.servers()) {
 			ServerRoute route = this.routes.to(server);
 			if (route.wasAskedSince(this.askAllFrom)) {
@@ -313,7 +315,7 @@ final class Router {
 	/** A server has sent its status with the answer to another call. */
 	void statusReceived(ServerRoute route, StatusReply status) {
 		if (route == this.used) {
-			this.statusAt = System.nanoTime();
+			this.statusAt = this.thread.nanoTime();
 			chooseDataSet(route, status);
 			answered(route, status, MAX_HINTS);
 		}
@@ -321,12 +323,12 @@ final class Router {
 
 	private void poll() {
 		this.thread.schedule(this::poll, this.statusInterval);
-		this.routes.closeIdle(this.used, this.leader, System.nanoTime());
+		this.routes.closeIdle(this.used, this.leader, this.thread.nanoTime());
 		ServerRoute local = this.routes.local();
 		if (local != null) {
 			ask(local, MAX_HINTS);
 		}
-		if (System.nanoTime() - this.statusAt >= this.statusInterval) {
+		if (this.thread.nanoTime() - this.statusAt >= this.statusInterval) {
 			ask(this.used, MAX_HINTS);
 		}
 		ServerRoute leading = this.leader;
@@ -376,7 +378,7 @@ final class Router {
 
 	private void ask(@Nullable ServerRoute route, int hints) {
 		if (route != null && !route.asked) {
-			route.noteQuestion();
+			route.noteQuestion(this.thread.nanoTime());
 			new StatusCall(route, hints).send(CallRequest.newBuilder().setStatus(StatusQuery.getDefaultInstance()));
 		}
 	}
@@ -400,7 +402,7 @@ final class Router {
 		}
 		long before = dataSet();
 		this.dataSets.answered(reply, serves(reply), route.isLocal(), (moment) -> leaderlessSince().test(moment),
-				System.nanoTime());
+				this.thread.nanoTime());
 		if (dataSet() == 0 && reply.getDataSet() != 0 && serves(reply) && !this.surveyed) {
 			this.surveyed = true;
 			this.routes.servers().forEach((server) -> ask(this.routes.to(server), MAX_HINTS));
@@ -491,7 +493,7 @@ final class Router {
 			if (lost != null && (!lost.server.toString().equals(reply.getLeader()) || reply.getTerm() != lost.term)) {
 				this.lostLeader = null;
 			}
-			this.lastStatus = new Status(reply, System.nanoTime());
+			this.lastStatus = new Status(reply, this.thread.nanoTime());
 		}
 		if (route.serves && reply.getRole().equals(ClusterRole.LEADER.name())) {
 			follow(route, reply.getTerm());
@@ -552,7 +554,7 @@ final class Router {
 
 	/** An older copy of the data directories has the same data set, but a lower term. */
 	private boolean hasTermGoneBack(ServerRoute olderLeader) {
-		long now = System.nanoTime();
+		long now = this.thread.nanoTime();
 		if (this.leader != null || this.olderTermSince == null) {
 			this.olderTermSince = (this.leader != null) ? null : now;
 			return false;
@@ -602,7 +604,7 @@ final class Router {
 		Status last = this.lastStatus;
 		if (this.lostLeader == null && last != null && !last.reply.getLeader().isEmpty()) {
 			ServerAddress named = ServerAddress.parse(last.reply.getLeader());
-			this.lostLeader = route.isTo(named) ? new Lost(named, last.reply.getTerm(), System.nanoTime()) : null;
+			this.lostLeader = route.isTo(named) ? new Lost(named, last.reply.getTerm(), this.thread.nanoTime()) : null;
 		}
 		if (route == this.leader) {
 			logger
@@ -622,7 +624,7 @@ final class Router {
 			this.rejection = null;
 			return;
 		}
-		long now = System.nanoTime();
+		long now = this.thread.nanoTime();
 		if (!isRejectedByAll()) {
 			this.rejectedByAllSince = now;
 		}

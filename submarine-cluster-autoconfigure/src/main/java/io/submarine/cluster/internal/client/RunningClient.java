@@ -17,6 +17,7 @@ import io.submarine.cluster.internal.client.retry.RetryQueue;
 import io.submarine.cluster.internal.concurrent.BackOff;
 import io.submarine.cluster.internal.concurrent.Pool;
 import io.submarine.cluster.internal.concurrent.Scheduler;
+import io.submarine.cluster.internal.lease.HeldLeases;
 import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.Connector;
 import io.submarine.cluster.internal.protocol.LeaseRevoke;
@@ -55,7 +56,7 @@ final class RunningClient implements Router.Listener {
 	/** Whether there is a leader, and since when. Confined to the client's thread. */
 	private boolean led;
 
-	private long since = System.nanoTime();
+	private long since;
 
 	private volatile boolean quorumLost;
 
@@ -75,14 +76,16 @@ final class RunningClient implements Router.Listener {
 
 	final RetryQueue retryQueue;
 
-	RunningClient(ClientSettings settings, Connector connector, @Nullable LocalServer local, RandomGenerator random,
+	RunningClient(ClientSettings settings, Connector connector, @Nullable LocalServer local, Scheduler scheduler,
 			ClusterViews views, DataSetChoice dataSets) {
+		RandomGenerator random = scheduler.newRandom();
 		Supplier<BackOff> backOff = () -> new BackOff(settings.maxBackOff(), random);
 		this.views = views;
-		this.thread = new ClientThread(settings.cluster());
-		this.commitThread = Scheduler.SYSTEM.newPool("cluster-commit-" + settings.cluster(), 1);
+		this.thread = new ClientThread(scheduler.newLoop("cluster-client-" + settings.cluster()));
+		this.since = this.thread.nanoTime();
+		this.commitThread = scheduler.newPool("cluster-commit-" + settings.cluster(), 1);
 		this.routes = new ServerRoutes(connector, local, settings.servers(), random.nextInt(settings.servers().size()),
-				dataSets::chosen);
+				dataSets::chosen, scheduler.clock());
 		this.maxPending = settings.maxPending();
 		this.queue = new WriteQueue(this.maxPending);
 		this.router = new Router(settings, this.thread, this.routes, dataSets, backOff.get(), this);
@@ -91,7 +94,7 @@ final class RunningClient implements Router.Listener {
 				new SessionKeeper(settings, this.thread, this.router, this.keepAlives), views);
 		this.reads = new Reads(settings.readsWithoutQuorum(), this.thread, this.router, backOff.get(), views);
 		this.streams = new Streams(this.thread, this.router, settings.operationTimeout());
-		this.retryQueue = new RetryQueue(settings.retryQueue(), this.writes::submit, this.thread::schedule,
+		this.retryQueue = new RetryQueue(settings.retryQueue(), this.writes::submit, this.thread.loop,
 				this.commitThread);
 	}
 
@@ -119,7 +122,7 @@ final class RunningClient implements Router.Listener {
 	@Override
 	public void dataReplaced() {
 		this.views.forgetRevision();
-		this.leases.lose();
+		this.leases.dataReplaced();
 	}
 
 	@Override
@@ -136,12 +139,12 @@ final class RunningClient implements Router.Listener {
 		ClusterView now = this.views.update(this.router);
 		if (this.led != (this.router.leader() != null)) {
 			this.led = !this.led;
-			this.since = System.nanoTime();
+			this.since = this.thread.nanoTime();
 		}
 		String rejection = this.router.rejection();
 		LongPredicate isKnownSince = this.router.leaderlessSince();
 		boolean degraded = now.status() == ClusterStatus.READ_ONLY || now.status() == ClusterStatus.UNAVAILABLE;
-		boolean lost = rejection != null || (degraded && !this.led && System.nanoTime() - this.since > MAX_SEARCH
+		boolean lost = rejection != null || (degraded && !this.led && this.thread.nanoTime() - this.since > MAX_SEARCH
 				&& isKnownSince.test(this.since));
 		String loss = lost ? Objects.requireNonNullElse(now.detail(), "the quorum is lost") : null;
 		boolean before = this.quorumLost;
@@ -191,11 +194,11 @@ final class RunningClient implements Router.Listener {
 
 	/** What cannot be ended now ends by itself, when its time to live is over. */
 	private void revokeLeasesAndCloseSession() {
-		List<Long> held = this.leases.end();
+		List<Long> held = this.leases.stop();
 		if ((held.isEmpty() && !this.queue.hasSession()) || this.router.leader() == null) {
 			return;
 		}
-		long deadline = System.nanoTime() + CLOSE_LIMIT.toNanos();
+		long deadline = this.thread.nanoTime() + CLOSE_LIMIT.toNanos();
 		try {
 			for (int from = 0; from < held.size(); from += this.maxPending) {
 				CompletableFuture<?>[] revoked = held.subList(from, Math.min(held.size(), from + this.maxPending))
@@ -203,10 +206,10 @@ final class RunningClient implements Router.Listener {
 					.map((lease) -> submit("revoke lease " + lease,
 							Command.newBuilder().setLeaseRevoke(LeaseRevoke.newBuilder().setLeaseId(lease))))
 					.toArray(CompletableFuture[]::new);
-				CompletableFuture.allOf(revoked).get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
+				CompletableFuture.allOf(revoked).get(deadline - this.thread.nanoTime(), TimeUnit.NANOSECONDS);
 			}
 			submit("close session", Command.newBuilder().setSessionClose(SessionClose.getDefaultInstance()))
-				.get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
+				.get(deadline - this.thread.nanoTime(), TimeUnit.NANOSECONDS);
 		}
 		catch (ExecutionException | TimeoutException ex) {
 			logger.debug("The session or a lease was not ended, and ends with its time to live", ex);

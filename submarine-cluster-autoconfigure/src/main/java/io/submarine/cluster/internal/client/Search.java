@@ -41,7 +41,7 @@ final class Search {
 	}
 
 	void planNext(boolean needed) {
-		long pause = this.backOff.pause(System.nanoTime());
+		long pause = this.backOff.pause(this.thread.nanoTime());
 		this.slow = !needed;
 		plan(needed ? pause : SLOW + pause);
 	}

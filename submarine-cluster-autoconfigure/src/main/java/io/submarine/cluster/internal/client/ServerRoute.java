@@ -63,7 +63,7 @@ final class ServerRoute {
 	/** Answers in a row without a leader, while there is one. */
 	int answersWithoutLeader;
 
-	long lastUsed = System.nanoTime();
+	long lastUsed;
 
 	private ServerRoute(ServerAddress address, @Nullable ClusterService local, @Nullable Connector connector,
 			LongSupplier dataSet) {
@@ -161,9 +161,9 @@ final class ServerRoute {
 	}
 
 	/** The question for the status is about to be sent. */
-	void noteQuestion() {
+	void noteQuestion(long now) {
 		this.asked = true;
-		this.askedAt = System.nanoTime();
+		this.askedAt = now;
 		this.replied = false;
 	}
 

@@ -8,6 +8,7 @@ import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
 import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.concurrent.Clock;
 import io.submarine.cluster.internal.protocol.Connector;
 import io.submarine.cluster.internal.protocol.LocalServer;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +26,8 @@ final class ServerRoutes {
 
 	private static final long MAX_IDLE = Duration.ofSeconds(10).toNanos();
 
+	private final Clock clock;
+
 	private final Connector connector;
 
 	private final LongSupplier dataSet;
@@ -41,7 +44,8 @@ final class ServerRoutes {
 	private int position;
 
 	ServerRoutes(Connector connector, @Nullable LocalServer local, List<ServerAddress> configured, int position,
-			LongSupplier dataSet) {
+			LongSupplier dataSet, Clock clock) {
+		this.clock = clock;
 		this.dataSet = dataSet;
 		this.connector = connector;
 		this.local = (local != null) ? ServerRoute.within(local, dataSet) : null;
@@ -63,7 +67,7 @@ final class ServerRoutes {
 			found = ServerRoute.over(this.connector, server, this.dataSet);
 			this.open.add(found);
 		}
-		found.lastUsed = System.nanoTime();
+		found.lastUsed = this.clock.nanoTime();
 		return found;
 	}
 

@@ -3,6 +3,8 @@ package io.submarine.cluster.internal.client;
 import java.security.SecureRandom;
 import java.time.Duration;
 
+import io.submarine.cluster.internal.lease.LeaseKeeper;
+import io.submarine.cluster.internal.lease.LeaseKeeper.Policy;
 import io.submarine.cluster.internal.protocol.CallReply;
 import io.submarine.cluster.internal.protocol.CallRequest;
 import io.submarine.cluster.internal.protocol.Command;
@@ -40,7 +42,7 @@ final class SessionKeeper {
 
 	private @Nullable Opening opening;
 
-	private volatile long session;
+	private volatile @Nullable LeaseKeeper session;
 
 	SessionKeeper(ClientSettings settings, ClientThread thread, Router router, KeepAlives keepAlives) {
 		this.cluster = settings.cluster();
@@ -68,25 +70,24 @@ final class SessionKeeper {
 
 	/** Stops renewing a session. Thread-safe. */
 	void ended(long id) {
-		if (this.session == id) {
-			this.session = 0;
+		LeaseKeeper present = this.session;
+		if (present != null && present.id() == id) {
+			present.close();
 		}
 	}
 
-	private void renewLater(long id, WriteDispatcher writes) {
-		Duration interval = this.ttl.dividedBy(3);
-		this.thread.schedule(() -> {
-			if (this.session != id) {
-				return;
-			}
-			// A failure needs no handling: the next renewal follows.
-			var unused = this.keepAlives.renewWithOthers(id, interval, interval.dividedBy(2)).thenAccept((left) -> {
-				if (left == 0) {
-					this.thread.execute(() -> writes.sessionEnded(id));
-				}
-			});
-			renewLater(id, writes);
-		}, interval.toNanos());
+	private void keep(long id, WriteDispatcher writes) {
+		LeaseKeeper earlier = this.session;
+		if (earlier != null) {
+			earlier.close();
+		}
+		Duration period = this.ttl.dividedBy(3);
+		// Nothing relies on a session's existence: a write finds out that it has ended.
+		LeaseKeeper keeper = new LeaseKeeper(id, this.thread.loop.clock().now(), new Policy(period, this.ttl, false),
+				this.thread.loop, (left) -> this.keepAlives.renewWithOthers(id, period, period.dividedBy(2)),
+				(loss) -> this.thread.execute(() -> writes.sessionEnded(id)));
+		this.session = keeper;
+		keeper.start();
 	}
 
 	private final class Opening extends EngineCall {
@@ -107,9 +108,8 @@ final class SessionKeeper {
 			if (reply.hasLease()) {
 				long id = reply.getLease().getId();
 				logger.debug("Client of cluster {}: opened session {}", SessionKeeper.this.cluster, id);
-				SessionKeeper.this.session = id;
+				keep(id, this.writes);
 				this.writes.sessionOpened(id);
-				renewLater(id, this.writes);
 			}
 			else if (reply.hasFailure()) {
 				this.writes.sessionRejected(reply.getFailure());

@@ -1,9 +1,10 @@
 package io.submarine.cluster.internal.client;
 
 import java.time.Duration;
+import java.util.Collections;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongPredicate;
 
 import io.submarine.cluster.internal.protocol.ClusterService;
@@ -35,7 +36,7 @@ final class Streams {
 
 	private final Duration scanLimit;
 
-	private final Set<ResumedStream<?>> open = ConcurrentHashMap.newKeySet();
+	private final Set<ResumedStream<?>> open = Collections.synchronizedSet(new LinkedHashSet<>());
 
 	private volatile boolean stopped;
 
@@ -89,7 +90,7 @@ final class Streams {
 	}
 
 	void serverFound() {
-		this.open.forEach(this::resume);
+		List.copyOf(this.open).forEach(this::resume);
 	}
 
 	void resumeLater(ResumedStream<?> stream, ServerRoute failed, int failures) {
@@ -102,7 +103,7 @@ final class Streams {
 
 	/** All servers reject this client: scans end, as they do when their time is up. */
 	void rejected(String rejection, LongPredicate isKnownSince) {
-		for (ResumedStream<?> stream : this.open) {
+		for (ResumedStream<?> stream : List.copyOf(this.open)) {
 			if (stream instanceof Scan scan && scan.mayResume() && isKnownSince.test(scan.begin)) {
 				scan.fail(new LinkException(rejection, false, null));
 			}
@@ -115,7 +116,7 @@ final class Streams {
 
 	void stop() {
 		this.stopped = true;
-		this.open.forEach((stream) -> stream.fail(clientStopped()));
+		List.copyOf(this.open).forEach((stream) -> stream.fail(clientStopped()));
 	}
 
 	private static LinkException clientStopped() {
@@ -178,12 +179,13 @@ final class Streams {
 
 		private final ScanRequest request;
 
-		private final long begin = System.nanoTime();
+		private final long begin;
 
 		private volatile boolean begun;
 
 		Scan(Streams streams, ScanRequest request, StreamReceiver<ScanPage> receiver) {
 			super(streams, receiver);
+			this.begin = streams.thread.nanoTime();
 			this.request = request;
 		}
 

@@ -158,7 +158,7 @@ final class WriteDispatcher {
 	}
 
 	private long pause() {
-		return this.backOff.pause(System.nanoTime());
+		return this.backOff.pause(this.thread.nanoTime());
 	}
 
 	private void flushSoon() {

@@ -59,7 +59,7 @@ public interface Loop extends Executor {
 		Task DROPPED = () -> {
 		};
 
-		/** Drops the task if it has not begun. It then takes no memory. */
+		/** Drops the task, which then takes no memory. One that is due may still run. */
 		void cancel();
 
 	}

@@ -1,8 +1,10 @@
 package io.submarine.cluster.internal.concurrent;
 
 import java.time.Duration;
+import java.util.SplittableRandom;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.random.RandomGenerator;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -18,6 +20,11 @@ final class SystemScheduler implements Scheduler {
 	@Override
 	public Clock clock() {
 		return Clock.SYSTEM;
+	}
+
+	@Override
+	public RandomGenerator newRandom() {
+		return new SplittableRandom();
 	}
 
 	@Override

@@ -73,7 +73,7 @@ public final class ThreadLoop implements Loop {
 		}
 	}
 
-	private static void log(String name, Throwable failure) {
+	static void log(String name, Throwable failure) {
 		logger.error("A task of {} failed; later tasks still run", name, failure);
 	}
 

@@ -47,7 +47,7 @@ public final class FeedClusterDirectory implements ClusterDirectory {
 
 	private static final Duration REPORTS_LIMIT = Duration.ofSeconds(2);
 
-	private final ClusterClient calls;
+	private final ClusterClient client;
 
 	private final Supplier<@Nullable String> self;
 
@@ -94,13 +94,13 @@ public final class FeedClusterDirectory implements ClusterDirectory {
 	 */
 	public FeedClusterDirectory(ClusterClient client, Supplier<@Nullable String> self, Duration reportPeriod,
 			Duration timeout) {
-		this.calls = client;
+		this.client = client;
 		this.self = self;
 		this.reportPeriod = reportPeriod;
 		this.timeout = timeout;
 		this.table = MemberTable.empty(client.cluster());
-		this.reader = new MemberReader(this.calls, timeout, () -> this.table.revision(), new Updates());
-		this.readAt = System.nanoTime() - reportPeriod.toNanos();
+		this.reader = new MemberReader(this.client, timeout, () -> this.table.revision(), new Updates());
+		this.readAt = this.client.scheduler().clock().nanoTime() - reportPeriod.toNanos();
 	}
 
 	/**
@@ -156,7 +156,7 @@ public final class FeedClusterDirectory implements ClusterDirectory {
 				this.events.close();
 			}
 			if (listener != null) {
-				next = new MemberEventQueue(listener, this.calls.callbacks(), this.table);
+				next = new MemberEventQueue(listener, this.client.callbacks(), this.table);
 			}
 			this.events = next;
 		}
@@ -173,7 +173,7 @@ public final class FeedClusterDirectory implements ClusterDirectory {
 	 * @return the name of the cluster
 	 */
 	public String cluster() {
-		return this.calls.cluster();
+		return this.client.cluster();
 	}
 
 	/**
@@ -290,7 +290,7 @@ public final class FeedClusterDirectory implements ClusterDirectory {
 
 	/** A member may have joined if no changes arrive. */
 	private void checkCurrent(String what) {
-		ClusterView view = this.calls.view();
+		ClusterView view = this.client.view();
 		if (this.loaded.getCount() > 0) {
 			throw new ReadFailedException(
 					"%s: the members could not be read, because the cluster is %s to this process. The member may have joined"
@@ -330,7 +330,7 @@ public final class FeedClusterDirectory implements ClusterDirectory {
 	/** Reports are not part of the feed. They are read only on request. */
 	private CompletableFuture<Void> readReports() {
 		synchronized (this.reportsLock) {
-			long now = System.nanoTime();
+			long now = this.client.scheduler().clock().nanoTime();
 			if (this.reading.isDone() && now - this.readAt >= this.reportPeriod.toNanos()) {
 				this.readAt = now;
 				this.reading = this.reader.read(0).thenAccept((members) -> this.reports = members.reports());
@@ -372,7 +372,7 @@ public final class FeedClusterDirectory implements ClusterDirectory {
 		}
 		throw new ReadFailedException(
 				"the members of cluster %s could not be read within %s: the cluster is %s to this process"
-					.formatted(cluster(), this.timeout, this.calls.view().status()),
+					.formatted(cluster(), this.timeout, this.client.view().status()),
 				null);
 	}
 

@@ -14,13 +14,12 @@ import io.submarine.cluster.FeedGap;
 import io.submarine.cluster.discovery.ClusterDirectory;
 import io.submarine.cluster.discovery.MemberReport;
 import io.submarine.cluster.internal.client.ClusterClient;
-import io.submarine.cluster.internal.client.EngineTimer;
 import io.submarine.cluster.internal.feed.FeedCursor;
 import io.submarine.cluster.internal.feed.FeedFilter;
+import io.submarine.cluster.internal.feed.FeedFollower;
+import io.submarine.cluster.internal.feed.FeedFollower.Start;
 import io.submarine.cluster.internal.feed.FeedItem;
-import io.submarine.cluster.internal.feed.FeedListener;
-import io.submarine.cluster.internal.feed.FeedReader;
-import io.submarine.cluster.internal.feed.FeedSubscription;
+import io.submarine.cluster.internal.feed.Pages;
 import io.submarine.cluster.internal.monitor.MemberRecord;
 import io.submarine.cluster.internal.protocol.Entry;
 import io.submarine.cluster.internal.protocol.Member;
@@ -49,9 +48,7 @@ final class MemberReader {
 		.withEntries(MemberKeys.PREFIXES.toArray(String[]::new))
 		.withMemberChanges();
 
-	private static final Duration PAUSE = Duration.ofMillis(200);
-
-	private final ClusterClient calls;
+	private final ClusterClient client;
 
 	private final Duration timeout;
 
@@ -59,28 +56,26 @@ final class MemberReader {
 
 	private final Receiver receiver;
 
-	// Guarded by "this". Answers for an earlier run are ignored.
-	private long run;
-
-	/** The data set of the receiver's members. */
+	/** The data set of the receiver's members. Guarded by "this". */
 	private long dataSet;
 
-	private volatile @Nullable FeedSubscription subscription;
+	private volatile @Nullable FeedFollower follower;
 
 	/**
 	 * Never passes members older than the given revision to the receiver, unless the data
 	 * was replaced.
 	 */
-	MemberReader(ClusterClient calls, Duration timeout, LongSupplier revision, Receiver receiver) {
-		this.calls = calls;
+	MemberReader(ClusterClient client, Duration timeout, LongSupplier revision, Receiver receiver) {
+		this.client = client;
 		this.timeout = timeout;
 		this.revision = revision;
 		this.receiver = receiver;
 	}
 
 	synchronized void start() {
-		this.run++;
-		load(this.run, known(), true);
+		FeedFollower next = new Run().follower;
+		this.follower = next;
+		var unused = next.start();
 	}
 
 	private synchronized FeedCursor known() {
@@ -88,33 +83,17 @@ final class MemberReader {
 	}
 
 	synchronized void stop() {
-		this.run++;
-		closeSubscription();
+		FeedFollower last = this.follower;
+		if (last != null) {
+			last.stop();
+		}
 	}
 
 	/** The revision up to which the receiver has all changes; 0 while nothing is read. */
 	long readTo() {
-		FeedSubscription open = this.subscription;
-		return (open != null) ? open.cursor().nextRevision() - 1 : 0;
-	}
-
-	private void closeSubscription() {
-		FeedSubscription open = this.subscription;
-		if (open != null) {
-			open.close();
-			this.subscription = null;
-		}
-	}
-
-	private void load(long forRun, FeedCursor known, boolean first) {
-		var unused = readNotBefore(known).whenCompleteAsync((members, failure) -> {
-			if (failure != null) {
-				retry(forRun, known, first, failure);
-			}
-			else {
-				follow(forRun, members);
-			}
-		}, this.calls.ownTasks());
+		FeedFollower present = this.follower;
+		FeedCursor cursor = (present != null) ? present.cursor() : null;
+		return (cursor != null) ? cursor.nextRevision() - 1 : 0;
 	}
 
 	/** Waits for a revision only in the data set that has it. */
@@ -125,89 +104,39 @@ final class MemberReader {
 					? read(minRevision) : CompletableFuture.completedFuture(members));
 	}
 
-	private synchronized void retry(long forRun, FeedCursor known, boolean first, Throwable failure) {
-		if (forRun != this.run) {
-			return;
-		}
-		// Otherwise the log already contains the status of the cluster and its reason.
-		if (first && this.calls.view().status() == ClusterStatus.AVAILABLE) {
-			logger.info("The members of cluster {} cannot be read yet, trying again: {}", this.calls.cluster(),
-					failure.getMessage());
-		}
-		EngineTimer.after(PAUSE, this.calls.ownTasks()).execute(() -> loadIfCurrent(forRun, known));
-	}
-
-	private synchronized void loadIfCurrent(long forRun, FeedCursor known) {
-		if (forRun == this.run) {
-			load(forRun, known, false);
-		}
-	}
-
-	private synchronized void follow(long forRun, Members members) {
-		if (forRun == this.run) {
-			this.dataSet = members.dataSet();
-			this.receiver.onMembers(members);
-			this.subscription = new FeedReader(this.calls).subscribe(FILTER,
-					FeedCursor.after(members.table().revision()).in(this.dataSet), new Feed(forRun),
-					this.calls.ownTasks());
-		}
-	}
-
-	private synchronized void reload(long forRun, FeedCursor known) {
-		if (forRun == this.run) {
-			this.run++;
-			closeSubscription();
-			load(this.run, known, true);
-		}
-	}
-
-	private synchronized void take(long forRun, List<FeedItem> items) {
-		if (forRun == this.run) {
-			this.receiver.onChanges(items);
-		}
-	}
-
 	/**
 	 * Reads all members once. The pages may have different revisions. The table has the
 	 * revision of the first page, and each member that of its own page. So the feed, read
 	 * from the first revision, brings all members to the same state.
 	 */
 	CompletableFuture<Members> read(long minRevision) {
-		return page(new Members(0, MemberTable.empty(this.calls.cluster()), Map.of()), "", minRevision);
-	}
-
-	private CompletableFuture<Members> page(Members before, String after, long minRevision) {
 		Query query = Query.newBuilder()
 			.setConsistency(Query.Consistency.LOCAL)
 			.setMinRevision(minRevision)
-			.setMembers(MembersQuery.newBuilder().setAfter(after))
+			.setMembers(MembersQuery.getDefaultInstance())
 			.build();
-		return this.calls.query("read the members", query, this.timeout).thenCompose((page) -> {
-			Members read = add(before, page);
-			int count = page.getMembers().getMembersCount();
-			return page.getMembers().getMore() && count > 0
-					? page(read, page.getMembers().getMembers(count - 1).getEntry().getKey(), page.getRevision())
-					: CompletableFuture.completedFuture(read);
-		});
+		return Pages.read(query, (next) -> this.client.query("read the members", next, this.timeout))
+			.thenApply(this::members);
 	}
 
-	private static Members add(Members before, QueryReply page) {
-		String cluster = before.table().cluster();
-		TreePMap<String, MemberTable.Known> members = before.table().members();
-		Map<String, Reported> reports = new HashMap<>(before.reports());
-		for (Member read : page.getMembers().getMembersList()) {
-			Entry entry = read.getEntry();
-			MemberStatus status = read.getStatus();
-			State state = (status.getState() == MemberState.MEMBER_STATE_SUSPECT) ? State.SUSPECT : State.UP;
-			members = members.plus(entry.getKey(), MemberTable.Known.of(cluster, entry.getKey(), entry.getValue(),
-					entry.getLeaseId(), Instant.EPOCH, state, page.getRevision()));
-			if (read.hasStatus()) {
-				reports.put(entry.getKey(), Reported.of(status));
+	private Members members(Pages pages) {
+		String cluster = this.client.cluster();
+		TreePMap<String, MemberTable.Known> members = MemberTable.empty(cluster).members();
+		Map<String, Reported> reports = new HashMap<>();
+		for (QueryReply page : pages.replies()) {
+			for (Member read : page.getMembers().getMembersList()) {
+				Entry entry = read.getEntry();
+				MemberStatus status = read.getStatus();
+				State state = (status.getState() == MemberState.MEMBER_STATE_SUSPECT) ? State.SUSPECT : State.UP;
+				members = members.plus(entry.getKey(), MemberTable.Known.of(cluster, entry.getKey(), entry.getValue(),
+						entry.getLeaseId(), Instant.EPOCH, state, page.getRevision()));
+				if (read.hasStatus()) {
+					reports.put(entry.getKey(), Reported.of(status));
+				}
 			}
 		}
-		long revision = (before.table().revision() > 0) ? before.table().revision() : page.getRevision();
-		long dataSet = (before.dataSet() != 0) ? before.dataSet() : page.getDataSet();
-		return new Members(dataSet, new MemberTable(cluster, members, revision), reports);
+		FeedCursor cursor = pages.cursor();
+		return new Members(cursor.dataSet(), new MemberTable(cluster, members, cursor.nextRevision() - 1), reports);
 	}
 
 	/** Receives the members and changes, one call at a time. */
@@ -243,36 +172,83 @@ final class MemberReader {
 
 	}
 
-	private final class Feed implements FeedListener {
+	/** From a start to the next stop, after which the receiver is not called. */
+	private final class Run implements FeedFollower.Reader {
 
-		private final long ofRun;
+		private final FeedFollower follower = new FeedFollower(MemberReader.this.client, "the directory",
+				MemberReader.this.client.ownTasks(), this);
 
-		Feed(long ofRun) {
-			this.ofRun = ofRun;
+		/** The members to be read are not older than this. */
+		private volatile FeedCursor notBefore = known();
+
+		private boolean failing;
+
+		@Override
+		public FeedFilter filter() {
+			return FILTER;
+		}
+
+		@Override
+		public CompletableFuture<Start> read() {
+			return readNotBefore(this.notBefore).thenApply((members) -> () -> {
+				this.failing = false;
+				synchronized (MemberReader.this) {
+					if (!this.follower.isStopped()) {
+						MemberReader.this.dataSet = members.dataSet();
+						MemberReader.this.receiver.onMembers(members);
+					}
+				}
+				return FeedCursor.after(members.table().revision()).in(members.dataSet());
+			});
+		}
+
+		@Override
+		public void onReadFailed(Throwable failure) {
+			// Otherwise the log already contains the status of the cluster and its
+			// reason.
+			if (!this.failing && MemberReader.this.client.view().status() == ClusterStatus.AVAILABLE) {
+				logger.info("The members of cluster {} cannot be read yet, trying again: {}",
+						MemberReader.this.client.cluster(), failure.getMessage());
+			}
+			this.failing = true;
 		}
 
 		@Override
 		public void onItems(List<FeedItem> items) {
-			take(this.ofRun, items);
+			synchronized (MemberReader.this) {
+				if (!this.follower.isStopped()) {
+					MemberReader.this.receiver.onChanges(items);
+				}
+			}
 		}
 
 		@Override
 		public void onGap(FeedGap gap) {
 			logger.info("Changes {} to {} of cluster {} are no longer kept: reading its members again",
-					gap.fromRevision(), gap.toRevision(), MemberReader.this.calls.cluster());
-			reload(this.ofRun, FeedCursor.after(gap.toRevision()).in(known().dataSet()));
+					gap.fromRevision(), gap.toRevision(), MemberReader.this.client.cluster());
+			readAgain(FeedCursor.after(gap.toRevision()).in(known().dataSet()));
 		}
 
 		@Override
 		public void onReplaced(FeedGap gap, FeedCursor cursor) {
-			reload(this.ofRun, cursor);
+			readAgain(cursor);
 		}
 
 		@Override
 		public void onError(Throwable error, FeedCursor cursor) {
 			logger.error("The directory of cluster {} failed at {}: reading its members again",
-					MemberReader.this.calls.cluster(), cursor, error);
-			reload(this.ofRun, known());
+					MemberReader.this.client.cluster(), cursor, error);
+			readAgain(known());
+		}
+
+		@Override
+		public void onEnd(FeedCursor cursor) {
+			this.notBefore = known();
+		}
+
+		private void readAgain(FeedCursor from) {
+			this.notBefore = from;
+			this.follower.restart(Duration.ZERO);
 		}
 
 	}

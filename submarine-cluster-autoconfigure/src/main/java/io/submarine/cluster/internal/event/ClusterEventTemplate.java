@@ -5,7 +5,6 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
 import io.micrometer.observation.ObservationRegistry;
@@ -19,11 +18,7 @@ import io.submarine.cluster.internal.client.ClusterClient;
 import io.submarine.cluster.internal.client.ReplyReader;
 import io.submarine.cluster.internal.client.TimeLimit;
 import io.submarine.cluster.internal.feed.EventMessage;
-import io.submarine.cluster.internal.feed.FeedCursor;
 import io.submarine.cluster.internal.feed.FeedFilter;
-import io.submarine.cluster.internal.feed.FeedListener;
-import io.submarine.cluster.internal.feed.FeedReader;
-import io.submarine.cluster.internal.feed.FeedSubscription;
 import io.submarine.cluster.internal.observation.ObservedClient;
 import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.EventContent;
@@ -148,10 +143,9 @@ public final class ClusterEventTemplate implements ClusterEventPublisher {
 		return this.memberId.get();
 	}
 
-	/** Reads the events that are addressed to this member or to all. */
-	FeedSubscription read(FeedCursor from, FeedListener listener, Executor executor) {
-		return new FeedReader(this.client).subscribe(
-				FeedFilter.nothing().withEventsFor(memberId(), this.memberKind.name()), from, listener, executor);
+	/** Selects the events that are addressed to this member or to all. */
+	FeedFilter filter() {
+		return FeedFilter.nothing().withEventsFor(memberId(), this.memberKind.name());
 	}
 
 	/**

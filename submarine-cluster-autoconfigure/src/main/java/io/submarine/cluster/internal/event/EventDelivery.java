@@ -11,6 +11,7 @@ import io.micrometer.observation.Observation;
 import io.submarine.cluster.FeedGap;
 import io.submarine.cluster.event.ClusterEvent;
 import io.submarine.cluster.event.ClusterEventListener;
+import io.submarine.cluster.internal.concurrent.Clock;
 import io.submarine.cluster.internal.event.ClusterEventCodec.UnreadableEventException;
 import io.submarine.cluster.internal.event.ClusterEventListeners.ListenerObserver;
 import io.submarine.cluster.internal.event.ClusterEventListeners.SkipReason;
@@ -129,12 +130,13 @@ final class EventDelivery {
 	}
 
 	private boolean attempt(Object what, Callable<Boolean> call, StopSignal stop, LastFailure lastFailure) {
+		Clock clock = this.events.client.scheduler().clock();
 		BackOffExecution pauses = this.events.settings.retries().start();
 		for (int attempt = 1;; attempt++) {
-			long begin = System.nanoTime();
+			long begin = clock.nanoTime();
 			try {
 				if (call.call()) {
-					this.observer.get().delivered(System.nanoTime() - begin);
+					this.observer.get().delivered(clock.nanoTime() - begin);
 				}
 				clearInterrupt(stop);
 				return true;
@@ -146,7 +148,7 @@ final class EventDelivery {
 					return false;
 				}
 				clearInterrupt(stop);
-				this.observer.get().failed(System.nanoTime() - begin);
+				this.observer.get().failed(clock.nanoTime() - begin);
 				long pause = (ex instanceof UnreadableEventException) ? BackOffExecution.STOP : pauses.nextBackOff();
 				if (pause == BackOffExecution.STOP) {
 					logger.error("Listener '{}' failed to handle {}. It was the last attempt, number {}", this.listener,

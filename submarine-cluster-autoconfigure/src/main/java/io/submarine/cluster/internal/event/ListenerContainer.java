@@ -51,7 +51,8 @@ final class ListenerContainer implements Lifecycle {
 		this.id = id;
 		this.events = events;
 		this.autoStartup = options.autoStartup();
-		this.position = new ListenerPosition(id, options.saved() ? events.directory : null, events.client.callbacks());
+		this.position = new ListenerPosition(id, options.saved() ? events.directory : null,
+				events.client.scheduler().newLoop("listener " + id, events.client.callbacks()));
 		this.delivery = new EventDelivery(id, events, target, options.ownEvents(), () -> this.observer);
 	}
 
@@ -131,10 +132,11 @@ final class ListenerContainer implements Lifecycle {
 			};
 		}
 		ending.halt();
-		long begun = System.nanoTime();
+		long begun = this.events.client.scheduler().clock().nanoTime();
 		return () -> {
 			if (!ending.isOwnThread()) {
-				Duration left = this.events.settings.shutdownLimit().minusNanos(System.nanoTime() - begun);
+				Duration left = this.events.settings.shutdownLimit()
+					.minusNanos(this.events.client.scheduler().clock().nanoTime() - begun);
 				ending.awaitEnd(left.isNegative() ? Duration.ZERO : left);
 				ended(ending);
 			}

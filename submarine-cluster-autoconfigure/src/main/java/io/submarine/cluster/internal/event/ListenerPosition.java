@@ -7,14 +7,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HexFormat;
-import java.util.concurrent.Executor;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
 
 import io.submarine.cluster.FeedGap;
 import io.submarine.cluster.event.ClusterEventListener;
-import io.submarine.cluster.internal.client.EngineTimer;
+import io.submarine.cluster.internal.concurrent.Loop;
 import io.submarine.cluster.internal.feed.FeedCursor;
 import io.submarine.cluster.internal.file.DurableFile;
 import org.jspecify.annotations.Nullable;
@@ -39,7 +38,7 @@ final class ListenerPosition {
 
 	private final @Nullable Path directory;
 
-	private final Executor later;
+	private final Loop background;
 
 	/** 0 until it is known. */
 	private long next;
@@ -55,10 +54,10 @@ final class ListenerPosition {
 
 	private boolean failing;
 
-	ListenerPosition(String listener, @Nullable Path directory, Executor background) {
+	ListenerPosition(String listener, @Nullable Path directory, Loop background) {
 		this.listener = listener;
 		this.directory = directory;
-		this.later = EngineTimer.after(SAVE_INTERVAL, background);
+		this.background = background;
 	}
 
 	/** Reads the saved position. Returns false if there is none. */
@@ -124,7 +123,7 @@ final class ListenerPosition {
 			this.next = revision;
 			if (!this.scheduled && this.directory != null) {
 				this.scheduled = true;
-				this.later.execute(this::save);
+				this.background.schedule(this::save, SAVE_INTERVAL);
 			}
 		}
 	}

@@ -11,35 +11,33 @@ import java.util.function.Consumer;
 
 import io.submarine.cluster.FeedGap;
 import io.submarine.cluster.event.ClusterEventListener;
-import io.submarine.cluster.internal.client.EngineTimer;
+import io.submarine.cluster.internal.concurrent.DaemonThreads;
 import io.submarine.cluster.internal.event.EventDelivery.StopSignal;
 import io.submarine.cluster.internal.feed.EventPublished;
 import io.submarine.cluster.internal.feed.FeedCursor;
+import io.submarine.cluster.internal.feed.FeedFilter;
+import io.submarine.cluster.internal.feed.FeedFollower;
+import io.submarine.cluster.internal.feed.FeedFollower.Start;
 import io.submarine.cluster.internal.feed.FeedItem;
-import io.submarine.cluster.internal.feed.FeedListener;
 import io.submarine.cluster.internal.feed.FeedReader;
-import io.submarine.cluster.internal.feed.FeedSubscription;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import org.springframework.core.task.VirtualThreadTaskExecutor;
-import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
 
 /**
  * One listener between a start and the next stop: finds its position, then reads the feed
  * from there. It uses one thread of its own, which ends while it is idle. Only
  * {@link #awaitEnd} blocks.
  */
-final class ListenerRun implements FeedListener {
+final class ListenerRun implements FeedFollower.Reader {
 
 	private static final Logger logger = LoggerFactory.getLogger(ClusterEventListener.class);
 
 	private static final long IDLE_SECONDS = 10;
 
-	private static final Duration FIRST_PAUSE = Duration.ofMillis(100);
-
-	private static final Duration MAX_PAUSE = Duration.ofSeconds(2);
+	private static final Duration AFTER_ERROR = Duration.ofSeconds(2);
 
 	private static final Duration AFTER_INTERRUPT = Duration.ofSeconds(1);
 
@@ -60,7 +58,9 @@ final class ListenerRun implements FeedListener {
 	/** The listener's thread while it has something to do. */
 	private volatile @Nullable Thread busy;
 
-	private volatile @Nullable FeedSubscription reading;
+	private final FeedFollower follower;
+
+	private volatile boolean begun;
 
 	ListenerRun(String listener, ClusterEventTemplate events, ListenerPosition position, EventDelivery delivery,
 			Consumer<ListenerRun> ended) {
@@ -69,7 +69,7 @@ final class ListenerRun implements FeedListener {
 		this.position = position;
 		this.delivery = delivery;
 		this.executor = new ThreadPoolExecutor(1, 1, IDLE_SECONDS, TimeUnit.SECONDS, new LinkedBlockingQueue<>(),
-				threads("cluster-listener-" + listener + "-", events.settings.virtualThreads())) {
+				threads("cluster-listener-" + listener, events.settings.virtualThreads())) {
 			@Override
 			protected void terminated() {
 				position.save();
@@ -77,15 +77,15 @@ final class ListenerRun implements FeedListener {
 			}
 		};
 		this.executor.allowCoreThreadTimeOut(true);
+		this.follower = new FeedFollower(events.client, "listener '%s'".formatted(listener),
+				(task) -> execute(() -> readPart(task)), this);
 	}
 
-	private static ThreadFactory threads(String prefix, boolean virtual) {
+	private static ThreadFactory threads(String name, boolean virtual) {
 		if (virtual) {
-			return new VirtualThreadTaskExecutor(prefix).getVirtualThreadFactory();
+			return new VirtualThreadTaskExecutor(name + "-").getVirtualThreadFactory();
 		}
-		CustomizableThreadFactory factory = new CustomizableThreadFactory(prefix);
-		factory.setDaemon(true);
-		return factory;
+		return new DaemonThreads(name);
 	}
 
 	private void execute(Runnable task) {
@@ -100,62 +100,52 @@ final class ListenerRun implements FeedListener {
 		});
 	}
 
-	/**
-	 * Continues at a known position at once, without waiting for a quorum: everything
-	 * that a server has applied is committed.
-	 */
 	void begin() {
-		execute(() -> {
-			if (this.position.resume()) {
-				read();
-			}
-		});
-		locate(FIRST_PAUSE);
+		var unused = this.follower.start();
 	}
 
-	/** Finds the end of the feed, and tries until it succeeds. */
-	private void locate(Duration pause) {
-		var unused = new FeedReader(this.events.client).end(this.events.settings.timeout())
-			.thenAcceptAsync(this::located, this::execute)
-			.whenComplete((done, failure) -> {
-				if (failure != null && !this.stop.isGiven()) {
-					logger.debug("Listener '{}' cannot find the end of the feed yet, next attempt in {}", this.listener,
-							pause, failure);
-					Duration longer = pause.multipliedBy(2);
-					EngineTimer.after(pause, this.events.client.callbacks())
-						.execute(() -> locate((longer.compareTo(MAX_PAUSE) < 0) ? longer : MAX_PAUSE));
-				}
-			});
+	@Override
+	public FeedFilter filter() {
+		return this.events.filter();
 	}
 
-	private void located(FeedCursor end) {
-		if (!this.stop.isGiven()) {
-			FeedGap gap = this.position.begin(end);
-			if (gap != null) {
-				this.positioned.complete(null);
-				restartAfter(gap, end);
-			}
-			read();
+	/**
+	 * Begins at a known position at once, without waiting for a quorum: everything that a
+	 * server has applied is committed. A new listener begins at the end of the feed.
+	 */
+	@Override
+	public CompletableFuture<Start> read() {
+		CompletableFuture<Start> atEnd = new FeedReader(this.events.client).end(this.events.settings.timeout())
+			.thenApply((end) -> () -> startAt(end));
+		if (this.begun) {
+			return atEnd;
 		}
+		this.begun = true;
+		return CompletableFuture.supplyAsync(this.position::resume, this::execute)
+			.thenCompose((known) -> known ? CompletableFuture.completedFuture(this::startAtPosition) : atEnd);
 	}
 
-	private void read() {
-		if (this.stop.isGiven() || this.reading != null) {
-			return;
+	private FeedCursor startAt(FeedCursor end) {
+		FeedGap gap = this.position.begin(end);
+		if (gap != null) {
+			this.positioned.complete(null);
+			restartAfter(gap, end);
 		}
+		// The position is still unknown if the listener was stopped during the gap.
+		return this.stop.isGiven() ? end : startAtPosition();
+	}
+
+	private FeedCursor startAtPosition() {
 		this.positioned.complete(null);
-		this.reading = this.events.read(this.position.cursor(), this, (task) -> execute(() -> readPart(task)));
-		if (this.stop.isGiven()) {
-			closeReading();
-		}
+		return this.position.cursor();
 	}
 
 	/** Also moves the position past the events that the listener does not receive. */
 	private void readPart(Runnable task) {
 		task.run();
-		FeedSubscription present = this.reading;
-		if (present != null && !this.stop.isGiven()) {
-			this.position.moveTo(present.cursor());
+		FeedCursor read = this.follower.cursor();
+		if (read != null && !this.stop.isGiven()) {
+			this.position.moveTo(read);
 		}
 	}
 
@@ -198,7 +188,8 @@ final class ListenerRun implements FeedListener {
 	public void onError(Throwable error, FeedCursor cursor) {
 		logger.error("Listener '{}' failed to read events, next attempt from revision {}", this.listener,
 				this.position.next(), error);
-		resume(MAX_PAUSE);
+		this.position.save();
+		this.follower.restart(AFTER_ERROR);
 	}
 
 	/** The client was stopped, and may be started again. */
@@ -207,21 +198,7 @@ final class ListenerRun implements FeedListener {
 		if (!this.stop.isGiven()) {
 			logger.info("Listener '{}' waits for the client of cluster '{}' to be started again", this.listener,
 					this.events.cluster());
-			resume(FIRST_PAUSE);
-		}
-	}
-
-	private void resume(Duration pause) {
-		closeReading();
-		this.position.save();
-		EngineTimer.after(pause, this.events.client.callbacks()).execute(() -> locate(pause));
-	}
-
-	private void closeReading() {
-		FeedSubscription present = this.reading;
-		if (present != null) {
-			present.close();
-			this.reading = null;
+			this.position.save();
 		}
 	}
 
@@ -235,7 +212,7 @@ final class ListenerRun implements FeedListener {
 	}
 
 	boolean isIdle() {
-		return this.reading != null && this.busy == null;
+		return this.follower.cursor() != null && this.busy == null;
 	}
 
 	boolean isOwnThread() {
@@ -245,10 +222,7 @@ final class ListenerRun implements FeedListener {
 	/** The first half of a stop. No further call begins. */
 	void halt() {
 		this.stop.give();
-		FeedSubscription present = this.reading;
-		if (present != null) {
-			present.close();
-		}
+		this.follower.stop();
 		this.executor.shutdown();
 		this.positioned.cancel(false);
 	}

@@ -20,14 +20,14 @@ public final class FeedReader {
 		.setList(ListQuery.newBuilder().setPrefix("_cluster/end").setLimit(1))
 		.build();
 
-	private final ClusterClient calls;
+	private final ClusterClient client;
 
 	/**
 	 * Creates a reader.
 	 * @param client the client of the cluster
 	 */
 	public FeedReader(ClusterClient client) {
-		this.calls = client;
+		this.client = client;
 	}
 
 	/**
@@ -41,9 +41,9 @@ public final class FeedReader {
 	public CompletableFuture<FeedCursor> end(Duration timeout) {
 		String what = "find the end of the feed";
 		return ReplyReader
-			.ofRead(what, this.calls.query(what, END, timeout),
+			.ofRead(what, this.client.query(what, END, timeout),
 					(reply) -> FeedCursor.after(reply.getRevision()).in(reply.getDataSet()))
-			.toFuture(this.calls.callbacks());
+			.toFuture(this.client.callbacks());
 	}
 
 	/**
@@ -55,7 +55,7 @@ public final class FeedReader {
 	 * @return the subscription, which the caller closes
 	 */
 	public FeedSubscription subscribe(FeedFilter filter, FeedCursor cursor, FeedListener listener) {
-		return subscribe(filter, cursor, listener, this.calls.watchers());
+		return subscribe(filter, cursor, listener, this.client.watchers());
 	}
 
 	/**
@@ -67,8 +67,8 @@ public final class FeedReader {
 	 * @return the subscription, which the caller closes
 	 */
 	public FeedSubscription subscribe(FeedFilter filter, FeedCursor cursor, FeedListener listener, Executor executor) {
-		FeedSubscription subscription = new FeedSubscription(cursor, listener, executor, this.calls.callbacks());
-		subscription.start(this.calls, filter.request(cursor));
+		FeedSubscription subscription = new FeedSubscription(cursor, listener, executor, this.client.callbacks());
+		subscription.start(this.client, filter.request(cursor));
 		return subscription;
 	}
 

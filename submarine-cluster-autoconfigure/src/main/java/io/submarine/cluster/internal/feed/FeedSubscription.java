@@ -59,7 +59,14 @@ public final class FeedSubscription implements AutoCloseable {
 		this.cursor = cursor;
 		this.listener = listener;
 		this.fallback = fallback;
-		this.executor = new SerialExecutor((task) -> {
+		this.executor = new SerialExecutor(neverOnCaller(executor, fallback));
+	}
+
+	/**
+	 * Hands a task to the fallback if the executor would run it on the calling thread.
+	 */
+	static Executor neverOnCaller(Executor executor, Executor fallback) {
+		return (task) -> {
 			Thread caller = Thread.currentThread();
 			AtomicBoolean submitting = new AtomicBoolean(true);
 			executor.execute(() -> {
@@ -71,7 +78,7 @@ public final class FeedSubscription implements AutoCloseable {
 				}
 			});
 			submitting.set(false);
-		});
+		};
 	}
 
 	void start(ClusterClient client, FeedRequest request) {

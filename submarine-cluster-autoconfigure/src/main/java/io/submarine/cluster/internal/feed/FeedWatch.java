@@ -8,8 +8,7 @@ import java.util.concurrent.RejectedExecutionException;
 import io.submarine.cluster.FeedGap;
 import io.submarine.cluster.ReadFailedException;
 import io.submarine.cluster.internal.client.ClusterClient;
-import io.submarine.cluster.internal.client.EngineTimer;
-import io.submarine.cluster.internal.client.ReplyReader;
+import io.submarine.cluster.internal.feed.FeedFollower.Start;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -19,11 +18,9 @@ import org.slf4j.LoggerFactory;
  * continues when the client is started again after a stop, and ends when it is closed or
  * its executor rejects a task.
  */
-public abstract class FeedWatch implements FeedListener {
+public abstract class FeedWatch implements FeedFollower.Reader {
 
 	private static final Logger logger = LoggerFactory.getLogger(FeedWatch.class);
-
-	private static final Duration PAUSE = Duration.ofSeconds(1);
 
 	private final ClusterClient client;
 
@@ -31,7 +28,7 @@ public abstract class FeedWatch implements FeedListener {
 
 	private final FeedFilter filter;
 
-	private final Executor executor;
+	private final FeedFollower follower;
 
 	private final Duration timeout;
 
@@ -44,9 +41,7 @@ public abstract class FeedWatch implements FeedListener {
 	/** The data set of that revision; 0 if it is not known. */
 	private volatile long dataSet;
 
-	private volatile boolean closed;
-
-	private volatile @Nullable FeedSubscription feed;
+	private volatile boolean begun;
 
 	/**
 	 * Creates a watch that is not open.
@@ -62,7 +57,7 @@ public abstract class FeedWatch implements FeedListener {
 		this.client = client;
 		this.what = what;
 		this.filter = filter;
-		this.executor = (task) -> {
+		this.follower = new FeedFollower(client, what, (task) -> {
 			try {
 				executor.execute(task);
 			}
@@ -70,7 +65,7 @@ public abstract class FeedWatch implements FeedListener {
 				close();
 				throw ex;
 			}
-		};
+		}, this);
 		this.revision = revision;
 		this.timeout = timeout;
 	}
@@ -80,71 +75,67 @@ public abstract class FeedWatch implements FeedListener {
 	 * reading begins when the cluster has started.
 	 */
 	protected final void open() {
-		if (!this.client.atStart(this.what, this::openLater)) {
-			begin();
+		if (!this.client.atStart(this.what, this.follower::start)) {
+			this.follower.startAndWait();
 		}
 	}
 
-	/** Completes when this watch has begun or ended, however long that takes. */
-	private CompletableFuture<?> openLater() {
-		CompletableFuture<Void> opened = new CompletableFuture<>();
-		this.client.watchers().execute(() -> openOnExecutor(opened));
-		return opened;
+	@Override
+	public final FeedFilter filter() {
+		return this.filter;
 	}
 
-	private void openOnExecutor(CompletableFuture<Void> opened) {
-		try {
-			this.executor.execute(() -> tryToOpen(opened));
+	@Override
+	public final CompletableFuture<Start> read() {
+		CompletableFuture<Runnable> present = readPresent();
+		if (present == null && this.revision < 0) {
+			// Found before the feed is read: if its server chose the position, changes
+			// made meanwhile would be missed.
+			present = new FeedReader(this.client).end(this.timeout).thenApply((end) -> () -> moveTo(end));
 		}
-		catch (RejectedExecutionException ex) {
-			logger.warn("The executor of {} rejects further tasks: the watch ends", this.what);
-			opened.complete(null);
-		}
+		return (present != null) ? present.thenApply(this::startAfter)
+				: CompletableFuture.completedFuture(startAfter(() -> {
+				}));
 	}
 
-	private void tryToOpen(CompletableFuture<Void> opened) {
-		try {
-			if (!this.closed) {
-				begin();
-			}
-			opened.complete(null);
+	private Start startAfter(Runnable report) {
+		return () -> {
+			report.run();
+			this.begun = true;
+			return FeedCursor.after(Math.max(0, this.revision)).in(this.dataSet);
+		};
+	}
+
+	@Override
+	public final void onReadFailed(Throwable failure) {
+		if (failure instanceof ReadFailedException) {
+			return;
 		}
-		catch (ReadFailedException ex) {
-			if (this.closed || this.client.atStart(this.what, this::openLater)) {
-				// The client was stopped: the next start opens this watch.
-				opened.complete(null);
-				return;
-			}
-			logger.debug("{} has not begun yet", this.what, ex);
-			EngineTimer.after(PAUSE, this.client.watchers()).execute(() -> openOnExecutor(opened));
+		if (this.begun) {
+			logger.error("{} could not continue, and tries again", this.what, failure);
 		}
-		catch (Throwable ex) {
-			logger.error("{} could not be opened and ends", this.what, ex);
+		else {
+			logger.error("{} could not be opened and ends", this.what, failure);
 			close();
-			opened.complete(null);
-		}
-	}
-
-	private void begin() {
-		readPresent();
-		if (this.revision < 0) {
-			// Found before the watch opens: if the server that opens it chose this,
-			// changes made meanwhile would be missed.
-			moveTo(ReplyReader.ofRead(this.what, new FeedReader(this.client).end(this.timeout), (end) -> end).await());
-		}
-		FeedSubscription opened = new FeedReader(this.client).subscribe(this.filter,
-				FeedCursor.after(this.revision).in(this.dataSet), this, this.executor);
-		this.feed = opened;
-		if (this.closed) {
-			opened.close();
 		}
 	}
 
 	/**
-	 * Reads the present state, if this watch reports it, and advances to its revision.
-	 * Called each time before the feed is read.
+	 * Reads the present state. Called each time before the feed is read.
+	 * @return reports the state and advances to its revision; null if this watch reports
+	 * only changes
 	 */
-	protected void readPresent() {
+	protected @Nullable CompletableFuture<Runnable> readPresent() {
+		return null;
+	}
+
+	/** Reads the present state again, and the feed from there. */
+	protected final void restart() {
+		if (this.revision > 0) {
+			// Otherwise nothing of this data was reported, wherever the feed is.
+			advance(revision());
+		}
+		this.follower.restart(Duration.ZERO);
 	}
 
 	/** Forgets the revisions of the present state, because its data was replaced. */
@@ -162,12 +153,6 @@ public abstract class FeedWatch implements FeedListener {
 		}
 	}
 
-	/** Whether the feed still delivers data that was replaced by the present state. */
-	protected final boolean isFeedReplaced() {
-		FeedSubscription subscription = this.feed;
-		return subscription != null && subscription.isOpen() && isOther(subscription.cursor().dataSet());
-	}
-
 	private boolean isOther(long other) {
 		return other != 0 && this.dataSet != 0 && other != this.dataSet;
 	}
@@ -183,14 +168,14 @@ public abstract class FeedWatch implements FeedListener {
 	}
 
 	protected final boolean isClosed() {
-		return this.closed;
+		return this.follower.isStopped();
 	}
 
 	@Override
 	public final void onReplaced(FeedGap gap, FeedCursor cursor) {
 		synchronized (this) {
 			this.dataSet = cursor.dataSet();
-			this.revision = gap.toRevision();
+			this.revision = 0;
 			forgetPresent();
 		}
 		onGap(gap);
@@ -199,9 +184,6 @@ public abstract class FeedWatch implements FeedListener {
 	@Override
 	public void onEnd(FeedCursor cursor) {
 		moveTo(cursor);
-		if (!this.closed && !this.client.atStart(this.what, this::openLater)) {
-			var unused = openLater();
-		}
 	}
 
 	/**
@@ -209,21 +191,14 @@ public abstract class FeedWatch implements FeedListener {
 	 * @return the revision; 0 before the watch has begun
 	 */
 	public final long revision() {
-		FeedSubscription subscription = this.feed;
-		FeedCursor read = (subscription != null && !this.closed) ? subscription.cursor() : null;
+		FeedCursor read = this.follower.cursor();
 		return Math.max((read != null && !isOther(read.dataSet())) ? read.nextRevision() - 1 : 0, this.revision);
 	}
 
 	/** Ends this watch. The listener does not get further changes. */
 	public final void close() {
-		if (!this.closed) {
-			advance(revision());
-			this.closed = true;
-		}
-		FeedSubscription subscription = this.feed;
-		if (subscription != null) {
-			subscription.close();
-		}
+		advance(revision());
+		this.follower.stop();
 	}
 
 }

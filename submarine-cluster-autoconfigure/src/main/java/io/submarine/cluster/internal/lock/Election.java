@@ -5,11 +5,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
-import io.submarine.cluster.internal.client.EngineTimer;
-import io.submarine.cluster.internal.concurrent.SerialExecutor;
+import io.submarine.cluster.internal.concurrent.Loop;
 import io.submarine.cluster.lock.LeaderElection;
 import io.submarine.cluster.lock.LeadershipEvent;
 import org.jspecify.annotations.Nullable;
@@ -31,7 +29,7 @@ final class Election implements LeaderElection {
 
 	private final TicketLocks locks;
 
-	private final Executor steps;
+	private final Loop steps;
 
 	private final Duration pause;
 
@@ -53,10 +51,10 @@ final class Election implements LeaderElection {
 
 	private @Nullable LeadershipEvent published;
 
-	Election(String name, TicketLocks locks, Executor callbacks, Duration pause, Consumer<LeadershipEvent> listener) {
+	Election(String name, TicketLocks locks, Loop steps, Duration pause, Consumer<LeadershipEvent> listener) {
 		this.name = name;
 		this.locks = locks;
-		this.steps = new SerialExecutor(callbacks);
+		this.steps = steps;
 		this.pause = pause;
 		this.listener = listener;
 	}
@@ -166,7 +164,7 @@ final class Election implements LeaderElection {
 			logger.error("A listener failed on {}. This process resigns, and is a candidate again in {} ms", event,
 					this.pause.toMillis(), ex);
 			stepDown();
-			EngineTimer.after(this.pause, this.steps).execute(this::campaign);
+			this.steps.schedule(this::campaign, this.pause);
 		}
 	}
 

@@ -99,22 +99,28 @@ final class HeldLock implements ClusterLock {
 			this.begun.remove(Thread.currentThread());
 			tasks = List.copyOf(this.begun.values());
 		}
-		long deadline = System.nanoTime() + this.calls.timeout.toNanos();
+		long deadline = this.calls.nanoTime() + this.calls.timeout.toNanos();
 		tasks.forEach((task) -> await(task, deadline));
-		String problem = await(this.release.get(), deadline);
+		String problem = await(release(), deadline);
 		if (problem != null && this.lease.isHeld()) {
 			logger.info("The cluster has not confirmed the release of {}, which is repeated in the background: {}",
 					this, problem);
 		}
 	}
 
+	/** Gives the lock up, without waiting. Returns the deletion of its ticket. */
+	Future<?> release() {
+		this.closed = true;
+		return this.release.get();
+	}
+
 	/**
 	 * Also waits if interrupted, which is how a task for the loss may stop the holder.
 	 * Returns what went wrong, if anything.
 	 */
-	private static @Nullable String await(Future<?> done, long deadline) {
+	private @Nullable String await(Future<?> done, long deadline) {
 		try {
-			done.get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
+			done.get(deadline - this.calls.nanoTime(), TimeUnit.NANOSECONDS);
 			return null;
 		}
 		catch (ExecutionException ex) {

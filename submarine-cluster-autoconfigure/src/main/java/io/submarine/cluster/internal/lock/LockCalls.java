@@ -1,26 +1,21 @@
 package io.submarine.cluster.internal.lock;
 
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Future;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 
 import com.google.protobuf.ByteString;
 import io.submarine.cluster.OutcomeUnknownException;
 import io.submarine.cluster.RequestId;
 import io.submarine.cluster.internal.client.ClusterClient;
-import io.submarine.cluster.internal.client.EngineTimer;
 import io.submarine.cluster.internal.concurrent.BackOff;
-import io.submarine.cluster.internal.concurrent.Moment;
-import io.submarine.cluster.internal.concurrent.SerialExecutor;
+import io.submarine.cluster.internal.concurrent.Loop;
 import io.submarine.cluster.internal.feed.FeedCursor;
+import io.submarine.cluster.internal.feed.Pages;
 import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.Delete;
 import io.submarine.cluster.internal.protocol.Entry;
@@ -28,16 +23,10 @@ import io.submarine.cluster.internal.protocol.LeaseGrant;
 import io.submarine.cluster.internal.protocol.ListQuery;
 import io.submarine.cluster.internal.protocol.Put;
 import io.submarine.cluster.internal.protocol.Query;
-import io.submarine.cluster.internal.protocol.QueryReply;
 import io.submarine.cluster.internal.protocol.Reply;
-import io.submarine.cluster.lock.ClusterLocks;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/** The requests that locks are made of, and the executor that handles their answers. */
+/** The requests that locks are made of, and the loop that handles their answers. */
 final class LockCalls implements Executor {
-
-	private static final Logger logger = LoggerFactory.getLogger(ClusterLocks.class);
 
 	private static final Duration PAUSE = Duration.ofMillis(100);
 
@@ -45,31 +34,25 @@ final class LockCalls implements Executor {
 
 	final Duration timeout;
 
-	final Supplier<Moment> clock;
+	final Loop loop;
 
-	private final Executor steps;
+	LockCalls(ClusterClient client, Duration timeout) {
+		this(client, timeout, client.scheduler().newLoop("the locks", client.ownTasks()));
+	}
 
-	LockCalls(ClusterClient client, Duration timeout, Supplier<Moment> clock) {
-		this.clock = clock;
+	LockCalls(ClusterClient client, Duration timeout, Loop loop) {
 		this.client = client;
 		this.timeout = timeout;
-		this.steps = new SerialExecutor(client.ownTasks());
+		this.loop = loop;
 	}
 
 	@Override
 	public void execute(Runnable step) {
-		this.steps.execute(() -> {
-			try {
-				step.run();
-			}
-			catch (Throwable ex) {
-				logger.error("A step of a lock failed. This is a bug in the library: please report it", ex);
-			}
-		});
+		this.loop.execute(step);
 	}
 
-	Future<?> schedule(Runnable step, Duration delay) {
-		return EngineTimer.schedule(() -> execute(step), delay);
+	long nanoTime() {
+		return this.loop.clock().nanoTime();
 	}
 
 	/** Handles the outcome of a request on this executor. */
@@ -101,7 +84,7 @@ final class LockCalls implements Executor {
 		when(put, done, (failure) -> {
 			RequestId request = (failure instanceof OutcomeUnknownException unknown) ? unknown.request() : null;
 			if (request != null) {
-				var unused = schedule(() -> settle(this.client.resubmit(request, this.timeout), done, failed), PAUSE);
+				this.loop.schedule(() -> settle(this.client.resubmit(request, this.timeout), done, failed), PAUSE);
 			}
 			else {
 				failed.accept(failure);
@@ -131,12 +114,12 @@ final class LockCalls implements Executor {
 				});
 	}
 
-	static BackOff backOff() {
-		return new BackOff(Duration.ofSeconds(1), new SplittableRandom());
+	BackOff backOff() {
+		return new BackOff(Duration.ofSeconds(1), this.client.scheduler().newRandom());
 	}
 
 	void retry(Runnable step, BackOff backOff) {
-		var unused = schedule(step, PAUSE.plusNanos(backOff.pause(System.nanoTime())));
+		this.loop.schedule(step, PAUSE.plusNanos(backOff.pause(nanoTime())));
 	}
 
 	private CompletableFuture<Reply> submit(String what, Command.Builder command) {
@@ -145,32 +128,27 @@ final class LockCalls implements Executor {
 
 	/** Lists tickets. One that exists from the first page to the last is among them. */
 	CompletableFuture<Listing> list(String prefix, Query.Consistency consistency) {
-		return list(prefix, Query.newBuilder().setConsistency(consistency), "", new ArrayList<>());
+		return list(prefix, Query.newBuilder().setConsistency(consistency));
 	}
 
 	/**
 	 * Lists at any revision from one on, for which the leader need not ask its followers.
 	 */
 	CompletableFuture<Listing> listFrom(String prefix, long revision) {
-		return list(prefix, Query.newBuilder().setConsistency(Query.Consistency.LOCAL).setMinRevision(revision), "",
-				new ArrayList<>());
+		return list(prefix, Query.newBuilder().setConsistency(Query.Consistency.LOCAL).setMinRevision(revision));
 	}
 
-	private CompletableFuture<Listing> list(String prefix, Query.Builder how, String after, List<Entry> found) {
+	private CompletableFuture<Listing> list(String prefix, Query.Builder how) {
 		String what = "list '" + prefix + "'";
-		Query query = how.setList(ListQuery.newBuilder().setPrefix(prefix).setAfter(after)).build();
-		CompletableFuture<QueryReply> answer = (query.getMinRevision() > 0)
-				? this.client.queryLeader(what, query, this.timeout) : this.client.query(what, query, this.timeout);
-		return answer.thenCompose((page) -> {
-			found.addAll(page.getList().getEntriesList());
-			Listing all = new Listing(found, FeedCursor.after(page.getRevision()).in(page.getDataSet()));
-			if (page.getList().getMore()) {
-				return list(prefix, how.setMinRevision(page.getRevision()), found.get(found.size() - 1).getKey(), found)
-					.thenApply((rest) -> all);
-			}
-			found.sort(Comparator.comparingLong(Entry::getCreateRevision));
-			return CompletableFuture.completedFuture(all);
-		});
+		return Pages
+			.read(how.setList(ListQuery.newBuilder().setPrefix(prefix)).build(),
+					(query) -> (query.getMinRevision() > 0) ? this.client.queryLeader(what, query, this.timeout)
+							: this.client.query(what, query, this.timeout))
+			.thenApply((pages) -> new Listing(pages.replies()
+				.stream()
+				.flatMap((page) -> page.getList().getEntriesList().stream())
+				.sorted(Comparator.comparingLong(Entry::getCreateRevision))
+				.toList(), pages.cursor()));
 	}
 
 	/** Tickets, the oldest first, and where the feed has their later deletions. */

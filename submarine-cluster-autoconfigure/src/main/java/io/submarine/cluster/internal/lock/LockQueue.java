@@ -41,7 +41,7 @@ final class LockQueue {
 
 	private final Set<Waiter> waiters = new LinkedHashSet<>();
 
-	private final BackOff backOff = LockCalls.backOff();
+	private final BackOff backOff;
 
 	/** Whether a step without a ticket is in flight. */
 	private boolean preparing;
@@ -54,6 +54,7 @@ final class LockQueue {
 		this.name = name;
 		this.locks = locks;
 		this.calls = calls;
+		this.backOff = calls.backOff();
 	}
 
 	void add(Waiter waiter) {
@@ -215,7 +216,8 @@ final class LockQueue {
 		}
 
 		void put() {
-			ByteString value = Ticket.value(LockQueue.this.locks.self(), this.purpose);
+			ByteString value = Ticket.value(LockQueue.this.locks.self(), this.purpose,
+					LockQueue.this.calls.loop.clock().instant());
 			this.lease.feed.add(LockQueue.this.name, this);
 			LockQueue.this.calls.put(this.key, value, this.lease.id, (reply) -> list(
 					() -> LockQueue.this.calls.listFrom(Ticket.prefixOf(LockQueue.this.name), reply.getRevision())),

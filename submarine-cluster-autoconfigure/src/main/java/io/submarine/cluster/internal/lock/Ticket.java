@@ -66,11 +66,8 @@ public record Ticket(String key, long token, String holder, String since, String
 		}
 	}
 
-	static ByteString value(String holder, String purpose) {
-		ObjectNode json = JsonMapper.shared()
-			.createObjectNode()
-			.put("holder", holder)
-			.put("since", Instant.now().toString());
+	static ByteString value(String holder, String purpose, Instant since) {
+		ObjectNode json = JsonMapper.shared().createObjectNode().put("holder", holder).put("since", since.toString());
 		if (!purpose.isEmpty()) {
 			json.put("purpose", purpose);
 		}

@@ -24,7 +24,6 @@ import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.NotAppliedException.Reason;
 import io.submarine.cluster.internal.client.ClusterClient;
 import io.submarine.cluster.internal.client.ReplyReader;
-import io.submarine.cluster.internal.concurrent.Clock;
 import io.submarine.cluster.internal.concurrent.Moment;
 import io.submarine.cluster.internal.protocol.Query;
 import io.submarine.cluster.lock.ClusterLock;
@@ -85,7 +84,7 @@ public final class TicketLocks implements ClusterLocks {
 	 */
 	public TicketLocks(ClusterClient client, Supplier<String> self, Duration ttl, Duration timeout,
 			Consumer<LeadershipEvent> events) {
-		this(new LockCalls(client, timeout, Clock.SYSTEM::now), self, ttl, events);
+		this(new LockCalls(client, timeout), self, ttl, events);
 	}
 
 	TicketLocks(LockCalls calls, Supplier<String> self, Duration ttl, Consumer<LeadershipEvent> events) {
@@ -114,25 +113,25 @@ public final class TicketLocks implements ClusterLocks {
 	}
 
 	@Override
-	public @Nullable ClusterLock tryAcquire(String name, Duration patience) {
-		return tryAcquire(name, patience, "");
+	public @Nullable ClusterLock tryAcquire(String name, Duration wait) {
+		return tryAcquire(name, wait, "");
 	}
 
 	/**
 	 * Acquires a lock for the library itself.
 	 * @param name the name of the lock
-	 * @param patience how long to wait for other holders
+	 * @param wait how long to wait for other holders
 	 * @param purpose what other processes read in the ticket
 	 * @return as {@link #tryAcquire(String, Duration)}
 	 */
-	public @Nullable ClusterLock tryAcquire(String name, Duration patience, String purpose) {
+	public @Nullable ClusterLock tryAcquire(String name, Duration wait, String purpose) {
 		Ticket.checkName(name);
 		if (!this.calls.client.isRunning()) {
 			// The first call starts the client and the server, which may block or throw.
 			var unused = this.calls.client.keepAlive(List.of(), this.calls.timeout);
 		}
-		long begun = System.nanoTime();
-		long nanos = Math.max(0, TimeUnit.NANOSECONDS.convert(patience));
+		long begun = this.calls.nanoTime();
+		long nanos = Math.max(0, TimeUnit.NANOSECONDS.convert(wait));
 		Outcome outcome = Outcome.FAILED;
 		try {
 			HeldLock lock = await(enqueue(name, (nanos == 0) ? Waiter.Kind.NOW : Waiter.Kind.PATIENT, purpose),
@@ -143,7 +142,7 @@ public final class TicketLocks implements ClusterLocks {
 		finally {
 			Observer observing = this.observer;
 			if (observing != null) {
-				observing.waited(outcome, System.nanoTime() - begun);
+				observing.waited(outcome, this.calls.nanoTime() - begun);
 			}
 		}
 	}
@@ -158,7 +157,7 @@ public final class TicketLocks implements ClusterLocks {
 								Objects.requireNonNullElse(view.detail(), "the cluster is slow or cannot be reached")),
 						null);
 			}
-			HeldLock lock = isDoneWithin(waiter.result, deadline - System.nanoTime()) ? waiter.result.get() : null;
+			HeldLock lock = isDoneWithin(waiter.result, deadline - this.calls.nanoTime()) ? waiter.result.get() : null;
 			return (lock != null) ? lock : withdraw(waiter);
 		}
 		catch (InterruptedException ex) {
@@ -237,7 +236,7 @@ public final class TicketLocks implements ClusterLocks {
 			return CompletableFuture.completedFuture(this.lease);
 		}
 		if (this.granting == null || this.granting.isDone()) {
-			Moment sentAt = this.calls.clock.get();
+			Moment sentAt = this.calls.loop.clock().now();
 			this.granting = this.calls.grant(this.ttl).thenApplyAsync((reply) -> {
 				LockLease granted = new LockLease(this.calls, reply.getLease().getId(), this.ttl, sentAt,
 						this::leaseLost);
@@ -276,7 +275,9 @@ public final class TicketLocks implements ClusterLocks {
 		Election election = this.elections.get(name);
 		if (election == null) {
 			Ticket.checkName(name);
-			election = new Election(name, this, this.calls.client.callbacks(), this.ttl.dividedBy(3), listener);
+			election = new Election(name, this,
+					this.calls.client.scheduler().newLoop("election " + name, this.calls.client.callbacks()),
+					this.ttl.dividedBy(3), listener);
 			this.elections.put(name, election);
 			Observer observing = this.observer;
 			if (observing != null) {

@@ -40,8 +40,8 @@
  *
  * <h2>Threads</h2>
  *
- * All steps run one at a time on the executor of {@code LockCalls}, which runs no user
- * code and never blocks. Callers wait for the futures of their {@code Waiter}.
+ * All steps run one at a time on the loop of {@code LockCalls}, which runs no user code
+ * and never blocks. Callers wait for the futures of their {@code Waiter}.
  */
 @NullMarked
 package io.submarine.cluster.internal.lock;

@@ -15,6 +15,7 @@ import io.submarine.cluster.ClusterMember;
 import io.submarine.cluster.ClusterMember.Kind;
 import io.submarine.cluster.ClusterMember.State;
 import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.concurrent.Clock;
 import io.submarine.cluster.internal.protocol.MemberKeys;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -237,7 +238,7 @@ public record MemberRecord(String key, ByteString json, @Nullable String lockKey
 		 * @return the record
 		 */
 		public MemberRecord build(Map<String, String> attributes) {
-			ObjectNode all = this.fields.deepCopy().put(HEARTBEAT, Instant.now().toString());
+			ObjectNode all = this.fields.deepCopy().put(HEARTBEAT, Clock.SYSTEM.instant().toString());
 			ObjectNode others = all.putObject(ATTRIBUTES);
 			new TreeMap<>(attributes).forEach(others::put);
 			return new MemberRecord(this.key, ByteString.copyFrom(JsonMapper.shared().writeValueAsBytes(all)),

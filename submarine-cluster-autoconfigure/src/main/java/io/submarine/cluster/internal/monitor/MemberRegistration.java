@@ -1,7 +1,6 @@
 package io.submarine.cluster.internal.monitor;
 
 import java.time.Duration;
-import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -18,11 +17,12 @@ import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.NotAppliedException.Reason;
 import io.submarine.cluster.internal.client.ClusterClient;
-import io.submarine.cluster.internal.client.HeartbeatReply;
 import io.submarine.cluster.internal.concurrent.BackOff;
-import io.submarine.cluster.internal.concurrent.Clock;
+import io.submarine.cluster.internal.concurrent.Loop;
 import io.submarine.cluster.internal.concurrent.Moment;
 import io.submarine.cluster.internal.concurrent.SerialExecutor;
+import io.submarine.cluster.internal.lease.LeaseKeeper;
+import io.submarine.cluster.internal.lease.LeaseKeeper.Policy;
 import io.submarine.cluster.internal.protocol.Heartbeat;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -66,7 +66,7 @@ public final class MemberRegistration {
 
 	private final Executor callbacks;
 
-	private final RegistrationThread thread;
+	private final Loop loop;
 
 	private final BackOff backOff;
 
@@ -78,11 +78,11 @@ public final class MemberRegistration {
 
 	private final CompletableFuture<Void> left = new CompletableFuture<>();
 
-	/** The lease of the present incarnation; 0 while this process is not registered. */
-	private volatile long registered;
-
-	/** The time at which the last confirmed heartbeat was sent. */
-	private volatile Moment confirmedAt = Clock.SYSTEM.now();
+	/**
+	 * Keeps the lease of the present incarnation; null while this process is not
+	 * registered.
+	 */
+	private volatile @Nullable LeaseKeeper incarnation;
 
 	/**
 	 * The lease with which a process that was started under a lock has last registered;
@@ -90,12 +90,15 @@ public final class MemberRegistration {
 	 */
 	private volatile long startedAs;
 
-	// The fields below are confined to the thread.
+	// The fields below are confined to the loop.
 
 	private String key = "";
 
 	/** The present lease, with or without a record; 0 for none. */
 	private long lease;
+
+	/** When the grant of that lease was requested. */
+	private Moment requestedAt;
 
 	/** Records of the key with a lease up to this one are replaced. */
 	private long rank;
@@ -140,9 +143,10 @@ public final class MemberRegistration {
 		this.settings = settings;
 		this.usage = usage;
 		this.listener = listener;
+		this.requestedAt = client.scheduler().clock().now();
 		this.callbacks = new SerialExecutor(client.callbacks());
-		this.thread = new RegistrationThread("cluster-registration-" + client.cluster());
-		this.backOff = new BackOff(settings.interval(), new SplittableRandom());
+		this.loop = client.scheduler().newLoop("cluster-registration-" + client.cluster());
+		this.backOff = new BackOff(settings.interval(), client.scheduler().newRandom());
 	}
 
 	/**
@@ -172,7 +176,7 @@ public final class MemberRegistration {
 		if (warning != null) {
 			logger.warn("Cluster '{}': {}", this.client.cluster(), warning);
 		}
-		this.thread.execute(() -> {
+		this.loop.execute(() -> {
 			this.rank = this.startedAs;
 			this.fulfilled = this.rank != 0;
 			step();
@@ -186,7 +190,7 @@ public final class MemberRegistration {
 	 */
 	public void refresh() {
 		if (this.started.get()) {
-			this.thread.execute(this::rewrite);
+			this.loop.execute(this::rewrite);
 		}
 	}
 
@@ -196,8 +200,8 @@ public final class MemberRegistration {
 	 * @return false also while that is uncertain
 	 */
 	public boolean isRegistered() {
-		return this.registered != 0
-				&& Clock.SYSTEM.now().nanosSince(this.confirmedAt) < this.settings.timeout().toNanos();
+		LeaseKeeper present = this.incarnation;
+		return present != null && present.isHeld();
 	}
 
 	/**
@@ -205,7 +209,8 @@ public final class MemberRegistration {
 	 * @return its id; 0 while this process is not registered
 	 */
 	public long leaseId() {
-		return this.registered;
+		LeaseKeeper present = this.incarnation;
+		return (present != null) ? present.id() : 0;
 	}
 
 	/**
@@ -216,7 +221,7 @@ public final class MemberRegistration {
 	 */
 	public void close(Duration limit) {
 		if (this.closed.compareAndSet(false, true)) {
-			this.thread.execute(() -> leave(limit));
+			this.loop.execute(() -> leave(limit));
 		}
 		try {
 			this.left.get(limit.toNanos(), TimeUnit.NANOSECONDS);
@@ -233,8 +238,8 @@ public final class MemberRegistration {
 		catch (InterruptedException ex) {
 			Thread.currentThread().interrupt();
 		}
-		this.thread.close(THREAD_LIMIT);
-		this.registered = 0;
+		this.loop.close(THREAD_LIMIT);
+		endIncarnation();
 		endWithoutRegistration("this member left before it was registered");
 	}
 
@@ -247,7 +252,7 @@ public final class MemberRegistration {
 			return;
 		}
 		if (this.lease == 0) {
-			Moment sentAt = Clock.SYSTEM.now();
+			Moment sentAt = this.loop.clock().now();
 			call(() -> this.client.submit("grant a lease to a member", MemberCommands.grant(this.settings.timeout()),
 					this.settings.callLimit()), (reply) -> granted(reply.getLease().getId(), sentAt));
 		}
@@ -268,7 +273,7 @@ public final class MemberRegistration {
 			this.rank = id;
 		}
 		this.unwritten = true;
-		this.confirmedAt = sentAt;
+		this.requestedAt = sentAt;
 	}
 
 	private void write(MemberRecord described) {
@@ -316,13 +321,17 @@ public final class MemberRegistration {
 		this.backOff.succeeded();
 		this.failing = false;
 		this.fulfilled = true;
-		if (this.registered != with && this.lease == with) {
+		if (leaseId() != with && this.lease == with) {
 			this.rank = with;
-			this.registered = with;
+			// The cluster may keep a member that it cannot hear, as during an election.
+			LeaseKeeper keeper = new LeaseKeeper(with, this.requestedAt,
+					new Policy(this.settings::nanosToNextHeartbeat, this.settings.timeout(), false), this.loop,
+					(trusted) -> sendHeartbeat(with), (loss) -> this.loop.execute(() -> removed(with)));
+			this.incarnation = keeper;
 			logger.info("Registered '{}' in cluster '{}', with lease {}", this.key, this.client.cluster(), with);
 			notify((listener) -> listener.registered(with));
 			this.callbacks.execute(() -> this.first.complete(null));
-			sendHeartbeats(with);
+			keeper.startNow();
 		}
 	}
 
@@ -335,7 +344,7 @@ public final class MemberRegistration {
 		catch (RuntimeException ex) {
 			answer = CompletableFuture.failedFuture(ex);
 		}
-		var unused = answer.whenComplete((value, failure) -> this.thread.execute(() -> answered(value, failure, then)));
+		var unused = answer.whenComplete((value, failure) -> this.loop.execute(() -> answered(value, failure, then)));
 	}
 
 	private <T> void answered(T value, @Nullable Throwable failure, Consumer<T> then) {
@@ -374,33 +383,28 @@ public final class MemberRegistration {
 		this.failing = true;
 		this.unwritten = true;
 		this.pausing = true;
-		this.thread.schedule(() -> {
+		this.loop.schedule(() -> {
 			this.pausing = false;
 			step();
-		}, this.backOff.pause(System.nanoTime()));
+		}, this.backOff.pause(this.loop.clock().nanoTime()));
 		if (failure instanceof NotAppliedException ex && ex.reason() == Reason.LEASE_NOT_FOUND) {
 			removed(this.lease);
 		}
 	}
 
-	/**
-	 * Sends a heartbeat in each interval until this incarnation has ended, whether or not
-	 * the earlier ones were confirmed.
-	 */
-	private void sendHeartbeats(long of) {
-		if (this.registered != of) {
-			return;
-		}
-		this.thread.schedule(() -> sendHeartbeats(of), this.settings.nanosToNextHeartbeat(System.currentTimeMillis()));
-		Moment sentAt = Clock.SYSTEM.now();
+	private CompletableFuture<Long> sendHeartbeat(long of) {
 		Heartbeat heartbeat = Heartbeat.newBuilder()
 			.setKey(this.key)
 			.setLeaseId(of)
 			.setIntervalMillis((int) Math.min(Integer.MAX_VALUE, this.settings.interval().toMillis()))
 			.setUsage(sampleUsage())
 			.build();
-		var unused = this.client.heartbeat(heartbeat, this.settings.interval())
-			.whenComplete((reply, failure) -> this.thread.execute(() -> confirmed(of, sentAt, reply, failure)));
+		return this.client.heartbeat(heartbeat, this.settings.interval()).thenApplyAsync((reply) -> {
+			if (reply.ttlMillis() != 0 && leaseId() == of) {
+				checkHolder(of, reply.holder());
+			}
+			return reply.ttlMillis();
+		}, this.loop);
 	}
 
 	private ByteString sampleUsage() {
@@ -416,26 +420,23 @@ public final class MemberRegistration {
 		}
 	}
 
-	private void confirmed(long of, Moment sentAt, @Nullable HeartbeatReply reply, @Nullable Throwable failure) {
-		if (this.registered != of) {
-			return;
+	/** The lease exists, but the record may have another one, or be deleted. */
+	private void checkHolder(long of, long holder) {
+		if (holder > of) {
+			replaced(of, holder);
 		}
-		if (reply == null) {
-			logger.debug("A heartbeat was not confirmed. The next one is sent as usual", failure);
+		else if (holder != of && this.lease == of) {
+			logger.warn("Cluster '{}' has no record of '{}', lease {}: it is written again", this.client.cluster(),
+					this.key, of);
+			rewrite();
 		}
-		else if (reply.ttlMillis() == 0) {
-			removed(of);
-		}
-		else if (reply.holder() > of) {
-			replaced(of, reply.holder());
-		}
-		else {
-			this.confirmedAt = sentAt;
-			if (reply.holder() != of && this.lease == of) {
-				logger.warn("Cluster '{}' has no record of '{}', lease {}: it is written again", this.client.cluster(),
-						this.key, of);
-				rewrite();
-			}
+	}
+
+	private void endIncarnation() {
+		LeaseKeeper last = this.incarnation;
+		this.incarnation = null;
+		if (last != null) {
+			last.close();
 		}
 	}
 
@@ -445,8 +446,8 @@ public final class MemberRegistration {
 			return;
 		}
 		this.lease = 0;
-		if (this.registered == of) {
-			this.registered = 0;
+		if (leaseId() == of) {
+			endIncarnation();
 			logger.warn("Cluster '{}' has removed '{}', lease {}: it registers again", this.client.cluster(), this.key,
 					of);
 			notify((listener) -> listener.lost(of, false));
@@ -467,7 +468,7 @@ public final class MemberRegistration {
 		}
 		this.over = true;
 		logger.error(message);
-		this.registered = 0;
+		endIncarnation();
 		notify((listener) -> listener.lost(of, true));
 		endWithoutRegistration(message);
 		var unused = revoke(this.settings.callLimit());
@@ -479,7 +480,7 @@ public final class MemberRegistration {
 	 */
 	private void leave(Duration limit) {
 		this.over = true;
-		this.registered = 0;
+		endIncarnation();
 		Runnable end = () -> {
 			this.afterCall = null;
 			var unused = revoke(limit).whenComplete((reply, failure) -> {

@@ -26,6 +26,7 @@ import io.submarine.cluster.RequestId;
 import io.submarine.cluster.RetryQueueView;
 import io.submarine.cluster.internal.concurrent.Pool;
 import io.submarine.cluster.internal.concurrent.Scheduler;
+import io.submarine.cluster.internal.lease.HeldLeases;
 import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.CommandBatch;
 import io.submarine.cluster.internal.protocol.Entry;
@@ -276,13 +277,13 @@ public final class StateMachineClient implements ClusterClient {
 	}
 
 	@Override
-	public boolean revokeAtStop(long lease, Runnable stopped, Runnable lost) {
-		return this.leases.add(lease, stopped, lost);
+	public HeldLeases heldLeases() {
+		return this.leases;
 	}
 
 	@Override
-	public void forgetLease(long lease) {
-		this.leases.remove(lease);
+	public Scheduler scheduler() {
+		return Scheduler.SYSTEM;
 	}
 
 	@Override
@@ -415,7 +416,7 @@ public final class StateMachineClient implements ClusterClient {
 		if (!isRunning()) {
 			return;
 		}
-		for (long lease : this.leases.end()) {
+		for (long lease : this.leases.stop()) {
 			apply(Command.newBuilder().setLeaseRevoke(LeaseRevoke.newBuilder().setLeaseId(lease)).build());
 		}
 		this.feeds.forEach((feed) -> this.engine.execute(() -> feed.fail(new LinkException("stopped", true, null))));

@@ -15,6 +15,10 @@ import io.submarine.cluster.OutcomeUnknownException;
 import io.submarine.cluster.ReadFailedException;
 import io.submarine.cluster.RequestId;
 import io.submarine.cluster.internal.concurrent.BackOff;
+import io.submarine.cluster.internal.concurrent.Loop;
+import io.submarine.cluster.internal.concurrent.Scheduler;
+import io.submarine.cluster.internal.concurrent.SimulatedScheduler;
+import io.submarine.cluster.internal.lease.LeaseKeeper;
 import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.FeedChunk;
 import io.submarine.cluster.internal.protocol.FeedRequest;
@@ -101,6 +105,13 @@ class StopTests {
 		assertThat(answered).isTrue();
 	}
 
+	private static LeaseKeeper keeper(long lease, List<Long> stopped) {
+		Loop loop = new SimulatedScheduler().newLoop("stands still");
+		return new LeaseKeeper(lease, loop.clock().now(), new LeaseKeeper.Policy(Calls.LIMIT, Calls.LIMIT, true), loop,
+				(left) -> new CompletableFuture<>(),
+				(loss) -> stopped.add((loss == LeaseKeeper.Loss.STOPPED) ? lease : 0));
+	}
+
 	@Test
 	void leasesThatAreHeldAreRevokedBeforeTheSessionIsClosed() {
 		this.client.start();
@@ -110,15 +121,14 @@ class StopTests {
 			.map((reply) -> reply.getLease().getId())
 			.toList();
 		List<Long> stopped = new CopyOnWriteArrayList<>();
-		leases.forEach((lease) -> assertThat(this.client.revokeAtStop(lease, () -> stopped.add(lease), stopped::clear))
-			.isTrue());
-		this.client.forgetLease(leases.get(0));
+		List<LeaseKeeper> keepers = leases.stream().map((lease) -> keeper(lease, stopped)).toList();
+		assertThat(keepers).allMatch((keeper) -> keeper.revokeAtStop(this.client.heldLeases()));
+		keepers.get(0).close();
 		this.client.stop();
 		assertThat(stopped).containsExactlyInAnyOrderElementsOf(leases.subList(1, 3));
 		assertThat(this.servers.state().leaseIds()).containsExactly(leases.get(0));
 		assertThat(this.servers.applied()).last().matches(Command::hasSessionClose);
-		assertThat(this.client.revokeAtStop(leases.get(0), () -> {
-		}, stopped::clear)).isFalse();
+		assertThat(keeper(leases.get(0), stopped).revokeAtStop(this.client.heldLeases())).isFalse();
 	}
 
 	@Test
@@ -240,7 +250,7 @@ class StopTests {
 	/** The first steps of the stop are done, and the client's thread has ended. */
 	@Test
 	void changeThatIsSubmittedDuringTheStopHasAnOutcome() {
-		ClientThread thread = new ClientThread("flock-of-stops");
+		ClientThread thread = new ClientThread(Scheduler.SYSTEM.newLoop("flock-of-stops"));
 		thread.stopCalls();
 		thread.close(Duration.ofSeconds(1));
 		WriteDispatcher writes = new WriteDispatcher(new WriteQueue(10), thread, mock(Router.class),

@@ -6,8 +6,10 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.PriorityQueue;
 import java.util.Queue;
+import java.util.SplittableRandom;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
+import java.util.random.RandomGenerator;
 
 /**
  * A scheduler without threads, whose clock the test moves. Tasks run on the test's thread
@@ -34,7 +36,11 @@ public final class SimulatedScheduler implements Scheduler, Clock {
 	private long slept;
 
 	public SimulatedScheduler() {
-		this(new Timeline());
+		this(0);
+	}
+
+	public SimulatedScheduler(long seed) {
+		this(new Timeline(seed));
 	}
 
 	private SimulatedScheduler(Timeline timeline) {
@@ -92,17 +98,20 @@ public final class SimulatedScheduler implements Scheduler, Clock {
 
 	@Override
 	public long nanoTime() {
-		return ORIGIN + this.timeline.now;
+		return ORIGIN + (isPaused() ? this.pausedUntil : this.timeline.now) - this.slept;
 	}
 
 	@Override
 	public long wallMillis() {
-		return WALL_ORIGIN + (this.timeline.now + this.slept) / 1_000_000;
+		return WALL_ORIGIN + this.timeline.now / 1_000_000;
 	}
 
-	/** Moves only the wall clock, as a machine finds it when it wakes up. */
+	/** As a pause, but the monotonic clock of this process stands still meanwhile. */
 	public void sleep(Duration duration) {
-		this.slept += duration.toNanos();
+		if (!isPaused()) {
+			this.slept += duration.toNanos();
+			pause(duration);
+		}
 	}
 
 	@Override
@@ -111,7 +120,18 @@ public final class SimulatedScheduler implements Scheduler, Clock {
 	}
 
 	@Override
+	public RandomGenerator newRandom() {
+		return this.timeline.random.split();
+	}
+
+	@Override
 	public Loop newLoop(String name) {
+		return new SimulatedLoop();
+	}
+
+	/** Does not catch what a task throws. */
+	@Override
+	public Loop newLoop(String name, Executor pool) {
 		return new SimulatedLoop();
 	}
 
@@ -164,14 +184,19 @@ public final class SimulatedScheduler implements Scheduler, Clock {
 				return Task.DROPPED;
 			}
 			Timeline time = SimulatedScheduler.this.timeline;
+			long due = nanoTime() + Math.min(Math.max(0, delayNanos), Long.MAX_VALUE / 4);
 			Event[] event = new Event[1];
-			event[0] = time.add(time.now + Math.min(Math.max(0, delayNanos), Long.MAX_VALUE / 2), () -> {
+			event[0] = time.add(time.now + (due - nanoTime()), () -> {
 				List<Event> waiting = SimulatedScheduler.this.postponed;
 				if (isPaused() || !waiting.isEmpty()) {
 					if (waiting.isEmpty()) {
 						time.add(SimulatedScheduler.this.pausedUntil, SimulatedScheduler.this::resume);
 					}
 					waiting.add(event[0]);
+				}
+				else if (due - nanoTime() > 0) {
+					// The machine has slept since.
+					time.events.add(event[0].at(time.now + (due - nanoTime()), ++time.count));
 				}
 				else if (!this.closed) {
 					task.run();
@@ -195,6 +220,12 @@ public final class SimulatedScheduler implements Scheduler, Clock {
 		private long now;
 
 		private long count;
+
+		private final SplittableRandom random;
+
+		Timeline(long seed) {
+			this.random = new SplittableRandom(seed);
+		}
 
 		Event add(long due, Runnable task) {
 			Event event = new Event(task).at(due, ++this.count);

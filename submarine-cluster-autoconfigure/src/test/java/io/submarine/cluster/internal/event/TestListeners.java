@@ -14,6 +14,7 @@ import io.submarine.cluster.ClusterMember;
 import io.submarine.cluster.event.DeadLetter;
 import io.submarine.cluster.internal.client.ClusterClient;
 import io.submarine.cluster.internal.client.StateMachineClient;
+import io.submarine.cluster.internal.concurrent.SimulatedScheduler;
 import io.submarine.cluster.internal.feed.FeedCursor;
 import io.submarine.cluster.internal.state.DefaultLimits;
 import io.submarine.cluster.metadata.JsonMetadataSerializer;
@@ -128,13 +129,15 @@ final class TestListeners implements AutoCloseable {
 
 	/** The saved position of a listener: the first revision that it has not handled. */
 	long saved(String id) {
-		ListenerPosition position = new ListenerPosition(id, this.directory, Runnable::run);
+		ListenerPosition position = new ListenerPosition(id, this.directory,
+				new SimulatedScheduler().newLoop("unused"));
 		position.resume();
 		return position.next();
 	}
 
 	void save(String id, long next) {
-		new ListenerPosition(id, this.directory, Runnable::run).restart(FeedCursor.from(next));
+		new ListenerPosition(id, this.directory, new SimulatedScheduler().newLoop("unused"))
+			.restart(FeedCursor.from(next));
 	}
 
 	/** Publishes notes with the ids 0, 1, ... as another process. */

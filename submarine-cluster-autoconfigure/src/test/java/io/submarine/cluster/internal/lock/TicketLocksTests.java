@@ -1,6 +1,7 @@
 package io.submarine.cluster.internal.lock;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -14,12 +15,15 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 
 import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.NotAppliedException.Reason;
 import io.submarine.cluster.internal.client.StateMachineClient;
-import io.submarine.cluster.internal.concurrent.Moment;
+import io.submarine.cluster.internal.concurrent.Clock;
+import io.submarine.cluster.internal.concurrent.Loop;
+import io.submarine.cluster.internal.concurrent.Scheduler;
 import io.submarine.cluster.internal.metadata.MetadataTemplates;
 import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.Delete;
@@ -33,6 +37,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.mockito.AdditionalAnswers;
 
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
@@ -40,6 +45,8 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 import static io.submarine.cluster.NotApplied.assertThatNotApplied;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.mockito.Mockito.doReturn;
+import static org.mockito.Mockito.mock;
 
 /** Each {@link TicketLocks} is a process. They share one state machine. */
 class TicketLocksTests {
@@ -64,6 +71,26 @@ class TicketLocksTests {
 	private TicketLocks process(String id, Duration ttl) {
 		return new TicketLocks(this.client, () -> id, ttl, LONG, (event) -> {
 		});
+	}
+
+	/** Tasks are run in real time, but read these clocks. */
+	private LockCalls callsWith(LongSupplier nanoTime, LongSupplier wallMillis) {
+		Loop real = Scheduler.SYSTEM.newLoop("locks", this.client.ownTasks());
+		Loop loop = mock(Loop.class, AdditionalAnswers.delegatesTo(real));
+		doReturn(new Clock() {
+
+			@Override
+			public long nanoTime() {
+				return nanoTime.getAsLong();
+			}
+
+			@Override
+			public long wallMillis() {
+				return wallMillis.getAsLong();
+			}
+
+		}).when(loop).clock();
+		return new LockCalls(this.client, LONG, loop);
 	}
 
 	private List<String> queue(String name) {
@@ -232,8 +259,7 @@ class TicketLocksTests {
 	@Test
 	void lockDoesNotOutliveTheSleepOfItsMachine() {
 		AtomicLong wall = new AtomicLong();
-		TicketLocks laptop = new TicketLocks(
-				new LockCalls(this.client, LONG, () -> new Moment(System.nanoTime(), wall.get())), () -> "laptop",
+		TicketLocks laptop = new TicketLocks(callsWith(System::nanoTime, wall::get), () -> "laptop",
 				Duration.ofHours(1), (event) -> {
 				});
 		ClusterLock lock = laptop.acquire("x");
@@ -247,8 +273,8 @@ class TicketLocksTests {
 	@ValueSource(strings = { "at once", "while it follows the feed", "in a gap of the feed" })
 	void holderLearnsThatItsTicketIsGone(String when) {
 		// Without a clock, the lock cannot be lost for another reason.
-		ClusterLock lock = new TicketLocks(new LockCalls(this.client, LONG, () -> new Moment(0, 0)), () -> "holder",
-				Duration.ofSeconds(1), (event) -> {
+		ClusterLock lock = new TicketLocks(callsWith(() -> 0, () -> 0), () -> "holder", Duration.ofSeconds(1),
+				(event) -> {
 				})
 			.acquire("x");
 		CompletableFuture<Void> told = new CompletableFuture<>();
@@ -309,7 +335,7 @@ class TicketLocksTests {
 				.setReservedKeys(true)
 				.setPut(Put.newBuilder()
 					.setKey(Ticket.prefixOf("x") + "0-" + i)
-					.setValue(Ticket.value("many", ""))
+					.setValue(Ticket.value("many", "", Instant.EPOCH))
 					.setLeaseId(lease))
 				.build()));
 		var first = waiting(this.a, "x");

@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
+import io.submarine.cluster.internal.concurrent.Clock;
 import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.Operation;
 import io.submarine.cluster.internal.protocol.Reply;
@@ -38,7 +39,8 @@ abstract sealed class QueuedWrite {
 		/** Whether a later submission to the key makes this one superfluous. */
 		final boolean replaceable;
 
-		final long submittedAt = System.nanoTime();
+		/** When it entered the queue. Guarded by the lock of {@link SubmissionQueue}. */
+		long submittedAt;
 
 		/** The revision of this change, or of the one that has replaced it. */
 		final CompletableFuture<Long> result = new CompletableFuture<>();
@@ -92,12 +94,16 @@ abstract sealed class QueuedWrite {
 
 		final CompletableFuture<Reply> result = new CompletableFuture<>();
 
-		final long begin = System.nanoTime();
+		final long begin;
+
+		private final Clock clock;
 
 		private final long deadline;
 
-		DirectWrite(String what, Command command, Duration limit) {
+		DirectWrite(String what, Command command, Duration limit, Clock clock) {
 			super(what);
+			this.clock = clock;
+			this.begin = clock.nanoTime();
 			this.command = command;
 			this.keys = keys(command);
 			this.deadline = this.begin + limit.toNanos();
@@ -117,7 +123,7 @@ abstract sealed class QueuedWrite {
 		}
 
 		Duration remaining() {
-			return Duration.ofNanos(Math.max(1_000_000, this.deadline - System.nanoTime()));
+			return Duration.ofNanos(Math.max(1_000_000, this.deadline - this.clock.nanoTime()));
 		}
 
 		@Override

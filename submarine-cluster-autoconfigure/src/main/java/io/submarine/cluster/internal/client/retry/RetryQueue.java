@@ -6,7 +6,6 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.LongPredicate;
-import java.util.function.ObjLongConsumer;
 
 import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.NotAppliedException.Reason;
@@ -14,6 +13,7 @@ import io.submarine.cluster.OutcomeUnknownException;
 import io.submarine.cluster.RetryQueueView;
 import io.submarine.cluster.internal.client.retry.QueuedWrite.DirectWrite;
 import io.submarine.cluster.internal.client.retry.QueuedWrite.Submission;
+import io.submarine.cluster.internal.concurrent.Loop;
 import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.Operation;
 import io.submarine.cluster.internal.protocol.Reply;
@@ -37,7 +37,7 @@ public final class RetryQueue {
 
 	private final Submitter submitter;
 
-	private final ObjLongConsumer<Runnable> timer;
+	private final Loop loop;
 
 	private final Executor commitThread;
 
@@ -54,17 +54,16 @@ public final class RetryQueue {
 	 * Creates a queue with the submissions that an earlier process left in the journal.
 	 * @param settings its limits
 	 * @param submitter sends writes to the leader
-	 * @param timer runs a task after a number of nanoseconds
+	 * @param loop ends the waits whose time is up
 	 * @param commitThread runs one task at a time, which may block
 	 * @throws JournalException if a journal is configured and cannot be opened
 	 */
-	public RetryQueue(RetryQueueSettings settings, Submitter submitter, ObjLongConsumer<Runnable> timer,
-			Executor commitThread) {
+	public RetryQueue(RetryQueueSettings settings, Submitter submitter, Loop loop, Executor commitThread) {
 		this.settings = settings;
 		this.submitter = submitter;
-		this.timer = timer;
+		this.loop = loop;
 		this.commitThread = commitThread;
-		this.queue = new SubmissionQueue(settings);
+		this.queue = new SubmissionQueue(settings, loop.clock());
 		Path file = settings.journal();
 		this.journal = (file != null) ? Journal.open(file) : null;
 		this.committer = new Committer(this.queue, submitter, this.journal);
@@ -163,11 +162,11 @@ public final class RetryQueue {
 		if (this.queue.isEmpty()) {
 			return this.submitter.submit(what, command, limit);
 		}
-		DirectWrite write = new DirectWrite(what, command, limit);
+		DirectWrite write = new DirectWrite(what, command, limit, this.loop.clock());
 		if (!this.queue.addIfBlocked(write)) {
 			return this.submitter.submit(what, command, limit);
 		}
-		this.timer.accept(() -> failWaiting(write, Reason.NO_QUORUM,
+		this.loop.schedule(() -> failWaiting(write, Reason.NO_QUORUM,
 				"%s not applied within %s ms: earlier submissions to its keys are not committed yet".formatted(what,
 						limit.toMillis())),
 				limit.toNanos());

@@ -17,6 +17,7 @@ import io.submarine.cluster.NotAppliedException.Reason;
 import io.submarine.cluster.RetryQueueView;
 import io.submarine.cluster.internal.client.retry.QueuedWrite.DirectWrite;
 import io.submarine.cluster.internal.client.retry.QueuedWrite.Submission;
+import io.submarine.cluster.internal.concurrent.Clock;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,6 +32,8 @@ final class SubmissionQueue {
 	private static final long MAX_BATCH_BYTES = 256 << 10;
 
 	private final RetryQueueSettings settings;
+
+	private final Clock clock;
 
 	private final Set<QueuedWrite> waiting = new LinkedHashSet<>();
 
@@ -59,7 +62,8 @@ final class SubmissionQueue {
 
 	private volatile boolean empty = true;
 
-	SubmissionQueue(RetryQueueSettings settings) {
+	SubmissionQueue(RetryQueueSettings settings, Clock clock) {
+		this.clock = clock;
 		this.settings = settings;
 	}
 
@@ -122,6 +126,7 @@ final class SubmissionQueue {
 
 	/** Adds a submission whatever the limits, as one that an earlier process has left. */
 	synchronized void append(Submission submission) {
+		submission.submittedAt = this.clock.nanoTime();
 		Submission older = replacedBy(submission);
 		if (older != null) {
 			this.waiting.remove(older);
@@ -252,7 +257,7 @@ final class SubmissionQueue {
 	}
 
 	synchronized RetryQueueView view(long retried) {
-		long now = System.nanoTime();
+		long now = this.clock.nanoTime();
 		long oldest = inOrder().findFirst().map((submission) -> submission.submittedAt).orElse(now);
 		return new RetryQueueView(this.depth, this.bytes, Duration.ofNanos(now - oldest), this.rejected, retried);
 	}
@@ -263,8 +268,8 @@ final class SubmissionQueue {
 	}
 
 	synchronized void awaitEmpty(Duration limit) throws InterruptedException {
-		long deadline = System.nanoTime() + limit.toNanos();
-		for (long left = limit.toNanos(); !this.empty && left > 0; left = deadline - System.nanoTime()) {
+		long deadline = this.clock.nanoTime() + limit.toNanos();
+		for (long left = limit.toNanos(); !this.empty && left > 0; left = deadline - this.clock.nanoTime()) {
 			TimeUnit.NANOSECONDS.timedWait(this, left);
 		}
 	}

@@ -14,6 +14,7 @@ import java.util.concurrent.TimeUnit;
 import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.NotAppliedException.Reason;
 import io.submarine.cluster.OutcomeUnknownException;
+import io.submarine.cluster.internal.concurrent.SimulatedScheduler;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -48,8 +49,7 @@ class JournalledQueueTests {
 		ExecutorService thread = Executors.newSingleThreadExecutor();
 		this.threads.add(thread);
 		RetryQueue queue = new RetryQueue(new RetryQueueSettings(100, 1_000_000, Duration.ZERO, journal), this.cluster,
-				(task, nanos) -> {
-				}, thread);
+				new SimulatedScheduler().newLoop("stands still"), thread);
 		this.queues.add(queue);
 		queue.start();
 		return queue;

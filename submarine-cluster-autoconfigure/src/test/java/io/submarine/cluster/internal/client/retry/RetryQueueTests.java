@@ -7,13 +7,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
 import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.NotAppliedException.Reason;
 import io.submarine.cluster.OutcomeUnknownException;
+import io.submarine.cluster.internal.concurrent.Loop;
+import io.submarine.cluster.internal.concurrent.Scheduler;
 import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.Reply;
 import org.awaitility.Awaitility;
@@ -35,19 +35,18 @@ class RetryQueueTests {
 
 	private final ExecutorService commitThread = Executors.newSingleThreadExecutor();
 
-	private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
+	private final Loop timer = Scheduler.SYSTEM.newLoop("timer");
 
 	private RetryQueue queue = queue(new RetryQueueSettings(100, 100_000, Duration.ZERO, null));
 
 	@AfterEach
 	void stop() {
 		this.commitThread.shutdownNow();
-		this.timer.shutdownNow();
+		this.timer.close(Duration.ZERO);
 	}
 
 	private RetryQueue queue(RetryQueueSettings settings) {
-		return new RetryQueue(settings, this.cluster,
-				(task, nanos) -> this.timer.schedule(task, nanos, TimeUnit.NANOSECONDS), this.commitThread);
+		return new RetryQueue(settings, this.cluster, this.timer, this.commitThread);
 	}
 
 	private CompletableFuture<Long> put(String key, String value) {

@@ -1,4 +1,4 @@
-package io.submarine.cluster.internal.client;
+package io.submarine.cluster.internal.concurrent;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-class EngineTimerTests {
+class SystemSchedulerTests {
 
 	/** What any application may do: a slow fallback for something that timed out. */
 	@Test
@@ -27,8 +27,8 @@ class EngineTimerTests {
 		awaitQuietly(blocked);
 		try {
 			CountDownLatch ran = new CountDownLatch(2);
-			var unused = EngineTimer.schedule(ran::countDown, Duration.ofMillis(1));
-			EngineTimer.after(Duration.ofMillis(1), Runnable::run).execute(ran::countDown);
+			Scheduler.SYSTEM.schedule(ran::countDown, Duration.ofMillis(1), Runnable::run);
+			Scheduler.SYSTEM.newLoop("test", Runnable::run).schedule(ran::countDown, Duration.ofMillis(1));
 			await().until(() -> ran.getCount() == 0);
 			assertThat(fallback).isNotDone();
 		}

@@ -1,0 +1,35 @@
+package io.submarine.cluster.internal.lock;
+
+import java.util.concurrent.CompletableFuture;
+
+import io.submarine.cluster.lock.ClusterLock;
+
+/** A request for a lock that blocks no thread, for the simulation. */
+public final class LockRequest {
+
+	private final TicketLocks locks;
+
+	private final Waiter waiter;
+
+	public LockRequest(TicketLocks locks, String name, boolean wait) {
+		this.locks = locks;
+		this.waiter = locks.enqueue(name, wait ? Waiter.Kind.PATIENT : Waiter.Kind.NOW, "");
+	}
+
+	/** The lock; null if it is taken, or the request was ended. */
+	public CompletableFuture<? extends ClusterLock> result() {
+		return this.waiter.result;
+	}
+
+	/** Releases the lock, or stops waiting for it. */
+	public void end() {
+		HeldLock lock = this.waiter.giveUp();
+		if (lock != null) {
+			var unused = lock.release();
+		}
+		else {
+			this.locks.cancel(this.waiter);
+		}
+	}
+
+}

@@ -1,0 +1,26 @@
+package io.submarine.cluster.metadata;
+
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+
+import io.micrometer.observation.ObservationRegistry;
+import io.submarine.cluster.internal.client.ClusterClient;
+import io.submarine.cluster.internal.client.TimeLimit;
+import io.submarine.cluster.internal.observation.ObservedClient;
+
+/** Requests for leases that block no thread, for the simulation. */
+public final class LeaseRequests {
+
+	private static final ValueCodec CODEC = new ValueCodec(new JsonMetadataSerializer());
+
+	private LeaseRequests() {
+	}
+
+	public static CompletableFuture<ClusterLease> hold(ClusterClient client, Duration ttl) {
+		MetadataCalls calls = new MetadataCalls(client, new ObservedClient(client, ObservationRegistry.NOOP), CODEC,
+				TimeLimit.DEFAULT);
+		return HeldLease.grant(calls, ttl, client.scheduler().newLoop("a lease", client.ownTasks()))
+			.toFuture(client.callbacks());
+	}
+
+}
