@@ -263,11 +263,11 @@ final class SimulatedCluster {
 				if (how == 0) {
 					commit(request.getCommand());
 				}
-				if (how == 3) {
-					// The flow goes on.
-					return refusal(Refusal.Code.QUEUE_FULL);
-				}
-				reply = refusal((how < 2) ? Refusal.Code.OUTCOME_UNKNOWN : Refusal.Code.NO_QUORUM);
+				reply = refusal(switch (how) {
+					case 0, 1 -> Refusal.Code.OUTCOME_UNKNOWN;
+					case 2 -> Refusal.Code.NO_QUORUM;
+					default -> Refusal.Code.QUEUE_FULL;
+				});
 			}
 			this.refusedFlows.merge(session, request.getFlow(), Math::max);
 			return reply;

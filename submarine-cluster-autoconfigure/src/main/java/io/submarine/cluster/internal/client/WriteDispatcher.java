@@ -239,7 +239,7 @@ final class WriteDispatcher {
 		PendingWrite write = attempt.write;
 		switch (refusal.getCode()) {
 			case QUEUE_FULL, INVALID -> {
-				// Not sent again: it would come after writes that did not wait for it.
+				// Not sent again: the caller decides whether to add to the load.
 				if (this.queue.reject(attempt)) {
 					fail(write, "then rejected: " + refusal.getMessage(),
 							() -> ExceptionTranslator.ofRefusal(write.what, refusal));

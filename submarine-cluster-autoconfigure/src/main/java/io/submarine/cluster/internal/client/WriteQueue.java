@@ -260,11 +260,8 @@ final class WriteQueue {
 	 * @return false if the rejection does not matter
 	 */
 	synchronized boolean reject(Attempt attempt) {
-		if (attempt.write.inFlight() != attempt) {
-			return false;
-		}
 		settle(attempt);
-		return abandon(attempt.write);
+		return attempt.write.inFlight() == attempt && abandon(attempt.write);
 	}
 
 	/** Ends the writes that wait and were certainly not applied. */

@@ -84,9 +84,11 @@
  * <li><b>{@code OUTCOME_UNKNOWN}</b>: the leader has proposed the write, but does not
  * know its outcome. The attempt stays in doubt, and the flow has ended. The write is sent
  * again.</li>
- * <li><b>{@code QUEUE_FULL}, {@code INVALID}</b>: this attempt was not applied, but the
- * flow goes on. The write is not sent again: it would come after writes that did not wait
- * for it. The caller decides.</li>
+ * <li><b>{@code QUEUE_FULL}</b>: this attempt was not applied, and the write is not sent
+ * again. The caller decides. The flow has ended all the same: if this answer is lost, the
+ * write is sent again, and no later one may have been applied by then.</li>
+ * <li><b>{@code INVALID}</b>: this attempt was not applied, and no other would be. The
+ * write is not sent again, and the flow goes on.</li>
  * <li><b>A lost connection</b>: the attempt stays in doubt, unless it was never sent. The
  * write is sent again.</li>
  * <li><b>Silence until the time limit</b>: a write in doubt has an unknown outcome. It

@@ -201,7 +201,8 @@ final class ScriptedServer {
 	}
 
 	CallReply refusal(CallRequest request, Fault fault) {
-		if (request.getFlow() != 0 && (fault == Fault.NO_QUORUM || fault == Fault.UNAVAILABLE)) {
+		if (request.getFlow() != 0
+				&& (fault == Fault.NO_QUORUM || fault == Fault.UNAVAILABLE || fault == Fault.QUEUE_FULL)) {
 			this.refusedFlows.merge(request.getCommand().getSession(), request.getFlow(), Math::max);
 		}
 		Refusal.Code code = switch (fault) {

@@ -9,6 +9,8 @@ import io.submarine.cluster.NotAppliedException.Reason;
 import io.submarine.cluster.OutcomeUnknownException;
 import io.submarine.cluster.ReadFailedException;
 import io.submarine.cluster.RequestId;
+import io.submarine.cluster.internal.concurrent.BackOff;
+import io.submarine.cluster.internal.concurrent.Scheduler;
 import io.submarine.cluster.internal.protocol.Query.Consistency;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -164,7 +166,7 @@ class TimeLimitTests {
 		Router router = mock(Router.class);
 		given(router.used()).willReturn(ServerRoute.over(this.servers, this.servers.addresses().get(0), () -> 0))
 			.willReturn(null);
-		ClientThread thread = new ClientThread("flock");
+		ClientThread thread = new ClientThread(Scheduler.SYSTEM.newLoop("flock"));
 		try {
 			KeepAlives renewals = new KeepAlives(thread, router, new BackOff(LIMIT, new Random(1)));
 			// It is sent at once, and its time limit is watched only after the refusal.

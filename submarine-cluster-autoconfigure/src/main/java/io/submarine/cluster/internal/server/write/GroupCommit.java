@@ -171,7 +171,7 @@ public final class GroupCommit {
 				this.pending++;
 				this.pendingBytes += command.bytes();
 			}
-			else if (refusal.getCode() != Refusal.Code.QUEUE_FULL) {
+			else {
 				this.refusedFlows.add(command, refusal);
 			}
 		}
@@ -196,10 +196,8 @@ public final class GroupCommit {
 		if (this.term == 0 || (command.term() != 0 && command.term() != this.term)) {
 			return this.notLeader.get();
 		}
-		Refusal earlier = this.refusedFlows.refusal(command);
-		if (earlier != null) {
-			return earlier;
-		}
+		// The limits come first: the rest of a refused flow is sent again, which would
+		// add to the load.
 		if (this.pending >= this.limits.maxPending()) {
 			return RequestRefusals.queueFull(
 					"%s changes are waiting or in flight, which is the limit (submarine.cluster.server.max-pending-writes)"
@@ -210,7 +208,7 @@ public final class GroupCommit {
 					+ " (submarine.cluster.server.max-pending-write-size)")
 				.formatted(this.pendingBytes, this.limits.maxPendingBytes()));
 		}
-		return null;
+		return this.refusedFlows.refusal(command);
 	}
 
 	/** Proposes entries as long as commands wait and another entry may be in flight. */

@@ -62,7 +62,15 @@ class GroupCommitTests {
 	}
 
 	private void submit(GroupCommit commits, Command command, long term, long deadline) {
-		commits.submit(new PendingCommand(command, term, 0, deadline,
+		submit(commits, command, term, 0, deadline);
+	}
+
+	private void submitInFlow(GroupCommit commits, String key, long flow) {
+		submit(commits, TestClient.put(key, "v").toBuilder().setSession(5).build(), 0, flow, Long.MAX_VALUE);
+	}
+
+	private void submit(GroupCommit commits, Command command, long term, long flow, long deadline) {
+		commits.submit(new PendingCommand(command, term, flow, deadline,
 				(reply) -> this.outcomes.add(command.getPut().getKey() + " applied"),
 				(refusal) -> this.outcomes.add(command.getPut().getKey() + " " + refusal.getCode())), null);
 	}
@@ -182,6 +190,20 @@ class GroupCommitTests {
 		apply(this.log.get(0));
 		submit(commits, "d");
 		assertThat(this.outcomes).containsExactly("c QUEUE_FULL", "a applied");
+	}
+
+	// If the refusal is lost, the client sends the command again, and it must still come
+	// first.
+	@Test
+	void commandDoesNotOvertakeOneOfItsFlowThatFoundTheQueueFull() {
+		GroupCommit commits = commits(new GroupCommit.Limits(1, 1 << 20, 1 << 16, 1));
+		List.of("a", "b", "c").forEach((key) -> submitInFlow(commits, key, 1));
+		apply(this.log.get(0));
+		submitInFlow(commits, "d", 1);
+		submitInFlow(commits, "d", 2);
+		apply(this.log.get(1));
+		assertThat(this.outcomes).containsExactly("b QUEUE_FULL", "c QUEUE_FULL", "a applied", "d NO_QUORUM",
+				"d applied");
 	}
 
 	@Test
