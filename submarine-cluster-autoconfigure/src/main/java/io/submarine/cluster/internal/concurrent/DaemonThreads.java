@@ -6,6 +6,8 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
+import org.jspecify.annotations.Nullable;
+
 /** Creates numbered daemon threads of one name. */
 public final class DaemonThreads implements ThreadFactory {
 
@@ -13,13 +15,17 @@ public final class DaemonThreads implements ThreadFactory {
 
 	private final AtomicInteger count = new AtomicInteger();
 
+	private volatile @Nullable Thread newest;
+
 	public DaemonThreads(String name) {
 		this.name = name;
 	}
 
 	@Override
 	public Thread newThread(Runnable task) {
-		return new OwnedThread(this, task);
+		Thread thread = new OwnedThread(this, task);
+		this.newest = thread;
+		return thread;
 	}
 
 	/** Creates a single daemon thread with exactly this name, and does not start it. */
@@ -72,6 +78,13 @@ public final class DaemonThreads implements ThreadFactory {
 		try {
 			if (!executor.awaitTermination(limit.toMillis(), TimeUnit.MILLISECONDS)) {
 				executor.shutdownNow();
+			}
+			else if (executor.getThreadFactory() instanceof DaemonThreads threads) {
+				// An executor is terminated a moment before its thread has ended.
+				Thread last = threads.newest;
+				if (last != null) {
+					join(last, limit);
+				}
 			}
 		}
 		catch (InterruptedException ex) {

@@ -221,8 +221,10 @@ final class ListenerRun implements FeedFollower.Reader {
 
 	/** The first half of a stop. No further call begins. */
 	void halt() {
-		this.stop.give();
+		// In this order: a follower that is not stopped would subscribe at the end of the
+		// feed.
 		this.follower.stop();
+		this.stop.give();
 		this.executor.shutdown();
 		this.positioned.cancel(false);
 	}

@@ -147,7 +147,9 @@ public final class FeedFollower {
 		}
 
 		void readAfter(Duration pause) {
-			FeedFollower.this.client.scheduler().schedule(this::read, pause, this::execute);
+			// The reader's executor may block, which the scheduler's thread must not.
+			ClusterClient client = FeedFollower.this.client;
+			client.scheduler().schedule(() -> execute(this::read), pause, client.callbacks());
 		}
 
 		void read() {
@@ -222,7 +224,8 @@ public final class FeedFollower {
 				this.subscription = null;
 				FeedFollower.this.reader.onReadFailed(failure);
 			}
-			if (isOver() || (!FeedFollower.this.client.isRunning() && awaitClientStart())) {
+			boolean mayWait = FeedFollower.this.reader.waitsForApplication() || !FeedFollower.this.client.isRunning();
+			if (isOver() || (mayWait && awaitClientStart())) {
 				end();
 				return;
 			}
@@ -253,8 +256,8 @@ public final class FeedFollower {
 
 		@Override
 		public void onEnd(FeedCursor cursor) {
-			this.subscription = null;
 			FeedFollower.this.reader.onEnd(cursor);
+			this.subscription = null;
 			if (!isOver() && !awaitClientStart()) {
 				restart(MIN_PAUSE);
 			}
@@ -276,6 +279,14 @@ public final class FeedFollower {
 		 * not block.
 		 */
 		CompletableFuture<Start> read();
+
+		/**
+		 * Whether this reads only after the application has started the client. Others
+		 * also use a client that a call has started early.
+		 */
+		default boolean waitsForApplication() {
+			return false;
+		}
 
 		/** Reading or applying has failed, and is repeated unless this stops it. */
 		default void onReadFailed(Throwable failure) {

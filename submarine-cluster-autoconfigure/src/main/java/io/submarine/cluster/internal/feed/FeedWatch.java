@@ -111,13 +111,16 @@ public abstract class FeedWatch implements FeedFollower.Reader {
 		if (failure instanceof ReadFailedException) {
 			return;
 		}
+		logger.error("{} could not {} and ends", this.what, this.begun ? "continue" : "be opened", failure);
+		close();
 		if (this.begun) {
-			logger.error("{} could not continue, and tries again", this.what, failure);
+			onError(failure, FeedCursor.after(revision()));
 		}
-		else {
-			logger.error("{} could not be opened and ends", this.what, failure);
-			close();
-		}
+	}
+
+	@Override
+	public final boolean waitsForApplication() {
+		return true;
 	}
 
 	/**

@@ -92,7 +92,7 @@ final class Threads implements AutoCloseable {
 			task.run();
 		}
 		catch (RuntimeException ex) {
-			logger.error("A task of the server failed; a periodic one will run again", ex);
+			logger.error("A task of the server failed", ex);
 		}
 		catch (Error ex) {
 			errors.accept(ex);
