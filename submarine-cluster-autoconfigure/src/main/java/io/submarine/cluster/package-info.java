@@ -28,7 +28,7 @@
  * {@code internal.event.ListenerContainer}, which calls the listener and stores its
  * position.
  * <p>
- * <b>Liveness</b>: {@code internal.monitor} registers this process under a lease and
+ * <b>Liveness</b>: {@code internal.registration} registers this process under a lease and
  * sends heartbeats, which end in the memory of the leader:
  * {@code internal.server.liveness.Leases} decides when a lease ends, and
  * {@code MemberTracker} when a member is suspect. That goes through the Raft log, and

@@ -11,12 +11,12 @@ import io.submarine.cluster.ClusterServer;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.autoconfigure.ClusterProperties.Member;
 import io.submarine.cluster.discovery.ClusterMemberCustomizer;
-import io.submarine.cluster.internal.monitor.ClusterRegistration;
-import io.submarine.cluster.internal.monitor.MemberRecord;
 import io.submarine.cluster.internal.node.ClusterStartException;
 import io.submarine.cluster.internal.node.ProcessRole;
 import io.submarine.cluster.internal.protocol.Keys;
 import io.submarine.cluster.internal.protocol.MemberKeys;
+import io.submarine.cluster.internal.registration.ClusterRegistration;
+import io.submarine.cluster.internal.registration.MemberRecord;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.beans.factory.ObjectProvider;

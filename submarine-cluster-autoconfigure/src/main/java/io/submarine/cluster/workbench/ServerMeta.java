@@ -8,7 +8,7 @@ import java.util.Optional;
 import io.submarine.cluster.ClusterMember;
 import io.submarine.cluster.discovery.ClusterDirectory;
 import io.submarine.cluster.internal.discovery.FeedClusterDirectory;
-import io.submarine.cluster.internal.monitor.MemberRecord;
+import io.submarine.cluster.internal.registration.MemberRecord;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.PropertyNamingStrategies.UpperSnakeCaseStrategy;
 import tools.jackson.databind.annotation.JsonNaming;

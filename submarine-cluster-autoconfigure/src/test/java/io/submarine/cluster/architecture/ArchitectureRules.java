@@ -6,15 +6,20 @@ import java.nio.channels.Channel;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.ZoneId;
 import java.util.Date;
 import java.util.Random;
 import java.util.Set;
+import java.util.Timer;
 import java.util.TimerTask;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
 import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadPoolExecutor;
 
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.AccessTarget;
@@ -22,6 +27,7 @@ import com.tngtech.archunit.core.domain.AccessTarget.CodeUnitAccessTarget;
 import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaCodeUnit;
+import com.tngtech.archunit.core.domain.JavaConstructor;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ArchRule;
@@ -52,6 +58,9 @@ final class ArchitectureRules {
 			"bridge.shedlock" };
 
 	private static final Set<String> JDK_TIMED = Set.of("delayedExecutor", "orTimeout", "completeOnTimeout");
+
+	private static final Set<Class<?>> THREAD_SOURCES = Set.of(Thread.class, ThreadPoolExecutor.class,
+			ScheduledThreadPoolExecutor.class, Timer.class);
 
 	private final String base;
 
@@ -99,7 +108,34 @@ final class ArchitectureRules {
 			.callMethod(System.class, "currentTimeMillis")
 			.orShould()
 			.dependOnClassesThat(assignableTo(Clock.class).or(assignableTo(Instant.class)).or(assignableTo(Date.class)))
-			.because("a wall clock may be hours wrong and jump: a client measures time by System.nanoTime alone");
+			.because("a wall clock may be hours wrong and jump: a client measures time by the monotonic clock alone");
+	}
+
+	/**
+	 * Netty's event loops, JRaft's timers and Spring's virtual threads are made by those
+	 * libraries.
+	 */
+	ArchRule clocksAndThreadsStayInOnePackage() {
+		return noClasses().that(not(this.layers.in("internal.concurrent")))
+			.should()
+			.accessTargetWhere(DescribedPredicate.describe("reads a clock of the machine or creates threads",
+					(access) -> readsClock(access.getTarget()) || createsThreads(access.getTarget())))
+			.because(
+					"a simulation cannot move such a clock, nor replay such a thread; use the Clock and the Scheduler");
+	}
+
+	private static boolean readsClock(AccessTarget target) {
+		if (target.getOwner().isEquivalentTo(System.class)) {
+			return target.getName().equals("nanoTime") || target.getName().equals("currentTimeMillis");
+		}
+		return target.getOwner().getPackageName().equals("java.time") && (target.getName().equals("now")
+				|| (target.getName().startsWith("system") && !target.getOwner().isEquivalentTo(ZoneId.class)));
+	}
+
+	private static boolean createsThreads(AccessTarget target) {
+		return target.getOwner().isEquivalentTo(Executors.class)
+				|| (target.getName().equals(JavaConstructor.CONSTRUCTOR_NAME)
+						&& THREAD_SOURCES.stream().anyMatch(target.getOwner()::isEquivalentTo));
 	}
 
 	ArchRule noThreadIsSharedWithTheApplication() {

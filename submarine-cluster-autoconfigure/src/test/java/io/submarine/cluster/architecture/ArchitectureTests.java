@@ -38,7 +38,8 @@ class ArchitectureTests {
 		return Stream.of(rules.layersLookDownOnly(), rules.packagesHaveNoCycles(), rules.packagesAreNullMarked(),
 				rules.partsAreGiven(), rules.stateIsPure(), rules.clientReadsNoWallClock(), rules.bootIsWiringOnly(),
 				rules.engineDoesNotKnowSpring(), rules.raftStaysInTheServer(), rules.grpcStaysInTheTransport(),
-				rules.apiHidesTheEngine(), rules.noThreadIsSharedWithTheApplication());
+				rules.apiHidesTheEngine(), rules.noThreadIsSharedWithTheApplication(),
+				rules.clocksAndThreadsStayInOnePackage());
 	}
 
 	@Test
@@ -62,15 +63,25 @@ class ArchitectureTests {
 				arguments(rules.packagesHaveNoCycles(), "Slice internal.feed"),
 				arguments(rules.packagesAreNullMarked(), "HasNoPlace"), arguments(rules.stateIsPure(), "ReadsClock"),
 				arguments(rules.stateIsPure(), "OpensFile"), arguments(rules.stateIsPure(), "StartsThread"),
-				arguments(rules.partsAreGiven(), "AsksForOurClass.byInstanceof"),
-				arguments(rules.partsAreGiven(), "AsksForOurClass.byOf"),
+
 				arguments(rules.bootIsWiringOnly(), "KnowsBoot"),
 				arguments(rules.engineDoesNotKnowSpring(), "KnowsBoot"),
 				arguments(rules.raftStaysInTheServer(), "KnowsRaft"),
 				arguments(rules.grpcStaysInTheTransport(), "KnowsGrpc"),
 				arguments(rules.apiHidesTheEngine(), "shown() shows"),
+				arguments(rules.clocksAndThreadsStayInOnePackage(), "ReadsClock"),
+				arguments(rules.clocksAndThreadsStayInOnePackage(), "StartsThread"),
 				arguments(rules.noThreadIsSharedWithTheApplication(), "WaitsForTheApplication.onItsTimer"),
 				arguments(rules.noThreadIsSharedWithTheApplication(), "WaitsForTheApplication.onItsPool"));
+	}
+
+	@Test
+	void ruleForPartsFailsOnItsWrongExample() {
+		// The rule has to know what the class that is asked for implements.
+		JavaClasses wrong = new ClassFileImporter().importPackages(WRONG_BASE, BASE + ".internal.lock", BASE + ".lock");
+		assertThatExceptionOfType(AssertionError.class)
+			.isThrownBy(() -> new ArchitectureRules(WRONG_BASE).partsAreGiven().check(wrong))
+			.withMessageContainingAll("because", "AsksForOurClass.byInstanceof", "AsksForOurClass.byOf");
 	}
 
 }

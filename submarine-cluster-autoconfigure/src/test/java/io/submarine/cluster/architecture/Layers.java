@@ -43,12 +43,12 @@ final class Layers {
 					plus(ENGINE, ROOT, "event", "internal.feed", "internal.file", "internal.json",
 							"internal.observation", "metadata")),
 			entry("discovery", Set.of(ROOT)),
-			entry("internal.discovery", plus(ENGINE, ROOT, "discovery", "internal.feed", "internal.monitor")),
+			entry("internal.discovery", plus(ENGINE, ROOT, "discovery", "internal.feed", "internal.registration")),
 			entry("workbench",
-					plus(ENGINE, ROOT, "internal.monitor", "event", "discovery", "metadata", "lock", "internal.lock",
-							"internal.discovery")),
+					plus(ENGINE, ROOT, "internal.registration", "event", "discovery", "metadata", "lock",
+							"internal.lock", "internal.discovery")),
 			entry("lock", Set.of(ROOT)),
-			entry("internal.lock", plus(ENGINE, ROOT, "lock", "internal.feed", "internal.monitor")),
+			entry("internal.lock", plus(ENGINE, ROOT, "lock", "internal.feed", "internal.registration")),
 			entry("bridge.cache", plus(API, "internal.event", "internal.node")),
 			entry("bridge.cloud", plus(API, "internal.client")), entry("bridge.integration", API),
 			entry("bridge.shedlock", plus(API, "internal.client")),
@@ -57,7 +57,7 @@ final class Layers {
 			entry("endpoint", plus(API, "internal.lock", "internal.discovery")),
 			entry("internal.node",
 					plus(API, "internal.client", "internal.discovery", "internal.event", "internal.lock",
-							"internal.monitor", "internal.server", "internal.transport")),
+							"internal.registration", "internal.server", "internal.transport")),
 			entry("internal.protocol", Set.of(ROOT)), entry("internal.state", Set.of(ROOT, "internal.protocol")),
 			entry("internal.security", Set.of(ROOT)),
 			entry("internal.transport.guard", Set.of(ROOT, "internal.security")),
@@ -84,7 +84,7 @@ final class Layers {
 							"internal.transport.guard", "internal.transport.raft", "internal.server.storage",
 							"internal.server.raft", "internal.server.write", "internal.server.read",
 							"internal.server.liveness")),
-			entry("internal.monitor", plus(ENGINE, ROOT)));
+			entry("internal.registration", plus(ENGINE, ROOT)));
 
 	private final String base;
 

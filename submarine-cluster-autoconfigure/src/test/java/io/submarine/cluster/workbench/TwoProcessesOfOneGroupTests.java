@@ -18,7 +18,7 @@ import io.submarine.cluster.internal.discovery.LivingMember;
 import io.submarine.cluster.internal.discovery.ThreeServers;
 import io.submarine.cluster.internal.lock.TicketLocks;
 import io.submarine.cluster.internal.metadata.MetadataTemplates;
-import io.submarine.cluster.internal.monitor.MemberRecord;
+import io.submarine.cluster.internal.registration.MemberRecord;
 import io.submarine.cluster.lock.ClusterLock;
 import io.submarine.cluster.lock.ClusterLocks;
 import org.awaitility.Awaitility;

@@ -131,7 +131,7 @@ final class ClusterViews {
 		if (router == null) {
 			return stopped();
 		}
-		Router.Status answer = router.lastStatus();
+		ServerStatus answer = router.lastStatus();
 		String rejection = router.rejection();
 		if (rejection != null) {
 			return view(ClusterStatus.UNAVAILABLE, answer, router, rejection);
@@ -167,7 +167,7 @@ final class ClusterViews {
 	}
 
 	/** The view of the server in use, which leads or knows no leader. */
-	private ClusterView asReported(Router.Status answer, Router router, boolean leads) {
+	private ClusterView asReported(ServerStatus answer, Router router, boolean leads) {
 		String server = answer.reply().getSelf();
 		ClusterStatus status = ClusterStatus.valueOf(answer.reply().getStatus());
 		return switch (status) {
@@ -184,11 +184,11 @@ final class ClusterViews {
 		};
 	}
 
-	private Duration age(Router.Status answer) {
+	private Duration age(ServerStatus answer) {
 		return Duration.ofNanos(Math.max(0, this.clock.nanoTime() - answer.receivedAt()));
 	}
 
-	private ClusterView view(ClusterStatus status, Router.@Nullable Status answer, @Nullable Router router,
+	private ClusterView view(ClusterStatus status, @Nullable ServerStatus answer, @Nullable Router router,
 			@Nullable String detail) {
 		StatusReply reply = (answer != null) ? answer.reply() : StatusReply.getDefaultInstance();
 		List<ServerAddress> peers = (reply.getPeersCount() > 0)

@@ -45,23 +45,23 @@ final class ServerRoute {
 	private volatile boolean called;
 
 	/** Whether the server has answered that question, and has not failed since. */
-	volatile boolean reached;
+	private volatile boolean reached;
 
 	/** False if its last answer showed that the server is of no use to this client. */
-	volatile boolean serves = true;
+	private volatile boolean serves = true;
 
 	// The rest is confined to the client's thread.
 
 	/** Whether a question for the status is in flight. */
-	boolean asked;
+	private boolean asked;
 
 	private @Nullable Long askedAt;
 
 	/** Whether the server has ever answered that question. */
-	boolean answered;
+	private boolean answered;
 
 	/** Answers in a row without a leader, while there is one. */
-	int answersWithoutLeader;
+	private int answersWithoutLeader;
 
 	long lastUsed;
 
@@ -165,6 +165,47 @@ final class ServerRoute {
 		this.asked = true;
 		this.askedAt = now;
 		this.replied = false;
+	}
+
+	void noteQuestionEnded() {
+		this.asked = false;
+	}
+
+	boolean isAsked() {
+		return this.asked;
+	}
+
+	void noteStatus(boolean useful) {
+		this.answered = true;
+		this.serves = useful;
+		this.reached = true;
+	}
+
+	void noteLost() {
+		this.reached = false;
+	}
+
+	/** The server is of no use until its next answer. */
+	void bypass() {
+		this.serves = false;
+	}
+
+	boolean serves() {
+		return this.serves;
+	}
+
+	boolean isReached() {
+		return this.reached;
+	}
+
+	boolean hasEverAnswered() {
+		return this.answered;
+	}
+
+	/** Returns how many there were in a row. */
+	int countAnswersWithoutLeader(boolean another) {
+		this.answersWithoutLeader = another ? this.answersWithoutLeader + 1 : 0;
+		return this.answersWithoutLeader;
 	}
 
 	boolean wasAskedSince(long moment) {

@@ -81,7 +81,7 @@ final class ServerRoutes {
 
 	/** Whether a server has answered, and has not failed since. Thread-safe. */
 	boolean isReached(ServerAddress server) {
-		return all().anyMatch((route) -> route.reached && route.isTo(server));
+		return all().anyMatch((route) -> route.isReached() && route.isTo(server));
 	}
 
 	/** The next server in turn. */
@@ -122,7 +122,7 @@ final class ServerRoutes {
 	void closeIdle(@Nullable ServerRoute used, @Nullable ServerRoute leader, long now) {
 		for (ServerRoute route : this.open) {
 			route.noteUse(now);
-			if (route == used || route.asked || now - route.lastUsed <= MAX_IDLE) {
+			if (route == used || route.isAsked() || now - route.lastUsed <= MAX_IDLE) {
 				continue;
 			}
 			if (route == leader) {
@@ -147,7 +147,7 @@ final class ServerRoutes {
 	 */
 	void dropAllBut(ServerRoute kept) {
 		all().filter((route) -> route != kept).forEach((route) -> {
-			route.serves = false;
+			route.bypass();
 			drop(route);
 		});
 	}

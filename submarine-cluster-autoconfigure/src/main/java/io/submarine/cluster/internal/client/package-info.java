@@ -7,11 +7,13 @@
  *
  * It asks {@code Router.leader()}, which is one volatile read. The {@code Router} has
  * found the leader before: it asks the known servers for their status, one after the
- * other. Each answer has the server's role and the leader that it knows, which is asked
- * next. There is one {@code ServerRoute} for each server, over a connection or within the
- * process. While no leader is known, calls wait. The router looks for a new leader when a
- * server answers that it does not lead, when a connection breaks, and when an answer is
- * late.
+ * other ({@code StatusQuestions}). Each answer has the server's role and the leader that
+ * it knows, which is asked next. From the answers, {@code LeaderSearch} concludes who
+ * leads, {@code ServerChoice} which server is used for reads, and {@code Rejections} that
+ * none will accept this client. There is one {@code ServerRoute} for each server, over a
+ * connection or within the process. While no leader is known, calls wait. The router
+ * looks for a new leader when a server answers that it does not lead, when a connection
+ * breaks, and when an answer is late.
  *
  * <h2>What happens to a write whose answer is lost?</h2>
  *

@@ -3,6 +3,7 @@ package io.submarine.cluster.internal.concurrent;
 import java.time.Duration;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionHandler;
+import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -28,6 +29,15 @@ public class BoundedPool extends ThreadPoolExecutor {
 		super(threads, threads, idle.toNanos(), TimeUnit.NANOSECONDS, new LinkedBlockingQueue<>(queue), factory,
 				onRejected);
 		allowCoreThreadTimeOut(true);
+	}
+
+	/**
+	 * Creates a pool without a queue. A task takes an idle thread, or starts one. It is
+	 * dropped if all are busy, or the pool is shut down.
+	 */
+	public static ThreadPoolExecutor withoutQueue(String name, int threads, Duration idle) {
+		return new ThreadPoolExecutor(0, threads, idle.toNanos(), TimeUnit.NANOSECONDS, new SynchronousQueue<>(),
+				new DaemonThreads(name), new DiscardPolicy());
 	}
 
 }

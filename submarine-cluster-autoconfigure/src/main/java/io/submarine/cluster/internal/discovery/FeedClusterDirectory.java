@@ -28,7 +28,7 @@ import io.submarine.cluster.discovery.MemberEvent;
 import io.submarine.cluster.discovery.MemberReport;
 import io.submarine.cluster.internal.client.ClusterClient;
 import io.submarine.cluster.internal.feed.FeedItem;
-import io.submarine.cluster.internal.monitor.MemberRecord;
+import io.submarine.cluster.internal.registration.MemberRecord;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -3,7 +3,6 @@ package io.submarine.cluster.internal.event;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -11,6 +10,7 @@ import java.util.function.Consumer;
 
 import io.submarine.cluster.FeedGap;
 import io.submarine.cluster.event.ClusterEventListener;
+import io.submarine.cluster.internal.concurrent.BoundedPool;
 import io.submarine.cluster.internal.concurrent.DaemonThreads;
 import io.submarine.cluster.internal.event.EventDelivery.StopSignal;
 import io.submarine.cluster.internal.feed.EventPublished;
@@ -35,7 +35,7 @@ final class ListenerRun implements FeedFollower.Reader {
 
 	private static final Logger logger = LoggerFactory.getLogger(ClusterEventListener.class);
 
-	private static final long IDLE_SECONDS = 10;
+	private static final Duration IDLE = Duration.ofSeconds(10);
 
 	private static final Duration AFTER_ERROR = Duration.ofSeconds(2);
 
@@ -68,15 +68,14 @@ final class ListenerRun implements FeedFollower.Reader {
 		this.events = events;
 		this.position = position;
 		this.delivery = delivery;
-		this.executor = new ThreadPoolExecutor(1, 1, IDLE_SECONDS, TimeUnit.SECONDS, new LinkedBlockingQueue<>(),
-				threads("cluster-listener-" + listener, events.settings.virtualThreads())) {
+		this.executor = new BoundedPool(threads("cluster-listener-" + listener, events.settings.virtualThreads()), 1,
+				IDLE, Integer.MAX_VALUE, new ThreadPoolExecutor.AbortPolicy()) {
 			@Override
 			protected void terminated() {
 				position.save();
 				ended.accept(ListenerRun.this);
 			}
 		};
-		this.executor.allowCoreThreadTimeOut(true);
 		this.follower = new FeedFollower(events.client, "listener '%s'".formatted(listener),
 				(task) -> execute(() -> readPart(task)), this);
 	}

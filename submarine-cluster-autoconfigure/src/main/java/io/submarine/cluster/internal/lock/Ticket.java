@@ -6,9 +6,9 @@ import java.time.Instant;
 import com.google.protobuf.ByteString;
 import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.NotAppliedException.Reason;
-import io.submarine.cluster.internal.monitor.MemberRecord;
 import io.submarine.cluster.internal.protocol.Entry;
 import io.submarine.cluster.internal.protocol.Keys;
+import io.submarine.cluster.internal.registration.MemberRecord;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 

@@ -6,9 +6,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 import io.submarine.cluster.internal.client.ClusterClient;
-import io.submarine.cluster.internal.monitor.HeartbeatSettings;
-import io.submarine.cluster.internal.monitor.MemberRecord;
-import io.submarine.cluster.internal.monitor.MemberRegistration;
+import io.submarine.cluster.internal.registration.HeartbeatSettings;
+import io.submarine.cluster.internal.registration.MemberRecord;
+import io.submarine.cluster.internal.registration.MemberRegistration;
 import io.submarine.cluster.workbench.InterpreterStart;
 
 /** A member without a process: its record and its heartbeats. */

@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 import io.submarine.cluster.internal.client.RoutedClusterClient;
-import io.submarine.cluster.internal.monitor.MemberRecord;
+import io.submarine.cluster.internal.registration.MemberRecord;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

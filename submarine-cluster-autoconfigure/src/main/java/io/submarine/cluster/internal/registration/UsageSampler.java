@@ -1,4 +1,4 @@
-package io.submarine.cluster.internal.monitor;
+package io.submarine.cluster.internal.registration;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -14,13 +14,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 import com.sun.management.OperatingSystemMXBean;
 import com.sun.management.UnixOperatingSystemMXBean;
+import io.submarine.cluster.internal.concurrent.BoundedPool;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,7 +41,7 @@ public final class UsageSampler implements Supplier<byte[]>, AutoCloseable {
 
 	private static final int MAX_SAMPLES = 10_000;
 
-	private static final long IDLE_SECONDS = 10;
+	private static final Duration IDLE = Duration.ofSeconds(10);
 
 	private final List<Source> sources;
 
@@ -68,12 +67,8 @@ public final class UsageSampler implements Supplier<byte[]>, AutoCloseable {
 						.formatted(window, MAX_SAMPLES, interval));
 		}
 		this.sources = gauges.stream().map((source) -> new Source(source, (int) samples)).toList();
-		this.executor = new ThreadPoolExecutor(0, Integer.MAX_VALUE, IDLE_SECONDS, TimeUnit.SECONDS,
-				new SynchronousQueue<>(), (task) -> {
-					Thread thread = new Thread(task, "cluster-usage");
-					thread.setDaemon(true);
-					return thread;
-				}, new ThreadPoolExecutor.DiscardPolicy());
+		// One thread for each source that may block, and one that finds out.
+		this.executor = BoundedPool.withoutQueue("cluster-usage", gauges.size() + 1, IDLE);
 		sample();
 	}
 

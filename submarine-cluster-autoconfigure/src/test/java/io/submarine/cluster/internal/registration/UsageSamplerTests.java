@@ -1,4 +1,4 @@
-package io.submarine.cluster.internal.monitor;
+package io.submarine.cluster.internal.registration;
 
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -135,7 +135,7 @@ class UsageSamplerTests {
 		await().until(() -> Thread.getAllStackTraces()
 			.keySet()
 			.stream()
-			.noneMatch((thread) -> thread.getName().equals("cluster-usage")));
+			.noneMatch((thread) -> thread.getName().startsWith("cluster-usage")));
 		int before = asked.get();
 		this.sampler.get();
 		assertThat(asked).hasValue(before);

@@ -1,4 +1,4 @@
-package io.submarine.cluster.internal.monitor;
+package io.submarine.cluster.internal.registration;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -106,17 +106,9 @@ public final class MemberRegistration {
 	/** The record has to be written. */
 	private boolean unwritten;
 
-	/** The first registration was successful. */
-	private boolean fulfilled;
+	private State state = State.JOINING;
 
-	/** A call is in flight. */
-	private boolean busy;
-
-	/** Waits before the next attempt, after a failure. */
-	private boolean pausing;
-
-	/** This process has left or was replaced, and does not register again. */
-	private boolean over;
+	private Activity activity = Activity.IDLE;
 
 	private boolean failing;
 
@@ -178,7 +170,9 @@ public final class MemberRegistration {
 		}
 		this.loop.execute(() -> {
 			this.rank = this.startedAs;
-			this.fulfilled = this.rank != 0;
+			if (this.rank != 0) {
+				joined();
+			}
 			step();
 		});
 		return this.first.minimalCompletionStage();
@@ -248,7 +242,7 @@ public final class MemberRegistration {
 	 * lease, the second writes the record under it.
 	 */
 	private void step() {
-		if (this.over || this.busy || this.pausing) {
+		if (this.state == State.OVER || this.activity != Activity.IDLE) {
 			return;
 		}
 		if (this.lease == 0) {
@@ -279,7 +273,8 @@ public final class MemberRegistration {
 	private void write(MemberRecord described) {
 		this.startedUnderLock = described.lockKey() != null;
 		// The lock of the start ends after the first registration.
-		MemberRecord fields = this.fulfilled ? new MemberRecord(described.key(), described.json(), null) : described;
+		MemberRecord fields = (this.state == State.JOINING) ? described
+				: new MemberRecord(described.key(), described.json(), null);
 		if (this.key.isEmpty()) {
 			this.key = fields.key();
 		}
@@ -287,7 +282,7 @@ public final class MemberRegistration {
 			throw new IllegalStateException(
 					"this member is '%s', it cannot become '%s'".formatted(this.key, fields.key()));
 		}
-		if (this.over) {
+		if (this.state == State.OVER) {
 			return;
 		}
 		long with = this.lease;
@@ -309,7 +304,7 @@ public final class MemberRegistration {
 		}
 		if (newer == with) {
 			// An earlier attempt was applied, but its answer was lost.
-			this.fulfilled = true;
+			joined();
 			this.rank = with;
 			this.unwritten = true;
 			return;
@@ -320,7 +315,7 @@ public final class MemberRegistration {
 		}
 		this.backOff.succeeded();
 		this.failing = false;
-		this.fulfilled = true;
+		joined();
 		if (leaseId() != with && this.lease == with) {
 			this.rank = with;
 			// The cluster may keep a member that it cannot hear, as during an election.
@@ -335,8 +330,14 @@ public final class MemberRegistration {
 		}
 	}
 
+	private void joined() {
+		if (this.state == State.JOINING) {
+			this.state = State.JOINED;
+		}
+	}
+
 	private <T> void call(Supplier<CompletableFuture<T>> call, Consumer<T> then) {
-		this.busy = true;
+		this.activity = Activity.CALLING;
 		CompletableFuture<T> answer;
 		try {
 			answer = call.get();
@@ -348,7 +349,7 @@ public final class MemberRegistration {
 	}
 
 	private <T> void answered(T value, @Nullable Throwable failure, Consumer<T> then) {
-		this.busy = false;
+		this.activity = Activity.IDLE;
 		try {
 			if (failure != null) {
 				failed((failure instanceof CompletionException && failure.getCause() != null) ? failure.getCause()
@@ -369,7 +370,7 @@ public final class MemberRegistration {
 	}
 
 	private void failed(Throwable failure) {
-		if (this.over) {
+		if (this.state == State.OVER) {
 			return;
 		}
 		if (this.failing || this.client.view().status() != ClusterStatus.AVAILABLE) {
@@ -382,9 +383,9 @@ public final class MemberRegistration {
 		}
 		this.failing = true;
 		this.unwritten = true;
-		this.pausing = true;
+		this.activity = Activity.PAUSING;
 		this.loop.schedule(() -> {
-			this.pausing = false;
+			this.activity = Activity.IDLE;
 			step();
 		}, this.backOff.pause(this.loop.clock().nanoTime()));
 		if (failure instanceof NotAppliedException ex && ex.reason() == Reason.LEASE_NOT_FOUND) {
@@ -442,7 +443,7 @@ public final class MemberRegistration {
 
 	/** Registers again, because the lease has ended. */
 	private void removed(long of) {
-		if (this.over || this.lease != of) {
+		if (this.state == State.OVER || this.lease != of) {
 			return;
 		}
 		this.lease = 0;
@@ -463,10 +464,10 @@ public final class MemberRegistration {
 	}
 
 	private void leaveForGood(long of, String message) {
-		if (this.over || this.lease != of) {
+		if (this.state == State.OVER || this.lease != of) {
 			return;
 		}
-		this.over = true;
+		this.state = State.OVER;
 		logger.error(message);
 		endIncarnation();
 		notify((listener) -> listener.lost(of, true));
@@ -479,7 +480,7 @@ public final class MemberRegistration {
 	 * awaited. A record that is being written is deleted, too: it was sent before.
 	 */
 	private void leave(Duration limit) {
-		this.over = true;
+		this.state = State.OVER;
 		endIncarnation();
 		Runnable end = () -> {
 			this.afterCall = null;
@@ -492,7 +493,7 @@ public final class MemberRegistration {
 				}
 			});
 		};
-		if (this.busy && this.lease == 0) {
+		if (this.activity == Activity.CALLING && this.lease == 0) {
 			this.afterCall = end;
 		}
 		else {
@@ -523,6 +524,31 @@ public final class MemberRegistration {
 				logger.error("The listener of this member's registration failed", ex);
 			}
 		});
+	}
+
+	private enum State {
+
+		/** Before the first registration. */
+		JOINING,
+
+		/** Has registered once, and does so again if it is removed. */
+		JOINED,
+
+		/** Has left or was replaced, and does not register again. */
+		OVER
+
+	}
+
+	private enum Activity {
+
+		IDLE,
+
+		/** A call is in flight. */
+		CALLING,
+
+		/** Waits before the next attempt, after a failure. */
+		PAUSING
+
 	}
 
 	/**

@@ -1,4 +1,4 @@
-package io.submarine.cluster.internal.monitor;
+package io.submarine.cluster.internal.registration;
 
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;

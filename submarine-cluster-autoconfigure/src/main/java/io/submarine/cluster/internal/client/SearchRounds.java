@@ -10,7 +10,7 @@ import io.submarine.cluster.internal.concurrent.BackOff;
  * from the start: thousands of idle clients that look for a leader would keep it from its
  * work. Confined to the client's thread.
  */
-final class Search {
+final class SearchRounds {
 
 	private static final long SLOW = Duration.ofSeconds(1).toNanos();
 
@@ -26,7 +26,7 @@ final class Search {
 
 	private int planned;
 
-	Search(ClientThread thread, BackOff backOff, Runnable round) {
+	SearchRounds(ClientThread thread, BackOff backOff, Runnable round) {
 		this.thread = thread;
 		this.backOff = backOff;
 		this.round = round;
