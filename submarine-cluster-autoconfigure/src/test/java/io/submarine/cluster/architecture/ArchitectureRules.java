@@ -185,7 +185,8 @@ final class ArchitectureRules {
 	ArchRule raftStaysInTheServer() {
 		return noClasses().that(not(inWiring()))
 			.and(not(this.layers.in("internal.server", "internal.server.raft", "internal.server.read",
-					"internal.server.storage", "internal.server.write", "internal.transport.raft")))
+					"internal.server.storage", "internal.server.voters", "internal.server.write",
+					"internal.transport.raft")))
 			.should()
 			.dependOnClassesThat(resideInAnyPackage("com.alipay.."))
 			.because("a client is not a Raft node, and the rest must not change when the Raft library does;"

@@ -72,9 +72,11 @@ final class Layers {
 			entry("internal.file", Set.of()), entry("internal.lease", Set.of()),
 			entry("internal.server.storage",
 					Set.of(ROOT, "internal.protocol", "internal.file", "internal.state", "internal.transport.raft")),
+			entry("internal.server.voters",
+					Set.of(ROOT, "internal.protocol", "internal.transport.raft", "internal.server.storage")),
 			entry("internal.server.raft",
-					Set.of(ROOT, "internal.protocol", "internal.state", "internal.transport", "internal.transport.raft",
-							"internal.server.storage")),
+					Set.of(ROOT, "internal.server.voters", "internal.protocol", "internal.state", "internal.transport",
+							"internal.transport.raft", "internal.server.storage")),
 			entry("internal.server.write", Set.of(ROOT, "internal.protocol")),
 			entry("internal.server.read", Set.of(ROOT, "internal.protocol", "internal.state", "internal.server.raft")),
 			entry("internal.server.liveness",
@@ -83,7 +85,7 @@ final class Layers {
 					Set.of(ROOT, "internal.protocol", "internal.state", "internal.transport",
 							"internal.transport.guard", "internal.transport.raft", "internal.server.storage",
 							"internal.server.raft", "internal.server.write", "internal.server.read",
-							"internal.server.liveness")),
+							"internal.server.liveness", "internal.server.voters")),
 			entry("internal.registration", plus(ENGINE, ROOT)));
 
 	private final String base;

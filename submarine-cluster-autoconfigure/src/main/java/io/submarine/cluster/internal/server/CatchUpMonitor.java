@@ -32,7 +32,7 @@ final class CatchUpMonitor {
 	}
 
 	void check(long elapsedNanos) {
-		List<PeerId> newcomers = this.server.membership.newcomers();
+		List<PeerId> newcomers = this.server.voters.newcomers();
 		this.stall.update(!newcomers.isEmpty(), this.server.node.snapshotPartsSent()
 				+ newcomers.stream().mapToLong(this.server.replicators::confirmedIndex).sum());
 		Duration limit = this.server.settings.stallTimeout().multipliedBy(STALL_TIMEOUTS);

@@ -25,12 +25,12 @@ import io.submarine.cluster.ClusterView;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.concurrent.DaemonThreads;
 import io.submarine.cluster.internal.protocol.LocalServer;
-import io.submarine.cluster.internal.server.raft.Membership;
 import io.submarine.cluster.internal.server.raft.NodeHandle;
 import io.submarine.cluster.internal.server.storage.DataDirectory;
 import io.submarine.cluster.internal.server.storage.DiskMonitor;
 import io.submarine.cluster.internal.server.storage.IdentityFile;
 import io.submarine.cluster.internal.server.storage.ServerStartException;
+import io.submarine.cluster.internal.server.voters.VoterRules;
 import io.submarine.cluster.internal.stats.MembershipView;
 import io.submarine.cluster.internal.stats.MonitoredServer;
 import io.submarine.cluster.internal.stats.ReplicaView;
@@ -319,7 +319,7 @@ public final class JRaftClusterServer implements MonitoredServer {
 	@Override
 	public MembershipView membership() {
 		ServerRuntime server = this.running.get();
-		return (server != null) ? server.membership.view() : MembershipView.NONE;
+		return (server != null) ? server.voters.view() : MembershipView.NONE;
 	}
 
 	@Override
@@ -328,7 +328,7 @@ public final class JRaftClusterServer implements MonitoredServer {
 		if (server != null && server.failure.hasHappened()) {
 			throw new IllegalStateException("this server has failed: " + server.failure.reason());
 		}
-		String refusal = (server != null) ? server.membership.recoveryRefusal(lost) : "this server is not running";
+		String refusal = (server != null) ? server.voters.recoveryRefusal(lost) : "this server is not running";
 		if (refusal != null) {
 			throw new IllegalStateException(refusal);
 		}
@@ -341,7 +341,7 @@ public final class JRaftClusterServer implements MonitoredServer {
 		}
 		String advice = ("The cluster continues with the data of %s, its only voter. Start all other servers with empty data directories."
 				+ " Never start %s with the old data: they could form a second cluster")
-			.formatted(address(), Membership.names(lost));
+			.formatted(address(), VoterRules.names(lost));
 		logger.warn("{} was recovered. {}", cluster(), advice);
 		return advice;
 	}

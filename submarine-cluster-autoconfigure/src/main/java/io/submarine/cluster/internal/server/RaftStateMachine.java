@@ -29,11 +29,11 @@ import io.submarine.cluster.internal.protocol.Query;
 import io.submarine.cluster.internal.protocol.Reply;
 import io.submarine.cluster.internal.protocol.RequestRefusals;
 import io.submarine.cluster.internal.protocol.ServerReport;
-import io.submarine.cluster.internal.server.raft.ServerReports;
 import io.submarine.cluster.internal.server.read.PendingRead;
 import io.submarine.cluster.internal.server.read.Replica;
 import io.submarine.cluster.internal.server.storage.ServerStartException;
 import io.submarine.cluster.internal.server.storage.SnapshotFiles;
+import io.submarine.cluster.internal.server.voters.ServerReports;
 import io.submarine.cluster.internal.server.write.GroupCommit;
 import io.submarine.cluster.internal.state.ClusterState;
 import io.submarine.cluster.internal.state.ClusterStateMachine;
@@ -167,7 +167,7 @@ final class RaftStateMachine extends StateMachineAdapter {
 		try {
 			long begin = this.server.instrumentation.begin();
 			this.server.snapshotFiles.write(state, Path.of(writer.getPath()), writer.getCurrentMeta(),
-					this.server.membership.dataSet());
+					this.server.voters.dataSet());
 			SnapshotFiles.NAMES.forEach(writer::addFile);
 			this.server.instrumentation.snapshotWritten(begin);
 			return Status.OK();
@@ -183,7 +183,7 @@ final class RaftStateMachine extends StateMachineAdapter {
 		Path folder = Path.of(snapshot.getPath());
 		try {
 
-			this.server.replica.publish(this.server.snapshotFiles.read(folder, this.server.membership.dataSet()),
+			this.server.replica.publish(this.server.snapshotFiles.read(folder, this.server.voters.dataSet()),
 					snapshot.load().getLastIncludedIndex());
 
 			ClusterState loaded = this.server.replica.state();
@@ -207,13 +207,13 @@ final class RaftStateMachine extends StateMachineAdapter {
 	@Override
 	public void onLeaderStart(long term) {
 		this.waitingTerm = term;
-		this.server.membership.decideSoon();
+		this.server.voters.decideSoon();
 		guarded(this::lead);
 	}
 
 	private void lead() {
 		long term = this.waitingTerm;
-		if (term != 0 && this.server.membership.isFounded()) {
+		if (term != 0 && this.server.voters.isBootstrapped()) {
 			this.waitingTerm = 0;
 			this.countedRevision = this.server.replica.state().revision();
 			this.server.clock.caughtUp();
@@ -235,7 +235,7 @@ final class RaftStateMachine extends StateMachineAdapter {
 	void configure() {
 		ClusterState state = this.server.replica.state();
 		ServerReports reports = this.server.reports;
-		List<ServerAddress> servers = this.server.membership.otherVoters();
+		List<ServerAddress> servers = this.server.voters.otherVoters();
 		Limits.Builder limits = state.limits().toBuilder();
 		Limits configured = this.server.settings.limits();
 		if (configured != null) {
@@ -256,7 +256,7 @@ final class RaftStateMachine extends StateMachineAdapter {
 			Configure change = Configure.newBuilder()
 				.setLimits(limits)
 				.setFormatLevel(level)
-				.setDataSet(this.server.membership.dataSet())
+				.setDataSet(this.server.voters.dataSet())
 				.build();
 			this.server.commits.submit(Command.newBuilder().setConfigure(change).build(), (reply) -> {
 				if (reply.hasFailure()) {
@@ -280,7 +280,7 @@ final class RaftStateMachine extends StateMachineAdapter {
 			this.server.liveness.stopLeading();
 			this.server.reader.leadershipLost(RequestRefusals.notLeader(null));
 			this.server.commits.stopLeading();
-			this.server.membership.decideSoon();
+			this.server.voters.decideSoon();
 		});
 	}
 
@@ -302,7 +302,7 @@ final class RaftStateMachine extends StateMachineAdapter {
 	 */
 	void catchUp() {
 		StatusTracker status = this.server.status;
-		if (status.canCatchUp() && this.server.membership.hasVote() && status.leader() != null
+		if (status.canCatchUp() && this.server.voters.hasVote() && status.leader() != null
 				&& this.catchingUp.compareAndSet(false, true)) {
 			this.server.reader.await(Query.Consistency.LINEARIZABLE, 0, null,
 					new PendingRead(Clock.SYSTEM.nanoTime() + CATCH_UP_NANOS, () -> {
@@ -322,7 +322,7 @@ final class RaftStateMachine extends StateMachineAdapter {
 	public void onConfigurationCommitted(Configuration configuration) {
 		// While the node starts, this is about its snapshot.
 		if (this.server.node.isStarted()) {
-			this.server.membership.decideSoon();
+			this.server.voters.decideSoon();
 			guarded(this::lead);
 		}
 	}

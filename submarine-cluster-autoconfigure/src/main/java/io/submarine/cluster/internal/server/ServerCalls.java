@@ -112,7 +112,7 @@ class ServerCalls implements ClusterService {
 		if (server.failure.hasHappened()) {
 			return RequestRefusals.unavailable("this server has failed, because " + server.failure.reason());
 		}
-		return (dataSet != 0 && dataSet != server.membership.dataSet()) ? OTHER_DATA : null;
+		return (dataSet != 0 && dataSet != server.voters.dataSet()) ? OTHER_DATA : null;
 	}
 
 	private void submit(ServerRuntime server, CallRequest request, ReplyReceiver receiver) {
@@ -120,7 +120,7 @@ class ServerCalls implements ClusterService {
 		if ((command.hasSessionOpen() || command.hasLeaseGrant()) && server.replica.state().dataSet() == 0) {
 			// Until the data set is applied, a lease would get an id that earlier data
 			// had.
-			Configure.Builder first = Configure.newBuilder().setDataSet(server.membership.dataSet());
+			Configure.Builder first = Configure.newBuilder().setDataSet(server.voters.dataSet());
 			server.commits.submit(Command.newBuilder().setConfigure(first).build(),
 					(reply) -> submit(server, request, receiver), (refusal) -> refuse(request, refusal, receiver));
 			return;
@@ -206,8 +206,8 @@ class ServerCalls implements ClusterService {
 			.setSelf(view.self())
 			.setRole(view.role().name())
 			.setStatus(view.status().name())
-			.setDataSet(server.membership.dataSet())
-			.addAllReplaces(server.membership.replaces())
+			.setDataSet(server.voters.dataSet())
+			.addAllReplaces(server.voters.replaces())
 			.setTerm(view.term())
 			.setRevision(view.revision())
 			.setAppliedIndex(view.appliedIndex())
@@ -237,7 +237,7 @@ class ServerCalls implements ClusterService {
 		if (server == null || refusal != null) {
 			return refuse(Objects.requireNonNullElse(refusal, NOT_RUNNING), receiver);
 		}
-		return server.reader.feed(request, server.membership::dataSet, receiver, deadline(0),
+		return server.reader.feed(request, server.voters::dataSet, receiver, deadline(0),
 				() -> feedRefusal(server.status.now(), request));
 	}
 

@@ -1,6 +1,7 @@
 package io.submarine.cluster.internal.server;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -8,6 +9,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
@@ -19,6 +21,7 @@ import java.util.function.Consumer;
 import java.util.function.ToLongFunction;
 
 import com.alipay.sofa.jraft.Closure;
+import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.option.NodeOptions;
 import io.submarine.cluster.ClusterStatus;
@@ -41,19 +44,22 @@ import io.submarine.cluster.internal.server.raft.RaftEnvironment;
 import io.submarine.cluster.internal.server.raft.RaftNode;
 import io.submarine.cluster.internal.server.raft.RaftSettings;
 import io.submarine.cluster.internal.server.raft.Replicators;
-import io.submarine.cluster.internal.server.raft.ServerReports;
 import io.submarine.cluster.internal.server.read.Replica;
 import io.submarine.cluster.internal.server.read.StateReader;
 import io.submarine.cluster.internal.server.storage.DataDirectory;
 import io.submarine.cluster.internal.server.storage.DiskMonitor;
 import io.submarine.cluster.internal.server.storage.EnvironmentFile;
 import io.submarine.cluster.internal.server.storage.IdentityFile;
+import io.submarine.cluster.internal.server.storage.KnownData;
+import io.submarine.cluster.internal.server.storage.OldDirectory;
 import io.submarine.cluster.internal.server.storage.RaftMetaFile;
 import io.submarine.cluster.internal.server.storage.RaftStorageFactory;
 import io.submarine.cluster.internal.server.storage.ServerStartException;
 import io.submarine.cluster.internal.server.storage.ServerStartException.Problem;
 import io.submarine.cluster.internal.server.storage.SnapshotFiles;
 import io.submarine.cluster.internal.server.storage.SnapshotPolicy;
+import io.submarine.cluster.internal.server.voters.ServerReports;
+import io.submarine.cluster.internal.server.voters.VoterDriver;
 import io.submarine.cluster.internal.server.write.GroupCommit;
 import io.submarine.cluster.internal.state.ClusterState;
 import io.submarine.cluster.internal.state.DefaultLimits;
@@ -154,7 +160,12 @@ final class ServerRuntime {
 
 	final LeadershipTransfer transfer;
 
-	final MembershipManager membership;
+	final VoterDriver voters;
+
+	private final long startedMillis = Clock.SYSTEM.wallMillis();
+
+	/** The end of the log in the data directory that is to be restored; else 0. */
+	private final LogId restoredEnd;
 
 	private final RaftStateMachine stateMachine;
 
@@ -187,7 +198,8 @@ final class ServerRuntime {
 		this.replica = new Replica(ClusterState.empty(settings.cluster(), DefaultLimits.limits()));
 		DiskMonitor disk = new DiskMonitor(settings.dataDirectory(), settings.minFreeDisk(),
 				() -> this.replica.state().snapshotBytes(), freeSpace);
-		this.reports = new ServerReports(this.address, disk, settings.storeShare(), this::report, this::exchange);
+		this.reports = new ServerReports(this.address, disk, settings.storeShare(), this::report, this::exchange,
+				Clock.SYSTEM);
 		this.node = new RaftNode(settings.cluster(), identity.peer(), disk, this.threads.raft, this.failure::report);
 		Executor retry = (read) -> this.threads.timer.schedule(read, READ_RETRY_NANOS);
 		this.reader = new StateReader(this.replica, this.node, retry, this.threads.readers, this.threads.streams,
@@ -225,8 +237,18 @@ final class ServerRuntime {
 		this.corruption = new CorruptionCheck(this.node::voters, this.threads.background, instrumentation);
 		this.transfer = new LeadershipTransfer(this.address, this.node, this.reports, this.threads.timer,
 				settings.electionTimeout());
+		Path old = settings.restoreFrom();
+		this.restoredEnd = (old != null && Files.isDirectory(old) && !this.directory.hasData())
+				? OldDirectory.end(old, settings.cluster()) : new LogId();
+		// With port 0, the files name the port of the first run.
+		boolean freePort = settings.self().port() == 0;
+		VoterDriver.Run run = new VoterDriver.Run(this.address,
+				freePort ? List.of(identity.server()) : settings.peers().stream().sorted().toList(), freePort,
+				old != null, settings.electionTimeout(), Clock.SYSTEM.nanoTime());
 		// These only store the reference; they use it from start() on.
-		this.membership = new MembershipManager(this, settings, identity);
+		this.voters = new VoterDriver(run, identity, KnownData.isRemembered(settings.dataDirectory()),
+				new RuntimeVoterHost(this), this.reports, this.threads.background, this.threads.raft, Clock.SYSTEM,
+				new Random());
 		this.stateMachine = new RaftStateMachine(this);
 		this.leaderContact = new LeaderContact(this);
 		this.watchdog = new Watchdog(this);
@@ -283,15 +305,15 @@ final class ServerRuntime {
 		this.reports.disk().check();
 		this.threads.disk.repeat(this::checkDisk, DISK_CHECK_NANOS);
 		this.open.push(this::stopNode);
-		this.raft.serveReports(this.membership::answer, this.threads.raft);
-		this.membership.start();
+		this.raft.serveReports(this.voters::answer, this.threads.raft);
+		this.voters.start();
 
 		LeaderProbe probe = new LeaderProbe(this.node, this.threads.raft, this.settings.electionTimeout());
 		PeerMonitor peers = new PeerMonitor(this.address, () -> PeerIds.addresses(this.node.voters()), this.node::alive,
 				this.raft::isRestarting);
 		CatchUpMonitor newcomers = new CatchUpMonitor(this);
 
-		this.ticker.start(List.of(this.reader::tick, this::tick, this.membership::tick, this.liveness::tick,
+		this.ticker.start(List.of(this.reader::tick, this::tick, this.voters::tick, this.liveness::tick,
 				() -> checkLeader(probe)));
 		this.directory.updateUsage();
 		this.threads.timer.repeat(() -> {
@@ -329,7 +351,7 @@ final class ServerRuntime {
 			this.threads.raft.execute(() -> diverged(reason));
 		}
 		else if (this.corruption.isPending()) {
-			this.reports.ask(this.membership.otherVoters(), this.membership::decideSoon);
+			this.reports.ask(this.voters.otherVoters(), this.voters::decideSoon);
 		}
 	}
 
@@ -367,8 +389,12 @@ final class ServerRuntime {
 	}
 
 	private ServerReport report() {
-		return this.membership.report()
-			.toBuilder()
+		return this.voters.report()
+			.setRestoreTerm(this.restoredEnd.getTerm())
+			.setRestoreIndex(this.restoredEnd.getIndex())
+			.setStartedMillis(this.startedMillis)
+			.setIndexAtStart(this.directory.lastIndex())
+			.setDurableIndex(Math.min(this.replica.appliedIndex(), this.directory.durableIndex()))
 			.setFormatLevel(this.settings.formatLevel())
 			.addAllChecksums(this.corruption.checksums())
 			.build();
@@ -376,13 +402,13 @@ final class ServerRuntime {
 
 	/**
 	 * Starts the Raft node.
-	 * @param founder this server, if it founds a cluster
+	 * @param firstVoter this server, if it bootstraps a cluster
 	 */
-	void startNode(@Nullable PeerId founder) {
+	void startNode(@Nullable PeerId firstVoter) {
 		RaftStorageFactory storage = new RaftStorageFactory(this.directory, this.instrumentation::begin,
 				this.instrumentation::logForced);
 		NodeOptions options = RaftSettings.nodeOptions(this.node, this.settings.electionTimeout(),
-				this.settings.writes().maxBatchBytes(), founder, this.directory, this.stateMachine, storage);
+				this.settings.writes().maxBatchBytes(), firstVoter, this.directory, this.stateMachine, storage);
 		this.settings.nodeOptions().accept(options);
 		this.raft.attach(options, this.node::voter);
 		this.raft.replicateToAllVoters(this.node::leads);

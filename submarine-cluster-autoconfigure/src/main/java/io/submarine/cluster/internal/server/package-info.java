@@ -1,15 +1,16 @@
 /**
  * A Raft server. {@link io.submarine.cluster.internal.server.JRaftClusterServer} starts
  * and stops a {@code ServerRuntime}, which connects the parts. {@code ServerCalls}
- * answers clients, {@code RaftStateMachine} applies the Raft log and reacts to changes of
- * the leader, {@code MembershipManager} founds the cluster and changes its voters, and
- * {@code StatusTracker} decides what the server refuses. Each part has a package:
+ * answers clients, {@code RaftStateMachine} applies the Raft log and reacts to changes of the
+ * leader, and {@code StatusTracker} decides what the server refuses. Each part has a
+ * package:
  * <ul>
  * <li>{@code write}: how a write becomes an entry of the Raft log</li>
  * <li>{@code read}: what makes a read linearizable; scans and the feed</li>
  * <li>{@code liveness}: when a lease ends; heartbeats and members</li>
- * <li>{@code raft}: JRaft's node, elections, who votes, and the transfer of
- * leadership</li>
+ * <li>{@code voters}: who votes: bootstrapping, lost disks, changed server lists,
+ * recovery</li>
+ * <li>{@code raft}: JRaft's node, elections, and the transfer of leadership</li>
  * <li>{@code storage}: the data directory, the Raft log and snapshots</li>
  * </ul>
  * Threads: JRaft's state machine thread applies the log and must not block. One timer

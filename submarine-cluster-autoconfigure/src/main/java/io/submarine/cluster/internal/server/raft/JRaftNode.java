@@ -33,6 +33,7 @@ import com.google.protobuf.Message;
 import io.submarine.cluster.internal.concurrent.Clock;
 import io.submarine.cluster.internal.server.storage.DiskMonitor;
 import io.submarine.cluster.internal.server.storage.RaftStorageFactory;
+import io.submarine.cluster.internal.server.voters.Voters;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -9,6 +9,7 @@ import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.error.RaftError;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.concurrent.Loop;
+import io.submarine.cluster.internal.server.voters.ServerReports;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -1,8 +1,7 @@
 /**
  * JRaft's node as this project runs it: its options, faster elections, and the transfer
  * of leadership. Start at {@link io.submarine.cluster.internal.server.raft.RaftNode}. Who
- * votes is decided by three sets of rules: {@code Founding} for a server without data,
- * {@code Membership} for changes of the voters, and {@code Recovery} for a lost majority.
+ * votes is decided in the package {@code voters}.
  * <p>
  * While all followers keep up, a write avoids three of JRaft's threads: see
  * {@code DirectApply} for the leader, and {@code AppendEntriesProcessor} for a follower.

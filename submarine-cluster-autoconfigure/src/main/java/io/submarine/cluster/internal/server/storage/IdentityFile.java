@@ -26,7 +26,7 @@ import io.submarine.cluster.internal.transport.raft.PeerIds;
  * @param id a random number, chosen with the directory. A server that has lost its disk
  * has another one, so nobody takes it for the server that voted and acknowledged writes
  * @param dataSet the data set that the data belongs to, or will belong to: a random
- * number that was chosen when the cluster was founded; 0 until the server knows it
+ * number that was chosen when the cluster was bootstrapped; 0 until the server knows it
  * @param replaces the data sets that this one replaces, after recoveries
  * @param voters the last known voters, by their names in JRaft; empty before the server
  * has received them
@@ -75,17 +75,17 @@ public record IdentityFile(String cluster, ServerAddress server, int id, long da
 
 	/** A new server that continues this one's data alone, at another address. */
 	IdentityFile moved(ServerAddress address) {
-		return create(this.cluster, address).joining(0, this.replaces).founding();
+		return create(this.cluster, address).joining(0, this.replaces).bootstrapping();
 	}
 
 	/** A new server that continues this one's data alone, and replaces its data set. */
 	IdentityFile recovered() {
 		List<Long> replaced = Stream.concat(this.replaces.stream(), Stream.of(this.dataSet)).toList();
-		return create(this.cluster, this.server).joining(0, replaced).founding();
+		return create(this.cluster, this.server).joining(0, replaced).bootstrapping();
 	}
 
-	/** The same server, which founds a cluster alone. */
-	public IdentityFile founding() {
+	/** The same server, which bootstraps a cluster alone. */
+	public IdentityFile bootstrapping() {
 		return new IdentityFile(this.cluster, this.server, this.id,
 				ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE), this.replaces, List.of(peer()), false);
 	}

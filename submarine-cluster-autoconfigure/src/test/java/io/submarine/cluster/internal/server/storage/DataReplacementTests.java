@@ -28,7 +28,7 @@ class DataReplacementTests {
 
 	private static final ServerAddress SELF = new ServerAddress("a", 1);
 
-	private final IdentityFile old = IdentityFile.create(CLUSTER, SELF).founding();
+	private final IdentityFile old = IdentityFile.create(CLUSTER, SELF).bootstrapping();
 
 	private final IdentityFile next = this.old.recovered();
 

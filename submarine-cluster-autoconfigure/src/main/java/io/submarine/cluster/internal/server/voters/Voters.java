@@ -1,4 +1,4 @@
-package io.submarine.cluster.internal.server.raft;
+package io.submarine.cluster.internal.server.voters;
 
 import java.util.List;
 import java.util.function.Predicate;
@@ -22,7 +22,8 @@ public record Voters(List<PeerId> current, List<PeerId> previous) {
 
 	/** All whose vote counts. */
 	public List<PeerId> all() {
-		return Stream.concat(this.current.stream(), this.previous.stream()).distinct().toList();
+		return this.previous.isEmpty() ? this.current
+				: Stream.concat(this.current.stream(), this.previous.stream()).distinct().toList();
 	}
 
 	/** A change needs a majority of the voters before it, and of those after it. */

@@ -1,4 +1,4 @@
-package io.submarine.cluster.internal.server.raft;
+package io.submarine.cluster.internal.server.voters;
 
 import java.util.ArrayList;
 import java.util.Collections;
@@ -20,22 +20,22 @@ import io.submarine.cluster.internal.transport.raft.PeerIds;
  * <p>
  * Such a server may be new, or may have lost its disk, and cannot tell which. So it never
  * votes before a cluster has added it: it joins the cluster of the other servers, and
- * founds one only if all listed servers have no data either. The founder begins alone,
+ * bootstraps one only if all listed servers have no data either. One server begins alone,
  * and adds the others in one step.
  * <p>
  * A wrong list must not lead to the data of strangers, nor replace data by nothing. So a
  * server joins only a cluster most of whose voters it lists, and no empty cluster is
- * founded while a listed server remembers data.
+ * bootstrapped while a listed server remembers data.
  */
-public final class Founding {
+final class Bootstrapping {
 
-	/** As in an election, so that the founder has every acknowledged write. */
+	/** As in an election, so that the first voter has every acknowledged write. */
 	private static final Comparator<ServerReport> BY_RESTORED_LOG = Comparator
 		.comparingLong(ServerReport::getRestoreTerm)
 		.thenComparingLong(ServerReport::getRestoreIndex)
 		.thenComparing(ServerReport::getAddress);
 
-	private Founding() {
+	private Bootstrapping() {
 	}
 
 	/**
@@ -43,7 +43,7 @@ public final class Founding {
 	 * @param own its report
 	 * @param reports the recent reports of other servers
 	 */
-	public static Start start(ServerReport own, Map<ServerAddress, ServerReport> reports) {
+	static Start start(ServerReport own, Map<ServerAddress, ServerReport> reports) {
 		List<String> silent = new ArrayList<>(own.getListedList());
 		silent.remove(own.getAddress());
 		List<ServerReport> others = silent.stream()
@@ -64,14 +64,14 @@ public final class Founding {
 			return new Start.Wait(
 					("%s belongs to a cluster with the voters %s. This server does not join it, because it lists"
 							+ " only half of them or fewer: correct the list of this server (submarine.server.addr)")
-						.formatted(stranger.getAddress(), Membership.names(voters(stranger))));
+						.formatted(stranger.getAddress(), VoterRules.names(voters(stranger))));
 		}
 		if (!silent.isEmpty()) {
 			return new Start.Wait(
 					"this server has no data yet, and waits for %s: the first start of a cluster needs all of its servers"
-						.formatted(Membership.names(silent)));
+						.formatted(VoterRules.names(silent)));
 		}
-		return found(own, others);
+		return bootstrap(own, others);
 	}
 
 	/**
@@ -106,12 +106,12 @@ public final class Founding {
 					.formatted(dataSets.values()) + " data, and move their data directories away");
 	}
 
-	private static Start found(ServerReport own, List<ServerReport> others) {
+	private static Start bootstrap(ServerReport own, List<ServerReport> others) {
 		for (ServerReport other : others) {
 			if (!other.getListedList().equals(own.getListedList())) {
 				return new Start.Wait("the servers must have the same list: %s has %s, and this server %s".formatted(
-						other.getAddress(), Membership.names(other.getListedList()),
-						Membership.names(own.getListedList())));
+						other.getAddress(), VoterRules.names(other.getListedList()),
+						VoterRules.names(own.getListedList())));
 			}
 		}
 		List<ServerReport> all = Stream.concat(Stream.of(own), others.stream()).toList();
@@ -126,9 +126,9 @@ public final class Founding {
 					("the listed servers had data, as %s saw, but none has any now. No empty cluster is founded in"
 							+ " its place. Bring the servers with the data back under their names, or restart with a backup or their data"
 							+ " directories in submarine.cluster.restore-from. To begin without the data, stop all servers, and delete their data directories")
-						.formatted(Membership.names(knowing)));
+						.formatted(VoterRules.names(knowing)));
 		}
-		String founder = own.getListed(0);
+		String first = own.getListed(0);
 		if (restoring.stream().anyMatch((report) -> report.getRestoreIndex() > 0)) {
 			ServerReport least = Collections.min(restoring, BY_RESTORED_LOG);
 			if (least.getRestoreIndex() == 0) {
@@ -136,21 +136,21 @@ public final class Founding {
 						"other servers restore their data directories, but %s does not: correct or remove submarine.cluster.restore-from there"
 							.formatted(least.getAddress()));
 			}
-			founder = Collections.max(restoring, BY_RESTORED_LOG).getAddress();
+			first = Collections.max(restoring, BY_RESTORED_LOG).getAddress();
 		}
-		else if (!restoring.isEmpty() && !restoring.stream().map(ServerReport::getAddress).toList().contains(founder)) {
+		else if (!restoring.isEmpty() && !restoring.stream().map(ServerReport::getAddress).toList().contains(first)) {
 			return new Start.Wait("%s has a backup to restore, but %s founds the cluster: set restore-from there"
-				.formatted(restoring.get(0).getAddress(), founder));
+				.formatted(restoring.get(0).getAddress(), first));
 		}
-		return founder.equals(own.getAddress()) ? new Start.Found()
-				: new Start.Wait("%s is founding the cluster".formatted(founder));
+		return first.equals(own.getAddress()) ? new Start.Bootstrap()
+				: new Start.Wait("%s is founding the cluster".formatted(first));
 	}
 
 	/** How a server without data begins. */
-	public sealed interface Start {
+	sealed interface Start {
 
 		/** As the only voter of a new cluster. */
-		record Found() implements Start {
+		record Bootstrap() implements Start {
 		}
 
 		/**

@@ -1,4 +1,4 @@
-package io.submarine.cluster.internal.server.raft;
+package io.submarine.cluster.internal.server.voters;
 
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 
 import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.concurrent.Clock;
 import io.submarine.cluster.internal.protocol.ServerReport;
 import io.submarine.cluster.internal.server.storage.DiskMonitor;
 import org.junit.jupiter.api.Test;
@@ -34,7 +35,7 @@ class ServerReportsTests {
 				if (this.answers.containsKey(server)) {
 					answer.accept(this.answers.get(server));
 				}
-			});
+			}, Clock.SYSTEM);
 
 	private static ServerReport report(ServerAddress server, long store) {
 		return ServerReport.newBuilder()

@@ -1,4 +1,4 @@
-package io.submarine.cluster.internal.server.raft;
+package io.submarine.cluster.internal.server.voters;
 
 import java.util.ArrayList;
 import java.util.Collection;
@@ -7,7 +7,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
@@ -30,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * server keeps its vote however long it is down. Each change concerns one server, so that
  * the majorities before and after it have a server in common.
  */
-public final class Membership {
+public final class VoterRules {
 
 	private final Voters voters;
 
@@ -55,7 +54,7 @@ public final class Membership {
 	 * @param formatLevel the format level in use
 	 * @param reports the recent reports of all servers, including this one
 	 */
-	public Membership(Voters voters, long dataSet, int formatLevel, Map<ServerAddress, ServerReport> reports) {
+	VoterRules(Voters voters, long dataSet, int formatLevel, Map<ServerAddress, ServerReport> reports) {
 		this(voters, dataSet, formatLevel, 0, reports);
 	}
 
@@ -63,7 +62,7 @@ public final class Membership {
 	 * Describes a cluster whose store is limited by the smallest heap.
 	 * @param storeBytes the store for which a new voter needs room
 	 */
-	public Membership(Voters voters, long dataSet, int formatLevel, long storeBytes,
+	VoterRules(Voters voters, long dataSet, int formatLevel, long storeBytes,
 			Map<ServerAddress, ServerReport> reports) {
 		this.storeBytes = storeBytes;
 		this.voters = voters;
@@ -84,9 +83,10 @@ public final class Membership {
 	/**
 	 * Decides what the leader changes next.
 	 * @param leader leaves last, and has to hand leadership over for that
-	 * @return the next voters; none if nothing is to be changed, or not now
+	 * @param random chooses among servers that may be added
+	 * @return the next voters; {@code null} if nothing is to be changed, or not now
 	 */
-	public @Nullable List<PeerId> next(PeerId leader) {
+	@Nullable List<PeerId> next(PeerId leader, int random) {
 		List<PeerId> before = this.voters.current();
 		List<PeerId> after = new ArrayList<>(before);
 		List<PeerId> added = this.missing.stream()
@@ -104,7 +104,7 @@ public final class Membership {
 		}
 		else if (!added.isEmpty()) {
 			// One that cannot catch up must not keep the others waiting for ever.
-			after.add(added.get(ThreadLocalRandom.current().nextInt(added.size())));
+			after.add(added.get(Math.floorMod(random, added.size())));
 		}
 		else if (PeerIds.addresses(present()).containsAll(this.listed)) {
 			// The silent ones go first, because each step needs a majority.
@@ -119,12 +119,12 @@ public final class Membership {
 	 * Whether most voters may list a server. A silent voter may: a server that is being
 	 * healed must not take itself for a client, because its process would be ready.
 	 */
-	public boolean mayList(ServerAddress server) {
+	boolean mayList(ServerAddress server) {
 		return this.voters.isQuorum((voter) -> !isPresent(voter) || lists(voter, server));
 	}
 
-	/** Why a server cannot get a vote now; none if it can. */
-	public @Nullable String obstacle(ServerAddress server) {
+	/** Why a server cannot get a vote now; {@code null} if it can. */
+	@Nullable String obstacle(ServerAddress server) {
 		ServerReport report = this.reports.get(server);
 		if (!this.voters.isQuorum((voter) -> lists(voter, server))) {
 			List<PeerId> others = voters((voter) -> !lists(voter, server));
@@ -155,8 +155,8 @@ public final class Membership {
 				: "%s needs disk space: %s".formatted(server, report.getDiskProblem());
 	}
 
-	/** What the leader waits for, and what to do; none if nothing. */
-	public @Nullable String waitingFor() {
+	/** What the leader waits for, and what to do; {@code null} if nothing. */
+	@Nullable String waitingFor() {
 		if (!lost().isEmpty()) {
 			return "%s has another disk than before, and gets a new vote".formatted(PeerIds.address(lost().get(0)));
 		}
@@ -201,8 +201,11 @@ public final class Membership {
 				+ (silent.isEmpty() ? "" : " after an answer of " + addresses(silent));
 	}
 
-	/** Why no leader can be elected, besides servers that are down; none if not known. */
-	public @Nullable String withoutLeader() {
+	/**
+	 * Why no leader can be elected, besides servers that are down; {@code null} if not
+	 * known.
+	 */
+	@Nullable String withoutLeader() {
 		Predicate<PeerId> mayVote = (voter) -> isPresent(voter) || !this.reports.containsKey(PeerIds.address(voter));
 		List<PeerId> withoutData = voters(mayVote.negate());
 		if (withoutData.isEmpty()) {
@@ -216,15 +219,17 @@ public final class Membership {
 		if (this.voters.isQuorum(mayVote)) {
 			return reason;
 		}
-		boolean founding = this.voters.current().size() == 1 || this.voters.previous().size() == 1;
+		boolean bootstrapping = this.voters.current().size() == 1 || this.voters.previous().size() == 1;
 		return reason + ". No majority is left: put their data back, or call 'recover' of the cluster endpoint"
-				+ (founding
+				+ (bootstrapping
 						? ". If this is the first start of the cluster, nothing was stored yet: stop the other servers, move their data directories away, and start them again"
 						: "");
 	}
 
-	/** Names the servers that belong to another cluster; none if there are none. */
-	public @Nullable String strangers() {
+	/**
+	 * Names the servers that belong to another cluster; {@code null} if there are none.
+	 */
+	@Nullable String strangers() {
 		List<String> strangers = this.reports.values()
 			.stream()
 			.filter((report) -> isForeign(report) && !replaced().contains(report.getDataSet()))
@@ -258,7 +263,7 @@ public final class Membership {
 	}
 
 	/** The servers on the list of any voter that answers. */
-	public List<ServerAddress> listed() {
+	List<ServerAddress> listed() {
 		return this.listed;
 	}
 
@@ -280,7 +285,7 @@ public final class Membership {
 	}
 
 	/** Whether most voters answer. */
-	public boolean hasQuorum() {
+	boolean hasQuorum() {
 		return this.voters.isQuorum(this::isPresent);
 	}
 

@@ -1,4 +1,4 @@
-package io.submarine.cluster.internal.server.raft;
+package io.submarine.cluster.internal.server.voters;
 
 import java.util.Collection;
 import java.util.Collections;
@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * new data set names the old one as replaced, and a server with replaced data never votes
  * again once it has learned that.
  */
-public final class Recovery {
+final class Recovery {
 
 	/**
 	 * As in an election. Of equal logs one is chosen, so that two calls cannot both win.
@@ -37,9 +37,9 @@ public final class Recovery {
 	 * @param own its report
 	 * @param reports the recent reports of all servers, including that one
 	 * @param lost the voters that the operator has declared lost
-	 * @return why not; none if it may
+	 * @return why not; {@code null} if it may
 	 */
-	public static @Nullable String refusal(ServerReport own, Membership membership, Collection<ServerReport> reports,
+	static @Nullable String refusal(ServerReport own, VoterRules rules, Collection<ServerReport> reports,
 			Collection<ServerAddress> lost) {
 		if (!own.getHasData()) {
 			return "this server has no data: recover at a server that has, or restore a backup";
@@ -60,7 +60,7 @@ public final class Recovery {
 					.formatted(survivor.getAddress());
 			}
 		}
-		if (membership.hasQuorum()) {
+		if (rules.hasQuorum()) {
 			return "the cluster needs no recovery: most voters run with their data, and can elect a leader";
 		}
 		String best = withMostOfTheLog(survivors).getAddress();
@@ -70,7 +70,7 @@ public final class Recovery {
 		if (!isListed(own)) {
 			return "this server is not on its own list: restart it with a list that names it";
 		}
-		List<ServerAddress> missing = PeerIds.addresses(membership.voters((voter) -> !membership.isPresent(voter)));
+		List<ServerAddress> missing = PeerIds.addresses(rules.voters((voter) -> !rules.isPresent(voter)));
 		return Set.copyOf(missing).equals(Set.copyOf(lost)) ? null
 				: "'lost' is %s, but the voters that do not run with their data are %s: start those that still have it, and name all others"
 					.formatted(lost, missing);
@@ -80,12 +80,12 @@ public final class Recovery {
 	 * Whether a report should name the end of its log, but does not. A node without a
 	 * leader is locked for a moment whenever it asks for votes.
 	 */
-	public static boolean lacksLog(ServerReport report) {
+	static boolean lacksLog(ServerReport report) {
 		return report.getHasData() && report.getLeader().isEmpty() && report.getLastLogIndex() == 0;
 	}
 
 	/** The same server for everyone who has the same reports. */
-	public static ServerReport withMostOfTheLog(Collection<ServerReport> reports) {
+	static ServerReport withMostOfTheLog(Collection<ServerReport> reports) {
 		return Collections.max(reports, BY_LOG);
 	}
 
@@ -93,11 +93,11 @@ public final class Recovery {
 		return report.getListedList().contains(report.getAddress());
 	}
 
-	/** A server whose data replaces a data set; none if there is none. */
-	public static @Nullable ServerReport replacing(long dataSet, Collection<ServerReport> reports) {
+	/** A server whose data replaces a data set; {@code null} if there is none. */
+	static @Nullable ServerReport replacing(long dataSet, Collection<ServerReport> reports) {
 		return reports.stream()
 			.filter((report) -> report.getHasData() && report.getReplacesList().contains(dataSet))
-			.findAny()
+			.findFirst()
 			.orElse(null);
 	}
 

@@ -1,4 +1,4 @@
-package io.submarine.cluster.internal.server.raft;
+package io.submarine.cluster.internal.server.voters;
 
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -12,7 +12,7 @@ import java.util.stream.IntStream;
 import com.alipay.sofa.jraft.entity.PeerId;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.protocol.ServerReport;
-import io.submarine.cluster.internal.server.raft.Founding.Start;
+import io.submarine.cluster.internal.server.voters.Bootstrapping.Start;
 import io.submarine.cluster.internal.transport.raft.PeerIds;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-class MembershipRulesTests {
+class VoterRulesTests {
 
 	private static final ServerAddress A = new ServerAddress("a", 1);
 
@@ -33,6 +33,8 @@ class MembershipRulesTests {
 	private static final long DATA_SET = 7;
 
 	private final Map<ServerAddress, ServerReport> reports = new HashMap<>();
+
+	private final Random choices = new Random(1);
 
 	private void report(ServerAddress server, int id, long dataSet, boolean data) {
 		report(server, id, dataSet, data, ALL);
@@ -61,7 +63,7 @@ class MembershipRulesTests {
 	}
 
 	private Start start(ServerAddress server, long dataSet) {
-		return Founding.start(ServerReport.newBuilder()
+		return Bootstrapping.start(ServerReport.newBuilder()
 			.setAddress(server.toString())
 			.setDataSet(dataSet)
 			.addAllListed(ALL.stream().map(ServerAddress::toString).toList())
@@ -69,12 +71,12 @@ class MembershipRulesTests {
 	}
 
 	@Test
-	void firstServerOfTheListFoundsWhenAllAnswerWithoutData() {
+	void firstServerOfTheListBootstrapsWhenAllAnswerWithoutData() {
 		report(B, 1, 0, false);
 		assertThat(start(A, 0)).isInstanceOfSatisfying(Start.Wait.class,
 				(wait) -> assertThat(wait.reason()).contains("waits for c:1").doesNotContain("b:1"));
 		report(C, 1, 0, false);
-		assertThat(start(A, 0)).isEqualTo(new Start.Found());
+		assertThat(start(A, 0)).isEqualTo(new Start.Bootstrap());
 		report(A, 1, 0, false);
 		assertThat(start(B, 0)).isInstanceOf(Start.Wait.class);
 	}
@@ -84,13 +86,13 @@ class MembershipRulesTests {
 		report(A, 1, DATA_SET, true);
 		report(B, 1, DATA_SET, true);
 		Voters all = Voters.of(voters(1, 1, 1));
-		assertThat(new Membership(all, DATA_SET, 1, this.reports).waitingFor()).isNull();
+		assertThat(new VoterRules(all, DATA_SET, 1, this.reports).waitingFor()).isNull();
 		this.reports.put(A, this.reports.get(A).toBuilder().setFormatLevel(2).build());
-		assertThat(new Membership(all, DATA_SET, 1, this.reports).waitingFor()).contains("also runs on b:1, c:1.");
+		assertThat(new VoterRules(all, DATA_SET, 1, this.reports).waitingFor()).contains("also runs on b:1, c:1.");
 	}
 
 	@Test
-	void nobodyFoundsWithDifferentLists() {
+	void nobodyBootstrapsWithDifferentLists() {
 		report(B, 1, 0, false);
 		report(C, 1, 0, false, List.of(B, C));
 		assertThat(start(A, 0)).isInstanceOfSatisfying(Start.Wait.class,
@@ -134,7 +136,7 @@ class MembershipRulesTests {
 		report(A, 1, 8, true);
 		report(B, 2, 8, true);
 
-		assertThat(new Membership(Voters.of(voters(1, 2)), 8, 1, this.reports).waitingFor())
+		assertThat(new VoterRules(Voters.of(voters(1, 2)), 8, 1, this.reports).waitingFor())
 			.contains("correct the list of this cluster")
 			.doesNotContain("move");
 	}
@@ -157,15 +159,15 @@ class MembershipRulesTests {
 	}
 
 	private List<PeerId> next(List<PeerId> voters) {
-		return rules(voters).next(voters.get(0));
+		return rules(voters).next(voters.get(0), this.choices.nextInt());
 	}
 
-	private Membership rules(List<PeerId> voters) {
-		return new Membership(Voters.of(voters), DATA_SET, 1, this.reports);
+	private VoterRules rules(List<PeerId> voters) {
+		return new VoterRules(Voters.of(voters), DATA_SET, 1, this.reports);
 	}
 
 	@Test
-	void founderAddsAllServersInOneStep() {
+	void firstVoterAddsAllServersInOneStep() {
 		report(A, 1, DATA_SET, true);
 		report(B, 2, DATA_SET, false);
 		assertThat(next(voters(1))).isNull();
@@ -224,18 +226,20 @@ class MembershipRulesTests {
 		report(A, 1, DATA_SET, true);
 		report(B, 2, DATA_SET, true);
 		report(C, 4, DATA_SET, false);
-		Membership upgraded = new Membership(Voters.of(voters(1, 2)), DATA_SET, 2, this.reports);
-		assertThat(upgraded.next(voters(1).get(0))).isNull();
+		VoterRules upgraded = new VoterRules(Voters.of(voters(1, 2)), DATA_SET, 2, this.reports);
+		assertThat(upgraded.next(voters(1).get(0), 0)).isNull();
 		assertThat(upgraded.waitingFor()).contains("c:1 needs a newer release");
 	}
 
-	/** The others have their votes only in a change that the founder has to agree to. */
+	/**
+	 * The others have their votes only in a change that the first voter has to agree to.
+	 */
 	@Test
-	void lossOfTheFounderCallsForARecovery() {
+	void lossOfTheFirstVoterCallsForARecovery() {
 		report(A, 5, DATA_SET, false);
 		report(B, 2, DATA_SET, true);
 		report(C, 3, DATA_SET, true);
-		assertThat(new Membership(new Voters(voters(1, 2, 3), voters(1)), DATA_SET, 1, this.reports).withoutLeader())
+		assertThat(new VoterRules(new Voters(voters(1, 2, 3), voters(1)), DATA_SET, 1, this.reports).withoutLeader())
 			.contains("a:1", "recover");
 		assertThat(rules(voters(1, 2, 3)).withoutLeader()).doesNotContain("recover");
 	}

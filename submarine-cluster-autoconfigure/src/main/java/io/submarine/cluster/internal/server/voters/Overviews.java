@@ -1,8 +1,9 @@
-package io.submarine.cluster.internal.server;
+package io.submarine.cluster.internal.server.voters;
 
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 
 import com.alipay.sofa.jraft.entity.PeerId;
 import io.submarine.cluster.ServerAddress;
@@ -12,13 +13,58 @@ import io.submarine.cluster.internal.protocol.ServerSummary;
 import io.submarine.cluster.internal.stats.MembershipView;
 import io.submarine.cluster.internal.transport.raft.PeerIds;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * Makes the table of servers that operators see. The leader sends it to its followers.
+ * The table of servers that operators see, and what this server waits for. The leader
+ * sends its table to its followers. Nothing is decided by it. Changed on one thread.
  */
 final class Overviews {
 
-	private Overviews() {
+	private static final Logger logger = LoggerFactory.getLogger(Overviews.class);
+
+	/** A normal start or change is over by then. */
+	private static final long QUIET_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+	private final String name;
+
+	private final VoterHost host;
+
+	private volatile Overview current = Overview.getDefaultInstance();
+
+	private long waitingSinceNanos;
+
+	private boolean warned;
+
+	Overviews(String name, VoterHost host) {
+		this.name = name;
+		this.host = host;
+	}
+
+	Overview current() {
+		return this.current;
+	}
+
+	/** Publishes what this server waits for, and logs it once if it lasts. */
+	void show(Overview next, VoterState state, String wrongNames, long now) {
+		String reason = next.getWaitingFor().isEmpty() ? "" : next.getWaitingFor() + wrongNames;
+		List<String> refusals = this.host.rejectedConnections();
+		// A follower shows the reasons of its leader.
+		if (!refusals.isEmpty() && (state.leading() || !state.hasVote() || this.host.status().leader() == null)) {
+			reason += "%sConnections are rejected (%s): compare the list, submarine.cluster.security.* and submarine.cluster.environment"
+				.formatted(reason.isEmpty() ? "" : ". ", String.join("; ", refusals));
+		}
+		if (!reason.equals(this.current.getWaitingFor())) {
+			this.waitingSinceNanos = now;
+			this.warned = false;
+			this.host.waitFor(reason.isEmpty() ? null : reason);
+		}
+		else if (!reason.isEmpty() && !this.warned && now - this.waitingSinceNanos > QUIET_NANOS) {
+			this.warned = true;
+			logger.warn("{} is waiting: {}", this.name, reason);
+		}
+		this.current = next.toBuilder().setWaitingFor(reason).build();
 	}
 
 	static Overview of(List<PeerId> voters, List<ServerAddress> listed, Map<ServerAddress, ServerReport> reports,

@@ -1,9 +1,9 @@
-package io.submarine.cluster.internal.server.raft;
+package io.submarine.cluster.internal.server.voters;
 
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -49,6 +49,8 @@ public final class ServerReports {
 
 	private final Exchange exchange;
 
+	private final Clock clock;
+
 	private final Map<ServerAddress, Received> others = new ConcurrentHashMap<>();
 
 	/** The last answer at each address, however old it is. */
@@ -72,7 +74,8 @@ public final class ServerReports {
 	 * @param identity the part of this server's report that says who it is
 	 */
 	public ServerReports(ServerAddress self, DiskMonitor disk, long storeShare, Supplier<ServerReport> identity,
-			Exchange exchange) {
+			Exchange exchange, Clock clock) {
+		this.clock = clock;
 		this.self = self;
 		this.disk = disk;
 		this.storeShare = storeShare;
@@ -101,7 +104,7 @@ public final class ServerReports {
 	 */
 	public void ask(Collection<ServerAddress> servers, Runnable news) {
 		ServerReport own = own();
-		long now = Clock.SYSTEM.nanoTime();
+		long now = this.clock.nanoTime();
 		for (ServerAddress server : servers) {
 			this.exchange.ask(server, own, (report) -> {
 				Received received = new Received(report, now);
@@ -130,19 +133,19 @@ public final class ServerReports {
 	}
 
 	/** Answers a server that asks for this server's report. */
-	public ServerReport answer(ServerReport caller) {
+	ServerReport answer(ServerReport caller) {
 		ServerReport own = own();
 		if (caller.hasOverview() && caller.getDataSet() == own.getDataSet()) {
 			this.ofLeader = caller;
 		}
 		if (caller.getHasData() && caller.getHasVote() && !own.getListedList().contains(caller.getAddress())) {
-			this.unlisted = new Received(caller, Clock.SYSTEM.nanoTime());
+			this.unlisted = new Received(caller, this.clock.nanoTime());
 		}
 		return own;
 	}
 
 	/** Whether a report shows progress since the last answer of its server. */
-	public boolean isNews(ServerAddress server, ServerReport report) {
+	boolean isNews(ServerAddress server, ServerReport report) {
 		Received last = this.remembered.get(server);
 		return last == null || !progress(last.report).equals(progress(report));
 	}
@@ -153,10 +156,9 @@ public final class ServerReports {
 				report.getLastLogIndex() > 0, report.getConfirmedVotersList());
 	}
 
-	/** Whether a server has answered a question that was asked after a moment. */
-	public boolean hasAnswered(ServerAddress server, long sinceNanos) {
-		Received received = this.others.get(server);
-		return received != null && received.askedNanos - sinceNanos > 0;
+	/** The answers that count now, and this server's own report. */
+	Answers answers() {
+		return new Answers(this.self, new TreeMap<>(this.others), own());
 	}
 
 	/** Answers a server that could only connect as a client, because it is not listed. */
@@ -165,14 +167,14 @@ public final class ServerReports {
 				ServerReport.newBuilder().setAddress("another server").setHasData(voter).setHasVote(voter).build());
 	}
 
-	/** The servers as the leader has last described them; none if it has not. */
-	public @Nullable Overview overviewOf(ServerAddress leader) {
+	/** The servers as the leader has last described them; {@code null} if it has not. */
+	@Nullable Overview overviewOf(ServerAddress leader) {
 		ServerReport last = this.ofLeader;
 		return (last != null && last.getAddress().equals(leader.toString())) ? last.getOverview() : null;
 	}
 
 	/** Sentences to append to a message, about addresses that lead to other servers. */
-	public String wrongNames() {
+	String wrongNames() {
 		return this.misdirected.entrySet()
 			.stream()
 			.map((server) -> ". The server at %s calls itself %s: use the same name in all lists"
@@ -185,24 +187,16 @@ public final class ServerReports {
 	 * The address of a voter that has asked lately, although it is not listed: this
 	 * server belongs to its cluster.
 	 */
-	public @Nullable String unlistedCaller() {
+	@Nullable String unlistedCaller() {
 		Received last = this.unlisted;
-		return (last != null && Clock.SYSTEM.nanoTime() - last.askedNanos < CALL_NANOS) ? last.report.getAddress()
-				: null;
+		return (last != null && this.clock.nanoTime() - last.askedNanos < CALL_NANOS) ? last.report.getAddress() : null;
 	}
 
 	/**
 	 * The reports of all servers, including this one, that were asked for after a moment.
 	 */
 	public Map<ServerAddress, ServerReport> since(long nanos) {
-		Map<ServerAddress, ServerReport> recent = new HashMap<>();
-		this.others.forEach((server, received) -> {
-			if (received.askedNanos - nanos > 0) {
-				recent.put(server, received.report);
-			}
-		});
-		recent.put(this.self, own());
-		return recent;
+		return answers().since(nanos);
 	}
 
 	/**
@@ -224,7 +218,7 @@ public final class ServerReports {
 	}
 
 	/** Whether another server has disk space; true also if it has sent no report. */
-	boolean hasDiskSpace(ServerAddress server) {
+	public boolean hasDiskSpace(ServerAddress server) {
 		Received received = this.others.get(server);
 		return received == null || received.report.getDiskProblem().isEmpty();
 	}
@@ -241,7 +235,7 @@ public final class ServerReports {
 	 * does not lead. Used only if a disk is short of space.
 	 */
 	public void check(int servers, Supplier<List<ServerAddress>> alive) {
-		long now = Clock.SYSTEM.nanoTime();
+		long now = this.clock.nanoTime();
 		this.others.values().removeIf((received) -> now - received.askedNanos > VALID_NANOS);
 		this.misdirected.values().removeIf((received) -> now - received.askedNanos > VALID_NANOS);
 		String problem = this.disk.problem();
@@ -272,7 +266,10 @@ public final class ServerReports {
 						.collect(Collectors.joining("; ")));
 	}
 
-	/** Why this server, as leader, refuses changes; none if enough disks have space. */
+	/**
+	 * Why this server, as leader, refuses changes; {@code null} if enough disks have
+	 * space.
+	 */
 	public @Nullable String refusal() {
 		return this.refusal;
 	}
@@ -284,7 +281,36 @@ public final class ServerReports {
 
 	}
 
-	private record Received(ServerReport report, long askedNanos) {
+	/** The reports at one moment. */
+	record Answers(ServerAddress self, SortedMap<ServerAddress, Received> others, ServerReport own) {
+
+		/** The reports that were asked for after a moment, and this server's own. */
+		Map<ServerAddress, ServerReport> since(long nanos) {
+			Map<ServerAddress, ServerReport> recent = new TreeMap<>();
+			this.others.forEach((server, received) -> {
+				if (received.askedNanos - nanos > 0) {
+					recent.put(server, received.report);
+				}
+			});
+			recent.put(this.self, this.own);
+			return recent;
+		}
+
+		/**
+		 * Whether each server has answered since a moment, is down, or has had enough
+		 * time.
+		 */
+		boolean areComplete(Collection<ServerAddress> servers, Collection<ServerAddress> down, long sinceNanos,
+				long now) {
+			return now - sinceNanos > VALID_NANOS || servers.stream().allMatch((server) -> {
+				Received received = this.others.get(server);
+				return (received != null && received.askedNanos - sinceNanos > 0) || down.contains(server);
+			});
+		}
+
+	}
+
+	record Received(ServerReport report, long askedNanos) {
 
 		/** A slow answer must not replace a newer one. */
 		Received newer(Received other) {

@@ -1,0 +1,61 @@
+package io.submarine.cluster.internal.server.voters;
+
+import java.util.List;
+
+import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.protocol.ServerReport;
+import io.submarine.cluster.internal.server.storage.IdentityFile;
+import org.jspecify.annotations.Nullable;
+
+/** The input of a {@link VoterStep}. */
+sealed interface Observation {
+
+	/** The server starts. */
+	record Started(VoterHost.Data data) implements Observation {
+	}
+
+	/** Whether the Raft node leads. */
+	record Leadership(boolean leading) implements Observation {
+	}
+
+	/** The newest voters in the log. */
+	record Logged(Voters voters) implements Observation {
+	}
+
+	/** Another server asks for this server's report. */
+	record Asked(ServerReport caller) implements Observation {
+	}
+
+	/** An {@link Action.Bootstrap} is on disk. */
+	record Bootstrapped(IdentityFile identity) implements Observation {
+	}
+
+	/** An {@link Action.Join} is on disk, and the node runs. */
+	record Joined(IdentityFile identity) implements Observation {
+	}
+
+	/**
+	 * The Raft node is about to be asked for a change. Not part of the decision, because
+	 * an action before it may fail, and then the change would never end.
+	 */
+	record ChangeBegins(Action.ChangeVoters change) implements Observation {
+	}
+
+	/** A change of the voters is complete, or has failed. */
+	record ChangeEnded(Action.ChangeVoters change, @Nullable String failure) implements Observation {
+	}
+
+	/**
+	 * All that a decision depends on.
+	 *
+	 * @param down the servers that are known to be down or out of reach
+	 * @param connected how many other servers are connected
+	 * @param unlistedCaller a voter that has asked lately, although it is not listed
+	 * @param random chooses among equal changes
+	 */
+	record Survey(List<ServerAddress> down, ServerReports.Answers answers, VoterHost.Data data, VoterHost.Store store,
+			VoterHost.Status status, int connected, @Nullable String unlistedCaller,
+			int random) implements Observation {
+	}
+
+}

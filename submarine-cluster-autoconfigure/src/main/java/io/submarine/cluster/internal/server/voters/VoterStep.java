@@ -1,0 +1,487 @@
+package io.submarine.cluster.internal.server.voters;
+
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+
+import com.alipay.sofa.jraft.entity.PeerId;
+import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.concurrent.Moment;
+import io.submarine.cluster.internal.protocol.ServerReport;
+import io.submarine.cluster.internal.server.storage.IdentityFile;
+import io.submarine.cluster.internal.server.voters.Action.Plain;
+import io.submarine.cluster.internal.server.voters.Bootstrapping.Start;
+import io.submarine.cluster.internal.server.voters.Observation.Survey;
+import io.submarine.cluster.internal.server.voters.VoterState.Attempt;
+import io.submarine.cluster.internal.server.voters.VoterState.Role;
+import io.submarine.cluster.internal.transport.raft.PeerIds;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One step of a server on the way to the right voters: a pure function that applies
+ * {@link Bootstrapping}, {@link VoterRules} and {@link Recovery}. An instance is the
+ * working copy of the state during one call of {@link #step}.
+ * <p>
+ * A server that was removed keeps its files and its Raft node, and only refuses calls.
+ * Raft is safe with such a node, so a report that is out of date can do no harm.
+ */
+final class VoterStep {
+
+	static final String REPLACED = "the cluster was recovered without the data of this server. To make it a"
+			+ " server again, stop it, move its data directory away, and start it";
+
+	private final VoterState before;
+
+	private final VoterDriver.Run run;
+
+	private final Moment now;
+
+	private final List<Action> actions = new ArrayList<>();
+
+	private IdentityFile identity;
+
+	private Role role;
+
+	private Voters voters;
+
+	private List<ServerAddress> others;
+
+	private boolean knowsData;
+
+	private boolean askedByVoter;
+
+	private boolean leading;
+
+	private List<PeerId> confirmed;
+
+	private List<PeerId> proposed;
+
+	private @Nullable Attempt attempt;
+
+	private long changedNanos;
+
+	private long quorumNanos;
+
+	private boolean mayElectEarly;
+
+	private VoterStep(VoterState state, Moment now) {
+		this.before = state;
+		this.run = state.run();
+		this.now = now;
+		this.identity = state.identity();
+		this.role = state.role();
+		this.voters = state.voters();
+		this.others = state.others();
+		this.knowsData = state.knowsData();
+		this.askedByVoter = state.askedByVoter();
+		this.leading = state.leading();
+		this.confirmed = state.confirmed();
+		this.proposed = state.proposed();
+		this.attempt = state.attempt();
+		this.changedNanos = state.changedNanos();
+		this.quorumNanos = state.quorumNanos();
+		this.mayElectEarly = state.mayElectEarly();
+	}
+
+	static Result step(VoterState state, Observation observation, Moment now) {
+		VoterStep step = new VoterStep(state, now);
+		step.observe(observation);
+		return new Result(new VoterState(step.run, step.identity, step.role, step.voters, step.others, step.knowsData,
+				step.askedByVoter, step.leading, step.confirmed, step.proposed, step.attempt, step.changedNanos,
+				step.quorumNanos, step.mayElectEarly), step.actions);
+	}
+
+	private void observe(Observation observation) {
+		if (observation instanceof Survey survey) {
+			decide(survey);
+		}
+		else if (observation instanceof Observation.Started started) {
+			start(started.data());
+		}
+		else if (observation instanceof Observation.Leadership leadership) {
+			leadership(leadership.leading());
+		}
+		else if (observation instanceof Observation.Logged logged) {
+			logged(logged.voters());
+		}
+		else if (observation instanceof Observation.Asked asked) {
+			asked(asked.caller());
+		}
+		else if (observation instanceof Observation.Bootstrapped bootstrapped) {
+			bootstrapped(bootstrapped.identity());
+		}
+		else if (observation instanceof Observation.Joined joined) {
+			joined(joined.identity());
+		}
+		else if (observation instanceof Observation.ChangeBegins begins) {
+			this.proposed = begins.change().after();
+		}
+		else if (observation instanceof Observation.ChangeEnded ended) {
+			changeEnded(ended.change(), ended.failure());
+		}
+	}
+
+	/** Starts the Raft node, unless that depends on what other servers report. */
+	private void start(VoterHost.Data data) {
+		this.actions.add(new Action.SetVoters(this.identity.voters()));
+		connect(List.of());
+		boolean alone = this.others.isEmpty();
+		this.actions.add(new Action.HoldElections(!alone));
+		if (data.replaced()) {
+			becomeClient(REPLACED, null);
+		}
+		else if (data.stored()) {
+			ignoreBackup("this server has data");
+			// An only voter would lead at once, perhaps beside another cluster.
+			if (alone || !this.identity.isOnlyVoter()) {
+				this.actions.add(new Action.StartNode(null));
+			}
+		}
+		else if (alone) {
+			this.actions.add((this.knowsData && !this.run.restores()) ? Plain.REFUSE_EMPTY_START
+					: new Action.Bootstrap(this.identity));
+		}
+		else if (this.run.restores()) {
+			// A damaged backup fails the start, and not the bootstrap much later.
+			this.actions.add(Plain.CHECK_BACKUP);
+		}
+	}
+
+	private void leadership(boolean leads) {
+		if (this.leading != leads) {
+			this.leading = leads;
+			this.confirmed = List.of();
+			this.attempt = null;
+			changed();
+		}
+	}
+
+	private void logged(Voters logged) {
+		if (!logged.equals(this.voters)) {
+			this.voters = logged;
+			this.identity = this.identity.withVoters(logged.all());
+			this.actions.add(new Action.SetVoters(this.identity.voters()));
+			if (this.identity.isVoter() && !this.run.hasFreePort()) {
+				voteWith(logged.all());
+			}
+		}
+	}
+
+	/** All listed names may lead to empty servers by now, while the old ones run. */
+	private void asked(ServerReport caller) {
+		this.askedByVoter |= dataSet() == 0 && caller.getFounded() && caller.getHasVote()
+				&& caller.getListedList().equals(texts(this.run.listed()));
+	}
+
+	private void bootstrapped(IdentityFile first) {
+		this.identity = first;
+		this.voters = Voters.of(first.voters());
+		this.role = Role.VOTER;
+		this.actions.add(new Action.SetVoters(first.voters()));
+		this.actions.add(new Action.StartNode(this.run.restores() ? null : first.peer()));
+	}
+
+	/**
+	 * The leader sends entries as soon as this identity is reported, so the node runs
+	 * first.
+	 */
+	private void joined(IdentityFile joining) {
+		this.identity = joining;
+		changed();
+	}
+
+	private void changeEnded(Action.ChangeVoters change, @Nullable String failure) {
+		this.proposed = List.of();
+		if (failure != null) {
+			this.attempt = new Attempt(change.since(), "; the last attempt failed: " + failure);
+			return;
+		}
+		this.attempt = null;
+		this.confirmed = change.after();
+		if (!change.before().equals(change.after())) {
+			this.changedNanos = this.now.nanos();
+			this.actions.add(new Action.Announce(change.after()));
+		}
+		this.actions.add(Plain.DECIDE_AGAIN);
+	}
+
+	/**
+	 * Tells the others at once: a start or a change has many steps, which must not each
+	 * wait for a round.
+	 */
+	private void changed() {
+		this.changedNanos = this.now.nanos();
+		this.actions.add(Plain.ASK_OTHERS);
+	}
+
+	private void decide(Survey survey) {
+		boolean informed = this.leading
+				? survey.answers()
+					.areComplete(this.before.otherVoters(), survey.down(), this.changedNanos, this.now.nanos())
+				: survey.answers().areComplete(this.others, survey.down(), this.run.createdNanos(), this.now.nanos());
+		Map<ServerAddress, ServerReport> reports = survey.answers().since(this.run.createdNanos());
+		connect(reports.values());
+		ServerReport leader = leader(reports.values());
+		Voters known = (leader != null && !this.leading) ? Voters.of(peers(leader.getConfirmedVotersList()))
+				: this.voters;
+		VoterRules rules = this.before.rules(known, survey.store(), reports);
+		boolean hasData = this.before.hasData(survey.data());
+		rememberData(hasData, reports.values());
+		String waitingFor;
+		if (survey.data().replaced() || (hasData && Recovery.replacing(dataSet(), reports.values()) != null)) {
+			becomeClient(REPLACED, null);
+			this.actions.add(Plain.RETIRE);
+			waitingFor = REPLACED;
+		}
+		else if (this.leading) {
+			lead(survey, informed);
+			waitingFor = rules.waitingFor();
+			if (waitingFor != null && this.attempt != null) {
+				waitingFor += " (since %s%s)".formatted(this.attempt.since(), this.attempt.failure());
+			}
+		}
+		else {
+			waitingFor = hasData ? resume(survey, rules, informed)
+					: begin(survey, Bootstrapping.start(survey.answers().own(), reports));
+			if (waitingFor == null) {
+				waitingFor = follow(survey, leader, rules);
+			}
+			this.actions.add(new Action.HoldElections((!informed && expectsAnswers(survey, rules, reports))
+					|| (leader != null && this.role == Role.CLIENT)));
+			electAfterRestart(survey, reports);
+		}
+		this.actions
+			.add(new Action.Show(known.all(), this.leading ? rules.listed() : this.run.listed(), reports, waitingFor));
+		this.actions.add(Plain.STORE_IDENTITY);
+	}
+
+	/**
+	 * Connects to the listed servers and the voters, and to those that they name: the
+	 * leader may be the last to get a new list, and a new server may not list the leader.
+	 */
+	private void connect(Collection<ServerReport> reports) {
+		Set<ServerAddress> near = new TreeSet<>(this.run.listed());
+		near.addAll(this.before.otherVoters());
+		// Most servers name the same ones, so each text is parsed only once.
+		Set<String> listed = new LinkedHashSet<>();
+		Set<String> voting = new LinkedHashSet<>();
+		for (ServerReport report : reports) {
+			if (report.getHasVote() && report.getDataSet() == dataSet()
+					&& near.contains(ServerAddress.parse(report.getAddress()))) {
+				listed.addAll(report.getListedList());
+				voting.addAll(report.getVotersList());
+			}
+		}
+		Set<ServerAddress> all = new TreeSet<>(near);
+		listed.forEach((other) -> all.add(ServerAddress.parse(other)));
+		all.addAll(PeerIds.addresses(peers(voting)));
+		all.remove(this.identity.server());
+		List<ServerAddress> sorted = List.copyOf(all);
+		if (!sorted.equals(this.others)) {
+			this.others = sorted;
+			this.actions.add(new Action.Connect(sorted));
+		}
+	}
+
+	/** The newest leader of this data set that knows its voters. */
+	private @Nullable ServerReport leader(Collection<ServerReport> reports) {
+		return reports.stream()
+			.filter((report) -> report.getDataSet() == dataSet() && report.getConfirmedVotersCount() > 0)
+			.max(Comparator.comparingLong(ServerReport::getTerm))
+			.orElse(null);
+	}
+
+	/**
+	 * Keeps the knowledge of the cluster's data on disk until this server has the data.
+	 */
+	private void rememberData(boolean hasData, Collection<ServerReport> reports) {
+		boolean knows = !hasData && (this.knowsData || this.askedByVoter
+				|| reports.stream().anyMatch((report) -> report.getFounded() && report.getDataSet() == dataSet()));
+		if (knows != this.knowsData) {
+			this.knowsData = knows;
+			this.actions.add(new Action.RememberData(knows));
+		}
+	}
+
+	/** Starts the node of a server without data, or returns what it waits for. */
+	private @Nullable String begin(Survey survey, Start start) {
+		if (start instanceof Start.Wait wait) {
+			return wait.reason();
+		}
+		if (start instanceof Start.Join join && (dataSet() == 0 || dataSet() == join.dataSet())) {
+			if (!survey.data().nodeStarted()) {
+				ignoreBackup("it gets the data of other listed servers");
+				this.actions.add(new Action.Join(this.identity.joining(join.dataSet(), join.replaces())));
+			}
+			return null;
+		}
+		if (dataSet() != 0) {
+			// Servers of the other cluster may know the id.
+			this.actions.add(Plain.RESTART_AS_NEW);
+			return "this server starts again";
+		}
+		if (survey.unlistedCaller() != null) {
+			return "%s has data and counts this server among its own, but is not in the list of this server: correct the lists"
+				.formatted(survey.unlistedCaller());
+		}
+		if (this.now.nanos() - this.run.createdNanos() > ServerReports.CALL_NANOS) {
+			this.actions.add(new Action.Bootstrap(this.identity));
+		}
+		return "this server is founding the cluster";
+	}
+
+	private void ignoreBackup(String reason) {
+		if (this.run.restores()) {
+			this.actions.add(new Action.IgnoreBackup(reason));
+		}
+	}
+
+	/** Starts the node of an only voter, or returns what it waits for. */
+	private @Nullable String resume(Survey survey, VoterRules rules, boolean informed) {
+		if (survey.data().nodeStarted()) {
+			return null;
+		}
+		String reason = informed ? rules.strangers() : "this server asks the other listed servers for their data";
+		if (reason == null) {
+			this.actions.add(new Action.StartNode(null));
+		}
+		return reason;
+	}
+
+	/** Takes the role that the leader reports, and returns what this server waits for. */
+	private @Nullable String follow(Survey survey, @Nullable ServerReport leader, VoterRules rules) {
+		ServerAddress self = this.identity.server();
+		if (leader != null && leader.getConfirmedVotersList().contains(this.identity.peer().toString())) {
+			this.role = Role.VOTER;
+			this.identity = this.identity.withRemoved(false);
+			voteWith(this.identity.isVoter() ? this.identity.voters() : peers(leader.getConfirmedVotersList()));
+			return null;
+		}
+		if (leader == null && this.role == Role.VOTER) {
+			return (survey.status().leader() == null) ? rules.withoutLeader() : null;
+		}
+		boolean unwanted = leader != null && !(this.run.listed().contains(self) && rules.mayList(self));
+		if (unwanted && this.identity.isVoter()) {
+			this.identity = this.identity.withRemoved(true);
+		}
+		if (!this.run.listed().contains(self)) {
+			becomeClient("this server was removed from the cluster. Its process is a client now, and may be stopped",
+					leader);
+			return null;
+		}
+		String ofLeader = (leader != null) ? leader.getOverview().getWaitingFor() : "";
+		String reason = Objects.requireNonNullElse((leader != null) ? rules.obstacle(self) : rules.withoutLeader(),
+				"this server has no vote, and waits until the leader of the other servers adds it"
+						+ (ofLeader.isEmpty() ? "" : ": " + ofLeader));
+		// A client stays one until it serves, so that its process is ready all the time.
+		if (this.role == Role.CLIENT || unwanted) {
+			becomeClient(reason, leader);
+		}
+		else {
+			this.role = Role.JOINING;
+		}
+		return reason;
+	}
+
+	/**
+	 * A server that has not answered yet may have recovered the cluster. But one that is
+	 * not even connected a while after the majority is switched off, and must not delay
+	 * the election.
+	 */
+	private boolean expectsAnswers(Survey survey, VoterRules rules, Map<ServerAddress, ServerReport> reports) {
+		if (this.quorumNanos == 0 && rules.hasQuorum()) {
+			this.quorumNanos = this.now.nanos();
+		}
+		int answered = reports.size() - 1;
+		return this.quorumNanos == 0 || survey.connected() > answered
+				|| this.now.nanos() - this.quorumNanos < this.run.electionTimeout().toNanos() / 2;
+	}
+
+	/**
+	 * If all servers have been restarted, no leader's silence has to be awaited. Only the
+	 * one with most of the log makes use of that, so that the vote does not split.
+	 */
+	private void electAfterRestart(Survey survey, Map<ServerAddress, ServerReport> reports) {
+		this.mayElectEarly &= survey.status().leader() == null;
+		// Only a running node without a leader reports its log.
+		if (this.mayElectEarly && this.role == Role.VOTER && reports.keySet().containsAll(this.others)
+				&& reports.values().stream().allMatch((report) -> report.getLastLogIndex() > 0)
+				&& Recovery.withMostOfTheLog(reports.values()).equals(survey.answers().own())) {
+			this.mayElectEarly = false;
+			this.actions.add(Plain.ELECT_NOW);
+		}
+	}
+
+	private void lead(Survey survey, boolean informed) {
+		this.role = Role.VOTER;
+		this.identity = this.identity.withRemoved(false);
+		this.actions.add(new Action.HoldElections(false));
+		voteWith(this.voters.all());
+		List<PeerId> present = this.voters.current();
+		if (!this.proposed.isEmpty() || !this.voters.previous().isEmpty()) {
+			return;
+		}
+		if (!Set.copyOf(this.confirmed).equals(Set.copyOf(present))) {
+			// JRaft confirms the present voters only if no change is in flight.
+			change(present, present);
+			return;
+		}
+		// An older report may name a disk that has been replaced since.
+		VoterRules rules = this.before.rules(this.voters, survey.store(), survey.answers().since(this.changedNanos));
+		List<PeerId> next = informed ? rules.next(this.identity.peer(), survey.random()) : null;
+		if (next == null) {
+			this.attempt = null;
+		}
+		else if (next.contains(this.identity.peer())) {
+			change(present, next);
+		}
+		else {
+			// If this fails, the next round tries again.
+			this.actions.add(Plain.TRANSFER_LEADERSHIP);
+		}
+	}
+
+	private void change(List<PeerId> from, List<PeerId> to) {
+		if (this.attempt == null) {
+			this.attempt = new Attempt(Instant.ofEpochMilli(this.now.wallMillis()).truncatedTo(ChronoUnit.SECONDS), "");
+		}
+		this.actions.add(new Action.ChangeVoters(from, to, this.attempt.since()));
+	}
+
+	private void voteWith(List<PeerId> peers) {
+		this.actions.add(new Action.VoteWith(PeerIds.addresses(peers)));
+	}
+
+	private void becomeClient(String reason, @Nullable ServerReport leader) {
+		this.role = Role.CLIENT;
+		this.actions.add((leader != null)
+				? new Action.BecomeClient(reason, ServerAddress.parse(leader.getAddress()), leader.getTerm(),
+						PeerIds.addresses(peers(leader.getConfirmedVotersList())))
+				: new Action.BecomeClient(reason, null, 0, this.run.listed()));
+	}
+
+	private long dataSet() {
+		return this.identity.dataSet();
+	}
+
+	static List<String> texts(List<?> servers) {
+		return servers.stream().map(Object::toString).toList();
+	}
+
+	private static List<PeerId> peers(Collection<String> texts) {
+		return texts.stream().map(PeerId::parsePeer).toList();
+	}
+
+	/** The next state, and what to do, in this order. */
+	record Result(VoterState state, List<Action> actions) {
+	}
+
+}

@@ -1,0 +1,27 @@
+/**
+ * Decides who votes. Start at {@code VoterStep}: a pure function from a
+ * {@code VoterState}, an {@code Observation} and the time to the next state and a list of
+ * {@code Action}s. It applies three sets of rules to what the servers report
+ * ({@code ServerReports}):
+ * <ul>
+ * <li>{@code Bootstrapping}: whether a server without data joins a cluster, or begins a
+ * new one</li>
+ * <li>{@code VoterRules}: how the leader changes the voters after a lost disk or a
+ * changed server list</li>
+ * <li>{@code Recovery}: whether one server may continue after the loss of the
+ * majority</li>
+ * </ul>
+ * {@link io.submarine.cluster.internal.server.voters.VoterDriver} makes the observations
+ * and carries out the actions. It knows its server only as a
+ * {@link io.submarine.cluster.internal.server.voters.VoterHost}, so tests run it against
+ * a simulated Raft node. For a seed to replay such a run, the rules read no clock, draw
+ * no random number, and iterate only over ordered collections.
+ * <p>
+ * Threads: decisions, and all actions that write files, run on one thread. Failures: an
+ * action that fails ends its decision, and the next decision tries again. If the Raft
+ * node cannot start, the server fails.
+ */
+@NullMarked
+package io.submarine.cluster.internal.server.voters;
+
+import org.jspecify.annotations.NullMarked;

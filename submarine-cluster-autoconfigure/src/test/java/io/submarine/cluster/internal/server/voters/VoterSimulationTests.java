@@ -1,0 +1,76 @@
+package io.submarine.cluster.internal.server.voters;
+
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.LongStream;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/**
+ * Runs {@code -Dsimulation.seeds} seeds of {@link VoterSimulation}, from
+ * {@code -Dsimulation.first} on. To replay one, use {@code -Dsimulation.seed}.
+ */
+class VoterSimulationTests {
+
+	private final Logger logger = (Logger) LoggerFactory.getLogger(VoterDriver.class.getPackageName());
+
+	@BeforeEach
+	void silence() {
+		this.logger.setLevel(Level.OFF);
+	}
+
+	@AfterEach
+	void restoreLogging() {
+		this.logger.setLevel(null);
+	}
+
+	@Test
+	void votersAreSafeUnderFaultsAndSettleAfterThem() {
+		Long only = Long.getLong("simulation.seed");
+		if (only != null) {
+			run(only).forEach(System.out::println);
+			return;
+		}
+		long first = Long.getLong("simulation.first", 1);
+		LongStream.range(first, first + Long.getLong("simulation.seeds", 2_000)).forEach(this::run);
+	}
+
+	@Test
+	void seedReplaysItsRun() {
+		for (long seed = 0; seed < 10; seed++) {
+			assertThat(run(seed)).as("seed %s", seed).isNotEmpty().isEqualTo(run(seed));
+		}
+	}
+
+	@Test
+	void seedsReachEachKindOfChange() {
+		String events = LongStream.range(0, 100)
+			.mapToObj(this::run)
+			.flatMap(List::stream)
+			.distinct()
+			.collect(Collectors.joining("\n"));
+		assertThat(events).contains("bootstraps data set 2", "loses its disk", "the list is now",
+				"transfers leadership", "is a client", "recovers", "retires", "crashes within a step", "fails within a step",
+				"under a new id");
+	}
+
+	private List<String> run(long seed) {
+		VoterSimulation simulation = new VoterSimulation(seed);
+		try {
+			simulation.run();
+			return simulation.events();
+		}
+		catch (AssertionError | RuntimeException ex) {
+			throw new AssertionError("replay with -Dsimulation.seed=%s: %s, after:%n%s".formatted(seed, ex.getMessage(),
+					String.join("\n", simulation.events())), ex);
+		}
+	}
+
+}

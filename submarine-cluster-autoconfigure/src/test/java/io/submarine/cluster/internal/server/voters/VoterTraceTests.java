@@ -1,0 +1,102 @@
+package io.submarine.cluster.internal.server.voters;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+import static io.submarine.cluster.internal.server.voters.SimulatedCluster.addresses;
+import static org.assertj.core.api.Assertions.assertThat;
+
+/**
+ * Plays the traces under {@code traces/} on a {@link SimulatedCluster} without chance.
+ * Lines with {@code >} are commands, and those with {@code <} what the servers do. A
+ * server is a letter, followed by its id where that matters. After a change that is
+ * meant, {@code -Dtraces.rewrite=true} writes the traces anew: the difference is the
+ * review.
+ * <ul>
+ * <li>{@code start ab abc}: starts or restarts a and b with the server list a, b, c</li>
+ * <li>{@code stop ab}, {@code wipe ab}: stops them; {@code wipe} also empties their
+ * disks</li>
+ * <li>{@code cut ab}, {@code heal}: separates them from the others, and ends that</li>
+ * <li>{@code recover a bc}: calls a recovery at a, with b and c as lost</li>
+ * <li>{@code run 5}: lets five seconds pass, and shows each running server</li>
+ * </ul>
+ */
+class VoterTraceTests {
+
+	private static final Path FOLDER = Path.of("src/test/resources/io/submarine/cluster/internal/server/voters/traces");
+
+	private static final int ROUNDS_PER_SECOND = 4;
+
+	private final SimulatedCluster cluster = new SimulatedCluster(0);
+
+	static List<String> names() throws IOException {
+		try (Stream<Path> files = Files.list(FOLDER)) {
+			return files.map((file) -> file.getFileName().toString()).sorted().toList();
+		}
+	}
+
+	@ParameterizedTest
+	@MethodSource("names")
+	void comesOutAsWritten(String name) throws IOException {
+		Path file = FOLDER.resolve(name);
+		List<String> lines = Files.readAllLines(file);
+		List<String> played = new ArrayList<>();
+		for (String line : lines) {
+			if (!line.startsWith("<")) {
+				played.add(line);
+			}
+			if (line.startsWith("> ")) {
+				play(line.substring(2).split(" ", -1));
+				this.cluster.events.forEach((event) -> played.add("< " + event));
+				this.cluster.events.clear();
+			}
+		}
+		if (Boolean.getBoolean("traces.rewrite")) {
+			Files.write(file, played);
+		}
+		else {
+			assertThat(String.join("\n", played)).isEqualTo(String.join("\n", lines));
+		}
+	}
+
+	private void play(String[] words) {
+		switch (words[0]) {
+			case "start" -> addresses(words[1]).forEach((server) -> this.cluster.start(server, addresses(words[2])));
+			case "stop" -> addresses(words[1]).forEach(this.cluster::stop);
+			case "wipe" -> addresses(words[1]).forEach(this.cluster::wipe);
+			case "cut" -> this.cluster.cutOff(addresses(words[1]));
+			case "heal" -> this.cluster.cutOff(List.of());
+			case "recover" -> {
+				String refusal = this.cluster.recover(this.cluster.servers.get(addresses(words[1]).get(0)),
+						addresses(words[2]));
+				if (refusal != null) {
+					this.cluster.events.add("refused: " + refusal);
+				}
+			}
+			case "run" -> run(Integer.parseInt(words[1]));
+			default -> throw new IllegalArgumentException("unknown command " + words[0]);
+		}
+	}
+
+	private void run(int seconds) {
+		for (int round = 0; round < seconds * ROUNDS_PER_SECOND; round++) {
+			this.cluster.round(Duration.ofSeconds(1).dividedBy(ROUNDS_PER_SECOND), () -> {
+			});
+		}
+		for (SimulatedServer server : this.cluster.running()) {
+			String role = server.isLeader() ? "leader"
+					: server.driver.hasVote() ? "voter" : server.isClient() ? "client" : "no vote";
+			this.cluster.events.add("  %s: %s%s".formatted(SimulatedServer.names(List.of(server.peer)), role,
+					(server.waitingFor != null) ? "; " + server.waitingFor : ""));
+		}
+	}
+
+}
