@@ -38,7 +38,7 @@ metadata:
   name: workbench
 spec:
   serviceName: workbench
-  # To grow, change this and the list below together. To shrink, apply the shorter list first.
+  # To grow, change this and the server list below together. To shrink, apply the shorter list first.
   replicas: 3
   # Start all servers at once: the first one alone never becomes ready, because it waits for the others.
   podManagementPolicy: Parallel

@@ -186,7 +186,7 @@ tests:
         alertname: SubmarineClusterDiskSlow
         exp_alerts:
           - exp_labels: {cluster: c, instance: a, severity: warning}
-            exp_annotations: {summary: "Server a needs 1.981s to force its log to disk"}
+            exp_annotations: {summary: "Server a needs 1.981s to write and fsync its log"}
   - name: DiskSlow stays quiet
     interval: 1m
     input_series:

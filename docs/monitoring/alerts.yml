@@ -66,7 +66,7 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "Server {{ $labels.instance }} needs {{ $value | humanizeDuration }} to force its log to disk"
+          summary: "Server {{ $labels.instance }} needs {{ $value | humanizeDuration }} to write and fsync its log"
       - alert: SubmarineClusterWritesSlow
         expr: >
           histogram_quantile(0.99, sum by (cluster, le)

@@ -79,8 +79,14 @@ class Jobs {
 
 	boolean importAll() {
 		try (ClusterLock lock = this.locks.tryAcquire("import", Duration.ZERO)) { // null: not now
-			while (lock != null && lock.isHeld() && importNext()) { }
-			return lock != null;
+			if (lock == null) {
+				return false;
+			}
+			boolean more = true;
+			while (more && lock.isHeld()) {
+				more = importNext();
+			}
+			return true;
 		}
 	}
 

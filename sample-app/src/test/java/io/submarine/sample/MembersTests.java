@@ -20,7 +20,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 /** {@code /api/members}, of servers and interpreters. */
 class MembersTests {
 
-	private static final Duration PATIENCE = Duration.ofSeconds(60);
+	private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
 	@Test
 	void interpreterIsAMemberAtAPortThatAnswersUntilItStops() throws Exception {
@@ -51,7 +51,7 @@ class MembersTests {
 				JsonNode seenFromThere = await(interpreter, "/api/members/" + address);
 				assertThat(seenFromThere.get("kind").asString()).isEqualTo("SERVER");
 			}
-			Awaitility.await().atMost(PATIENCE).until(() -> server.get("/api/members/python-1").statusCode() == 404);
+			Awaitility.await().atMost(TIMEOUT).until(() -> server.get("/api/members/python-1").statusCode() == 404);
 		}
 	}
 
@@ -114,7 +114,7 @@ class MembersTests {
 	@ExtendWith(SharedSampleServer.class)
 	void usageIsReported(SampleServer server) {
 		String self = json(server.get("/api/cluster")).get("self").asString();
-		Awaitility.await().atMost(PATIENCE).untilAsserted(() -> {
+		Awaitility.await().atMost(TIMEOUT).untilAsserted(() -> {
 			JsonNode member = await(server, "/api/members/" + self);
 			assertThat(member.path("usage").path("CPU_CAPACITY").isNumber()).isTrue();
 			assertThat(member.path("meta").path("MEMORY_CAPACITY").asLong(0)).isPositive();
@@ -123,7 +123,7 @@ class MembersTests {
 
 	private static JsonNode await(SampleServer server, String path) {
 		return json(Awaitility.await()
-			.atMost(PATIENCE)
+			.atMost(TIMEOUT)
 			.until(() -> server.get(path), (answer) -> answer.statusCode() == 200));
 	}
 

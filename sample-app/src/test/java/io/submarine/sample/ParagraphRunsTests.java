@@ -22,7 +22,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 /** Runs of paragraphs by a server and an interpreter. */
 class ParagraphRunsTests {
 
-	private static final Duration PATIENCE = Duration.ofSeconds(60);
+	private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
 	private static String address;
 
@@ -41,7 +41,7 @@ class ParagraphRunsTests {
 		SampleServer started = SampleServer.start(address, "spring.profiles.active=interpreter",
 				"submarine.interpreter.group-id=" + groupId, "sample.interpreter.run-limit=" + runLimit,
 				"sample.interpreter.max-output=4KB", "sample.interpreter.java-options=-Xmx64m");
-		Awaitility.await().atMost(PATIENCE).until(() -> server.get("/api/members/" + groupId).statusCode() == 200);
+		Awaitility.await().atMost(TIMEOUT).until(() -> server.get("/api/members/" + groupId).statusCode() == 200);
 		return started;
 	}
 
@@ -237,7 +237,7 @@ class ParagraphRunsTests {
 		}
 
 		JsonNode await(int paragraph, Predicate<JsonNode> condition) {
-			return Awaitility.await().atMost(PATIENCE).until(() -> paragraph(paragraph), condition);
+			return Awaitility.await().atMost(TIMEOUT).until(() -> paragraph(paragraph), condition);
 		}
 
 	}

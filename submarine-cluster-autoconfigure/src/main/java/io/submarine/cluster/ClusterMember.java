@@ -36,7 +36,7 @@ public record ClusterMember(String id, Kind kind, String cluster, String host, i
 	/**
 	 * Returns one attribute.
 	 * @param name the name of the attribute
-	 * @return the value; none if the member has no such attribute
+	 * @return the value; {@code null} if the member has no such attribute
 	 */
 	public @Nullable String attribute(String name) {
 		return this.attributes.get(name);

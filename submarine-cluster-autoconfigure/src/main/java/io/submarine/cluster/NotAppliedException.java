@@ -13,7 +13,7 @@ public sealed class NotAppliedException extends ClusterException permits Conditi
 	private final Reason reason;
 
 	/**
-	 * Creates an exception.
+	 * Creates an exception for a change that was not applied for the given reason.
 	 * @param reason why nothing was changed
 	 * @param message the operation, why it was not applied, and what to do
 	 * @param cause the last failure, if any

@@ -15,9 +15,9 @@ public final class OutcomeUnknownException extends ClusterException {
 	private final @Nullable RequestId request;
 
 	/**
-	 * Creates an exception.
+	 * Creates an exception for a change that got no answer.
 	 * @param message the operation, and why its outcome is unknown
-	 * @param request the id of the change; none if it cannot be repeated
+	 * @param request the id of the change; {@code null} if it cannot be repeated
 	 * @param cause the last failure, if any
 	 */
 	public OutcomeUnknownException(String message, @Nullable RequestId request, @Nullable Throwable cause) {
@@ -27,7 +27,7 @@ public final class OutcomeUnknownException extends ClusterException {
 
 	/**
 	 * The id by which the change can be repeated without being applied twice.
-	 * @return the id; none if the change cannot be repeated
+	 * @return the id; {@code null} if the change cannot be repeated
 	 */
 	public @Nullable RequestId request() {
 		return this.request;

@@ -11,7 +11,7 @@ public final class ReadFailedException extends ClusterException {
 	private static final long serialVersionUID = 1L;
 
 	/**
-	 * Creates an exception.
+	 * Creates an exception for a read that has no result.
 	 * @param message the operation, and why it failed
 	 * @param cause the last failure, if any
 	 */

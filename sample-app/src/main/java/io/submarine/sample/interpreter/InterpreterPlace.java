@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  * The location of an interpreter.
  *
  * @param groupId its group
- * @param server the server that started it; none if it was started by hand
+ * @param server the server that started it; {@code null} if it was started by hand
  * @param state {@code STARTING}, or {@code UP}
  */
 record InterpreterPlace(String groupId, @JsonInclude @Nullable String server, String state) {

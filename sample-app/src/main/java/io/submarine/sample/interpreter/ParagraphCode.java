@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * The code of a paragraph. Its text may begin with {@code %language} or
  * {@code %group.language}.
  *
- * @param groupId the interpreter group that runs it; none for the default group
+ * @param groupId the interpreter group that runs it; {@code null} for the default group
  * @param language the language of the code
  * @param code the text after that
  */

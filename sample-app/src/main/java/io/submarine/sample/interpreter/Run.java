@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * @param groupId the interpreter group that runs it
  * @param language the language of the code
  * @param code the code at the time of the request
- * @param takenBy the process that runs it; none while it waits
+ * @param takenBy the process that runs it; {@code null} while it waits
  */
 record Run(String noteId, String paragraphId, String groupId, Language language, String code,
 		@Nullable String takenBy) {

@@ -32,7 +32,7 @@ final class RunExecution {
 
 	private static final long ASK_MILLIS = 200;
 
-	private static final Duration PATIENCE = Duration.ofSeconds(4);
+	private static final Duration WAIT_LIMIT = Duration.ofSeconds(4);
 
 	private final Runs runs;
 
@@ -88,7 +88,7 @@ final class RunExecution {
 
 	private void stop(End why) {
 		if (this.end.compareAndSet(End.OF_ITSELF, why)) {
-			ask(System.nanoTime() + PATIENCE.toNanos());
+			ask(System.nanoTime() + WAIT_LIMIT.toNanos());
 		}
 	}
 

@@ -96,14 +96,14 @@ class RunWorker implements DisposableBean {
 	/** Returns whether there was a waiting run. */
 	private boolean runAll() {
 		boolean any = false;
-		for (MetadataEntry<Run> run : patiently(this.runs::all)) {
+		for (MetadataEntry<Run> run : retrying(this.runs::all)) {
 			if (run.value().groupId().equals(this.groupId)) {
 				if (run.value().isWaiting()) {
 					any |= run(run);
 				}
 				else if (!this.process.equals(run.value().takenBy())) {
 					// It belongs to an earlier process of this group.
-					patiently(() -> this.runs.endLost(run, true));
+					retrying(() -> this.runs.endLost(run, true));
 				}
 			}
 		}
@@ -111,7 +111,7 @@ class RunWorker implements DisposableBean {
 	}
 
 	private boolean run(MetadataEntry<Run> waiting) {
-		Optional<MetadataEntry<Run>> taken = patiently(() -> this.runs.take(waiting, this.process));
+		Optional<MetadataEntry<Run>> taken = retrying(() -> this.runs.take(waiting, this.process));
 		if (taken.isEmpty()) {
 			return false;
 		}
@@ -124,18 +124,18 @@ class RunWorker implements DisposableBean {
 		finally {
 			this.current = null;
 		}
-		patiently(execution::end);
+		retrying(execution::end);
 		return true;
 	}
 
-	private void patiently(Runnable call) {
-		patiently(() -> {
+	private void retrying(Runnable call) {
+		retrying(() -> {
 			call.run();
 			return true;
 		});
 	}
 
-	private <T> T patiently(Supplier<T> call) {
+	private <T> T retrying(Supplier<T> call) {
 		while (true) {
 			try {
 				return call.get();

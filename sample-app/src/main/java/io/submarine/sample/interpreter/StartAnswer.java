@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param startId the id of the start
  * @param processId the process
- * @param problem why the process was not started; none if it was
+ * @param problem why the process was not started; {@code null} if it was
  */
 @ClusterEventType("interpreter.start-answer")
 record StartAnswer(@Nullable String startId, long processId, @Nullable String problem) {

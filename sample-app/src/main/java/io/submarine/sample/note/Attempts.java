@@ -14,7 +14,7 @@ final class Attempts {
 	}
 
 	/**
-	 * Tries.
+	 * Repeats an attempt until it has a result.
 	 * @param what what is tried, for the message
 	 * @param attempt returns nothing, and changes nothing, if another writer was faster
 	 * @param <T> the type of the result

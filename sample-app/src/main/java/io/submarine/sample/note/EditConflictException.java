@@ -18,7 +18,7 @@ public final class EditConflictException extends ConflictException {
 	private final long revision;
 
 	/**
-	 * Creates one.
+	 * Reports both texts, so that the user can choose.
 	 * @param paragraphId the paragraph
 	 * @param yours the rejected text
 	 * @param theirs the present text

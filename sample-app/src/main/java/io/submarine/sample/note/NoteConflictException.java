@@ -12,7 +12,7 @@ public final class NoteConflictException extends ConflictException {
 	private final long found;
 
 	/**
-	 * Creates one.
+	 * Reports the revision that the note has now.
 	 * @param noteId the note
 	 * @param found the present revision
 	 */

@@ -34,10 +34,6 @@ public final class Notes {
 
 	private final RunSteps runSteps;
 
-	/**
-	 * Creates one.
-	 * @param metadata where the notes are kept
-	 */
 	public Notes(ClusterMetadataOperations metadata) {
 		this.repository = new NoteRepository(metadata);
 		this.writes = new NoteWrites(metadata, this.repository);

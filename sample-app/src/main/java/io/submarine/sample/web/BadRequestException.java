@@ -8,7 +8,7 @@ public final class BadRequestException extends RuntimeException {
 	private static final long serialVersionUID = 1L;
 
 	/**
-	 * Creates an exception.
+	 * Rejects an invalid request.
 	 * @param message what is wrong with the request
 	 * @param cause the failure met, if any
 	 */

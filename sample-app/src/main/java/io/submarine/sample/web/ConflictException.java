@@ -10,7 +10,7 @@ public class ConflictException extends RuntimeException {
 	private static final long serialVersionUID = 1L;
 
 	/**
-	 * Creates an exception.
+	 * Reports what another writer has changed.
 	 * @param message what has changed
 	 */
 	public ConflictException(String message) {

@@ -22,7 +22,7 @@ public record EntityTags(String header, List<ETag> tags) implements LongPredicat
 	 * Reads a header.
 	 * @param headers the request's headers
 	 * @param header the name of one
-	 * @return the tags; none if the header is missing
+	 * @return the tags; {@code null} if the header is missing
 	 * @throws BadRequestException if it contains no tag
 	 */
 	public static @Nullable EntityTags of(HttpHeaders headers, String header) {

@@ -12,7 +12,7 @@ public final class FirstRevision {
 	 * Reads the parameters of a request.
 	 * @param from the first requested revision, if given
 	 * @param lastEventId the last received revision, which takes precedence
-	 * @return the first revision wanted, from 1; none for "from now"
+	 * @return the first revision wanted, from 1; {@code null} for "from now"
 	 * @throws BadRequestException if it is no revision
 	 */
 	public static @Nullable Long of(@Nullable Long from, @Nullable Long lastEventId) {

@@ -10,7 +10,7 @@ public final class NotFoundException extends RuntimeException {
 	private final transient HttpHeaders headers;
 
 	/**
-	 * Creates an exception.
+	 * Reports a missing object.
 	 * @param message what does not exist
 	 */
 	public NotFoundException(String message) {

@@ -5,10 +5,6 @@ public final class UnavailableException extends RuntimeException {
 
 	private static final long serialVersionUID = 1L;
 
-	/**
-	 * Creates one.
-	 * @param message why
-	 */
 	public UnavailableException(String message) {
 		super(message);
 	}

@@ -31,7 +31,7 @@ import static org.awaitility.Awaitility.await;
 /** A web application with Actuator on the Spring Boot of the module that runs this. */
 class SpringBootVersionTests {
 
-	private static final Duration PATIENCE = Duration.ofSeconds(30);
+	private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
 	private static final String SECRET = "--submarine.cluster.security.secret=words that nobody may see";
 
@@ -72,12 +72,12 @@ class SpringBootVersionTests {
 		metadata.put("greeting", List.of("hello"));
 		assertThat(metadata.get("greeting", String[].class).orElseThrow()).containsExactly("hello");
 		context.getBean(ClusterEventPublisher.class).publish(new Greeting("hello"));
-		await().atMost(PATIENCE).until(() -> context.getBean(Application.class).heard.equals(List.of("hello")));
+		await().atMost(TIMEOUT).until(() -> context.getBean(Application.class).heard.equals(List.of("hello")));
 	}
 
 	@Test
 	void healthMetricsAndEndpointAreThere() {
-		await().atMost(PATIENCE)
+		await().atMost(TIMEOUT)
 			.untilAsserted(() -> assertThat(get("/actuator/health")).contains("submarineCluster", "\"UP\""));
 		assertThat(get("/actuator/metrics/submarine.cluster.leading")).contains("\"value\":1");
 		assertThat(get("/actuator/cluster")).contains("AVAILABLE");

@@ -22,7 +22,7 @@ import org.springframework.util.unit.DataSize;
  * @param self Address of this process in the list of servers, needed if several listed
  * addresses belong to this machine, or none does.
  * @param bindAddress Address that the cluster port listens on, without a port; by default
- * the host of this server's address in the list.
+ * the host of this server's address in the server list.
  * @param dataDir Directory for the data of this server, which no other process may use;
  * by default below '${user.home}/.submarine-cluster'.
  * @param restoreFrom Backup file, or data directory of a stopped server, with which a new

@@ -27,8 +27,8 @@ import org.springframework.core.env.Environment;
 
 /**
  * Decides whether this process is a server, and which one. A server that has left the
- * list is recognized by its files. It must run until the cluster has removed it, or the
- * quorum could be lost.
+ * server list is recognized by its files. It must run until the cluster has removed it,
+ * or the quorum could be lost.
  */
 final class ProcessRoleResolver {
 
@@ -256,10 +256,10 @@ final class ProcessRoleResolver {
 				this.name.addressProperty());
 		if (role == Role.SERVER) {
 			throw new ClusterStartException("%s (%s)".formatted(problem, join(servers)),
-					"Set it to one of the listed addresses, with its port, or add it to the list of every server.");
+					"Set it to one of the listed addresses, with its port, or add it to the server list of every server.");
 		}
 		return suspiciousClient(servers,
-				problem + ". To make this process a server, add it to the list of every server");
+				problem + ". To make this process a server, add it to the server list of every server");
 	}
 
 	/**

@@ -18,10 +18,10 @@ import io.submarine.cluster.discovery.MemberReport;
 import io.submarine.cluster.internal.discovery.FeedClusterDirectory;
 import io.submarine.cluster.internal.lock.Ticket;
 import io.submarine.cluster.internal.lock.TicketLocks;
-import io.submarine.cluster.internal.stats.MembershipView;
 import io.submarine.cluster.internal.stats.MonitoredServer;
 import io.submarine.cluster.internal.stats.ReplicaView;
 import io.submarine.cluster.internal.stats.ServerStats;
+import io.submarine.cluster.internal.stats.VotersView;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.actuate.endpoint.OperationResponseBody;
@@ -36,8 +36,8 @@ final class ClusterDescriptors {
 		return (address != null) ? address.toString() : null;
 	}
 
-	private static MembershipView membership(Cluster cluster) {
-		return MonitoredServer.of(cluster).map(MonitoredServer::membership).orElse(MembershipView.NONE);
+	private static VotersView voters(Cluster cluster) {
+		return MonitoredServer.of(cluster).map(MonitoredServer::voters).orElse(VotersView.NONE);
 	}
 
 	record Clusters(Map<String, Status> clusters) implements OperationResponseBody {
@@ -51,8 +51,8 @@ final class ClusterDescriptors {
 		static Status of(Cluster cluster) {
 			ClusterView view = cluster.view();
 			return new Status(view.cluster(), view.self(), view.role().name(), view.status().name(), view.detail(),
-					membership(cluster).waitingFor(), text(view.leader()), view.term(), view.revision(),
-					view.staleness(), cluster.isDrained(),
+					voters(cluster).waitingFor(), text(view.leader()), view.term(), view.revision(), view.staleness(),
+					cluster.isDrained(),
 					MonitoredServer.of(cluster).map((server) -> Server.of(server.stats())).orElse(null));
 		}
 
@@ -75,10 +75,10 @@ final class ClusterDescriptors {
 
 		static Peers of(Cluster cluster) {
 			ClusterView view = cluster.view();
-			MembershipView membership = membership(cluster);
-			return new Peers(text(view.leader()), membership.waitingFor(), membership.servers().isEmpty()
+			VotersView voters = voters(cluster);
+			return new Peers(text(view.leader()), voters.waitingFor(), voters.servers().isEmpty()
 					? view.peers().stream().map((address) -> Peer.of(view, address, null)).toList()
-					: membership.servers().stream().map((server) -> Peer.of(view, server.address(), server)).toList());
+					: voters.servers().stream().map((server) -> Peer.of(view, server.address(), server)).toList());
 		}
 
 	}
@@ -87,7 +87,7 @@ final class ClusterDescriptors {
 	record Peer(String address, boolean self, boolean leader, @Nullable Integer id, @Nullable Boolean voter,
 			@Nullable Boolean reachable, @Nullable Long lag) {
 
-		static Peer of(ClusterView view, ServerAddress address, MembershipView.@Nullable Server server) {
+		static Peer of(ClusterView view, ServerAddress address, VotersView.@Nullable Server server) {
 			boolean self = address.toString().equals(view.self());
 			boolean leader = address.equals(view.leader());
 			return (server != null) ? new Peer(address.toString(), self, leader, server.id(), server.voter(),

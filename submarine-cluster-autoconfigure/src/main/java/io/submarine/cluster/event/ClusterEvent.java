@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
  * @param type the name of its type
  * @param origin the id of the member that published it; empty if it was not published by
  * a member
- * @param target the id of the member it was sent to; none if it was published to all
+ * @param target the id of the member it was sent to; {@code null} if it was published to
+ * all
  * @param revision its position among all changes of the cluster
  * @param time when it was published, by the wall clock of the leader. To order events,
  * use the revision

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param headers the headers of the event, such as the context of a trace
  * @param attempts the number of attempts to handle it
  * @param error the last error, in one line
- * @param payload the event as JSON; none if the dead letter would be too large
+ * @param payload the event as JSON; {@code null} if the dead letter would be too large
  */
 @ClusterEventType(DeadLetter.TYPE)
 public record DeadLetter(String listener, String receiver, String eventId, String type, String origin, long revision,

@@ -9,9 +9,9 @@ import io.submarine.cluster.ClusterRole;
 import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.ClusterView;
 import io.submarine.cluster.RetryQueueView;
-import io.submarine.cluster.internal.stats.MembershipView;
 import io.submarine.cluster.internal.stats.MonitoredServer;
 import io.submarine.cluster.internal.stats.ServerStats;
+import io.submarine.cluster.internal.stats.VotersView;
 
 import org.springframework.boot.health.contributor.AbstractHealthIndicator;
 import org.springframework.boot.health.contributor.Health;
@@ -49,15 +49,15 @@ public class ClusterHealthIndicator extends AbstractHealthIndicator {
 			.withDetail("staleness", view.staleness().toString())
 			.withDetail("retryQueue", describe(this.cluster.retryQueue()));
 		MonitoredServer.of(this.cluster).ifPresent((server) -> {
-			MembershipView membership = server.membership();
+			VotersView voters = server.voters();
 			builder.withDetail("server", describe(view, server.stats()))
-				.withDetail("servers", membership.servers().stream().map(ClusterHealthIndicator::describe).toList());
+				.withDetail("servers", voters.servers().stream().map(ClusterHealthIndicator::describe).toList());
 			String failure = server.failure();
 			if (failure != null) {
 				builder.withDetail("serverFailure", failure);
 			}
-			if (membership.waitingFor() != null) {
-				builder.withDetail("waitingFor", membership.waitingFor());
+			if (voters.waitingFor() != null) {
+				builder.withDetail("waitingFor", voters.waitingFor());
 			}
 		});
 		if (view.detail() != null) {
@@ -90,7 +90,7 @@ public class ClusterHealthIndicator extends AbstractHealthIndicator {
 		return details;
 	}
 
-	private static Map<String, Object> describe(MembershipView.Server server) {
+	private static Map<String, Object> describe(VotersView.Server server) {
 		Map<String, Object> details = new LinkedHashMap<>();
 		details.put("address", server.address().toString());
 		if (server.id() != null) {

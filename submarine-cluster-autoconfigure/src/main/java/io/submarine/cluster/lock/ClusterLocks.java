@@ -41,15 +41,15 @@ public interface ClusterLocks {
 	ClusterLock acquire(String name);
 
 	/**
-	 * Acquires a lock if it is free, or becomes free in time. However short the patience,
-	 * the cluster has the operation timeout to say whether the lock is free.
+	 * Acquires a lock if it is free, or becomes free in time. However short the wait, the
+	 * cluster has the operation timeout to say whether the lock is free.
 	 * @param name the name of the lock
-	 * @param patience how long to wait for other holders; zero or less to not wait
+	 * @param wait how long to wait for other holders; zero or less to not wait
 	 * @return the lock, for the caller to close; null if others held it or were ahead in
 	 * the queue. {@code try} with resources accepts null
 	 * @throws io.submarine.cluster.NotAppliedException as for {@link #acquire}
 	 */
-	@Nullable ClusterLock tryAcquire(String name, Duration patience);
+	@Nullable ClusterLock tryAcquire(String name, Duration wait);
 
 	/**
 	 * Makes this process a candidate in an election, from the time when the application

@@ -14,13 +14,13 @@ import org.springframework.core.ParameterizedTypeReference;
 /** The asynchronous calls of the {@link ClusterMetadataTemplate}. */
 final class AsyncTemplate implements AsyncClusterMetadataOperations {
 
-	private final MetadataCalls calls;
+	private final MetadataCalls metadataCalls;
 
 	private final AsyncCalls async;
 
-	AsyncTemplate(MetadataCalls calls) {
-		this.calls = calls;
-		this.async = new AsyncCalls(calls.client.callbacks());
+	AsyncTemplate(MetadataCalls metadataCalls) {
+		this.metadataCalls = metadataCalls;
+		this.async = new AsyncCalls(metadataCalls.client.callbacks());
 	}
 
 	private <R> CompletableFuture<R> start(Supplier<ReplyReader<?, R>> call) {
@@ -43,33 +43,33 @@ final class AsyncTemplate implements AsyncClusterMetadataOperations {
 			Function<MetadataList<T>, R> reader) {
 		return this.async.start(() -> {
 			ReadOptions all = ReadOptions.of(options);
-			MetadataList<T> local = this.calls.localGet(key, type, all);
+			MetadataList<T> local = this.metadataCalls.localGet(key, type, all);
 			return (local != null) ? CompletableFuture.completedFuture(reader.apply(local))
-					: this.async.chain(this.calls.get(key, type, all).map(reader));
+					: this.async.chain(this.metadataCalls.get(key, type, all).map(reader));
 		});
 	}
 
 	@Override
 	public <T> CompletableFuture<MetadataList<T>> list(String keyOrPrefix, ParameterizedTypeReference<T> type,
 			ReadOptions... options) {
-		return start(() -> this.calls.list(keyOrPrefix, type, ReadOptions.of(options)));
+		return start(() -> this.metadataCalls.list(keyOrPrefix, type, ReadOptions.of(options)));
 	}
 
 	@Override
 	public <T> CompletableFuture<MetadataEntry<T>> put(String key, T value, WriteOptions... options) {
-		return start(() -> this.calls.put(key, value, WriteOptions.of(options)));
+		return start(() -> this.metadataCalls.put(key, value, WriteOptions.of(options)));
 	}
 
 	@Override
 	public CompletableFuture<Boolean> putIfAbsent(String key, Object value, WriteOptions... options) {
-		return start(() -> this.calls.putIfAbsent(key, value, options));
+		return start(() -> this.metadataCalls.putIfAbsent(key, value, options));
 	}
 
 	@Override
 	public <T> CompletableFuture<MetadataEntry<T>> update(String key, ParameterizedTypeReference<T> type,
 			Function<@Nullable T, T> change, WriteOptions... options) {
 		return this.async.start(() -> {
-			Update<T> update = new Update<>(this.calls, key, type, change,
+			Update<T> update = new Update<>(this.metadataCalls, key, type, change,
 					WriteOptions.unconditional("update", options));
 			return this.async.chain(update.begin(), (step) -> next(update, step));
 		});
@@ -83,21 +83,22 @@ final class AsyncTemplate implements AsyncClusterMetadataOperations {
 
 	@Override
 	public CompletableFuture<Boolean> delete(String key, WriteOptions... options) {
-		return start(() -> this.calls.delete(key, WriteOptions.of(options)));
+		return start(() -> this.metadataCalls.delete(key, WriteOptions.of(options)));
 	}
 
 	@Override
 	public CompletableFuture<TransactionResult> commit(Transaction transaction) {
-		return start(() -> this.calls.commit("transaction", transaction).map((applied) -> applied));
+		return start(() -> this.metadataCalls.commit("transaction", transaction).map((applied) -> applied));
 	}
 
 	@Override
 	public <T> CompletableFuture<Watch> watch(String keyOrPrefix, ParameterizedTypeReference<T> type,
 			WatchListener<MetadataChange<T>> listener, WatchOptions... options) {
 		CompletableFuture<Watch> opened = new CompletableFuture<>();
-		this.calls.client.callbacks().execute(() -> {
+		this.metadataCalls.client.callbacks().execute(() -> {
 			try {
-				opened.complete(MetadataWatch.open(this.calls, keyOrPrefix, type, listener, WatchOptions.of(options)));
+				opened.complete(
+						MetadataWatch.open(this.metadataCalls, keyOrPrefix, type, listener, WatchOptions.of(options)));
 			}
 			catch (Throwable ex) {
 				opened.completeExceptionally(ex);

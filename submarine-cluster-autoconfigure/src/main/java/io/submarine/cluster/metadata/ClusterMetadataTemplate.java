@@ -20,7 +20,7 @@ import org.springframework.core.ParameterizedTypeReference;
  */
 public final class ClusterMetadataTemplate implements ClusterMetadataOperations {
 
-	private final MetadataCalls calls;
+	private final MetadataCalls metadataCalls;
 
 	/** Called by {@code internal.metadata.MetadataTemplates}. */
 	ClusterMetadataTemplate(ClusterClient client, MetadataSerializer serializer, Duration timeout,
@@ -28,8 +28,8 @@ public final class ClusterMetadataTemplate implements ClusterMetadataOperations 
 		this(new MetadataCalls(client, new ObservedClient(client, observations), new ValueCodec(serializer), timeout));
 	}
 
-	private ClusterMetadataTemplate(MetadataCalls calls) {
-		this.calls = calls;
+	private ClusterMetadataTemplate(MetadataCalls metadataCalls) {
+		this.metadataCalls = metadataCalls;
 	}
 
 	@Override
@@ -41,30 +41,31 @@ public final class ClusterMetadataTemplate implements ClusterMetadataOperations 
 	public <T> Optional<MetadataEntry<T>> getEntry(String key, ParameterizedTypeReference<T> type,
 			ReadOptions... options) {
 		ReadOptions all = ReadOptions.of(options);
-		MetadataList<T> found = this.calls.localGet(key, type, all);
-		found = (found != null) ? found : this.calls.get(key, type, all).await();
+		MetadataList<T> found = this.metadataCalls.localGet(key, type, all);
+		found = (found != null) ? found : this.metadataCalls.get(key, type, all).await();
 		return found.first();
 	}
 
 	@Override
 	public <T> MetadataList<T> list(String keyOrPrefix, ParameterizedTypeReference<T> type, ReadOptions... options) {
-		return this.calls.list(keyOrPrefix, type, ReadOptions.of(options)).await();
+		return this.metadataCalls.list(keyOrPrefix, type, ReadOptions.of(options)).await();
 	}
 
 	@Override
 	public <T> MetadataEntry<T> put(String key, T value, WriteOptions... options) {
-		return this.calls.put(key, value, WriteOptions.of(options)).await();
+		return this.metadataCalls.put(key, value, WriteOptions.of(options)).await();
 	}
 
 	@Override
 	public boolean putIfAbsent(String key, Object value, WriteOptions... options) {
-		return this.calls.putIfAbsent(key, value, options).await();
+		return this.metadataCalls.putIfAbsent(key, value, options).await();
 	}
 
 	@Override
 	public <T> MetadataEntry<T> update(String key, ParameterizedTypeReference<T> type, Function<@Nullable T, T> change,
 			WriteOptions... options) {
-		Update<T> update = new Update<>(this.calls, key, type, change, WriteOptions.unconditional("update", options));
+		Update<T> update = new Update<>(this.metadataCalls, key, type, change,
+				WriteOptions.unconditional("update", options));
 		Update.Step<T> step = update.begin().await();
 		MetadataEntry<T> stored = null;
 		while (stored == null) {
@@ -76,49 +77,49 @@ public final class ClusterMetadataTemplate implements ClusterMetadataOperations 
 
 	@Override
 	public boolean delete(String key, WriteOptions... options) {
-		return this.calls.delete(key, WriteOptions.of(options)).await();
+		return this.metadataCalls.delete(key, WriteOptions.of(options)).await();
 	}
 
 	@Override
 	public TransactionResult commit(Transaction transaction) {
-		return this.calls.commit("transaction", transaction).await();
+		return this.metadataCalls.commit("transaction", transaction).await();
 	}
 
 	@Override
 	public <T> Watch watch(String keyOrPrefix, ParameterizedTypeReference<T> type,
 			WatchListener<MetadataChange<T>> listener, WatchOptions... options) {
-		return MetadataWatch.open(this.calls, keyOrPrefix, type, listener, WatchOptions.of(options));
+		return MetadataWatch.open(this.metadataCalls, keyOrPrefix, type, listener, WatchOptions.of(options));
 	}
 
 	@Override
 	public CompletableFuture<Long> submit(String key, Object value, WriteOptions... options) {
-		return new AsyncCalls(this.calls.client.callbacks())
-			.chain(this.calls.enqueue(key, value, WriteOptions.unconditional("submit", options)));
+		return new AsyncCalls(this.metadataCalls.client.callbacks())
+			.chain(this.metadataCalls.enqueue(key, value, WriteOptions.unconditional("submit", options)));
 	}
 
 	@Override
 	public CompletableFuture<Long> submitDelete(String key) {
-		return new AsyncCalls(this.calls.client.callbacks()).chain(this.calls.enqueueDelete(key));
+		return new AsyncCalls(this.metadataCalls.client.callbacks()).chain(this.metadataCalls.enqueueDelete(key));
 	}
 
 	@Override
 	public TransactionResult retry(RequestId request) {
-		return this.calls.retry(request).await();
+		return this.metadataCalls.retry(request).await();
 	}
 
 	@Override
 	public ClusterLeases leases() {
-		return new LeaseTemplate(this.calls);
+		return new LeaseTemplate(this.metadataCalls);
 	}
 
 	@Override
 	public ClusterMetadataTemplate withTimeout(Duration timeout) {
-		return new ClusterMetadataTemplate(this.calls.withTimeout(timeout));
+		return new ClusterMetadataTemplate(this.metadataCalls.withTimeout(timeout));
 	}
 
 	@Override
 	public AsyncClusterMetadataOperations async() {
-		return new AsyncTemplate(this.calls);
+		return new AsyncTemplate(this.metadataCalls);
 	}
 
 }

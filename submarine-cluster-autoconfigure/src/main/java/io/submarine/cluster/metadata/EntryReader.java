@@ -26,7 +26,7 @@ final class EntryReader implements StreamReceiver<ScanPage> {
 	/** Asks for no entries at all if they do not fit: the stream brings them. */
 	private static final int ALL_OR_NONE = Integer.MAX_VALUE;
 
-	private final MetadataCalls calls;
+	private final MetadataCalls metadataCalls;
 
 	private final String what;
 
@@ -45,10 +45,10 @@ final class EntryReader implements StreamReceiver<ScanPage> {
 
 	private volatile @Nullable StreamCall pages;
 
-	EntryReader(MetadataCalls calls, String what) {
-		this.calls = calls;
+	EntryReader(MetadataCalls metadataCalls, String what) {
+		this.metadataCalls = metadataCalls;
 		this.what = what;
-		this.deadline = this.calls.nanoTime() + calls.timeout.toNanos();
+		this.deadline = this.metadataCalls.nanoTime() + metadataCalls.timeout.toNanos();
 	}
 
 	CompletableFuture<Found> read(String prefix, ReadOptions options) {
@@ -58,7 +58,7 @@ final class EntryReader implements StreamReceiver<ScanPage> {
 				.setLimit(options.isPage() ? options.limit : ALL_OR_NONE)
 				.setAfter(options.after))
 			.build();
-		var unused = this.calls.observed.query(this.what, query, remaining()).whenComplete((reply, failure) -> {
+		var unused = this.metadataCalls.observed.query(this.what, query, remaining()).whenComplete((reply, failure) -> {
 			if (failure != null) {
 				this.result.completeExceptionally(failure);
 			}
@@ -76,13 +76,13 @@ final class EntryReader implements StreamReceiver<ScanPage> {
 	}
 
 	private void readPages(String prefix, ReadOptions options) {
-		StreamCall opened = this.calls.observed.scan(ScanRequest.newBuilder()
+		StreamCall opened = this.metadataCalls.observed.scan(ScanRequest.newBuilder()
 			.setPrefix(prefix)
 			.setConsistency(options.consistency())
 			.setMinRevision(options.minRevision)
 			.build(), this);
 		this.pages = opened;
-		Loop.Task end = this.calls.client.scheduler().schedule(() -> {
+		Loop.Task end = this.metadataCalls.client.scheduler().schedule(() -> {
 			if (this.result.completeExceptionally(new ReadFailedException(
 					"%s failed: not all entries arrived within its time limit".formatted(this.what), null))) {
 				opened.cancel();
@@ -93,7 +93,7 @@ final class EntryReader implements StreamReceiver<ScanPage> {
 	}
 
 	private Duration remaining() {
-		return Duration.ofNanos(Math.max(1_000_000, this.deadline - this.calls.nanoTime()));
+		return Duration.ofNanos(Math.max(1_000_000, this.deadline - this.metadataCalls.nanoTime()));
 	}
 
 	@Override

@@ -24,7 +24,7 @@ final class HeldLease implements ClusterLease {
 
 	private static final Duration MIN_TTL = Duration.ofMillis(300);
 
-	private final MetadataCalls calls;
+	private final MetadataCalls metadataCalls;
 
 	private final Duration ttl;
 
@@ -32,27 +32,28 @@ final class HeldLease implements ClusterLease {
 
 	private final CompletableFuture<Void> lost = new CompletableFuture<>();
 
-	private HeldLease(MetadataCalls calls, long id, Duration ttl, Loop loop, Moment sentAt) {
-		this.calls = calls;
+	private HeldLease(MetadataCalls metadataCalls, long id, Duration ttl, Loop loop, Moment sentAt) {
+		this.metadataCalls = metadataCalls;
 		this.ttl = ttl;
 		this.keeper = new LeaseKeeper(id, sentAt, new Policy(ttl.dividedBy(RENEWALS), ttl, true), loop,
-				(left) -> calls.client.keepAlive(List.of(id), left).thenApply((ttls) -> ttls.get(0)), this::lost);
+				(left) -> metadataCalls.client.keepAlive(List.of(id), left).thenApply((ttls) -> ttls.get(0)),
+				this::lost);
 	}
 
-	static ReplyReader<?, ClusterLease> grant(MetadataCalls calls, Duration ttl, Loop loop) {
+	static ReplyReader<?, ClusterLease> grant(MetadataCalls metadataCalls, Duration ttl, Loop loop) {
 		if (ttl.compareTo(MIN_TTL) < 0) {
 			throw new IllegalArgumentException(
 					"a time to live of %s is too short to be renewed: at least %s".formatted(ttl, MIN_TTL));
 		}
 		Moment sentAt = loop.clock().now();
 		CompletableFuture<HeldLease> held = new CompletableFuture<>();
-		var unused = calls.grant(ttl).toFuture(calls.client.ownTasks()).whenComplete((id, failure) -> {
+		var unused = metadataCalls.grant(ttl).toFuture(metadataCalls.client.ownTasks()).whenComplete((id, failure) -> {
 			if (failure != null) {
 				held.completeExceptionally(failure);
 			}
 			else {
-				var unusedToo = confirm(calls, id, ttl, loop.clock(), sentAt)
-					.thenAccept((at) -> held.complete(new HeldLease(calls, id, ttl, loop, at)));
+				var unusedToo = confirm(metadataCalls, id, ttl, loop.clock(), sentAt)
+					.thenAccept((at) -> held.complete(new HeldLease(metadataCalls, id, ttl, loop, at)));
 			}
 		});
 		return ReplyReader.ofWrite("grant a lease of " + ttl, held, HeldLease::start);
@@ -63,22 +64,22 @@ final class HeldLease implements ClusterLease {
 	 * would get it lost otherwise.
 	 * @return when the last confirmed request was sent
 	 */
-	private static CompletableFuture<Moment> confirm(MetadataCalls calls, long id, Duration ttl, Clock clock,
+	private static CompletableFuture<Moment> confirm(MetadataCalls metadataCalls, long id, Duration ttl, Clock clock,
 			Moment sentAt) {
 		Moment now = clock.now();
 		if (now.nanosSince(sentAt) < ttl.toNanos() / RENEWALS) {
 			return CompletableFuture.completedFuture(sentAt);
 		}
-		return calls.client.keepAlive(List.of(id), calls.timeout)
+		return metadataCalls.client.keepAlive(List.of(id), metadataCalls.timeout)
 			.handle((ttls, failure) -> (failure == null && ttls.get(0) > 0) ? now : sentAt);
 	}
 
 	private ClusterLease start() {
-		if (this.keeper.revokeAtStop(this.calls.client.heldLeases())) {
+		if (this.keeper.revokeAtStop(this.metadataCalls.client.heldLeases())) {
 			this.keeper.start();
 		}
 		else {
-			var unused = this.calls.revoke(id());
+			var unused = this.metadataCalls.revoke(id());
 		}
 		return this;
 	}
@@ -117,7 +118,7 @@ final class HeldLease implements ClusterLease {
 			catch (Throwable ex) {
 				logger.error("The task for the end of lease {} failed", id(), ex);
 			}
-		}, this.calls.client.callbacks());
+		}, this.metadataCalls.client.callbacks());
 	}
 
 	@Override
@@ -126,7 +127,7 @@ final class HeldLease implements ClusterLease {
 			return;
 		}
 		try {
-			this.calls.revoke(id()).await();
+			this.metadataCalls.revoke(id()).await();
 		}
 		catch (ClusterException ex) {
 			logger.info("{}. The lease is no longer renewed and ends within {}", ex.getMessage(), this.ttl);

@@ -5,27 +5,28 @@ import java.time.Duration;
 import io.submarine.cluster.internal.client.ClusterClient;
 
 /** Waits for the answers of calls on leases. */
-record LeaseTemplate(MetadataCalls calls) implements ClusterLeases {
+record LeaseTemplate(MetadataCalls metadataCalls) implements ClusterLeases {
 
 	@Override
 	public ClusterLease hold(Duration ttl) {
-		ClusterClient client = this.calls.client;
-		return HeldLease.grant(this.calls, ttl, client.scheduler().newLoop("a lease", client.ownTasks())).await();
+		ClusterClient client = this.metadataCalls.client;
+		return HeldLease.grant(this.metadataCalls, ttl, client.scheduler().newLoop("a lease", client.ownTasks()))
+			.await();
 	}
 
 	@Override
 	public long grant(Duration ttl) {
-		return this.calls.grant(ttl).await();
+		return this.metadataCalls.grant(ttl).await();
 	}
 
 	@Override
 	public Duration keepAlive(long leaseId) {
-		return this.calls.keepAlive(leaseId).await();
+		return this.metadataCalls.keepAlive(leaseId).await();
 	}
 
 	@Override
 	public void revoke(long leaseId) {
-		this.calls.revoke(leaseId).await();
+		this.metadataCalls.revoke(leaseId).await();
 	}
 
 }

@@ -179,7 +179,7 @@ final class MetadataCalls {
 				.map((result) -> result.stored(0, value));
 		}
 		checkWrite(what, key);
-		return submit(what, Command.newBuilder().setPut(put(what, step)).build(),
+		return write(what, Command.newBuilder().setPut(put(what, step)).build(),
 				(reply) -> stored(key, value, reply.getPut()));
 	}
 
@@ -203,7 +203,7 @@ final class MetadataCalls {
 				.map((result) -> result.deleted(key));
 		}
 		checkWrite(what, key);
-		return submit(what, Command.newBuilder().setDelete(Delete.newBuilder().setKey(key)).build(),
+		return write(what, Command.newBuilder().setDelete(Delete.newBuilder().setKey(key)).build(),
 				(reply) -> reply.getDelete().getDeleted());
 	}
 
@@ -246,7 +246,7 @@ final class MetadataCalls {
 					.addFailure(Operation.newBuilder().setGet(Get.newBuilder().setKey(condition.key()))));
 		}
 		var built = command.build();
-		return submit(what, Command.newBuilder().setTransaction(built).build(), (reply) -> {
+		return write(what, Command.newBuilder().setTransaction(built).build(), (reply) -> {
 			AppliedTransaction applied = new AppliedTransaction(built, reply, this.codec);
 			if (failing && !applied.succeeded()) {
 				throw applied.failure(what, conditions);
@@ -312,7 +312,7 @@ final class MetadataCalls {
 		// A time that exceeds a long in milliseconds also exceeds the limit of the
 		// cluster, whose message names that limit.
 		long millis = (ttl.toSeconds() < Long.MAX_VALUE / 1_000) ? ttl.toMillis() : Long.MAX_VALUE;
-		return submit("grant a lease of " + ttl,
+		return write("grant a lease of " + ttl,
 				Command.newBuilder().setLeaseGrant(LeaseGrant.newBuilder().setTtlMillis(millis)).build(),
 				(reply) -> reply.getLease().getId());
 	}
@@ -329,13 +329,13 @@ final class MetadataCalls {
 	}
 
 	ReplyReader<?, Long> revoke(long leaseId) {
-		return submit("revoke lease " + leaseId,
+		return write("revoke lease " + leaseId,
 				Command.newBuilder().setLeaseRevoke(LeaseRevoke.newBuilder().setLeaseId(leaseId)).build(),
 				Reply::getRevision);
 	}
 
-	private <R> ReplyReader<?, R> submit(String what, Command command, Function<Reply, R> reader) {
-		return ReplyReader.ofWrite(what, this.observed.submit(what, command, this.timeout), reader);
+	private <R> ReplyReader<?, R> write(String what, Command command, Function<Reply, R> reader) {
+		return ReplyReader.ofWrite(what, this.observed.write(what, command, this.timeout), reader);
 	}
 
 }

@@ -33,7 +33,7 @@ import org.springframework.core.ParameterizedTypeReference;
  */
 final class MetadataWatch<T> extends FeedWatch implements Watch {
 
-	private final MetadataCalls calls;
+	private final MetadataCalls metadataCalls;
 
 	private final String keyOrPrefix;
 
@@ -46,11 +46,11 @@ final class MetadataWatch<T> extends FeedWatch implements Watch {
 	/** The revision of each present entry; null if this watch reports only changes. */
 	private final @Nullable Map<String, Long> present;
 
-	private MetadataWatch(MetadataCalls calls, String keyOrPrefix, ParameterizedTypeReference<T> type,
+	private MetadataWatch(MetadataCalls metadataCalls, String keyOrPrefix, ParameterizedTypeReference<T> type,
 			WatchListener<MetadataChange<T>> listener, WatchOptions options) {
-		super(calls.client, "watch '" + keyOrPrefix + "'", FeedFilter.nothing().withEntries(keyOrPrefix),
-				options.executorOr(calls.client.watchers()), options.revision(), calls.timeout);
-		this.calls = calls;
+		super(metadataCalls.client, "watch '" + keyOrPrefix + "'", FeedFilter.nothing().withEntries(keyOrPrefix),
+				options.executorOr(metadataCalls.client.watchers()), options.revision(), metadataCalls.timeout);
+		this.metadataCalls = metadataCalls;
 		this.keyOrPrefix = keyOrPrefix;
 		this.what = "watch '" + keyOrPrefix + "'";
 		this.type = type;
@@ -58,10 +58,10 @@ final class MetadataWatch<T> extends FeedWatch implements Watch {
 		this.present = options.beginsWithPresent() ? new HashMap<>() : null;
 	}
 
-	static <T> MetadataWatch<T> open(MetadataCalls calls, String keyOrPrefix, ParameterizedTypeReference<T> type,
-			WatchListener<MetadataChange<T>> listener, WatchOptions options) {
+	static <T> MetadataWatch<T> open(MetadataCalls metadataCalls, String keyOrPrefix,
+			ParameterizedTypeReference<T> type, WatchListener<MetadataChange<T>> listener, WatchOptions options) {
 		MetadataCalls.checkPrefix("watch", keyOrPrefix);
-		MetadataWatch<T> watch = new MetadataWatch<>(calls, keyOrPrefix, type, listener, options);
+		MetadataWatch<T> watch = new MetadataWatch<>(metadataCalls, keyOrPrefix, type, listener, options);
 		watch.open();
 		return watch;
 	}
@@ -69,8 +69,9 @@ final class MetadataWatch<T> extends FeedWatch implements Watch {
 	@Override
 	protected @Nullable CompletableFuture<Runnable> readPresent() {
 		Map<String, Long> known = this.present;
-		return (known == null) ? null : new EntryReader(this.calls, this.what).read(this.keyOrPrefix, ReadOptions.of())
-			.thenApply((found) -> () -> reportDifferences(known, found));
+		return (known == null) ? null
+				: new EntryReader(this.metadataCalls, this.what).read(this.keyOrPrefix, ReadOptions.of())
+					.thenApply((found) -> () -> reportDifferences(known, found));
 	}
 
 	/** The keys stay, so that those which the new data lacks are reported as deleted. */
@@ -138,8 +139,8 @@ final class MetadataWatch<T> extends FeedWatch implements Watch {
 	/** A value that cannot be read does not keep the other changes from the listener. */
 	private void addChange(List<MetadataChange<T>> changes, Entry entry) {
 		try {
-			changes.add(new MetadataChange<>(entry.getKey(), Optional.of(this.calls.codec.entry(entry, this.type)),
-					entry.getModRevision()));
+			changes.add(new MetadataChange<>(entry.getKey(),
+					Optional.of(this.metadataCalls.codec.entry(entry, this.type)), entry.getModRevision()));
 		}
 		catch (ReadFailedException ex) {
 			changes

@@ -21,7 +21,7 @@ import org.springframework.core.ParameterizedTypeReference;
  */
 final class Update<T> {
 
-	private final MetadataCalls calls;
+	private final MetadataCalls metadataCalls;
 
 	private final String key;
 
@@ -39,28 +39,28 @@ final class Update<T> {
 
 	private boolean tried;
 
-	Update(MetadataCalls calls, String key, ParameterizedTypeReference<T> type, Function<@Nullable T, T> change,
+	Update(MetadataCalls metadataCalls, String key, ParameterizedTypeReference<T> type, Function<@Nullable T, T> change,
 			WriteOptions options) {
 		this.what = MetadataCalls.what("update", key);
 		MetadataCalls.checkWrite(this.what, key);
-		this.calls = calls;
+		this.metadataCalls = metadataCalls;
 		this.key = key;
 		this.type = type;
 		this.change = change;
 		this.life = (options.life != null) ? options.life : new Life(Life.Kind.KEEP, 0);
 		this.withoutOptions = options.life == null;
-		this.deadline = this.calls.nanoTime() + calls.timeout.toNanos();
+		this.deadline = this.metadataCalls.nanoTime() + metadataCalls.timeout.toNanos();
 	}
 
 	/** Reads the present entry. */
 	ReplyReader<?, Step<T>> begin() {
-		return this.calls.get(this.key, ValueCodec.BYTES, ReadOptions.of())
+		return this.metadataCalls.get(this.key, ValueCodec.BYTES, ReadOptions.of())
 			.map((found) -> new Step<>(found.first().orElse(null), null));
 	}
 
 	/** Computes the new value from the present entry, and tries to store it. */
 	ReplyReader<?, Step<T>> attempt(@Nullable MetadataEntry<byte[]> found) {
-		if (this.tried && this.deadline - this.calls.nanoTime() <= 0) {
+		if (this.tried && this.deadline - this.metadataCalls.nanoTime() <= 0) {
 			throw tooLate(found);
 		}
 		this.tried = true;
@@ -70,7 +70,7 @@ final class Update<T> {
 			throw new NotAppliedException(Reason.INVALID_REQUEST,
 					this.what + " not applied: the change returned no value", null);
 		}
-		byte[] encoded = this.calls.codec.write(this.what, value, this.type.getType()).toByteArray();
+		byte[] encoded = this.metadataCalls.codec.write(this.what, value, this.type.getType()).toByteArray();
 		if (found != null && this.withoutOptions && Arrays.equals(encoded, found.value())) {
 			// The entry was read during this call, so the update takes effect at that
 			// moment.
@@ -83,20 +83,20 @@ final class Update<T> {
 				: Transaction.when(this.key).isAbsent())
 			.then(new Transaction.Step(Transaction.Step.Kind.PUT, this.key, encoded, this.life))
 			.otherwiseGet(this.key);
-		return this.calls.until(this.deadline)
+		return this.metadataCalls.until(this.deadline)
 			.commit(this.what, transaction)
 			.map((result) -> result.succeeded() ? new Step<>(null, result.stored(0, value))
 					: new Step<>(result.entry(this.key, ValueCodec.BYTES).orElse(null), null));
 	}
 
 	private <V> V read(MetadataEntry<byte[]> found, ParameterizedTypeReference<V> as) {
-		return this.calls.codec.read(this.key, UnsafeByteOperations.unsafeWrap(found.value()), as);
+		return this.metadataCalls.codec.read(this.key, UnsafeByteOperations.unsafeWrap(found.value()), as);
 	}
 
 	private ConditionFailedException tooLate(@Nullable MetadataEntry<byte[]> found) {
 		return new ConditionFailedException(
 				"%s not applied within %s: another writer changed the entry before each attempt".formatted(this.what,
-						this.calls.timeout),
+						this.metadataCalls.timeout),
 				this.key, (found != null) ? found.version() : 0,
 				(found != null) ? (as) -> read(found, ParameterizedTypeReference.forType(as)) : null);
 	}

@@ -20,7 +20,7 @@ import org.springframework.boot.autoconfigure.task.TaskExecutionAutoConfiguratio
 import org.springframework.context.SmartLifecycle;
 import org.springframework.core.task.TaskExecutor;
 
-import static io.submarine.cluster.autoconfigure.EventMembers.PATIENCE;
+import static io.submarine.cluster.autoconfigure.EventMembers.TIMEOUT;
 import static io.submarine.cluster.autoconfigure.EventMembers.client;
 import static io.submarine.cluster.autoconfigure.EventMembers.server;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -141,7 +141,7 @@ class ClosingApplicationTests {
 		@Override
 		public void destroy() {
 			client(this.port, "successor")
-				.run((successor) -> this.seen.complete(this.members.await("successor", PATIENCE).orElseThrow().id()));
+				.run((successor) -> this.seen.complete(this.members.await("successor", TIMEOUT).orElseThrow().id()));
 		}
 
 	}

@@ -48,7 +48,7 @@ import static org.mockito.Mockito.mock;
 @ExtendWith(OutputCaptureExtension.class)
 class DiscoveryAutoConfigurationTests {
 
-	private static final Duration PATIENCE = Duration.ofSeconds(30);
+	private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
 	@TempDir
 	Path directory;
@@ -69,7 +69,7 @@ class DiscoveryAutoConfigurationTests {
 
 	private static ClusterMember awaitSelf(ApplicationContext context) {
 		Cluster cluster = context.getBean(Cluster.class);
-		return Awaitility.await().atMost(PATIENCE).until(() -> cluster.self().orElse(null), (self) -> self != null);
+		return Awaitility.await().atMost(TIMEOUT).until(() -> cluster.self().orElse(null), (self) -> self != null);
 	}
 
 	@Test
@@ -119,7 +119,7 @@ class DiscoveryAutoConfigurationTests {
 		server(port).run((server) -> {
 			ClusterDirectory directory = server.getBean(ClusterDirectory.class);
 			client(port, "submarine.interpreter.group-id=python-1", "submarine.interpreter.port=9000").run((client) -> {
-				ClusterMember python = directory.await("python-1", PATIENCE).orElseThrow();
+				ClusterMember python = directory.await("python-1", TIMEOUT).orElseThrow();
 				assertThat(python.kind()).isEqualTo(ClusterMember.Kind.CLIENT);
 				assertThat(python.host()).isEqualTo("127.0.0.1");
 				assertThat(python.port()).isEqualTo(9000);
@@ -148,7 +148,7 @@ class DiscoveryAutoConfigurationTests {
 			client(port).run((second) -> {
 				assertThat(awaitSelf(second).id()).isNotEqualTo(id);
 				Awaitility.await()
-					.atMost(PATIENCE)
+					.atMost(TIMEOUT)
 					.untilAsserted(() -> assertThat(server.getBean(ClusterDirectory.class).all())
 						.filteredOn((member) -> member.kind() == ClusterMember.Kind.CLIENT)
 						.hasSize(2));
@@ -164,7 +164,7 @@ class DiscoveryAutoConfigurationTests {
 			context.start();
 			Cluster cluster = context.getBean(Cluster.class);
 			Awaitility.await()
-				.atMost(PATIENCE)
+				.atMost(TIMEOUT)
 				.until(() -> cluster.self().filter((self) -> self.incarnation() > first).isPresent());
 		});
 	}
@@ -205,9 +205,9 @@ class DiscoveryAutoConfigurationTests {
 			awaitSelf(server);
 			Recording recording = server.getBean(Recording.class);
 			client(port, "submarine.interpreter.group-id=python-1").run((client) -> Awaitility.await()
-				.atMost(PATIENCE)
+				.atMost(TIMEOUT)
 				.until(() -> recording.seen.contains("JOINED python-1")));
-			Awaitility.await().atMost(PATIENCE).until(() -> recording.seen.contains("LEFT python-1"));
+			Awaitility.await().atMost(TIMEOUT).until(() -> recording.seen.contains("LEFT python-1"));
 			assertThat(recording.seen).containsExactly("JOINED 127.0.0.1:" + port, "JOINED python-1", "LEFT python-1");
 			assertThat(recording.threads).isNotEmpty().noneMatch((thread) -> thread.startsWith("cluster-client-"));
 			assertThat(log).containsPattern("ERROR.* failed to handle the event .* JOINED");
@@ -259,7 +259,7 @@ class DiscoveryAutoConfigurationTests {
 
 				client(port, arguments).run((late) -> {
 					ConfigurableApplicationContext application = late.getSourceApplicationContext();
-					Awaitility.await().atMost(PATIENCE).until(() -> !application.isActive());
+					Awaitility.await().atMost(TIMEOUT).until(() -> !application.isActive());
 					assertThat(awaitSelf(first).incarnation()).isPositive();
 				});
 			});
@@ -276,7 +276,7 @@ class DiscoveryAutoConfigurationTests {
 			assertThat(meta.submarineServerPort()).isEqualTo(submarine);
 			assertThat(meta.workbenchServerPort()).isEqualTo(workbench);
 			Cluster other = context.getBean("workbenchCluster", Cluster.class);
-			ClusterMember self = other.members().await("127.0.0.1:" + workbench, PATIENCE).orElseThrow();
+			ClusterMember self = other.members().await("127.0.0.1:" + workbench, TIMEOUT).orElseThrow();
 			assertThat(self.cluster()).isEqualTo("workbench-server");
 			assertThat(other.self()).contains(self);
 			assertThat(other.members().all()).hasSize(1);
@@ -308,7 +308,7 @@ class DiscoveryAutoConfigurationTests {
 		given(strategy.rank(any())).willReturn(List.of());
 		server(FreePorts.next()).withBean(PlacementStrategy.class, () -> strategy).run((context) -> {
 			awaitSelf(context);
-			assertThatThrownBy(() -> context.getBean(InterpreterStarter.class).start("g", PATIENCE, (start) -> {
+			assertThatThrownBy(() -> context.getBean(InterpreterStarter.class).start("g", TIMEOUT, (start) -> {
 			})).hasMessageContaining("no server is available");
 			assertThat(context.getBean(ClusterServer.class).isRunning()).isTrue();
 		});

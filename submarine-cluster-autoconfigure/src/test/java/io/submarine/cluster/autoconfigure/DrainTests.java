@@ -24,7 +24,7 @@ import static org.awaitility.Awaitility.await;
 /** A process that is taken out of service without being ended. */
 class DrainTests {
 
-	private static final Duration PATIENCE = Duration.ofSeconds(30);
+	private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
 	@TempDir
 	Path directory;
@@ -35,7 +35,7 @@ class DrainTests {
 	}
 
 	private static ClusterMember awaitSelf(Cluster cluster) {
-		return await().atMost(PATIENCE).until(() -> cluster.self().orElse(null), (self) -> self != null);
+		return await().atMost(TIMEOUT).until(() -> cluster.self().orElse(null), (self) -> self != null);
 	}
 
 	@Test
@@ -48,10 +48,10 @@ class DrainTests {
 			assertThat(starter.loads()).hasSize(1);
 			cluster.drain(Duration.ofMillis(100));
 			assertThat(cluster.isDrained()).isTrue();
-			await().atMost(PATIENCE).until(() -> cluster.members().all().isEmpty());
+			await().atMost(TIMEOUT).until(() -> cluster.members().all().isEmpty());
 			assertThat(starter.loads()).isEmpty();
 			assertThatNotApplied(Reason.SERVER_UNAVAILABLE)
-				.isThrownBy(() -> starter.start("group", PATIENCE, (start) -> {
+				.isThrownBy(() -> starter.start("group", TIMEOUT, (start) -> {
 				}));
 			assertThat(context.getBean(ClusterServer.class).avoidsLeadership()).isTrue();
 			metadata.put("k", "v");
@@ -100,7 +100,7 @@ class DrainTests {
 				workbench.drain(Duration.ofMillis(100));
 				assertThat(workbench.isDrained()).isTrue();
 				assertThat(submarine.isDrained()).isFalse();
-				await().atMost(PATIENCE).until(() -> workbench.members().all().isEmpty());
+				await().atMost(TIMEOUT).until(() -> workbench.members().all().isEmpty());
 				awaitSelf(submarine);
 			});
 	}

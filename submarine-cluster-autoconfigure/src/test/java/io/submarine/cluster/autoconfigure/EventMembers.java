@@ -20,7 +20,7 @@ import org.springframework.context.ApplicationContext;
 /** Servers and clients that know {@link AnnotatedEvent}, for tests of their listeners. */
 final class EventMembers {
 
-	static final Duration PATIENCE = Duration.ofSeconds(30);
+	static final Duration TIMEOUT = Duration.ofSeconds(30);
 
 	private EventMembers() {
 	}
@@ -40,7 +40,7 @@ final class EventMembers {
 	}
 
 	static ConditionFactory await() {
-		return Awaitility.await().atMost(PATIENCE);
+		return Awaitility.await().atMost(TIMEOUT);
 	}
 
 	/** Publishes an event, and receives it as it was sent. */

@@ -22,7 +22,7 @@ import static org.awaitility.Awaitility.await;
 /** What {@code spring.main.lazy-initialization} makes of a process: the same. */
 class LazyInitializationTests {
 
-	private static final Duration PATIENCE = Duration.ofSeconds(30);
+	private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
 	@TempDir
 	Path directory;
@@ -35,8 +35,8 @@ class LazyInitializationTests {
 					(context) -> context.addBeanFactoryPostProcessor(new LazyInitializationBeanFactoryPostProcessor()))
 			.withBean(Joined.class)
 			.run((context) -> {
-				await().atMost(PATIENCE).until(() -> Joined.SEEN.get());
-				await().atMost(PATIENCE).until(() -> context.getBean(Cluster.class).self().isPresent());
+				await().atMost(TIMEOUT).until(() -> Joined.SEEN.get());
+				await().atMost(TIMEOUT).until(() -> context.getBean(Cluster.class).self().isPresent());
 				assertThat(context.getBean(Cluster.class).status()).isEqualTo(ClusterStatus.AVAILABLE);
 				ClusterMetadataOperations metadata = context.getBean(ClusterMetadataOperations.class);
 				metadata.put("k", "v");

@@ -32,7 +32,7 @@ import org.springframework.util.StringUtils;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** The list changes while each server has a certificate for its own host only. */
+/** The server list changes while each server has a certificate for its own host only. */
 @EnabledOnOs(value = OS.LINUX, disabledReason = "needs more than one loopback address")
 class ListChangedWithCertificatesTests {
 

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.event.EventListener;
 
-import static io.submarine.cluster.autoconfigure.EventMembers.PATIENCE;
+import static io.submarine.cluster.autoconfigure.EventMembers.TIMEOUT;
 import static io.submarine.cluster.autoconfigure.EventMembers.await;
 import static io.submarine.cluster.autoconfigure.EventMembers.awaitMember;
 import static io.submarine.cluster.autoconfigure.EventMembers.client;
@@ -115,7 +115,7 @@ class ListeningMembersTests {
 			for (int i = 0; i < 3; i++) {
 				String group = "python-" + i;
 				client(port, group).withUserConfiguration(PublishedTexts.class).run((client) -> {
-					assertThat(members.await(group, PATIENCE)).isPresent();
+					assertThat(members.await(group, TIMEOUT)).isPresent();
 					server.getBean(ClusterEventPublisher.class).send(group, new AnnotatedEvent("to you"));
 					client.getBean(PublishedTexts.class).awaitSeen("to you");
 				});

@@ -27,7 +27,7 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.context.runner.ContextConsumer;
 import org.springframework.util.backoff.FixedBackOff;
 
-import static io.submarine.cluster.autoconfigure.EventMembers.PATIENCE;
+import static io.submarine.cluster.autoconfigure.EventMembers.TIMEOUT;
 import static io.submarine.cluster.autoconfigure.EventMembers.await;
 import static io.submarine.cluster.autoconfigure.EventMembers.awaitMember;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -104,7 +104,7 @@ class TracesAcrossMembersTests {
 				.withBean(ClusterCustomizer.class,
 						() -> (options) -> options.setListenerBackOff(new FixedBackOff(0, 0)))
 				.run((client) -> {
-					assertThat(server.getBean(ClusterDirectory.class).await("python-1", PATIENCE)).isPresent();
+					assertThat(server.getBean(ClusterDirectory.class).await("python-1", TIMEOUT)).isPresent();
 					test.accept(server);
 				});
 		});

@@ -38,7 +38,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 @ExtendWith(OutputCaptureExtension.class)
 class UseWhileBeansAreMadeTests {
 
-	private static final String PATIENT = "submarine.cluster.operation-timeout=60s";
+	private static final String LONG_TIMEOUT = "submarine.cluster.operation-timeout=60s";
 
 	@TempDir
 	Path directory;
@@ -46,9 +46,9 @@ class UseWhileBeansAreMadeTests {
 	@Test
 	void constructorTakesALeaseInAServerAndInAClient() {
 		int port = FreePorts.next();
-		server(this.directory, port).withPropertyValues(PATIENT).withBean(Election.class).run((server) -> {
+		server(this.directory, port).withPropertyValues(LONG_TIMEOUT).withBean(Election.class).run((server) -> {
 			assertThat(server.getBean(Election.class).lease.isHeld()).isTrue();
-			client(port, "candidate").withPropertyValues(PATIENT)
+			client(port, "candidate").withPropertyValues(LONG_TIMEOUT)
 				.withBean(Election.class)
 				.run((client) -> assertThat(client.getBean(Election.class).lease.isHeld()).isTrue());
 		});
@@ -56,7 +56,7 @@ class UseWhileBeansAreMadeTests {
 
 	@Test
 	void otherThreadsAndTheDirectoryServeAConstructor() {
-		server(this.directory, FreePorts.next()).withPropertyValues(PATIENT)
+		server(this.directory, FreePorts.next()).withPropertyValues(LONG_TIMEOUT)
 			.withBean(Reader.class)
 			.run((server) -> assertThat(server).hasNotFailed());
 	}
@@ -68,7 +68,7 @@ class UseWhileBeansAreMadeTests {
 		CountDownLatch started = new CountDownLatch(3);
 		List<CompletableFuture<Void>> runs = ports.stream()
 			.map((port) -> CompletableFuture.runAsync(() -> server(this.directory.resolve("" + port), port)
-				.withPropertyValues(PATIENT, servers, "submarine.cluster.self=127.0.0.1:" + port)
+				.withPropertyValues(LONG_TIMEOUT, servers, "submarine.cluster.self=127.0.0.1:" + port)
 				.withBean(Election.class)
 				.run((server) -> {
 					assertThat(server).hasNotFailed();
@@ -81,7 +81,7 @@ class UseWhileBeansAreMadeTests {
 
 	@Test
 	void listenersHearOfWhatHappenedBeforeTheyWereMade() {
-		server(this.directory, FreePorts.next()).withPropertyValues(PATIENT)
+		server(this.directory, FreePorts.next()).withPropertyValues(LONG_TIMEOUT)
 			.withBean(Election.class)
 			.withBean(Statuses.class)
 			.run((server) -> await()
@@ -90,7 +90,7 @@ class UseWhileBeansAreMadeTests {
 
 	@Test
 	void listenersThatThrowAreReportedAndEndNoStart(CapturedOutput log) {
-		server(this.directory, FreePorts.next()).withPropertyValues(PATIENT)
+		server(this.directory, FreePorts.next()).withPropertyValues(LONG_TIMEOUT)
 			.withBean(Election.class)
 			.withBean(Throwing.class)
 			.run((server) -> {

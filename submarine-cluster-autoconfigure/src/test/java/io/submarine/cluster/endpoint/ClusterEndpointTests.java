@@ -21,10 +21,10 @@ import io.submarine.cluster.RetryQueueView;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.discovery.ClusterDirectory;
 import io.submarine.cluster.discovery.MemberReport;
-import io.submarine.cluster.internal.stats.MembershipView;
 import io.submarine.cluster.internal.stats.MonitoredServer;
 import io.submarine.cluster.internal.stats.ReplicaView;
 import io.submarine.cluster.internal.stats.ServerStats;
+import io.submarine.cluster.internal.stats.VotersView;
 import io.submarine.cluster.metadata.ClusterLeases;
 import io.submarine.cluster.metadata.ClusterMetadataTemplate;
 import org.jspecify.annotations.Nullable;
@@ -85,7 +85,7 @@ class ClusterEndpointTests {
 		given(this.server.cluster()).willReturn(NAME);
 		given(this.server.address()).willReturn(SELF);
 		given(this.server.view()).willReturn(view);
-		given(this.server.membership()).willReturn(MembershipView.NONE);
+		given(this.server.voters()).willReturn(VotersView.NONE);
 		given(this.server.stats()).willReturn(new ServerStats(12, 10, 7, 1, Map.of(PEER, 5L),
 				new ServerStats.Writes(4, 400), new ServerStats.Feed(6, 60),
 				new ServerStats.Store(20, 2_000, 9_000, 21, 900, 22), new ServerStats.Members(31, 32),
@@ -130,9 +130,8 @@ class ClusterEndpointTests {
 
 	@Test
 	void serverShowsHowPeersFollowAndWhatTheClusterWaitsFor() {
-		given(this.server.membership())
-			.willReturn(new MembershipView(List.of(new MembershipView.Server(SELF, 11, true, true, null),
-					new MembershipView.Server(PEER, 12, false, false, 5L)), "start b:2"));
+		given(this.server.voters()).willReturn(new VotersView(List.of(new VotersView.Server(SELF, 11, true, true, null),
+				new VotersView.Server(PEER, 12, false, false, 5L)), "start b:2"));
 		assertShown("peers", """
 				{"leader":"a:1","waitingFor":"start b:2","peers":[\
 				{"address":"a:1","self":true,"leader":true,"id":11,"voter":true,"reachable":true},\

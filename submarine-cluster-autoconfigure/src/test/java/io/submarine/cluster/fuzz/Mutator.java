@@ -19,7 +19,7 @@ public final class Mutator {
 	private final List<byte[]> samples;
 
 	/**
-	 * Creates one.
+	 * Mutates the given samples.
 	 * @param random all that is left to chance
 	 * @param samples valid input, at least one
 	 */

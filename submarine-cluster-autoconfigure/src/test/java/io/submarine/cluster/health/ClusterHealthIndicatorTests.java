@@ -12,9 +12,9 @@ import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.ClusterView;
 import io.submarine.cluster.RetryQueueView;
 import io.submarine.cluster.ServerAddress;
-import io.submarine.cluster.internal.stats.MembershipView;
 import io.submarine.cluster.internal.stats.MonitoredServer;
 import io.submarine.cluster.internal.stats.ServerStats;
+import io.submarine.cluster.internal.stats.VotersView;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -61,11 +61,11 @@ class ClusterHealthIndicatorTests {
 		given(server.stats()).willReturn(new ServerStats(12, 10, 7, 0, Map.of(), new ServerStats.Writes(4, 400),
 				new ServerStats.Feed(0, 0), new ServerStats.Store(0, 0, 0, 0, 0, 0), new ServerStats.Members(0, 0),
 				new ServerStats.Disk(5000, 1, 1, Instant.EPOCH), new ServerStats.Port(0, Map.of(), 0, 0)));
-		given(server.membership())
-			.willReturn(new MembershipView(
-					List.of(new MembershipView.Server(ServerAddress.parse("a:1"), 11, true, true, 0L),
-							new MembershipView.Server(ServerAddress.parse("b:2"), null, false, false, null)),
-					"start b:2"));
+		given(server.voters()).willReturn(
+				new VotersView(
+						List.of(new VotersView.Server(ServerAddress.parse("a:1"), 11, true, true, 0L),
+								new VotersView.Server(ServerAddress.parse("b:2"), null, false, false, null)),
+						"start b:2"));
 		given(this.cluster.server()).willReturn(Optional.of(server));
 		Health health = health(ClusterStatus.AVAILABLE, null, null);
 		assertThat(health.getStatus()).isEqualTo(Status.UP);

@@ -36,7 +36,7 @@ class ClusterLeaseTests {
 
 	private final StateMachineClient client = new StateMachineClient();
 
-	private final MetadataCalls calls = new MetadataCalls(this.client,
+	private final MetadataCalls metadataCalls = new MetadataCalls(this.client,
 			new ObservedClient(this.client, ObservationRegistry.NOOP), new ValueCodec(new JsonMetadataSerializer()),
 			TimeLimit.DEFAULT);
 
@@ -147,7 +147,7 @@ class ClusterLeaseTests {
 
 	@Test
 	void isNotHeldWhenItsClientStoppedBeforeTheAnswer() {
-		ReplyReader<?, ClusterLease> call = HeldLease.grant(this.calls, TTL, this.clock);
+		ReplyReader<?, ClusterLease> call = HeldLease.grant(this.metadataCalls, TTL, this.clock);
 		await().until(() -> this.client.state().leaseCount() == 1);
 		this.client.stop();
 		assertThat(call.await().isHeld()).isFalse();
@@ -206,7 +206,7 @@ class ClusterLeaseTests {
 		});
 		answer.orTimeout(1, TimeUnit.MILLISECONDS);
 		await().until(() -> blocked.getCount() == 0);
-		try (ClusterLease lease = new LeaseTemplate(this.calls).hold(TTL)) {
+		try (ClusterLease lease = new LeaseTemplate(this.metadataCalls).hold(TTL)) {
 			await().until(() -> this.client.keepAlives() > 0);
 			assertThat(lease.id()).isPositive();
 			assertThat(fallback).isNotDone();
@@ -218,7 +218,7 @@ class ClusterLeaseTests {
 
 	@Test
 	void timeTooShortToBeRenewedIsRejected() {
-		ClusterLeases leases = new LeaseTemplate(this.calls);
+		ClusterLeases leases = new LeaseTemplate(this.metadataCalls);
 		assertThatIllegalArgumentException().isThrownBy(() -> leases.hold(Duration.ofMillis(299)))
 			.withMessageContaining("PT0.299S");
 		assertThat(this.client.timeouts()).isEmpty();
@@ -234,7 +234,7 @@ class ClusterLeaseTests {
 	}
 
 	private ClusterLease hold() {
-		ClusterLease lease = HeldLease.grant(this.calls, TTL, this.clock).await();
+		ClusterLease lease = HeldLease.grant(this.metadataCalls, TTL, this.clock).await();
 		lease.onLost(() -> this.lost.add(Thread.currentThread().getName()));
 		return lease;
 	}

@@ -299,12 +299,12 @@ abstract class ClusterMetadataOperationsContract {
 	}
 
 	@Test
-	void watchGetsATransactionInOnePiece() {
+	void watchGetsATransactionInOneBatch() {
 		List<List<String>> seen = new CopyOnWriteArrayList<>();
 		WatchListener<MetadataChange<String>> listener = new WatchListener<>() {
 			@Override
 			public void onNext(MetadataChange<String> change) {
-				throw new AssertionError("asked for pieces");
+				throw new AssertionError("asked for single changes");
 			}
 
 			@Override
@@ -312,14 +312,14 @@ abstract class ClusterMetadataOperationsContract {
 				seen.add(changes.stream().map(MetadataChange::key).toList());
 			}
 		};
-		try (Watch watch = metadata().watch("piece/", String.class, listener, WatchOptions.fromNow())) {
+		try (Watch watch = metadata().watch("batch/", String.class, listener, WatchOptions.fromNow())) {
 			metadata()
-				.commit(Transaction.create().thenPut("piece/1", "x").thenPut("other/1", "x").thenPut("piece/2", "x"));
-			metadata().put("piece/3", "x");
+				.commit(Transaction.create().thenPut("batch/1", "x").thenPut("other/1", "x").thenPut("batch/2", "x"));
+			metadata().put("batch/3", "x");
 			await().until(() -> seen.size() == 2);
 			assertThat(watch.revision()).isPositive();
 		}
-		assertThat(seen).containsExactly(List.of("piece/1", "piece/2"), List.of("piece/3"));
+		assertThat(seen).containsExactly(List.of("batch/1", "batch/2"), List.of("batch/3"));
 	}
 
 }

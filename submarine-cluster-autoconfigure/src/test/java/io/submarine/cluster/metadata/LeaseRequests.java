@@ -17,9 +17,9 @@ public final class LeaseRequests {
 	}
 
 	public static CompletableFuture<ClusterLease> hold(ClusterClient client, Duration ttl) {
-		MetadataCalls calls = new MetadataCalls(client, new ObservedClient(client, ObservationRegistry.NOOP), CODEC,
-				TimeLimit.DEFAULT);
-		return HeldLease.grant(calls, ttl, client.scheduler().newLoop("a lease", client.ownTasks()))
+		MetadataCalls metadataCalls = new MetadataCalls(client, new ObservedClient(client, ObservationRegistry.NOOP),
+				CODEC, TimeLimit.DEFAULT);
+		return HeldLease.grant(metadataCalls, ttl, client.scheduler().newLoop("a lease", client.ownTasks()))
 			.toFuture(client.callbacks());
 	}
 

@@ -39,7 +39,7 @@ public final class OneServer implements AutoCloseable {
 	}
 
 	/** A template that is not put off by a slow machine. */
-	static ClusterMetadataTemplate patient(RoutedClusterClient client) {
+	static ClusterMetadataTemplate withLongTimeout(RoutedClusterClient client) {
 		return MetadataTemplates.of(client, new JsonMetadataSerializer(), Duration.ofSeconds(60));
 	}
 

@@ -40,7 +40,7 @@ class OneServerLifeTests {
 	@Test
 	void watchEntriesAndLeasesOutliveARestart() {
 		try (OneServer server = new OneServer(this.directory)) {
-			ClusterMetadataTemplate metadata = OneServer.patient(server.clientInside());
+			ClusterMetadataTemplate metadata = OneServer.withLongTimeout(server.clientInside());
 			List<MetadataChange<String>> seen = new CopyOnWriteArrayList<>();
 			MetadataEntry<String> stored = firstPut(metadata);
 			long lease = metadata.leases().grant(Duration.ofMinutes(5));
@@ -59,7 +59,7 @@ class OneServerLifeTests {
 	@Test
 	void leaseThatIsNotKeptAliveExpiresAndOneThatIsHeldDoesNot() {
 		try (OneServer server = new OneServer(this.directory)) {
-			ClusterMetadataTemplate metadata = OneServer.patient(server.clientOutside());
+			ClusterMetadataTemplate metadata = OneServer.withLongTimeout(server.clientOutside());
 			firstPut(metadata);
 			List<MetadataChange<String>> seen = new CopyOnWriteArrayList<>();
 			try (Watch watch = metadata.watch("", String.class, seen::add, WatchOptions.fromNow());
@@ -80,7 +80,7 @@ class OneServerLifeTests {
 	@Test
 	void entryExpiresAfterItsTimeAlsoOverARestart() {
 		try (OneServer server = new OneServer(this.directory)) {
-			ClusterMetadataTemplate metadata = OneServer.patient(server.clientInside());
+			ClusterMetadataTemplate metadata = OneServer.withLongTimeout(server.clientInside());
 			firstPut(metadata);
 			metadata.put("code", 4711, WriteOptions.expireAfter(Duration.ofSeconds(1)));
 			metadata.put("other", 4711, WriteOptions.expireAfter(Duration.ofHours(1)));

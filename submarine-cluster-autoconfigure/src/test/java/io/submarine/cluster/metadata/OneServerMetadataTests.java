@@ -16,7 +16,7 @@ class OneServerMetadataTests extends ClusterMetadataOperationsContract {
 	@BeforeAll
 	static void start(@TempDir Path directory) {
 		server = new OneServer(directory);
-		metadata = OneServer.patient(server.clientInside());
+		metadata = OneServer.withLongTimeout(server.clientInside());
 	}
 
 	@AfterAll

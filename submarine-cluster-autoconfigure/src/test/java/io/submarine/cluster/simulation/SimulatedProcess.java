@@ -152,7 +152,7 @@ final class SimulatedProcess {
 				var unused = put();
 			});
 			case 3 -> expect(
-					this.client.submit("delete",
+					this.client.write("delete",
 							Command.newBuilder().setDelete(Delete.newBuilder().setKey(anyKey())).build(), LIMIT),
 					(reply) -> {
 					});
@@ -194,7 +194,7 @@ final class SimulatedProcess {
 	CompletableFuture<Reply> put() {
 		int number = ++this.writes;
 		String value = this.name + "-" + number;
-		CompletableFuture<Reply> put = this.client.submit("put",
+		CompletableFuture<Reply> put = this.client.write("put",
 				Command.newBuilder()
 					.setPut(Put.newBuilder().setKey(anyKey()).setValue(ByteString.copyFromUtf8(value)))
 					.build(),

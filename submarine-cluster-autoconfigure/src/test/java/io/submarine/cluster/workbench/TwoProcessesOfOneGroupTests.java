@@ -59,7 +59,7 @@ class TwoProcessesOfOneGroupTests {
 	}
 
 	private static TicketLocks locks(RoutedClusterClient client, String id) {
-		return new TicketLocks(client, () -> id, ThreeServers.PATIENCE, ThreeServers.PATIENCE, (event) -> {
+		return new TicketLocks(client, () -> id, ThreeServers.TIMEOUT, ThreeServers.TIMEOUT, (event) -> {
 		});
 	}
 
@@ -122,7 +122,7 @@ class TwoProcessesOfOneGroupTests {
 		for (int i = 0; i < 3; i++) {
 			InterpreterStarter starter = new InterpreterStarter(this.cluster.directory(i), this.locks.get(i),
 					MetadataTemplates.of(this.cluster.client(i)), PlacementStrategy.leastProcesses());
-			starts.add(CompletableFuture.supplyAsync(() -> starter.start("python-1", ThreeServers.PATIENCE, (start) -> {
+			starts.add(CompletableFuture.supplyAsync(() -> starter.start("python-1", ThreeServers.TIMEOUT, (start) -> {
 				launched.add(start);
 				this.members.add(LivingMember.startedFor(process, start));
 			})));
@@ -130,7 +130,7 @@ class TwoProcessesOfOneGroupTests {
 		CompletableFuture.allOf(starts.toArray(CompletableFuture[]::new)).get(60, TimeUnit.SECONDS);
 		assertThat(launched).hasSize(1);
 		Awaitility.await().until(() -> this.locks.get(0).tickets("", false).isEmpty());
-		assertThat(this.cluster.directory(2).await("python-1", ThreeServers.PATIENCE).orElseThrow().port())
+		assertThat(this.cluster.directory(2).await("python-1", ThreeServers.TIMEOUT).orElseThrow().port())
 			.isEqualTo(9000);
 	}
 
@@ -145,10 +145,10 @@ class TwoProcessesOfOneGroupTests {
 		RoutedClusterClient process = this.cluster.newClient("process");
 		LivingMember late = LivingMember.startedFor(process, dead);
 		this.members.add(late);
-		assertThat(late.registered()).failsWithin(ThreeServers.PATIENCE);
+		assertThat(late.registered()).failsWithin(ThreeServers.TIMEOUT);
 		LivingMember right = LivingMember.startedFor(process, next);
 		this.members.add(right);
-		assertThat(right.registered()).succeedsWithin(ThreeServers.PATIENCE);
+		assertThat(right.registered()).succeedsWithin(ThreeServers.TIMEOUT);
 		InterpreterMeta meta = Awaitility.await()
 			.atMost(Duration.ofSeconds(30))
 			.until(() -> InterpreterMeta.find(this.cluster.directory(0), "python-1").orElse(null),

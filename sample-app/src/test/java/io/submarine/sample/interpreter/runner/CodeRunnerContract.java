@@ -16,7 +16,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 abstract class CodeRunnerContract {
 
-	private static final Duration PATIENCE = Duration.ofSeconds(60);
+	private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
 	private final CodeRunner runner;
 
@@ -103,8 +103,8 @@ abstract class CodeRunnerContract {
 
 	private boolean end(String code, Runnable end) {
 		CompletableFuture<Boolean> running = CompletableFuture.supplyAsync(() -> run(code));
-		Awaitility.await().atMost(PATIENCE).until(() -> output().contains("ing"));
-		Awaitility.await().atMost(PATIENCE).until(() -> {
+		Awaitility.await().atMost(TIMEOUT).until(() -> output().contains("ing"));
+		Awaitility.await().atMost(TIMEOUT).until(() -> {
 			end.run();
 			return running.isDone();
 		});

@@ -87,21 +87,21 @@ public interface ClusterClient extends AutoCloseable {
 	}
 
 	/**
-	 * Submits a write. It is sent again under the same request number until its outcome
-	 * is known or the time is up, and is applied at most once. The writes of one thread
-	 * are applied in their order. If a queue is full, here or at the leader, the write
-	 * fails at once.
+	 * Sends a write. It is sent again under the same request number until its outcome is
+	 * known or the time is up, and is applied at most once. The writes of one thread are
+	 * applied in their order. If a queue is full, here or at the leader, the write fails
+	 * at once.
 	 * @param what the operation and its object for messages, as in {@code put 'notes/7'}
 	 * @param command the write; the client sets its session, number and acknowledgement
 	 * @param timeout how long to try
 	 * @return the reply; a reply with a failure fails the future
 	 */
-	CompletableFuture<Reply> submit(String what, Command command, Duration timeout);
+	CompletableFuture<Reply> write(String what, Command command, Duration timeout);
 
 	/**
-	 * Submits a write that no caller waits for. It is committed as soon as possible,
-	 * after those that were enqueued before it. A later write of {@link #submit} to the
-	 * same key is applied later.
+	 * Enqueues a write that no caller waits for. It is committed as soon as possible,
+	 * after those that were enqueued before it. A later {@link #write} to the same key is
+	 * applied later.
 	 * @param what the operation and its object, for messages
 	 * @param change a put or a deletion, without a condition
 	 * @param replaceable whether a later one to the same key makes it superfluous
@@ -117,7 +117,7 @@ public interface ClusterClient extends AutoCloseable {
 	 * the reply is the first result; if not, it is applied now.
 	 * @param request the id in the {@link io.submarine.cluster.OutcomeUnknownException}
 	 * @param timeout how long to try
-	 * @return as of {@link #submit}. The outcome stays unknown if the session has ended,
+	 * @return as of {@link #write}. The outcome stays unknown if the session has ended,
 	 * or about {@code max-pending} later writes were made
 	 */
 	CompletableFuture<Reply> resubmit(RequestId request, Duration timeout);

@@ -14,8 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Chooses the data set that a client works with. Each founding, restore or recovery makes
- * a new one, and servers with old and new data may run side by side.
+ * Chooses the data set that a client works with. Each bootstrap, restore or recovery
+ * makes a new one, and servers with old and new data may run side by side.
  * <p>
  * The first choice is the data set of the server in this process, or of most servers. It
  * stands until a recovery replaces it, or only servers with other data have answered for
@@ -25,7 +25,7 @@ final class DataSetChoice {
 
 	private static final Logger logger = LoggerFactory.getLogger(DataSetChoice.class);
 
-	static final long PATIENCE = Duration.ofSeconds(3).toNanos();
+	static final long WAIT_NANOS = Duration.ofSeconds(3).toNanos();
 
 	private final String cluster;
 
@@ -90,9 +90,9 @@ final class DataSetChoice {
 			this.doubtedSince = since;
 			boolean allAsked = isLeaderlessSince.test(since);
 			if (this.chosen == 0) {
-				chooseFirst(dataSet, local, allAsked, now - since >= PATIENCE);
+				chooseFirst(dataSet, local, allAsked, now - since >= WAIT_NANOS);
 			}
-			else if (this.replaced.contains(this.chosen) || (allAsked && now - since >= PATIENCE)) {
+			else if (this.replaced.contains(this.chosen) || (allAsked && now - since >= WAIT_NANOS)) {
 				logger.warn(
 						"Client of cluster {}: the data was replaced. It continues with data set {} of server {} instead of {}. Its leases are lost, and its watches and listeners get a gap",
 						this.cluster, dataSet, reply.getSelf(), this.chosen);
@@ -102,7 +102,7 @@ final class DataSetChoice {
 		}
 	}
 
-	/** The servers that were counted may have stopped since, so patience ends. */
+	/** The servers that were counted may have stopped since, so the wait is limited. */
 	private void chooseFirst(long dataSet, boolean local, boolean allAsked, boolean late) {
 		int count = count(dataSet);
 		boolean most = this.reported.values().stream().allMatch((other) -> count(other) <= count);

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 final class Reads {
 
 	/** A later attempt gets twice the time of the one before. */
-	private static final long FIRST_PATIENCE = Duration.ofMillis(500).toNanos();
+	private static final long FIRST_TIMEOUT_NANOS = Duration.ofMillis(500).toNanos();
 
 	private final boolean localWithoutQuorum;
 
@@ -174,7 +174,7 @@ final class Reads {
 		@Override
 		void waits(long now) {
 			Attempt present = this.latest.get();
-			if (present != null && now - present.sentAt > FIRST_PATIENCE << Math.min(present.number - 1, 10)) {
+			if (present != null && now - present.sentAt > FIRST_TIMEOUT_NANOS << Math.min(present.number - 1, 10)) {
 				retry(present, this.problem, null);
 			}
 		}

@@ -231,7 +231,7 @@ public final class RoutedClusterClient implements ClusterClient {
 	}
 
 	@Override
-	public CompletableFuture<Reply> submit(String what, Command command, Duration timeout) {
+	public CompletableFuture<Reply> write(String what, Command command, Duration timeout) {
 		RunningClient running = begun();
 		return (running != null) ? running.called(running.retryQueue.direct(what, command, timeout))
 				: CompletableFuture.failedFuture(notApplied(what));
@@ -243,7 +243,7 @@ public final class RoutedClusterClient implements ClusterClient {
 		if (running == null) {
 			throw notApplied(what);
 		}
-		return running.retryQueue.submit(what, write, replaceable);
+		return running.retryQueue.enqueue(what, write, replaceable);
 	}
 
 	@Override

@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 final class WriteDispatcher {
 
 	/** When an answer takes longer, the client checks whether the leader still leads. */
-	private static final long PATIENCE = Duration.ofMillis(500).toNanos();
+	private static final long SLOW_ANSWER_NANOS = Duration.ofMillis(500).toNanos();
 
 	/** How often in a row waiting writes are sent without a pause. */
 	private static final int MAX_IMMEDIATE_RETRIES = 3;
@@ -266,7 +266,7 @@ final class WriteDispatcher {
 	}
 
 	void waits(PendingWrite write, long now) {
-		if (this.queue.isSentBefore(write, now - PATIENCE)) {
+		if (this.queue.isSentBefore(write, now - SLOW_ANSWER_NANOS)) {
 			this.router.verify();
 		}
 	}

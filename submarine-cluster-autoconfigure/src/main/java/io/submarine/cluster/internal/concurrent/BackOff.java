@@ -25,7 +25,7 @@ public final class BackOff {
 	private long since;
 
 	/**
-	 * Creates one.
+	 * Creates a back-off with a maximum pause.
 	 * @param max the maximum pause
 	 * @param random spreads the pauses of many clients
 	 */

@@ -18,10 +18,6 @@ public final class SerialExecutor implements Executor {
 
 	private boolean running;
 
-	/**
-	 * Creates one.
-	 * @param executor where the tasks run
-	 */
 	public SerialExecutor(Executor executor) {
 		this.executor = executor;
 	}

@@ -58,8 +58,8 @@ final class ClusterEventCodec {
 
 	/**
 	 * Adds the type of a class to the allow-list, because code of the application names
-	 * the class. Returns the name of the type; none if neither the class nor a supertype
-	 * is annotated.
+	 * the class. Returns the name of the type; {@code null} if neither the class nor a
+	 * supertype is annotated.
 	 */
 	@Nullable String register(Class<?> payload) {
 		String known = this.names.get(payload);
@@ -90,7 +90,9 @@ final class ClusterEventCodec {
 		return this.types.keySet();
 	}
 
-	/** The class of a type's payloads; none if the type is not registered here. */
+	/**
+	 * The class of a type's payloads; {@code null} if the type is not registered here.
+	 */
 	@Nullable Class<?> payloadOf(String type) {
 		return this.types.get(type);
 	}

@@ -382,7 +382,7 @@ public final class ClusterEventListeners implements ClusterEventListenerRegistry
 	public interface ObserverFactory {
 
 		/**
-		 * Creates an observer.
+		 * Creates the observer of one listener.
 		 * @param cluster the cluster whose events the listener receives
 		 * @param listener the id of the listener
 		 * @param lag the number of revisions that the listener is behind

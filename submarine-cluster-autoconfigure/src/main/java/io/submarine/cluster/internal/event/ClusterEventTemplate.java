@@ -43,7 +43,7 @@ public final class ClusterEventTemplate implements ClusterEventPublisher {
 
 	final Settings settings;
 
-	/** Where listeners store their positions; none to keep them in memory. */
+	/** Where listeners store their positions; {@code null} to keep them in memory. */
 	final @Nullable Path directory;
 
 	private final ObservedClient observed;
@@ -53,14 +53,15 @@ public final class ClusterEventTemplate implements ClusterEventPublisher {
 	private final ClusterMember.Kind memberKind;
 
 	/**
-	 * Creates a template.
+	 * Creates a template that publishes as the given member.
 	 * @param client a client of the cluster
 	 * @param types classes with {@link ClusterEventType}; others are added when a
 	 * listener or a publisher names them
 	 * @param mapper writes and reads the events
 	 * @param memberId the id of this process as a member: the origin of its events
 	 * @param memberKind the kind of member that this process is
-	 * @param directory where listeners store their positions; none to keep them in memory
+	 * @param directory where listeners store their positions; {@code null} to keep them
+	 * in memory
 	 * @param settings how listeners are called
 	 * @throws IllegalArgumentException if the name of a type is malformed, or is given to
 	 * two classes
@@ -111,7 +112,7 @@ public final class ClusterEventTemplate implements ClusterEventPublisher {
 
 	private CompletableFuture<PublishedEvent> submitAsync(Object event, String target) {
 		AsyncCalls async = new AsyncCalls(this.client.callbacks());
-		return async.start(() -> async.chain(submit(encode(event, target))));
+		return async.start(() -> async.chain(write(encode(event, target))));
 	}
 
 	@Override
@@ -125,13 +126,13 @@ public final class ClusterEventTemplate implements ClusterEventPublisher {
 
 	/** An event that is published again after a failure keeps its id. */
 	PublishedEvent publish(EventMessage message) {
-		return submit(message).await();
+		return write(message).await();
 	}
 
-	private ReplyReader<?, PublishedEvent> submit(EventMessage message) {
+	private ReplyReader<?, PublishedEvent> write(EventMessage message) {
 		String what = "publish '%s' %s".formatted(message.type(), message.id());
 		Command command = Command.newBuilder().setPublish(EventContent.publish(message)).build();
-		return ReplyReader.ofWrite(what, this.observed.submit(what, command, this.settings.timeout()),
+		return ReplyReader.ofWrite(what, this.observed.write(what, command, this.settings.timeout()),
 				(reply) -> new PublishedEvent(message.id(), reply.getPublish().getRevision()));
 	}
 

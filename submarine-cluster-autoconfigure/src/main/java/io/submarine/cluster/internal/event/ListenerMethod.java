@@ -146,7 +146,8 @@ final class ListenerMethod implements ListenerTarget {
 	}
 
 	/**
-	 * The position among the methods that share a listener; none for its own listener.
+	 * The position among the methods that share a listener; {@code null} for its own
+	 * listener.
 	 */
 	@Nullable Integer order() {
 		return OrderUtils.getOrder(this.method);

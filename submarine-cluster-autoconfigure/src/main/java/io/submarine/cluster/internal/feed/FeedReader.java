@@ -22,10 +22,6 @@ public final class FeedReader {
 
 	private final ClusterClient client;
 
-	/**
-	 * Creates a reader.
-	 * @param client the client of the cluster
-	 */
 	public FeedReader(ClusterClient client) {
 		this.client = client;
 	}

@@ -11,8 +11,7 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 
 /**
- * Writes small files as a whole and forces them to disk, also on a thread that is
- * interrupted.
+ * Writes small files as a whole and fsyncs them, also on a thread that is interrupted.
  */
 public final class DurableFile {
 
@@ -35,19 +34,19 @@ public final class DurableFile {
 			out.getFD().sync();
 		}
 		Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-		force(file.resolveSibling("."));
+		fsync(file.resolveSibling("."));
 	}
 
 	/**
-	 * Forces a file, or the entries of a folder, to disk. Windows cannot open a folder:
-	 * there its entries depend on the journal of the file system.
+	 * Fsyncs a file, or the entries of a folder. Windows cannot open a folder: there its
+	 * entries depend on the journal of the file system.
 	 * @param path the file or folder
 	 * @throws IOException if the file or folder may not be on disk
 	 */
-	public static void force(Path path) throws IOException {
+	public static void fsync(Path path) throws IOException {
 		boolean interrupted = false;
 		try {
-			while (!forced(path)) {
+			while (!tryFsync(path)) {
 				interrupted |= Thread.interrupted();
 			}
 		}
@@ -59,9 +58,9 @@ public final class DurableFile {
 	}
 
 	/** Returns false if an interrupt has closed the channel. */
-	private static boolean forced(Path path) throws IOException {
+	private static boolean tryFsync(Path path) throws IOException {
 		boolean folder = Files.isDirectory(path);
-		// On Windows, force has no effect on a file that is opened for reading.
+		// On Windows, fsync has no effect on a file that is opened for reading.
 		try (FileChannel channel = FileChannel.open(path,
 				folder ? StandardOpenOption.READ : StandardOpenOption.WRITE)) {
 			channel.force(true);

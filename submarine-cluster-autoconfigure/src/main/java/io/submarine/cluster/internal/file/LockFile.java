@@ -36,7 +36,7 @@ public final class LockFile implements Closeable {
 	/**
 	 * Locks a file, and creates it if it does not exist.
 	 * @param directory exists
-	 * @return none if the file is locked already
+	 * @return {@code null} if the file is locked already
 	 */
 	public static @Nullable LockFile tryLock(Path directory, String name) throws IOException {
 		Path file = directory.toRealPath().resolve(name);

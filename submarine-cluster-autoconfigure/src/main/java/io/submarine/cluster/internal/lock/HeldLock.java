@@ -22,7 +22,7 @@ final class HeldLock implements ClusterLock {
 
 	private static final Logger logger = LoggerFactory.getLogger(ClusterLocks.class);
 
-	private final LockCalls calls;
+	private final LockCalls lockCalls;
 
 	private final LockLease lease;
 
@@ -39,8 +39,8 @@ final class HeldLock implements ClusterLock {
 
 	private volatile boolean closed;
 
-	HeldLock(LockCalls calls, LockLease lease, String key, long token, Supplier<Future<?>> release) {
-		this.calls = calls;
+	HeldLock(LockCalls lockCalls, LockLease lease, String key, long token, Supplier<Future<?>> release) {
+		this.lockCalls = lockCalls;
 		this.lease = lease;
 		this.key = key;
 		this.token = token;
@@ -64,7 +64,7 @@ final class HeldLock implements ClusterLock {
 
 	@Override
 	public void onLost(Runnable task) {
-		var unused = this.lost.thenRunAsync(() -> run(task), this.calls.client.callbacks());
+		var unused = this.lost.thenRunAsync(() -> run(task), this.lockCalls.client.callbacks());
 	}
 
 	void lost() {
@@ -99,7 +99,7 @@ final class HeldLock implements ClusterLock {
 			this.begun.remove(Thread.currentThread());
 			tasks = List.copyOf(this.begun.values());
 		}
-		long deadline = this.calls.nanoTime() + this.calls.timeout.toNanos();
+		long deadline = this.lockCalls.nanoTime() + this.lockCalls.timeout.toNanos();
 		tasks.forEach((task) -> await(task, deadline));
 		String problem = await(release(), deadline);
 		if (problem != null && this.lease.isHeld()) {
@@ -120,7 +120,7 @@ final class HeldLock implements ClusterLock {
 	 */
 	private @Nullable String await(Future<?> done, long deadline) {
 		try {
-			done.get(deadline - this.calls.nanoTime(), TimeUnit.NANOSECONDS);
+			done.get(deadline - this.lockCalls.nanoTime(), TimeUnit.NANOSECONDS);
 			return null;
 		}
 		catch (ExecutionException ex) {

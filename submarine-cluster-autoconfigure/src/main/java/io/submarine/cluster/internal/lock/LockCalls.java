@@ -69,13 +69,13 @@ final class LockCalls implements Executor {
 	}
 
 	CompletableFuture<Reply> grant(Duration ttl) {
-		return submit("grant a lease for locks",
+		return write("grant a lease for locks",
 				Command.newBuilder().setLeaseGrant(LeaseGrant.newBuilder().setTtlMillis(ttl.toMillis())));
 	}
 
 	/** Stores a ticket. After a failure it may exist, but cannot appear later. */
 	void put(String key, ByteString value, long lease, Consumer<Reply> done, Consumer<Throwable> failed) {
-		settle(submit("put '" + key + "'",
+		settle(write("put '" + key + "'",
 				Command.newBuilder().setPut(Put.newBuilder().setKey(key).setValue(value).setLeaseId(lease))), done,
 				failed);
 	}
@@ -102,7 +102,7 @@ final class LockCalls implements Executor {
 	}
 
 	private void delete(String key, Runnable done, Consumer<Throwable> failed, BackOff backOff) {
-		when(submit("delete '" + key + "'", Command.newBuilder().setDelete(Delete.newBuilder().setKey(key))),
+		when(write("delete '" + key + "'", Command.newBuilder().setDelete(Delete.newBuilder().setKey(key))),
 				(reply) -> done.run(), (failure) -> {
 					failed.accept(failure);
 					if (this.client.isRunning()) {
@@ -122,8 +122,8 @@ final class LockCalls implements Executor {
 		this.loop.schedule(step, PAUSE.plusNanos(backOff.pause(nanoTime())));
 	}
 
-	private CompletableFuture<Reply> submit(String what, Command.Builder command) {
-		return this.client.submit(what, command.setReservedKeys(true).build(), this.timeout);
+	private CompletableFuture<Reply> write(String what, Command.Builder command) {
+		return this.client.write(what, command.setReservedKeys(true).build(), this.timeout);
 	}
 
 	/** Lists tickets. One that exists from the first page to the last is among them. */

@@ -33,7 +33,7 @@ final class LockLease {
 
 	final TicketFeed feed;
 
-	private final LockCalls calls;
+	private final LockCalls lockCalls;
 
 	private final Duration trusted;
 
@@ -43,24 +43,24 @@ final class LockLease {
 
 	private long tickets;
 
-	LockLease(LockCalls calls, long id, Duration ttl, Moment sentAt, BiConsumer<LockLease, String> onLost) {
-		this.calls = calls;
+	LockLease(LockCalls lockCalls, long id, Duration ttl, Moment sentAt, BiConsumer<LockLease, String> onLost) {
+		this.lockCalls = lockCalls;
 		this.id = id;
 		this.trusted = ttl.multipliedBy(2).dividedBy(3);
 		this.onLost = onLost;
-		this.feed = new TicketFeed(calls, this::lose);
-		this.keeper = new LeaseKeeper(id, sentAt, new Policy(ttl.dividedBy(RENEWALS), this.trusted, true), calls.loop,
-				this::renew, (loss) -> lost(describe(loss)));
+		this.feed = new TicketFeed(lockCalls, this::lose);
+		this.keeper = new LeaseKeeper(id, sentAt, new Policy(ttl.dividedBy(RENEWALS), this.trusted, true),
+				lockCalls.loop, this::renew, (loss) -> lost(describe(loss)));
 	}
 
 	void start() {
-		this.keeper.revokeAtStop(this.calls.client.heldLeases());
+		this.keeper.revokeAtStop(this.lockCalls.client.heldLeases());
 		// At once, because the grant may have used up most of the time.
 		this.keeper.startNow();
 	}
 
 	private CompletableFuture<Long> renew(Duration left) {
-		CompletableFuture<List<Long>> answer = this.calls.client.keepAlive(List.of(this.id), left);
+		CompletableFuture<List<Long>> answer = this.lockCalls.client.keepAlive(List.of(this.id), left);
 		this.feed.review();
 		return answer.thenApply((ttls) -> ttls.get(0));
 	}
@@ -89,7 +89,7 @@ final class LockLease {
 	}
 
 	private void lost(String why) {
-		this.calls.execute(() -> {
+		this.lockCalls.execute(() -> {
 			this.feed.close();
 			this.onLost.accept(this, why);
 		});

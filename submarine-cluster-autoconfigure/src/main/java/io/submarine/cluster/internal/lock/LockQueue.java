@@ -37,7 +37,7 @@ final class LockQueue {
 
 	private final TicketLocks locks;
 
-	private final LockCalls calls;
+	private final LockCalls lockCalls;
 
 	private final Set<Waiter> waiters = new LinkedHashSet<>();
 
@@ -50,11 +50,11 @@ final class LockQueue {
 
 	private boolean warned;
 
-	LockQueue(String name, TicketLocks locks, LockCalls calls) {
+	LockQueue(String name, TicketLocks locks, LockCalls lockCalls) {
 		this.name = name;
 		this.locks = locks;
-		this.calls = calls;
-		this.backOff = calls.backOff();
+		this.lockCalls = lockCalls;
+		this.backOff = lockCalls.backOff();
 	}
 
 	void add(Waiter waiter) {
@@ -118,7 +118,7 @@ final class LockQueue {
 
 	/** So a caller that does not wait costs no log entry if the lock is taken. */
 	private void lookFirst() {
-		this.calls.when(listTickets(), (listing) -> {
+		this.lockCalls.when(listTickets(), (listing) -> {
 			if (listing.tickets().isEmpty()) {
 				begin();
 			}
@@ -130,11 +130,11 @@ final class LockQueue {
 	}
 
 	private CompletableFuture<Listing> listTickets() {
-		return this.calls.list(Ticket.prefixOf(this.name), Query.Consistency.LINEARIZABLE);
+		return this.lockCalls.list(Ticket.prefixOf(this.name), Query.Consistency.LINEARIZABLE);
 	}
 
 	private void begin() {
-		this.calls.when(this.locks.lease(), (lease) -> {
+		this.lockCalls.when(this.locks.lease(), (lease) -> {
 			Waiter first = first();
 			if (first != null && lease.isHeld()) {
 				this.turn = new Turn(lease, first.purpose);
@@ -148,7 +148,7 @@ final class LockQueue {
 		failed(failure);
 		this.preparing = first() != null;
 		if (this.preparing) {
-			this.calls.retry(this::resume, this.backOff);
+			this.lockCalls.retry(this::resume, this.backOff);
 		}
 		else {
 			advance();
@@ -169,7 +169,7 @@ final class LockQueue {
 		// A cluster that does not answer is logged elsewhere, with the reason.
 		if (!this.warned && first() != null && failure instanceof NotAppliedException rejected
 				&& rejected.reason() != Reason.NO_QUORUM
-				&& this.calls.client.view().status() == ClusterStatus.AVAILABLE) {
+				&& this.lockCalls.client.view().status() == ClusterStatus.AVAILABLE) {
 			this.warned = true;
 			logger.warn("This process cannot queue for lock '{}', and keeps trying: {}", this.name,
 					failure.getMessage());
@@ -217,10 +217,10 @@ final class LockQueue {
 
 		void put() {
 			ByteString value = Ticket.value(LockQueue.this.locks.self(), this.purpose,
-					LockQueue.this.calls.loop.clock().instant());
+					LockQueue.this.lockCalls.loop.clock().instant());
 			this.lease.feed.add(LockQueue.this.name, this);
-			LockQueue.this.calls.put(this.key, value, this.lease.id, (reply) -> list(
-					() -> LockQueue.this.calls.listFrom(Ticket.prefixOf(LockQueue.this.name), reply.getRevision())),
+			LockQueue.this.lockCalls.put(this.key, value, this.lease.id, (reply) -> list(
+					() -> LockQueue.this.lockCalls.listFrom(Ticket.prefixOf(LockQueue.this.name), reply.getRevision())),
 					this::notPut);
 		}
 
@@ -255,12 +255,12 @@ final class LockQueue {
 			if (this.state != State.HELD || !this.lease.isHeld()) {
 				return;
 			}
-			LockQueue.this.calls.when(listTickets(), (listing) -> {
+			LockQueue.this.lockCalls.when(listTickets(), (listing) -> {
 				if (listing.tickets().stream().noneMatch((ticket) -> ticket.getKey().equals(this.key))) {
 					deleted(this.key);
 				}
 				this.unfollowed = listing.cursor();
-			}, (failure) -> LockQueue.this.calls.retry(this::checkTicket, LockQueue.this.backOff));
+			}, (failure) -> LockQueue.this.lockCalls.retry(this::checkTicket, LockQueue.this.backOff));
 		}
 
 		@Override
@@ -280,9 +280,9 @@ final class LockQueue {
 				return;
 			}
 			this.state = State.LISTING;
-			LockQueue.this.calls.when(request.get(), this::listed, (failure) -> {
+			LockQueue.this.lockCalls.when(request.get(), this::listed, (failure) -> {
 				report(failure);
-				LockQueue.this.calls.retry(this::list, LockQueue.this.backOff);
+				LockQueue.this.lockCalls.retry(this::list, LockQueue.this.backOff);
 			});
 		}
 
@@ -357,8 +357,8 @@ final class LockQueue {
 		}
 
 		private void offer(Waiter waiter) {
-			HeldLock offered = new HeldLock(LockQueue.this.calls, this.lease, this.key, oldest().getCreateRevision(),
-					this::release);
+			HeldLock offered = new HeldLock(LockQueue.this.lockCalls, this.lease, this.key,
+					oldest().getCreateRevision(), this::release);
 			LockQueue.this.locks.held.incrementAndGet();
 			if (waiter.result.complete(offered)) {
 				this.state = State.HELD;
@@ -372,7 +372,7 @@ final class LockQueue {
 
 		/** Called on the thread that closes the lock. */
 		private Future<?> release() {
-			LockQueue.this.calls.execute(() -> {
+			LockQueue.this.lockCalls.execute(() -> {
 				if (isCurrent()) {
 					LockQueue.this.locks.held.decrementAndGet();
 				}
@@ -395,7 +395,7 @@ final class LockQueue {
 		private void delete() {
 			this.state = State.DELETING;
 			this.lease.feed.remove(LockQueue.this.name, this);
-			LockQueue.this.calls.delete(this.key, () -> {
+			LockQueue.this.lockCalls.delete(this.key, () -> {
 				this.released.complete(null);
 				end();
 			}, (failure) -> {

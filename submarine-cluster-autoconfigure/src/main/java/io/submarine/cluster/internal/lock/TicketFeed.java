@@ -27,7 +27,7 @@ final class TicketFeed implements FeedListener {
 
 	private static final Logger logger = LoggerFactory.getLogger(ClusterLocks.class);
 
-	private final LockCalls calls;
+	private final LockCalls lockCalls;
 
 	private final Consumer<String> loseLease;
 
@@ -39,8 +39,8 @@ final class TicketFeed implements FeedListener {
 	/** The subscription misses no deletion from this revision on. */
 	private long completeFrom;
 
-	TicketFeed(LockCalls calls, Consumer<String> loseLease) {
-		this.calls = calls;
+	TicketFeed(LockCalls lockCalls, Consumer<String> loseLease) {
+		this.lockCalls = lockCalls;
 		this.loseLease = loseLease;
 	}
 
@@ -57,8 +57,8 @@ final class TicketFeed implements FeedListener {
 	boolean follow(FeedCursor listed) {
 		if (this.subscription == null) {
 			this.completeFrom = listed.nextRevision();
-			this.subscription = new FeedReader(this.calls.client)
-				.subscribe(FeedFilter.nothing().withEntries(Ticket.PREFIX).withoutPuts(), listed, this, this.calls);
+			this.subscription = new FeedReader(this.lockCalls.client)
+				.subscribe(FeedFilter.nothing().withEntries(Ticket.PREFIX).withoutPuts(), listed, this, this.lockCalls);
 		}
 		return listed.nextRevision() >= this.completeFrom;
 	}

@@ -48,7 +48,7 @@ public final class TicketLocks implements ClusterLocks {
 
 	final AtomicLong lost = new AtomicLong();
 
-	private final LockCalls calls;
+	private final LockCalls lockCalls;
 
 	private final Supplier<String> self;
 
@@ -87,8 +87,8 @@ public final class TicketLocks implements ClusterLocks {
 		this(new LockCalls(client, timeout), self, ttl, events);
 	}
 
-	TicketLocks(LockCalls calls, Supplier<String> self, Duration ttl, Consumer<LeadershipEvent> events) {
-		this.calls = calls;
+	TicketLocks(LockCalls lockCalls, Supplier<String> self, Duration ttl, Consumer<LeadershipEvent> events) {
+		this.lockCalls = lockCalls;
 		this.self = self;
 		this.ttl = ttl;
 		this.events = events;
@@ -126,15 +126,15 @@ public final class TicketLocks implements ClusterLocks {
 	 */
 	public @Nullable ClusterLock tryAcquire(String name, Duration wait, String purpose) {
 		Ticket.checkName(name);
-		if (!this.calls.client.isRunning()) {
+		if (!this.lockCalls.client.isRunning()) {
 			// The first call starts the client and the server, which may block or throw.
-			var unused = this.calls.client.keepAlive(List.of(), this.calls.timeout);
+			var unused = this.lockCalls.client.keepAlive(List.of(), this.lockCalls.timeout);
 		}
-		long begun = this.calls.nanoTime();
+		long begun = this.lockCalls.nanoTime();
 		long nanos = Math.max(0, TimeUnit.NANOSECONDS.convert(wait));
 		Outcome outcome = Outcome.FAILED;
 		try {
-			HeldLock lock = await(enqueue(name, (nanos == 0) ? Waiter.Kind.NOW : Waiter.Kind.PATIENT, purpose),
+			HeldLock lock = await(enqueue(name, (nanos == 0) ? Waiter.Kind.NOW : Waiter.Kind.WAITING, purpose),
 					begun + nanos);
 			outcome = (lock != null) ? Outcome.ACQUIRED : Outcome.TAKEN;
 			return lock;
@@ -142,22 +142,23 @@ public final class TicketLocks implements ClusterLocks {
 		finally {
 			Observer observing = this.observer;
 			if (observing != null) {
-				observing.waited(outcome, this.calls.nanoTime() - begun);
+				observing.waited(outcome, this.lockCalls.nanoTime() - begun);
 			}
 		}
 	}
 
 	private @Nullable HeldLock await(Waiter waiter, long deadline) {
 		try {
-			if (!isDoneWithin(waiter.answered, this.calls.timeout.toNanos())) {
+			if (!isDoneWithin(waiter.answered, this.lockCalls.timeout.toNanos())) {
 				cancel(waiter);
-				ClusterView view = this.calls.client.view();
+				ClusterView view = this.lockCalls.client.view();
 				throw notAcquired(waiter, Reason.NO_QUORUM,
-						"no answer within %s ms: %s".formatted(this.calls.timeout.toMillis(),
+						"no answer within %s ms: %s".formatted(this.lockCalls.timeout.toMillis(),
 								Objects.requireNonNullElse(view.detail(), "the cluster is slow or cannot be reached")),
 						null);
 			}
-			HeldLock lock = isDoneWithin(waiter.result, deadline - this.calls.nanoTime()) ? waiter.result.get() : null;
+			HeldLock lock = isDoneWithin(waiter.result, deadline - this.lockCalls.nanoTime()) ? waiter.result.get()
+					: null;
 			return (lock != null) ? lock : withdraw(waiter);
 		}
 		catch (InterruptedException ex) {
@@ -191,12 +192,12 @@ public final class TicketLocks implements ClusterLocks {
 
 	Waiter enqueue(String name, Waiter.Kind kind, String purpose) {
 		Waiter waiter = new Waiter(name, kind, purpose);
-		this.calls.execute(() -> {
+		this.lockCalls.execute(() -> {
 			if (this.stopped) {
 				waiter.result.completeExceptionally(stoppedFailure());
 			}
 			else {
-				this.queues.computeIfAbsent(name, (absent) -> new LockQueue(name, this, this.calls)).add(waiter);
+				this.queues.computeIfAbsent(name, (absent) -> new LockQueue(name, this, this.lockCalls)).add(waiter);
 			}
 		});
 		return waiter;
@@ -205,7 +206,7 @@ public final class TicketLocks implements ClusterLocks {
 	/** Ends a wait. Returns the lock if it was granted before. */
 	private @Nullable HeldLock withdraw(Waiter waiter) {
 		HeldLock lock = waiter.giveUp();
-		this.calls.execute(() -> {
+		this.lockCalls.execute(() -> {
 			LockQueue queue = this.queues.get(waiter.name);
 			if (queue != null) {
 				queue.remove(waiter);
@@ -236,14 +237,14 @@ public final class TicketLocks implements ClusterLocks {
 			return CompletableFuture.completedFuture(this.lease);
 		}
 		if (this.granting == null || this.granting.isDone()) {
-			Moment sentAt = this.calls.loop.clock().now();
-			this.granting = this.calls.grant(this.ttl).thenApplyAsync((reply) -> {
-				LockLease granted = new LockLease(this.calls, reply.getLease().getId(), this.ttl, sentAt,
+			Moment sentAt = this.lockCalls.loop.clock().now();
+			this.granting = this.lockCalls.grant(this.ttl).thenApplyAsync((reply) -> {
+				LockLease granted = new LockLease(this.lockCalls, reply.getLease().getId(), this.ttl, sentAt,
 						this::leaseLost);
 				this.lease = granted;
 				granted.start();
 				return granted;
-			}, this.calls);
+			}, this.lockCalls);
 		}
 		return this.granting;
 	}
@@ -276,7 +277,7 @@ public final class TicketLocks implements ClusterLocks {
 		if (election == null) {
 			Ticket.checkName(name);
 			election = new Election(name, this,
-					this.calls.client.scheduler().newLoop("election " + name, this.calls.client.callbacks()),
+					this.lockCalls.client.scheduler().newLoop("election " + name, this.lockCalls.client.callbacks()),
 					this.ttl.dividedBy(3), listener);
 			this.elections.put(name, election);
 			Observer observing = this.observer;
@@ -317,14 +318,14 @@ public final class TicketLocks implements ClusterLocks {
 	 */
 	public void stop() {
 		this.stopped = true;
-		if (this.calls.client.isRunning()) {
-			CompletableFuture.runAsync(this::endAll, this.calls).join();
+		if (this.lockCalls.client.isRunning()) {
+			CompletableFuture.runAsync(this::endAll, this.lockCalls).join();
 		}
 	}
 
 	/** Ends the present waits, so that the threads of beans can end. Later calls work. */
 	public void endWaits() {
-		this.calls.execute(this::failWaiters);
+		this.lockCalls.execute(this::failWaiters);
 	}
 
 	private void failWaiters() {
@@ -356,7 +357,7 @@ public final class TicketLocks implements ClusterLocks {
 	public NavigableMap<String, List<Ticket>> tickets(String prefix, boolean local) {
 		return ReplyReader
 			.ofRead("list locks",
-					this.calls.list(Ticket.PREFIX + prefix,
+					this.lockCalls.list(Ticket.PREFIX + prefix,
 							local ? Query.Consistency.LOCAL : Query.Consistency.LINEARIZABLE),
 					LockCalls.Listing::tickets)
 			.await()

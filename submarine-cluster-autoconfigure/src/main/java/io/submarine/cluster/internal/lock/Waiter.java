@@ -60,7 +60,7 @@ final class Waiter {
 		NOW,
 
 		/** Waits for other holders. */
-		PATIENT,
+		WAITING,
 
 		/** Waits for other holders, and for a cluster that does not answer at first. */
 		CANDIDATE

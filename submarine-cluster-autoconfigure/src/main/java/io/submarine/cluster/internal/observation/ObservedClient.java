@@ -35,24 +35,20 @@ public final class ObservedClient {
 
 	private final ObservationRegistry registry;
 
-	/**
-	 * Creates an observed client.
-	 * @param client makes the calls
-	 * @param registry the registry
-	 */
 	public ObservedClient(ClusterClient client, ObservationRegistry registry) {
 		this.client = client;
 		this.registry = registry;
 	}
 
-	public CompletableFuture<Reply> submit(String what, Command command, Duration timeout) {
+	public CompletableFuture<Reply> write(String what, Command command, Duration timeout) {
 		if (this.registry.isNoop()) {
-			return this.client.submit(what, command, timeout);
+			return this.client.write(what, command, timeout);
 		}
 		Map<String, String> headers = new HashMap<>();
 		Observation observation = command.hasPublish() ? ClusterObservations.publish(this.registry,
-				this.client.cluster(), command.getPublish().getEvent(), headers) : write(operation(command), headers);
-		return observe(observation, () -> this.client.submit(what, EventHeaders.add(command, headers), timeout),
+				this.client.cluster(), command.getPublish().getEvent(), headers)
+				: writeObservation(operation(command), headers);
+		return observe(observation, () -> this.client.write(what, EventHeaders.add(command, headers), timeout),
 				Reply::getRevision);
 	}
 
@@ -69,16 +65,17 @@ public final class ObservedClient {
 
 	public CompletableFuture<Long> enqueue(String what, Operation change, boolean replaceable) {
 		return this.registry.isNoop() ? this.client.enqueue(what, change, replaceable)
-				: observe(write("submit", new HashMap<>()), () -> this.client.enqueue(what, change, replaceable),
-						Long::longValue);
+				: observe(writeObservation("submit", new HashMap<>()),
+						() -> this.client.enqueue(what, change, replaceable), Long::longValue);
 	}
 
 	public CompletableFuture<Reply> resubmit(RequestId request, Duration timeout) {
-		return this.registry.isNoop() ? this.client.resubmit(request, timeout) : observe(
-				write("resubmit", new HashMap<>()), () -> this.client.resubmit(request, timeout), Reply::getRevision);
+		return this.registry.isNoop() ? this.client.resubmit(request, timeout)
+				: observe(writeObservation("resubmit", new HashMap<>()), () -> this.client.resubmit(request, timeout),
+						Reply::getRevision);
 	}
 
-	private Observation write(String operation, Map<String, String> headers) {
+	private Observation writeObservation(String operation, Map<String, String> headers) {
 		return ClusterObservations.write(this.registry, this.client.cluster(), operation, headers);
 	}
 

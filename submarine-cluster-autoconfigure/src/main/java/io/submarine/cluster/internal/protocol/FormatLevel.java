@@ -44,7 +44,7 @@ public enum FormatLevel {
 	 * while newer ones apply it. Uses reflection, so it is only for commands of newer
 	 * clients.
 	 * @param level the level of the cluster
-	 * @return why the command is refused; none if all servers know all of it
+	 * @return why the command is refused; {@code null} if all servers know all of it
 	 */
 	public static @Nullable String refusal(Message command, int level) {
 		if (!command.getUnknownFields().asMap().isEmpty()) {

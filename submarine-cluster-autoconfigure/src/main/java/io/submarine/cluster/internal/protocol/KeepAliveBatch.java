@@ -71,7 +71,8 @@ public final class KeepAliveBatch<T> {
 	/**
 	 * Divides the reply to the message among the callers.
 	 * @param reply the reply
-	 * @return one reply for each caller, in order; none if it does not match the message
+	 * @return one reply for each caller, in order; {@code null} if it does not match the
+	 * message
 	 */
 	public @Nullable List<KeepAliveReply> split(KeepAliveReply reply) {
 		if (reply.getTtlMillisCount() != this.message.getLeaseIdsCount()

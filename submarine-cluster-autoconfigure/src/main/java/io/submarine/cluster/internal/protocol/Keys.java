@@ -27,7 +27,8 @@ public final class Keys {
 	/**
 	 * Checks a key.
 	 * @param key the key
-	 * @return the rule that the key breaks, as a text for messages; none if it is valid
+	 * @return the rule that the key breaks, as a text for messages; {@code null} if it is
+	 * valid
 	 */
 	public static @Nullable String problem(String key) {
 		if (key.isEmpty()) {

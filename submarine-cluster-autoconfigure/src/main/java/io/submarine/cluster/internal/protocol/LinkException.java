@@ -12,7 +12,7 @@ public final class LinkException extends RuntimeException {
 	private final boolean refused;
 
 	/**
-	 * Creates one.
+	 * Reports a failure, and whether the request may have been received.
 	 * @param message the reason, with the server's address
 	 * @param sent whether the request may have reached the server
 	 * @param cause the failure of the transport

@@ -30,14 +30,14 @@ public interface LocalServer extends ClusterService {
 
 	/**
 	 * Returns why the server does not answer local reads now. Costs one volatile read.
-	 * @return none if it answers them
+	 * @return {@code null} if it answers them
 	 */
 	@Nullable Refusal localReadRefusal();
 
 	/**
 	 * Returns an entry from the server's own state. Costs a map look-up.
 	 * @param key the key
-	 * @return none if there is no such entry
+	 * @return {@code null} if there is no such entry
 	 */
 	@Nullable Entry localGet(String key);
 

@@ -18,7 +18,7 @@
  * it to those that clients may not send, and create it only at its level.</li>
  * <li>{@link io.submarine.cluster.internal.protocol.CommandText}: if clients send text in
  * it, add a case.</li>
- * <li>{@code internal.client.ClusterClient}: {@code submit} sends the command.
+ * <li>{@code internal.client.ClusterClient}: {@code write} sends the command.
  * {@code internal.observation.ObservedClient} names it for metrics and traces.</li>
  * <li>Test it with a new trace in {@code internal/state/traces}, which {@code TraceTests}
  * runs, and add it to {@code ReferenceCommands} and {@code RandomCommands}.</li>

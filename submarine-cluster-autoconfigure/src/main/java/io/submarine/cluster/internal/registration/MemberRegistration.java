@@ -247,7 +247,7 @@ public final class MemberRegistration {
 		}
 		if (this.lease == 0) {
 			Moment sentAt = this.loop.clock().now();
-			call(() -> this.client.submit("grant a lease to a member", MemberCommands.grant(this.settings.timeout()),
+			call(() -> this.client.write("grant a lease to a member", MemberCommands.grant(this.settings.timeout()),
 					this.settings.callLimit()), (reply) -> granted(reply.getLease().getId(), sentAt));
 		}
 		else if (this.unwritten) {
@@ -287,8 +287,8 @@ public final class MemberRegistration {
 		}
 		long with = this.lease;
 		long before = this.rank;
-		call(() -> this.client.submit("register '%s'".formatted(this.key),
-				MemberCommands.register(fields, with, before), this.settings.callLimit()),
+		call(() -> this.client.write("register '%s'".formatted(this.key), MemberCommands.register(fields, with, before),
+				this.settings.callLimit()),
 				(reply) -> written(with, MemberCommands.newer(reply.getTransaction(), before)));
 	}
 
@@ -508,7 +508,7 @@ public final class MemberRegistration {
 		if (ending == 0) {
 			return CompletableFuture.completedFuture(null);
 		}
-		return this.client.submit("end the lease of '%s'".formatted(this.key), MemberCommands.revoke(ending), limit);
+		return this.client.write("end the lease of '%s'".formatted(this.key), MemberCommands.revoke(ending), limit);
 	}
 
 	private void endWithoutRegistration(String reason) {

@@ -13,8 +13,8 @@ public interface AuthenticationContext {
 	/**
 	 * Returns the address of this server in a cluster.
 	 * @param cluster the cluster that the caller wants to reach
-	 * @return {@code host:port}, empty while the server starts; none if this server does
-	 * not belong to the cluster
+	 * @return {@code host:port}, empty while the server starts; {@code null} if this
+	 * server does not belong to the cluster
 	 */
 	@Nullable String member(String cluster);
 

@@ -130,7 +130,7 @@ final class Handshake {
 
 		/**
 		 * Reads a greeting.
-		 * @return none until all bytes are there
+		 * @return {@code null} until all bytes are there
 		 * @throws AuthenticationException as soon as the bytes cannot be a greeting
 		 */
 		static @Nullable Greeting read(ByteBuf in) throws AuthenticationException {

@@ -52,7 +52,7 @@ public final class MutualTls implements ConnectionSecurity {
 	private final Map<Channel, Certificate> ofServers = new ConcurrentHashMap<>();
 
 	/**
-	 * Creates it.
+	 * Takes the certificates from the given source.
 	 * @param tls called for each new connection
 	 * @param servers tells the certificates of servers from those of clients
 	 */

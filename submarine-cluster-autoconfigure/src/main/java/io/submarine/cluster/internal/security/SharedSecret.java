@@ -67,7 +67,7 @@ public final class SharedSecret implements ConnectionSecurity {
 	private final ThrowAwayTls tls;
 
 	/**
-	 * Creates it.
+	 * Takes the secrets from the given source.
 	 * @param secrets called for each new connection; returns 1 to 8 secrets
 	 * @throws IllegalStateException if the JVM lacks one of the algorithms
 	 */
@@ -136,7 +136,7 @@ public final class SharedSecret implements ConnectionSecurity {
 
 		private final SslHandler encryption;
 
-		/** None while it is the turn of this end. */
+		/** {@code null} while it is the turn of this end. */
 		@Nullable Step expected;
 
 		/** Whether the handshake is over. Further bytes are dropped. */

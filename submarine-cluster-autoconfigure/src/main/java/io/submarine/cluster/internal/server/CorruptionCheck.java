@@ -159,7 +159,8 @@ final class CorruptionCheck {
 	 * Compares the checksums that are pending, newest first.
 	 * @param own the report of this server
 	 * @param reports recent reports, which may include that one
-	 * @return why this server has to stop; none unless a majority agrees on another state
+	 * @return why this server has to stop; {@code null} unless a majority agrees on
+	 * another state
 	 */
 	@Nullable String compare(ServerReport own, Collection<ServerReport> reports) {
 		List<PeerId> present = this.voters.get();

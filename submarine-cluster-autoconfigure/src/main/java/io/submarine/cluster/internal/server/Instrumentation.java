@@ -53,8 +53,8 @@ final class Instrumentation {
 		reportSince(begin, (to, nanos) -> to.read(consistency, answered, nanos));
 	}
 
-	void logForced(long begin) {
-		reportSince(begin, ServerObserver::logForced);
+	void logFsynced(long begin) {
+		reportSince(begin, ServerObserver::logFsynced);
 	}
 
 	void snapshotWritten(long begin) {

@@ -31,11 +31,11 @@ import io.submarine.cluster.internal.server.storage.DiskMonitor;
 import io.submarine.cluster.internal.server.storage.IdentityFile;
 import io.submarine.cluster.internal.server.storage.ServerStartException;
 import io.submarine.cluster.internal.server.voters.VoterRules;
-import io.submarine.cluster.internal.stats.MembershipView;
 import io.submarine.cluster.internal.stats.MonitoredServer;
 import io.submarine.cluster.internal.stats.ReplicaView;
 import io.submarine.cluster.internal.stats.ServerObserver;
 import io.submarine.cluster.internal.stats.ServerStats;
+import io.submarine.cluster.internal.stats.VotersView;
 import io.submarine.cluster.internal.transport.TransportSettings;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -317,9 +317,9 @@ public final class JRaftClusterServer implements MonitoredServer {
 	}
 
 	@Override
-	public MembershipView membership() {
+	public VotersView voters() {
 		ServerRuntime server = this.running.get();
-		return (server != null) ? server.voters.view() : MembershipView.NONE;
+		return (server != null) ? server.voters.view() : VotersView.NONE;
 	}
 
 	@Override

@@ -64,8 +64,8 @@ final class RaftStateMachine extends StateMachineAdapter {
 	private final AtomicBoolean catchingUp = new AtomicBoolean();
 
 	/**
-	 * The term in which this server leads, but has to wait until the cluster is founded;
-	 * 0 if it does not wait.
+	 * The term in which this server leads, but has to wait until the cluster is
+	 * bootstrapped; 0 if it does not wait.
 	 */
 	private long waitingTerm;
 

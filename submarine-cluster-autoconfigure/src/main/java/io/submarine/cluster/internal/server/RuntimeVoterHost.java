@@ -146,7 +146,7 @@ final class RuntimeVoterHost implements VoterHost {
 	@Override
 	public void ignoreBackup(String reason) {
 		logger.info(
-				"{} at {} does not restore {}: {}. Only the founder restores, if all listed servers begin without data",
+				"{} at {} does not restore {}: {}. Only the server that bootstraps the cluster restores, if all listed servers begin without data",
 				this.server.settings.cluster(), this.server.address, this.server.settings.restoreFrom(), reason);
 	}
 

@@ -27,6 +27,7 @@ import com.alipay.sofa.jraft.option.NodeOptions;
 import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.ClusterView;
 import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.concurrent.Clock;
 import io.submarine.cluster.internal.concurrent.DaemonThreads;
 import io.submarine.cluster.internal.concurrent.Loop;
 import io.submarine.cluster.internal.concurrent.Ticker;
@@ -169,7 +170,7 @@ final class ServerRuntime {
 
 	private final RaftStateMachine stateMachine;
 
-	private ServerRuntime(ServerSettings settings, TransportSettings transport, ClusterService calls,
+	private ServerRuntime(ServerSettings settings, TransportSettings transport, ClusterService service,
 			List<BiConsumer<ClusterView, ClusterView>> listeners, ClusterView before, @Nullable String recovering,
 			Instrumentation instrumentation, ToLongFunction<Path> freeSpace, Consumer<ServerRuntime> restart,
 			Deque<Runnable> open) {
@@ -184,7 +185,7 @@ final class ServerRuntime {
 		open.push(this.port::close);
 		this.raft = new RaftTransport(this.port);
 		RaftEnvironment.registerProcessors(this.raft.server(), this.threads.raft, this.threads.entries);
-		this.port.serve(calls);
+		this.port.serve(service);
 		this.address = bind(this.port, settings);
 		this.raft.identify(this.address);
 		this.directory = DataDirectory.open(settings.dataDirectory(), settings.minFreeDisk());
@@ -273,7 +274,7 @@ final class ServerRuntime {
 
 	/**
 	 * Starts a server. If that fails, nothing of it stays open.
-	 * @param calls answers the clients that connect to the port
+	 * @param service answers the clients that connect to the port
 	 * @param listeners receive the view before and after each change of status
 	 * @param before the last view that the listeners have received
 	 * @param recovering why the process is a client until this server has caught up;
@@ -281,13 +282,13 @@ final class ServerRuntime {
 	 * @param freeSpace the free bytes at a path
 	 * @param restart called when this server has to start again, as another one
 	 */
-	static ServerRuntime start(ServerSettings settings, TransportSettings transport, ClusterService calls,
+	static ServerRuntime start(ServerSettings settings, TransportSettings transport, ClusterService service,
 			List<BiConsumer<ClusterView, ClusterView>> listeners, ClusterView before, @Nullable String recovering,
 			Instrumentation instrumentation, ToLongFunction<Path> freeSpace, Consumer<ServerRuntime> restart) {
 		RaftEnvironment.prepare();
 		Deque<Runnable> open = new ArrayDeque<>();
 		try {
-			ServerRuntime server = new ServerRuntime(settings, transport, calls, listeners, before, recovering,
+			ServerRuntime server = new ServerRuntime(settings, transport, service, listeners, before, recovering,
 					instrumentation, freeSpace, restart, open);
 			server.start();
 			return server;
@@ -406,7 +407,7 @@ final class ServerRuntime {
 	 */
 	void startNode(@Nullable PeerId firstVoter) {
 		RaftStorageFactory storage = new RaftStorageFactory(this.directory, this.instrumentation::begin,
-				this.instrumentation::logForced);
+				this.instrumentation::logFsynced);
 		NodeOptions options = RaftSettings.nodeOptions(this.node, this.settings.electionTimeout(),
 				this.settings.writes().maxBatchBytes(), firstVoter, this.directory, this.stateMachine, storage);
 		this.settings.nodeOptions().accept(options);

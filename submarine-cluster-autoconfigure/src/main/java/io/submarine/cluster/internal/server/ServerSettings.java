@@ -29,15 +29,15 @@ import org.jspecify.annotations.Nullable;
  * @param localReadsWithoutQuorum whether local reads are answered without a quorum
  * @param reportInterval how often the leader reports the members that send heartbeats
  * @param formatLevel the newest format level that this server can apply
- * @param limits the limits that this server, as leader, sets for the cluster; none to
- * keep those of the cluster
+ * @param limits the limits that this server, as leader, sets for the cluster;
+ * {@code null} to keep those of the cluster
  * @param storeShare the largest store that fits this server's heap, beside a feed of a
  * quarter of that. Without a limit in {@code limits}, the smallest server decides.
  * @param snapshots when snapshots are written
  * @param writes limits of the changes that wait for the leader
  * @param minFreeDisk the free disk space to keep besides the room for a snapshot, in
  * bytes; 0 to not check it
- * @param restoreFrom a backup, with which this server begins if it founds the cluster
+ * @param restoreFrom a backup, with which this server begins if it bootstraps the cluster
  * @param nodeOptions changes JRaft's options last
  */
 public record ServerSettings(String cluster, ServerAddress self, List<ServerAddress> peers, Path dataDirectory,

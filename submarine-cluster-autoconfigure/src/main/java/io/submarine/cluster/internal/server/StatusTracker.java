@@ -74,7 +74,7 @@ final class StatusTracker {
 	/** What the server waits for, if it knows. */
 	private @Nullable String waiting;
 
-	/** Why the process is a client of the other servers; none if it is not. */
+	/** Why the process is a client of the other servers; {@code null} if it is not. */
 	private @Nullable String client;
 
 	/** The status while the server has no vote: its Raft node is not told who leads. */
@@ -84,7 +84,8 @@ final class StatusTracker {
 	private volatile boolean caughtUp;
 
 	/**
-	 * Since when the server lacks changes because its disk was full; none if it does not.
+	 * Since when the server lacks changes because its disk was full; {@code null} if it
+	 * does not.
 	 */
 	private volatile @Nullable Long behindNanos;
 

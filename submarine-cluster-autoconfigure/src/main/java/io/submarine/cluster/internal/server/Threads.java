@@ -56,7 +56,7 @@ final class Threads implements AutoCloseable {
 	private volatile @Nullable Thread backgroundThread;
 
 	/**
-	 * Creates the threads.
+	 * Creates threads that report their errors.
 	 * @param errors receives each {@link Error} on one of them
 	 */
 	Threads(String name, Consumer<Throwable> errors) {

@@ -173,7 +173,7 @@ public final class ClusterState {
 	}
 
 	/**
-	 * Returns the data set, which was chosen when the cluster was founded.
+	 * Returns the data set, which was chosen when the cluster was bootstrapped.
 	 * @return the data set; 0 until all servers of a new cluster vote
 	 */
 	public long dataSet() {
@@ -352,9 +352,9 @@ public final class ClusterState {
 	 * {@code read_to} of the answer is below {@link #revision()}, the caller can read on
 	 * at once.
 	 * <p>
-	 * The changes of a transaction are one piece, which is never divided: {@code more} is
-	 * set on all its items except the last. An answer that exceeds a limit consists of a
-	 * single piece.
+	 * The changes of a transaction are one batch of the feed, which is never divided:
+	 * {@code more} is set on all its items except the last. An answer that exceeds a
+	 * limit consists of a single batch.
 	 * <p>
 	 * If the first revisions wanted are no longer retained, the answer names them as a
 	 * gap and continues with the oldest retained revision.

@@ -203,8 +203,8 @@ final class Draft {
 		return item;
 	}
 
-	/** Ends a piece: the changes that a reader of the feed gets together. */
-	void endPiece() {
+	/** Ends a batch of the feed: the changes that a reader gets together. */
+	void endFeedBatch() {
 		flush(false);
 	}
 

@@ -120,7 +120,7 @@ final class EntryOperations {
 		return DeleteResult.newBuilder().setDeleted(true).setRevision(revision).build();
 	}
 
-	/** Deletes the first entries that have expired, each in a piece of its own. */
+	/** Deletes the first entries that have expired, each in a feed batch of its own. */
 	static void expire(Draft draft) {
 		for (int i = 0; i < Expiry.BATCH && !draft.expiries.isEmpty(); i++) {
 			Expiry next = draft.expiries.first();
@@ -128,7 +128,7 @@ final class EntryOperations {
 				return;
 			}
 			remove(draft, Objects.requireNonNull(draft.entries.get(next.key())), Deletion.Cause.EXPIRED);
-			draft.endPiece();
+			draft.endFeedBatch();
 		}
 	}
 

@@ -25,7 +25,7 @@ final class ExactlyOnce {
 		long bytesBefore = draft.storeBytes();
 		try {
 			Reply reply = Operations.apply(draft, command).setRevision(draft.revision).build();
-			draft.endPiece();
+			draft.endFeedBatch();
 			return finish(draft, bytesBefore, command, reply);
 		}
 		catch (RefusedException ex) {

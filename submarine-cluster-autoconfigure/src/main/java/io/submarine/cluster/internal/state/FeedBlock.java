@@ -26,7 +26,7 @@ interface FeedBlock {
 	/** The encoded size of an item. */
 	int size(int slot);
 
-	/** Whether the next item belongs to the same piece. */
+	/** Whether the next item belongs to the same batch. */
 	boolean more(int slot);
 
 	/**

@@ -54,8 +54,8 @@ final class LeaseOperations {
 
 	/**
 	 * Ends a lease with its session and its entries, in the order of their keys. Does
-	 * nothing if the lease has ended before. Each deletion is a piece of its own in the
-	 * feed: a piece has to fit into one message, and a lease may have any number of
+	 * nothing if the lease has ended before. Each deletion is a batch of its own in the
+	 * feed: a batch has to fit into one message, and a lease may have any number of
 	 * entries.
 	 */
 	private static void end(Draft draft, long id, Deletion.Cause cause) {
@@ -71,7 +71,7 @@ final class LeaseOperations {
 		for (String key : lease.keys()) {
 			Entry entry = Objects.requireNonNull(draft.entries.get(key));
 			EntryOperations.remove(draft, entry, cause);
-			draft.endPiece();
+			draft.endFeedBatch();
 		}
 	}
 

@@ -36,7 +36,7 @@ final class MemberOperations {
 			Entry entry = draft.entries.get(status.getKey());
 			if (entry != null && entry.getLeaseId() == status.getLeaseId() && MemberKeys.isMember(status.getKey())) {
 				report(draft, entry, status);
-				draft.endPiece();
+				draft.endFeedBatch();
 			}
 		}
 	}

@@ -82,8 +82,8 @@ final class RetainedFeed {
 		return (index == this.last >> SHIFT) ? this.tail : Objects.requireNonNull(this.full.get(index));
 	}
 
-	/** The last revision of the piece that a revision belongs to. */
-	long endOfPiece(long revision) {
+	/** The last revision of the batch that a revision belongs to. */
+	long endOfBatch(long revision) {
 		long end = revision;
 		while (end < this.last && block(end).more((int) end & MASK)) {
 			end++;
@@ -116,7 +116,7 @@ final class RetainedFeed {
 	}
 
 	/**
-	 * Drops the oldest pieces until both limits are kept. Drops only whole pieces, and
+	 * Drops the oldest batches until both limits are kept. Drops only whole batches, and
 	 * never the newest, whatever its size: readers that wait for it must get it.
 	 */
 	RetainedFeed trim(long maxItems, long maxBytes) {
@@ -125,7 +125,7 @@ final class RetainedFeed {
 		long size = this.bytes;
 		long rest = size;
 		FeedBlock block = this.tail;
-		// The newest piece ends with the last item, which the loop does not reach.
+		// The newest batch ends with the last item, which the loop does not reach.
 		for (long next = begin; next < this.last && (this.last - from > maxItems || size > maxBytes); next++) {
 			if (next == begin || (next & MASK) == 0) {
 				block = block(next);
@@ -155,37 +155,37 @@ final class RetainedFeed {
 			chunk.setGap(Gap.newBuilder().setFromRevision(from).setToRevision(this.trimmedTo));
 			from = this.trimmedTo + 1;
 		}
-		List<FeedItem> piece = new ArrayList<>();
+		List<FeedItem> batch = new ArrayList<>();
 		long searchTo = Math.min(this.last, from + MAX_SEARCHED - 1);
 		long size = 0;
 		long readTo = from - 1;
 		while (readTo < searchTo) {
-			long end = endOfPiece(readTo + 1);
+			long end = endOfBatch(readTo + 1);
 			for (long revision = readTo + 1; revision <= end; revision++) {
 				FeedItem item = get(revision);
 				if (wants(request, item)) {
-					piece.add(item);
+					batch.add(item);
 					size += item.getSerializedSize();
 				}
 			}
-			boolean fits = size <= maxBytes && chunk.getItemsCount() + piece.size() <= maxItems;
-			if (!fits && !piece.isEmpty() && chunk.getItemsCount() > 0) {
+			boolean fits = size <= maxBytes && chunk.getItemsCount() + batch.size() <= maxItems;
+			if (!fits && !batch.isEmpty() && chunk.getItemsCount() > 0) {
 				break;
 			}
-			addPiece(chunk, piece);
-			piece.clear();
+			addBatch(chunk, batch);
+			batch.clear();
 			readTo = end;
 		}
 		return chunk.setReadTo(readTo).build();
 	}
 
 	/**
-	 * The last item of a piece may be left out: the one before it then ends the piece.
+	 * The last item of a batch may be left out: the one before it then ends the batch.
 	 */
-	private static void addPiece(FeedChunk.Builder chunk, List<FeedItem> piece) {
-		for (int i = 0; i < piece.size(); i++) {
-			FeedItem item = piece.get(i);
-			boolean cut = item.getMore() && i == piece.size() - 1;
+	private static void addBatch(FeedChunk.Builder chunk, List<FeedItem> batch) {
+		for (int i = 0; i < batch.size(); i++) {
+			FeedItem item = batch.get(i);
+			boolean cut = item.getMore() && i == batch.size() - 1;
 			chunk.addItems(cut ? item.toBuilder().setMore(false).build() : item);
 		}
 	}

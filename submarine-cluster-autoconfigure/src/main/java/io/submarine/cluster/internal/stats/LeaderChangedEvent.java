@@ -16,7 +16,7 @@ public record LeaderChangedEvent(ClusterView before, ClusterView now) {
 
 	/**
 	 * The new leader.
-	 * @return the leader; none while no server leads
+	 * @return the leader; {@code null} while no server leads
 	 */
 	public @Nullable ServerAddress leader() {
 		return this.now.leader();

@@ -66,9 +66,9 @@ public interface MonitoredServer extends ClusterServer {
 
 	/**
 	 * Shows the servers of the cluster. Sends no message and never waits.
-	 * @return the servers; {@link MembershipView#NONE} while the server does not run
+	 * @return the servers; {@link VotersView#NONE} while the server does not run
 	 */
-	MembershipView membership();
+	VotersView voters();
 
 	/**
 	 * Continues the cluster with the data of this server, after the majority of the

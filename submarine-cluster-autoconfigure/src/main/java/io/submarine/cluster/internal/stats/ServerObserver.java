@@ -45,14 +45,14 @@ public interface ServerObserver {
 	}
 
 	/**
-	 * Log entries were written and forced to disk.
+	 * Log entries were written and fsynced.
 	 * @param nanos the time that it took
 	 */
-	default void logForced(long nanos) {
+	default void logFsynced(long nanos) {
 	}
 
 	/**
-	 * A snapshot was written and forced to disk.
+	 * A snapshot was written and fsynced.
 	 * @param nanos the time that it took
 	 */
 	default void snapshotWritten(long nanos) {

@@ -86,7 +86,7 @@ public record ServerStats(long lastIndex, long committedIndex, long appliedIndex
 	 * @param freeBytes the free space of the disk
 	 * @param logBytes the size of the Raft log
 	 * @param snapshotBytes the size of the newest snapshot; 0 without one
-	 * @param snapshotAt when the newest snapshot was written; none without one
+	 * @param snapshotAt when the newest snapshot was written; {@code null} without one
 	 */
 	public record Disk(long freeBytes, long logBytes, long snapshotBytes, @Nullable Instant snapshotAt) {
 

@@ -40,7 +40,7 @@ final class GrpcConnection implements Connection {
 
 	private final ReconnectingChannel channel;
 
-	private final CallStream calls;
+	private final CallStream callStream;
 
 	private final AtomicInteger streams = new AtomicInteger();
 
@@ -50,8 +50,8 @@ final class GrpcConnection implements Connection {
 		this.onClose = onClose;
 		this.channel = new ReconnectingChannel(address, self, loop, settings, () -> {
 		});
-		this.calls = new CallStream(address, this.channel, settings.links().maximumPendingBytes());
-		this.channel.open(this.calls);
+		this.callStream = new CallStream(address, this.channel, settings.links().maximumPendingBytes());
+		this.channel.open(this.callStream);
 	}
 
 	@Override
@@ -61,7 +61,7 @@ final class GrpcConnection implements Connection {
 
 	@Override
 	public void call(CallRequest request, ReplyReceiver receiver) {
-		this.calls.call(request, receiver);
+		this.callStream.call(request, receiver);
 	}
 
 	@Override

@@ -25,7 +25,7 @@ public final class GrpcConnector implements Connector {
 	private volatile boolean closed;
 
 	/**
-	 * Creates one.
+	 * Creates a connector for one client of one cluster.
 	 * @param cluster the cluster's name; servers of other clusters reject the client
 	 * @param member the name of this client
 	 * @param settings limits, timeouts and security

@@ -33,7 +33,7 @@ final class OutgoingQueue<T> {
 	private final Runnable write;
 
 	/**
-	 * Creates one.
+	 * Creates a queue that combines elements into messages of a limited size.
 	 * @param messageBytes the maximum size of a message, unless a single element is
 	 * larger; 0 for one element in each
 	 * @param write takes the elements, on the event loop

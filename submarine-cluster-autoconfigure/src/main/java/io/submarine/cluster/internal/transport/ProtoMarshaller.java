@@ -32,10 +32,6 @@ public final class ProtoMarshaller<T extends MessageLite> implements Marshaller<
 
 	private final Parser<? extends T> parser;
 
-	/**
-	 * Creates one.
-	 * @param parser reads the message
-	 */
 	public ProtoMarshaller(Parser<? extends T> parser) {
 		this.parser = parser;
 	}

@@ -319,7 +319,8 @@ public final class ReconnectingChannel {
 
 	/**
 	 * Returns the server that the address leads to, if it is the wrong one.
-	 * @return its own address; none unless the latest attempt ended for that reason
+	 * @return its own address; {@code null} unless the latest attempt ended for that
+	 * reason
 	 */
 	public @Nullable String wrongServer() {
 		return this.reached;

@@ -42,7 +42,7 @@ public abstract class ReconnectingStream<Q, R, A> {
 	private volatile @Nullable ClientCall<Q, R> call;
 
 	/**
-	 * Creates a stream.
+	 * Creates a stream that limits the size of its unanswered requests.
 	 * @param channel the connection that will open it
 	 * @param method the method to call
 	 * @param maximumPendingBytes the maximum size of all unanswered requests
@@ -232,7 +232,7 @@ public abstract class ReconnectingStream<Q, R, A> {
 		private final long deadlineNanos;
 
 		/**
-		 * Creates one.
+		 * Creates a request that fails after a timeout.
 		 * @param id unique among the unanswered requests of the stream
 		 * @param bytes its size
 		 * @param timeoutMillis the time until it fails

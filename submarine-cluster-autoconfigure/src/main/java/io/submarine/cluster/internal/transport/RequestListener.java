@@ -107,7 +107,7 @@ public abstract class RequestListener<Q, R> extends ServerCall.Listener<RequestL
 	 * log its stack trace each time, and a caller could fill the disk. So the listener
 	 * ends the call instead.
 	 *
-	 * @param request the request; none if it is not a valid message
+	 * @param request the request; {@code null} if it is not a valid message
 	 * @param <Q> the request
 	 */
 	public record ParsedRequest<Q>(@Nullable Q request) {

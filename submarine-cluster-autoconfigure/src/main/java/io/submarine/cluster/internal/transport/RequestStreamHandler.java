@@ -57,7 +57,7 @@ public abstract class RequestStreamHandler<Q, R, A> extends RequestListener<Q, R
 	protected abstract int handle(Q message);
 
 	/**
-	 * Creates a message.
+	 * Combines answers into one message.
 	 * @param next the answers for it, at least one
 	 * @return the message
 	 */

@@ -53,7 +53,7 @@ public final class StatusTranslator {
 
 	/**
 	 * Describes a failure that the settings of either end cause.
-	 * @return none for other failures, such as a server that is down
+	 * @return {@code null} for other failures, such as a server that is down
 	 */
 	public static @Nullable String refusal(ServerAddress address, Status status) {
 		LinkException failure = link(address, status, false);

@@ -34,7 +34,7 @@ import static org.awaitility.Awaitility.await;
 
 class ClusterEndpointOverJmxTests {
 
-	private static final Duration PATIENCE = Duration.ofSeconds(30);
+	private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
 	private static final String STRING = String.class.getName();
 
@@ -58,7 +58,7 @@ class ClusterEndpointOverJmxTests {
 			ObjectName name = name(beans);
 			assertThat(Arrays.stream(beans.getMBeanInfo(name).getOperations()).map(MBeanOperationInfo::getName))
 				.containsExactlyInAnyOrder("clusters", "status", "look");
-			await().atMost(PATIENCE)
+			await().atMost(TIMEOUT)
 				.until(() -> "LEADER".equals(
 						map(beans.invoke(name, "status", new Object[] { "submarine-server" }, new String[] { STRING }))
 							.get("role")));
@@ -73,7 +73,7 @@ class ClusterEndpointOverJmxTests {
 		runner().withPropertyValues("management.endpoint.cluster.access=UNRESTRICTED").run((context) -> {
 			MBeanServer beans = ManagementFactory.getPlatformMBeanServer();
 			ObjectName name = name(beans);
-			await().atMost(PATIENCE).until(() -> context.getBean(ClusterServer.class).view().leader() != null);
+			await().atMost(TIMEOUT).until(() -> context.getBean(ClusterServer.class).view().leader() != null);
 			String[] types = { STRING, STRING, STRING, STRING, STRING };
 			Map<?, ?> done = map(beans.invoke(name, "operate",
 					new Object[] { "submarine-server", "snapshot", null, null, null }, types));
@@ -88,7 +88,7 @@ class ClusterEndpointOverJmxTests {
 	@CsvSource({ "keys,,", "values,7,/w==" })
 	void showsPagesOfEntriesWithValuesOnlyIfAllowed(String shown, String text, String binary) {
 		runner().withPropertyValues("management.endpoint.cluster.show-entries=" + shown).run((context) -> {
-			await().atMost(PATIENCE)
+			await().atMost(TIMEOUT)
 				.until(() -> context.getBean(ClusterServer.class).view().status() == ClusterStatus.AVAILABLE);
 			ClusterMetadataTemplate metadata = context.getBean(ClusterMetadataTemplate.class);
 			metadata.put("a/1", 7);

@@ -54,7 +54,7 @@ class AnswersDroppedTests {
 			});
 			client.start();
 			List<CompletableFuture<Reply>> replies = IntStream.range(0, CHANGES)
-				.mapToObj((number) -> client.submit("change " + number, change(number), LIMIT))
+				.mapToObj((number) -> client.write("change " + number, change(number), LIMIT))
 				.toList();
 			assertThat(replies).extracting(CompletableFuture::join).noneMatch(Reply::hasFailure);
 			assertThat(this.requestsDropped).hasPositiveValue();

@@ -27,7 +27,7 @@ final class Calls {
 	}
 
 	static CompletableFuture<Reply> put(ClusterClient client, String key, Duration limit) {
-		return client.submit("put '%s'".formatted(key), put(key, "x"), limit);
+		return client.write("put '%s'".formatted(key), put(key, "x"), limit);
 	}
 
 	static Reply put(ClusterClient client, String key) {

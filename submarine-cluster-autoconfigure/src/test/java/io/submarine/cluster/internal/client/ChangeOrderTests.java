@@ -47,7 +47,7 @@ class ChangeOrderTests {
 				}
 			});
 			client.start();
-			submit(client, CHANGES, LONG).forEach(CompletableFuture::join);
+			write(client, CHANGES, LONG).forEach(CompletableFuture::join);
 			assertThat(firstApplications(servers)).isSorted().hasSize(CHANGES);
 		}
 	}
@@ -73,7 +73,7 @@ class ChangeOrderTests {
 				await(allUnderWay);
 				return (left.getAndDecrement() > 0) ? refusal : Fault.NONE;
 			});
-			List<CompletableFuture<Reply>> replies = submit(client, 10, Calls.LIMIT);
+			List<CompletableFuture<Reply>> replies = write(client, 10, Calls.LIMIT);
 			allUnderWay.countDown();
 			replies.forEach(CompletableFuture::join);
 			assertThat(firstApplications(servers)).isSorted().hasSize(10);
@@ -100,7 +100,7 @@ class ChangeOrderTests {
 				}
 			});
 			client.start();
-			submit(client, CHANGES, LONG).forEach(CompletableFuture::join);
+			write(client, CHANGES, LONG).forEach(CompletableFuture::join);
 			assertThat(firstApplications(servers)).isSorted().hasSize(CHANGES);
 		}
 	}
@@ -119,7 +119,7 @@ class ChangeOrderTests {
 				case 1 -> Fault.QUEUE_FULL;
 				default -> Fault.NONE;
 			});
-			List<CompletableFuture<Reply>> replies = submit(client, 2, LONG);
+			List<CompletableFuture<Reply>> replies = write(client, 2, LONG);
 			assertThat(Calls.failure(replies.get(0))).isInstanceOf(OutcomeUnknownException.class)
 				.hasMessageContaining("then rejected: as the script says");
 			replies.get(1).join();
@@ -127,9 +127,9 @@ class ChangeOrderTests {
 		}
 	}
 
-	private static List<CompletableFuture<Reply>> submit(ClusterClient client, int changes, Duration limit) {
+	private static List<CompletableFuture<Reply>> write(ClusterClient client, int changes, Duration limit) {
 		return IntStream.range(0, changes)
-			.mapToObj((number) -> client.submit("put 'k'", Calls.put("k", Integer.toString(number)), limit))
+			.mapToObj((number) -> client.write("put 'k'", Calls.put("k", Integer.toString(number)), limit))
 			.toList();
 	}
 

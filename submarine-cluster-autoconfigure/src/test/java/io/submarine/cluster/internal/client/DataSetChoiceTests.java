@@ -47,10 +47,10 @@ class DataSetChoiceTests {
 		this.allAsked = true;
 		answer("a", 7);
 		answer("b", 8);
-		this.now += DataSetChoice.PATIENCE;
+		this.now += DataSetChoice.WAIT_NANOS;
 		answer("a", 7);
 		assertThat(answer("b", 8)).isEqualTo(7);
-		this.now += DataSetChoice.PATIENCE - 1;
+		this.now += DataSetChoice.WAIT_NANOS - 1;
 		assertThat(answer("c", 8)).isEqualTo(7);
 		this.now++;
 		assertThat(answer("c", 8)).isEqualTo(8);
@@ -60,7 +60,7 @@ class DataSetChoiceTests {
 	void pausedProcessAsksAllServersBeforeItChanges() {
 		answer("local", 7);
 		answer("b", 8);
-		this.now += 10 * DataSetChoice.PATIENCE;
+		this.now += 10 * DataSetChoice.WAIT_NANOS;
 		assertThat(answer("b", 8)).isEqualTo(7);
 	}
 
@@ -74,7 +74,7 @@ class DataSetChoiceTests {
 		assertThat(answer("a", 8, 7L)).isEqualTo(8);
 		this.allAsked = true;
 		answer("b", 7);
-		this.now += DataSetChoice.PATIENCE;
+		this.now += DataSetChoice.WAIT_NANOS;
 		assertThat(answer("b", 7)).isEqualTo(8);
 	}
 
@@ -84,7 +84,7 @@ class DataSetChoiceTests {
 		answer("c", 7);
 		answer("a", 8);
 		answer("b", 8);
-		this.now += DataSetChoice.PATIENCE;
+		this.now += DataSetChoice.WAIT_NANOS;
 		this.serves = false;
 		answer("c", 7);
 		this.serves = true;

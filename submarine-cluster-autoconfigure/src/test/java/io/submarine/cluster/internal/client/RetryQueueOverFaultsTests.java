@@ -63,7 +63,7 @@ class RetryQueueOverFaultsTests {
 				String key = "k" + random.nextInt(KEYS);
 				newest.put(key, number);
 				if (random.nextInt(3) == 0) {
-					direct.add(client.submit("put", Calls.put(key, "" + number), Calls.LIMIT.multipliedBy(6)));
+					direct.add(client.write("put", Calls.put(key, "" + number), Calls.LIMIT.multipliedBy(6)));
 				}
 				else {
 					submitted.add(client.enqueue("put", put(key, number), random.nextInt(4) > 0));

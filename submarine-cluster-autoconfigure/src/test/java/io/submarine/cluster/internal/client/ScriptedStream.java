@@ -28,7 +28,7 @@ abstract class ScriptedStream<T> implements StreamCall {
 		this.receiver = receiver;
 	}
 
-	/** The next part; none if there is nothing yet. */
+	/** The next part; {@code null} if there is nothing yet. */
 	abstract @Nullable T next(ClusterState state);
 
 	/** Whether the part just delivered was the last. */

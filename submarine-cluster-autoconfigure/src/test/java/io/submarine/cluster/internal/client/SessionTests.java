@@ -109,7 +109,7 @@ class SessionTests {
 		Calls.put(this.client, "a");
 		this.servers.expireLeases();
 		List<CompletableFuture<Reply>> puts = IntStream.range(0, 100)
-			.mapToObj((i) -> this.client.submit("put", Calls.put("k", "" + i), Calls.LIMIT))
+			.mapToObj((i) -> this.client.write("put", Calls.put("k", "" + i), Calls.LIMIT))
 			.toList();
 		puts.forEach(CompletableFuture::join);
 		long last = 0;

@@ -215,7 +215,7 @@ public final class StateMachineClient implements ClusterClient {
 	}
 
 	@Override
-	public CompletableFuture<Reply> submit(String what, Command command, Duration timeout) {
+	public CompletableFuture<Reply> write(String what, Command command, Duration timeout) {
 		return answer(timeout, () -> {
 			Consumer<Command> action = this.beforeApply;
 			if (action != null) {
@@ -234,7 +234,7 @@ public final class StateMachineClient implements ClusterClient {
 		Command.Builder command = change.hasPut() ? Command.newBuilder().setPut(change.getPut())
 				: Command.newBuilder().setDelete(change.getDelete());
 		CompletableFuture<Long> result = new CompletableFuture<>();
-		var unused = submit(what, command.build(), Duration.ofHours(1)).whenComplete((reply, failure) -> {
+		var unused = write(what, command.build(), Duration.ofHours(1)).whenComplete((reply, failure) -> {
 			if (failure != null) {
 				result.completeExceptionally(failure);
 			}

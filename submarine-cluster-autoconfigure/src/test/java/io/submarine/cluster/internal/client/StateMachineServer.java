@@ -24,10 +24,6 @@ public final class StateMachineServer implements LocalServer {
 
 	private volatile long stalenessMillis;
 
-	/**
-	 * Creates one.
-	 * @param client whose state it serves
-	 */
 	public StateMachineServer(StateMachineClient client) {
 		this.client = client;
 	}

@@ -116,7 +116,7 @@ class StopTests {
 	void leasesThatAreHeldAreRevokedBeforeTheSessionIsClosed() {
 		this.client.start();
 		Command grant = Command.newBuilder().setLeaseGrant(LeaseGrant.newBuilder().setTtlMillis(60_000)).build();
-		List<Long> leases = Stream.generate(() -> this.client.submit("grant", grant, Calls.LIMIT).join())
+		List<Long> leases = Stream.generate(() -> this.client.write("grant", grant, Calls.LIMIT).join())
 			.limit(3)
 			.map((reply) -> reply.getLease().getId())
 			.toList();

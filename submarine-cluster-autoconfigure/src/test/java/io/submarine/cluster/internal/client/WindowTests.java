@@ -81,7 +81,7 @@ class WindowTests {
 		}
 		List<CompletableFuture<Reply>> rest = List.of(Calls.put(this.client, "x", Calls.LIMIT),
 				Calls.put(this.client, "y", Calls.LIMIT));
-		assertThat(this.client.submit("other", Calls.put("z", "v"), Duration.ofMillis(50))).failsWithin(Calls.LIMIT)
+		assertThat(this.client.write("other", Calls.put("z", "v"), Duration.ofMillis(50))).failsWithin(Calls.LIMIT)
 			.withThrowableThat()
 			.satisfies((ex) -> notApplied(Reason.NO_QUORUM).accept(ex.getCause()));
 		assertThat(rest).noneMatch(CompletableFuture::isDone);

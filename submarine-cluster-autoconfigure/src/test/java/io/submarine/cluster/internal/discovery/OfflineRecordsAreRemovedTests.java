@@ -44,10 +44,10 @@ class OfflineRecordsAreRemovedTests {
 				MemberRecord.client("python-1").reachedAt("127.0.0.1", 9000).build(Map.of()));
 		listener.awaitReceived("JOINED python-1");
 		process.stop();
-		Awaitility.await().atMost(ThreeServers.PATIENCE).until(() -> listener.received().contains("LOST python-1"));
+		Awaitility.await().atMost(ThreeServers.TIMEOUT).until(() -> listener.received().contains("LOST python-1"));
 		for (int i = 0; i < 3; i++) {
 			FeedClusterDirectory directory = this.cluster.directory(i);
-			Awaitility.await().atMost(ThreeServers.PATIENCE).until(() -> directory.find("python-1").isEmpty());
+			Awaitility.await().atMost(ThreeServers.TIMEOUT).until(() -> directory.find("python-1").isEmpty());
 		}
 		assertThat(listener.received().stream().filter("JOINED python-1"::equals)).hasSize(1);
 		member.close();
@@ -87,7 +87,7 @@ class OfflineRecordsAreRemovedTests {
 			assertThat(first.leaseId()).isNotEqualTo(second.leaseId());
 			FeedClusterDirectory directory = this.cluster.directory(2);
 			for (int i = 0; i < 2; i++) {
-				var found = directory.await(this.cluster.address(i), ThreeServers.PATIENCE).orElseThrow();
+				var found = directory.await(this.cluster.address(i), ThreeServers.TIMEOUT).orElseThrow();
 				assertThat(found.host()).isEqualTo("127.0.0.1");
 				assertThat(found.port()).isEqualTo(this.cluster.servers().get(i).address().port());
 				assertThat(

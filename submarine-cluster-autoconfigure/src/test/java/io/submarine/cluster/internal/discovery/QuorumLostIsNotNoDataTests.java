@@ -37,8 +37,8 @@ class QuorumLostIsNotNoDataTests {
 		this.outside = this.cluster.newClient("outside");
 		this.outsider = this.cluster.directory(this.outside, "outside");
 		new Registrations(this.outside).joinInterpreter("python-1");
-		assertThat(this.outsider.await("python-1", ThreeServers.PATIENCE)).isPresent();
-		assertThat(this.cluster.directory(0).await("python-1", ThreeServers.PATIENCE)).isPresent();
+		assertThat(this.outsider.await("python-1", ThreeServers.TIMEOUT)).isPresent();
+		assertThat(this.cluster.directory(0).await("python-1", ThreeServers.TIMEOUT)).isPresent();
 	}
 
 	@AfterEach
@@ -58,15 +58,15 @@ class QuorumLostIsNotNoDataTests {
 			.withMessageContaining("The member may have joined");
 		this.cluster.servers().get(1).start();
 		Awaitility.await()
-			.atMost(ThreeServers.PATIENCE)
+			.atMost(ThreeServers.TIMEOUT)
 			.until(() -> this.outside.view().status() == ClusterStatus.AVAILABLE);
 		new Registrations(this.outside).joinInterpreter("python-2");
-		assertThat(this.cluster.directory(0).await("python-2", ThreeServers.PATIENCE)).isPresent();
-		assertThat(this.outsider.await("python-2", ThreeServers.PATIENCE)).isPresent();
+		assertThat(this.cluster.directory(0).await("python-2", ThreeServers.TIMEOUT)).isPresent();
+		assertThat(this.outsider.await("python-2", ThreeServers.TIMEOUT)).isPresent();
 	}
 
 	private static void awaitOld(RoutedClusterClient client, FeedClusterDirectory directory) {
-		Awaitility.await().atMost(ThreeServers.PATIENCE).until(() -> client.view().status() != ClusterStatus.AVAILABLE);
+		Awaitility.await().atMost(ThreeServers.TIMEOUT).until(() -> client.view().status() != ClusterStatus.AVAILABLE);
 		assertThat(directory.all()).extracting(ClusterMember::id).containsExactly("python-1");
 		assertThat(directory.find("python-1")).isPresent();
 	}

@@ -21,15 +21,15 @@ import io.submarine.cluster.internal.protocol.Reply;
 /** Members that come and go as commands say, without a process behind them. */
 public final class Registrations {
 
-	private final ClusterClient calls;
+	private final ClusterClient client;
 
-	public Registrations(ClusterClient calls) {
-		this.calls = calls;
+	public Registrations(ClusterClient client) {
+		this.client = client;
 	}
 
 	public Reply apply(Command.Builder command) {
 		try {
-			return this.calls.submit("test", command.setReservedKeys(true).build(), Duration.ofSeconds(30))
+			return this.client.write("test", command.setReservedKeys(true).build(), Duration.ofSeconds(30))
 				.get(40, TimeUnit.SECONDS);
 		}
 		catch (ExecutionException | TimeoutException ex) {

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /** Three servers of one cluster on this host, each with a client and a directory. */
 public final class ThreeServers implements AutoCloseable {
 
-	public static final Duration PATIENCE = Duration.ofSeconds(30);
+	public static final Duration TIMEOUT = Duration.ofSeconds(30);
 
 	private static final String CLUSTER = "submarine-server";
 
@@ -55,7 +55,7 @@ public final class ThreeServers implements AutoCloseable {
 	}
 
 	public static void awaitStatus(JRaftClusterServer server, ClusterStatus status) {
-		Awaitility.await().atMost(PATIENCE).until(() -> server.view().status() == status);
+		Awaitility.await().atMost(TIMEOUT).until(() -> server.view().status() == status);
 	}
 
 	public List<JRaftClusterServer> servers() {
@@ -82,7 +82,7 @@ public final class ThreeServers implements AutoCloseable {
 	}
 
 	public FeedClusterDirectory directory(RoutedClusterClient client, String self) {
-		FeedClusterDirectory directory = new FeedClusterDirectory(client, () -> self, Duration.ofMillis(100), PATIENCE);
+		FeedClusterDirectory directory = new FeedClusterDirectory(client, () -> self, Duration.ofMillis(100), TIMEOUT);
 		directory.start();
 		this.closings.add(0, directory::stop);
 		return directory;

@@ -34,7 +34,7 @@ class ChangesTravelWithTheirEventsTests {
 	private final StateMachineClient client = new StateMachineClient();
 
 	private final ClusterMetadataTemplate metadata = MetadataTemplates.of(this.client, new JsonMetadataSerializer(),
-			ClusterEventPublisherContract.PATIENCE);
+			ClusterEventPublisherContract.TIMEOUT);
 
 	@BeforeEach
 	void letTransactionsPublish() {
@@ -47,31 +47,31 @@ class ChangesTravelWithTheirEventsTests {
 	}
 
 	@Test
-	void whoReadsTheEventFindsTheChangeAndGetsBothInOnePiece() {
-		Pieces pieces = new Pieces();
+	void whoReadsTheEventFindsTheChangeAndGetsBothInOneBatch() {
+		Batches batches = new Batches();
 		FeedFilter both = FeedFilter.nothing().withEntries("").withEvents();
-		try (FeedSubscription reading = new FeedReader(this.client).subscribe(both, FeedCursor.from(1), pieces)) {
+		try (FeedSubscription reading = new FeedReader(this.client).subscribe(both, FeedCursor.from(1), batches)) {
 			for (int version = 1; version <= 20; version++) {
 				this.metadata.commit(Transaction.create()
 					.thenPut("notes/7", version)
 					.thenPublish(new NoteRenamed("7", "name " + version)));
 			}
-			Awaitility.await().until(() -> pieces.read.size() == 20);
+			Awaitility.await().until(() -> batches.read.size() == 20);
 			assertThat(reading.isOpen()).isTrue();
 		}
-		assertThat(pieces.read).allSatisfy((piece) -> {
-			assertThat(piece).hasSize(2);
-			EntryPut put = (EntryPut) piece.get(0);
-			EventPublished event = (EventPublished) piece.get(1);
+		assertThat(batches.read).allSatisfy((batch) -> {
+			assertThat(batch).hasSize(2);
+			EntryPut put = (EntryPut) batch.get(0);
+			EventPublished event = (EventPublished) batch.get(1);
 			assertThat(event.revision()).isEqualTo(put.revision() + 1);
 			assertThat(ClusterEventPublisherContract.CODEC.read(event).payload())
 				.isEqualTo(new NoteRenamed("7", "name " + put.version()));
 		});
-		assertThat(pieces.found).hasSize(20).doesNotContain("stale");
+		assertThat(batches.found).hasSize(20).doesNotContain("stale");
 	}
 
 	/** Looks, on each event, whether the change is there. */
-	private final class Pieces implements FeedListener {
+	private final class Batches implements FeedListener {
 
 		private final List<List<FeedItem>> read = new CopyOnWriteArrayList<>();
 

@@ -27,7 +27,7 @@ import static org.awaitility.Awaitility.await;
 /** What every publisher promises, whatever cluster is behind it. */
 abstract class ClusterEventPublisherContract {
 
-	static final Duration PATIENCE = Duration.ofSeconds(60);
+	static final Duration TIMEOUT = Duration.ofSeconds(60);
 
 	static final ClusterEventCodec CODEC = TestListeners.codec(NoteRenamed.class, Text.class);
 
@@ -88,7 +88,7 @@ abstract class ClusterEventPublisherContract {
 			this.events.publish(RENAMED);
 			this.events.send("subscriber", new Text("to the subscriber"));
 			long last = this.events.publish(new Text("to all")).revision();
-			await().atMost(PATIENCE).until(() -> watch.revision() >= last);
+			await().atMost(TIMEOUT).until(() -> watch.revision() >= last);
 		}
 		assertThat(seen).containsExactly("to the subscriber", "to all");
 	}

@@ -248,7 +248,7 @@ class FeedReaderTests {
 	}
 
 	@Test
-	void changesOfOneCommandComeInOnePiece() {
+	void changesOfOneCommandComeInOneBatch() {
 		Transaction.Builder transaction = Transaction.newBuilder();
 		for (int i = 0; i < 6; i++) {
 			transaction.addSuccess(Operation.newBuilder().setPut(putOf("t/" + i)));
@@ -258,10 +258,10 @@ class FeedReaderTests {
 		Recorder recorder = new Recorder();
 		try (FeedSubscription subscription = this.reader
 			.subscribe(FeedFilter.nothing().withEntries("t/1", "t/4", "t/7"), FeedCursor.from(1), recorder)) {
-			await().until(() -> recorder.pieces.size() == 2);
+			await().until(() -> recorder.batches.size() == 2);
 			assertThat(subscription.isOpen()).isTrue();
 		}
-		assertThat(recorder.pieces).containsExactly(List.of(2L, 5L), List.of(7L));
+		assertThat(recorder.batches).containsExactly(List.of(2L, 5L), List.of(7L));
 	}
 
 	private void put(String key, int times) {
@@ -288,7 +288,7 @@ class FeedReaderTests {
 
 		final List<FeedItem> items = new CopyOnWriteArrayList<>();
 
-		final List<List<Long>> pieces = new CopyOnWriteArrayList<>();
+		final List<List<Long>> batches = new CopyOnWriteArrayList<>();
 
 		final List<FeedGap> gaps = new CopyOnWriteArrayList<>();
 
@@ -304,7 +304,7 @@ class FeedReaderTests {
 		public void onItems(List<FeedItem> newItems) {
 			this.threads.add(Thread.currentThread().getName());
 			this.items.addAll(newItems);
-			this.pieces.add(newItems.stream().map(FeedItem::revision).toList());
+			this.batches.add(newItems.stream().map(FeedItem::revision).toList());
 		}
 
 		@Override

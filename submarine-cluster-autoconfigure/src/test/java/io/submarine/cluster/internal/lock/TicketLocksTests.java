@@ -99,7 +99,7 @@ class TicketLocksTests {
 
 	/** Returns when the process knows that it has to wait. */
 	private CompletableFuture<HeldLock> waiting(TicketLocks locks, String name) {
-		Waiter waiter = locks.enqueue(name, Waiter.Kind.PATIENT, "");
+		Waiter waiter = locks.enqueue(name, Waiter.Kind.WAITING, "");
 		assertThat(waiter.answered).succeedsWithin(LONG);
 		assertThat(waiter.result).isNotDone();
 		return waiter.result;
@@ -154,7 +154,7 @@ class TicketLocksTests {
 	@Test
 	void waiterThatLeavesFromTheMiddleLetsNobodyIn() {
 		ClusterLock holder = this.a.acquire("x");
-		Waiter middle = this.b.enqueue("x", Waiter.Kind.PATIENT, "");
+		Waiter middle = this.b.enqueue("x", Waiter.Kind.WAITING, "");
 		middle.answered.join();
 		var last = waiting(process("c", LONG), "x");
 		this.b.cancel(middle);
@@ -169,7 +169,7 @@ class TicketLocksTests {
 	@Test
 	void ticketPassesToTheNextThreadWhenTheFirstGivesUp() {
 		ClusterLock holder = this.a.acquire("x");
-		Waiter first = this.b.enqueue("x", Waiter.Kind.PATIENT, "");
+		Waiter first = this.b.enqueue("x", Waiter.Kind.WAITING, "");
 		var second = waiting(this.b, "x");
 		var later = waiting(process("c", LONG), "x");
 		this.b.cancel(first);
@@ -179,7 +179,7 @@ class TicketLocksTests {
 	}
 
 	@Test
-	void patienceCountsOnlyForOtherHolders() {
+	void waitCountsOnlyForOtherHolders() {
 		assertThat(this.a.tryAcquire("x", Duration.ofNanos(1))).isNotNull();
 		assertThat(this.a.tryAcquire("y", Duration.ofSeconds(Long.MAX_VALUE))).isNotNull();
 		assertThat(this.b.tryAcquire("x", Duration.ofSeconds(Long.MIN_VALUE))).isNull();
@@ -370,7 +370,7 @@ class TicketLocksTests {
 			TicketLocks locks = processes.computeIfAbsent(id, (absent) -> process(id, Duration.ofHours(1)));
 			Waiter leaving = line.remove(id);
 			if (leaving == null) {
-				line.put(id, locks.enqueue("x", Waiter.Kind.PATIENT, ""));
+				line.put(id, locks.enqueue("x", Waiter.Kind.WAITING, ""));
 				line.get(id).answered.join();
 			}
 			else if (random.nextBoolean()) {

@@ -110,7 +110,7 @@ class ServerMetersTests {
 		this.meters.changed(ChangeOutcome.REJECTED, 2_000_000);
 		this.meters.read(Consistency.LOCAL, true, 3_000_000);
 		this.meters.read(Consistency.LOCAL, false, 4_000_000);
-		this.meters.logForced(5_000_000);
+		this.meters.logFsynced(5_000_000);
 		this.meters.snapshotWritten(6_000_000);
 		this.meters.proposed(7);
 		this.meters.published(8);

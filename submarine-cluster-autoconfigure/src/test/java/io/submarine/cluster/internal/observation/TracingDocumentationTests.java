@@ -57,12 +57,12 @@ class TracingDocumentationTests {
 
 		});
 		try (StateMachineClient client = new StateMachineClient()) {
-			ObservedClient calls = new ObservedClient(client, registry);
-			calls.query("get", Query.newBuilder().setGet(Get.newBuilder().setKey("a")).build(), LIMIT).join();
-			calls.submit("put", Command.newBuilder().setPut(Put.newBuilder().setKey("a")).build(), LIMIT).join();
+			ObservedClient observed = new ObservedClient(client, registry);
+			observed.query("get", Query.newBuilder().setGet(Get.newBuilder().setKey("a")).build(), LIMIT).join();
+			observed.write("put", Command.newBuilder().setPut(Put.newBuilder().setKey("a")).build(), LIMIT).join();
 			Event event = Event.newBuilder().setId("1").setType("moved").build();
-			calls
-				.submit("publish", Command.newBuilder().setPublish(Publish.newBuilder().setEvent(event)).build(), LIMIT)
+			observed
+				.write("publish", Command.newBuilder().setPublish(Publish.newBuilder().setEvent(event)).build(), LIMIT)
 				.join();
 		}
 		EventPublished event = mock(EventPublished.class);

@@ -44,7 +44,7 @@ class UnobservedCallsAllocateNothingTests {
 			new Class<?>[] { ClusterClient.class }, (proxy, method, arguments) -> {
 				lastArguments = arguments;
 				return switch (method.getName()) {
-					case "submit" -> REPLY;
+					case "write" -> REPLY;
 					case "query" -> ANSWER;
 					default -> "submarine-server";
 				};
@@ -71,7 +71,7 @@ class UnobservedCallsAllocateNothingTests {
 	private long bytesOfCalls() {
 		long before = allocated();
 		for (int i = 0; i < CALLS; i++) {
-			assertSame(this.client.submit("put", PUT, LIMIT), REPLY);
+			assertSame(this.client.write("put", PUT, LIMIT), REPLY);
 			assertSame(this.client.query("get", QUERY, LIMIT), ANSWER);
 		}
 		return allocated() - before;
@@ -80,7 +80,7 @@ class UnobservedCallsAllocateNothingTests {
 	private long bytesOfObservedCalls() {
 		long before = allocated();
 		for (int i = 0; i < CALLS; i++) {
-			assertSame(this.observed.submit("put", PUT, LIMIT), REPLY);
+			assertSame(this.observed.write("put", PUT, LIMIT), REPLY);
 			assertSame(this.observed.query("get", QUERY, LIMIT), ANSWER);
 		}
 		return allocated() - before;

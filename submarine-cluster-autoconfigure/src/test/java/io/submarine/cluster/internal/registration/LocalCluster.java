@@ -20,7 +20,7 @@ import static org.awaitility.Awaitility.await;
 /** Three real servers in this process, and clients outside of them. */
 final class LocalCluster implements AutoCloseable {
 
-	static final Duration PATIENCE = Duration.ofSeconds(30);
+	static final Duration TIMEOUT = Duration.ofSeconds(30);
 
 	private static final String NAME = "monitored";
 
@@ -54,7 +54,7 @@ final class LocalCluster implements AutoCloseable {
 
 	/** Until the leader has written all that it writes once it knows all servers. */
 	LocalCluster awaitLimits() {
-		await().atMost(PATIENCE)
+		await().atMost(TIMEOUT)
 			.until(() -> this.servers.stream()
 				.allMatch((server) -> server.replica().orElseThrow().limits().maxStoreBytes() == STORE));
 		return this;
@@ -65,7 +65,7 @@ final class LocalCluster implements AutoCloseable {
 	}
 
 	JRaftClusterServer leader() {
-		return await().atMost(PATIENCE)
+		return await().atMost(TIMEOUT)
 			.until(() -> this.servers.stream()
 				.filter((server) -> server.isRunning() && server.address().equals(server.view().leader()))
 				.findFirst()

@@ -136,8 +136,8 @@ class RegistrationInClusterTests {
 		long applied = leader.view().appliedIndex();
 		long begin = System.nanoTime();
 		int before = this.beats.get();
-		await().atMost(LocalCluster.PATIENCE).until(() -> this.beats.get() > before + 40);
-		await().atMost(LocalCluster.PATIENCE).until(() -> member(client, KEY + 7).hasStatus());
+		await().atMost(LocalCluster.TIMEOUT).until(() -> this.beats.get() > before + 40);
+		await().atMost(LocalCluster.TIMEOUT).until(() -> member(client, KEY + 7).hasStatus());
 		long seconds = Duration.ofNanos(System.nanoTime() - begin).toSeconds();
 		assertThat(leader.view().appliedIndex()).isBetween(applied + 1, applied + seconds + 2);
 		assertThat(member(client, KEY + 7).getStatus().getUsage().toStringUtf8()).isEqualTo("{}");
@@ -156,7 +156,7 @@ class RegistrationInClusterTests {
 			old.stop();
 			this.cluster.leader();
 			int before = this.beats.get();
-			await().atMost(LocalCluster.PATIENCE).until(() -> this.beats.get() > before + 25);
+			await().atMost(LocalCluster.TIMEOUT).until(() -> this.beats.get() > before + 25);
 			old.start();
 		}
 		assertThat(presence.leaseId()).isEqualTo(lease);
@@ -173,10 +173,10 @@ class RegistrationInClusterTests {
 		awaitRegistered(presence);
 		long first = presence.leaseId();
 		client
-			.submit("expel", Command.newBuilder().setLeaseRevoke(LeaseRevoke.newBuilder().setLeaseId(first)).build(),
+			.write("expel", Command.newBuilder().setLeaseRevoke(LeaseRevoke.newBuilder().setLeaseId(first)).build(),
 					LIMIT)
 			.join();
-		await().atMost(LocalCluster.PATIENCE).until(() -> presence.leaseId() > first);
+		await().atMost(LocalCluster.TIMEOUT).until(() -> presence.leaseId() > first);
 		assertThat(member(client, KEY).getEntry().getValue().toStringUtf8()).isEqualTo(FIELDS);
 		await().untilAsserted(() -> assertThat(this.told).startsWith("registered", "lost"));
 	}

@@ -12,14 +12,14 @@ import io.submarine.cluster.internal.protocol.Query;
 import io.submarine.cluster.internal.server.storage.IdentityFile;
 import io.submarine.cluster.internal.server.storage.ServerStartException;
 import io.submarine.cluster.internal.server.storage.ServerStartException.Problem;
-import io.submarine.cluster.internal.stats.MembershipView;
+import io.submarine.cluster.internal.stats.VotersView;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-/** The voters follow the list with which most of them were started. */
+/** The voters follow the server list with which most of them were started. */
 class ChangedListTests {
 
 	@RegisterExtension
@@ -27,11 +27,12 @@ class ChangedListTests {
 
 	@Test
 	void oneServerGrowsToThreeAndShrinksToAnotherOne() {
-		this.cluster.found("a");
+		this.cluster.bootstrap("a");
 		this.cluster.put("of-one");
 		this.cluster.start("bc", "abc");
 		this.cluster.awaitClients("bc");
-		this.cluster.awaitWaiting('b', "<b> is on the list of 0 of 1 voters: to add it, restart <a> with the new list");
+		this.cluster.awaitWaiting('b',
+				"<b> is on the server list of 0 of 1 voters: to add it, restart <a> with the new list");
 		assertThatThrownBy(() -> this.cluster.start("b", "b")).isInstanceOfSatisfying(ServerStartException.class,
 				(ex) -> assertThat(ex.problem()).isEqualTo(Problem.NOT_JOINED_YET));
 		this.cluster.roll("ba", "abc");
@@ -51,25 +52,26 @@ class ChangedListTests {
 
 	@Test
 	void listOfAMinorityChangesNothingAndEachServerSaysWhatIsMissing() {
-		this.cluster.found("abc");
+		this.cluster.bootstrap("abc");
 		this.cluster.start("d", "abd");
 		this.cluster.roll("a", "abd");
 		for (char server : List.of('a', 'b', 'c', 'd')) {
-			this.cluster.awaitWaiting(server, "<d> is on the list of 1 of 3 voters: to add it, restart <b>, <c> with");
+			this.cluster.awaitWaiting(server,
+					"<d> is on the server list of 1 of 3 voters: to add it, restart <b>, <c> with");
 		}
 		this.cluster.awaitVoters("abc");
 		this.cluster.roll("b", "abd");
-		this.cluster.awaitWaiting('a', "<c> is not on the list of <a>, <b>, <d>, but still votes");
+		this.cluster.awaitWaiting('a', "<c> is not on the server list of <a>, <b>, <d>, but still votes");
 		this.cluster.awaitVoters("abcd");
 		ChangingCluster.eventually()
-			.untilAsserted(() -> assertThat(this.cluster.server('d').membership().servers()).hasSize(4)
-				.contains(new MembershipView.Server(this.cluster.address('a'),
+			.untilAsserted(() -> assertThat(this.cluster.server('d').voters().servers()).hasSize(4)
+				.contains(new VotersView.Server(this.cluster.address('a'),
 						IdentityFile.read(this.cluster.directory('a')).id(), true, true, 0L)));
 	}
 
 	@Test
 	void deadMachineIsReplacedAndVotesWithItsFilesWhenItIsListedAgain() {
-		this.cluster.found("abc");
+		this.cluster.bootstrap("abc");
 		int id = IdentityFile.read(this.cluster.directory('c')).id();
 		this.cluster.stop("c");
 		this.cluster.start("dab", "abd");
@@ -89,7 +91,7 @@ class ChangedListTests {
 
 	@Test
 	void clusterMovesInTwoStepsAndNotInOne() {
-		this.cluster.found("abc");
+		this.cluster.bootstrap("abc");
 		this.cluster.put("k");
 		assertThatThrownBy(() -> this.cluster.start("c", "def")).isInstanceOfSatisfying(ServerStartException.class,
 				(ex) -> assertThat(ex.problem()).isEqualTo(Problem.NO_VOTER_LISTED));
@@ -105,7 +107,7 @@ class ChangedListTests {
 	/** It does not know the candidates, and they need its vote. */
 	@Test
 	void voterThatSleptThroughAChangeElectsANewServer() {
-		this.cluster.found("abc");
+		this.cluster.bootstrap("abc");
 		this.cluster.stop("c");
 		this.cluster.start("abde", "abcde");
 		this.cluster.awaitVoters("abcde");
@@ -119,7 +121,7 @@ class ChangedListTests {
 
 	@Test
 	void diskThatIsMountedLateGetsItsVoteBack() throws IOException {
-		this.cluster.found("abc");
+		this.cluster.bootstrap("abc");
 		this.cluster.stop("c");
 		Path late = Files.move(this.cluster.directory('c'), this.cluster.file("late"));
 		this.cluster.roll("c", "abc");
@@ -134,7 +136,7 @@ class ChangedListTests {
 
 	@Test
 	void serversThatRanAloneDoNotBeginBesideEachOther() {
-		List.of("a", "b", "c").forEach(this.cluster::found);
+		List.of("a", "b", "c").forEach(this.cluster::bootstrap);
 		TestClient.of(this.cluster.server('a')).apply(TestClient.put("k", "v"));
 		for (char server : List.of('a', 'b', 'c')) {
 			this.cluster.start(String.valueOf(server), "abc");
@@ -142,20 +144,20 @@ class ChangedListTests {
 			assertThat(this.cluster.server(server).view().status()).isEqualTo(ClusterStatus.STARTING);
 		}
 		this.cluster.wipe("bc");
-		this.cluster.found("abc");
+		this.cluster.bootstrap("abc");
 		assertThat(this.cluster.has('c', "k")).isTrue();
 	}
 
 	@Test
 	void singleServerKeepsItsEntriesAtANewAddress() throws IOException {
-		this.cluster.found("a");
+		this.cluster.bootstrap("a");
 		long revision = this.cluster.put("k");
 		this.cluster.stop("a");
 		long dataSet = IdentityFile.read(this.cluster.directory('a')).dataSet();
 		Files.move(this.cluster.directory('a'), this.cluster.directory('b'));
 		assertThatThrownBy(() -> this.cluster.start("b", "bcd")).isInstanceOfSatisfying(ServerStartException.class,
 				(ex) -> assertThat(ex.problem()).isEqualTo(Problem.MOVED_AND_GROWN));
-		this.cluster.found("b");
+		this.cluster.bootstrap("b");
 		assertThat(this.cluster.has('b', "k")).isTrue();
 		assertThat(this.cluster.put("later")).isGreaterThan(revision);
 		assertThat(IdentityFile.read(this.cluster.directory('b')).dataSet()).isNotEqualTo(dataSet);
@@ -163,7 +165,7 @@ class ChangedListTests {
 
 	@Test
 	void serverThatIsAskedDuringItsStartStartsItsNodeOnce() {
-		this.cluster.found("ab");
+		this.cluster.bootstrap("ab");
 		AtomicInteger starts = new AtomicInteger();
 		this.cluster.beforeNodeStart = () -> {
 			starts.incrementAndGet();

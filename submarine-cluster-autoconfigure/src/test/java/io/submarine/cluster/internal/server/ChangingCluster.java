@@ -88,7 +88,7 @@ final class ChangingCluster implements BeforeEachCallback, AfterEachCallback {
 		return ((ServerCalls) server(server).local()).running.get().replica.state();
 	}
 
-	void found(String servers) {
+	void bootstrap(String servers) {
 		start(servers, servers);
 		awaitVoters(servers);
 	}
@@ -152,8 +152,7 @@ final class ChangingCluster implements BeforeEachCallback, AfterEachCallback {
 
 	/** Waits until a server says what it waits for, with letters for addresses. */
 	void awaitWaiting(char server, String text) {
-		eventually().until(() -> withLetters(server(server).membership().waitingFor()),
-				(reason) -> reason.contains(text));
+		eventually().until(() -> withLetters(server(server).voters().waitingFor()), (reason) -> reason.contains(text));
 	}
 
 	String withLetters(@Nullable String text) {

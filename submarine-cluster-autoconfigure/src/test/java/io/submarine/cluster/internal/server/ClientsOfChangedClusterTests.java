@@ -68,10 +68,10 @@ class ClientsOfChangedClusterTests {
 
 	@Test
 	void clientWithTheOldListAndProcessOfTheRemovedServerFollowAMove() {
-		this.cluster.found("a");
+		this.cluster.bootstrap("a");
 		ClusterMetadataTemplate outside = client("a", null);
 		long lease = outside.leases().grant(Duration.ofHours(1));
-		this.cluster.found("ab");
+		this.cluster.bootstrap("ab");
 		this.cluster.start("ab", "b");
 		ClusterMetadataTemplate inside = client("b", this.cluster.server('a').local());
 		this.cluster.awaitClients("a");
@@ -83,7 +83,7 @@ class ClientsOfChangedClusterTests {
 
 	@Test
 	void clientsFollowARecoveryAndDoNotReturnToTheOldServers() {
-		this.cluster.found("abc");
+		this.cluster.bootstrap("abc");
 		JRaftClusterServer survivor = this.cluster.server('a');
 		ClusterMetadataTemplate outside = client("abc", null);
 		ClusterMetadataTemplate inside = client("abc", survivor.local());
@@ -107,7 +107,7 @@ class ClientsOfChangedClusterTests {
 
 	@Test
 	void clientWritesAgainAfterAnOlderCopyOfTheDirectoryWasPutBack(@TempDir Path copy) throws IOException {
-		this.cluster.found("a");
+		this.cluster.bootstrap("a");
 		this.cluster.put("early");
 		this.cluster.stop("a");
 		FileSystemUtils.copyRecursively(this.cluster.directory('a'), copy);

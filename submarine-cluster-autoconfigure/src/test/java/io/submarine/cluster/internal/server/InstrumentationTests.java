@@ -73,16 +73,16 @@ class InstrumentationTests {
 		this.instrumentation.setObserver(new ServerObserver() {
 
 			@Override
-			public void logForced(long nanos) {
-				InstrumentationTests.this.reported.add("forced");
+			public void logFsynced(long nanos) {
+				InstrumentationTests.this.reported.add("fsynced");
 				throw new IllegalStateException("no more counters");
 			}
 
 		});
 		long begin = this.instrumentation.begin();
-		this.instrumentation.logForced(begin);
-		this.instrumentation.logForced(begin);
-		assertThat(this.reported).containsExactly("forced", "forced");
+		this.instrumentation.logFsynced(begin);
+		this.instrumentation.logFsynced(begin);
+		assertThat(this.reported).containsExactly("fsynced", "fsynced");
 	}
 
 }

@@ -21,8 +21,8 @@ class KnownDataTests {
 	private final ChangingCluster cluster = new ChangingCluster();
 
 	@Test
-	void serverThatHasSeenDataLetsNoEmptyClusterBeFoundedAlsoAfterARestart() {
-		this.cluster.found("ab");
+	void serverThatHasSeenDataLetsNoEmptyClusterBeBootstrappedAlsoAfterARestart() {
+		this.cluster.bootstrap("ab");
 		this.cluster.put("k");
 		// Without a majority, nobody can give it the data.
 		this.cluster.wipe("b");
@@ -35,12 +35,12 @@ class KnownDataTests {
 		assertThatThrownBy(() -> this.cluster.start("b", "b")).isInstanceOf(ServerStartException.class);
 
 		this.cluster.wipe("ab");
-		this.cluster.found("ab");
+		this.cluster.bootstrap("ab");
 	}
 
 	@Test
 	void singleServerThatKnowsOfDataBeginsOnlyWithARestore() {
-		this.cluster.found("a");
+		this.cluster.bootstrap("a");
 		this.cluster.put("k");
 		this.cluster.stop("a");
 		KnownData.remember(this.cluster.directory('b'));
@@ -55,7 +55,7 @@ class KnownDataTests {
 
 	@Test
 	void serversWhoseAddressesAllChangedContinueWithTheMostCompleteDirectory() throws IOException {
-		this.cluster.found("abc");
+		this.cluster.bootstrap("abc");
 		this.cluster.stop("ac");
 		this.cluster.start("c", "abc");
 		this.cluster.awaitVoters("abc");
@@ -78,7 +78,7 @@ class KnownDataTests {
 
 	@Test
 	void directoryThatIsInUseOrHasNoDataIsNotRestored() {
-		this.cluster.found("a");
+		this.cluster.bootstrap("a");
 
 		for (Path directory : List.of(this.cluster.directory('a'), this.cluster.directory('a').getParent())) {
 			assertThatThrownBy(() -> this.cluster.start("b", "bc", directory))

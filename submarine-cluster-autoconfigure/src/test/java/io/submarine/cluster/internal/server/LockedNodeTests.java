@@ -18,7 +18,7 @@ import org.springframework.test.util.ReflectionTestUtils;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** JRaft locks its node while it forces a vote to disk or connects to a dead peer. */
+/** JRaft locks its node while it fsyncs a vote or connects to a dead peer. */
 class LockedNodeTests {
 
 	@TempDir

@@ -75,11 +75,11 @@ class MembersTests {
 		String key = "_cluster/servers/10.0.0.1:6060";
 		TestClient leader = TestClient.of(cluster.leader());
 		MemberChanges changes = MemberChanges.of(cluster.followers().get(0));
-		Duration patient = Duration.ofMinutes(1);
-		long lease = leader.join(key, patient);
+		Duration longTtl = Duration.ofMinutes(1);
+		long lease = leader.join(key, longTtl);
 		leader.heartbeat(key, lease, HEARTBEAT);
 		await().atMost(TIMEOUT).until(() -> changes.of(key).contains("SUSPECT"));
-		leader.heartbeat(key, lease, patient);
+		leader.heartbeat(key, lease, longTtl);
 		await().atMost(TIMEOUT)
 			.untilAsserted(() -> assertThat(changes.of(key)).containsExactly("JOINED", "SUSPECT", "RECOVERED"));
 		assertThat(member(key).getStatus().getState()).isEqualTo(MemberState.MEMBER_STATE_UP);

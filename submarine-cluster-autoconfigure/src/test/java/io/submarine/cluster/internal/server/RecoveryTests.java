@@ -25,8 +25,8 @@ class RecoveryTests {
 	}
 
 	@Test
-	void emptyServersFoundNothingAndJoinTheSurvivorAfterItsRecovery() {
-		this.cluster.found("abc");
+	void emptyServersBootstrapNothingAndJoinTheSurvivorAfterItsRecovery() {
+		this.cluster.bootstrap("abc");
 		this.cluster.put("in-snapshot");
 		assertThat(this.cluster.has('c', "in-snapshot")).isTrue();
 		TestClient.await(this.cluster.server('c').takeSnapshot());
@@ -50,7 +50,7 @@ class RecoveryTests {
 
 	@Test
 	void lostServersThatReturnWithTheirDisksElectNobody() {
-		this.cluster.found("abc");
+		this.cluster.bootstrap("abc");
 		this.cluster.stop("bc");
 		awaitRefusal('a', "b", "are [<b>, <c>]");
 		this.cluster.server('a').recover(this.cluster.addresses("bc"));
@@ -68,13 +68,13 @@ class RecoveryTests {
 		assertThat(DataDirectory.term(this.cluster.directory('b'))).isEqualTo(term);
 		assertThat(IdentityFile.read(this.cluster.directory('b'))).isEqualTo(old);
 		this.cluster.wipe("bc");
-		this.cluster.found("abc");
+		this.cluster.bootstrap("abc");
 		assertThat(this.cluster.has('b', "recovered")).isTrue();
 	}
 
 	@Test
 	void onlyTheSurvivorWithMostOfTheLogRecovers() {
-		this.cluster.found("abcde");
+		this.cluster.bootstrap("abcde");
 		this.cluster.stop("ab");
 		this.cluster.put("k");
 		this.cluster.stop("cde");

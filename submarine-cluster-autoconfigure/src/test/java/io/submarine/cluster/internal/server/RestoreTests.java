@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-/** A cluster is founded with the content of a backup. */
+/** A cluster is bootstrapped with the content of a backup. */
 class RestoreTests {
 
 	@RegisterExtension
@@ -50,12 +50,12 @@ class RestoreTests {
 	}
 
 	@Test
-	void founderRestoresItOnceAndTheOthersGetItsData() throws IOException {
+	void firstServerRestoresItOnceAndTheOthersGetItsData() throws IOException {
 		Path backup = backup();
 		long micros = System.currentTimeMillis() * 1000;
 		this.cluster.start("ac", "abc");
 		this.cluster.start("b", "abc", backup);
-		this.cluster.awaitWaiting('a', "<b> has a backup to restore, but <a> founds the cluster");
+		this.cluster.awaitWaiting('a', "<b> has a backup to restore, but <a> bootstraps the cluster");
 		this.cluster.start("a", "abc", backup);
 		this.cluster.awaitVoters("abc");
 		assertThat(this.cluster.has('c', "kept")).isTrue();
@@ -84,7 +84,7 @@ class RestoreTests {
 
 	@ParameterizedTest
 	@ValueSource(strings = { "a", "abc" })
-	void damagedBackupIsRefusedByNameAndNothingIsFounded(String list) throws IOException {
+	void damagedBackupIsRefusedByNameAndNothingIsBootstrapped(String list) throws IOException {
 		Path backup = backup();
 		byte[] whole = Files.readAllBytes(backup);
 		Files.write(backup, Arrays.copyOf(whole, whole.length - 1));
@@ -95,7 +95,7 @@ class RestoreTests {
 	}
 
 	@Test
-	void founderWithoutItsBackupFailsInsteadOfBeginningEmpty() {
+	void firstServerWithoutItsBackupFailsInsteadOfBeginningEmpty() {
 		Path missing = this.cluster.file("missing");
 		this.cluster.start("ab", "ab", missing);
 		ChangingCluster.eventually()

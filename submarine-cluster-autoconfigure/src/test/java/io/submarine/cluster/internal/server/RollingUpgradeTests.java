@@ -39,7 +39,7 @@ class RollingUpgradeTests {
 
 	@Test
 	void levelRisesWhenTheLastVoterKnowsItAndThenKeepsOlderServersOut() {
-		this.servers.found("abc");
+		this.servers.bootstrap("abc");
 		this.servers.formatLevel = NEXT;
 		this.servers.roll("ab", "abc");
 		this.servers.awaitWaiting('a', "the new release also runs on <c>.");

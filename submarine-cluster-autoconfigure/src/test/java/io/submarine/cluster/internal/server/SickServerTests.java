@@ -244,7 +244,7 @@ class SickServerTests {
 		this.faults.hang(newcomer, "onSnapshotLoad");
 		newcomer.start();
 		await().untilAsserted(
-				() -> assertThat(this.cluster.leader().membership().waitingFor()).contains("the last attempt failed"));
+				() -> assertThat(this.cluster.leader().voters().waitingFor()).contains("the last attempt failed"));
 		this.faults.heal();
 		TestCluster.awaitStatus(newcomer, ClusterStatus.AVAILABLE);
 	}

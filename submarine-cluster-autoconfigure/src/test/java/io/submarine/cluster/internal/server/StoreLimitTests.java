@@ -83,7 +83,7 @@ class StoreLimitTests {
 			smaller.servers().get(2).start();
 			Awaitility.await()
 				.atMost(Duration.ofSeconds(60))
-				.until(() -> String.valueOf(cluster.leader().membership().waitingFor()),
+				.until(() -> String.valueOf(cluster.leader().voters().waitingFor()),
 						(reason) -> reason.contains("needs a larger heap: it has room for a store of 100000 bytes"));
 			assertThat(cluster.put("more", "v").hasPut()).isTrue();
 		}

@@ -75,7 +75,7 @@ public final class TestCluster implements AutoCloseable {
 		return this;
 	}
 
-	/** Founds the cluster, and stops all servers. */
+	/** Bootstraps the cluster, and stops all servers. */
 	public void runOnce() {
 		start().close();
 	}

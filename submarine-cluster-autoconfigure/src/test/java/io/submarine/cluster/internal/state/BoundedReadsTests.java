@@ -127,7 +127,7 @@ class BoundedReadsTests {
 	}
 
 	@Test
-	void aLeaseOfManyEntriesEndsInManyPieces() {
+	void aLeaseOfManyEntriesEndsInManyBatches() {
 		Command[] puts = puts("k", 300, 1);
 		Command[] all = new Command[puts.length + 2];
 		all[0] = Commands.grant();

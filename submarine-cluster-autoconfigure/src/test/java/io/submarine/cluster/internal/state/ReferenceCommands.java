@@ -44,13 +44,13 @@ final class ReferenceCommands {
 	/** The keys of the entries that the command stores, or its session. */
 	final List<String> stored = new ArrayList<>();
 
-	private int pieceBegin;
+	private int feedBatchBegin;
 
 	ReferenceCommands(ReferenceModel model, boolean reserved, long owner) {
 		this.owner = owner;
 		this.model = model;
 		this.reserved = reserved;
-		this.pieceBegin = model.feed.size();
+		this.feedBatchBegin = model.feed.size();
 	}
 
 	Reply.Builder run(Command command) {
@@ -113,7 +113,7 @@ final class ReferenceCommands {
 				.toList()
 				.forEach((entry) -> {
 					remove(entry.getKey(), Deletion.Cause.EXPIRED);
-					this.pieceBegin = this.model.feed.size();
+					this.feedBatchBegin = this.model.feed.size();
 				});
 			case OPERATION_NOT_SET -> throw Refused.because(Failure.Code.UNSUPPORTED, "command");
 		}
@@ -365,7 +365,7 @@ final class ReferenceCommands {
 				.toList()
 				.forEach((key) -> {
 					remove(key, cause);
-					this.pieceBegin = this.model.feed.size();
+					this.feedBatchBegin = this.model.feed.size();
 				});
 		}
 	}
@@ -387,7 +387,7 @@ final class ReferenceCommands {
 			if (was != is) {
 				member(key, is ? MemberChange.Kind.SUSPECT : MemberChange.Kind.RECOVERED, entry.getLeaseId());
 			}
-			this.pieceBegin = this.model.feed.size();
+			this.feedBatchBegin = this.model.feed.size();
 		}
 	}
 
@@ -401,7 +401,7 @@ final class ReferenceCommands {
 
 	private void feed(FeedItem.Builder item) {
 		int last = this.model.feed.size() - 1;
-		if (last >= this.pieceBegin) {
+		if (last >= this.feedBatchBegin) {
 			this.model.feed.set(last, this.model.feed.get(last).toBuilder().setMore(true).build());
 		}
 		this.model.feed.add(item.setRevision(++this.model.revision).setTimeMillis(this.model.time).build());

@@ -146,15 +146,15 @@ final class ReferenceModel {
 
 	private void trim() {
 		while (this.feed.size() > this.limits.getFeedMaxItems() || feedBytes() > this.limits.getFeedMaxBytes()) {
-			int piece = 1;
-			while (this.feed.get(piece - 1).getMore()) {
-				piece++;
+			int batch = 1;
+			while (this.feed.get(batch - 1).getMore()) {
+				batch++;
 			}
-			if (piece == this.feed.size()) {
+			if (batch == this.feed.size()) {
 				return;
 			}
-			this.feed.subList(0, piece).clear();
-			this.trimmedTo += piece;
+			this.feed.subList(0, batch).clear();
+			this.trimmedTo += batch;
 		}
 	}
 

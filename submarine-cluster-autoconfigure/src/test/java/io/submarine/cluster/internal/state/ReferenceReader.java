@@ -23,29 +23,29 @@ final class ReferenceReader {
 			next = model.trimmedTo + 1;
 		}
 		chunk.setReadTo(next - 1);
-		List<FeedItem> piece = new ArrayList<>();
+		List<FeedItem> batch = new ArrayList<>();
 		List<FeedItem> stored = new ArrayList<>();
 		for (FeedItem item : model.feed) {
 			if (item.getRevision() < next) {
 				continue;
 			}
 			if (wants(request, item)) {
-				piece.add(item);
+				batch.add(item);
 				stored.add(item);
 			}
 			if (!item.getMore()) {
 				List<FeedItem> all = new ArrayList<>(chunk.getItemsList());
-				piece.forEach((one) -> all.add(one.toBuilder().setMore(true).build()));
-				if (!piece.isEmpty()) {
+				batch.forEach((one) -> all.add(one.toBuilder().setMore(true).build()));
+				if (!batch.isEmpty()) {
 					all.add(all.remove(all.size() - 1).toBuilder().clearMore().build());
 				}
 				boolean fits = all.size() <= maxItems
 						&& stored.stream().mapToLong(MessageLite::getSerializedSize).sum() <= maxBytes;
-				if (!fits && !piece.isEmpty() && chunk.getItemsCount() > 0) {
+				if (!fits && !batch.isEmpty() && chunk.getItemsCount() > 0) {
 					break;
 				}
 				chunk.clearItems().addAllItems(all).setReadTo(item.getRevision());
-				piece.clear();
+				batch.clear();
 			}
 		}
 		return chunk.build();

@@ -84,7 +84,7 @@ class RetainedFeedTests {
 		for (FeedItem item : items) {
 			long revision = item.getRevision();
 			assertThat(feed.get(revision)).isEqualTo(item);
-			assertThat(feed.endOfPiece(revision)).isEqualTo(Math.min(10_000, (revision + 2) / 3 * 3));
+			assertThat(feed.endOfBatch(revision)).isEqualTo(Math.min(10_000, (revision + 2) / 3 * 3));
 		}
 		RetainedFeed trimmed = feed.trim(5_000, Long.MAX_VALUE);
 		assertThat(trimmed.trimmedTo()).isEqualTo(5_001);

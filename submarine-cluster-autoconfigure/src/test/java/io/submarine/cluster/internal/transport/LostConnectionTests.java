@@ -45,7 +45,7 @@ class LostConnectionTests {
 	void silentServerFailsCallsUnsentInTime() throws IOException {
 		try (ServerSocket mute = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
 			ServerAddress address = new ServerAddress("127.0.0.1", mute.getLocalPort());
-			Connection connection = this.loopback.connect(address, impatient());
+			Connection connection = this.loopback.connect(address, withShortTimeout());
 			Inbox inbox = new Inbox();
 			connection.call(Loopback.request(1), inbox);
 			Loopback.soon().until(() -> inbox.size() == 1);
@@ -164,7 +164,7 @@ class LostConnectionTests {
 			.allSatisfy((failure) -> assertThat(failure).hasMessageContaining(address.toString()));
 	}
 
-	private static TransportSettings impatient() {
+	private static TransportSettings withShortTimeout() {
 		LinkSettings links = LinkSettings.DEFAULT;
 		return Loopback.settings(new LinkSettings(Duration.ofMillis(300), links.pingInterval(), links.pingTimeout()));
 	}

@@ -34,7 +34,7 @@ public final class RawConnection implements Closeable {
 
 	static final int END_HEADERS = 4;
 
-	private static final int PATIENCE_MILLIS = 60_000;
+	private static final int TIMEOUT_MILLIS = 60_000;
 
 	private final Socket socket;
 
@@ -44,7 +44,7 @@ public final class RawConnection implements Closeable {
 
 	public RawConnection(int port) throws IOException {
 		this.socket = new Socket(InetAddress.getLoopbackAddress(), port);
-		this.socket.setSoTimeout(PATIENCE_MILLIS);
+		this.socket.setSoTimeout(TIMEOUT_MILLIS);
 		this.socket.setTcpNoDelay(true);
 	}
 

@@ -75,8 +75,8 @@ class RefusedClientTests {
 	}
 
 	private static void assertRefused(RoutedClusterClient client, String reason) {
-		var change = client.submit("delete 'a'",
-				Command.newBuilder().setDelete(Delete.newBuilder().setKey("a")).build(), LIMIT);
+		var change = client.write("delete 'a'", Command.newBuilder().setDelete(Delete.newBuilder().setKey("a")).build(),
+				LIMIT);
 		assertThat(get(client)).failsWithin(SOON)
 			.withThrowableThat()
 			.havingCause()

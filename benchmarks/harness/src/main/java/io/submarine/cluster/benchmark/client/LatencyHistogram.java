@@ -13,7 +13,7 @@ public final class LatencyHistogram {
 	private final AtomicLongArray buckets = new AtomicLongArray((Long.SIZE - SUB_BITS) << SUB_BITS);
 
 	/**
-	 * Counts one.
+	 * Adds a latency to its bucket.
 	 * @param nanos the latency
 	 */
 	public void record(long nanos) {

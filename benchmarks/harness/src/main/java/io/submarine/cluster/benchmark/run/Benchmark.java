@@ -25,7 +25,7 @@ public final class Benchmark {
 	}
 
 	/**
-	 * Runs it.
+	 * Runs the comparison with plain JRaft.
 	 * @param arguments see {@code docs/benchmarks.md}
 	 * @throws IOException if a file cannot be written
 	 */

@@ -27,7 +27,7 @@ public final class Events {
 	}
 
 	/**
-	 * Runs it.
+	 * Runs the benchmark of events.
 	 * @param arguments see {@code docs/benchmarks.md}
 	 * @throws IOException if a file cannot be written
 	 */

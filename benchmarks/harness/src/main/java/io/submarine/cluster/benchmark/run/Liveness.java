@@ -45,7 +45,7 @@ public final class Liveness {
 	}
 
 	/**
-	 * Runs it.
+	 * Runs the benchmark of a large cluster.
 	 * @param arguments see {@code docs/benchmarks.md}
 	 * @throws IOException if a file cannot be written
 	 */

@@ -38,11 +38,6 @@ public final class Locks {
 		this.cluster = cluster;
 	}
 
-	/**
-	 * Runs it.
-	 * @param arguments none
-	 * @throws IOException if a file cannot be written
-	 */
 	public static void main(String[] arguments) throws IOException {
 		Options options = Options.parse();
 		List<Locks> systems = new ArrayList<>();

@@ -11,7 +11,7 @@ public final class PlainClient {
 	}
 
 	/**
-	 * Runs it.
+	 * Starts a client of the given servers.
 	 * @param arguments the addresses of all servers
 	 */
 	public static void main(String[] arguments) {

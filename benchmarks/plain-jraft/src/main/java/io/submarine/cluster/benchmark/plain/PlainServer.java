@@ -23,7 +23,7 @@ public final class PlainServer {
 	}
 
 	/**
-	 * Runs it.
+	 * Starts one server of a cluster.
 	 * @param arguments own address, all addresses, data folder
 	 * @throws IOException if the folder cannot be made
 	 */

@@ -25,7 +25,7 @@ final class CatchUp implements WatchListener<ClusterEvent<Stamp>> {
 	}
 
 	/**
-	 * Reads them.
+	 * Reads missed events, and measures how fast they arrive.
 	 * @param events the events of the cluster
 	 * @param request the revision to begin at, and how many events to read
 	 * @return how many were read in a second

@@ -60,7 +60,7 @@ public final class EventClients {
 	}
 
 	/**
-	 * Runs it.
+	 * Starts the process for the given servers.
 	 * @param arguments all addresses
 	 */
 	public static void main(String[] arguments) {
@@ -95,7 +95,7 @@ public final class EventClients {
 		Command command = Command.newBuilder()
 			.setPublish(EventContent.publish(this.client.eventEncoder().encode(stamp, "")))
 			.build();
-		return this.client.submit("publish a stamp", command, LIMIT);
+		return this.client.write("publish a stamp", command, LIMIT);
 	}
 
 	/** Publishes at a fixed rate, without waiting for acknowledgements. */

@@ -27,7 +27,7 @@ public class EventServer {
 	private final Arrivals arrivals = new Arrivals(1);
 
 	/**
-	 * Runs it.
+	 * Starts one server of a cluster.
 	 * @param arguments own address, all addresses, data folder
 	 */
 	public static void main(String[] arguments) {

@@ -13,7 +13,7 @@ public final class LockClient {
 	}
 
 	/**
-	 * Runs it.
+	 * Starts a client of the given servers.
 	 * @param arguments the addresses of all servers
 	 */
 	public static void main(String[] arguments) {

@@ -53,7 +53,7 @@ public final class MemberObserver implements FeedListener {
 	}
 
 	/**
-	 * Runs it.
+	 * Starts a client of the given servers.
 	 * @param arguments all addresses
 	 */
 	public static void main(String[] arguments) {

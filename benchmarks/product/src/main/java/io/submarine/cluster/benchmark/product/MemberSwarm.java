@@ -86,7 +86,7 @@ public final class MemberSwarm {
 	}
 
 	/**
-	 * Runs it.
+	 * Starts the process for the given servers.
 	 * @param arguments all addresses, the name, how many real clients, and how many
 	 * members share a connection
 	 */
@@ -147,7 +147,7 @@ public final class MemberSwarm {
 				.setReservedKeys(true)
 				.setPut(Put.newBuilder().setKey(own.key()).setValue(own.json()).setLeaseId(lease))
 				.build();
-			return client.submit("register", put, CALL_LIMIT)
+			return client.write("register", put, CALL_LIMIT)
 				.thenCombine(session, (reply, id) -> new SwarmMember(own.key(), lease, id, link(number), this.thread));
 		});
 	}
@@ -159,7 +159,7 @@ public final class MemberSwarm {
 
 	private static CompletableFuture<Long> grant(RoutedClusterClient client, Duration ttl) {
 		return client
-			.submit("grant",
+			.write("grant",
 					Command.newBuilder()
 						.setReservedKeys(true)
 						.setLeaseGrant(LeaseGrant.newBuilder().setTtlMillis(ttl.toMillis()))

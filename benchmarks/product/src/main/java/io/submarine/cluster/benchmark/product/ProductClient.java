@@ -18,7 +18,7 @@ public final class ProductClient {
 	}
 
 	/**
-	 * Runs it.
+	 * Starts a client of the given servers.
 	 * @param arguments the addresses of all servers
 	 */
 	public static void main(String[] arguments) {

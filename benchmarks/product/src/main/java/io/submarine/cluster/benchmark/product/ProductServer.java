@@ -29,7 +29,7 @@ public final class ProductServer {
 	}
 
 	/**
-	 * Runs it.
+	 * Starts one server of a cluster.
 	 * @param arguments own address, all addresses, data folder
 	 */
 	public static void main(String[] arguments) {

@@ -16,7 +16,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 /** Interpreter processes run paragraphs while a server and an interpreter are killed. */
 record Interpreters(SampleServers servers) {
 
-	private static final Duration PATIENCE = Duration.ofMinutes(3);
+	private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
 	private static final String GROUP = "interpreter-1";
 
@@ -80,7 +80,7 @@ record Interpreters(SampleServers servers) {
 		assertThat(answers)
 			.allSatisfy((answer) -> assertThat(answer.join().status()).as(answer.join().body()).isIn(200, 202));
 		Awaitility.await("an interpreter")
-			.atMost(PATIENCE)
+			.atMost(TIMEOUT)
 			.until(() -> this.servers.send(0, "GET", "/api/members/" + GROUP, "").status() == 200);
 		assertThat(interpreters()).hasSize(1);
 		return interpreters().get(0);
@@ -88,9 +88,9 @@ record Interpreters(SampleServers servers) {
 
 	private void stop(int server) {
 		assertThat(this.servers.send(server, "DELETE", "/api/interpreters/" + GROUP, "").status()).isEqualTo(202);
-		Awaitility.await("its end").atMost(PATIENCE).until(() -> interpreters().isEmpty());
+		Awaitility.await("its end").atMost(TIMEOUT).until(() -> interpreters().isEmpty());
 		Awaitility.await("its removal")
-			.atMost(PATIENCE)
+			.atMost(TIMEOUT)
 			.until(() -> this.servers.send(server, "DELETE", "/api/interpreters/" + GROUP, "").status() == 404);
 	}
 
@@ -129,7 +129,7 @@ record Interpreters(SampleServers servers) {
 
 	private Answer await(int server, String note, Predicate<String> status) {
 		return Awaitility.await(note)
-			.atMost(PATIENCE)
+			.atMost(TIMEOUT)
 			.until(() -> this.servers.send(server, "GET", "/api/notes/" + note, ""),
 					(answer) -> answer.status() == 200 && status.test(answer.read("$.paragraphs[0].status")));
 	}

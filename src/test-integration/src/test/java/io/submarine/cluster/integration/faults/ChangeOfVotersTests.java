@@ -87,8 +87,8 @@ class ChangeOfVotersTests extends ClusterUnderLoad {
 	}
 
 	private void cutOffLeader(CrashPoint point, boolean reachesOld, boolean reachesNew) throws IOException {
-		ClusterMetadataTemplate patient = this.client.withTimeout(ClusterProcesses.LIMIT);
-		long lease = patient.leases().grant(Duration.ofHours(1));
+		ClusterMetadataTemplate withLongTimeout = this.client.withTimeout(ClusterProcesses.LIMIT);
+		long lease = withLongTimeout.leases().grant(Duration.ofHours(1));
 		int leader = this.cluster.leader();
 		int added = (leader + 1) % 5;
 		ServerFaults faults = this.cluster.faults(leader);
@@ -102,7 +102,7 @@ class ChangeOfVotersTests extends ClusterUnderLoad {
 		if (!reachesOld) {
 			this.cluster.leaderBut(leader);
 		}
-		patient.leases().revoke(lease);
+		withLongTimeout.leases().revoke(lease);
 		CallReply renewal = this.cluster.probe(leader)
 			.send(CallRequest.newBuilder()
 				.setTimeoutMillis(1_000)

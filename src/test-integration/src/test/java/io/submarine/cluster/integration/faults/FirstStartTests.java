@@ -13,13 +13,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * A founding is held up or interrupted at each of its steps, while a client already
+ * A bootstrap is held up or interrupted at each of its steps, while a client already
  * calls.
  */
 @LongFormOnly
 class FirstStartTests extends ClusterUnderLoad {
 
-	private static final int FOUNDER = 0;
+	private static final int FIRST_SERVER = 0;
 
 	@Test
 	void firstStartWaitsForAllServersAndOneList() throws Exception {
@@ -37,22 +37,22 @@ class FirstStartTests extends ClusterUnderLoad {
 	}
 
 	@Test
-	void foundingEndsWhereverAServerCrashes() throws Exception {
+	void bootstrapEndsWhereverAServerCrashes() throws Exception {
 		crashAtEachStep(false);
 	}
 
 	@Test
-	void foundingEndsOrSaysWhatToDoWhereverAServerLosesItsDisk() throws Exception {
+	void bootstrapEndsOrSaysWhatToDoWhereverAServerLosesItsDisk() throws Exception {
 		crashAtEachStep(true);
 	}
 
 	private void crashAtEachStep(boolean wipe) throws Exception {
-		for (int server : List.of(FOUNDER, 1)) {
+		for (int server : List.of(FIRST_SERVER, 1)) {
 			for (Step step : Step.values()) {
 				discardCluster();
 				this.cluster.closeClients();
 				startLoad();
-				step.arm(this.cluster.faults(server), server == FOUNDER);
+				step.arm(this.cluster.faults(server), server == FIRST_SERVER);
 				this.cluster.launch(0, 1, 2);
 				awaitCrash(server, step);
 				// It answers the restarted server late, with what it knew before.
@@ -63,7 +63,7 @@ class FirstStartTests extends ClusterUnderLoad {
 				this.cluster.launch(server);
 				this.cluster.ask(server, "waiting");
 				this.cluster.process(2).resume();
-				if (wipe && server == FOUNDER) {
+				if (wipe && server == FIRST_SERVER) {
 					followAdvice();
 				}
 				finishChange(0, 1, 2);
@@ -74,7 +74,7 @@ class FirstStartTests extends ClusterUnderLoad {
 
 	private void followAdvice() throws IOException {
 		await().atMost(ClusterProcesses.LIMIT)
-			.until(() -> this.cluster.status(FOUNDER).equals("AVAILABLE") || needsEmptyDisks());
+			.until(() -> this.cluster.status(FIRST_SERVER).equals("AVAILABLE") || needsEmptyDisks());
 		if (needsEmptyDisks()) {
 			assertThat(this.load.history().acknowledged()).isZero();
 			this.cluster.wipe(1, 2);
@@ -91,11 +91,12 @@ class FirstStartTests extends ClusterUnderLoad {
 
 		ID_WRITTEN, DATA_SET_NOTED, FIRST_ENTRY, VOTE, BEFORE_FIRST_COMMAND;
 
-		void arm(ServerFaults faults, boolean founder) throws IOException {
+		void arm(ServerFaults faults, boolean firstServer) throws IOException {
 			switch (this) {
 				case ID_WRITTEN -> faults.haltAt("Created the identity", 1);
 				case DATA_SET_NOTED -> faults.haltAt("Changed the identity", 1);
-				case FIRST_ENTRY -> faults.haltAt(founder ? new CrashPoint(1, false, true) : CrashPoint.CATCHING_UP);
+				case FIRST_ENTRY ->
+					faults.haltAt(firstServer ? new CrashPoint(1, false, true) : CrashPoint.CATCHING_UP);
 				case VOTE -> faults.haltAt(new CrashPoint(3, true, true));
 				case BEFORE_FIRST_COMMAND -> faults.haltAt(new CrashPoint(3, false, true));
 			}

@@ -18,7 +18,7 @@ class LeaderDiedTests {
 	private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(6);
 
 	@RegisterExtension
-	final ClusterProcesses cluster = ClusterProcesses.patient(ELECTION_TIMEOUT);
+	final ClusterProcesses cluster = ClusterProcesses.withElectionTimeout(ELECTION_TIMEOUT);
 
 	@Test
 	void anotherServerLeadsBeforeTheElectionTimeout() {

@@ -21,7 +21,7 @@ class MajorityLostTests extends ClusterUnderLoad {
 	private static final int RENAMES = 8;
 
 	@Test
-	void emptyServersFoundNothingAndJoinEachSurvivor() throws IOException {
+	void emptyServersBootstrapNothingAndJoinEachSurvivor() throws IOException {
 		for (int survivor = 0; survivor < 3; survivor++) {
 			int[] lost = others(survivor);
 			assertThat(this.cluster.ask(survivor, recover(survivor)))

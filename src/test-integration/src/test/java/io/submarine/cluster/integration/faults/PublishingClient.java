@@ -64,7 +64,7 @@ final class PublishingClient {
 		try {
 			Command command = Command.newBuilder().setPublish(EventContent.publish(event)).build();
 			long revision = ReplyReader
-				.ofWrite("publish", this.client.submit("publish", command, CALL_TIMEOUT),
+				.ofWrite("publish", this.client.write("publish", command, CALL_TIMEOUT),
 						(reply) -> reply.getPublish().getRevision())
 				.await();
 			this.published.add(new ReceivedEvent(revision, event.id()));

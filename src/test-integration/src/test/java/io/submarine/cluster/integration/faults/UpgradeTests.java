@@ -16,8 +16,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * A cluster that the last release has founded is upgraded, with a step back on the way.
- * The property {@code upgrade.from} names the sample's jar of that release.
+ * A cluster that the last release has bootstrapped is upgraded, with a step back on the
+ * way. The property {@code upgrade.from} names the sample's jar of that release.
  */
 @LongFormOnly
 @EnabledIfSystemProperty(named = UpgradeTests.RELEASED_JAR, matches = ".+",
@@ -32,7 +32,7 @@ class UpgradeTests extends ClusterUnderLoad {
 		assertThat(jar).as(RELEASED_JAR).isRegularFile();
 		List<String> older = Stream.concat(Jvm.java().stream(), Stream.of("-jar", jar.toString(), "--server.port=0"))
 			.toList();
-		foundWith(older);
+		bootstrapWith(older);
 		int changes = changesOfVoters();
 		for (int server = 0; server < 2; server++) {
 			this.cluster.launch(server);
@@ -52,7 +52,7 @@ class UpgradeTests extends ClusterUnderLoad {
 		assertThat(changesOfVoters()).as("each server has kept its files").isEqualTo(changes);
 	}
 
-	private void foundWith(List<String> build) throws Exception {
+	private void bootstrapWith(List<String> build) throws Exception {
 		discardCluster();
 		for (int server = 0; server < 3; server++) {
 			this.cluster.launch(server, build);

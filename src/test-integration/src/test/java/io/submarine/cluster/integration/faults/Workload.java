@@ -31,7 +31,7 @@ final class Workload {
 	private static final long PAUSE = Duration.ofMillis(FaultForm.choose(5, 2)).toNanos();
 
 	/** While the test waits for something else, mostly for a process that starts. */
-	private static final long CALM_PAUSE = Duration.ofMillis(FaultForm.choose(40, 2)).toNanos();
+	private static final long STABLE_PAUSE = Duration.ofMillis(FaultForm.choose(40, 2)).toNanos();
 
 	/** Tests cause their faults right after some progress. They meet the full load. */
 	private static final long BUSY_NANOS = Duration.ofMillis(300).toNanos();
@@ -134,7 +134,7 @@ final class Workload {
 			try {
 				for (int count = 0; !this.ending; count++) {
 					step.run(number, count);
-					LockSupport.parkNanos((System.nanoTime() - this.awaitedNanos < BUSY_NANOS) ? PAUSE : CALM_PAUSE);
+					LockSupport.parkNanos((System.nanoTime() - this.awaitedNanos < BUSY_NANOS) ? PAUSE : STABLE_PAUSE);
 				}
 			}
 			catch (Throwable ex) {

@@ -36,7 +36,7 @@ record WorkloadProcess(OwnedProcess process, Path log) {
 	private static final int CALLS = 10;
 
 	/**
-	 * Starts one.
+	 * Starts a process that runs the workload.
 	 * @param prefix what its command line begins with
 	 * @param arguments the list of servers, and their secret if they have one
 	 */

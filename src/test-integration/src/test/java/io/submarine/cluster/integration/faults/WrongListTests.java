@@ -21,11 +21,11 @@ class WrongListTests extends ClusterUnderLoad {
 	void listOfAMinorityChangesNothing() {
 		this.cluster.list(0, 1, 3);
 		this.cluster.launch(0, 3);
-		this.cluster.awaitLogged(3, "%s is on the list of 1 of 3 voters: to add it, restart %s, %s"
+		this.cluster.awaitLogged(3, "%s is on the server list of 1 of 3 voters: to add it, restart %s, %s"
 			.formatted(this.cluster.address(3), this.cluster.address(1), this.cluster.address(2)));
 		this.cluster.awaitVoters(0, 1, 2);
 		this.cluster.launch(1);
-		this.cluster.awaitAnswer(0, "waiting", "<2> is not on the list of <0>, <1>, <3>, but still votes");
+		this.cluster.awaitAnswer(0, "waiting", "<2> is not on the server list of <0>, <1>, <3>, but still votes");
 		this.cluster.awaitVoters(0, 1, 2, 3);
 	}
 
@@ -47,8 +47,8 @@ class WrongListTests extends ClusterUnderLoad {
 
 	/**
 	 * The leader and one more of five voters die, so the sleeper's vote is needed. It
-	 * wakes up to old messages of the founder, and votes for nobody while it trusts that
-	 * one: longest if the founder is alive.
+	 * wakes up to old messages of the server that bootstrapped, and votes for nobody
+	 * while it trusts that one: longest if that server is alive.
 	 */
 	@ParameterizedTest
 	@CsvSource({ "0, 1", "3, 0", "3, 1" })
@@ -77,7 +77,8 @@ class WrongListTests extends ClusterUnderLoad {
 		this.cluster.kill(2);
 		this.cluster.list(0, 1, 2);
 		this.cluster.launch(0, 1, 3, 4);
-		this.cluster.awaitAnswer(0, "waiting", "<3>, <4> left the list, and will be removed after an answer of <2>");
+		this.cluster.awaitAnswer(0, "waiting",
+				"<3>, <4> left the server list, and will be removed after an answer of <2>");
 		awaitProgress();
 		int leader = this.cluster.leader();
 		this.cluster.wipe(leader);
@@ -96,18 +97,18 @@ class WrongListTests extends ClusterUnderLoad {
 		finishChange(0, 1, 3);
 		this.cluster.list(0, 1, 2);
 		this.cluster.launch(2);
-		this.cluster.awaitAnswer(2, "waiting", "<2> is on the list of 0 of 3 voters");
+		this.cluster.awaitAnswer(2, "waiting", "<2> is on the server list of 0 of 3 voters");
 		this.cluster.awaitServerOrClient(2);
 		changeList(0, 1, 2);
 		assertThat(identity(2).id()).isEqualTo(id);
 	}
 
 	@Test
-	void moveInOneStepFoundsAnEmptyClusterAndLeavesTheDataAlone() throws IOException {
+	void moveInOneStepBootstrapsAnEmptyClusterAndLeavesTheDataAlone() throws IOException {
 		this.cluster.list(3, 4, 5);
 		this.cluster.launch(2);
 		awaitCrash(2, "its start");
-		assertThat(this.cluster.log(2)).contains("but the list names none of them");
+		assertThat(this.cluster.log(2)).contains("but the server list names none of them");
 		this.cluster.launch(3, 4, 5);
 		this.cluster.awaitVoters(3, 4, 5);
 		assertThat(this.cluster.client("new").get(this.load.key(0), String.class)).isEmpty();

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param kind what was asked for
  * @param key the key
- * @param value what was written or read; none if there was no entry
+ * @param value what was written or read; {@code null} if there was no entry
  * @param version of the entry written or read; 0 if there was no entry or no answer
  * @param begin when it was sent, by {@link System#nanoTime()}
  * @param end when it was answered

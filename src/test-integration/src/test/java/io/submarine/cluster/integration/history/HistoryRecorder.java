@@ -127,7 +127,7 @@ public final class HistoryRecorder {
 
 		/**
 		 * It was answered.
-		 * @param value the value; none if there is no entry
+		 * @param value the value; {@code null} if there is no entry
 		 * @param version the entry's version; 0 if there is none
 		 */
 		public void answered(@Nullable String value, long version) {

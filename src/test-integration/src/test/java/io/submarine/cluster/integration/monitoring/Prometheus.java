@@ -39,7 +39,7 @@ final class Prometheus implements AutoCloseable {
 	private final OwnedProcess process;
 
 	/**
-	 * Starts it.
+	 * Writes the configuration, and starts Prometheus.
 	 * @param targets what to scrape
 	 * @throws IOException if its files cannot be written
 	 */

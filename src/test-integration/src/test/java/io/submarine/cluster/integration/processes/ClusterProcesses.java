@@ -64,7 +64,7 @@ public final class ClusterProcesses implements BeforeEachCallback, AfterEachCall
 
 	private final List<String> serverArguments;
 
-	/** The list with which servers are started. */
+	/** The server list with which servers are started. */
 	private List<ServerAddress> listed = List.of();
 
 	private int spares;
@@ -104,7 +104,7 @@ public final class ClusterProcesses implements BeforeEachCallback, AfterEachCall
 	 * @param timeout how long they wait for a silent leader
 	 * @return each is a {@link ServerMain}
 	 */
-	public static ClusterProcesses patient(Duration timeout) {
+	public static ClusterProcesses withElectionTimeout(Duration timeout) {
 		return new ClusterProcesses(ServerNetwork.loopback(), ServerMain.class, List.of(timeout.toString()));
 	}
 
@@ -137,7 +137,7 @@ public final class ClusterProcesses implements BeforeEachCallback, AfterEachCall
 	}
 
 	/**
-	 * Changes the list for all that is started from now on.
+	 * Changes the server list for all that is started from now on.
 	 * @param servers their numbers
 	 */
 	public void list(int... servers) {

@@ -24,7 +24,7 @@ public final class LeaseHolderMain {
 	public static final Duration TTL = Duration.ofSeconds(2);
 
 	/** On a busy machine the servers may be without a leader for a while. */
-	private static final Duration PATIENCE = Duration.ofSeconds(30);
+	private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
 	/** Printed first, followed by its wall clock. */
 	public static final String CLOCK = "clock ";
@@ -45,7 +45,7 @@ public final class LeaseHolderMain {
 				new GrpcConnector(ClusterProcesses.CLUSTER, "holder", TransportSettings.DEFAULT), null);
 		System.out.println(CLOCK + System.currentTimeMillis());
 		client.start();
-		new LeaseHolderMain(MetadataTemplates.of(client).withTimeout(PATIENCE), arguments[1]).hold();
+		new LeaseHolderMain(MetadataTemplates.of(client).withTimeout(TIMEOUT), arguments[1]).hold();
 		while (System.in.read() >= 0) {
 			Thread.onSpinWait();
 		}

@@ -48,7 +48,7 @@ public final class SampleServers {
 	private TestFolder folder = TestFolder.none();
 
 	/**
-	 * Creates them.
+	 * Uses the given properties for each server.
 	 * @param properties more properties, as on the command line
 	 */
 	public SampleServers(String... properties) {

@@ -81,8 +81,8 @@ public final class ServerMain {
 					.join();
 				case "exhaust" -> exhaustHeap();
 
-				case "waiting" -> String.valueOf(server.membership().waitingFor());
-				case "servers" -> server.membership().servers().toString();
+				case "waiting" -> String.valueOf(server.voters().waitingFor());
+				case "servers" -> server.voters().servers().toString();
 				case "recover" ->
 					server.recover(Arrays.stream(request[1].split(",")).map(ServerAddress::parse).toList());
 				case "backup" -> Files.copy(server.openBackup(false), Path.of(BACKUP)) + " bytes";

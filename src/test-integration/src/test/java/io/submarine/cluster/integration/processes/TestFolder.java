@@ -26,7 +26,7 @@ public record TestFolder(Path path, Path kept) {
 	}
 
 	/**
-	 * Makes one.
+	 * Creates the folder of a test.
 	 * @param context the test
 	 * @return the folder
 	 */
@@ -57,7 +57,7 @@ public record TestFolder(Path path, Path kept) {
 	}
 
 	/**
-	 * Removes it.
+	 * Deletes the folder.
 	 * @param keepLogs whether logs are of interest
 	 */
 	public void close(boolean keepLogs) {

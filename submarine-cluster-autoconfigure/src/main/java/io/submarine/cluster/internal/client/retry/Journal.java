@@ -21,13 +21,13 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The submissions of a retry queue on disk, so that they outlive the process. A
- * submission that was {@linkplain #force forced} is there when the next process opens the
- * journal.
+ * submission that was {@linkplain #fsync fsynced} is there when the next process opens
+ * the journal.
  * <p>
  * Callers write to it on their own threads, so it must not be a channel: an interrupt
  * would close it for all.
  * <p>
- * Thread-safe. Lock order: this object (to force, and to replace the file), then
+ * Thread-safe. Lock order: this object (to fsync, and to replace the file), then
  * {@code writing}. So writers do not wait for the disk.
  */
 final class Journal implements AutoCloseable {
@@ -55,7 +55,7 @@ final class Journal implements AutoCloseable {
 
 	private volatile long written;
 
-	private long forced;
+	private long synced;
 
 	private volatile @Nullable IOException failure;
 
@@ -134,7 +134,7 @@ final class Journal implements AutoCloseable {
 		return this.failure;
 	}
 
-	/** Numbers a submission and writes it. It is on disk after {@link #force}. */
+	/** Numbers a submission and writes it. It is on disk after {@link #fsync}. */
 	void append(Submission submission) throws IOException {
 		synchronized (this.writing) {
 			submission.number = this.nextNumber++;
@@ -177,8 +177,8 @@ final class Journal implements AutoCloseable {
 	 * Returns when a submission is on disk. One call serves all that wait. After a
 	 * failure the next call would succeed without the lost bytes, so it is not made.
 	 */
-	synchronized void force(long number) throws IOException {
-		if (this.forced >= number) {
+	synchronized void fsync(long number) throws IOException {
+		if (this.synced >= number) {
 			return;
 		}
 		checkNotFailed();
@@ -190,7 +190,7 @@ final class Journal implements AutoCloseable {
 			this.failure = ex;
 			throw ex;
 		}
-		this.forced = upTo;
+		this.synced = upTo;
 	}
 
 	/** Whether most of the file is no longer needed. */
@@ -206,7 +206,7 @@ final class Journal implements AutoCloseable {
 			FileOutputStream before = this.out;
 			try {
 				this.out = begin(live.get());
-				this.forced = this.written;
+				this.synced = this.written;
 			}
 			catch (IOException ex) {
 				this.failure = ex;
@@ -227,7 +227,7 @@ final class Journal implements AutoCloseable {
 			}
 			begun.getFD().sync();
 			Files.move(temporary, this.file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-			DurableFile.force(this.file.resolveSibling("."));
+			DurableFile.fsync(this.file.resolveSibling("."));
 			return begun;
 		}
 		catch (IOException ex) {

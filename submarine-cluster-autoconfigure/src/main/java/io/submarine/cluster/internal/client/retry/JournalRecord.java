@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param kind what it says
  * @param number the submission's number in its journal, from 1; of {@link Kind#SETTLED}
  * the highest number that has its outcome
- * @param change the put or deletion; none of {@link Kind#SETTLED}
+ * @param change the put or deletion; {@code null} for {@link Kind#SETTLED}
  */
 record JournalRecord(Kind kind, long number, @Nullable Operation change) {
 

@@ -93,7 +93,7 @@ public final class RetryQueue {
 	 * @throws OutcomeUnknownException if the journal fails now: the change may be applied
 	 * after the next start
 	 */
-	public CompletableFuture<Long> submit(String what, Operation change, boolean replaceable) {
+	public CompletableFuture<Long> enqueue(String what, Operation change, boolean replaceable) {
 		Submission submission = new Submission(what, change, replaceable);
 		if (this.journal != null) {
 			addDurably(submission, this.journal);
@@ -124,7 +124,7 @@ public final class RetryQueue {
 					file.compact(this.queue::submissions);
 				}
 			}
-			file.force(submission.number);
+			file.fsync(submission.number);
 			submission.durable = true;
 		}
 		catch (IOException ex) {

@@ -10,7 +10,7 @@
  * the end of the process. The {@code CommitMarker} in the cluster says which of them are
  * committed, so that none is applied twice.</li>
  * </ul>
- * Thread-safe. Only the stop of a queue blocks, and {@code submit} with a journal.
+ * Thread-safe. Only the stop of a queue blocks, and {@code enqueue} with a journal.
  * Futures complete on the commit thread or in a later submitter, never while a lock is
  * held. They fail only with a {@link io.submarine.cluster.ClusterException}.
  */

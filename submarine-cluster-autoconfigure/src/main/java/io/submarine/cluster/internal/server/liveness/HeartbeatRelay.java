@@ -63,7 +63,7 @@ final class HeartbeatRelay {
 	private final AtomicLong answers = new AtomicLong();
 
 	/**
-	 * Creates one.
+	 * Creates a relay to whichever server leads.
 	 * @param heartbeats answers the requests that still wait when this server leads
 	 */
 	HeartbeatRelay(ServerAddress self, Supplier<@Nullable ServerAddress> leader, Consumer<PendingKeepAlive> heartbeats,

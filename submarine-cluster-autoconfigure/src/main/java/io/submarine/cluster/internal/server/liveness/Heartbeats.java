@@ -43,8 +43,9 @@ final class Heartbeats {
 	private final Queue<PendingKeepAlive> waiting = new ConcurrentLinkedQueue<>();
 
 	/**
-	 * Creates them.
-	 * @param notLeading why this server cannot answer as the leader; none if it can
+	 * Answers requests from the given leases.
+	 * @param notLeading why this server cannot answer as the leader; {@code null} if it
+	 * can
 	 * @param confirmLeadership lets a read proceed when a majority has confirmed that
 	 * this server leads
 	 * @param received receives the number of members in each answered request

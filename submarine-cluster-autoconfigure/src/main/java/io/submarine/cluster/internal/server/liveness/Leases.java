@@ -46,8 +46,8 @@ final class Leases {
 	private final IntConsumer expired;
 
 	/**
-	 * The end of each lease in running time; none while this server does not lead. Each
-	 * term has a new map, which late answers of an earlier one do not change.
+	 * The end of each lease in running time; {@code null} while this server does not
+	 * lead. Each term has a new map, which late answers of an earlier one do not change.
 	 */
 	private volatile @Nullable Map<Long, Long> ends;
 
@@ -105,7 +105,7 @@ final class Leases {
 
 	/**
 	 * Gives leases their full time. Returns for each its time to live, or 0 if it has
-	 * ended or is being ended; none if this server does not lead.
+	 * ended or is being ended; {@code null} if this server does not lead.
 	 */
 	@Nullable List<Long> renew(List<Long> ids) {
 		Map<Long, Long> all = this.ends;

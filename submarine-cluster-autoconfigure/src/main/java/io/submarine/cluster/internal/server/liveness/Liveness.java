@@ -57,7 +57,8 @@ public final class Liveness {
 	 * Creates one for a server that does not lead.
 	 * @param self this server
 	 * @param leader the leader, if one is known
-	 * @param notLeading why this server cannot answer as the leader; none if it can
+	 * @param notLeading why this server cannot answer as the leader; {@code null} if it
+	 * can
 	 * @param state the newest state
 	 * @param confirmLeadership lets a read proceed when a majority has confirmed, after
 	 * the call, that this server leads

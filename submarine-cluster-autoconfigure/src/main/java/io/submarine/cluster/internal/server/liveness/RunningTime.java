@@ -19,7 +19,7 @@ final class RunningTime {
 	private long maxStepNanos;
 
 	/**
-	 * Creates one.
+	 * Starts to count at the given moment.
 	 * @param tickNanos how often {@link #tick} is called while the server is not idle
 	 */
 	RunningTime(long tickNanos, long nowNanos) {

@@ -36,7 +36,9 @@ final class DirectApply {
 	/** The entries that a follower may lack. JRaft also reads the one before them. */
 	private static final int MAX_BEHIND = RaftStorageFactory.ENTRIES_IN_MEMORY - 1;
 
-	/** None if the application uses a version of JRaft that is built differently. */
+	/**
+	 * {@code null} if the application uses a version of JRaft that is built differently.
+	 */
 	private static final @Nullable PrivateApi API = PrivateApi.find();
 
 	/** Set while a thread is in JRaft's method. */

@@ -35,7 +35,7 @@ final class ElectionTimer implements Timer {
 	private volatile @Nullable ElectionTimeout last;
 
 	/**
-	 * Creates one.
+	 * Wraps a timer, which still runs the tasks.
 	 * @param timer runs the tasks
 	 * @param startNanos from when the election timeout counts
 	 * @param nanoTime a clock like {@link System#nanoTime}

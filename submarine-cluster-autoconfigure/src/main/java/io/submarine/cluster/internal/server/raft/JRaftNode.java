@@ -151,7 +151,7 @@ final class JRaftNode extends NodeImpl {
 		this.storage = storage;
 	}
 
-	/** None unless the node runs. Called under the node's lock. */
+	/** {@code null} unless the node runs. Called under the node's lock. */
 	@Nullable RaftStorageFactory storage() {
 		return getNodeState().isActive() ? this.storage : null;
 	}
@@ -312,7 +312,10 @@ final class JRaftNode extends NodeImpl {
 		return trusted.build();
 	}
 
-	/** The newest voters in the log; none if it has none, or the node does not run. */
+	/**
+	 * The newest voters in the log; {@code null} if it has none, or the node does not
+	 * run.
+	 */
 	@Nullable Voters loggedVoters() {
 		this.readLock.lock();
 		try {

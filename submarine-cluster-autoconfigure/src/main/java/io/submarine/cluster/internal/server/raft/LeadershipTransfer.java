@@ -49,7 +49,7 @@ public final class LeadershipTransfer {
 	private long attemptNanos;
 
 	/**
-	 * Creates one.
+	 * Transfers the leadership of the given node.
 	 * @param timeout how long a transfer may take that this class begins itself
 	 */
 	public LeadershipTransfer(ServerAddress self, RaftNode node, ServerReports reports, Loop loop, Duration timeout) {
@@ -62,7 +62,7 @@ public final class LeadershipTransfer {
 
 	/**
 	 * Begins a transfer.
-	 * @param target the next leader; none for the server that has most of the log
+	 * @param target the next leader; {@code null} for the server that has most of the log
 	 * @param limit how long to try
 	 * @return completes when another server leads, exceptionally with an
 	 * {@link IllegalStateException} if none does in time

@@ -33,7 +33,7 @@ public final class PeerMonitor {
 	private Set<ServerAddress> silent = Set.of();
 
 	/**
-	 * Creates one.
+	 * Monitors all servers except this one.
 	 * @param self this server, which is not monitored: with port 0, JRaft knows it by the
 	 * port of its first run
 	 * @param peers all servers

@@ -144,7 +144,7 @@ public final class RaftEnvironment {
 	}
 
 	/**
-	 * Registers what peers may request. Changes of membership are not among it.
+	 * Registers what peers may request. Changes of voters are not among it.
 	 * @param executor handles requests that may block
 	 * @param inOrder does so for a leader's entries, one request at a time
 	 */

@@ -195,7 +195,7 @@ public final class RaftNode {
 		this.node.setVoters(voters);
 	}
 
-	/** The name of the voter at an address; none if there is no voter. */
+	/** The name of the voter at an address; {@code null} if there is no voter. */
 	public @Nullable PeerId voter(ServerAddress address) {
 		return voters().stream().filter((voter) -> PeerIds.address(voter).equals(address)).findAny().orElse(null);
 	}
@@ -205,7 +205,10 @@ public final class RaftNode {
 		return this.node.getNodeState() == State.STATE_LEADER;
 	}
 
-	/** The newest voters in the log; none if it has none, or the node does not run. */
+	/**
+	 * The newest voters in the log; {@code null} if it has none, or the node does not
+	 * run.
+	 */
 	public @Nullable Voters loggedVoters() {
 		return this.node.loggedVoters();
 	}
@@ -331,7 +334,7 @@ public final class RaftNode {
 	/**
 	 * Begins to transfer leadership. The status is EPERM if this node does not lead, and
 	 * EBUSY if a later attempt may succeed.
-	 * @param target the next leader; none for the server that has most of the log
+	 * @param target the next leader; {@code null} for the server that has most of the log
 	 */
 	Status transferLeadership(@Nullable ServerAddress target) {
 		return switch (this.node.getNodeState()) {

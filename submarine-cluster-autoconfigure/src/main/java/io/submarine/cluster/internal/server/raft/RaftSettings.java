@@ -51,16 +51,16 @@ public final class RaftSettings {
 	/**
 	 * The options to start a node with.
 	 * @param maxEntryBytes the maximum size of a log entry
-	 * @param founder the only voter of a new cluster; none if the voters are in the log,
-	 * or will be received from a leader
+	 * @param firstVoter the only voter of a new cluster; {@code null} if the voters are
+	 * in the log, or will be received from a leader
 	 * @param machine applies the log
 	 */
 	public static NodeOptions nodeOptions(RaftNode node, Duration electionTimeout, long maxEntryBytes,
-			@Nullable PeerId founder, DataDirectory directory, StateMachine machine, RaftStorageFactory storage) {
+			@Nullable PeerId firstVoter, DataDirectory directory, StateMachine machine, RaftStorageFactory storage) {
 		NodeOptions options = withFastElections(node.peer());
 		options.setFsm(machine);
 		options.setServiceFactory(storage);
-		options.setInitialConf(new Configuration((founder != null) ? List.of(founder) : List.of()));
+		options.setInitialConf(new Configuration((firstVoter != null) ? List.of(firstVoter) : List.of()));
 		options.setLogUri(directory.logFolder().toString());
 		options.setRaftMetaUri(directory.metaFolder().toString());
 		options.setSnapshotUri(directory.snapshotFolder().toString());

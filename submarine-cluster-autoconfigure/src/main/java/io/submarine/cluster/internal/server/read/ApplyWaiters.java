@@ -31,7 +31,7 @@ final class ApplyWaiters {
 	private volatile @Nullable Refusal closed;
 
 	/**
-	 * Creates one.
+	 * Creates the waiters for one kind of target: log indexes or revisions.
 	 * @param unit what is counted, for messages
 	 * @param applied whether a target has been applied
 	 * @param executor runs reads that had to wait

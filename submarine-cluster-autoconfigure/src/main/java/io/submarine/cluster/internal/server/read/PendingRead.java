@@ -21,7 +21,7 @@ public final class PendingRead {
 	private final AtomicBoolean ended = new AtomicBoolean();
 
 	/**
-	 * Creates one.
+	 * Creates a read that waits until a deadline.
 	 * @param deadlineNanos until when the caller waits, by {@link System#nanoTime}
 	 * @param onReady reads; must not block
 	 * @param onRefused receives the reason if the state does not become new enough

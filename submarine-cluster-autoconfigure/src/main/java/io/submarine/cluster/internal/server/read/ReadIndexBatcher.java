@@ -58,7 +58,7 @@ final class ReadIndexBatcher {
 	private volatile @Nullable Refusal closed;
 
 	/**
-	 * Creates one.
+	 * Creates a batcher that shares each round among the waiting reads.
 	 * @param readIndex starts a round; never throws or blocks
 	 * @param applied waits until a log index has been applied here
 	 * @param retry runs a task a few milliseconds later

@@ -41,7 +41,7 @@ public final class StateReader {
 	private final ScanStreams scans;
 
 	/**
-	 * Creates one.
+	 * Reads from the given replica.
 	 * @param replica the state
 	 * @param node finds out how far the log is committed
 	 * @param retry runs a task a few milliseconds later
@@ -66,7 +66,7 @@ public final class StateReader {
 	/**
 	 * Lets a read proceed when the state is new enough: now, on this thread, or later.
 	 * @param minRevision a revision that the read must see; 0 for any
-	 * @param refusal why such reads are refused now; none if they are not
+	 * @param refusal why such reads are refused now; {@code null} if they are not
 	 */
 	public void await(Query.Consistency consistency, long minRevision, @Nullable Refusal refusal, PendingRead read) {
 		if (refusal != null) {
@@ -93,8 +93,8 @@ public final class StateReader {
 	/**
 	 * Reads all entries under a prefix at one revision.
 	 * @param deadlineNanos until when the state must be new enough
-	 * @param refusal why such reads are refused now; none if they are not. Asked when the
-	 * stream is open: from then on, it ends with all others.
+	 * @param refusal why such reads are refused now; {@code null} if they are not. Asked
+	 * when the stream is open: from then on, it ends with all others.
 	 */
 	public StreamCall scan(ScanRequest request, StreamReceiver<ScanPage> receiver, long deadlineNanos,
 			Supplier<@Nullable Refusal> refusal) {

@@ -262,7 +262,7 @@ public final class DataDirectory implements AutoCloseable {
 	/**
 	 * Replaces all files, and keeps the old ones if they have data. The Raft node must
 	 * not run.
-	 * @param state with which its data set begins; none if it has no data set
+	 * @param state with which its data set begins; {@code null} if it has no data set
 	 */
 	public void replace(IdentityFile identity, @Nullable ClusterState state) {
 		boolean hadData = this.hasData;

@@ -79,15 +79,15 @@ final class DataReplacement {
 				new SnapshotFiles(identity.cluster()).writeFirst(state, snapshots, FIRST_INDEX, identity);
 			}
 		}
-		DurableFile.force(next);
-		DurableFile.force(next.resolve(".."));
+		DurableFile.fsync(next);
+		DurableFile.fsync(next.resolve(".."));
 		logger.debug("Prepared new files in {}", next);
 		identity.write(next);
 	}
 
 	/**
 	 * Moves prepared files into place, and deletes incomplete ones.
-	 * @return the folder with the old files; none if nothing was prepared
+	 * @return the folder with the old files; {@code null} if nothing was prepared
 	 */
 	static @Nullable Path complete(Path root) throws IOException {
 		Path next = root.resolve(FOLDER);
@@ -115,8 +115,8 @@ final class DataReplacement {
 	private static void move(String name, Path from, Path to) throws IOException {
 		if (Files.exists(from.resolve(name))) {
 			Files.move(from.resolve(name), to.resolve(name), StandardCopyOption.ATOMIC_MOVE);
-			DurableFile.force(to);
-			DurableFile.force(from);
+			DurableFile.fsync(to);
+			DurableFile.fsync(from);
 			logger.debug("Moved {} to {}", from.resolve(name), to);
 		}
 	}

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The log's folder on a real disk. An interrupt would close a file channel for all
- * threads. So only {@code forceContent} uses one, which only JRaft's log thread calls.
+ * threads. So only {@code fsyncContent} uses one, which only JRaft's log thread calls.
  */
 record DiskLogFolder(Path folder) implements LogFolder {
 
@@ -50,8 +50,8 @@ record DiskLogFolder(Path folder) implements LogFolder {
 	}
 
 	@Override
-	public void force() throws IOException {
-		DurableFile.force(this.folder);
+	public void fsync() throws IOException {
+		DurableFile.fsync(this.folder);
 	}
 
 	private static final class OpenFile implements Handle {
@@ -86,12 +86,12 @@ record DiskLogFolder(Path folder) implements LogFolder {
 		}
 
 		@Override
-		public void force() throws IOException {
+		public void fsync() throws IOException {
 			writer().getFD().sync();
 		}
 
 		@Override
-		public void forceContent() throws IOException {
+		public void fsyncContent() throws IOException {
 			writer().getChannel().force(false);
 		}
 

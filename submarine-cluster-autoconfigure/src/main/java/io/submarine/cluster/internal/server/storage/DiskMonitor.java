@@ -52,13 +52,16 @@ public final class DiskMonitor {
 
 	private volatile BooleanSupplier logFull = () -> false;
 
-	/** When {@link #checkLog} last found room in the log; none before its first call. */
+	/**
+	 * When {@link #checkLog} last found room in the log; {@code null} before its first
+	 * call.
+	 */
 	private @Nullable Long logRoomNanos;
 
 	private volatile @Nullable String logProblem;
 
 	/**
-	 * Creates one.
+	 * Monitors the disk of the given directory.
 	 * @param minFree the free space to keep besides the room for a snapshot; 0 to not
 	 * check it
 	 * @param snapshotBytes the size of a snapshot if it were written now
@@ -133,7 +136,7 @@ public final class DiskMonitor {
 		}
 	}
 
-	/** Why this server is short of disk space; none if it is not. */
+	/** Why this server is short of disk space; {@code null} if it is not. */
 	public @Nullable String problem() {
 		String ofDisk = this.problem;
 		return (ofDisk != null) ? ofDisk : this.logProblem;

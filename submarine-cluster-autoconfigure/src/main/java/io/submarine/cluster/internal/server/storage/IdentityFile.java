@@ -176,7 +176,7 @@ public record IdentityFile(String cluster, ServerAddress server, int id, long da
 		if (!this.server.equals(self) && !isOnlyVoter() && !this.voters.isEmpty()
 				&& Collections.disjoint(listed, PeerIds.addresses(this.voters))) {
 			throw new ServerStartException(Problem.ALL_ADDRESSES_CHANGED,
-					"%s: the data belongs to server %s of the servers %s, but this is %s, and the list names none of them: %s"
+					"%s: the data belongs to server %s of the servers %s, but this is %s, and the server list names none of them: %s"
 						.formatted(file, this.server, PeerIds.addresses(this.voters), self, listed),
 					null);
 		}
@@ -196,7 +196,7 @@ public record IdentityFile(String cluster, ServerAddress server, int id, long da
 		}
 		if (isVoter() && Collections.disjoint(listed, PeerIds.addresses(this.voters))) {
 			throw new ServerStartException(Problem.NO_VOTER_LISTED,
-					"%s: the cluster has the servers %s, but the list names none of them: %s".formatted(file,
+					"%s: the cluster has the servers %s, but the server list names none of them: %s".formatted(file,
 							PeerIds.addresses(this.voters), listed),
 					null);
 		}

@@ -11,7 +11,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The file by which a server without data remembers that its cluster has some. While it
- * exists, the server takes no part in founding an empty cluster. Loads no class of JRaft.
+ * exists, the server takes no part in bootstrapping an empty cluster. Loads no class of
+ * JRaft.
  */
 public final class KnownData {
 
@@ -33,7 +34,7 @@ public final class KnownData {
 						.getBytes(StandardCharsets.UTF_8));
 		}
 		catch (IOException ex) {
-			logger.warn("{} cannot be written. After a restart, this server may found an empty cluster: {}",
+			logger.warn("{} cannot be written. After a restart, this server may bootstrap an empty cluster: {}",
 					directory.resolve(NAME), ex.toString());
 		}
 	}

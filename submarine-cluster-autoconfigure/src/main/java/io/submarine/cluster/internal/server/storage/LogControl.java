@@ -59,10 +59,10 @@ record LogControl(int serverId, long firstIndex, List<Part> files) {
 		folder.delete(NEW);
 		try (LogFolder.Handle file = folder.create(NEW)) {
 			file.write(0, content, content.length);
-			file.force();
+			file.fsync();
 		}
 		folder.rename(NEW, NAME);
-		folder.force();
+		folder.fsync();
 	}
 
 	/**

@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
 /**
  * The file that says how far the last log file was written, usually a second ago. Without
  * it, a file that has lost its end would look like one that a crash has cut off. It is
- * not forced to disk, because an older or missing one does no harm.
+ * not fsynced, because an older or missing one does no harm.
  */
 final class LogEnd implements Closeable {
 

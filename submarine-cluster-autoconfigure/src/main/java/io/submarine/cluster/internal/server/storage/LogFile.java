@@ -12,8 +12,9 @@ import io.submarine.cluster.internal.server.storage.LogFormat.Stored;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One file of the Raft log: frames, then zeros. A frame is written only when the one
- * before it is on disk, and is never overwritten. So a crash can tear only the last one.
+ * One file of the Raft log: frames, then preallocated zeros. A frame is written only when
+ * the one before it is on disk, and is never overwritten. So a crash can tear only the
+ * last one.
  * <p>
  * One thread appends; any thread reads entries.
  */
@@ -22,19 +23,20 @@ final class LogFile implements Closeable {
 	static final String PREFIX = "log-";
 
 	/**
-	 * Zeros are written ahead, so that forcing a frame changes no length: as many as the
-	 * file has bytes, up to this number.
+	 * Space is preallocated with zeros, so that the fsync of a frame changes no length:
+	 * as many bytes as the file has, up to this number.
 	 */
-	private static final int MAX_AHEAD = 1 << 20;
+	private static final int MAX_PREALLOCATION = 1 << 20;
 
-	/** To write zeros first would cost such a frame more than to force the length. */
+	/** Preallocation would cost such a frame more than an fsync of the length. */
 	private static final int LARGE_FRAME = 64 << 10;
 
 	/**
-	 * After a large frame, this many get no zeros either. Under load, small and large
-	 * frames alternate, and the large ones would use up the zeros of the small ones.
+	 * After a large frame, this many get no preallocation either. Under load, small and
+	 * large frames alternate, and the large ones would use up the space that was
+	 * preallocated for the small ones.
 	 */
-	private static final int FRAMES_WITHOUT_ZEROS = 16;
+	private static final int FRAMES_WITHOUT_PREALLOCATION = 16;
 
 	private static final byte[] ZEROS = new byte[16 << 10];
 
@@ -53,10 +55,10 @@ final class LogFile implements Closeable {
 	private long end;
 
 	/** The length of the file that is on disk. */
-	private long forcedLength;
+	private long syncedLength;
 
-	/** How many small frames must follow before zeros are written again. */
-	private int withoutZeros;
+	/** How many small frames must follow before preallocation resumes. */
+	private int withoutPreallocation;
 
 	private LogFile(LogFolder folder, int serverId, long number, LogFolder.Handle file) {
 		this.folder = folder;
@@ -78,7 +80,7 @@ final class LogFile implements Closeable {
 				created.file.write(0, first.bytes(), first.length());
 				created.end = first.length();
 			}
-			created.file.force();
+			created.file.fsync();
 			return created;
 		}
 		catch (IOException ex) {
@@ -108,26 +110,26 @@ final class LogFile implements Closeable {
 	void append(Frame frame) throws IOException {
 		long frameEnd = this.end + frame.length();
 		if (frame.length() >= LARGE_FRAME) {
-			this.withoutZeros = FRAMES_WITHOUT_ZEROS;
+			this.withoutPreallocation = FRAMES_WITHOUT_PREALLOCATION;
 		}
-		else if (this.withoutZeros > 0) {
-			this.withoutZeros--;
+		else if (this.withoutPreallocation > 0) {
+			this.withoutPreallocation--;
 		}
-		else if (frameEnd > this.forcedLength) {
-			grow(frameEnd + Math.min(frameEnd, MAX_AHEAD));
+		else if (frameEnd > this.syncedLength) {
+			preallocate(frameEnd + Math.min(frameEnd, MAX_PREALLOCATION));
 		}
 		this.file.write(this.end, frame.bytes(), frame.length());
-		if (frameEnd <= this.forcedLength) {
-			this.file.forceContent();
+		if (frameEnd <= this.syncedLength) {
+			this.file.fsyncContent();
 		}
 		else {
-			this.file.force();
+			this.file.fsync();
 		}
 		this.end = frameEnd;
 	}
 
-	private void grow(long wanted) throws IOException {
-		long length = Math.max(this.end, this.forcedLength);
+	private void preallocate(long wanted) throws IOException {
+		long length = Math.max(this.end, this.syncedLength);
 		try {
 			while (length < wanted) {
 				this.file.write(length, ZEROS, ZEROS.length);
@@ -138,8 +140,8 @@ final class LogFile implements Closeable {
 			// The disk may still have room for the frame, whose write fails otherwise.
 			return;
 		}
-		this.file.force();
-		this.forcedLength = length;
+		this.file.fsync();
+		this.syncedLength = length;
 	}
 
 	/** Reads an entry, and checks it. */
@@ -155,27 +157,27 @@ final class LogFile implements Closeable {
 
 	/**
 	 * Reads the frames of an earlier run, and rejects a damaged file. The last frame
-	 * after {@code forced} may not be on disk yet, so the file counts as ending before
+	 * after {@code synced} may not be on disk yet, so the file counts as ending before
 	 * it.
-	 * @param forced up to where the file is known to have been on disk
+	 * @param synced up to where the file is known to have been on disk
 	 * @param last whether it is the log's last file, which may continue after that
 	 * @param entries receives each entry
 	 */
-	void scan(long forced, boolean last, Consumer<Stored> entries) throws IOException {
+	void scan(long synced, boolean last, Consumer<Stored> entries) throws IOException {
 		Scanner scanner = new Scanner(this.file.length());
-		this.end = forced;
-		for (long offset = 0; offset < forced || last;) {
+		this.end = synced;
+		for (long offset = 0; offset < synced || last;) {
 			List<Stored> frame = scanner.frame(offset);
 			if (frame == null) {
-				if (offset < forced || !scanner.isTornEnd(offset)) {
-					throw damaged((scanner.length < forced)
-							? "ends at offset %s, but was written up to %s".formatted(scanner.length, forced)
+				if (offset < synced || !scanner.isTornEnd(offset)) {
+					throw damaged((scanner.length < synced)
+							? "ends at offset %s, but was written up to %s".formatted(scanner.length, synced)
 							: "is damaged at offset " + offset);
 				}
 				break;
 			}
 			frame.forEach(entries);
-			this.end = Math.max(forced, offset);
+			this.end = Math.max(synced, offset);
 			offset += scanner.frameLength(offset);
 		}
 	}

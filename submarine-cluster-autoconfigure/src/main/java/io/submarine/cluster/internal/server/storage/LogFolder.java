@@ -7,7 +7,7 @@ import java.util.List;
 
 /**
  * All that the Raft log needs of a file system. Tests replace it with one that loses
- * power. No change is on disk before it is forced.
+ * power. No change is on disk before an fsync.
  */
 interface LogFolder {
 
@@ -27,8 +27,8 @@ interface LogFolder {
 
 	void delete(String name) throws IOException;
 
-	/** Forces the names of the files to disk. */
-	void force() throws IOException;
+	/** Fsyncs the names of the files. */
+	void fsync() throws IOException;
 
 	/** An open file. One thread writes. Any thread reads, and never waits for a write. */
 	interface Handle extends Closeable {
@@ -40,11 +40,11 @@ interface LogFolder {
 
 		void write(long offset, byte[] bytes, int length) throws IOException;
 
-		/** Forces the content and the length to disk. */
-		void force() throws IOException;
+		/** Fsyncs the content and the length. */
+		void fsync() throws IOException;
 
-		/** Faster than {@link #force}, for writes that have not changed the length. */
-		void forceContent() throws IOException;
+		/** Faster than {@link #fsync}, for writes that have not changed the length. */
+		void fsyncContent() throws IOException;
 
 	}
 

@@ -106,7 +106,9 @@ final class LogFormat {
 		return (length > 0 && length % BLOCK == 0 && header.getInt(4) == checksum(salt, offset, length)) ? length : 0;
 	}
 
-	/** The entries of a frame, which share its bytes; none if it is not intact. */
+	/**
+	 * The entries of a frame, which share its bytes; {@code null} if it is not intact.
+	 */
 	static @Nullable List<Stored> decodeFrame(byte[] bytes, long offset) {
 		ByteBuffer frame = wrap(bytes);
 		applyMask(frame, bytes.length, offset);
@@ -126,7 +128,7 @@ final class LogFormat {
 		return entries.isEmpty() ? null : entries;
 	}
 
-	/** One entry, which shares the bytes; none if it is not intact. */
+	/** One entry, which shares the bytes; {@code null} if it is not intact. */
 	static @Nullable LogEntry decodeEntry(byte[] bytes, long offset) {
 		applyMask(wrap(bytes), bytes.length, offset);
 		return entry(bytes, 0);

@@ -25,12 +25,12 @@ import org.slf4j.LoggerFactory;
 /**
  * The Raft log: entries in {@link LogFile}s, which a {@link LogControl} lists.
  * <ul>
- * <li>An append is one write and one force.</li>
+ * <li>An append is one write and one fsync.</li>
  * <li>An entry replaces the one with its index and all after it. So to cut the end of the
  * log changes no file.</li>
  * <li>Every other change is a {@link #roll} to a new file.</li>
  * <li>After a failed write or read, no file is changed any more. The kernel may have
- * dropped the data, and a second force would report success without it.</li>
+ * dropped the data, and a second fsync would report success without it.</li>
  * </ul>
  * Thread-safe. Changes wait for each other. Reads never wait for a change's disk access.
  */
@@ -413,7 +413,7 @@ final class RaftLog implements Closeable {
 		long number = ++this.lastFileNumber;
 		Frame frame = repeated.isEmpty() ? null : encode(repeated, number, 0);
 		this.files.add(LogFile.create(this.folder, this.serverId, number, frame));
-		this.folder.force();
+		this.folder.fsync();
 		List<Part> parts = this.files.stream().map((file) -> new Part(file.number(), file.end())).toList();
 		new LogControl(this.serverId, kept.first(), parts).write(this.folder);
 		synchronized (this.memory) {
@@ -529,7 +529,7 @@ final class RaftLog implements Closeable {
 			file.close();
 		}
 		catch (IOException ex) {
-			logger.debug("{} could not be closed. All that counts was forced before", file, ex);
+			logger.debug("{} could not be closed. All that counts was fsynced before", file, ex);
 		}
 	}
 

@@ -24,7 +24,7 @@ public final class RaftStorageFactory extends DefaultJRaftServiceFactory {
 	private final RaftMetaFile.Storage votes;
 
 	/**
-	 * Creates one.
+	 * Stores in the given directory, and times the appends to the log.
 	 * @param directory has been checked, and stays open while the node runs
 	 * @param clock read before each append to the log
 	 * @param written receives that time after the append
@@ -55,8 +55,9 @@ public final class RaftStorageFactory extends DefaultJRaftServiceFactory {
 	}
 
 	/**
-	 * The newest configuration in the log or the snapshot; none at the moment in which a
-	 * snapshot takes it over from the log. Called under the lock of the running node.
+	 * The newest configuration in the log or the snapshot; {@code null} at the moment in
+	 * which a snapshot takes it over from the log. Called under the lock of the running
+	 * node.
 	 */
 	public @Nullable ConfigurationEntry lastConfiguration() {
 		return this.log.configurations().getLastConfiguration();

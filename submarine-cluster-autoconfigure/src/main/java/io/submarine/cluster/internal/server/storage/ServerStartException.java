@@ -83,21 +83,22 @@ public final class ServerStartException extends IllegalStateException {
 		/** No server of the cluster has kept its address. */
 		ALL_ADDRESSES_CHANGED("Correct submarine.server.addr. " + KEEP_AT_NEW_ADDRESSES),
 
-		/** A single server would found an empty cluster in place of one with data. */
+		/** A single server would bootstrap an empty cluster in place of one with data. */
 		DATA_KNOWN("Put the data directory of that server here (submarine.cluster.data-dir), or set"
 				+ " submarine.cluster.restore-from to a backup. To begin without the data, delete this directory."),
 
-		/** The list has no server in common with the cluster. */
+		/** The server list has no server in common with the cluster. */
 		NO_VOTER_LISTED(
 				"Move a cluster in two steps: list the old and the new servers together in submarine.server.addr, then only the new ones."
-						+ " New servers that were started without the old ones have founded an empty cluster: move their data directories away first. "
+						+ " New servers that were started without the old ones have bootstrapped an empty cluster: move their data directories away first. "
 						+ KEEP_AT_NEW_ADDRESSES),
 
 		/**
-		 * Alone, the server would found an empty cluster beside the one it was joining.
+		 * Alone, the server would bootstrap an empty cluster beside the one it was
+		 * joining.
 		 */
 		NOT_JOINED_YET(
-				"List the other servers again in submarine.server.addr until this one votes. To found a new cluster instead, empty its data directory."),
+				"List the other servers again in submarine.server.addr until this one votes. To bootstrap a new cluster instead, empty its data directory."),
 
 		/** A single server has got a new address and other servers at once. */
 		MOVED_AND_GROWN(

@@ -78,12 +78,12 @@ public final class SnapshotFiles {
 		Checksum checksum = newChecksum();
 		try (FileChannel channel = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE,
 				StandardOpenOption.TRUNCATE_EXISTING)) {
-			SnapshotWriter.write(state, new CheckedOutputStream(new ForcingStream(channel), checksum));
+			SnapshotWriter.write(state, new CheckedOutputStream(new FsyncingStream(channel), checksum));
 		}
-		DurableFile.force(file);
+		DurableFile.fsync(file);
 		this.bytes = Files.size(file);
 		new SnapshotManifest(dataSet, description, checksum.getValue()).write(folder);
-		DurableFile.force(folder);
+		DurableFile.fsync(folder);
 	}
 
 	/**
@@ -119,9 +119,9 @@ public final class SnapshotFiles {
 		if (!table.saveToFile(meta.toString())) {
 			throw new IOException(meta + " could not be written");
 		}
-		DurableFile.force(meta);
+		DurableFile.fsync(meta);
 		write(state, folder, table.getMeta(), voter.dataSet());
-		DurableFile.force(snapshots);
+		DurableFile.fsync(snapshots);
 	}
 
 	/** Reads a backup, which has the format of a snapshot. */
@@ -249,18 +249,18 @@ public final class SnapshotFiles {
 	}
 
 	/**
-	 * Forces a file in parts. Appends to the log would wait while the disk writes a whole
+	 * Fsyncs a file in parts. Appends to the log would wait while the disk writes a whole
 	 * snapshot at once.
 	 */
-	private static final class ForcingStream extends FilterOutputStream {
+	private static final class FsyncingStream extends FilterOutputStream {
 
 		private static final int PART_BYTES = 4 << 20;
 
 		private final FileChannel channel;
 
-		private long unforced;
+		private long unsynced;
 
-		ForcingStream(FileChannel channel) {
+		FsyncingStream(FileChannel channel) {
 			super(Channels.newOutputStream(channel));
 			this.channel = channel;
 		}
@@ -268,10 +268,10 @@ public final class SnapshotFiles {
 		@Override
 		public void write(byte[] bytes, int offset, int length) throws IOException {
 			this.out.write(bytes, offset, length);
-			this.unforced += length;
-			if (this.unforced >= PART_BYTES) {
+			this.unsynced += length;
+			if (this.unsynced >= PART_BYTES) {
 				this.channel.force(false);
-				this.unforced = 0;
+				this.unsynced = 0;
 			}
 		}
 

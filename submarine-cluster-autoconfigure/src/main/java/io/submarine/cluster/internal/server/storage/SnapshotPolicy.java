@@ -64,7 +64,7 @@ public final class SnapshotPolicy {
 	private volatile long notBeforeNanos;
 
 	/**
-	 * Creates one.
+	 * Creates a policy that requests snapshots at the given triggers.
 	 * @param lastBytes the size of the last snapshot
 	 * @param logBytes the size of the log on disk
 	 * @param snapshot has JRaft write a snapshot

@@ -63,7 +63,7 @@ final class Bootstrapping {
 			ServerReport stranger = withData.get(0);
 			return new Start.Wait(
 					("%s belongs to a cluster with the voters %s. This server does not join it, because it lists"
-							+ " only half of them or fewer: correct the list of this server (submarine.server.addr)")
+							+ " only half of them or fewer: correct the server list of this server (submarine.server.addr)")
 						.formatted(stranger.getAddress(), VoterRules.names(voters(stranger))));
 		}
 		if (!silent.isEmpty()) {
@@ -102,7 +102,7 @@ final class Bootstrapping {
 			}
 		}
 		return new Start.Wait(
-				"the other servers have data of different clusters: %s. Correct the list, or stop those with the wrong"
+				"the other servers have data of different clusters: %s. Correct the server list, or stop those with the wrong"
 					.formatted(dataSets.values()) + " data, and move their data directories away");
 	}
 
@@ -123,7 +123,7 @@ final class Bootstrapping {
 			.toList();
 		if (restoring.isEmpty() && !knowing.isEmpty()) {
 			return new Start.Wait(
-					("the listed servers had data, as %s saw, but none has any now. No empty cluster is founded in"
+					("the listed servers had data, as %s saw, but none has any now. No empty cluster is bootstrapped in"
 							+ " its place. Bring the servers with the data back under their names, or restart with a backup or their data"
 							+ " directories in submarine.cluster.restore-from. To begin without the data, stop all servers, and delete their data directories")
 						.formatted(VoterRules.names(knowing)));
@@ -139,11 +139,11 @@ final class Bootstrapping {
 			first = Collections.max(restoring, BY_RESTORED_LOG).getAddress();
 		}
 		else if (!restoring.isEmpty() && !restoring.stream().map(ServerReport::getAddress).toList().contains(first)) {
-			return new Start.Wait("%s has a backup to restore, but %s founds the cluster: set restore-from there"
+			return new Start.Wait("%s has a backup to restore, but %s bootstraps the cluster: set restore-from there"
 				.formatted(restoring.get(0).getAddress(), first));
 		}
 		return first.equals(own.getAddress()) ? new Start.Bootstrap()
-				: new Start.Wait("%s is founding the cluster".formatted(first));
+				: new Start.Wait("%s is bootstrapping the cluster".formatted(first));
 	}
 
 	/** How a server without data begins. */

@@ -10,7 +10,7 @@ import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.protocol.Overview;
 import io.submarine.cluster.internal.protocol.ServerReport;
 import io.submarine.cluster.internal.protocol.ServerSummary;
-import io.submarine.cluster.internal.stats.MembershipView;
+import io.submarine.cluster.internal.stats.VotersView;
 import io.submarine.cluster.internal.transport.raft.PeerIds;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -52,7 +52,7 @@ final class Overviews {
 		List<String> refusals = this.host.rejectedConnections();
 		// A follower shows the reasons of its leader.
 		if (!refusals.isEmpty() && (state.leading() || !state.hasVote() || this.host.status().leader() == null)) {
-			reason += "%sConnections are rejected (%s): compare the list, submarine.cluster.security.* and submarine.cluster.environment"
+			reason += "%sConnections are rejected (%s): compare the server list, submarine.cluster.security.* and submarine.cluster.environment"
 				.formatted(reason.isEmpty() ? "" : ". ", String.join("; ", refusals));
 		}
 		if (!reason.equals(this.current.getWaitingFor())) {
@@ -88,13 +88,13 @@ final class Overviews {
 		return overview.build();
 	}
 
-	static MembershipView toView(Overview overview) {
-		return new MembershipView(overview.getServersList().stream().map(Overviews::toView).toList(),
+	static VotersView toView(Overview overview) {
+		return new VotersView(overview.getServersList().stream().map(Overviews::toView).toList(),
 				overview.getWaitingFor().isEmpty() ? null : overview.getWaitingFor());
 	}
 
-	private static MembershipView.Server toView(ServerSummary server) {
-		return new MembershipView.Server(ServerAddress.parse(server.getAddress()),
+	private static VotersView.Server toView(ServerSummary server) {
+		return new VotersView.Server(ServerAddress.parse(server.getAddress()),
 				(server.getId() != 0) ? server.getId() : null, server.getVoter(), server.getReachable(),
 				server.hasLag() ? server.getLag() : null);
 	}

@@ -23,7 +23,7 @@ import io.submarine.cluster.internal.protocol.Overview;
 import io.submarine.cluster.internal.protocol.ServerReport;
 import io.submarine.cluster.internal.server.storage.IdentityFile;
 import io.submarine.cluster.internal.server.storage.ServerStartException;
-import io.submarine.cluster.internal.stats.MembershipView;
+import io.submarine.cluster.internal.stats.VotersView;
 import io.submarine.cluster.internal.transport.raft.PeerIds;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -188,7 +188,7 @@ public final class VoterDriver {
 				return;
 			}
 			catch (RuntimeException ex) {
-				logger.debug("The membership could not be decided", ex);
+				logger.debug("The voters could not be decided", ex);
 				String reason = "it tries again after a failure: " + ((ex.getCause() != null) ? ex.getCause() : ex);
 				show(this.overviews.current().toBuilder().setWaitingFor(reason).build());
 			}
@@ -386,12 +386,11 @@ public final class VoterDriver {
 	}
 
 	/** The servers as the leader sees them, or else as this server does. */
-	public MembershipView view() {
+	public VotersView view() {
 		VoterState present = this.state;
 		if (present.others().isEmpty()) {
-			return new MembershipView(
-					List.of(new MembershipView.Server(this.run.address(), present.identity().id(), true, true, 0L)),
-					null);
+			return new VotersView(
+					List.of(new VotersView.Server(this.run.address(), present.identity().id(), true, true, 0L)), null);
 		}
 		ServerAddress leader = this.host.status().leader();
 		Overview ofLeader = (leader != null && present.hasVote()) ? this.reports.overviewOf(leader) : null;

@@ -129,8 +129,8 @@ public final class VoterRules {
 		if (!this.voters.isQuorum((voter) -> lists(voter, server))) {
 			List<PeerId> others = voters((voter) -> !lists(voter, server));
 			int all = this.voters.all().size();
-			return "%s is on the list of %s of %s voters: to add it, restart %s with the new list".formatted(server,
-					all - others.size(), all, addresses(others));
+			return "%s is on the server list of %s of %s voters: to add it, restart %s with the new list"
+				.formatted(server, all - others.size(), all, addresses(others));
 		}
 		if (report == null) {
 			return (this.voters.all().size() == 1 && !replaced().isEmpty())
@@ -189,7 +189,7 @@ public final class VoterRules {
 		for (ServerAddress server : this.listed) {
 			List<PeerId> without = voters((voter) -> isPresent(voter) && !lists(voter, server));
 			if (!without.isEmpty()) {
-				return "%s is not on the list of %s, but still votes: to remove it, restart %s with the new list, and stop it only afterwards. To keep it, add it to the list of %2$s"
+				return "%s is not on the server list of %s, but still votes: to remove it, restart %s with the new list, and stop it only afterwards. To keep it, add it to the server list of %2$s"
 					.formatted(server, addresses(without), addresses(voters((voter) -> lists(voter, server))));
 			}
 		}
@@ -197,7 +197,7 @@ public final class VoterRules {
 			return null;
 		}
 		List<PeerId> silent = voters((voter) -> !isPresent(voter) && !unlisted().contains(voter));
-		return "%s left the list, and will be removed".formatted(addresses(unlisted()))
+		return "%s left the server list, and will be removed".formatted(addresses(unlisted()))
 				+ (silent.isEmpty() ? "" : " after an answer of " + addresses(silent));
 	}
 
@@ -237,7 +237,7 @@ public final class VoterRules {
 			.sorted()
 			.toList();
 		return strangers.isEmpty() ? null
-				: "the data of this server and that of %s belong to different clusters: correct the list, or stop the servers with the wrong data, and move their data directories away"
+				: "the data of this server and that of %s belong to different clusters: correct the server list, or stop the servers with the wrong data, and move their data directories away"
 					.formatted(names(strangers));
 	}
 
@@ -249,7 +249,7 @@ public final class VoterRules {
 		if (!replaced().contains(report.getDataSet()) && report.getVotersCount() > 1
 				&& !report.getListedList().containsAll(this.listed.stream().map(ServerAddress::toString).toList())) {
 			// Its data may be that of production.
-			return "%s has data of another cluster, whose servers are %s: correct the list of this cluster (submarine.server.addr)"
+			return "%s has data of another cluster, whose servers are %s: correct the server list of this cluster (submarine.server.addr)"
 				.formatted(report.getAddress(), names(report.getListedList()));
 		}
 		return "%s has data %s: stop it, move its data directory away, and start it again".formatted(
@@ -262,7 +262,7 @@ public final class VoterRules {
 		return present().stream().flatMap((voter) -> report(voter).getReplacesList().stream()).toList();
 	}
 
-	/** The servers on the list of any voter that answers. */
+	/** The servers that are listed by any voter that answers. */
 	List<ServerAddress> listed() {
 		return this.listed;
 	}

@@ -329,13 +329,13 @@ final class VoterStep {
 			return "this server starts again";
 		}
 		if (survey.unlistedCaller() != null) {
-			return "%s has data and counts this server among its own, but is not in the list of this server: correct the lists"
+			return "%s has data and counts this server among its own, but is not in the server list of this server: correct the lists"
 				.formatted(survey.unlistedCaller());
 		}
 		if (this.now.nanos() - this.run.createdNanos() > ServerReports.CALL_NANOS) {
 			this.actions.add(new Action.Bootstrap(this.identity));
 		}
-		return "this server is founding the cluster";
+		return "this server is bootstrapping the cluster";
 	}
 
 	private void ignoreBackup(String reason) {

@@ -160,7 +160,7 @@ public final class GroupCommit {
 	/**
 	 * Submits a command. Its outcome may be reported before this method returns.
 	 * @param command the command
-	 * @param unable why the server takes no changes now; none if it does
+	 * @param unable why the server takes no changes now; {@code null} if it does
 	 */
 	public void submit(PendingCommand command, @Nullable Refusal unable) {
 		Refusal refusal;

@@ -76,7 +76,7 @@ final class RefusedFlows {
 		};
 	}
 
-	/** Why a command is refused because of its flow; none if it may be taken. */
+	/** Why a command is refused because of its flow; {@code null} if it may be taken. */
 	@Nullable Refusal refusal(PendingCommand command) {
 		if (command.flow() == 0 || this.flows.isEmpty()) {
 			return null;

@@ -42,7 +42,9 @@ public final class AcceptedConnection implements AuthenticationContext {
 	/** The server at the other end, if it sends Raft messages on this connection. */
 	private volatile @Nullable String peer;
 
-	/** Accepts the caller's possible identities; none until it is authenticated. */
+	/**
+	 * Accepts the caller's possible identities; {@code null} until it is authenticated.
+	 */
 	private volatile @Nullable Predicate<Identity> identities;
 
 	AcceptedConnection(Channel channel, PortGuard guard) {

@@ -66,13 +66,13 @@ public final class CallMetadata {
 	/**
 	 * Returns the server that has refused a call because it was meant for another one.
 	 * @param trailers the trailers of the call
-	 * @return its address; none if the call ended for another reason
+	 * @return its address; {@code null} if the call ended for another reason
 	 */
 	public static @Nullable String reached(Metadata trailers) {
 		return trailers.get(REACHED);
 	}
 
-	/** The caller's identity as it claims; none if a header is missing. */
+	/** The caller's identity as it claims; {@code null} if a header is missing. */
 	static @Nullable Identity caller(Metadata metadata) {
 		String cluster = metadata.get(CLUSTER);
 		String member = metadata.get(MEMBER);

@@ -49,7 +49,8 @@ final class ConnectionQuota<C> {
 
 	/**
 	 * Adds a new connection.
-	 * @return the connection that has to be closed for it: another one, itself, or none
+	 * @return the connection that has to be closed for it: another one, itself, or
+	 * {@code null}
 	 */
 	synchronized @Nullable C enter(C connection, InetAddress address) {
 		boolean addressFull = this.counts.getOrDefault(address, 0) >= this.perAddress;

@@ -56,7 +56,7 @@ final class FrameGuard extends ChannelInboundHandlerAdapter {
 
 	private boolean closing;
 
-	/** Creates one. The consumer closes the connection for the given reason. */
+	/** The consumer closes the connection for the given reason. */
 	FrameGuard(Consumer<String> refuse) {
 		this.refuse = refuse;
 	}

@@ -81,8 +81,8 @@ public final class PortGuard {
 	 * @param limits the limits for callers
 	 * @param silence after this time without any data, a peer counts as silent
 	 * @param security authenticates callers
-	 * @param members this server's address in a cluster, empty while it starts; none if
-	 * it does not belong to the cluster
+	 * @param members this server's address in a cluster, empty while it starts;
+	 * {@code null} if it does not belong to the cluster
 	 */
 	public PortGuard(PortLimits limits, Duration silence, ConnectionSecurity security,
 			Function<String, @Nullable String> members) {

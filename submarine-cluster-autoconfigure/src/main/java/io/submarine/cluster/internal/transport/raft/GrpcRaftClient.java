@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class GrpcRaftClient implements RpcClient {
 
-	/** None while the node does not run. */
+	/** {@code null} while the node does not run. */
 	private volatile @Nullable RaftTransport transport;
 
 	private volatile @Nullable ReplicatorGroup replicators;

@@ -45,7 +45,7 @@ public final class PeerIds {
 	/**
 	 * Returns the address of a peer.
 	 * @param peer the peer, if there is one
-	 * @return its address; none if there is no peer, or for JRaft's empty peer
+	 * @return its address; {@code null} if there is no peer, or for JRaft's empty peer
 	 */
 	public static @Nullable ServerAddress addressOrNull(@Nullable PeerId peer) {
 		return (peer == null || peer.isEmpty()) ? null : address(peer.getEndpoint());

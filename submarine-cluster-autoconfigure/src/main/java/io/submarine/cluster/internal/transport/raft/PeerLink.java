@@ -63,7 +63,9 @@ final class PeerLink {
 	/** Whether the peer has announced its stop, and has not been connected since. */
 	private volatile boolean stopped;
 
-	/** When the peer was connected again after that; none if it was lost since. */
+	/**
+	 * When the peer was connected again after that; {@code null} if it was lost since.
+	 */
 	private volatile @Nullable Long returnedNanos;
 
 	/** Open while the peer rejects this server. Guarded by this. */
@@ -108,7 +110,10 @@ final class PeerLink {
 		return this.stopped || (returned != null && isUp() && Clock.SYSTEM.nanoTime() - returned < START.toNanos());
 	}
 
-	/** Why the settings of the two servers do not let them connect; none if they do. */
+	/**
+	 * Why the settings of the two servers do not let them connect; {@code null} if they
+	 * do.
+	 */
 	@Nullable String refusal() {
 		return isDown() ? StatusTranslator.refusal(this.address, this.channel.failure()) : null;
 	}

@@ -112,7 +112,7 @@ enum RaftRequestType {
 		return this.request.getClass().getName();
 	}
 
-	/** The type of a request; none if no port accepts it. */
+	/** The type of a request; {@code null} if no port accepts it. */
 	static @Nullable RaftRequestType of(Object request) {
 		if (request instanceof AppendEntriesRequest entries) {
 			return (entries.getEntriesCount() > 0 || entries.hasData()) ? APPEND_ENTRIES : HEARTBEAT;

@@ -70,7 +70,7 @@ public final class RaftTransport {
 
 	private volatile long suspendedUntilNanos;
 
-	/** None while the node does not run. */
+	/** {@code null} while the node does not run. */
 	private volatile @Nullable GrpcRaftClient client;
 
 	private volatile Function<ServerAddress, @Nullable PeerId> voters = PeerIds::of;
@@ -307,7 +307,7 @@ public final class RaftTransport {
 	/**
 	 * Returns JRaft's state of each peer that the node, as leader, replicates its log to.
 	 * JRaft gives it to its transport only.
-	 * @return none while the node does not run
+	 * @return {@code null} while the node does not run
 	 */
 	public @Nullable ReplicatorGroup replicators() {
 		GrpcRaftClient present = this.client;
@@ -361,7 +361,8 @@ public final class RaftTransport {
 	}
 
 	/**
-	 * Returns the link to a peer, and opens it if needed; none if the port is closed.
+	 * Returns the link to a peer, and opens it if needed; {@code null} if the port is
+	 * closed.
 	 */
 	@Nullable PeerLink link(ServerAddress peer) {
 		PeerLink link = this.links.get(peer);

@@ -40,7 +40,7 @@ class JournalTests {
 			for (String key : List.of("a", "b", "c")) {
 				Submission submission = put(key, "value");
 				journal.append(submission);
-				journal.force(submission.number);
+				journal.fsync(submission.number);
 			}
 		}
 		return Files.readAllBytes(file());
@@ -142,14 +142,14 @@ class JournalTests {
 			Thread.currentThread().interrupt();
 			try {
 				journal.append(submission);
-				journal.force(submission.number);
+				journal.fsync(submission.number);
 				journal.compact(() -> List.of(submission));
 			}
 			finally {
 				assertThat(Thread.interrupted()).isTrue();
 			}
 			journal.append(put("b", "value"));
-			journal.force(2);
+			journal.fsync(2);
 		}
 		try (Journal journal = Journal.open(file())) {
 			assertThat(contents(journal)).containsExactly("1 a", "2 b");
@@ -178,7 +178,7 @@ class JournalTests {
 			assertThat(journal.isLarge(newest.bytes())).isFalse();
 			assertThat(Files.size(file())).isLessThan(60_000);
 			journal.append(put("b", "y"));
-			journal.force(31);
+			journal.fsync(31);
 		}
 		try (Journal journal = Journal.open(file())) {
 			assertThat(contents(journal)).containsExactly("30 a", "31 b");

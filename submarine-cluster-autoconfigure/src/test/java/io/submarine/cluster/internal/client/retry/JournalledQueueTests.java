@@ -65,7 +65,7 @@ class JournalledQueueTests {
 	}
 
 	private static CompletableFuture<Long> put(RetryQueue queue, String key, String value) {
-		return queue.submit("put '%s'".formatted(key), ScriptedSubmitter.put(key, value), true);
+		return queue.enqueue("put '%s'".formatted(key), ScriptedSubmitter.put(key, value), true);
 	}
 
 	private String value(String key) {

@@ -50,7 +50,7 @@ class RetryQueueTests {
 	}
 
 	private CompletableFuture<Long> put(String key, String value) {
-		return this.queue.submit("put '%s'".formatted(key), ScriptedSubmitter.put(key, value), true);
+		return this.queue.enqueue("put '%s'".formatted(key), ScriptedSubmitter.put(key, value), true);
 	}
 
 	private CompletableFuture<Reply> direct(String key, String value, Duration limit) {
@@ -79,7 +79,7 @@ class RetryQueueTests {
 	void submissionsAreCommittedInTheirOrderAndCompleteWithTheirRevisions() {
 		CompletableFuture<Long> first = occupy();
 		CompletableFuture<Long> second = put("b", "1");
-		CompletableFuture<Long> third = this.queue.submit("delete 'first'", ScriptedSubmitter.delete("first"), true);
+		CompletableFuture<Long> third = this.queue.enqueue("delete 'first'", ScriptedSubmitter.delete("first"), true);
 		this.cluster.apply();
 		this.cluster.apply();
 		assertThat(List.of(first.join(), second.join(), third.join())).containsExactly(1L, 2L, 3L);
@@ -159,7 +159,7 @@ class RetryQueueTests {
 	void submissionsThatAreNotReplaceableAreAllCommitted() {
 		occupy();
 		List<CompletableFuture<Long>> each = IntStream.range(0, 3)
-			.mapToObj((i) -> this.queue.submit("put 'a'", ScriptedSubmitter.put("a", "" + i), false))
+			.mapToObj((i) -> this.queue.enqueue("put 'a'", ScriptedSubmitter.put("a", "" + i), false))
 			.toList();
 		IntStream.range(0, 4).forEach((round) -> this.cluster.apply());
 		assertThat(each).extracting(CompletableFuture::join).containsExactly(2L, 3L, 4L);

@@ -20,15 +20,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
 /**
- * Before each write, force, rename and delete, the power is lost on copies of the disk:
- * one for each subset of the changes that were not forced. Each copy must open, with the
+ * Before each write, fsync, rename and delete, the power is lost on copies of the disk:
+ * one for each subset of the changes that were not fsynced. Each copy must open, with the
  * log from before or after the change in progress.
  */
 class RaftLogCrashTests {
 
 	private static final long FILE_BYTES = 3_000;
 
-	/** With more unforced changes than this, random subsets are tried. */
+	/** With more unsynced changes than this, random subsets are tried. */
 	private static final int EXHAUSTIVE = 9;
 
 	private final long seed = Long.getLong("log.seed", ThreadLocalRandom.current().nextLong(1_000_000_000));
@@ -61,7 +61,7 @@ class RaftLogCrashTests {
 	@ValueSource(longs = { 16_000, Long.MAX_VALUE })
 	void nothingConfirmedIsLostAndNothingReplacedReturns(long maxLength) throws IOException {
 		System.out.println("-Dlog.seed=" + this.seed);
-		// With the lower limit, there is no room for zeros ahead.
+		// With the lower limit, there is no room for preallocation.
 		this.folder.maxLength = maxLength;
 		open();
 		for (int step = Integer.getInteger("log.steps", 100); step > 0; step--) {
@@ -118,14 +118,14 @@ class RaftLogCrashTests {
 		open();
 	}
 
-	@ParameterizedTest(name = "force fails: {0}")
+	@ParameterizedTest(name = "fsync fails: {0}")
 	@ValueSource(booleans = { false, true })
-	void entriesThatAStartFindsSurviveALossOfPower(boolean forceFails) throws IOException {
+	void entriesThatAStartFindsSurviveALossOfPower(boolean fsyncFails) throws IOException {
 		open();
 		append(2);
 		this.fault = (step) -> {
-			if (step.equals("force")) {
-				if (forceFails) {
+			if (step.equals("fsync")) {
+				if (fsyncFails) {
 					throw new IOException("Input/output error");
 				}
 				throw new Killed();
@@ -145,7 +145,10 @@ class RaftLogCrashTests {
 			.lastIndex()).isEqualTo(5);
 	}
 
-	/** Sixteen frames end beyond the zeros. The next one gets new zeros behind them. */
+	/**
+	 * Sixteen frames end beyond the preallocated space. The next one preallocates behind
+	 * them.
+	 */
 	@Test
 	void smallFramesAfterALargeOneSurviveALossOfPower() throws IOException {
 		this.fileBytes = RaftLog.FILE_BYTES;
@@ -174,8 +177,8 @@ class RaftLogCrashTests {
 	}
 
 	@ParameterizedTest(name = "{0} number {1} fails")
-	@CsvSource({ "write, 1", "write, 2", "force, 1", "force, 2", "force, 3", "force, 4", "create, 1", "create, 2",
-			"force folder, 1", "force folder, 2", "rename, 1", "delete, 1" })
+	@CsvSource({ "write, 1", "write, 2", "fsync, 1", "fsync, 2", "fsync, 3", "fsync, 4", "create, 1", "create, 2",
+			"fsync folder, 1", "fsync folder, 2", "rename, 1", "delete, 1" })
 	void noFileIsTouchedAfterAFailureAtTheBeginOfANewFile(String failing, int number) throws IOException {
 		open();
 		append(40);

@@ -293,7 +293,7 @@ class RaftLogTests {
 	}
 
 	@Test
-	void zerosAreWrittenAheadOnlyWhileAllEntriesAreSmall() throws IOException {
+	void spaceIsPreallocatedOnlyWhileAllEntriesAreSmall() throws IOException {
 		SimulatedFolder disk = new SimulatedFolder();
 		List<String> steps = new ArrayList<>();
 		RaftLog mixed = RaftLog.open(disk, LogModel.SERVER_ID, true, RaftLog.FILE_BYTES);

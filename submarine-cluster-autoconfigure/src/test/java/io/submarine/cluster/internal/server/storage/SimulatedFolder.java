@@ -18,8 +18,8 @@ import java.util.function.Consumer;
 
 /**
  * A file system that promises no more than POSIX. When the power is lost, each sector,
- * length and name that was not forced is either old or new, independently of the others.
- * After a failed force, the changes stay readable, but no later force writes them.
+ * length and name that was not fsynced is either old or new, independently of the others.
+ * After a failed fsync, the changes stay readable, but no later fsync writes them.
  */
 final class SimulatedFolder implements LogFolder {
 
@@ -29,9 +29,9 @@ final class SimulatedFolder implements LogFolder {
 
 	private final Map<String, File> names = new TreeMap<>();
 
-	private Map<String, File> forcedNames = new TreeMap<>();
+	private Map<String, File> syncedNames = new TreeMap<>();
 
-	private final List<Consumer<Map<String, File>>> unforcedNames = new ArrayList<>();
+	private final List<Consumer<Map<String, File>>> unsyncedNames = new ArrayList<>();
 
 	/** Called before each change, which fails if this does. */
 	Step before = (step) -> {
@@ -49,11 +49,11 @@ final class SimulatedFolder implements LogFolder {
 
 	/**
 	 * What is on disk after a loss of power.
-	 * @param written asked once for each change that was not forced
+	 * @param written asked once for each change that was not fsynced
 	 */
 	SimulatedFolder afterPowerLoss(BooleanSupplier written) {
-		Map<String, File> found = new TreeMap<>(this.forcedNames);
-		this.unforcedNames.stream()
+		Map<String, File> found = new TreeMap<>(this.syncedNames);
+		this.unsyncedNames.stream()
 			.filter((change) -> written.getAsBoolean())
 			.forEach((change) -> change.accept(found));
 		SimulatedFolder disk = new SimulatedFolder();
@@ -61,7 +61,7 @@ final class SimulatedFolder implements LogFolder {
 		Map<File, File> copies = new HashMap<>();
 		found.forEach((name, file) -> disk.names.put(name,
 				copies.computeIfAbsent(file, (key) -> file.afterPowerLoss(disk, written))));
-		disk.forcedNames = new TreeMap<>(disk.names);
+		disk.syncedNames = new TreeMap<>(disk.names);
 		return disk;
 	}
 
@@ -80,8 +80,8 @@ final class SimulatedFolder implements LogFolder {
 		delete(name);
 		Handle file = create(name);
 		file.write(0, content, content.length);
-		file.force();
-		force();
+		file.fsync();
+		fsync();
 	}
 
 	@Override
@@ -134,14 +134,14 @@ final class SimulatedFolder implements LogFolder {
 
 	private void change(Consumer<Map<String, File>> change) {
 		change.accept(this.names);
-		this.unforcedNames.add(change);
+		this.unsyncedNames.add(change);
 	}
 
 	@Override
-	public void force() throws IOException {
-		this.before.run("force folder");
-		this.forcedNames = new TreeMap<>(this.names);
-		this.unforcedNames.clear();
+	public void fsync() throws IOException {
+		this.before.run("fsync folder");
+		this.syncedNames = new TreeMap<>(this.names);
+		this.unsyncedNames.clear();
 	}
 
 	interface Step {
@@ -157,13 +157,13 @@ final class SimulatedFolder implements LogFolder {
 
 		private final Map<Long, byte[]> sectors = new HashMap<>();
 
-		private final Map<Long, byte[]> forcedSectors = new HashMap<>();
+		private final Map<Long, byte[]> syncedSectors = new HashMap<>();
 
 		private final TreeSet<Long> dirty = new TreeSet<>();
 
 		private long length;
 
-		private long forcedLength;
+		private long syncedLength;
 
 		private boolean overwritten;
 
@@ -173,14 +173,14 @@ final class SimulatedFolder implements LogFolder {
 
 		File afterPowerLoss(SimulatedFolder disk, BooleanSupplier written) {
 			File file = new File(disk);
-			file.sectors.putAll(this.forcedSectors);
+			file.sectors.putAll(this.syncedSectors);
 			this.dirty.stream()
 				.filter((sector) -> written.getAsBoolean())
 				.forEach((sector) -> file.sectors.put(sector, this.sectors.get(sector)));
-			file.forcedSectors.putAll(file.sectors);
-			file.length = (this.length == this.forcedLength || written.getAsBoolean()) ? this.length
-					: this.forcedLength;
-			file.forcedLength = file.length;
+			file.syncedSectors.putAll(file.sectors);
+			file.length = (this.length == this.syncedLength || written.getAsBoolean()) ? this.length
+					: this.syncedLength;
+			file.syncedLength = file.length;
 			return file;
 		}
 
@@ -234,21 +234,21 @@ final class SimulatedFolder implements LogFolder {
 		}
 
 		@Override
-		public void force() throws IOException {
-			forceContent();
-			this.forcedLength = this.length;
+		public void fsync() throws IOException {
+			fsyncContent();
+			this.syncedLength = this.length;
 		}
 
 		@Override
-		public void forceContent() throws IOException {
+		public void fsyncContent() throws IOException {
 			try {
-				this.folder.before.run("force");
+				this.folder.before.run("fsync");
 			}
 			catch (IOException ex) {
 				this.dirty.clear();
 				throw ex;
 			}
-			this.dirty.forEach((sector) -> this.forcedSectors.put(sector, this.sectors.get(sector)));
+			this.dirty.forEach((sector) -> this.syncedSectors.put(sector, this.sectors.get(sector)));
 			this.dirty.clear();
 		}
 

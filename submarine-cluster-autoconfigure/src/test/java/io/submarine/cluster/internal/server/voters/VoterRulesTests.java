@@ -110,7 +110,7 @@ class VoterRulesTests {
 		List<ServerAddress> foreign = List.of(C, new ServerAddress("x", 1), new ServerAddress("y", 1));
 		reportVoters(C, foreign, foreign);
 		assertThat(start(A, 0)).isInstanceOfSatisfying(Start.Wait.class, (wait) -> assertThat(wait.reason())
-			.contains("voters c:1, x:1, y:1", "correct the list of this server"));
+			.contains("voters c:1, x:1, y:1", "correct the server list of this server"));
 
 		reportVoters(C, foreign, ALL);
 		assertThat(start(A, 0)).as("it has been given the same list").isInstanceOf(Start.Join.class);
@@ -137,7 +137,7 @@ class VoterRulesTests {
 		report(B, 2, 8, true);
 
 		assertThat(new VoterRules(Voters.of(voters(1, 2)), 8, 1, this.reports).waitingFor())
-			.contains("correct the list of this cluster")
+			.contains("correct the server list of this cluster")
 			.doesNotContain("move");
 	}
 
@@ -261,7 +261,7 @@ class VoterRulesTests {
 		report(B, 2, DATA_SET, true, List.of(C));
 		assertThat(next(voters(1, 2, 3))).isNull();
 		assertThat(rules(voters(1, 2, 3)).waitingFor())
-			.isEqualTo("a:1, b:1 left the list, and will be removed after an answer of c:1");
+			.isEqualTo("a:1, b:1 left the server list, and will be removed after an answer of c:1");
 	}
 
 	@Test

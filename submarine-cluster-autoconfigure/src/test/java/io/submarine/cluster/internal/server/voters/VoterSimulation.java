@@ -40,7 +40,7 @@ final class VoterSimulation {
 
 	private final Random random;
 
-	/** The list that a server gets at its next start. */
+	/** The server list that a server gets at its next start. */
 	private List<ServerAddress> list;
 
 	/**
@@ -140,7 +140,9 @@ final class VoterSimulation {
 		}
 	}
 
-	/** A server that has left the list runs on with the new one, as the guide says. */
+	/**
+	 * A server that has left the server list runs on with the new one, as the guide says.
+	 */
 	private boolean needsStart(ServerAddress address) {
 		SimulatedServer server = this.cluster.servers.get(address);
 		return !address.equals(this.missing) && ((server != null) ? !server.running || !server.listed.equals(this.list)
@@ -223,12 +225,14 @@ final class VoterSimulation {
 
 	/** Names as lost what the server does not reach, also if it is only cut off. */
 	private @Nullable String recover(SimulatedServer server) {
-List<PeerId> voters = Objects.requireNonNullElse(server.disk.voters(), Voters.of(List.of())).all();
-return this.cluster.recover(server, PeerIds.addresses(voters.stream()
-.filter((voter) -> !hasDisk(voter) || !this.cluster.reaches(server.address, PeerIds.address(voter))).toList()));
-}
+		List<PeerId> voters = Objects.requireNonNullElse(server.disk.voters(), Voters.of(List.of())).all();
+		return this.cluster.recover(server,
+				PeerIds.addresses(voters.stream()
+					.filter((voter) -> !hasDisk(voter) || !this.cluster.reaches(server.address, PeerIds.address(voter)))
+					.toList()));
+	}
 
-private void settle() {
+	private void settle() {
 		for (int round = 1; !isSettled(); round++) {
 			require(round <= ROUNDS_TO_SETTLE,
 					() -> "the cluster does not settle: " + this.cluster.running()
@@ -270,32 +274,32 @@ private void settle() {
 			this.cluster.wipe(disk.identity.server());
 		}
 		if (wrong.isEmpty()) {
-recoverAnywhere();
-}
-}
+			recoverAnywhere();
+		}
+	}
 
-/**
+	/**
 	 * The server with most of the log may be one that was to leave. All others then refer
 	 * to it, and it asks to be listed again.
 	 */
 	private void recoverAnywhere() {
-for (SimulatedServer server : this.cluster.running()) {
-String refusal = recover(server);
-if (refusal == null) {
-if (this.list.size() > 3) {
-this.missing = pick(this.list.stream().filter((other) -> !other.equals(server.address)).toList());
-this.cluster.stop(this.missing);
-}
-return;
-}
-if (refusal.startsWith("this server is not on its own list")) {
-this.list = Stream.concat(this.list.stream(), Stream.of(server.address)).sorted().toList();
-return;
-}
-}
-}
+		for (SimulatedServer server : this.cluster.running()) {
+			String refusal = recover(server);
+			if (refusal == null) {
+				if (this.list.size() > 3) {
+					this.missing = pick(this.list.stream().filter((other) -> !other.equals(server.address)).toList());
+					this.cluster.stop(this.missing);
+				}
+				return;
+			}
+			if (refusal.startsWith("this server is not on its own list")) {
+				this.list = Stream.concat(this.list.stream(), Stream.of(server.address)).sorted().toList();
+				return;
+			}
+		}
+	}
 
-/**
+	/**
 	 * Whether exactly the listed servers vote, know it, wait for nothing, and have all
 	 * that is committed.
 	 */

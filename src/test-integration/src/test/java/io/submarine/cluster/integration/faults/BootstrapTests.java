@@ -17,9 +17,9 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Servers that are killed while they found a cluster, at any moment of that. */
+/** Servers that are killed while they bootstrap a cluster, at any moment of that. */
 @ExtendWith(SharedCluster.class)
-class FoundingTests {
+class BootstrapTests {
 
 	private static final int ROUNDS = FaultForm.choose(1, 30);
 
@@ -28,13 +28,13 @@ class FoundingTests {
 	private static final int CALLS = 20;
 
 	/** A server process needs about half of this to start, and then to get its vote. */
-	private static final int FOUNDED_MILLIS = 3000;
+	private static final int BOOTSTRAP_MILLIS = 3000;
 
 	private final ClusterProcesses cluster;
 
 	private final LeaderLog leaders;
 
-	FoundingTests(ClusterProcesses cluster) {
+	BootstrapTests(ClusterProcesses cluster) {
 		this.cluster = cluster;
 		this.leaders = new LeaderLog(cluster);
 	}
@@ -48,7 +48,7 @@ class FoundingTests {
 			Workload load = beginWithoutData();
 			for (int kill = 0; kill < KILLS; kill++) {
 				// Any moment will do, so there is no condition to wait for.
-				Thread.sleep(random.nextInt(FOUNDED_MILLIS));
+				Thread.sleep(random.nextInt(BOOTSTRAP_MILLIS));
 				int killed = random.nextInt(3);
 				this.cluster.process(killed).kill();
 				this.cluster.restart(killed);
@@ -62,7 +62,7 @@ class FoundingTests {
 
 	@Test
 	@LongFormOnly
-	void foundingEndsWhereverAllServersCrash() throws Exception {
+	void bootstrapEndsWhereverAllServersCrash() throws Exception {
 		for (CrashPoint point : CrashPoint.ofChangeTo(3).toList()) {
 			for (int server = 0; server < 3; server++) {
 				this.cluster.process(server).kill();
@@ -92,8 +92,8 @@ class FoundingTests {
 		load.awaitProgress(CALLS);
 		ClusterMetadataTemplate client = this.cluster.client("checker");
 		load.endAndCheck(client);
-		assertThat(client.put("founded", true).version()).as("nothing is left of an earlier cluster").isEqualTo(1);
-		assertThat(client.get("founded", Boolean.class)).contains(true);
+		assertThat(client.put("bootstrapped", true).version()).as("nothing is left of an earlier cluster").isEqualTo(1);
+		assertThat(client.get("bootstrapped", Boolean.class)).contains(true);
 		assertThat(this.leaders.check()).isNotEmpty();
 		this.cluster.closeClients();
 	}

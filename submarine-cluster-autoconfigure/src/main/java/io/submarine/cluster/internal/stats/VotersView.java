@@ -9,15 +9,15 @@ import org.jspecify.annotations.Nullable;
  * The servers of a cluster, for operators. A follower shows what its leader has reported.
  *
  * @param servers all servers that vote or are listed, sorted by their addresses
- * @param waitingFor what a change of the servers waits for, and what to do; none if the
- * listed servers are the voters
+ * @param waitingFor what a change of the servers waits for, and what to do; {@code null}
+ * if the listed servers are the voters
  */
-public record MembershipView(List<Server> servers, @Nullable String waitingFor) {
+public record VotersView(List<Server> servers, @Nullable String waitingFor) {
 
 	/** The view of a server that does not run. */
-	public static final MembershipView NONE = new MembershipView(List.of(), null);
+	public static final VotersView NONE = new VotersView(List.of(), null);
 
-	public MembershipView {
+	public VotersView {
 		servers = List.copyOf(servers);
 	}
 
@@ -25,10 +25,12 @@ public record MembershipView(List<Server> servers, @Nullable String waitingFor) 
 	 * One server.
 	 *
 	 * @param address its address
-	 * @param id the id of its data directory; none if it neither votes nor answers
+	 * @param id the id of its data directory; {@code null} if it neither votes nor
+	 * answers
 	 * @param voter whether it has a vote under this id
 	 * @param reachable whether it has answered within the last seconds
-	 * @param lag the number of log entries that it lacks; none if that is not known
+	 * @param lag the number of log entries that it lacks; {@code null} if that is not
+	 * known
 	 */
 	public record Server(ServerAddress address, @Nullable Integer id, boolean voter, boolean reachable,
 			@Nullable Long lag) {

@@ -20,7 +20,7 @@ import org.springframework.util.FileSystemUtils;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** How servers get their votes, and lose them with their disks. */
-class MembershipTests {
+class VotersTests {
 
 	@TempDir
 	private Path root;
@@ -60,7 +60,10 @@ class MembershipTests {
 		}
 	}
 
-	/** The founder of that cluster has lost its disk before the others got its data. */
+	/**
+	 * The server that bootstrapped that cluster has lost its disk before the others got
+	 * its data.
+	 */
 	@Test
 	void serverLeavesAClusterThatNoLongerExistsUnderANewId() throws IOException {
 		try (TestCluster cluster = new TestCluster(this.root, 3)) {
