@@ -46,7 +46,7 @@ class ClientSimulationTests {
 		long count = Long.getLong("simulation.seeds", 1_000);
 		for (long done = 1; done <= count; done++) {
 			run(first + done - 1);
-if (done % 5_000 == 0) {
+			if (done % 5_000 == 0) {
 				System.out.println(done + " of " + count + " seeds");
 			}
 		}

@@ -130,7 +130,7 @@ final class SessionKeeper {
 
 		/** Whether another leader was asked meanwhile. If not, this opening ends. */
 		private boolean isReplaced() {
-			boolean replaced = SessionKeeper.this.opening != this;
+			boolean replaced = !equals(SessionKeeper.this.opening);
 			if (!replaced) {
 				SessionKeeper.this.opening = null;
 			}

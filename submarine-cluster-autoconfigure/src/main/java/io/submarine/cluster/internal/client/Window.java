@@ -70,7 +70,7 @@ final class Window {
 
 	/** Frees the number of a write, unless another write has it by now. */
 	void remove(PendingWrite write) {
-		if (at(write.number) != write) {
+		if (!write.equals(at(write.number))) {
 			return;
 		}
 		this.slots[index(write.number)] = null;

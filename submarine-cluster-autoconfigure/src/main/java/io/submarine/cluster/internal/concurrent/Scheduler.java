@@ -8,6 +8,7 @@ import java.util.random.RandomGenerator;
 public interface Scheduler {
 
 	/** The clocks of this machine, and daemon threads. */
+	@SuppressWarnings("ClassInitializationDeadlock") // Nothing else uses that class.
 	Scheduler SYSTEM = new SystemScheduler();
 
 	Clock clock();

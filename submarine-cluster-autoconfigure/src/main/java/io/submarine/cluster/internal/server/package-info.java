@@ -1,8 +1,8 @@
 /**
  * A Raft server. {@link io.submarine.cluster.internal.server.JRaftClusterServer} starts
  * and stops a {@code ServerRuntime}, which connects the parts. {@code ServerCalls}
- * answers clients, {@code RaftStateMachine} applies the Raft log and reacts to changes of the
- * leader, and {@code StatusTracker} decides what the server refuses. Each part has a
+ * answers clients, {@code RaftStateMachine} applies the Raft log and reacts to changes of
+ * the leader, and {@code StatusTracker} decides what the server refuses. Each part has a
  * package:
  * <ul>
  * <li>{@code write}: how a write becomes an entry of the Raft log</li>

@@ -164,7 +164,7 @@ public final class SimulatedScheduler implements Scheduler, Clock {
 		}
 		// In their order, and before all else that is due now.
 		for (int i = this.postponed.size() - 1; i >= 0; i--) {
-			this.timeline.events.add(this.postponed.get(i).at(this.timeline.now, -(++this.timeline.count)));
+			this.timeline.events.add(this.postponed.get(i).at(this.timeline.now, -++this.timeline.count));
 		}
 		this.postponed.clear();
 	}

@@ -21,6 +21,9 @@ sealed interface Action {
 
 		DECIDE_AGAIN, CHECK_BACKUP, REFUSE_EMPTY_START, RESTART_AS_NEW, ELECT_NOW, TRANSFER_LEADERSHIP, RETIRE,
 
+		/** As {@link VoteWith}, with the logged voters of the newest state. */
+		VOTE_WITH_LOGGED,
+
 		/** Stores the identity of the newest state. */
 		STORE_IDENTITY
 

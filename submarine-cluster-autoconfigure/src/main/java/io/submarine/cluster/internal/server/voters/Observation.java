@@ -34,6 +34,10 @@ sealed interface Observation {
 	record Joined(IdentityFile identity) implements Observation {
 	}
 
+	/** An {@link Action.RememberData} is on disk. */
+	record DataRemembered(boolean known) implements Observation {
+	}
+
 	/**
 	 * The Raft node is about to be asked for a change. Not part of the decision, because
 	 * an action before it may fail, and then the change would never end.

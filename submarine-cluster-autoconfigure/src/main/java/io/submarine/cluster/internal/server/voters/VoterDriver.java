@@ -226,6 +226,14 @@ public final class VoterDriver {
 		return this.state.voters();
 	}
 
+	/**
+	 * Synchronized as above: another thread may have read newer voters since the
+	 * decision.
+	 */
+	private synchronized void voteWithLogged() {
+		this.host.voteWith(PeerIds.addresses(this.state.voters().all()));
+	}
+
 	private void step(Observation observation) {
 		step(observation, this.clock.now());
 	}
@@ -280,6 +288,7 @@ public final class VoterDriver {
 		}
 		else if (action instanceof Action.RememberData data) {
 			this.host.rememberData(data.known());
+			step(new Observation.DataRemembered(data.known()));
 		}
 		else if (action instanceof Action.IgnoreBackup backup) {
 			this.host.ignoreBackup(backup.reason());
@@ -302,6 +311,7 @@ public final class VoterDriver {
 			case ELECT_NOW -> this.host.electNow();
 			case TRANSFER_LEADERSHIP -> this.host.transferLeadership();
 			case RETIRE -> this.host.retire();
+			case VOTE_WITH_LOGGED -> voteWithLogged();
 			case STORE_IDENTITY -> this.host.storeIdentity(this.state.identity());
 		}
 	}

@@ -121,6 +121,9 @@ final class VoterStep {
 		else if (observation instanceof Observation.Joined joined) {
 			joined(joined.identity());
 		}
+		else if (observation instanceof Observation.DataRemembered remembered) {
+			this.knowsData = remembered.known();
+		}
 		else if (observation instanceof Observation.ChangeBegins begins) {
 			this.proposed = begins.change().after();
 		}
@@ -196,6 +199,7 @@ final class VoterStep {
 	private void joined(IdentityFile joining) {
 		this.identity = joining;
 		changed();
+		this.actions.add(Plain.DECIDE_AGAIN);
 	}
 
 	private void changeEnded(Action.ChangeVoters change, @Nullable String failure) {
@@ -251,7 +255,8 @@ final class VoterStep {
 		else {
 			waitingFor = hasData ? resume(survey, rules, informed)
 					: begin(survey, Bootstrapping.start(survey.answers().own(), reports));
-			if (waitingFor == null) {
+			// A server that joins takes a role only when its node runs.
+			if (waitingFor == null && this.actions.stream().noneMatch(Action.Join.class::isInstance)) {
 				waitingFor = follow(survey, leader, rules);
 			}
 			this.actions.add(new Action.HoldElections((!informed && expectsAnswers(survey, rules, reports))
@@ -306,7 +311,6 @@ final class VoterStep {
 		boolean knows = !hasData && (this.knowsData || this.askedByVoter
 				|| reports.stream().anyMatch((report) -> report.getFounded() && report.getDataSet() == dataSet()));
 		if (knows != this.knowsData) {
-			this.knowsData = knows;
 			this.actions.add(new Action.RememberData(knows));
 		}
 	}
@@ -424,7 +428,7 @@ final class VoterStep {
 		this.role = Role.VOTER;
 		this.identity = this.identity.withRemoved(false);
 		this.actions.add(new Action.HoldElections(false));
-		voteWith(this.voters.all());
+		this.actions.add(Plain.VOTE_WITH_LOGGED);
 		List<PeerId> present = this.voters.current();
 		if (!this.proposed.isEmpty() || !this.voters.previous().isEmpty()) {
 			return;

@@ -511,7 +511,8 @@ final class SimulatedServer implements VoterHost {
 
 	@Override
 	public void waitFor(@Nullable String reason) {
-		require(reason == null || !reason.startsWith("it tries again after a failure") || reason.contains(INJECTED), () -> this + ": " + reason);
+		require(reason == null || !reason.startsWith("it tries again after a failure") || reason.contains(INJECTED),
+				() -> this + ": " + reason);
 		this.waitingFor = reason;
 	}
 

@@ -57,8 +57,8 @@ class VoterSimulationTests {
 			.distinct()
 			.collect(Collectors.joining("\n"));
 		assertThat(events).contains("bootstraps data set 2", "loses its disk", "the list is now",
-				"transfers leadership", "is a client", "recovers", "retires", "crashes within a step", "fails within a step",
-				"under a new id");
+				"transfers leadership", "is a client", "recovers", "retires", "crashes within a step",
+				"fails within a step", "under a new id");
 	}
 
 	private List<String> run(long seed) {
