@@ -4,7 +4,9 @@ import java.io.IOException;
 import java.net.ConnectException;
 import java.net.Socket;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -262,14 +264,8 @@ class SickServerTests {
 			TestClient.await(leader.takeSnapshot());
 		}
 
-		try (Stream<Path> files = Files.walk(this.root.resolve("server-" + leader.address().port()))) {
-			for (Path state : files.filter((file) -> file.endsWith("state")).toList()) {
-				byte[] bytes = Files.readAllBytes(state);
-				bytes[bytes.length / 2] ^= 1;
-				Files.write(state, bytes);
-			}
-		}
-		follower.start();
+		damageSnapshots(leader);
+follower.start();
 		await().untilAsserted(() -> assertThat(log).contains("The snapshot that the leader sends is damaged"));
 		this.cluster.put("key", "new");
 		TestClient.await(leader.takeSnapshot());
@@ -317,5 +313,20 @@ class SickServerTests {
 	private static ConditionFactory await() {
 		return Awaitility.await().atMost(Duration.ofSeconds(60));
 	}
+
+private void damageSnapshots(JRaftClusterServer server) throws IOException {
+try (Stream<Path> snapshots = Files.list(this.root.resolve("server-" + server.address().port()).resolve("snapshot"))) {
+for (Path state : snapshots.map((folder) -> folder.resolve("state")).toList()) {
+try {
+byte[] bytes = Files.readAllBytes(state);
+bytes[bytes.length / 2] ^= 1;
+Files.write(state, bytes, StandardOpenOption.WRITE);
+}
+catch (NoSuchFileException ex) {
+// The server runs, and has just deleted an older snapshot.
+}
+}
+}
+}
 
 }

@@ -110,7 +110,7 @@ class ForeignProtocolTests {
 			connection.write(bytes);
 			connection.readToEnd();
 		}
-		Loopback.soon().until(() -> Loopback.refused(this.attacked.port()) == 1);
+		Loopback.soon().untilAsserted(() -> assertThat(Loopback.refused(this.attacked.port())).as("refused: %s", this.attacked.port().stats().refused()).isOne());
 		ProvenConnection.expectClosed(this.attacked.port(), settings(), bytes);
 		assertThat(this.attacked.port().stats().refused()).containsEntry(ConnectionRefusal.HOSTILE,
 				(settings().security() == ConnectionSecurity.NONE) ? 2L : 1L);

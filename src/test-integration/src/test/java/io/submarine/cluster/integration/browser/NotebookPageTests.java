@@ -128,7 +128,7 @@ class NotebookPageTests {
 		assertThat(this.left.find(".conflict .theirs").getText()).isEqualTo("right");
 		assertThat(this.left.find("textarea").getDomProperty("value")).isEqualTo("left");
 		this.left.takeScreenshot("conflict");
-		this.left.find(".conflict .primary").click();
+		this.left.find(".conflict .primary:enabled").click();
 		this.right.awaitText("left");
 	}
 
