@@ -38,6 +38,8 @@ final class VoterStep {
 	static final String REPLACED = "the cluster was recovered without the data of this server. To make it a"
 			+ " server again, stop it, move its data directory away, and start it";
 
+	private static final String NO_VOTE = "this server has no vote, and waits until the leader of the other servers adds it";
+
 	private final VoterState before;
 
 	private final VoterDriver.Run run;
@@ -255,8 +257,7 @@ final class VoterStep {
 		else {
 			waitingFor = hasData ? resume(survey, rules, informed)
 					: begin(survey, Bootstrapping.start(survey.answers().own(), reports));
-			// A server that joins takes a role only when its node runs.
-			if (waitingFor == null && this.actions.stream().noneMatch(Action.Join.class::isInstance)) {
+			if (waitingFor == null) {
 				waitingFor = follow(survey, leader, rules);
 			}
 			this.actions.add(new Action.HoldElections((!informed && expectsAnswers(survey, rules, reports))
@@ -324,6 +325,8 @@ final class VoterStep {
 			if (!survey.data().nodeStarted()) {
 				ignoreBackup("it gets the data of other listed servers");
 				this.actions.add(new Action.Join(this.identity.joining(join.dataSet(), join.replaces())));
+				// It takes a role in the next decision, when its node runs.
+				return NO_VOTE;
 			}
 			return null;
 		}
@@ -383,8 +386,7 @@ final class VoterStep {
 		}
 		String ofLeader = (leader != null) ? leader.getOverview().getWaitingFor() : "";
 		String reason = Objects.requireNonNullElse((leader != null) ? rules.obstacle(self) : rules.withoutLeader(),
-				"this server has no vote, and waits until the leader of the other servers adds it"
-						+ (ofLeader.isEmpty() ? "" : ": " + ofLeader));
+				NO_VOTE + (ofLeader.isEmpty() ? "" : ": " + ofLeader));
 		// A client stays one until it serves, so that its process is ready all the time.
 		if (this.role == Role.CLIENT || unwanted) {
 			becomeClient(reason, leader);
