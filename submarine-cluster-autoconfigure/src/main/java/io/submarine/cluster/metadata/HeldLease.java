@@ -47,12 +47,15 @@ final class HeldLease implements ClusterLease {
 		}
 		Moment sentAt = loop.clock().now();
 		CompletableFuture<HeldLease> held = new CompletableFuture<>();
-		var unused = metadataCalls.grant(ttl).toFuture(metadataCalls.client.ownTasks()).whenComplete((id, failure) -> {
+		CompletableFuture<Long> granted = metadataCalls.grant(ttl).toFuture(metadataCalls.client.ownTasks());
+		// Read after the call, which may have started the client first.
+		long deadline = loop.clock().nanoTime() + metadataCalls.timeout.toNanos();
+		var unused = granted.whenComplete((id, failure) -> {
 			if (failure != null) {
 				held.completeExceptionally(failure);
 			}
 			else {
-				var unusedToo = confirm(metadataCalls, id, ttl, loop.clock(), sentAt)
+				var unusedToo = confirm(metadataCalls, id, ttl, loop.clock(), sentAt, deadline)
 					.thenAccept((at) -> held.complete(new HeldLease(metadataCalls, id, ttl, loop, at)));
 			}
 		});
@@ -65,12 +68,13 @@ final class HeldLease implements ClusterLease {
 	 * @return when the last confirmed request was sent
 	 */
 	private static CompletableFuture<Moment> confirm(MetadataCalls metadataCalls, long id, Duration ttl, Clock clock,
-			Moment sentAt) {
+			Moment sentAt, long deadline) {
 		Moment now = clock.now();
-		if (now.nanosSince(sentAt) < ttl.toNanos() / RENEWALS) {
+		long left = deadline - now.nanos();
+		if (now.nanosSince(sentAt) < ttl.toNanos() / RENEWALS || left <= 0) {
 			return CompletableFuture.completedFuture(sentAt);
 		}
-		return metadataCalls.client.keepAlive(List.of(id), metadataCalls.timeout)
+		return metadataCalls.client.keepAlive(List.of(id), Duration.ofNanos(left))
 			.handle((ttls, failure) -> (failure == null && ttls.get(0) > 0) ? now : sentAt);
 	}
 

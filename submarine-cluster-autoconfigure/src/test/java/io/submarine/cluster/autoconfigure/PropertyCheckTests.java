@@ -102,7 +102,9 @@ class PropertyCheckTests {
 		bind();
 		new PropertyCheck(this.environment).warnOfUnknownNames();
 
-		assertThat(log.getOut().lines().filter((line) -> line.contains("on the cluster: "))).singleElement().asString().endsWith("on the cluster: submarine.cluster.colour, submarine.server.port");
+		assertThat(log.getOut().lines().filter((line) -> line.contains("on the cluster: "))).singleElement()
+			.asString()
+			.endsWith("on the cluster: submarine.cluster.colour, submarine.server.port");
 	}
 
 	@Test

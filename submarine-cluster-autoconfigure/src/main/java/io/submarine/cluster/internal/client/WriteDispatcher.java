@@ -239,6 +239,9 @@ final class WriteDispatcher {
 		PendingWrite write = attempt.write;
 		switch (refusal.getCode()) {
 			case QUEUE_FULL, INVALID -> {
+				// The leader works: a much later retry must not count the time since then
+				// as an outage.
+				this.backOff.succeeded();
 				// Not sent again: the caller decides whether to add to the load.
 				if (this.queue.reject(attempt)) {
 					fail(write, "then rejected: " + refusal.getMessage(),

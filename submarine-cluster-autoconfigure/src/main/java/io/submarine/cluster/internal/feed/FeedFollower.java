@@ -60,7 +60,7 @@ public final class FeedFollower {
 	}
 
 	/**
-	 * Begins in the background.
+	 * Begins in the background. If this starts the client, a failure of that is thrown.
 	 * @return completes when the feed is followed, the client has stopped or this has,
 	 * however long that takes
 	 */
@@ -149,7 +149,7 @@ public final class FeedFollower {
 		void readAfter(Duration pause) {
 			// The reader's executor may block, which the scheduler's thread must not.
 			ClusterClient client = FeedFollower.this.client;
-			client.scheduler().schedule(() -> execute(this::read), pause, client.callbacks());
+			client.scheduler().schedule(() -> execute(this::readAgain), pause, client.callbacks());
 		}
 
 		void read() {
@@ -157,14 +157,17 @@ public final class FeedFollower {
 				end();
 				return;
 			}
-			CompletableFuture<Start> start;
+			var unused = FeedFollower.this.reader.read()
+				.whenComplete((found, failure) -> execute(() -> answered(found, failure)));
+		}
+
+		private void readAgain() {
 			try {
-				start = FeedFollower.this.reader.read();
+				read();
 			}
 			catch (RuntimeException ex) {
-				start = CompletableFuture.failedFuture(ex);
+				failed(ex);
 			}
-			var unused = start.whenComplete((found, failure) -> execute(() -> answered(found, failure)));
 		}
 
 		private void execute(Runnable task) {

@@ -23,6 +23,7 @@ import io.submarine.cluster.ClusterView;
 import io.submarine.cluster.RetryQueueView;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.client.ClusterClient;
+import io.submarine.cluster.internal.concurrent.Scheduler;
 import io.submarine.cluster.internal.lock.TicketLocks;
 import io.submarine.cluster.internal.metrics.ClusterMetrics.Parts;
 import io.submarine.cluster.internal.stats.MonitoredServer;
@@ -99,8 +100,10 @@ class MetricsDocumentationTests {
 				1, 1, 1, List.of(new ServerAddress("a", 1), new ServerAddress("b", 1)), Duration.ZERO, null);
 		given(this.cluster.view()).willReturn(view);
 		given(this.cluster.retryQueue()).willReturn(RetryQueueView.EMPTY);
-		TicketLocks locks = new TicketLocks(mock(ClusterClient.class), () -> "a:1", Duration.ofSeconds(9),
-				Duration.ofSeconds(5), (event) -> {
+		ClusterClient client = mock(ClusterClient.class);
+		given(client.scheduler()).willReturn(Scheduler.SYSTEM);
+		TicketLocks locks = new TicketLocks(client, () -> "a:1", Duration.ofSeconds(9), Duration.ofSeconds(5),
+				(event) -> {
 				});
 		locks.election("imports");
 

@@ -265,7 +265,7 @@ class SickServerTests {
 		}
 
 		damageSnapshots(leader);
-follower.start();
+		follower.start();
 		await().untilAsserted(() -> assertThat(log).contains("The snapshot that the leader sends is damaged"));
 		this.cluster.put("key", "new");
 		TestClient.await(leader.takeSnapshot());
@@ -314,19 +314,20 @@ follower.start();
 		return Awaitility.await().atMost(Duration.ofSeconds(60));
 	}
 
-private void damageSnapshots(JRaftClusterServer server) throws IOException {
-try (Stream<Path> snapshots = Files.list(this.root.resolve("server-" + server.address().port()).resolve("snapshot"))) {
-for (Path state : snapshots.map((folder) -> folder.resolve("state")).toList()) {
-try {
-byte[] bytes = Files.readAllBytes(state);
-bytes[bytes.length / 2] ^= 1;
-Files.write(state, bytes, StandardOpenOption.WRITE);
-}
-catch (NoSuchFileException ex) {
-// The server runs, and has just deleted an older snapshot.
-}
-}
-}
-}
+	private void damageSnapshots(JRaftClusterServer server) throws IOException {
+		try (Stream<Path> snapshots = Files
+			.list(this.root.resolve("server-" + server.address().port()).resolve("snapshot"))) {
+			for (Path state : snapshots.map((folder) -> folder.resolve("state")).toList()) {
+				try {
+					byte[] bytes = Files.readAllBytes(state);
+					bytes[bytes.length / 2] ^= 1;
+					Files.write(state, bytes, StandardOpenOption.WRITE);
+				}
+				catch (NoSuchFileException ex) {
+					// The server runs, and has just deleted an older snapshot.
+				}
+			}
+		}
+	}
 
 }

@@ -110,7 +110,10 @@ class ForeignProtocolTests {
 			connection.write(bytes);
 			connection.readToEnd();
 		}
-		Loopback.soon().untilAsserted(() -> assertThat(Loopback.refused(this.attacked.port())).as("refused: %s", this.attacked.port().stats().refused()).isOne());
+		Loopback.soon()
+			.untilAsserted(() -> assertThat(Loopback.refused(this.attacked.port()))
+				.as("refused: %s", this.attacked.port().stats().refused())
+				.isOne());
 		ProvenConnection.expectClosed(this.attacked.port(), settings(), bytes);
 		assertThat(this.attacked.port().stats().refused()).containsEntry(ConnectionRefusal.HOSTILE,
 				(settings().security() == ConnectionSecurity.NONE) ? 2L : 1L);
