@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.IntStream;
 
 import io.submarine.cluster.integration.processes.SampleServers;
@@ -59,12 +60,18 @@ record QuietLog(SampleServers servers) {
 			assertThat(this.servers.process(restarted).terminate(LIMIT)).isTrue();
 			assertThat(lines(restarted).after(before.get(restarted)).aboveInfo().lines()).isEmpty();
 			String absence = "Server %s has stopped".formatted(this.servers.address(restarted));
-			await("the leader says so").atMost(LIMIT)
+			int leader = await("the leader says so").atMost(LIMIT)
 				.until(() -> others.stream()
-					.anyMatch((other) -> lines(other).after(before.get(other)).contain(absence)));
+					.filter((other) -> lines(other).after(before.get(other)).contain(absence))
+					.findFirst(), Optional::isPresent)
+				.orElseThrow();
 			LogLines stopped = lines(restarted);
 			this.servers.restart(restarted);
 			LogLines started = lines(restarted);
+			// Otherwise this line could come during the next check of the leader's log.
+			String back = "Server %s answers again".formatted(this.servers.address(restarted));
+			await("the leader says that it is back").atMost(LIMIT)
+				.until(() -> lines(leader).after(before.get(leader)).contain(back) || this.servers.leader() != leader);
 			assertThat(started.after(stopped).ofTheCluster().aboveInfo().lines()).isEmpty();
 			others.forEach((other) -> assertThat(lines(other).after(before.get(other)).aboveInfo().lines()).isEmpty());
 		}

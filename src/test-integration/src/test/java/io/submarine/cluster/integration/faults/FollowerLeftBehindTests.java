@@ -49,7 +49,7 @@ class FollowerLeftBehindTests {
 	}
 
 	private long snapshots(int server) throws IOException {
-		try (Stream<Path> files = Files.list(this.cluster.dataDirectory(server).resolve("snapshot"))) {
+		try (Stream<Path> files = Files.list(this.cluster.dataDirectory(server).resolve("submarine-server/snapshot"))) {
 			return files.filter((file) -> file.getFileName().toString().matches("snapshot_\\d+")).count();
 		}
 	}
