@@ -7,7 +7,8 @@
  * <li>{@code discovery}: the members and what they report</li>
  * <li>{@code event}: events between members, and their listeners</li>
  * <li>{@code workbench}: what is specific to Submarine, such as interpreters</li>
- * <li>{@code autoconfigure}, {@code health}, {@code endpoint}: Spring Boot</li>
+ * <li>{@code autoconfigure}, {@code health}, {@code metrics}, {@code endpoint}: Spring
+ * Boot</li>
  * <li>{@code bridge}: Spring's scheduling and caches, ShedLock, Spring Cloud and Spring
  * Integration</li>
  * <li>{@code internal}: the engine</li>
@@ -28,14 +29,17 @@
  * {@code internal.event.ListenerContainer}, which calls the listener and stores its
  * position.
  * <p>
- * <b>Liveness</b>: {@code internal.registration} registers this process under a lease and
- * sends heartbeats, which end in the memory of the leader:
- * {@code internal.server.liveness.Leases} decides when a lease ends, and
+ * <b>Liveness</b>: {@code internal.registration} registers this process under a lease.
+ * {@code internal.lease} renews it with heartbeats, which end in the memory of the
+ * leader: {@code internal.server.liveness.Leases} decides when a lease ends, and
  * {@code MemberTracker} when a member is suspect. That goes through the Raft log, and
  * {@code internal.discovery} reads it from the feed.
  * <p>
  * <b>A lock</b> is a queue of entries under leases. {@code internal.lock.LockQueue} adds
  * one, and reads the feed until the older ones are deleted.
+ * <p>
+ * <b>Voters</b>: {@code internal.server.voters} decides which servers vote, from the
+ * first start of a cluster to a changed server list, a lost disk or a recovery.
  * <p>
  * <b>Start and stop</b>: {@code internal.node} creates the parts of a process, and
  * starts, drains and stops them in order.

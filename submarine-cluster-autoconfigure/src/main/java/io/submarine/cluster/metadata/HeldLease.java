@@ -70,11 +70,13 @@ final class HeldLease implements ClusterLease {
 	private static CompletableFuture<Moment> confirm(MetadataCalls metadataCalls, long id, Duration ttl, Clock clock,
 			Moment sentAt, long deadline) {
 		Moment now = clock.now();
-		long left = deadline - now.nanos();
-		if (now.nanosSince(sentAt) < ttl.toNanos() / RENEWALS || left <= 0) {
+		if (now.nanosSince(sentAt) < ttl.toNanos() / RENEWALS) {
 			return CompletableFuture.completedFuture(sentAt);
 		}
-		return metadataCalls.client.keepAlive(List.of(id), Duration.ofNanos(left))
+		// Within the time limit of the grant, unless a pause of this process has used
+		// that up.
+		long left = deadline - now.nanos();
+		return metadataCalls.client.keepAlive(List.of(id), (left > 0) ? Duration.ofNanos(left) : metadataCalls.timeout)
 			.handle((ttls, failure) -> (failure == null && ttls.get(0) > 0) ? now : sentAt);
 	}
 

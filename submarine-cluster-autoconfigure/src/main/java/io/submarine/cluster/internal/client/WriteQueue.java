@@ -261,7 +261,15 @@ final class WriteQueue {
 	 */
 	synchronized boolean reject(Attempt attempt) {
 		settle(attempt);
-		return attempt.write.inFlight() == attempt && abandon(attempt.write);
+		if (attempt.write.inFlight() != attempt || !abandon(attempt.write)) {
+			return false;
+		}
+		if (this.pending == 0) {
+			// The leader may have ended the flow, and no write is left that a new one
+			// could overtake.
+			this.flow = Math.max(this.flow, attempt.flow + 1);
+		}
+		return true;
 	}
 
 	/** Ends the writes that wait and were certainly not applied. */

@@ -113,9 +113,6 @@ public abstract class FeedWatch implements FeedFollower.Reader {
 		}
 		logger.error("{} could not {} and ends", this.what, this.begun ? "continue" : "be opened", failure);
 		close();
-		if (this.begun) {
-			onError(failure, FeedCursor.after(revision()));
-		}
 	}
 
 	@Override

@@ -6,8 +6,8 @@
  * <p>
  * <b>A start</b>
  * <ol>
- * <li>The parts are created, and none runs. If a bean uses the cluster while it is
- * created, that call starts the server and the client.</li>
+ * <li>The parts are created. They do not run yet, unless a bean uses the cluster while it
+ * is created: that call starts the server and the client.</li>
  * <li>{@code start}, before the components of the application: the server starts, then
  * the client. {@code QuorumWait} waits for a leader if {@code await-quorum} is set.
  * Watches that beans have asked for get ten seconds to open. Then the directory begins to
@@ -15,15 +15,15 @@
  * <li>The listeners of cluster events start ({@code internal.event}), then the web
  * server.</li>
  * <li>{@code join}: the process registers as a member, as soon as its listeners have
- * their positions and its server is accepted. It becomes a candidate in its
- * elections.</li>
+ * their positions and its server has started in its cluster. It becomes a candidate in
+ * its elections.</li>
  * </ol>
  * <p>
  * <b>A stop</b>
  * <ol>
  * <li>{@code leave}, before the web server stops: the process resigns from its elections
  * and ends its registration, so that other members send no more requests. Spring waits
- * for the jobs that it runs as a leader.</li>
+ * for the jobs that this process runs as the leader of an election.</li>
  * <li>The web server stops, then the listeners of cluster events.</li>
  * <li>{@code prepareToClose}: calls that wait for a lock fail, and changes of members are
  * no longer published. Reads and writes still work, while Spring destroys the beans.</li>
@@ -31,8 +31,9 @@
  * members, the client, which closes its session through the server, its connections, and
  * the server.</li>
  * </ol>
- * If the application is only stopped, {@code stop} takes the place of the last two steps:
- * it stops the directory, the locks, the client and the server, which can start again.
+ * If the application context is stopped but not closed, {@code stop} takes the place of
+ * the last two steps: it stops the directory, the locks, the client and the server, which
+ * can start again.
  * <p>
  * <b>A drain</b> leaves the process running. Its server avoids leadership, it resigns
  * from its elections, ends its registration, waits for its jobs, and hands Raft's

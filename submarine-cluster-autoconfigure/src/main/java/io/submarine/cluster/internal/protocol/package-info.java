@@ -86,7 +86,8 @@
  * again.</li>
  * <li><b>{@code QUEUE_FULL}</b>: this attempt was not applied, and the write is not sent
  * again. The caller decides. The flow has ended all the same: if this answer is lost, the
- * write is sent again, and no later one may have been applied by then.</li>
+ * write is sent again, and no later one may have been applied by then. (The flow goes on
+ * if the write has waited at the leader until its time limit: it is not sent again.)</li>
  * <li><b>{@code INVALID}</b>: this attempt was not applied, and no other would be. The
  * write is not sent again, and the flow goes on.</li>
  * <li><b>A lost connection</b>: the attempt stays in doubt, unless it was never sent. The

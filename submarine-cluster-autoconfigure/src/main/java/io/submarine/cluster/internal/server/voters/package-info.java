@@ -14,8 +14,8 @@
  * {@link io.submarine.cluster.internal.server.voters.VoterDriver} makes the observations
  * and carries out the actions. It knows its server only as a
  * {@link io.submarine.cluster.internal.server.voters.VoterHost}, so tests run it against
- * a simulated Raft node. For a seed to replay such a run, the rules read no clock, draw
- * no random number, and iterate only over ordered collections.
+ * a simulated Raft node. So that a random seed replays such a run, the rules read no
+ * clock, draw no random number, and iterate only over ordered collections.
  * <p>
  * Threads: decisions, and all actions that write files, run on one thread. Failures: an
  * action that fails ends its decision, and the next decision tries again. If the Raft
