@@ -2,11 +2,16 @@ package io.submarine.cluster.autoconfigure;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
 import io.micrometer.observation.ObservationRegistry;
+import io.submarine.cluster.Cluster;
 import io.submarine.cluster.ClusterMember;
 import io.submarine.cluster.ClusterServer;
 import io.submarine.cluster.ClusterView;
@@ -63,6 +68,9 @@ final class ClusterFactory implements SmartInitializingSingleton {
 
 	private final List<Class<?>> eventTypes;
 
+	/** The names of the clusters whose nodes were created. */
+	private final Set<String> created = ConcurrentHashMap.newKeySet();
+
 	ClusterFactory(ConfigurableApplicationContext context, ClusterCloser closer, ClusterEventListeners listeners) {
 		this.context = context;
 		this.environment = context.getEnvironment();
@@ -99,7 +107,25 @@ final class ClusterFactory implements SmartInitializingSingleton {
 	@Override
 	public void afterSingletonsInstantiated() {
 		new PropertyCheck(this.environment).warnOfUnknownNames();
+		refuseWrappedNodes();
 		this.applicationEvents.publishEarly();
+	}
+
+	/** The life cycle, listeners and bridges find a node among the beans, by its type. */
+	private void refuseWrappedNodes() {
+		Map<String, Cluster> beans = this.context.getBeansOfType(Cluster.class);
+		Set<String> wrapped = new TreeSet<>(this.created);
+		beans.forEach((bean, cluster) -> {
+			if (this.context.isTypeMatch(bean, ClusterNode.class)) {
+				wrapped.remove(cluster.name());
+			}
+		});
+		if (!wrapped.isEmpty()) {
+			throw new ClusterStartException(
+					"The Cluster bean of %s was replaced by a wrapper or proxy after its creation. This process would not register, receive events or run scheduled tasks"
+						.formatted(String.join(" and ", wrapped)),
+					"Leave beans of the type Cluster out of the BeanPostProcessor or the aspect that wraps them.");
+		}
 	}
 
 	ClusterNode create(ClusterName name) {
@@ -127,6 +153,7 @@ final class ClusterFactory implements SmartInitializingSingleton {
 		if (!processRole.server() && properties.role() == Role.AUTO && properties.self() == null) {
 			endIfListedLater(name, processRole, properties, node);
 		}
+		this.created.add(node.name());
 		return node;
 	}
 

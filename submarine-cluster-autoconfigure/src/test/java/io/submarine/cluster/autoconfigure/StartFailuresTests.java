@@ -21,6 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
+import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.diagnostics.FailureAnalysis;
 import org.springframework.boot.diagnostics.FailureAnalyzer;
@@ -32,6 +33,8 @@ import org.springframework.core.io.support.SpringFactoriesLoader;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.mockito.AdditionalAnswers.delegatesTo;
+import static org.mockito.Mockito.mock;
 
 /** What a user reads when the application does not start. */
 class StartFailuresTests {
@@ -73,6 +76,21 @@ class StartFailuresTests {
 	void malformedAddressOfTheWorkbenchCluster() {
 		assertThat(fail("workbench.server.addr=[fd00::1").getDescription())
 			.startsWith("workbench.server.addr: '[fd00::1' is not a server address");
+	}
+
+	@Test
+	void clusterBeanThatIsWrapped() {
+		BeanPostProcessor wrapper = new BeanPostProcessor() {
+			@Override
+			public Object postProcessAfterInitialization(Object bean, String name) {
+				return (bean instanceof Cluster cluster) ? mock(Cluster.class, delegatesTo(cluster)) : bean;
+			}
+		};
+		FailureAnalysis analysis = fail(runner("submarine.server.addr=" + this.self)
+			.withInitializer((context) -> context.getBeanFactory().addBeanPostProcessor(wrapper)));
+		assertThat(analysis.getDescription())
+			.startsWith("The Cluster bean of submarine-server was replaced by a wrapper");
+		assertThat(analysis.getAction()).contains("BeanPostProcessor");
 	}
 
 	@Test
