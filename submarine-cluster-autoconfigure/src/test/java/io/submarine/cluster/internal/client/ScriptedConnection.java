@@ -90,6 +90,7 @@ final class ScriptedConnection implements Connection {
 			return;
 		}
 		if (reached.hasRefusedItsFlow(request)) {
+			reached.inEndedFlows.incrementAndGet();
 			flight.answer(reached.refusal(request, Fault.UNAVAILABLE));
 			return;
 		}

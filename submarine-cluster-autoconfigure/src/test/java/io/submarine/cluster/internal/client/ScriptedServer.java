@@ -37,6 +37,9 @@ final class ScriptedServer {
 
 	final AtomicInteger commands = new AtomicInteger();
 
+	/** Commands that came in a flow which had ended. */
+	final AtomicInteger inEndedFlows = new AtomicInteger();
+
 	final AtomicInteger keepAlives = new AtomicInteger();
 
 	private volatile boolean up = true;

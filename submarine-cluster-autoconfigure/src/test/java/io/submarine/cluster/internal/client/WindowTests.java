@@ -109,6 +109,15 @@ class WindowTests {
 	}
 
 	@Test
+	void changeAfterAFullQueueAtTheLeaderIsSentInANewFlow() {
+		this.servers.script((server, request) -> request.hasCommand() ? Fault.QUEUE_FULL : Fault.NONE);
+		assertThat(Calls.failure(Calls.put(this.client, "a", Calls.LIMIT))).satisfies(notApplied(Reason.QUEUE_FULL));
+		this.servers.script((server, request) -> Fault.NONE);
+		Calls.put(this.client, "b");
+		assertThat(this.servers.server(0).inEndedFlows).hasValue(0);
+	}
+
+	@Test
 	void windowSmallerAtTheClusterThanHereIsReportedAsFull() {
 		try (RoutedClusterClient greedy = new RoutedClusterClient(
 				ClientSettings.of("flock", "n", this.servers.addresses()), this.servers, null)) {
