@@ -121,20 +121,29 @@ class WatchTests {
 	}
 
 	@Test
-	void watchClosedAmongThePresentEntriesIsResumedWhereItWas() {
+	void watchClosedAmongThePresentEntriesIsResumedWhereItWas() throws Exception {
 		for (int i = 1; i <= 5; i++) {
 			this.metadata.put("a/" + i, i);
 		}
 		this.client.startLater();
 		List<Integer> seen = new CopyOnWriteArrayList<>();
 		AtomicReference<Watch> watch = new AtomicReference<>();
-		watch.set(this.metadata.watch("a/", Integer.class, (change) -> {
-			seen.add(change.value().orElseThrow());
-			if (seen.size() == 2) {
-				watch.get().close();
-			}
-		}));
-		this.client.runStartTasks().join();
+		ExecutorService listener = Executors.newSingleThreadExecutor();
+		try {
+			watch.set(this.metadata.watch("a/", Integer.class, (change) -> {
+				seen.add(change.value().orElseThrow());
+				if (seen.size() == 2) {
+					watch.get().close();
+				}
+			}, WatchOptions.executor(listener)));
+			this.client.runStartTasks().join();
+			// The close ends the wait for the start before the listener has returned.
+			listener.submit(() -> {
+			}).get();
+		}
+		finally {
+			listener.shutdown();
+		}
 		assertThat(seen).containsExactly(1, 2);
 		assertThat(watch.get().revision()).isEqualTo(2);
 	}
