@@ -96,7 +96,14 @@ public final class ServerMain {
 
 	/** Plays a request of the application that loads too much. */
 	private static String exhaustHeap() {
-		long nanos = Duration.ofMillis(300).toNanos();
+		return keepHeapFull(Duration.ofMillis(300).toNanos()) ? "released" : "nothing was kept";
+	}
+
+	private static boolean keepHeapFull(long nanos) {
+		// The first use of a class needs memory. So the classes of the catch block are
+		// used before the heap is full, or that block would throw the error again.
+		long pause = Math.max(1, nanos / 10);
+		LockSupport.parkNanos(pause);
 		Object[] kept = null;
 		long end = 0;
 		for (int size = 32 << 10; end == 0 || System.nanoTime() - end < 0;) {
@@ -106,10 +113,10 @@ public final class ServerMain {
 			catch (OutOfMemoryError ex) {
 				end = (end == 0) ? System.nanoTime() + nanos : end;
 				size = Math.max(1 << 10, size / 4);
-				LockSupport.parkNanos(nanos / 10);
+				LockSupport.parkNanos(pause);
 			}
 		}
-		return (kept != null) ? "released" : "nothing was kept";
+		return kept != null;
 	}
 
 }
