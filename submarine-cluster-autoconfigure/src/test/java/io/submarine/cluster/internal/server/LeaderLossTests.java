@@ -187,12 +187,12 @@ class LeaderLossTests {
 
 	@Test
 	void cleanStopOfTheLeaderNeedsNoElectionTimeout() {
-		Duration electionTimeout = Duration.ofMinutes(1);
-		this.cluster = new TestCluster(this.root, 3, (settings) -> settings.electionTimeout(electionTimeout)).start();
+		this.cluster = new TestCluster(this.root, 3, (settings) -> settings.electionTimeout(Duration.ofSeconds(4)))
+			.start();
 		long begin = System.nanoTime();
 		this.cluster.leader().stop();
 		this.cluster.leader();
-		assertThat(Duration.ofNanos(System.nanoTime() - begin)).isLessThan(electionTimeout.dividedBy(2));
+		assertThat(Duration.ofNanos(System.nanoTime() - begin)).isLessThan(Duration.ofMillis(3500));
 	}
 
 }

@@ -27,8 +27,7 @@ import io.submarine.cluster.internal.protocol.SessionOpen;
 /** Calls of one server, without the routing and retries of a real client. */
 public final class TestClient {
 
-	/** Only ends a call that hangs. A test of a time limit sets its own. */
-	private static final int MILLIS = 15_000;
+	private static final int MILLIS = 5000;
 
 	private final ClusterService server;
 
