@@ -24,6 +24,8 @@ import io.submarine.cluster.internal.protocol.Entry;
 import io.submarine.cluster.internal.protocol.Keys;
 import io.submarine.cluster.metadata.EntryReader.Found;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import org.springframework.core.ParameterizedTypeReference;
 
@@ -32,6 +34,8 @@ import org.springframework.core.ParameterizedTypeReference;
  * of each. So it can report only the differences after a gap or a restart of the client.
  */
 final class MetadataWatch<T> extends FeedWatch implements Watch {
+
+	private static final Logger logger = LoggerFactory.getLogger(Watch.class);
 
 	private final MetadataCalls metadataCalls;
 
@@ -145,7 +149,17 @@ final class MetadataWatch<T> extends FeedWatch implements Watch {
 		catch (ReadFailedException ex) {
 			changes
 				.add(new MetadataChange<>(entry.getKey(), Optional.empty(), entry.getModRevision(), Optional.of(ex)));
-			this.listener.onError(ex);
+			report(ex);
+		}
+	}
+
+	/** An error handler that throws must not cost the listener the other changes. */
+	private void report(Throwable error) {
+		try {
+			this.listener.onError(error);
+		}
+		catch (Throwable ex) {
+			logger.error("The error handler of {} failed on {}. The watch continues", this.what, error.toString(), ex);
 		}
 	}
 
@@ -159,7 +173,7 @@ final class MetadataWatch<T> extends FeedWatch implements Watch {
 			this.listener.onBatch(batch);
 		}
 		catch (Throwable ex) {
-			this.listener.onError(ex);
+			report(ex);
 		}
 		if (!batch.cut) {
 			advance(changes.get(changes.size() - 1).revision());

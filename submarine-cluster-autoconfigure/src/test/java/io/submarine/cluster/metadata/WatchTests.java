@@ -90,6 +90,32 @@ class WatchTests {
 	}
 
 	@Test
+	void errorHandlerThatThrowsCostsNoOtherChange(CapturedOutput output) {
+		List<Integer> values = new CopyOnWriteArrayList<>();
+		WatchListener<MetadataChange<Integer>> listener = new WatchListener<>() {
+
+			@Override
+			public void onNext(MetadataChange<Integer> change) {
+				if (!change.key().equals("a/1")) {
+					values.add(change.value().orElseThrow());
+				}
+			}
+
+			@Override
+			public void onError(Throwable error) {
+				throw new IllegalStateException("broken handler");
+			}
+
+		};
+		try (Watch watch = this.metadata.watch("a/", Integer.class, listener)) {
+			this.metadata.commit(Transaction.create().thenPut("a/1", "no number").thenPut("a/2", 2));
+			await().until(() -> watch.revision() == 2);
+		}
+		assertThat(values).containsExactly(2);
+		assertThat(output).contains("broken handler");
+	}
+
+	@Test
 	void watchOfAKeySeesNoOtherThatBeginsWithIt() {
 		this.metadata.put("a", 1);
 		this.metadata.put("ab", 2);

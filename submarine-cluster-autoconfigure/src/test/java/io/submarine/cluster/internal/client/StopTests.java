@@ -24,6 +24,8 @@ import io.submarine.cluster.internal.protocol.FeedChunk;
 import io.submarine.cluster.internal.protocol.FeedRequest;
 import io.submarine.cluster.internal.protocol.LeaseGrant;
 import io.submarine.cluster.internal.protocol.LinkException;
+import io.submarine.cluster.internal.protocol.Operation;
+import io.submarine.cluster.internal.protocol.Put;
 import io.submarine.cluster.internal.protocol.Query.Consistency;
 import io.submarine.cluster.internal.protocol.QueryReply;
 import io.submarine.cluster.internal.protocol.Reply;
@@ -32,6 +34,10 @@ import io.submarine.cluster.internal.protocol.StreamReceiver;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 
 import static io.submarine.cluster.NotApplied.notApplied;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -180,6 +186,18 @@ class StopTests {
 		assertThat(Calls.failure(put)).satisfies(notApplied(Reason.SERVER_UNAVAILABLE))
 			.hasMessage("put 'a' not applied: this client was stopped");
 		assertThat(Calls.failure(renewal)).satisfies(notApplied(Reason.SERVER_UNAVAILABLE));
+	}
+
+	@Test
+	@ExtendWith(OutputCaptureExtension.class)
+	void submissionsThatAreDroppedAreWarnedOf(CapturedOutput output) {
+		this.servers.addresses().forEach((address) -> this.servers.server(address).kill());
+		this.client.start();
+		CompletableFuture<Long> submitted = this.client.enqueue("put 'a'",
+				Operation.newBuilder().setPut(Put.newBuilder().setKey("a")).build(), true);
+		this.client.stop();
+		assertThat(submitted).isCompletedExceptionally();
+		assertThat(output).contains("stops with 1 submitted changes", "retry-queue.journal");
 	}
 
 	@Test

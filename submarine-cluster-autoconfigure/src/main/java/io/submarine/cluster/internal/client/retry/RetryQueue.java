@@ -223,6 +223,14 @@ public final class RetryQueue {
 			Thread.currentThread().interrupt();
 		}
 		this.committer.stop();
+		int left = view().depth();
+		if (left > 0 && this.journal == null) {
+			// Few callers look at the future of a submission.
+			logger.warn(
+					"This process stops with {} submitted changes that are not committed, and may be lost."
+							+ " To keep such changes for the next start, set submarine.cluster.retry-queue.journal",
+					left);
+		}
 	}
 
 	/**
