@@ -453,3 +453,23 @@ tests:
         exp_alerts:
           - exp_labels: {cluster: c, election: imports, severity: warning}
             exp_annotations: {summary: "Election imports of cluster c has 0 leaders"}
+
+  - name: JobMissed fires for a rise and for a counter that begins above 0, and ends
+    interval: 1m
+    input_series:
+      - {series: 'submarine_cluster_jobs_missed_total{cluster="c",instance="a",name="shop/a.run",cause="interrupted"}', values: '0x20 1x30'}
+      - {series: 'submarine_cluster_jobs_missed_total{cluster="c",instance="b",name="shop/b.run",cause="late"}', values: '_x20 1x30'}
+    alert_rule_test:
+      - eval_time: 10m
+        alertname: SubmarineClusterJobMissed
+        exp_alerts: []
+      - eval_time: 25m
+        alertname: SubmarineClusterJobMissed
+        exp_alerts:
+          - exp_labels: {cluster: c, instance: a, name: shop/a.run, cause: interrupted, severity: warning}
+            exp_annotations: {summary: "Job shop/a.run of cluster c has missed a run: interrupted"}
+          - exp_labels: {cluster: c, instance: b, name: shop/b.run, cause: late, severity: warning}
+            exp_annotations: {summary: "Job shop/b.run of cluster c has missed a run: late"}
+      - eval_time: 45m
+        alertname: SubmarineClusterJobMissed
+        exp_alerts: []

@@ -150,3 +150,11 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "Election {{ $labels.election }} of cluster {{ $labels.cluster }} has {{ $value }} leaders"
+      - alert: SubmarineClusterJobMissed
+        # An instance often finds a missed time at its start, before Prometheus has seen the counter at 0.
+        expr: >-
+          increase(submarine_cluster_jobs_missed_total[15m]) > 0
+          or (submarine_cluster_jobs_missed_total > 0 unless submarine_cluster_jobs_missed_total offset 15m)
+        labels: {severity: warning}
+        annotations:
+          summary: "Job {{ $labels.name }} of cluster {{ $labels.cluster }} has missed a run: {{ $labels.cause }}"

@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
 
 import io.submarine.cluster.discovery.ClusterDirectory;
 import io.submarine.cluster.event.ClusterEventPublisher;
-import io.submarine.cluster.lock.ClusterLocks;
+import io.submarine.cluster.metadata.ClusterMetadataTemplate;
 import io.submarine.cluster.workbench.NoteEvent;
 import io.submarine.cluster.workbench.NoteEventType;
 import io.submarine.sample.FreePorts;
@@ -89,8 +89,10 @@ class GuidesTests {
 			await().until(() -> hasReported(first));
 			try (var second = SpringApplication.run(Visits.class, commands.get(1).split(" "))) {
 				assertThat(List.of(visit(first), visit(second))).containsExactly(1L, 2L);
-				await()
-					.until(() -> second.getBean(ClusterLocks.class).election("scheduled-tasks").leader().isPresent());
+				await().until(() -> second.getBean(ClusterMetadataTemplate.class)
+					.list("_cluster/locks/scheduled-tasks/", byte[].class)
+					.entries()
+					.size() == 2);
 				assertThat(hasReported(second)).isFalse();
 			}
 		}

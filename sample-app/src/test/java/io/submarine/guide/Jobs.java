@@ -3,6 +3,7 @@ package io.submarine.guide;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
@@ -62,6 +63,10 @@ class Jobs {
 	// @formatter:off
 	@Scheduled(fixedDelay = 10_000, scheduler = "clusterScheduler") // on one instance only
 	void pollMailbox() { fetchMail(); }
+
+	CompletableFuture<String> renderReport(String month) {
+		return this.locks.withLock("reports/" + month, Duration.ofSeconds(10), (lock) -> render(month));
+	}
 
 	void sendInvoices() {
 		try (ClusterLock lock = this.locks.acquire("invoices")) { // one instance at a time
@@ -143,7 +148,7 @@ class Jobs {
 	record ImportFile(String path) { }
 
 	void tellTheLeader(String path) {
-		this.events.send(this.locks.election("imports").leader().orElseThrow(), new ImportFile(path));
+		this.events.send(this.locks.holder("imports").orElseThrow(), new ImportFile(path));
 	}
 
 	@ClusterEventListener
@@ -160,6 +165,10 @@ class Jobs {
 
 	private void stopConsumer() {
 		this.consuming = false;
+	}
+
+	private CompletableFuture<String> render(String month) {
+		return CompletableFuture.completedFuture(month + " by " + this.locks.holder("reports/" + month).orElseThrow());
 	}
 
 	private void fetchMail() {

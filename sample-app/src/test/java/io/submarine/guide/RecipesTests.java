@@ -70,8 +70,7 @@ class RecipesTests {
 
 	@Test
 	void twoInstancesWorkTogether() throws InterruptedException {
-		await().until(() -> this.locks.election("imports").isLeader()
-				&& this.locks.election("scheduled-tasks").isLeader() && this.jobs.done.contains("mail"));
+		await().until(() -> this.locks.election("imports").isLeader() && this.jobs.done.contains("mail"));
 		try (ConfigurableApplicationContext context = startSecondInstance()) {
 			Jobs second = context.getBean(Jobs.class);
 			assertThat(second.awaitTwoInstances(30)).isTrue();
@@ -117,6 +116,11 @@ class RecipesTests {
 		assertThat(this.jobs.pay(7)).as("paid already").isFalse();
 		assertThat(this.jobs.jdbc.sql("select receipt from invoice").query(String.class).single()).isEqualTo("in time");
 		this.jobs.jdbc.sql("drop table invoice").update();
+	}
+
+	@Test
+	void reportIsRenderedUnderItsLock() {
+		assertThat(this.jobs.renderReport("may").join()).startsWith("may by ");
 	}
 
 	@Test

@@ -1,8 +1,7 @@
 package io.submarine.guide;
 
 import io.submarine.cluster.Cluster;
-import io.submarine.cluster.lock.ClusterLock;
-import io.submarine.cluster.metadata.Transaction;
+import io.submarine.cluster.lock.ClusterLocked;
 
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
@@ -23,18 +22,17 @@ public class Visits {
 		this.cluster = cluster;
 	}
 
-	@Scheduled(fixedDelay = 2000, scheduler = "clusterScheduler") // on the elected instance only
+	@Scheduled(fixedDelay = 2000, scheduler = "clusterScheduler") // on one instance only
 	void report() {
 		System.out.println("Visits so far: " + visits());
 	}
 
 	@GetMapping("/")
+	@ClusterLocked(name = "visits") // one caller at a time, on all instances
 	long visit() {
-		try (ClusterLock lock = this.cluster.locks().acquire("visits")) { // one caller at a time
-			long next = visits() + 1;
-			this.cluster.metadata().commit(Transaction.when(lock.key()).isPresent().thenPut("visits", next));
-			return next;
-		}
+		long next = visits() + 1;
+		this.cluster.metadata().put("visits", next);
+		return next;
 	}
 
 	private long visits() {

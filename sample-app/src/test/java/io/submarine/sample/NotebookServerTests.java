@@ -1,9 +1,13 @@
 package io.submarine.sample;
 
+import java.time.Duration;
 import java.util.Collections;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
+import io.submarine.cluster.lock.ClusterLock;
+import io.submarine.cluster.lock.ClusterLocks;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -14,6 +18,7 @@ import org.springframework.web.socket.CloseStatus;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.awaitility.Awaitility.await;
 
 /** The WebSocket {@code /ws}. */
 @ExtendWith(SharedSampleServer.class)
@@ -93,6 +98,20 @@ class NotebookServerTests {
 			JsonNode first = browser.ask("NEW_NOTE", data);
 			assertThat(first.get("noteId").asString()).isEqualTo(this.folder);
 			assertThat(browser.ask("NEW_NOTE", data).get("note")).isEqualTo(first.get("note"));
+		}
+	}
+
+	@Test
+	void changeOfAFolderWaitsForThatOfAnotherServer() {
+		try (NotebookClient browser = NotebookClient.connect(this.server)) {
+			create(browser, "a");
+			CompletableFuture<JsonNode> trashed;
+			try (ClusterLock other = this.server.context().getBean(ClusterLocks.class).acquire("folders")) {
+				trashed = CompletableFuture.supplyAsync(
+						() -> browser.ask("MOVE_FOLDER_TO_TRASH", "{\"folder\":\"%s\"}".formatted(this.folder)));
+				await().during(Duration.ofMillis(300)).until(() -> other.isHeld() && !trashed.isDone());
+			}
+			assertThat(trashed.join().get("notes").asInt()).isOne();
 		}
 	}
 

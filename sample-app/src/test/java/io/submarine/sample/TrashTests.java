@@ -33,9 +33,9 @@ class TrashTests {
 			await().atMost(Duration.ofSeconds(30))
 				.untilAsserted(() -> assertThat(notes.list().notes()).extracting(NoteSummary::name)
 					.containsExactly("recent", "restored"));
-			assertThat(SampleServer.json(server.get("/actuator/cluster/submarine-server/locks"))
-				.at("/locks/0/name")
-				.asString()).isEqualTo("scheduled-tasks");
+			assertThat(SampleServer.json(server.get("/actuator/cluster/submarine-server/jobs"))
+				.at("/jobs/0/name")
+				.asString()).endsWith("/trashCleaner.deleteOldNotes");
 		}
 	}
 

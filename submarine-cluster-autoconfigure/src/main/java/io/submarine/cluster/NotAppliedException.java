@@ -6,7 +6,8 @@ import org.jspecify.annotations.Nullable;
  * The change was not applied, and never will be. A new attempt is safe. Whether it can
  * succeed depends on the {@link #reason()}.
  */
-public sealed class NotAppliedException extends ClusterException permits ConditionFailedException {
+public sealed class NotAppliedException extends ClusterException
+		permits ConditionFailedException, LockTimeoutException {
 
 	private static final long serialVersionUID = 1L;
 
@@ -68,6 +69,9 @@ public sealed class NotAppliedException extends ClusterException permits Conditi
 
 		/** The server or this client is stopping or has failed, or a disk is full. */
 		SERVER_UNAVAILABLE,
+
+		/** Others held a lock for as long as the caller would wait. */
+		LOCK_TAKEN,
 
 		/** The thread was interrupted while it waited for a lock. */
 		INTERRUPTED,

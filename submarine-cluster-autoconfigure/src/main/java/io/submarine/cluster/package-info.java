@@ -3,14 +3,14 @@
  * names its parts; this page shows where they are.
  * <ul>
  * <li>{@code metadata}: entries, transactions, leases and watches</li>
- * <li>{@code lock}: locks and leader elections</li>
+ * <li>{@code lock}: locks, locked methods and leader elections</li>
  * <li>{@code discovery}: the members and what they report</li>
  * <li>{@code event}: events between members, and their listeners</li>
  * <li>{@code workbench}: what is specific to Submarine, such as interpreters</li>
  * <li>{@code autoconfigure}, {@code health}, {@code metrics}, {@code endpoint}: Spring
  * Boot</li>
- * <li>{@code bridge}: Spring's scheduling and caches, ShedLock, Spring Cloud and Spring
- * Integration</li>
+ * <li>{@code bridge}: Spring's scheduling, proxies and caches, ShedLock, Spring Cloud and
+ * Spring Integration</li>
  * <li>{@code internal}: the engine</li>
  * </ul>
  * <p>
@@ -37,6 +37,8 @@
  * <p>
  * <b>A lock</b> is a queue of entries under leases. {@code internal.lock.LockQueue} adds
  * one, and reads the feed until the older ones are deleted.
+ * <p>
+ * <b>A job</b> is a lock and a stored record: see {@code internal.job}.
  * <p>
  * <b>Voters</b>: {@code internal.server.voters} decides which servers vote, from the
  * first start of a cluster to a changed server list, a lost disk or a recovery.

@@ -2,6 +2,7 @@ package io.submarine.sample.notebook;
 
 import io.submarine.sample.cluster.Clusters;
 import io.submarine.sample.interpreter.ParagraphRuns;
+import io.submarine.sample.note.Notes;
 import io.submarine.sample.web.PageAddresses;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -23,9 +24,14 @@ class NotebookConfiguration {
 	}
 
 	@Bean
+	FolderChanges folderChanges(Clusters clusters) {
+		return new FolderChanges(new Notes(clusters.primary().metadata()).folders());
+	}
+
+	@Bean
 	NotebookServer notebookServer(Browsers browsers, Clusters clusters, PageAddresses pages, ParagraphRuns runs,
-			JsonMapper mapper) {
-		return new NotebookServer(browsers, clusters, pages, runs, mapper);
+			FolderChanges folders, JsonMapper mapper) {
+		return new NotebookServer(browsers, clusters, pages, runs, folders, mapper);
 	}
 
 	@Bean

@@ -13,7 +13,6 @@ import io.submarine.cluster.ReadFailedException;
 import io.submarine.cluster.metadata.ReadOptions;
 import io.submarine.cluster.workbench.NoteEventType;
 import io.submarine.sample.interpreter.ParagraphRuns;
-import io.submarine.sample.note.Folders;
 import io.submarine.sample.note.Note;
 import io.submarine.sample.note.NoteChange;
 import io.submarine.sample.note.NoteDraft;
@@ -31,7 +30,7 @@ final class NotebookOperations {
 
 	private final Notes notes;
 
-	NotebookOperations(Cluster cluster, ParagraphRuns runs) {
+	NotebookOperations(Cluster cluster, ParagraphRuns runs, FolderChanges folders) {
 		this.notes = new Notes(cluster.metadata());
 		this.byName.put("LIST_NOTES", (request) -> this.notes.list(options(request)));
 		this.byName.put("GET_NOTE", (request) -> {
@@ -39,7 +38,7 @@ final class NotebookOperations {
 			return new NoteChanged(note.id(), note.revision(), note, null, null);
 		});
 		addNotes();
-		addFolders();
+		addFolders(folders);
 		addParagraphs();
 		run(NoteEventType.RUN_PARAGRAPH, (noteId, paragraphId) -> runs.run(cluster, noteId, paragraphId));
 		run(NoteEventType.CANCEL_PARAGRAPH, (noteId, paragraphId) -> runs.cancel(cluster, noteId, paragraphId));
@@ -65,8 +64,7 @@ final class NotebookOperations {
 		return (revision != null) ? (present) -> present == revision : null;
 	}
 
-	private void addFolders() {
-		Folders folders = this.notes.folders();
+	private void addFolders(FolderChanges folders) {
 		many(NoteEventType.EMPTY_TRASH, (request) -> folders.emptyTrash());
 		many(NoteEventType.REMOVE_FOLDER, (request) -> folders.delete(request.requireFolder()));
 		many(NoteEventType.MOVE_FOLDER_TO_TRASH, (request) -> folders.moveToTrash(request.requireFolder()));

@@ -39,12 +39,13 @@ class NotebookServer extends AbstractWebSocketHandler {
 
 	private final NotebookOperations operations;
 
-	NotebookServer(Browsers browsers, Clusters clusters, PageAddresses pages, ParagraphRuns runs, JsonMapper mapper) {
+	NotebookServer(Browsers browsers, Clusters clusters, PageAddresses pages, ParagraphRuns runs, FolderChanges folders,
+			JsonMapper mapper) {
 		this.browsers = browsers;
 		this.cluster = clusters.primary();
 		this.pages = pages;
 		this.mapper = mapper;
-		this.operations = new NotebookOperations(this.cluster, runs);
+		this.operations = new NotebookOperations(this.cluster, runs, folders);
 	}
 
 	/**

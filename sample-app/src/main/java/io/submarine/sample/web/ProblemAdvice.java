@@ -104,6 +104,7 @@ class ProblemAdvice extends ResponseEntityExceptionHandler {
 		}
 		return switch (refused.reason()) {
 			case CONDITION_FAILED -> HttpStatus.PRECONDITION_FAILED;
+			case LOCK_TAKEN -> HttpStatus.CONFLICT;
 			case INVALID_REQUEST -> HttpStatus.BAD_REQUEST;
 			case LEASE_NOT_FOUND, MEMBER_NOT_FOUND -> HttpStatus.NOT_FOUND;
 			case LIMIT_EXCEEDED -> HttpStatus.CONTENT_TOO_LARGE;

@@ -236,6 +236,11 @@ final class ClusterFactory implements SmartInitializingSingleton {
 		}
 
 		@Override
+		public String name() {
+			return ClusterFactory.this.application;
+		}
+
+		@Override
 		public LocalMember member(@Nullable ClusterServer server) {
 			return new LocalMember(this.name, this.role, this.properties.member(), server,
 					ClusterFactory.this.application, this.clientName, ClusterFactory.this.environment,

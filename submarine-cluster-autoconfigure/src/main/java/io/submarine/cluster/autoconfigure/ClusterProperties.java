@@ -55,6 +55,7 @@ import org.springframework.util.unit.DataSize;
  * disconnected.
  * @param server Limits of a server.
  * @param events Events.
+ * @param jobs Scheduled jobs that run on one instance.
  * @param client Connection of this process to the cluster.
  * @param metadata Limits of the stored data.
  * @param retryQueue Queue of submitted changes.
@@ -69,8 +70,8 @@ record ClusterProperties(@DefaultValue("true") boolean enabled, @DefaultValue("a
 		@Nullable Duration stallTimeout, @DefaultValue("3s") Duration heartbeatInterval,
 		@DefaultValue("9s") Duration heartbeatTimeout, @DefaultValue List<String> caches, @DefaultValue Member member,
 		@DefaultValue Discovery discovery, @DefaultValue Feed feed, @DefaultValue Server server,
-		@DefaultValue Events events, @DefaultValue Client client, @DefaultValue Metadata metadata,
-		@DefaultValue RetryQueue retryQueue, @DefaultValue Security security) {
+		@DefaultValue Events events, @DefaultValue Jobs jobs, @DefaultValue Client client,
+		@DefaultValue Metadata metadata, @DefaultValue RetryQueue retryQueue, @DefaultValue Security security) {
 
 	static final String PREFIX = "submarine.cluster";
 
@@ -169,6 +170,24 @@ record ClusterProperties(@DefaultValue("true") boolean enabled, @DefaultValue("a
 	 * shutdown request.
 	 */
 	record Events(@DefaultValue("false") boolean allowShutdown) {
+
+	}
+
+	/**
+	 * Scheduled jobs that run on one instance.
+	 *
+	 * @param maxDelay Maximum delay with which the last time of a cron job is made up
+	 * when no instance could run it; an older time is logged as missed.
+	 */
+	record Jobs(@DefaultValue("15m") Duration maxDelay) {
+
+		Jobs {
+			if (maxDelay.isNegative()) {
+				throw new ClusterStartException(
+						"%s.jobs.max-delay is %s, but must not be negative".formatted(PREFIX, maxDelay),
+						"Set it to 0 to make up no time.");
+			}
+		}
 
 	}
 

@@ -61,7 +61,7 @@ final class EngineSettings {
 		TransportSettings transport = transport();
 		ClientSettings client = client((this.role.self() != null) ? this.role.self().toString() : clientName);
 		return new ClusterNode.Settings(this.role, server, client, transport, this.options.registered, heartbeats(),
-				() -> usage(directory), this.properties.awaitQuorum());
+				() -> usage(directory), this.properties.awaitQuorum(), this.properties.jobs().maxDelay());
 	}
 
 	private ServerSettings server(Path directory) {

@@ -3,7 +3,12 @@ package io.submarine.cluster.autoconfigure;
 import java.util.List;
 import java.util.Set;
 
+import io.submarine.cluster.bridge.locking.LockedMethodCheck;
+import io.submarine.cluster.bridge.scheduling.ScheduledJobsRegistrar;
+
+import org.springframework.beans.factory.support.BeanDefinitionRegistry;
 import org.springframework.beans.factory.support.DefaultSingletonBeanRegistry;
+import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
@@ -21,7 +26,8 @@ import org.springframework.util.FileSystemUtils;
 
 /**
  * Gives the application of a test an {@link IsolatedCluster}. Properties of the test
- * itself count more. Only Spring's test framework reads this.
+ * itself count more. A test slice, which has no cluster, gets the beans that stand in for
+ * jobs and locked methods. Only Spring's test framework reads this.
  */
 final class TestClusterCustomizerFactory implements ContextCustomizerFactory {
 
@@ -59,6 +65,16 @@ final class TestClusterCustomizerFactory implements ContextCustomizerFactory {
 				// server.
 				beans.registerDisposableBean("submarineClusterTestFolder",
 						() -> FileSystemUtils.deleteRecursively(cluster.folder()));
+			}
+			if (context.getBeanFactory() instanceof BeanDefinitionRegistry registry) {
+				define(registry, ScheduledJobsRegistrar.BEAN, ScheduledJobsRegistrar.class);
+				define(registry, LockedMethodCheck.BEAN, LockedMethodCheck.class);
+			}
+		}
+
+		private static void define(BeanDefinitionRegistry registry, String name, Class<?> type) {
+			if (!registry.containsBeanDefinition(name)) {
+				registry.registerBeanDefinition(name, new RootBeanDefinition(type));
 			}
 		}
 

@@ -3,9 +3,11 @@ package io.submarine.cluster.endpoint;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.stream.Stream;
 
 import io.submarine.cluster.Cluster;
 import io.submarine.cluster.ClusterMember;
@@ -16,12 +18,15 @@ import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.discovery.ClusterDirectory;
 import io.submarine.cluster.discovery.MemberReport;
 import io.submarine.cluster.internal.discovery.FeedClusterDirectory;
+import io.submarine.cluster.internal.job.JobRecord;
 import io.submarine.cluster.internal.lock.Ticket;
 import io.submarine.cluster.internal.lock.TicketLocks;
+import io.submarine.cluster.internal.protocol.Keys;
 import io.submarine.cluster.internal.stats.MonitoredServer;
 import io.submarine.cluster.internal.stats.ReplicaView;
 import io.submarine.cluster.internal.stats.ServerStats;
 import io.submarine.cluster.internal.stats.VotersView;
+import io.submarine.cluster.metadata.ReadOptions;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.actuate.endpoint.OperationResponseBody;
@@ -142,6 +147,34 @@ final class ClusterDescriptors {
 	/** A page of entries, with {@code next} as for leases. */
 	record Entries(long revision, List<ReplicaView.StoredEntry> entries,
 			@Nullable String next) implements OperationResponseBody {
+
+	}
+
+	/** A page of the jobs of all processes, with {@code next} as for leases. */
+	record Jobs(int total, List<Job> jobs, @Nullable String next) implements OperationResponseBody {
+
+		static Jobs of(Cluster cluster, String prefix, String after, int limit) {
+			List<Job> all = cluster.metadata()
+				.list(Keys.JOBS, byte[].class, ReadOptions.local())
+				.values()
+				.stream()
+				.flatMap((value) -> Stream.ofNullable(JobRecord.parse(value)))
+				.filter((record) -> record.name().startsWith(prefix))
+				.map(Job::of)
+				.sorted(Comparator.comparing(Job::name))
+				.toList();
+			List<Job> rest = all.stream().filter((job) -> job.name().compareTo(after) > 0).toList();
+			boolean more = rest.size() > limit;
+			return new Jobs(all.size(), more ? rest.subList(0, limit) : rest, more ? rest.get(limit - 1).name() : null);
+		}
+
+	}
+
+	record Job(String name, String schedule, JobRecord.@Nullable Run lastRun, @Nullable Instant nextRun, long missed) {
+
+		static Job of(JobRecord record) {
+			return new Job(record.name(), record.schedule(), record.run(), record.next(), record.missed());
+		}
 
 	}
 

@@ -83,12 +83,13 @@ public class ClusterEndpoint {
 	/**
 	 * Shows one part of what this process knows about a cluster.
 	 * @param cluster the name of the cluster
-	 * @param part status, peers, members, locks, entries, leases, queue, changes or
+	 * @param part status, peers, members, jobs, locks, entries, leases, queue, changes or
 	 * limits
-	 * @param limit the maximum number of locks, entries, leases or changes, from 1 to
-	 * 1,000; 100 by default
-	 * @param after only locks or entries with a later name, or leases with a larger id
-	 * @param prefix only locks or entries whose names begin with it
+	 * @param limit the maximum number of jobs, locks, entries, leases or changes, from 1
+	 * to 1,000; 100 by default
+	 * @param after only jobs, locks or entries with a later name, or leases with a larger
+	 * id
+	 * @param prefix only jobs, locks or entries whose names begin with it
 	 * @return the part
 	 */
 	@ReadOperation
@@ -99,6 +100,8 @@ public class ClusterEndpoint {
 			case "status" -> ClusterDescriptors.Status.of(shown);
 			case "peers" -> ClusterDescriptors.Peers.of(shown);
 			case "members" -> ClusterDescriptors.Members.of(shown);
+			case "jobs" -> ClusterDescriptors.Jobs.of(shown, (prefix != null) ? prefix : "",
+					(after != null) ? after : "", limit(limit));
 			case "locks" -> ClusterDescriptors.Locks.of(shown, (prefix != null) ? prefix : "",
 					(after != null) ? after : "", limit(limit));
 			case "entries" ->
@@ -109,7 +112,7 @@ public class ClusterEndpoint {
 			case "changes" -> ClusterDescriptors.Changes.of(replica(shown), limit(limit));
 			case "limits" -> new ClusterDescriptors.Limits(replica(shown).limits());
 			default -> throw new EndpointProblemException(404,
-					"there is no part '%s', only status, peers, members, locks, entries, leases, queue, changes and limits"
+					"there is no part '%s', only status, peers, members, jobs, locks, entries, leases, queue, changes and limits"
 						.formatted(part));
 		};
 	}

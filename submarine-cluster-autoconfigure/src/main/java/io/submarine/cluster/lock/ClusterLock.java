@@ -1,5 +1,9 @@
 package io.submarine.cluster.lock;
 
+import java.util.Optional;
+
+import io.submarine.cluster.internal.caller.CallingThread;
+
 /**
  * An acquired lock. It is held until it is closed or lost. Thread-safe: any thread may
  * close it.
@@ -14,6 +18,16 @@ package io.submarine.cluster.lock;
  * {@link #token()} or the {@link #key()}.
  */
 public interface ClusterLock extends AutoCloseable {
+
+	/**
+	 * The lock of the innermost job or {@link ClusterLocked} method that runs on this
+	 * thread, for fencing. Do not close it: it is released when that ends.
+	 * @return empty outside of such a method, in one that returns a {@code Mono} or
+	 * suspends, and without a cluster
+	 */
+	static Optional<ClusterLock> current() {
+		return Optional.ofNullable((ClusterLock) CallingThread.lock());
+	}
 
 	/**
 	 * The fencing token. Send it with each write to another system, which rejects tokens
@@ -52,7 +66,11 @@ public interface ClusterLock extends AutoCloseable {
 	 * <p>
 	 * Waits for {@link #onLost} tasks on other threads and for the answer of the cluster,
 	 * together at most for the operation timeout. Without an answer, the release
-	 * continues in the background. Never throws, and does nothing the second time.
+	 * continues in the background. On a thread that Reactor marks as non-blocking, it
+	 * does not wait. Never throws, and does nothing the second time.
+	 * <p>
+	 * Inside a transaction, this releases the lock before the commit. The first such call
+	 * logs a warning.
 	 */
 	@Override
 	void close();

@@ -28,6 +28,13 @@ public interface LeaderElection {
 	long token();
 
 	/**
+	 * The {@linkplain ClusterLock#key() key that proves} this leadership, as a condition
+	 * of a transaction. Read it once before a piece of work: each leadership has its own.
+	 * @return the key; empty if this process does not lead
+	 */
+	Optional<String> key();
+
+	/**
 	 * The last leader that this process knows of, for example to forward requests to it.
 	 * @return its id as a member, which is that of this process only while it leads;
 	 * empty if no leader is known, or this process is not a candidate at present

@@ -54,8 +54,8 @@ final class ArchitectureRules {
 
 	private static final String[] WIRING = { "autoconfigure", "health", "internal.metrics", "endpoint" };
 
-	private static final String[] BRIDGES = { "bridge.cache", "bridge.cloud", "bridge.integration", "bridge.scheduling",
-			"bridge.shedlock" };
+	private static final String[] BRIDGES = { "bridge.cache", "bridge.cloud", "bridge.integration", "bridge.locking",
+			"bridge.scheduling", "bridge.shedlock" };
 
 	private static final Set<String> JDK_TIMED = Set.of("delayedExecutor", "orTimeout", "completeOnTimeout");
 
@@ -175,7 +175,7 @@ final class ArchitectureRules {
 		return noClasses().that(not(inWiring()))
 			.and(not(this.layers.in(BRIDGES)))
 			.and(not(this.layers.in("metadata", "event", "discovery", "workbench", "internal.event", "internal.json",
-					"internal.metadata")))
+					"internal.metadata", "internal.caller")))
 			.and(not(simpleName("ConditionFailedException")))
 			.should()
 			.dependOnClassesThat(resideInAnyPackage("org.springframework.."))

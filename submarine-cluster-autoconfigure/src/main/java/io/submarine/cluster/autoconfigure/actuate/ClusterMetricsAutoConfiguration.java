@@ -37,8 +37,8 @@ public final class ClusterMetricsAutoConfiguration {
 
 	private static Parts parts(Cluster cluster, ObjectProvider<ClusterNode> nodes) {
 		return ClusterNode.find(nodes, cluster)
-			.map((node) -> new Parts(cluster, node.locks(), node.raftServer()))
-			.orElseGet(() -> new Parts(cluster, null, null));
+			.map((node) -> new Parts(cluster, node.locks(), node.jobs(), node.raftServer()))
+			.orElseGet(() -> new Parts(cluster, null, null, null));
 	}
 
 }

@@ -1,11 +1,8 @@
 package io.submarine.cluster.bridge.integration;
 
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
-import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
@@ -27,8 +24,6 @@ import org.springframework.integration.support.locks.LockRegistry;
  */
 final class ClusterLockRegistry implements LockRegistry<Lock> {
 
-	private static final int MAX_KEY_LENGTH = 300;
-
 	private final ClusterLocks locks;
 
 	/** Only the locks that threads hold or wait for, by name. */
@@ -40,11 +35,7 @@ final class ClusterLockRegistry implements LockRegistry<Lock> {
 
 	@Override
 	public Lock obtain(Object key) {
-		String text = URLEncoder.encode(key.toString(), StandardCharsets.UTF_8);
-		// Keys may be data of any length. No encoded text begins with '#'.
-		boolean fits = !text.isEmpty() && text.length() <= MAX_KEY_LENGTH;
-		return new NamedLock(
-				"integration/" + (fits ? text : "#" + UUID.nameUUIDFromBytes(text.getBytes(StandardCharsets.UTF_8))));
+		return new NamedLock("integration/" + key);
 	}
 
 	private static final class InUse {

@@ -3,65 +3,55 @@ package io.submarine.cluster.bridge.scheduling;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.LinkedHashSet;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Delayed;
+import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
-import io.submarine.cluster.internal.lock.TicketLocks;
-import io.submarine.cluster.lock.LeaderElection;
-import io.submarine.cluster.lock.LeadershipEvent;
+import io.submarine.cluster.internal.job.Job;
+import io.submarine.cluster.internal.job.Jobs;
+import io.submarine.cluster.internal.job.Schedule;
+import io.submarine.cluster.internal.node.ClusterNode;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import org.springframework.core.env.Environment;
-import org.springframework.scheduling.SchedulingAwareRunnable;
 import org.springframework.scheduling.TaskScheduler;
 import org.springframework.scheduling.Trigger;
+import org.springframework.scheduling.support.SimpleTriggerContext;
 
 /**
- * Schedules the tasks with the qualifier {@code clusterScheduler} while this process
- * leads an election, and passes all others on. Each leadership begins the tasks anew, as
- * a restart would.
+ * Makes jobs of the tasks with the qualifier {@code clusterScheduler}, and passes all
+ * others on. Thread-safe; it never calls {@link ScheduledJobs} with its own lock held.
  */
 final class ClusterScheduler implements TaskScheduler {
 
 	private static final Logger logger = LoggerFactory.getLogger(ClusterScheduler.class);
 
-	private static final String QUALIFIER = "clusterScheduler";
+	private static final Instant EXAMPLE = Instant.parse("2020-01-01T00:00:00Z");
 
-	private static final String ELECTION = "scheduled-tasks";
+	private static final Duration IDLE_PERIOD = Duration.ofDays(1);
 
 	private final TaskScheduler target;
 
-	/** Empty for a mock of the cluster: it has no elections, so the tasks do not run. */
-	private final Supplier<Optional<TicketLocks>> locks;
-
-	private final Environment environment;
+	private final ScheduledJobs application;
 
 	// The fields below are guarded by "this".
 
-	private final Set<ClusterTask> tasks = new LinkedHashSet<>();
+	private final List<ClusterTask> tasks = new ArrayList<>();
 
-	/** Null before the first task: a process without tasks must not lead. */
-	private @Nullable LeaderElection election;
+	private @Nullable Future<?> keepAlive;
 
-	/** The event that began the present leadership. */
-	private @Nullable LeadershipEvent leadership;
-
-	private int runs;
-
-	ClusterScheduler(TaskScheduler target, Supplier<Optional<TicketLocks>> locks, Environment environment) {
-		this.environment = environment;
+	ClusterScheduler(TaskScheduler target, ScheduledJobs application) {
 		this.target = target;
-		this.locks = locks;
+		this.application = application;
 	}
 
 	@Override
@@ -71,162 +61,169 @@ final class ClusterScheduler implements TaskScheduler {
 
 	@Override
 	public @Nullable ScheduledFuture<?> schedule(Runnable task, Trigger trigger) {
-		return isClusterTask(task) ? add(task, (run) -> this.target.schedule(run, trigger))
-				: this.target.schedule(task, trigger);
+		return route(task, (scheduler) -> scheduler.schedule(task, trigger), () -> cron(task, trigger));
 	}
 
 	@Override
 	public ScheduledFuture<?> schedule(Runnable task, Instant start) {
-		return route(task, start, this.target::schedule);
+		return Objects.requireNonNull(
+				route(task, (scheduler) -> scheduler.schedule(task, start), () -> new Schedule.Once(until(start))));
 	}
 
 	@Override
 	public ScheduledFuture<?> scheduleAtFixedRate(Runnable task, Instant start, Duration period) {
-		return route(task, start, (run, first) -> this.target.scheduleAtFixedRate(run, first, period));
+		return Objects.requireNonNull(route(task, (scheduler) -> scheduler.scheduleAtFixedRate(task, start, period),
+				() -> new Schedule.FixedRate(positive(task, period), until(start))));
 	}
 
 	@Override
 	public ScheduledFuture<?> scheduleAtFixedRate(Runnable task, Duration period) {
-		return route(task, getClock().instant(), (run, first) -> this.target.scheduleAtFixedRate(run, period));
+		return Objects.requireNonNull(route(task, (scheduler) -> scheduler.scheduleAtFixedRate(task, period),
+				() -> new Schedule.FixedRate(positive(task, period), Duration.ZERO)));
 	}
 
 	@Override
 	public ScheduledFuture<?> scheduleWithFixedDelay(Runnable task, Instant start, Duration delay) {
-		return route(task, start, (run, first) -> this.target.scheduleWithFixedDelay(run, first, delay));
+		return Objects.requireNonNull(route(task, (scheduler) -> scheduler.scheduleWithFixedDelay(task, start, delay),
+				() -> new Schedule.FixedDelay(positive(task, delay), until(start))));
 	}
 
 	@Override
 	public ScheduledFuture<?> scheduleWithFixedDelay(Runnable task, Duration delay) {
-		return route(task, getClock().instant(), (run, first) -> this.target.scheduleWithFixedDelay(run, delay));
+		return Objects.requireNonNull(route(task, (scheduler) -> scheduler.scheduleWithFixedDelay(task, delay),
+				() -> new Schedule.FixedDelay(positive(task, delay), Duration.ZERO)));
 	}
 
-	private ScheduledFuture<?> route(Runnable task, Instant start,
-			BiFunction<Runnable, Instant, ScheduledFuture<?>> schedule) {
-		if (!isClusterTask(task)) {
-			return schedule.apply(task, start);
+	private Duration until(Instant start) {
+		return Duration.between(getClock().instant(), start);
+	}
+
+	private static Duration positive(Runnable task, Duration interval) {
+		if (interval.isZero() || interval.isNegative()) {
+			throw new IllegalArgumentException(
+					"Job %s has the rate or delay %s, but it must be positive".formatted(task, interval));
 		}
-		Duration initialDelay = Duration.between(getClock().instant(), start);
-		return add(task, (run) -> schedule.apply(run, getClock().instant().plus(initialDelay)));
+		return interval;
 	}
 
-	private boolean isClusterTask(Runnable task) {
-		String qualifier = (task instanceof SchedulingAwareRunnable qualified) ? qualified.getQualifier() : null;
-		return qualifier != null && QUALIFIER.equals(this.environment.resolvePlaceholders(qualifier));
-	}
-
-	private synchronized ScheduledFuture<?> add(Runnable task, Schedule schedule) {
-		ClusterTask added = new ClusterTask(task, schedule);
-		this.tasks.add(added);
-		if (this.leadership != null) {
-			added.begin(this.leadership);
+	/** A trigger hides its zone, but says what follows a run that ended at some time. */
+	private Schedule cron(Runnable task, Trigger trigger) {
+		Function<Instant, @Nullable Instant> after = (time) -> {
+			SimpleTriggerContext context = new SimpleTriggerContext(getClock());
+			context.update(null, null, time);
+			return trigger.nextExecution(context);
+		};
+		if (after.apply(getClock().instant()) == null) {
+			logger.warn("Job {} never runs: no date matches '{}'", task, trigger);
 		}
-		if (this.election == null) {
-			this.election = this.locks.get().map((locks) -> locks.election(ELECTION, this::changed)).orElse(null);
+		// With the example, another zone is another schedule.
+		return new Schedule.Cron(trigger + ", such as " + after.apply(EXAMPLE), after);
+	}
+
+	private @Nullable ScheduledFuture<?> route(Runnable task,
+			Function<TaskScheduler, @Nullable ScheduledFuture<?>> plain, Supplier<Schedule> schedule) {
+		if (!this.application.isJob(task)) {
+			return plain.apply(this.target);
+		}
+		this.application.checkNamed(task);
+		ClusterNode node = this.application.node();
+		TaskScheduler fallback = (node == null) ? this.application.fallback(task) : null;
+		if (fallback != null) {
+			return plain.apply(fallback);
+		}
+		ClusterTask added = new ClusterTask(task, schedule.get(), node);
+		synchronized (this) {
+			this.tasks.add(added);
 		}
 		return added;
 	}
 
-	private synchronized void changed(LeadershipEvent event) {
-		if (!event.leader()) {
-			this.leadership = null;
-			this.tasks.forEach((task) -> task.end(false));
-			awaitRuns();
-			Objects.requireNonNull(this.election)
-				.leader()
-				.ifPresent((leader) -> logger.info("The tasks of '{}' do not run here, because {} leads election '{}'",
-						QUALIFIER, leader, ELECTION));
-		}
-		else if (this.leadership == null) {
-			this.leadership = event;
-			this.tasks.forEach((task) -> task.begin(event));
-		}
-	}
-
-	/** Until this returns, the election neither releases its lock nor queues again. */
-	private synchronized void awaitRuns() {
-		if (this.runs > 0) {
-			logger.info("Waiting for the scheduled tasks of the cluster that still run here: {}", this.runs);
-		}
-		try {
-			while (this.runs > 0) {
-				wait();
+	/** Gives the cluster those tasks that have names now. */
+	synchronized void activate(Map<Runnable, String> names) {
+		List<Job> added = new ArrayList<>();
+		Jobs jobs = null;
+		for (ClusterTask task : this.tasks) {
+			String name = names.get(task.work);
+			if (task.job == null && name != null && task.node != null) {
+				jobs = task.node.jobs();
+				// In a task without the qualifier, which Spring would take for a bean.
+				Job job = new Job(task.node.applicationName() + "/" + name, task.schedule, getClock(), (attempt) -> {
+					var unused = this.target.schedule(() -> attempt.run(task.work), getClock().instant());
+				});
+				warnIfTaken(job.name());
+				task.job = job;
+				added.add(job);
 			}
 		}
-		catch (InterruptedException ex) {
-			Thread.currentThread().interrupt();
+		if (jobs != null) {
+			jobs.add(added);
+			keepJvmAlive();
 		}
 	}
 
-	/** Asks the clock, because the event of a loss comes too late after a pause. */
-	private synchronized boolean beginRun(LeadershipEvent scheduledBy) {
-		boolean leading = scheduledBy.equals(this.leadership) && this.election != null && this.election.isLeader();
-		if (leading) {
-			this.runs++;
+	private synchronized void warnIfTaken(String name) {
+		if (this.tasks.stream().map((task) -> task.job).anyMatch((job) -> job != null && job.name().equals(name))) {
+			logger.warn("Job '{}' belongs to several objects of one bean, and each of its times runs on only one of"
+					+ " them. Make it a method of a singleton", name);
 		}
-		return leading;
 	}
 
-	private synchronized void endRun() {
-		this.runs--;
-		notifyAll();
+	/** The thread of a scheduler does that for a plain task, but starts only with one. */
+	private synchronized void keepJvmAlive() {
+		if (this.keepAlive == null) {
+			this.keepAlive = this.target.scheduleAtFixedRate(() -> {
+			}, getClock().instant().plus(IDLE_PERIOD), IDLE_PERIOD);
+		}
 	}
 
-	@FunctionalInterface
-	private interface Schedule {
+	/** Removes all jobs at once: each single removal would begin another election. */
+	synchronized void close() {
+		remove(List.copyOf(this.tasks));
+	}
 
-		@Nullable ScheduledFuture<?> apply(Runnable run);
-
+	private synchronized void remove(List<ClusterTask> removed) {
+		if (!this.tasks.removeAll(removed)) {
+			return;
+		}
+		ClusterNode node = removed.get(0).node;
+		if (node != null) {
+			node.jobs().remove(removed.stream().map((task) -> task.job).filter(Objects::nonNull).toList());
+		}
+		if (this.tasks.isEmpty() && this.keepAlive != null) {
+			this.keepAlive.cancel(false);
+			this.keepAlive = null;
+		}
 	}
 
 	/** A task through all leaderships. It is done only when it is cancelled. */
 	private final class ClusterTask extends CompletableFuture<Void> implements ScheduledFuture<Void> {
 
-		private final Runnable task;
+		private final Runnable work;
 
 		private final Schedule schedule;
 
-		private volatile @Nullable ScheduledFuture<?> scheduled;
+		private final @Nullable ClusterNode node;
 
-		ClusterTask(Runnable task, Schedule schedule) {
-			this.task = task;
+		private volatile @Nullable Job job;
+
+		ClusterTask(Runnable work, Schedule schedule, @Nullable ClusterNode node) {
+			this.work = work;
 			this.schedule = schedule;
+			this.node = node;
 		}
 
-		/** Without the qualifier, which Spring would take for the name of a bean. */
-		void begin(LeadershipEvent elected) {
-			this.scheduled = this.schedule.apply(() -> {
-				if (beginRun(elected)) {
-					try {
-						this.task.run();
-					}
-					finally {
-						endRun();
-					}
-				}
-			});
-		}
-
-		void end(boolean interrupt) {
-			ScheduledFuture<?> ending = this.scheduled;
-			this.scheduled = null;
-			if (ending != null) {
-				ending.cancel(interrupt);
-			}
-		}
-
+		/** A run that has begun goes on. */
 		@Override
 		public boolean cancel(boolean interrupt) {
-			synchronized (ClusterScheduler.this) {
-				ClusterScheduler.this.tasks.remove(this);
-				end(interrupt);
-			}
+			remove(List.of(this));
 			return super.cancel(interrupt);
 		}
 
 		@Override
 		public long getDelay(TimeUnit unit) {
-			ScheduledFuture<?> next = this.scheduled;
-			return (next != null) ? next.getDelay(unit) : 0;
+			Job active = this.job;
+			Instant next = (active != null && this.node != null) ? this.node.jobs().nextRun(active) : null;
+			return (next != null) ? unit.convert(until(next)) : 0;
 		}
 
 		@Override

@@ -1,44 +1,21 @@
 package io.submarine.cluster.bridge.scheduling;
 
-import java.util.Objects;
-
-import io.submarine.cluster.Cluster;
-import io.submarine.cluster.internal.node.ClusterNode;
-
-import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
-import org.springframework.core.env.Environment;
-import org.springframework.scheduling.annotation.SchedulingConfigurer;
-import org.springframework.scheduling.config.ScheduledTaskRegistrar;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.SearchStrategy;
+import org.springframework.context.annotation.Bean;
 
 /**
- * Puts a {@link ClusterScheduler} in front of the scheduler that the application has
- * chosen. It is not a bean, because Boot would then create no scheduler.
+ * Auto-configuration for jobs. It also applies without a cluster, where Spring would fail
+ * to find the scheduler that they name.
  */
-@AutoConfiguration(afterName = "io.submarine.cluster.autoconfigure.ClusterAutoConfiguration")
-@ConditionalOnBean(Cluster.class)
-final class ClusterSchedulingAutoConfiguration implements SchedulingConfigurer {
+@AutoConfiguration
+final class ClusterSchedulingAutoConfiguration {
 
-	private final ObjectProvider<Cluster> cluster;
-
-	private final ObjectProvider<ClusterNode> nodes;
-
-	private final Environment environment;
-
-	ClusterSchedulingAutoConfiguration(ObjectProvider<Cluster> cluster, ObjectProvider<ClusterNode> nodes,
-			Environment environment) {
-		this.environment = environment;
-		this.cluster = cluster;
-		this.nodes = nodes;
-	}
-
-	/** Runs after the configurers of the application, whose beans are defined earlier. */
-	@Override
-	public void configureTasks(ScheduledTaskRegistrar registrar) {
-		registrar.setTaskScheduler(new ClusterScheduler(Objects.requireNonNull(registrar.getScheduler()),
-				() -> ClusterNode.find(this.nodes, this.cluster.getObject()).map(ClusterNode::locks),
-				this.environment));
+	@Bean(ScheduledJobsRegistrar.BEAN)
+	@ConditionalOnMissingBean(name = ScheduledJobsRegistrar.BEAN, search = SearchStrategy.CURRENT)
+	static ScheduledJobsRegistrar scheduledJobsRegistrar() {
+		return new ScheduledJobsRegistrar();
 	}
 
 }

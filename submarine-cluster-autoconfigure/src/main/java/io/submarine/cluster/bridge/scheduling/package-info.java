@@ -1,7 +1,8 @@
 /**
- * Runs the methods with {@code @Scheduled(scheduler = "clusterScheduler")} in one process
- * of the cluster, on the threads of the application's own scheduler. Without a quorum
- * they run nowhere.
+ * Makes the methods with {@code @Scheduled(scheduler = "clusterScheduler")} jobs of the
+ * cluster ({@code internal.job}). They run on the threads of the application's own
+ * scheduler; without a quorum they run nowhere. {@code ScheduledJobs} finds and names the
+ * methods and checks the set-up. {@code ClusterScheduler} gets their tasks from Spring.
  */
 @NullMarked
 package io.submarine.cluster.bridge.scheduling;

@@ -1,8 +1,6 @@
 package io.submarine.cluster.internal.lock;
 
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -44,11 +42,9 @@ final class Election implements LeaderElection {
 
 	private volatile @Nullable Waiter waiter;
 
-	// The fields below are confined to the steps.
+	private volatile CompletableFuture<?> released = CompletableFuture.completedFuture(true);
 
-	/** Listeners of the library, which take the place of the application. */
-	private final List<Consumer<LeadershipEvent>> internal = new ArrayList<>();
-
+	/** Confined to the steps. */
 	private @Nullable LeadershipEvent published;
 
 	Election(String name, TicketLocks locks, Loop steps, Duration pause, Consumer<LeadershipEvent> listener) {
@@ -71,6 +67,11 @@ final class Election implements LeaderElection {
 	}
 
 	@Override
+	public Optional<String> key() {
+		return Optional.ofNullable(this.leadership).filter(HeldLock::isHeld).map(HeldLock::key);
+	}
+
+	@Override
 	public Optional<String> leader() {
 		if (isLeader()) {
 			return Optional.of(this.locks.self());
@@ -82,33 +83,23 @@ final class Election implements LeaderElection {
 			.filter((id) -> !id.equals(this.locks.self()));
 	}
 
-	/** Adds a listener of the library, and repeats the last event. */
-	void listen(Consumer<LeadershipEvent> next) {
-		this.steps.execute(() -> {
-			this.internal.add(next);
-			if (this.published != null) {
-				publish(this.published.token());
-			}
-		});
-	}
-
 	synchronized void join() {
 		this.candidate = true;
 		this.steps.execute(this::campaign);
 	}
 
 	/** Completes when the listener has returned and the lock is released. */
-	synchronized CompletableFuture<Void> resign() {
+	synchronized CompletableFuture<?> resign() {
 		this.candidate = false;
 		this.leadership = null;
-		return CompletableFuture.runAsync(this::stepDown, this.steps);
+		return CompletableFuture.runAsync(this::stepDown, this.steps).thenCompose((down) -> this.released);
 	}
 
 	private void campaign() {
 		if (!this.candidate || this.waiter != null) {
 			return;
 		}
-		Waiter waiting = this.locks.enqueue(this.name, Waiter.Kind.CANDIDATE, PURPOSE);
+		Waiter waiting = this.locks.enqueue(new Waiter(this.name, Waiter.Kind.CANDIDATE, PURPOSE));
 		this.waiter = waiting;
 		var unused = waiting.answered.thenRunAsync(() -> {
 			if (this.published == null && !waiting.result.isDone()) {
@@ -146,7 +137,7 @@ final class Election implements LeaderElection {
 			publish(0);
 		}
 		if (waiting != null) {
-			this.locks.cancel(waiting);
+			this.released = this.locks.cancel(waiting);
 		}
 	}
 
@@ -154,7 +145,7 @@ final class Election implements LeaderElection {
 		LeadershipEvent event = new LeadershipEvent(this.name, token != 0, token);
 		this.published = event;
 		try {
-			(this.internal.isEmpty() ? List.of(this.listener) : this.internal).forEach((each) -> each.accept(event));
+			this.listener.accept(event);
 		}
 		catch (Throwable ex) {
 			if (!event.leader()) {

@@ -11,6 +11,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 
+import io.submarine.cluster.internal.caller.CallingThread;
 import io.submarine.cluster.lock.ClusterLock;
 import io.submarine.cluster.lock.ClusterLocks;
 import org.jspecify.annotations.Nullable;
@@ -30,16 +31,19 @@ final class HeldLock implements ClusterLock {
 
 	private final long token;
 
-	private final Supplier<Future<?>> release;
+	private final Supplier<CompletableFuture<?>> release;
 
 	private final CompletableFuture<Void> lost = new CompletableFuture<>();
 
 	/** The ends of the tasks for the loss that have begun. Guarded by "this". */
 	private final Map<Thread, Future<?>> begun = new HashMap<>();
 
+	/** Guarded by "this". */
+	private @Nullable CompletableFuture<?> deletion;
+
 	private volatile boolean closed;
 
-	HeldLock(LockCalls lockCalls, LockLease lease, String key, long token, Supplier<Future<?>> release) {
+	HeldLock(LockCalls lockCalls, LockLease lease, String key, long token, Supplier<CompletableFuture<?>> release) {
 		this.lockCalls = lockCalls;
 		this.lease = lease;
 		this.key = key;
@@ -99,19 +103,37 @@ final class HeldLock implements ClusterLock {
 			this.begun.remove(Thread.currentThread());
 			tasks = List.copyOf(this.begun.values());
 		}
+		if (CallingThread.isInTransaction() && this.lease.isHeld()) {
+			this.lockCalls.misuse.warn(Misuse.Kind.CLOSED_IN_TRANSACTION, Ticket.nameOf(this.key));
+		}
+		if (CallingThread.isNonBlocking()) {
+			var unused = release();
+			return;
+		}
 		long deadline = this.lockCalls.nanoTime() + this.lockCalls.timeout.toNanos();
 		tasks.forEach((task) -> await(task, deadline));
-		String problem = await(release(), deadline);
+		String problem = await(delete(), deadline);
 		if (problem != null && this.lease.isHeld()) {
 			logger.info("The cluster has not confirmed the release of {}, which is repeated in the background: {}",
 					this, problem);
 		}
 	}
 
-	/** Gives the lock up, without waiting. Returns the deletion of its ticket. */
-	Future<?> release() {
+	/**
+	 * Gives the lock up, without waiting.
+	 * @return completes when the first attempt to delete the ticket has ended
+	 */
+	CompletableFuture<?> release() {
+		return delete().handle((deleted, failure) -> failure == null);
+	}
+
+	/** Only once: the work under a lock may close it itself. */
+	private synchronized CompletableFuture<?> delete() {
 		this.closed = true;
-		return this.release.get();
+		if (this.deletion == null) {
+			this.deletion = this.release.get();
+		}
+		return this.deletion;
 	}
 
 	/**

@@ -36,6 +36,8 @@ final class LockCalls implements Executor {
 
 	final Loop loop;
 
+	final Misuse misuse = new Misuse();
+
 	LockCalls(ClusterClient client, Duration timeout) {
 		this(client, timeout, client.scheduler().newLoop("the locks", client.ownTasks()));
 	}

@@ -1,7 +1,9 @@
 package io.submarine.cluster.internal.lock;
 
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 
@@ -29,9 +31,15 @@ final class LockLease {
 
 	private static final int RENEWALS = 6;
 
+	/** A connection has few streams. */
+	private static final int MAX_ELECTION_FEEDS = 8;
+
 	final long id;
 
+	/** Reports the releases of all locks. */
 	final TicketFeed feed;
+
+	private final Map<String, TicketFeed> electionFeeds = new LinkedHashMap<>();
 
 	private final LockCalls lockCalls;
 
@@ -48,7 +56,7 @@ final class LockLease {
 		this.id = id;
 		this.trusted = ttl.multipliedBy(2).dividedBy(3);
 		this.onLost = onLost;
-		this.feed = new TicketFeed(lockCalls, this::lose);
+		this.feed = new TicketFeed(lockCalls, Ticket.PREFIX, this::lose);
 		this.keeper = new LeaseKeeper(id, sentAt, new Policy(ttl.dividedBy(RENEWALS), this.trusted, true),
 				lockCalls.loop, this::renew, (loss) -> lost(describe(loss)));
 	}
@@ -62,7 +70,21 @@ final class LockLease {
 	private CompletableFuture<Long> renew(Duration left) {
 		CompletableFuture<List<Long>> answer = this.lockCalls.client.keepAlive(List.of(this.id), left);
 		this.feed.review();
+		List.copyOf(this.electionFeeds.values()).forEach(TicketFeed::review);
+		this.electionFeeds.values().removeIf(TicketFeed::isUnused);
 		return answer.thenApply((ttls) -> ttls.get(0));
+	}
+
+	/**
+	 * A candidate waits as long as its process lives, and must not be sent the release of
+	 * every lock meanwhile.
+	 */
+	TicketFeed feedOfElection(String name) {
+		if (this.electionFeeds.size() < MAX_ELECTION_FEEDS) {
+			this.electionFeeds.computeIfAbsent(name,
+					(absent) -> new TicketFeed(this.lockCalls, Ticket.prefixOf(name), this::lose));
+		}
+		return this.electionFeeds.getOrDefault(name, this.feed);
 	}
 
 	String nextKey(String name) {
@@ -91,6 +113,7 @@ final class LockLease {
 	private void lost(String why) {
 		this.lockCalls.execute(() -> {
 			this.feed.close();
+			this.electionFeeds.values().forEach(TicketFeed::close);
 			this.onLost.accept(this, why);
 		});
 	}

@@ -7,13 +7,13 @@ import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Future;
 import java.util.function.Supplier;
 
 import com.google.protobuf.ByteString;
 import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.NotAppliedException.Reason;
+import io.submarine.cluster.internal.caller.CallingThread;
 import io.submarine.cluster.internal.concurrent.BackOff;
 import io.submarine.cluster.internal.feed.FeedCursor;
 import io.submarine.cluster.internal.lock.LockCalls.Listing;
@@ -59,6 +59,7 @@ final class LockQueue {
 
 	void add(Waiter waiter) {
 		this.waiters.add(waiter);
+		waiter.nested = this.turn != null && this.turn.isHeldBy(waiter.thread);
 		Entry holder = (this.turn != null) ? this.turn.holder() : null;
 		if (holder != null) {
 			waiter.taken(holder);
@@ -137,7 +138,7 @@ final class LockQueue {
 		this.lockCalls.when(this.locks.lease(), (lease) -> {
 			Waiter first = first();
 			if (first != null && lease.isHeld()) {
-				this.turn = new Turn(lease, first.purpose);
+				this.turn = new Turn(lease, first);
 				this.turn.put();
 			}
 			resume();
@@ -190,6 +191,8 @@ final class LockQueue {
 
 		private final LockLease lease;
 
+		private final TicketFeed feed;
+
 		private final String key;
 
 		private final String purpose;
@@ -206,26 +209,29 @@ final class LockQueue {
 
 		private @Nullable HeldLock lock;
 
+		private @Nullable Thread acquiredBy;
+
 		/** Where the last list ended, until the feed is followed from there. */
 		private @Nullable FeedCursor unfollowed;
 
-		Turn(LockLease lease, String purpose) {
+		Turn(LockLease lease, Waiter first) {
 			this.lease = lease;
+			this.feed = (first.kind == Waiter.Kind.CANDIDATE) ? lease.feedOfElection(LockQueue.this.name) : lease.feed;
 			this.key = lease.nextKey(LockQueue.this.name);
-			this.purpose = purpose;
+			this.purpose = first.purpose;
 		}
 
 		void put() {
 			ByteString value = Ticket.value(LockQueue.this.locks.self(), this.purpose,
 					LockQueue.this.lockCalls.loop.clock().instant());
-			this.lease.feed.add(LockQueue.this.name, this);
+			this.feed.add(LockQueue.this.name, this);
 			LockQueue.this.lockCalls.put(this.key, value, this.lease.id, (reply) -> list(
 					() -> LockQueue.this.lockCalls.listFrom(Ticket.prefixOf(LockQueue.this.name), reply.getRevision())),
 					this::notPut);
 		}
 
 		private void notPut(Throwable failure) {
-			this.lease.feed.remove(LockQueue.this.name, this);
+			this.feed.remove(LockQueue.this.name, this);
 			if (!(failure instanceof NotAppliedException rejected)) {
 				delete();
 			}
@@ -268,7 +274,7 @@ final class LockQueue {
 			FeedCursor cursor = this.unfollowed;
 			if (this.state == State.HELD && cursor != null) {
 				this.unfollowed = null;
-				if (!this.lease.feed.follow(cursor)) {
+				if (!this.feed.follow(cursor)) {
 					checkTicket();
 				}
 			}
@@ -301,7 +307,7 @@ final class LockQueue {
 			this.state = State.WAITING;
 			lineChanged();
 			this.unfollowed = isWaiting() ? null : listing.cursor();
-			if (isWaiting() && !this.lease.feed.follow(listing.cursor())) {
+			if (isWaiting() && !this.feed.follow(listing.cursor())) {
 				list();
 			}
 		}
@@ -363,6 +369,7 @@ final class LockQueue {
 			if (waiter.result.complete(offered)) {
 				this.state = State.HELD;
 				this.lock = offered;
+				this.acquiredBy = waiter.thread;
 				taken(oldest());
 			}
 			else {
@@ -371,7 +378,7 @@ final class LockQueue {
 		}
 
 		/** Called on the thread that closes the lock. */
-		private Future<?> release() {
+		private CompletableFuture<?> release() {
 			LockQueue.this.lockCalls.execute(() -> {
 				if (isCurrent()) {
 					LockQueue.this.locks.held.decrementAndGet();
@@ -394,7 +401,7 @@ final class LockQueue {
 
 		private void delete() {
 			this.state = State.DELETING;
-			this.lease.feed.remove(LockQueue.this.name, this);
+			this.feed.remove(LockQueue.this.name, this);
 			LockQueue.this.lockCalls.delete(this.key, () -> {
 				this.released.complete(null);
 				end();
@@ -420,6 +427,11 @@ final class LockQueue {
 		/** The ticket that holds the lock; null if that is not known. */
 		@Nullable Entry holder() {
 			return ((isWaiting() || this.state == State.HELD) && this.lease.isHeld()) ? oldest() : null;
+		}
+
+		boolean isHeldBy(@Nullable Thread thread) {
+			return thread != null && thread.equals(this.acquiredBy) && this.lock != null && this.lock.isHeld()
+					&& !CallingThread.isHandedOver(this.lock);
 		}
 
 		private Entry oldest() {

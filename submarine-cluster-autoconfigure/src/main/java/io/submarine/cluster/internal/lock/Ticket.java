@@ -1,7 +1,12 @@
 package io.submarine.cluster.internal.lock;
 
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.time.Instant;
+import java.util.HexFormat;
+import java.util.regex.Pattern;
 
 import com.google.protobuf.ByteString;
 import io.submarine.cluster.NotAppliedException;
@@ -32,9 +37,13 @@ public record Ticket(String key, long token, String holder, String since, String
 	/** Leaves room in a key for the prefix and two numbers. */
 	private static final int MAX_NAME_BYTES = 400;
 
+	private static final int READABLE_CHARS = 80;
+
+	private static final Pattern UNREADABLE = Pattern.compile("[^\\w.:@=-]");
+
 	/**
 	 * The lock that this ticket is for.
-	 * @return its name
+	 * @return its {@linkplain #storedName name as it is stored}
 	 */
 	public String name() {
 		return nameOf(this.key);
@@ -48,21 +57,39 @@ public record Ticket(String key, long token, String holder, String since, String
 		return PREFIX + name + MARK;
 	}
 
-	static void checkName(String name) {
-		int bytes = name.getBytes(StandardCharsets.UTF_8).length;
-		String problem;
-		if (bytes > MAX_NAME_BYTES) {
-			problem = "it has %s bytes of UTF-8, limit %s".formatted(bytes, MAX_NAME_BYTES);
-		}
-		else if (name.startsWith("!") || name.contains(MARK)) {
-			problem = "no segment may begin with '!'";
-		}
-		else {
-			problem = Keys.problem(name);
-		}
-		if (problem != null) {
+	/**
+	 * Turns any text into a part of a key. Different texts give different parts.
+	 * @param name the name of a lock, an election or a job
+	 * @return the name itself if it can be stored as it is
+	 * @throws NotAppliedException if the name is empty
+	 */
+	public static String storedName(String name) {
+		if (name.isEmpty()) {
 			throw new NotAppliedException(Reason.INVALID_REQUEST,
-					"'%.400s' cannot be the name of a lock or an election: %s".formatted(name, problem), null);
+					"the name of a lock or an election must have at least one character", null);
+		}
+		if (Keys.problem(name) == null && !name.startsWith("!") && !name.contains(MARK)
+				&& name.getBytes(StandardCharsets.UTF_8).length <= MAX_NAME_BYTES) {
+			return name;
+		}
+		String beginning = name.substring(0, Math.min(name.length(), READABLE_CHARS));
+		return "!" + UNREADABLE.matcher(beginning).replaceAll("_") + "-" + hash(name);
+	}
+
+	/**
+	 * Hashes the characters themselves: an encoder would replace halves of surrogate
+	 * pairs.
+	 * @param text any text
+	 * @return its SHA-256, in hexadecimal digits
+	 */
+	public static String hash(String text) {
+		ByteBuffer bytes = ByteBuffer.allocate(2 * text.length());
+		bytes.asCharBuffer().put(text);
+		try {
+			return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(bytes.array()));
+		}
+		catch (NoSuchAlgorithmException ex) {
+			throw new IllegalStateException("every JVM has SHA-256", ex);
 		}
 	}
 

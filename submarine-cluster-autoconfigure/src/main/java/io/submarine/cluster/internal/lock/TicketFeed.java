@@ -19,15 +19,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reports deleted tickets to all that wait for a lock or hold one under one lease. It is
- * one subscription, because a connection has few streams, and is open only while it is
- * needed. Confined to the executor of {@link LockCalls}.
+ * Reports deleted tickets to those that wait for a lock or hold one. It is one
+ * subscription for all of them, because a connection has few streams, and is open only
+ * while it is needed. Confined to the executor of {@link LockCalls}.
  */
 final class TicketFeed implements FeedListener {
 
 	private static final Logger logger = LoggerFactory.getLogger(ClusterLocks.class);
 
 	private final LockCalls lockCalls;
+
+	private final String prefix;
 
 	private final Consumer<String> loseLease;
 
@@ -39,8 +41,9 @@ final class TicketFeed implements FeedListener {
 	/** The subscription misses no deletion from this revision on. */
 	private long completeFrom;
 
-	TicketFeed(LockCalls lockCalls, Consumer<String> loseLease) {
+	TicketFeed(LockCalls lockCalls, String prefix, Consumer<String> loseLease) {
 		this.lockCalls = lockCalls;
+		this.prefix = prefix;
 		this.loseLease = loseLease;
 	}
 
@@ -58,7 +61,7 @@ final class TicketFeed implements FeedListener {
 		if (this.subscription == null) {
 			this.completeFrom = listed.nextRevision();
 			this.subscription = new FeedReader(this.lockCalls.client)
-				.subscribe(FeedFilter.nothing().withEntries(Ticket.PREFIX).withoutPuts(), listed, this, this.lockCalls);
+				.subscribe(FeedFilter.nothing().withEntries(this.prefix).withoutPuts(), listed, this, this.lockCalls);
 		}
 		return listed.nextRevision() >= this.completeFrom;
 	}
@@ -72,6 +75,10 @@ final class TicketFeed implements FeedListener {
 		if (this.readers.values().stream().noneMatch(Reader::isFollowing)) {
 			close();
 		}
+	}
+
+	boolean isUnused() {
+		return this.readers.isEmpty() && this.subscription == null;
 	}
 
 	void close() {

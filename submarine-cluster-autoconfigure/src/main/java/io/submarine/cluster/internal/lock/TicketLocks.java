@@ -2,13 +2,15 @@ package io.submarine.cluster.internal.lock;
 
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -16,12 +18,15 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 import io.submarine.cluster.ClusterView;
 import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.NotAppliedException.Reason;
+import io.submarine.cluster.internal.caller.CallingThread;
 import io.submarine.cluster.internal.client.ClusterClient;
 import io.submarine.cluster.internal.client.ReplyReader;
 import io.submarine.cluster.internal.concurrent.Moment;
@@ -39,6 +44,9 @@ import org.slf4j.LoggerFactory;
  * used. Thread-safe.
  */
 public final class TicketLocks implements ClusterLocks {
+
+	/** What the names of the elections of scheduled jobs begin with. */
+	public static final String JOB_ELECTIONS = "scheduled-tasks/";
 
 	private static final Logger logger = LoggerFactory.getLogger(ClusterLocks.class);
 
@@ -60,11 +68,14 @@ public final class TicketLocks implements ClusterLocks {
 
 	private volatile boolean stopped;
 
-	// These two are guarded by "this".
+	/** Changed with the lock on "this". */
+	private final Map<String, Election> elections = new ConcurrentSkipListMap<>();
 
-	private final Map<String, Election> elections = new LinkedHashMap<>();
-
+	/** Guarded by "this". */
 	private boolean candidate;
+
+	/** The resignations from removed elections. Guarded by "this". */
+	private CompletableFuture<?> left = CompletableFuture.completedFuture(true);
 
 	// The fields below are confined to the executor of the calls.
 
@@ -125,54 +136,103 @@ public final class TicketLocks implements ClusterLocks {
 	 * @return as {@link #tryAcquire(String, Duration)}
 	 */
 	public @Nullable ClusterLock tryAcquire(String name, Duration wait, String purpose) {
-		Ticket.checkName(name);
+		checkMayBlock(name);
+		long nanos = Math.max(0, TimeUnit.NANOSECONDS.convert(wait));
+		Waiter waiter = newWaiter(name, nanos, purpose);
+		waiter.thread = Thread.currentThread();
 		if (!this.lockCalls.client.isRunning()) {
-			// The first call starts the client and the server, which may block or throw.
-			var unused = this.lockCalls.client.keepAlive(List.of(), this.lockCalls.timeout);
+			startClient();
 		}
 		long begun = this.lockCalls.nanoTime();
-		long nanos = Math.max(0, TimeUnit.NANOSECONDS.convert(wait));
 		Outcome outcome = Outcome.FAILED;
 		try {
-			HeldLock lock = await(enqueue(name, (nanos == 0) ? Waiter.Kind.NOW : Waiter.Kind.WAITING, purpose),
-					begun + nanos);
+			HeldLock lock = await(enqueue(waiter), begun + nanos);
 			outcome = (lock != null) ? Outcome.ACQUIRED : Outcome.TAKEN;
 			return lock;
 		}
 		finally {
-			Observer observing = this.observer;
-			if (observing != null) {
-				observing.waited(outcome, this.lockCalls.nanoTime() - begun);
-			}
+			waited(outcome, begun);
+		}
+	}
+
+	@Override
+	public <T extends @Nullable Object> CompletableFuture<T> withLock(String name, Duration patience,
+			Function<ClusterLock, ? extends CompletionStage<T>> work) {
+		try {
+			long nanos = Math.max(0, TimeUnit.NANOSECONDS.convert(patience));
+			return new LockedWork<T>(this, this.lockCalls, newWaiter(name, nanos, ""), Duration.ofNanos(nanos), work)
+				.start();
+		}
+		catch (NotAppliedException ex) {
+			return CompletableFuture.failedFuture(ex);
+		}
+	}
+
+	@Override
+	public Optional<String> holder(String name) {
+		checkMayBlock(name);
+		return read(Ticket.prefixOf(Ticket.storedName(name)), false).findFirst().map(Ticket::holder);
+	}
+
+	/** The holder may need this very event loop to finish its work. */
+	private static void checkMayBlock(String name) {
+		if (CallingThread.isNonBlocking()) {
+			throw new IllegalStateException(
+					("A call for lock '%.400s' would block the thread %s, which must not block. Use ClusterLocks.withLock,"
+							+ " or @ClusterLocked on a method that returns a Mono or suspends")
+						.formatted(name, Thread.currentThread().getName()));
+		}
+	}
+
+	private Waiter newWaiter(String name, long patienceNanos, String purpose) {
+		if (this.elections.containsKey(name)) {
+			this.lockCalls.misuse.warn(Misuse.Kind.ELECTION, name);
+		}
+		return new Waiter(name, (patienceNanos == 0) ? Waiter.Kind.NOW : Waiter.Kind.WAITING, purpose);
+	}
+
+	/** The first call starts the client and the server, which may block or throw. */
+	void startClient() {
+		var unused = this.lockCalls.client.keepAlive(List.of(), this.lockCalls.timeout);
+	}
+
+	void waited(Outcome outcome, long begun) {
+		Observer observing = this.observer;
+		if (observing != null) {
+			observing.waited(outcome, this.lockCalls.nanoTime() - begun);
 		}
 	}
 
 	private @Nullable HeldLock await(Waiter waiter, long deadline) {
 		try {
 			if (!isDoneWithin(waiter.answered, this.lockCalls.timeout.toNanos())) {
-				cancel(waiter);
-				ClusterView view = this.lockCalls.client.view();
-				throw notAcquired(waiter, Reason.NO_QUORUM,
-						"no answer within %s ms: %s".formatted(this.lockCalls.timeout.toMillis(),
-								Objects.requireNonNullElse(view.detail(), "the cluster is slow or cannot be reached")),
-						null);
+				var unused = cancel(waiter);
+				throw notAcquired(waiter, noAnswer());
+			}
+			if (waiter.nested && waiter.kind == Waiter.Kind.WAITING) {
+				this.lockCalls.misuse.warn(Misuse.Kind.NESTED, waiter.name);
 			}
 			HeldLock lock = isDoneWithin(waiter.result, deadline - this.lockCalls.nanoTime()) ? waiter.result.get()
 					: null;
 			return (lock != null) ? lock : withdraw(waiter);
 		}
 		catch (InterruptedException ex) {
-			cancel(waiter);
+			var unused = cancel(waiter);
 			Thread.currentThread().interrupt();
 			throw notAcquired(waiter, Reason.INTERRUPTED, "this thread was interrupted", ex);
 		}
 		catch (ExecutionException ex) {
-			cancel(waiter);
-			Throwable cause = Objects.requireNonNullElse(ex.getCause(), ex);
-			throw notAcquired(waiter,
-					(cause instanceof NotAppliedException rejected) ? rejected.reason() : Reason.NO_QUORUM,
-					cause.getMessage(), cause);
+			var unused = cancel(waiter);
+			throw notAcquired(waiter, Objects.requireNonNullElse(ex.getCause(), ex));
 		}
+	}
+
+	NotAppliedException noAnswer() {
+		ClusterView view = this.lockCalls.client.view();
+		return new NotAppliedException(Reason.NO_QUORUM,
+				"no answer within %s ms: %s".formatted(this.lockCalls.timeout.toMillis(),
+						Objects.requireNonNullElse(view.detail(), "the cluster is slow or cannot be reached")),
+				null);
 	}
 
 	private static boolean isDoneWithin(Future<?> future, long nanos) throws InterruptedException, ExecutionException {
@@ -185,29 +245,35 @@ public final class TicketLocks implements ClusterLocks {
 		}
 	}
 
-	private static NotAppliedException notAcquired(Waiter waiter, Reason reason, @Nullable String why,
-			@Nullable Throwable cause) {
-		return new NotAppliedException(reason, "lock '%s' not acquired: %s".formatted(waiter.name, why), cause);
+	static NotAppliedException notAcquired(Waiter waiter, Throwable cause) {
+		return notAcquired(waiter,
+				(cause instanceof NotAppliedException rejected) ? rejected.reason() : Reason.NO_QUORUM,
+				cause.getMessage(), cause);
 	}
 
-	Waiter enqueue(String name, Waiter.Kind kind, String purpose) {
-		Waiter waiter = new Waiter(name, kind, purpose);
+	private static NotAppliedException notAcquired(Waiter waiter, Reason reason, @Nullable String why,
+			Throwable cause) {
+		return new NotAppliedException(reason, "lock '%.400s' not acquired: %s".formatted(waiter.name, why), cause);
+	}
+
+	Waiter enqueue(Waiter waiter) {
 		this.lockCalls.execute(() -> {
 			if (this.stopped) {
 				waiter.result.completeExceptionally(stoppedFailure());
 			}
 			else {
-				this.queues.computeIfAbsent(name, (absent) -> new LockQueue(name, this, this.lockCalls)).add(waiter);
+				this.queues.computeIfAbsent(waiter.storedName, (name) -> new LockQueue(name, this, this.lockCalls))
+					.add(waiter);
 			}
 		});
 		return waiter;
 	}
 
 	/** Ends a wait. Returns the lock if it was granted before. */
-	private @Nullable HeldLock withdraw(Waiter waiter) {
+	@Nullable HeldLock withdraw(Waiter waiter) {
 		HeldLock lock = waiter.giveUp();
 		this.lockCalls.execute(() -> {
-			LockQueue queue = this.queues.get(waiter.name);
+			LockQueue queue = this.queues.get(waiter.storedName);
 			if (queue != null) {
 				queue.remove(waiter);
 			}
@@ -215,12 +281,10 @@ public final class TicketLocks implements ClusterLocks {
 		return lock;
 	}
 
-	/** Ends a wait, and releases the lock if it was granted before. */
-	void cancel(Waiter waiter) {
+	/** Ends a wait, and releases the lock if it was granted before. Does not block. */
+	CompletableFuture<?> cancel(Waiter waiter) {
 		HeldLock lock = withdraw(waiter);
-		if (lock != null) {
-			lock.close();
-		}
+		return (lock != null) ? lock.release() : CompletableFuture.completedFuture(true);
 	}
 
 	void forget(String name) {
@@ -255,27 +319,39 @@ public final class TicketLocks implements ClusterLocks {
 
 	@Override
 	public LeaderElection election(String name) {
+		if (name.startsWith(JOB_ELECTIONS)) {
+			throw new NotAppliedException(Reason.INVALID_REQUEST,
+					("election '%.400s' is one of scheduled jobs, which would run nowhere if this process won it."
+							+ " To ask who leads, use ClusterLocks.holder")
+						.formatted(name),
+					null);
+		}
 		return findOrAdd(name, this.events);
 	}
 
 	/**
 	 * Joins an election of the library itself.
 	 * @param name the name of the election
-	 * @param listener receives its events in place of the application; an event may come
-	 * twice
+	 * @param listener receives its events in place of the application
 	 * @return the election
 	 */
-	public LeaderElection election(String name, Consumer<LeadershipEvent> listener) {
-		Election election = findOrAdd(name, (event) -> {
-		});
-		election.listen(listener);
-		return election;
+	public LeaderElection joinElection(String name, Consumer<LeadershipEvent> listener) {
+		return findOrAdd(name, listener);
+	}
+
+	/** Undoes {@link #joinElection}. Returns at once. */
+	public synchronized void leaveElection(String name) {
+		this.left = CompletableFuture.allOf(this.left, Objects.requireNonNull(this.elections.remove(name)).resign());
+		Observer observing = this.observer;
+		if (observing != null) {
+			observing.electionRemoved(name);
+		}
 	}
 
 	private synchronized Election findOrAdd(String name, Consumer<LeadershipEvent> listener) {
 		Election election = this.elections.get(name);
 		if (election == null) {
-			Ticket.checkName(name);
+			var unused = Ticket.storedName(name);
 			election = new Election(name, this,
 					this.lockCalls.client.scheduler().newLoop("election " + name, this.lockCalls.client.callbacks()),
 					this.ttl.dividedBy(3), listener);
@@ -304,7 +380,8 @@ public final class TicketLocks implements ClusterLocks {
 	public synchronized CompletableFuture<Void> resign() {
 		this.candidate = false;
 		return CompletableFuture
-			.allOf(this.elections.values().stream().map(Election::resign).toArray(CompletableFuture[]::new));
+			.allOf(Stream.concat(Stream.of(this.left), this.elections.values().stream().map(Election::resign))
+				.toArray(CompletableFuture[]::new));
 	}
 
 	/** Allows locks again after a stop. */
@@ -355,15 +432,18 @@ public final class TicketLocks implements ClusterLocks {
 	 * @return the tickets by the names of their locks, the holder's first
 	 */
 	public NavigableMap<String, List<Ticket>> tickets(String prefix, boolean local) {
+		return read(Ticket.PREFIX + prefix, local)
+			.collect(Collectors.groupingBy(Ticket::name, TreeMap::new, Collectors.toList()));
+	}
+
+	private Stream<Ticket> read(String keyPrefix, boolean local) {
 		return ReplyReader
 			.ofRead("list locks",
-					this.lockCalls.list(Ticket.PREFIX + prefix,
-							local ? Query.Consistency.LOCAL : Query.Consistency.LINEARIZABLE),
+					this.lockCalls.list(keyPrefix, local ? Query.Consistency.LOCAL : Query.Consistency.LINEARIZABLE),
 					LockCalls.Listing::tickets)
 			.await()
 			.stream()
-			.map(Ticket::of)
-			.collect(Collectors.groupingBy(Ticket::name, TreeMap::new, Collectors.toList()));
+			.map(Ticket::of);
 	}
 
 	/** The number of locks that this process holds, those of elections included. */
@@ -395,6 +475,8 @@ public final class TicketLocks implements ClusterLocks {
 		void waited(Outcome outcome, long nanos);
 
 		void electionAdded(String name, LeaderElection election);
+
+		void electionRemoved(String name);
 
 	}
 

@@ -10,6 +10,8 @@ final class Waiter {
 
 	final String name;
 
+	final String storedName;
+
 	final Kind kind;
 
 	final String purpose;
@@ -23,8 +25,15 @@ final class Waiter {
 	/** The ticket that holds the lock, as last reported. */
 	volatile @Nullable Entry holder;
 
+	/** The thread that waits; null if none does. */
+	volatile @Nullable Thread thread;
+
+	/** Whether its thread has acquired the lock before, and has not closed it. */
+	volatile boolean nested;
+
 	Waiter(String name, Kind kind, String purpose) {
 		this.name = name;
+		this.storedName = Ticket.storedName(name);
 		this.kind = kind;
 		this.purpose = purpose;
 		var unused = this.result.whenComplete((lock, failure) -> this.answered.complete(null));

@@ -41,7 +41,8 @@
  * <h2>Threads</h2>
  *
  * All steps run one at a time on the loop of {@code LockCalls}, which runs no user code
- * and never blocks. Callers wait for the futures of their {@code Waiter}.
+ * and never blocks. Callers wait for the futures of their {@code Waiter};
+ * {@code LockedWork} and {@code Election} continue from them on threads for user code.
  */
 @NullMarked
 package io.submarine.cluster.internal.lock;

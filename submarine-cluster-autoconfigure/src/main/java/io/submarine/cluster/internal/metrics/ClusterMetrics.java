@@ -2,6 +2,7 @@ package io.submarine.cluster.internal.metrics;
 
 import java.util.Collection;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -14,6 +15,7 @@ import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.concurrent.Clock;
 import io.submarine.cluster.internal.event.ClusterEventListeners;
+import io.submarine.cluster.internal.job.Jobs;
 import io.submarine.cluster.internal.lock.TicketLocks;
 import io.submarine.cluster.internal.stats.LeaderChangedEvent;
 import io.submarine.cluster.internal.stats.MonitoredServer;
@@ -73,6 +75,13 @@ public final class ClusterMetrics implements MeterBinder {
 			if (locks != null) {
 				locks.observe(new LockMeters(locks, meters));
 			}
+			Jobs jobs = parts.jobs();
+			if (jobs != null) {
+				// No tag "job", which Prometheus sets for what it scrapes.
+				jobs.observe((job, cause, missed) -> meters.with("name", job)
+					.with("cause", cause.name().toLowerCase(Locale.ROOT))
+					.count("jobs.missed", "Times of a job that had no complete run", missed::getAsLong));
+			}
 			MonitoredServer server = parts.server();
 			if (server != null) {
 				server.observe(new ServerMeters(server, meters, Clock.SYSTEM::nanoTime));
@@ -116,9 +125,11 @@ public final class ClusterMetrics implements MeterBinder {
 	 *
 	 * @param cluster shows its view and its retry queue
 	 * @param locks {@code null} if the application has replaced the cluster
+	 * @param jobs {@code null} then too
 	 * @param server {@code null} then too, and in a client
 	 */
-	public record Parts(Cluster cluster, @Nullable TicketLocks locks, @Nullable MonitoredServer server) {
+	public record Parts(Cluster cluster, @Nullable TicketLocks locks, @Nullable Jobs jobs,
+			@Nullable MonitoredServer server) {
 	}
 
 }

@@ -39,4 +39,10 @@ final class LockMeters implements TicketLocks.Observer {
 					() -> election.isLeader() ? 1 : 0);
 	}
 
+	/** It would otherwise look like an election without a leader. */
+	@Override
+	public void electionRemoved(String name) {
+		this.meters.with("election", name).remove("election.leading");
+	}
+
 }

@@ -40,6 +40,10 @@ record Meters(MeterRegistry registry, Tags tags, @Nullable String unit) {
 			.register(this.registry);
 	}
 
+	void remove(String name) {
+		this.registry.find(PREFIX + name).tags(this.tags).meters().forEach(this.registry::remove);
+	}
+
 	/** No duration is shown as NaN. */
 	void time(String name, String description, Supplier<@Nullable Duration> value) {
 		TimeGauge.builder(PREFIX + name, () -> {

@@ -29,6 +29,7 @@ import io.submarine.cluster.internal.concurrent.Clock;
 import io.submarine.cluster.internal.discovery.FeedClusterDirectory;
 import io.submarine.cluster.internal.event.ClusterEventTemplate;
 import io.submarine.cluster.internal.event.EventSource;
+import io.submarine.cluster.internal.job.Jobs;
 import io.submarine.cluster.internal.lock.TicketLocks;
 import io.submarine.cluster.internal.registration.ClusterRegistration;
 import io.submarine.cluster.internal.registration.ClusterRegistration.Registrant;
@@ -75,6 +76,8 @@ public final class ClusterNode implements EventSource {
 
 	private final TicketLocks locks;
 
+	private final Jobs jobs;
+
 	private boolean publishing;
 
 	/** Whether the application has started and does not stop. Guarded by the locks. */
@@ -114,6 +117,7 @@ public final class ClusterNode implements EventSource {
 		this.locks = new TicketLocks(this.client, self::id, heartbeats.timeout(), timeout,
 				application::leadershipChanged);
 		closeLater.accept(this.locks::stop);
+		this.jobs = new Jobs(this.client, this.locks, self::id, timeout, settings.maxJobDelay());
 		this.events = application.events(this.client, self::id);
 		this.metadata = application.metadata(this.client);
 	}
@@ -184,6 +188,15 @@ public final class ClusterNode implements EventSource {
 	@Override
 	public TicketLocks locks() {
 		return this.locks;
+	}
+
+	public Jobs jobs() {
+		return this.jobs;
+	}
+
+	/** What the names of this application's jobs begin with. */
+	public String applicationName() {
+		return this.application.name();
 	}
 
 	@Override
@@ -301,10 +314,15 @@ public final class ClusterNode implements EventSource {
 		CompletableFuture<?> resigned;
 		synchronized (this.locks) {
 			this.joined = false;
-			resigned = this.locks.resign();
+			resigned = resign();
 		}
 		this.registration.stop();
 		return resigned;
+	}
+
+	/** The elections pass on at once: a job that still runs keeps only its own lock. */
+	private CompletableFuture<?> resign() {
+		return CompletableFuture.allOf(this.locks.resign(), this.jobs.runsEnded());
 	}
 
 	@Override
@@ -315,7 +333,7 @@ public final class ClusterNode implements EventSource {
 		if (this.server != null) {
 			this.server.avoidLeadership(true);
 		}
-		Future<?> resigned = this.locks.resign();
+		Future<?> resigned = resign();
 		this.registration.drain();
 		awaitJobs(resigned, timeout);
 		log.info("Cluster '{}': this process is drained", name());
@@ -330,7 +348,7 @@ public final class ClusterNode implements EventSource {
 		}
 		catch (ExecutionException | TimeoutException ex) {
 			log.info(
-					"Cluster '{}': jobs still run in this process. Another one leads their elections when they have ended",
+					"Cluster '{}': jobs still run in this process. Other processes take them over when they have ended",
 					name());
 		}
 		catch (InterruptedException ex) {
@@ -385,14 +403,18 @@ public final class ClusterNode implements EventSource {
 	 * @param heartbeats for its registration, its directory and its locks
 	 * @param usage creates a sampler for each registration
 	 * @param awaitQuorum how long the start waits for a leader; zero for not at all
+	 * @param maxJobDelay how late a time of a job is still made up
 	 */
 	public record Settings(ProcessRole role, @Nullable ServerSettings server, ClientSettings client,
 			TransportSettings transport, boolean registered, HeartbeatSettings heartbeats, Supplier<UsageSampler> usage,
-			Duration awaitQuorum) {
+			Duration awaitQuorum, Duration maxJobDelay) {
 	}
 
 	/** What a node needs from the application that it runs in, and reports to it. */
 	public interface Application {
+
+		/** The same on all instances, and from start to start. */
+		String name();
 
 		/** Describes this process, whose server is {@code null} if it is a client. */
 		Registrant member(@Nullable ClusterServer server);

@@ -2,7 +2,8 @@
  * The life cycle of this process in a cluster: what happens at a start, a drain and a
  * stop. Start at {@link io.submarine.cluster.internal.node.ClusterNode}, which is the
  * bean of the type {@code Cluster}. It creates the parts: the server if this process is
- * one, the client, the registration, the directory of members, locks, events and data.
+ * one, the client, the registration, the directory of members, locks, jobs, events and
+ * data.
  * <p>
  * <b>A start</b>
  * <ol>
@@ -23,7 +24,7 @@
  * <ol>
  * <li>{@code leave}, before the web server stops: the process resigns from its elections
  * and ends its registration, so that other members send no more requests. Spring waits
- * for the jobs that this process runs as the leader of an election.</li>
+ * for the listeners of these elections, and for the jobs that still run.</li>
  * <li>The web server stops, then the listeners of cluster events.</li>
  * <li>{@code prepareToClose}: calls that wait for a lock fail, and changes of members are
  * no longer published. Reads and writes still work, while Spring destroys the beans.</li>

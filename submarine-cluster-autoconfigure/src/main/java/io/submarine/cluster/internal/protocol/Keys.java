@@ -21,6 +21,9 @@ public final class Keys {
 	/** The last committed submission of each journal. */
 	public static final String COMMIT_MARKERS = RESERVED + "/retry-queues/";
 
+	/** The record of each scheduled job. */
+	public static final String JOBS = RESERVED + "/jobs/";
+
 	private Keys() {
 	}
 

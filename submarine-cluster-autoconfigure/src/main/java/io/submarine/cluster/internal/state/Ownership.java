@@ -19,12 +19,16 @@ final class Ownership {
 
 	/** Whether the library writes this key under {@code _cluster/}. */
 	static boolean isLibraryKey(String key) {
-		return key.startsWith(Keys.TICKETS) || MemberKeys.isMember(key) || key.startsWith(Keys.COMMIT_MARKERS);
+		return key.startsWith(Keys.TICKETS) || MemberKeys.isMember(key) || isShared(key);
 	}
 
-	/** A commit marker has no owner, because the next process continues with it. */
+	/** These have no owner, because the next process continues with them. */
+	private static boolean isShared(String key) {
+		return key.startsWith(Keys.COMMIT_MARKERS) || key.startsWith(Keys.JOBS);
+	}
+
 	private static boolean isOwned(String key) {
-		return Keys.isReserved(key) && !key.startsWith(Keys.COMMIT_MARKERS);
+		return Keys.isReserved(key) && !isShared(key);
 	}
 
 	static boolean owns(Draft draft, long lease) {

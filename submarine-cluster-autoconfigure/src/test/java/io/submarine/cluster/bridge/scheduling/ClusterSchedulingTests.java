@@ -1,33 +1,58 @@
 package io.submarine.cluster.bridge.scheduling;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 
+import io.micrometer.core.instrument.FunctionCounter;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.submarine.cluster.Cluster;
+import io.submarine.cluster.endpoint.ClusterEndpoint;
 import io.submarine.cluster.internal.lock.TicketLocks;
+import io.submarine.cluster.internal.metrics.ClusterMetrics;
+import io.submarine.cluster.internal.metrics.ClusterMetrics.Parts;
+import io.submarine.cluster.internal.node.ClusterNode;
 import io.submarine.cluster.lock.ClusterLock;
+import io.submarine.cluster.lock.ClusterLocked;
 import io.submarine.cluster.lock.ClusterLocks;
 import io.submarine.cluster.testing.Instances;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import reactor.core.publisher.Mono;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.task.TaskSchedulingAutoConfiguration;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Lazy;
+import org.springframework.context.annotation.Scope;
+import org.springframework.scheduling.annotation.Async;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.annotation.SchedulingConfigurer;
 import org.springframework.scheduling.concurrent.SimpleAsyncTaskScheduler;
 import org.springframework.scheduling.config.ScheduledTaskHolder;
 import org.springframework.scheduling.config.ScheduledTaskRegistrar;
+import org.springframework.scheduling.support.ScheduledMethodRunnable;
+import org.springframework.util.ClassUtils;
 
 import static io.submarine.cluster.testing.Instances.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+@ExtendWith(OutputCaptureExtension.class)
 class ClusterSchedulingTests {
 
 	private static final Set<String> ALL = Set.of("plain", "delay", "rate", "cron", "once");
@@ -47,8 +72,8 @@ class ClusterSchedulingTests {
 		await().until(() -> ran.size() == 4 && !second.ran.isEmpty());
 		assertThat(second.ran).containsOnlyKeys("plain");
 		assertThat(ran.get("rate")).as("a thread of Boot's scheduler").startsWith("scheduling-");
-		assertThat(leader.getBean(ScheduledTaskHolder.class).getScheduledTasks())
-			.anyMatch((task) -> task.toString().endsWith("later") && task.nextExecution() != null);
+		await().untilAsserted(() -> assertThat(leader.getBean(ScheduledTaskHolder.class).getScheduledTasks())
+			.anyMatch((task) -> task.toString().endsWith("later") && task.nextExecution() != null));
 		leader.getBean(Cluster.class).drain(Duration.ofSeconds(30));
 		ran.clear();
 		await().until(() -> second.ran.keySet().equals(ALL) && !ran.isEmpty());
@@ -56,16 +81,17 @@ class ClusterSchedulingTests {
 	}
 
 	@Test
-	void runEndsWithItsLocksBeforeTheNextLeaderBegins() {
+	void stopWaitsForARunWhichKeepsItsLocksAndItsJob() {
 		this.instances.start();
 		ConfigurableApplicationContext leader = this.instances.start(LongRun.class);
 		LongRun first = leader.getBean(LongRun.class);
 		await().until(() -> first.begun.get() == 1);
-		Tasks next = this.instances.start(Tasks.class).getBean(Tasks.class);
+		LongRun next = this.instances.start(LongRun.class).getBean(LongRun.class);
+		next.finish.complete(null);
 		CompletableFuture<Void> closed = CompletableFuture.runAsync(leader::close, (task) -> new Thread(task).start());
 		try {
 			await().during(Duration.ofMillis(500))
-				.until(() -> leader.isClosed() && !closed.isDone() && !next.ran.containsKey("delay"));
+				.until(() -> leader.isClosed() && !closed.isDone() && next.begun.get() == 0);
 		}
 		finally {
 			first.finish.complete(null);
@@ -73,7 +99,7 @@ class ClusterSchedulingTests {
 		closed.join();
 		assertThat(first.heldAtTheEnd).isTrue();
 		assertThat(first.begun).hasValue(1);
-		await().until(() -> next.ran.containsKey("delay"));
+		await().until(() -> next.begun.get() > 0);
 	}
 
 	@Test
@@ -82,10 +108,10 @@ class ClusterSchedulingTests {
 				"spring.task.scheduling.pool.size=2");
 		LongRun task = context.getBean(LongRun.class);
 		await().until(() -> task.begun.get() == 1);
-		this.instances.endLeaseOf("scheduled-tasks");
+		this.instances.endLeaseOf("of-the-run");
 		TicketLocks locks = TicketLocks.of(context.getBean(ClusterLocks.class));
 		try {
-			await().during(Duration.ofMillis(500)).until(() -> locks.lostCount() == 2 && task.begun.get() == 1);
+			await().during(Duration.ofMillis(500)).until(() -> locks.lostCount() == 3 && task.begun.get() == 1);
 		}
 		finally {
 			task.finish.complete(null);
@@ -107,6 +133,213 @@ class ClusterSchedulingTests {
 		Tasks tasks = this.instances.start(NamedScheduler.class, "submarine.cluster.enabled=false")
 			.getBean(Tasks.class);
 		await().until(() -> tasks.ran.keySet().equals(ALL));
+	}
+
+	@Test
+	void withoutAClusterJobsDoNotRunAndOneWarningSaysSo(CapturedOutput output) {
+		Tasks tasks = this.instances.start(Tasks.class, "submarine.cluster.enabled=false").getBean(Tasks.class);
+		await().during(Duration.ofMillis(200)).until(() -> tasks.ran.keySet().equals(Set.of("plain")));
+		assertThat(output.getAll()).containsOnlyOnce("do not run, because this application context has no cluster");
+	}
+
+	@Test
+	void jobsWithoutEnableSchedulingAreWarnedOf(CapturedOutput output) {
+		this.instances.start(Report.class, "submarine.cluster.enabled=false");
+		assertThat(output).contains("has no @EnableScheduling");
+	}
+
+	@Test
+	void eachBeanAndScheduleIsAJobWithALockAndARecord() {
+		ConfigurableApplicationContext context = this.instances.start(Reports.class, "spring.application.name=shop");
+		Report lazy = context.getBean("lazy", Report.class);
+		await().untilAsserted(() -> assertThat(lazy.locks).containsExactly("shop/lazy.send"));
+		Cluster cluster = context.getBean(Cluster.class);
+		await().untilAsserted(() -> assertThat(jobs(cluster, null).findValuesAsString("name"))
+			.containsExactly("shop/daily.send", "shop/daily.send#2", "shop/lazy.send", "shop/lazy.send#2"));
+		await()
+			.untilAsserted(() -> assertThat(jobs(cluster, "shop/lazy.send").at("/jobs/0/lastRun/failure").asString(""))
+				.isEqualTo("java.lang.IllegalStateException"));
+		JsonNode first = jobs(cluster, "shop/lazy.send").at("/jobs/0");
+		assertThat(first.at("/lastRun/outcome").asString()).isEqualTo("FAILED");
+		assertThat(first.at("/schedule").asString()).isEqualTo("fixed rate PT1H");
+		assertThat(jobs(cluster, "shop/lazy.send#2").at("/jobs/0/schedule").asString())
+			.endsWith("such as 2020-12-31T15:00:00Z");
+		assertThat(jobs(cluster, "shop/lazy.send#2").at("/jobs/0/nextRun").asString()).as("in the zone of the job")
+			.endsWith("-12-31T15:00:00Z");
+		await().untilAsserted(() -> assertThat(TicketLocks.of(cluster.locks()).tickets("", false)).hasSize(1));
+	}
+
+	@Test
+	void beanThatIsCreatedAgainKeepsItsJobs(CapturedOutput output) {
+		ConfigurableApplicationContext context = this.instances.start(Refreshed.class, "spring.application.name=shop");
+		context.getBeanFactory().destroyBean("report", context.getBean("report"));
+		context.getBean("report");
+		Cluster cluster = context.getBean(Cluster.class);
+		await().untilAsserted(() -> assertThat(jobs(cluster, null).findValuesAsString("name"))
+			.containsExactly("shop/report.send", "shop/report.send#2"));
+		assertThat(output).doesNotContain("several objects");
+		context.getBean("report");
+		assertThat(output).contains("Job 'shop/report.send' belongs to several objects");
+	}
+
+	@Test
+	void childContextRunsItsJobsInTheClusterOfItsParent() {
+		new ApplicationContextRunner().withParent(this.instances.start())
+			.withConfiguration(AutoConfigurations.of(ClusterSchedulingAutoConfiguration.class))
+			.withUserConfiguration(Tasks.class)
+			.run((child) -> await().until(() -> child.getBean(Tasks.class).ran.keySet().equals(ALL)));
+	}
+
+	private static JsonNode jobs(Cluster cluster, @Nullable String prefix) {
+		return JsonMapper.shared()
+			.valueToTree(new ClusterEndpoint(List.of(cluster), ClusterEndpoint.ShowEntries.NONE).look(cluster.name(),
+					"jobs", null, null, prefix));
+	}
+
+	@Test
+	void missedTimesAreCountedByAMeter() {
+		ClusterNode node = this.instances.start(Tasks.class, "spring.application.name=shop").getBean(ClusterNode.class);
+		SimpleMeterRegistry meters = new SimpleMeterRegistry();
+		new ClusterMetrics(List.of(new Parts(node, node.locks(), node.jobs(), null)), null).bindTo(meters);
+		await().until(
+				() -> !jobs(node, null).findValues("lastRun").isEmpty() && jobs(node, null).at("/total").asInt() == 5);
+		String job = jobs(node, null).findValuesAsString("name").get(0);
+		assertThat(job).endsWith(".cron");
+		FunctionCounter late = meters.get("submarine.cluster.jobs.missed")
+			.tags("name", job, "cause", "late")
+			.functionCounter();
+		double before = late.count();
+		ClusterLock blocking = node.locks().acquire("jobs/" + job);
+		await().during(Duration.ofMillis(2_100)).until(blocking::isHeld);
+		blocking.close();
+		await().until(() -> late.count() > before);
+	}
+
+	@Test
+	void configurerOfALaterAutoConfigurationIsWrappedToo() {
+		new ApplicationContextRunner()
+			.withConfiguration(AutoConfigurations.of(ClusterSchedulingAutoConfiguration.class, Later.class))
+			.withUserConfiguration(Tasks.class)
+			.run((context) -> await().during(Duration.ofMillis(200))
+				.until(() -> context.getBean(Tasks.class).ran.keySet().equals(Set.of("plain"))));
+	}
+
+	@Test
+	void startFailsIfTheSchedulerIsReplacedAllTheSame() {
+		try (SimpleAsyncTaskScheduler other = new SimpleAsyncTaskScheduler()) {
+			SchedulingConfigurer last = (registrar) -> registrar.setTaskScheduler(other);
+			new ApplicationContextRunner()
+				.withConfiguration(AutoConfigurations.of(ClusterSchedulingAutoConfiguration.class))
+				.withInitializer((context) -> context.getBeanFactory().registerSingleton("last", last))
+				.withUserConfiguration(Reports.class)
+				.run((context) -> assertThat(context).getFailure()
+					.hasMessageContainingAll("daily.send", "would run on every instance"));
+		}
+	}
+
+	@Test
+	void taskThatIsNoMethodOfABeanIsRefused() {
+		SchedulingConfigurer configurer = (registrar) -> registrar
+			.addFixedRateTask(new ScheduledMethodRunnable(new Report(), ClassUtils.getMethod(Object.class, "hashCode"),
+					"clusterScheduler", () -> null), Duration.ofHours(1));
+		new ApplicationContextRunner()
+			.withConfiguration(AutoConfigurations.of(ClusterSchedulingAutoConfiguration.class))
+			.withBean(SchedulingConfigurer.class, () -> configurer)
+			.withUserConfiguration(NoClusterTasks.class)
+			.run((context) -> assertThat(context).getFailure().hasMessageContainingAll("hashCode", "no @Scheduled"));
+	}
+
+	@Test
+	void jobsThatCannotWorkAsMeantAreWarnedOf(CapturedOutput output) {
+		this.instances.start(Doubtful.class, "submarine.cluster.enabled=false");
+		assertThat(output)
+			.contains("Doubtful.async is asynchronous", "Doubtful.reactive is reactive", "Doubtful.never never runs")
+			.doesNotContain("Doubtful.locked is", "Doubtful.awaited is");
+	}
+
+	@EnableScheduling
+	static class Doubtful {
+
+		@Async
+		@Scheduled(fixedDelay = 1000, scheduler = "clusterScheduler")
+		void async() {
+		}
+
+		@Async
+		@ClusterLocked(name = "a")
+		@Scheduled(fixedDelay = 1000, scheduler = "clusterScheduler")
+		void locked() {
+		}
+
+		@Scheduled(fixedRate = 1000, scheduler = "clusterScheduler")
+		Mono<Void> reactive() {
+			return Mono.empty();
+		}
+
+		@Scheduled(fixedDelay = 1000, scheduler = "clusterScheduler")
+		Mono<Void> awaited() {
+			return Mono.empty();
+		}
+
+		@Scheduled(cron = "0 0 0 30 2 *", scheduler = "clusterScheduler")
+		void never() {
+		}
+
+	}
+
+	static class Report {
+
+		final List<String> locks = new CopyOnWriteArrayList<>();
+
+		@Scheduled(fixedRateString = "1h", scheduler = "clusterScheduler")
+		@Scheduled(cron = "@yearly", zone = "Asia/Tokyo", scheduler = "clusterScheduler")
+		void send() {
+			this.locks.add(ClusterLock.current().orElseThrow().key().replaceAll("_cluster/locks/jobs/|/!.*", ""));
+			throw new IllegalStateException("no mail server");
+		}
+
+	}
+
+	@EnableScheduling
+	static class Reports {
+
+		@Bean
+		Report daily() {
+			return new Report();
+		}
+
+		@Bean
+		@Lazy
+		Report lazy() {
+			return new Report();
+		}
+
+	}
+
+	@EnableScheduling
+	static class Refreshed {
+
+		@Bean
+		@Scope("prototype")
+		Report report() {
+			return new Report();
+		}
+
+	}
+
+	@AutoConfiguration(after = ClusterSchedulingAutoConfiguration.class)
+	static class Later {
+
+		@Bean
+		SimpleAsyncTaskScheduler companyScheduler() {
+			return new SimpleAsyncTaskScheduler();
+		}
+
+		@Bean
+		SchedulingConfigurer companyConfigurer(SimpleAsyncTaskScheduler scheduler) {
+			return (registrar) -> registrar.setTaskScheduler(scheduler);
+		}
+
 	}
 
 	static class NamedScheduler extends Tasks {

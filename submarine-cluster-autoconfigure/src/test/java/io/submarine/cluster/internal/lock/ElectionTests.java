@@ -16,6 +16,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
 class ElectionTests {
@@ -45,6 +46,24 @@ class ElectionTests {
 		assertThat(this.b.election.token()).isZero();
 		assertThat(this.a.election.leader()).contains("a");
 		assertThat(this.b.election.leader()).contains("a");
+		assertThat(this.a.election.key()).contains(this.a.locks.tickets("x", false).get("x").get(0).key());
+		assertThat(this.b.election.key()).isEmpty();
+	}
+
+	@Test
+	void askingWhoLeadsIsNoCandidacy() {
+		assertThat(this.b.locks.holder("x")).isEmpty();
+		this.a.join(true);
+		assertThat(this.b.locks.holder("x")).contains("a");
+		this.a.locks.resign().join();
+		assertThat(this.b.locks.holder("x")).isEmpty();
+	}
+
+	@Test
+	void applicationCannotJoinAnElectionOfJobs() {
+		assertThatExceptionOfType(NotAppliedException.class)
+			.isThrownBy(() -> this.a.locks.election("scheduled-tasks/0123"))
+			.withMessageContaining("ClusterLocks.holder");
 	}
 
 	@Test

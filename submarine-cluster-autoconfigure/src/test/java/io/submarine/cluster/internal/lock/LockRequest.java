@@ -13,7 +13,7 @@ public final class LockRequest {
 
 	public LockRequest(TicketLocks locks, String name, boolean wait) {
 		this.locks = locks;
-		this.waiter = locks.enqueue(name, wait ? Waiter.Kind.WAITING : Waiter.Kind.NOW, "");
+		this.waiter = locks.enqueue(new Waiter(name, wait ? Waiter.Kind.WAITING : Waiter.Kind.NOW, ""));
 	}
 
 	/** The lock; null if it is taken, or the request was ended. */
@@ -28,7 +28,7 @@ public final class LockRequest {
 			var unused = lock.release();
 		}
 		else {
-			this.locks.cancel(this.waiter);
+			var unused = this.locks.cancel(this.waiter);
 		}
 	}
 

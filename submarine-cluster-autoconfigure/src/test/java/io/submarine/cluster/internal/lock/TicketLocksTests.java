@@ -99,7 +99,7 @@ class TicketLocksTests {
 
 	/** Returns when the process knows that it has to wait. */
 	private CompletableFuture<HeldLock> waiting(TicketLocks locks, String name) {
-		Waiter waiter = locks.enqueue(name, Waiter.Kind.WAITING, "");
+		Waiter waiter = locks.enqueue(new Waiter(name, Waiter.Kind.WAITING, ""));
 		assertThat(waiter.answered).succeedsWithin(LONG);
 		assertThat(waiter.result).isNotDone();
 		return waiter.result;
@@ -154,10 +154,10 @@ class TicketLocksTests {
 	@Test
 	void waiterThatLeavesFromTheMiddleLetsNobodyIn() {
 		ClusterLock holder = this.a.acquire("x");
-		Waiter middle = this.b.enqueue("x", Waiter.Kind.WAITING, "");
+		Waiter middle = this.b.enqueue(new Waiter("x", Waiter.Kind.WAITING, ""));
 		middle.answered.join();
 		var last = waiting(process("c", LONG), "x");
-		this.b.cancel(middle);
+		var unused = this.b.cancel(middle);
 		await().until(() -> queue("x").equals(List.of("a", "c")));
 		assertThat(last).isNotDone();
 		int reads = this.client.queries().size();
@@ -169,10 +169,10 @@ class TicketLocksTests {
 	@Test
 	void ticketPassesToTheNextThreadWhenTheFirstGivesUp() {
 		ClusterLock holder = this.a.acquire("x");
-		Waiter first = this.b.enqueue("x", Waiter.Kind.WAITING, "");
+		Waiter first = this.b.enqueue(new Waiter("x", Waiter.Kind.WAITING, ""));
 		var second = waiting(this.b, "x");
 		var later = waiting(process("c", LONG), "x");
-		this.b.cancel(first);
+		var unused = this.b.cancel(first);
 		holder.close();
 		assertThat(second).succeedsWithin(LONG);
 		assertThat(later).isNotDone();
@@ -197,15 +197,24 @@ class TicketLocksTests {
 	}
 
 	@Test
-	void invalidNameIsRefusedWithItsRule() {
-		Map.of("", "at least one character", "a//b", "empty segment", "!a", "'!'", "a/!1-1", "'!'", "a\n", "control",
-				"é".repeat(201), "402 bytes")
-			.forEach((name, rule) -> {
-				assertThatNotApplied(Reason.INVALID_REQUEST).isThrownBy(() -> this.a.acquire(name))
-					.withMessageContainingAll("'" + name + "'", rule);
-				assertThatNotApplied(Reason.INVALID_REQUEST).isThrownBy(() -> this.a.election(name));
-			});
+	void emptyNameIsRefused() {
+		assertThatNotApplied(Reason.INVALID_REQUEST).isThrownBy(() -> this.a.acquire(""))
+			.withMessageContaining("at least one character");
+		assertThatNotApplied(Reason.INVALID_REQUEST).isThrownBy(() -> this.a.election(""));
 		assertThat(this.client.state().revision()).isZero();
+	}
+
+	@Test
+	void anyOtherTextIsALockOfItsOwn() {
+		List<String> names = List.of("a", "a/", "a//b", "a/b", "a__b", "!a", "a/!1-1", "a\n", " ", "\ud800", "\ud801",
+				"é".repeat(201), "é".repeat(202), Ticket.storedName("!a"));
+		for (String name : names) {
+			assertThat(this.a.tryAcquire(name, Duration.ZERO)).as(name).isNotNull();
+			assertThat(this.b.tryAcquire(name, Duration.ZERO)).as(name).isNull();
+			assertThat(this.b.holder(name)).contains("a");
+		}
+		assertThat(this.a.tickets("", false)).hasSameSizeAs(names).containsKey("a/b");
+		assertThat(Ticket.storedName("a//b")).matches("!a__b-[0-9a-f]{64}");
 	}
 
 	@Test
@@ -370,11 +379,11 @@ class TicketLocksTests {
 			TicketLocks locks = processes.computeIfAbsent(id, (absent) -> process(id, Duration.ofHours(1)));
 			Waiter leaving = line.remove(id);
 			if (leaving == null) {
-				line.put(id, locks.enqueue("x", Waiter.Kind.WAITING, ""));
+				line.put(id, locks.enqueue(new Waiter("x", Waiter.Kind.WAITING, "")));
 				line.get(id).answered.join();
 			}
 			else if (random.nextBoolean()) {
-				locks.cancel(leaving);
+				var unused = locks.cancel(leaving);
 			}
 			else {
 				long lease = leaseOf(locks.tickets("x", false).get("x").get(queue("x").indexOf(id)).key());

@@ -45,7 +45,7 @@ class ClusterMetricsTests {
 		given(cluster.view()).willReturn(view);
 		given(cluster.status()).willReturn(view.status());
 		given(cluster.retryQueue()).willReturn(new RetryQueueView(7, 900, Duration.ofSeconds(4), 5, 6));
-		new ClusterMetrics(List.of(new Parts(cluster, null, null)), null).bindTo(this.registry);
+		new ClusterMetrics(List.of(new Parts(cluster, null, null, null)), null).bindTo(this.registry);
 		assertThat(gauge("status", "status", "READ_ONLY")).isOne();
 		assertThat(gauge("status", "status", "AVAILABLE")).isZero();
 		assertThat(gauge("leading")).isOne();
@@ -64,7 +64,7 @@ class ClusterMetricsTests {
 	@Test
 	void changeToAnotherLeaderIsCounted() {
 		ClusterMetrics metrics = new ClusterMetrics(
-				List.of(new Parts(cluster("a"), null, null), new Parts(cluster("b"), null, null)), null);
+				List.of(new Parts(cluster("a"), null, null, null), new Parts(cluster("b"), null, null, null)), null);
 		metrics.bindTo(this.registry);
 		for (Integer leader : new @Nullable Integer[] { 1, null, 1, 2, null, 1 }) {
 			metrics.leaderChanged(leader("a", leader));

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -24,6 +25,9 @@ import io.submarine.cluster.RetryQueueView;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.client.ClusterClient;
 import io.submarine.cluster.internal.concurrent.Scheduler;
+import io.submarine.cluster.internal.job.Job;
+import io.submarine.cluster.internal.job.Jobs;
+import io.submarine.cluster.internal.job.Schedule;
 import io.submarine.cluster.internal.lock.TicketLocks;
 import io.submarine.cluster.internal.metrics.ClusterMetrics.Parts;
 import io.submarine.cluster.internal.stats.MonitoredServer;
@@ -106,11 +110,17 @@ class MetricsDocumentationTests {
 				(event) -> {
 				});
 		locks.election("imports");
+		given(client.callbacks()).willReturn((task) -> {
+		});
+		Jobs jobs = new Jobs(client, locks, () -> "a:1", Duration.ofSeconds(5), Duration.ZERO);
+		jobs.add(List.of(new Job("report", new Schedule.Once(Duration.ZERO), InstantSource.system(), (attempt) -> {
+		})));
 
 		given(this.server.stats()).willReturn(ServerStats.NONE);
 		given(this.server.address()).willReturn(new ServerAddress("a", 1));
 		given(this.server.view()).willReturn(view);
-		new ClusterMetrics(List.of(new Parts(this.cluster, locks, server.orElse(null))), null).bindTo(this.registry);
+		new ClusterMetrics(List.of(new Parts(this.cluster, locks, jobs, server.orElse(null))), null)
+			.bindTo(this.registry);
 	}
 
 	private void bindListener() {

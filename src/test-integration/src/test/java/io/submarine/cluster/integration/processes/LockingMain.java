@@ -10,6 +10,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import io.submarine.cluster.Cluster;
 import io.submarine.cluster.ConditionFailedException;
 import io.submarine.cluster.NotAppliedException;
+import io.submarine.cluster.internal.job.JobRecord;
+import io.submarine.cluster.internal.protocol.Keys;
 import io.submarine.cluster.lock.ClusterLock;
 import io.submarine.cluster.metadata.Transaction;
 
@@ -136,6 +138,28 @@ public class LockingMain {
 		@Scheduled(cron = "* * * * * *", scheduler = "clusterScheduler")
 		void cron() {
 			report("begun", "cron", 0);
+		}
+
+	}
+
+	@Configuration(proxyBeanMethods = false)
+	@ConditionalOnBooleanProperty("job")
+	@EnableScheduling
+	static class Job {
+
+		private final Cluster cluster;
+
+		Job(Cluster cluster) {
+			this.cluster = cluster;
+		}
+
+		/** Reports its planned time in seconds, which only its record has. */
+		@Scheduled(cron = "*/2 * * * * *", scheduler = "clusterScheduler")
+		void run() {
+			JobRecord record = JobRecord
+				.parse(this.cluster.metadata().list(Keys.JOBS + "job/", byte[].class).values().get(0));
+			report("begun", "job", record.run().planned().getEpochSecond());
+			sleep(300);
 		}
 
 	}

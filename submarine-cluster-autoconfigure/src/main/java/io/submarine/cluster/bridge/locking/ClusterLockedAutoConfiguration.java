@@ -1,0 +1,79 @@
+package io.submarine.cluster.bridge.locking;
+
+import io.submarine.cluster.lock.ClusterLocked;
+import io.submarine.cluster.lock.ClusterLocks;
+import org.aopalliance.aop.Advice;
+
+import org.springframework.aop.Advisor;
+import org.springframework.aop.config.AopConfigUtils;
+import org.springframework.aop.support.DefaultPointcutAdvisor;
+import org.springframework.aop.support.annotation.AnnotationMatchingPointcut;
+import org.springframework.beans.factory.config.BeanDefinition;
+import org.springframework.beans.factory.config.ConfigurableBeanFactory;
+import org.springframework.beans.factory.support.BeanDefinitionRegistry;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.SearchStrategy;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
+import org.springframework.context.annotation.ImportBeanDefinitionRegistrar;
+import org.springframework.context.annotation.Role;
+import org.springframework.core.Ordered;
+import org.springframework.core.type.AnnotationMetadata;
+
+/**
+ * Auto-configuration for {@link ClusterLocked}. It follows that of transactions, because
+ * advisors of the same order apply in the order of their definitions.
+ */
+@AutoConfiguration(afterName = { "io.submarine.cluster.autoconfigure.ClusterAutoConfiguration",
+		"org.springframework.boot.transaction.autoconfigure.TransactionAutoConfiguration" })
+@Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+final class ClusterLockedAutoConfiguration {
+
+	@Bean(LockedMethodCheck.BEAN)
+	@ConditionalOnMissingBean(name = LockedMethodCheck.BEAN, search = SearchStrategy.CURRENT)
+	static LockedMethodCheck lockedMethodCheck() {
+		return new LockedMethodCheck();
+	}
+
+	@Configuration(proxyBeanMethods = false)
+	@ConditionalOnBean(ClusterLocks.class)
+	@Import(ProxyCreatorRegistrar.class)
+	@Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+	static class Advisors {
+
+		@Bean(LockedMethodCheck.ADVISOR)
+		@Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+		static Advisor clusterLockedAdvisor(ConfigurableBeanFactory beans) {
+			return advisor(new LockInterceptor(beans), Ordered.LOWEST_PRECEDENCE - 1);
+		}
+
+		@Bean("submarine.clusterLockedCommitAdvisor")
+		@ConditionalOnClass(name = "org.springframework.transaction.support.TransactionSynchronization")
+		@Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+		static Advisor clusterLockedCommitAdvisor() {
+			return advisor(new CommitCheck(), Ordered.LOWEST_PRECEDENCE);
+		}
+
+		private static Advisor advisor(Advice advice, int order) {
+			DefaultPointcutAdvisor advisor = new DefaultPointcutAdvisor(
+					new AnnotationMatchingPointcut(null, ClusterLocked.class, true), advice);
+			advisor.setOrder(order);
+			return advisor;
+		}
+
+	}
+
+	static class ProxyCreatorRegistrar implements ImportBeanDefinitionRegistrar {
+
+		@Override
+		public void registerBeanDefinitions(AnnotationMetadata metadata, BeanDefinitionRegistry registry) {
+			AopConfigUtils.registerAutoProxyCreatorIfNecessary(registry);
+		}
+
+	}
+
+}

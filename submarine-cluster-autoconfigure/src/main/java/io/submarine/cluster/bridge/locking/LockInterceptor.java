@@ -1,0 +1,179 @@
+package io.submarine.cluster.bridge.locking;
+
+import java.lang.reflect.Method;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
+
+import io.submarine.cluster.ClusterException;
+import io.submarine.cluster.LockTimeoutException;
+import io.submarine.cluster.NotAppliedException;
+import io.submarine.cluster.NotAppliedException.Reason;
+import io.submarine.cluster.internal.caller.CallingThread;
+import io.submarine.cluster.internal.concurrent.Scheduler;
+import io.submarine.cluster.lock.ClusterLock;
+import io.submarine.cluster.lock.ClusterLocked;
+import io.submarine.cluster.lock.ClusterLocks;
+import org.aopalliance.intercept.MethodInterceptor;
+import org.aopalliance.intercept.MethodInvocation;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import org.springframework.aop.support.AopUtils;
+import org.springframework.beans.factory.config.ConfigurableBeanFactory;
+import org.springframework.core.MethodClassKey;
+import org.springframework.util.function.SingletonSupplier;
+
+/** Runs a method under its lock. Thread-safe. */
+final class LockInterceptor implements MethodInterceptor {
+
+	private static final Logger logger = LoggerFactory.getLogger(ClusterLocked.class);
+
+	private static final int MAX_RELEASING_THREADS = 256;
+
+	private final ConfigurableBeanFactory beans;
+
+	/** Looked up late, because advisors are created before other beans. */
+	private final Supplier<ClusterLocks> locks;
+
+	private final Map<MethodClassKey, LockedMethod> methods = new ConcurrentHashMap<>();
+
+	/** No thread-local, because a transaction may time out on another thread. */
+	private final Map<Owner, Hold> holds = new ConcurrentHashMap<>();
+
+	/** The thread that completes a stage may be one that must not wait for a release. */
+	private final Executor releases = Scheduler.SYSTEM.newPool("cluster-unlock", MAX_RELEASING_THREADS);
+
+	LockInterceptor(ConfigurableBeanFactory beans) {
+		this.beans = beans;
+		this.locks = SingletonSupplier.of(() -> beans.getBean(ClusterLocks.class));
+	}
+
+	@Override
+	public @Nullable Object invoke(MethodInvocation invocation) throws Throwable {
+		Object target = invocation.getThis();
+		Method called = invocation.getMethod();
+		Class<?> type = (target != null) ? AopUtils.getTargetClass(target) : called.getDeclaringClass();
+		LockedMethod method = this.methods.computeIfAbsent(new MethodClassKey(called, type),
+				(absent) -> LockedMethod.of(AopUtils.getMostSpecificMethod(called, type), type, this.beans));
+		String name = method.lockName(target, invocation.getArguments());
+		if (method.reactive) {
+			return LockedMono.of(this.locks.get(), name, method, invocation);
+		}
+		Hold hold = enter(name, method);
+		AutoCloseable outer = CallingThread.setLock(hold.lock);
+		try {
+			if (CallingThread.isInTransaction()) {
+				CommitCheck.afterCompletion(hold.enter()::leave);
+			}
+			return holdForResult(invocation.proceed(), called.getReturnType(), method, hold);
+		}
+		finally {
+			CallingThread.setLock(outer);
+			hold.leave();
+		}
+	}
+
+	private Hold enter(String name, LockedMethod method) {
+		Owner owner = new Owner(Thread.currentThread(), name);
+		Hold hold = this.holds.get(owner);
+		if (hold != null && !hold.lock.isHeld()) {
+			throw new NotAppliedException(Reason.LEASE_NOT_FOUND,
+					"lock '%.400s' not acquired again: this thread has lost it".formatted(name), null);
+		}
+		if (hold == null) {
+			ClusterLock lock = this.locks.get().tryAcquire(name, method.timeout);
+			if (lock == null) {
+				throw new LockTimeoutException(name, method.timeout, holder(name));
+			}
+			hold = new Hold(owner, lock);
+			this.holds.put(owner, hold);
+		}
+		return hold.enter();
+	}
+
+	private @Nullable String holder(String name) {
+		try {
+			return this.locks.get().holder(name).orElse(null);
+		}
+		catch (ClusterException ex) {
+			logger.debug("The holder of lock '{}' is not known", name, ex);
+			return null;
+		}
+	}
+
+	private @Nullable Object holdForResult(@Nullable Object result, Class<?> declared, LockedMethod method, Hold hold) {
+		if (result instanceof Future<?> future && future.isDone()) {
+			return result;
+		}
+		if (result instanceof CompletionStage<?> stage && declared.isAssignableFrom(CompletableFuture.class)) {
+			CompletableFuture<@Nullable Object> copy = new CompletableFuture<>();
+			hold.uses.incrementAndGet();
+			CallingThread.handOver(hold.lock);
+			var unused = stage.whenCompleteAsync((value, failure) -> {
+				hold.release();
+				if (failure != null) {
+					copy.completeExceptionally(failure);
+				}
+				else {
+					copy.complete(value);
+				}
+			}, this.releases);
+			return copy;
+		}
+		if (result instanceof Future<?>) {
+			method.warnOnce("it has returned a Future that is not done, and its lock is released now."
+					+ " Return a CompletableFuture to hold the lock until its end");
+		}
+		return result;
+	}
+
+	private record Owner(Thread thread, String lock) {
+	}
+
+	/** A lock, and what still needs it. */
+	private final class Hold {
+
+		private final Owner owner;
+
+		private final ClusterLock lock;
+
+		/** Methods and transactions of the owner that have not ended. */
+		private final AtomicInteger entries = new AtomicInteger();
+
+		/** The entries, and the stages that they have returned. */
+		private final AtomicInteger uses = new AtomicInteger();
+
+		Hold(Owner owner, ClusterLock lock) {
+			this.owner = owner;
+			this.lock = lock;
+		}
+
+		Hold enter() {
+			this.entries.incrementAndGet();
+			this.uses.incrementAndGet();
+			return this;
+		}
+
+		void leave() {
+			if (this.entries.decrementAndGet() == 0) {
+				LockInterceptor.this.holds.remove(this.owner, this);
+			}
+			release();
+		}
+
+		void release() {
+			if (this.uses.decrementAndGet() == 0) {
+				this.lock.close();
+			}
+		}
+
+	}
+
+}

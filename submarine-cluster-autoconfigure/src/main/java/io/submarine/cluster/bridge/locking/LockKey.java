@@ -1,0 +1,130 @@
+package io.submarine.cluster.bridge.locking;
+
+import java.lang.reflect.Method;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.UUID;
+
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.beans.factory.BeanFactory;
+import org.springframework.context.expression.BeanFactoryResolver;
+import org.springframework.context.expression.MethodBasedEvaluationContext;
+import org.springframework.core.DefaultParameterNameDiscoverer;
+import org.springframework.core.ParameterNameDiscoverer;
+import org.springframework.expression.ExpressionException;
+import org.springframework.expression.spel.SpelNode;
+import org.springframework.expression.spel.ast.CompoundExpression;
+import org.springframework.expression.spel.ast.PropertyOrFieldReference;
+import org.springframework.expression.spel.ast.VariableReference;
+import org.springframework.expression.spel.standard.SpelExpression;
+import org.springframework.expression.spel.standard.SpelExpressionParser;
+import org.springframework.expression.spel.support.StandardEvaluationContext;
+
+/** The expression that tells the locks of one method apart. Thread-safe. */
+final class LockKey {
+
+	private static final ParameterNameDiscoverer NAMES = new DefaultParameterNameDiscoverer();
+
+	private static final Set<String> OF_THE_ROOT = Set.of("method", "methodName", "target", "targetClass", "args");
+
+	private final Method method;
+
+	private final SpelExpression expression;
+
+	/** Has the caches of accessors and resolvers, which all calls share. */
+	private final StandardEvaluationContext shared = new StandardEvaluationContext();
+
+	LockKey(String text, Method method, BeanFactory beans) {
+		this.method = method;
+		try {
+			this.expression = new SpelExpressionParser().parseRaw(text);
+		}
+		catch (ExpressionException | IllegalStateException ex) {
+			throw new IllegalArgumentException("key '%s' does not parse: %s".formatted(text, ex.getMessage()), ex);
+		}
+		this.shared.setBeanResolver(new BeanFactoryResolver(beans));
+		SpelNode root = this.expression.getAST();
+		if (((root instanceof CompoundExpression) ? root.getChild(0) : root) instanceof PropertyOrFieldReference first
+				&& !OF_THE_ROOT.contains(first.getName())) {
+			throw new IllegalArgumentException(
+					"key '%s' is an expression: write #%s for a parameter, or put a constant into the name"
+						.formatted(text, first.getName()));
+		}
+		checkVariables(root);
+	}
+
+	/** An unknown variable is null, and {@code 'a-' + #typo} one lock for all calls. */
+	private void checkVariables(SpelNode node) {
+		if (node instanceof VariableReference) {
+			String[] parameters = NAMES.getParameterNames(this.method);
+			List<String> known = new ArrayList<>((parameters != null) ? List.of(parameters) : List.of());
+			for (int i = 0; i < this.method.getParameterCount(); i++) {
+				known.addAll(List.of("p" + i, "a" + i));
+			}
+			String variable = node.toStringAST().substring(1);
+			if (!known.contains(variable) && !variable.equals("root") && !variable.equals("this")) {
+				throw new IllegalArgumentException(
+						"key '%s' uses #%s, but there are only %s%s".formatted(this.expression.getExpressionString(),
+								variable, known, (parameters != null) ? "" : ". For names, compile with -parameters"));
+			}
+		}
+		for (int i = 0; i < node.getChildCount(); i++) {
+			checkVariables(node.getChild(i));
+		}
+	}
+
+	String evaluate(@Nullable Object target, @Nullable Object[] arguments) {
+		MethodBasedEvaluationContext context = new MethodBasedEvaluationContext(
+				new Root(this.method, target, arguments), this.method, arguments, NAMES);
+		this.shared.applyDelegatesTo(context);
+		Object key = this.expression.getValue(context);
+		if (key instanceof Enum<?> constant) {
+			return constant.name();
+		}
+		if (key instanceof CharSequence || key instanceof Number || key instanceof UUID) {
+			return key.toString();
+		}
+		throw new IllegalArgumentException("key '%s' is %s, but must be text, a number, a UUID or an enum"
+			.formatted(this.expression.getExpressionString(), (key != null) ? "a " + key.getClass().getName() : null));
+	}
+
+	/** {@code #root}, with the properties that it has in {@code @Cacheable}. */
+	static final class Root {
+
+		private final Method method;
+
+		private final @Nullable Object target;
+
+		private final @Nullable Object[] arguments;
+
+		Root(Method method, @Nullable Object target, @Nullable Object[] arguments) {
+			this.method = method;
+			this.target = target;
+			this.arguments = arguments;
+		}
+
+		public Method getMethod() {
+			return this.method;
+		}
+
+		public String getMethodName() {
+			return this.method.getName();
+		}
+
+		public @Nullable Object getTarget() {
+			return this.target;
+		}
+
+		public Class<?> getTargetClass() {
+			return (this.target != null) ? this.target.getClass() : this.method.getDeclaringClass();
+		}
+
+		public @Nullable Object[] getArgs() {
+			return this.arguments;
+		}
+
+	}
+
+}

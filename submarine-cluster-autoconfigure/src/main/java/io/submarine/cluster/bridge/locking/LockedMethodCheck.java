@@ -1,0 +1,142 @@
+package io.submarine.cluster.bridge.locking;
+
+import java.lang.reflect.Method;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+import io.submarine.cluster.lock.ClusterLocked;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import org.springframework.aop.framework.Advised;
+import org.springframework.aop.framework.AopProxyUtils;
+import org.springframework.aop.support.AopUtils;
+import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.BeanFactoryAware;
+import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
+import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.core.MethodIntrospector;
+import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.core.annotation.AnnotationUtils;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils.MethodFilter;
+
+/**
+ * Fails the start, or warns, if a {@link ClusterLocked} method would run without its
+ * lock. Public only for the set-up of tests. Thread-safe.
+ */
+public final class LockedMethodCheck implements BeanPostProcessor, BeanFactoryAware, SmartInitializingSingleton {
+
+	/** The name of this bean. */
+	public static final String BEAN = "submarine.lockedMethodCheck";
+
+	static final String ADVISOR = "submarine.clusterLockedAdvisor";
+
+	private static final Logger logger = LoggerFactory.getLogger(ClusterLocked.class);
+
+	private final Map<Class<?>, Set<Method>> checked = new ConcurrentHashMap<>();
+
+	private final AtomicBoolean warned = new AtomicBoolean();
+
+	private @Nullable ConfigurableListableBeanFactory beanFactory;
+
+	@Override
+	public void setBeanFactory(BeanFactory beanFactory) {
+		this.beanFactory = (ConfigurableListableBeanFactory) beanFactory;
+	}
+
+	private ConfigurableListableBeanFactory beans() {
+		return Objects.requireNonNull(this.beanFactory);
+	}
+
+	@Override
+	public Object postProcessBeforeInitialization(Object bean, String beanName) {
+		this.checked.computeIfAbsent(ClassUtils.getUserClass(AopProxyUtils.ultimateTargetClass(bean)), this::check);
+		return bean;
+	}
+
+	private static Set<Method> lockedMethods(Class<?> type) {
+		MethodFilter locked = (method) -> AnnotatedElementUtils.hasAnnotation(method, ClusterLocked.class);
+		return AnnotationUtils.isCandidateClass(type, ClusterLocked.class)
+				? MethodIntrospector.selectMethods(type, locked) : Set.of();
+	}
+
+	private Set<Method> check(Class<?> type) {
+		Set<Method> methods = lockedMethods(type);
+		if (methods.isEmpty()) {
+			return Set.of();
+		}
+		methods.forEach((method) -> LockedMethod.of(method, type, beans()));
+		SelfCalls.find(type, methods)
+			.forEach((call) -> logger.warn(LockedMethod.problem(call.callee(),
+					"%s calls it on 'this', which passes no proxy and takes no lock. Move one of them to another bean"
+						.formatted(call.caller()))));
+		if (!beans().containsBeanDefinition(ADVISOR) && this.warned.compareAndSet(false, true)) {
+			logger.warn(
+					"@ClusterLocked methods, such as {}, run without a lock, because this application context has no"
+							+ " cluster: submarine.cluster.enabled is false, or it is a test slice",
+					ClassUtils.getQualifiedMethodName(methods.iterator().next()));
+		}
+		return methods;
+	}
+
+	/** Only now it is known what each bean was wrapped in. */
+	@Override
+	public void afterSingletonsInstantiated() {
+		if (!beans().containsBeanDefinition(ADVISOR)) {
+			return;
+		}
+		for (String name : beans().getSingletonNames()) {
+			Object bean = beans().getSingleton(name);
+			if (bean != null) {
+				Class<?> type = ClassUtils.getUserClass(AopProxyUtils.ultimateTargetClass(bean));
+				this.checked.computeIfAbsent(type, LockedMethodCheck::lockedMethods)
+					.forEach((method) -> checkProxy(name, bean, method));
+			}
+		}
+	}
+
+	private void checkProxy(String name, Object bean, Method method) {
+		if (bean instanceof Advised) {
+			try {
+				AopUtils.selectInvocableMethod(method, bean.getClass());
+				return;
+			}
+			catch (IllegalStateException ex) {
+				throw new IllegalStateException(LockedMethod.problem(method,
+						"the proxy of bean '%s' has only its interfaces, which lack this method. Add it to one, or set spring.aop.proxy-target-class=true"
+							.formatted(name)),
+						ex);
+			}
+		}
+		// A mock has no proxy either, and needs none.
+		String early = postProcessorThatNeeds(name, new HashSet<>());
+		if (early != null) {
+			throw new IllegalStateException(LockedMethod.problem(method,
+					"bean '%s' has no proxy, because it was created early for the post-processor '%s'. Inject it there with @Lazy or an ObjectProvider"
+						.formatted(name, early)));
+		}
+	}
+
+	private @Nullable String postProcessorThatNeeds(String name, Set<String> seen) {
+		for (String dependent : beans().getDependentBeans(name)) {
+			Object bean = beans().getSingleton(dependent);
+			if (bean instanceof BeanPostProcessor || bean instanceof BeanFactoryPostProcessor) {
+				return dependent;
+			}
+			String further = seen.add(dependent) ? postProcessorThatNeeds(dependent, seen) : null;
+			if (further != null) {
+				return further;
+			}
+		}
+		return null;
+	}
+
+}

@@ -1,0 +1,140 @@
+package io.submarine.cluster.internal.job;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.BooleanSupplier;
+
+import com.google.protobuf.ByteString;
+import io.submarine.cluster.NotAppliedException;
+import io.submarine.cluster.NotAppliedException.Reason;
+import io.submarine.cluster.internal.client.ClusterClient;
+import io.submarine.cluster.internal.concurrent.Loop;
+import io.submarine.cluster.internal.lock.Ticket;
+import io.submarine.cluster.internal.protocol.Command;
+import io.submarine.cluster.internal.protocol.Compare;
+import io.submarine.cluster.internal.protocol.Get;
+import io.submarine.cluster.internal.protocol.GetResult;
+import io.submarine.cluster.internal.protocol.Keys;
+import io.submarine.cluster.internal.protocol.Operation;
+import io.submarine.cluster.internal.protocol.Put;
+import io.submarine.cluster.internal.protocol.Query;
+import io.submarine.cluster.internal.protocol.Transaction;
+import io.submarine.cluster.internal.protocol.TransactionResult;
+import org.jspecify.annotations.Nullable;
+
+/** Reads and writes the record of one job. Its futures complete on the loop. */
+final class JobStore {
+
+	/** The record of a job that no instance has any more ends by itself. */
+	private static final Duration KEPT = Duration.ofDays(30);
+
+	private static final Duration MAX_AHEAD = Duration.ofDays(3_600);
+
+	private static final Duration PAUSE = Duration.ofMillis(200);
+
+	private static final Set<Reason> LASTING = Set.of(Reason.STORE_FULL, Reason.LIMIT_EXCEEDED, Reason.INVALID_REQUEST,
+			Reason.APPLY_FAILED);
+
+	private final ClusterClient client;
+
+	private final Loop loop;
+
+	private final Duration timeout;
+
+	private final String key;
+
+	JobStore(ClusterClient client, Loop loop, Duration timeout, String job) {
+		this.client = client;
+		this.loop = loop;
+		this.timeout = timeout;
+		this.key = Keys.JOBS + Ticket.storedName(job);
+	}
+
+	static Throwable unwrap(Throwable failure) {
+		Throwable cause = failure.getCause();
+		return (failure instanceof CompletionException && cause != null) ? cause : failure;
+	}
+
+	CompletableFuture<Stored> read() {
+		return this.client
+			.query("get '" + this.key + "'", Query.newBuilder().setGet(Get.newBuilder().setKey(this.key)).build(),
+					this.timeout)
+			.whenCompleteAsync((reply, failure) -> {
+			}, this.loop)
+			.thenApply((reply) -> Stored.of(reply.getGet()));
+	}
+
+	/**
+	 * Replaces the record if it is unchanged. A repetition finds its own value, and a
+	 * late copy of the write another one than it expects, so no request has to be
+	 * resubmitted.
+	 * @param lockKey a further condition, if any
+	 * @param retry asked after each failure that may pass
+	 * @return what is stored afterwards, which is another record if a condition failed
+	 */
+	CompletableFuture<Stored> replace(Stored expected, JobRecord record, Instant now, @Nullable String lockKey,
+			BooleanSupplier retry) {
+		ByteString value = ByteString.copyFrom(record.toJson());
+		Compare.Builder unchanged = Compare.newBuilder().setKey(this.key);
+		Transaction.Builder transaction = Transaction.newBuilder()
+			.addCompare((expected.value() != null) ? unchanged.setValue(expected.value()) : unchanged.setVersion(0))
+			.addSuccess(Operation.newBuilder()
+				.setPut(Put.newBuilder().setKey(this.key).setValue(value).setTtlMillis(ttl(record, now).toMillis())))
+			.addFailure(Operation.newBuilder().setGet(Get.newBuilder().setKey(this.key)));
+		if (lockKey != null) {
+			transaction
+				.addCompare(Compare.newBuilder().setKey(lockKey).setRelation(Compare.Relation.GREATER).setVersion(0));
+		}
+		CompletableFuture<TransactionResult> result = new CompletableFuture<>();
+		send(Command.newBuilder().setTransaction(transaction).setReservedKeys(true).build(),
+				this.loop.clock().nanoTime() + 3 * this.timeout.toNanos(), retry, result);
+		return result.thenApply(
+				(done) -> done.getSucceeded() ? new Stored(value, record) : Stored.of(done.getResults(0).getGet()));
+	}
+
+	private static Duration ttl(JobRecord record, Instant now) {
+		Instant next = record.next();
+		Duration ahead = (next != null && next.isAfter(now)) ? Duration.between(now, next) : Duration.ZERO;
+		return KEPT.plus((ahead.compareTo(MAX_AHEAD) < 0) ? ahead : MAX_AHEAD);
+	}
+
+	private void send(Command command, long deadline, BooleanSupplier retry,
+			CompletableFuture<TransactionResult> result) {
+		var unused = this.client.write("put '" + this.key + "'", command, this.timeout)
+			.whenCompleteAsync((reply, failure) -> {
+				if (failure == null) {
+					result.complete(reply.getTransaction());
+				}
+				else if (!isLasting(failure) && deadline - this.loop.clock().nanoTime() > 0 && retry.getAsBoolean()) {
+					this.loop.schedule(() -> send(command, deadline, retry, result), PAUSE);
+				}
+				else {
+					result.completeExceptionally(failure);
+				}
+			}, this.loop);
+	}
+
+	/** Whether a failure needs an operator, unlike a cluster that does not answer. */
+	static boolean isLasting(Throwable failure) {
+		return unwrap(failure) instanceof NotAppliedException rejected && LASTING.contains(rejected.reason());
+	}
+
+	/**
+	 * The content of the entry.
+	 *
+	 * @param value null if there is no entry
+	 * @param record null then too, and if the value is no record
+	 */
+	record Stored(@Nullable ByteString value, @Nullable JobRecord record) {
+
+		static Stored of(GetResult result) {
+			ByteString value = result.hasEntry() ? result.getEntry().getValue() : null;
+			return new Stored(value, (value != null) ? JobRecord.parse(value.toByteArray()) : null);
+		}
+
+	}
+
+}

@@ -1,0 +1,131 @@
+package io.submarine.cluster.internal.lock;
+
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+
+import io.submarine.cluster.LockTimeoutException;
+import io.submarine.cluster.internal.concurrent.Loop;
+import io.submarine.cluster.internal.protocol.Entry;
+import io.submarine.cluster.lock.ClusterLock;
+import io.submarine.cluster.lock.ClusterLocks;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One call of {@link ClusterLocks#withLock}. The lock never leaves this object and the
+ * work, so no cancellation can leak it.
+ */
+final class LockedWork<T extends @Nullable Object> {
+
+	private static final Logger logger = LoggerFactory.getLogger(ClusterLocks.class);
+
+	private final CompletableFuture<T> result = new CompletableFuture<>();
+
+	private final TicketLocks locks;
+
+	private final LockCalls lockCalls;
+
+	private final Executor callbacks;
+
+	private final Waiter waiter;
+
+	private final Duration patience;
+
+	private final Function<ClusterLock, ? extends CompletionStage<T>> work;
+
+	LockedWork(TicketLocks locks, LockCalls lockCalls, Waiter waiter, Duration patience,
+			Function<ClusterLock, ? extends CompletionStage<T>> work) {
+		this.locks = locks;
+		this.lockCalls = lockCalls;
+		this.callbacks = lockCalls.client.callbacks();
+		this.patience = patience;
+		this.waiter = waiter;
+		this.work = work;
+	}
+
+	CompletableFuture<T> start() {
+		if (this.lockCalls.client.isRunning()) {
+			await();
+			return this.result;
+		}
+		this.callbacks.execute(() -> {
+			try {
+				this.locks.startClient();
+				await();
+			}
+			catch (Throwable ex) {
+				this.result.completeExceptionally(ex);
+			}
+		});
+		return this.result;
+	}
+
+	private void await() {
+		long begun = this.lockCalls.nanoTime();
+		this.locks.enqueue(this.waiter);
+		Loop.Task unanswered = this.lockCalls.loop.schedule(() -> this.waiter.failed(this.locks.noAnswer()),
+				this.lockCalls.timeout);
+		Loop.Task impatient = this.lockCalls.loop.schedule(() -> {
+			var unused = this.waiter.answered.thenRun(this.waiter::giveUp);
+		}, this.patience);
+		var unused = this.result.whenComplete((value, failure) -> this.waiter.giveUp());
+		var unusedToo = this.waiter.result.whenCompleteAsync((lock, failure) -> {
+			unanswered.cancel();
+			impatient.cancel();
+			this.locks.waited((lock != null) ? TicketLocks.Outcome.ACQUIRED
+					: (failure != null) ? TicketLocks.Outcome.FAILED : TicketLocks.Outcome.TAKEN, begun);
+			if (lock != null) {
+				run(lock);
+			}
+			else {
+				this.locks.withdraw(this.waiter);
+				this.result.completeExceptionally(
+						(failure != null) ? TicketLocks.notAcquired(this.waiter, failure) : timedOut());
+			}
+		}, this.callbacks);
+	}
+
+	private LockTimeoutException timedOut() {
+		Entry holder = this.waiter.holder;
+		return new LockTimeoutException(this.waiter.name, this.patience,
+				(holder != null) ? Ticket.of(holder).holder() : null);
+	}
+
+	private void run(HeldLock lock) {
+		if (this.result.isDone()) {
+			var unused = lock.release();
+			return;
+		}
+		try {
+			var unused = Objects.requireNonNull(this.work.apply(lock), "the work under a lock returned null")
+				.whenComplete((value, failure) -> finish(lock, value, failure));
+		}
+		catch (Throwable ex) {
+			finish(lock, null, ex);
+		}
+	}
+
+	@SuppressWarnings("NullAway") // Without a failure, the value is the work's.
+	private void finish(HeldLock lock, @Nullable T value, @Nullable Throwable failure) {
+		var unused = lock.release().thenRunAsync(() -> {
+			if (failure == null) {
+				this.result.complete(value);
+			}
+			else if (!this.result.completeExceptionally(unwrap(failure))) {
+				logger.warn("The work under {} failed after its caller had stopped waiting", lock, unwrap(failure));
+			}
+		}, this.callbacks);
+	}
+
+	private static Throwable unwrap(Throwable failure) {
+		Throwable cause = failure.getCause();
+		return (failure instanceof CompletionException && cause != null) ? cause : failure;
+	}
+
+}

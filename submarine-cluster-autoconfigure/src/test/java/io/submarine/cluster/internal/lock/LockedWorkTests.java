@@ -1,0 +1,213 @@
+package io.submarine.cluster.internal.lock;
+
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+import io.submarine.cluster.LockTimeoutException;
+import io.submarine.cluster.NotAppliedException;
+import io.submarine.cluster.NotAppliedException.Reason;
+import io.submarine.cluster.internal.client.ClusterClient;
+import io.submarine.cluster.internal.client.StateMachineClient;
+import io.submarine.cluster.internal.protocol.FeedRequest;
+import io.submarine.cluster.lock.ClusterLock;
+import org.assertj.core.api.ThrowableAssertAlternative;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.mockito.AdditionalAnswers;
+import org.mockito.ArgumentCaptor;
+import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Schedulers;
+
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+
+import static io.submarine.cluster.testing.Instances.await;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.mockito.ArgumentMatchers.any;
+import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.timeout;
+import static org.mockito.Mockito.verify;
+
+/** Locks for callers that must not block, and warnings for those that misuse them. */
+@ExtendWith(OutputCaptureExtension.class)
+class LockedWorkTests {
+
+	private static final Duration LONG = Duration.ofSeconds(30);
+
+	private final StateMachineClient client = new StateMachineClient();
+
+	private final TicketLocks a = process("a", LONG);
+
+	private final TicketLocks b = process("b", LONG);
+
+	@AfterEach
+	void stop() {
+		this.client.stop();
+	}
+
+	private TicketLocks process(String id, Duration timeout) {
+		return new TicketLocks(this.client, () -> id, Duration.ofHours(1), timeout, (event) -> {
+		});
+	}
+
+	private static ThrowableAssertAlternative<?> assertThatFailureOf(CompletableFuture<?> result) {
+		return assertThat(result).failsWithin(LONG).withThrowableOfType(ExecutionException.class).havingCause();
+	}
+
+	private int tickets() {
+		return this.a.tickets("x", false).values().stream().mapToInt(List::size).sum();
+	}
+
+	@Test
+	void lockIsHeldUntilTheStageCompletes() {
+		CompletableFuture<String> work = new CompletableFuture<>();
+		CompletableFuture<String> result = this.a.withLock("x", ChronoUnit.FOREVER.getDuration(), (lock) -> work);
+		await().until(() -> work.getNumberOfDependents() > 0);
+		assertThat(this.b.tryAcquire("x", Duration.ZERO)).isNull();
+		work.complete("done");
+		assertThat(result).succeedsWithin(LONG).isEqualTo("done");
+		assertThat(tickets()).isZero();
+	}
+
+	@Test
+	void workThatThrowsOrClosesTheLockReleasesItOnce() {
+		IllegalStateException failure = new IllegalStateException();
+		assertThatFailureOf(this.a.withLock("x", LONG, (lock) -> {
+			lock.close();
+			throw failure;
+		})).isSameAs(failure);
+		assertThatFailureOf(this.a.withLock("x", LONG, (lock) -> null)).withMessageContaining("returned null");
+		assertThat(tickets()).isZero();
+		assertThat(this.a.heldCount()).isZero();
+	}
+
+	@Test
+	void failureAfterThePatienceNamesTheHolder() {
+		this.b.acquire("x");
+		for (Duration patience : new Duration[] { Duration.ZERO, Duration.ofMillis(20) }) {
+			assertThatFailureOf(this.a.withLock("x", patience, CompletableFuture::completedFuture))
+				.isInstanceOfSatisfying(LockTimeoutException.class, (ex) -> {
+					assertThat(ex.lockName()).isEqualTo("x");
+					assertThat(ex.reason()).isEqualTo(Reason.LOCK_TAKEN);
+				})
+				.withMessageEndingWith("held by b");
+		}
+		await().until(() -> tickets() == 1);
+	}
+
+	@Test
+	void otherFailuresComeThroughTheFuture() {
+		assertThatFailureOf(this.a.withLock("", LONG, CompletableFuture::completedFuture))
+			.isInstanceOf(NotAppliedException.class);
+		CompletableFuture<Void> answers = new CompletableFuture<>();
+		this.client.beforeApply((command) -> answers.join());
+		try {
+			assertThatFailureOf(
+					process("c", Duration.ofMillis(50)).withLock("x", LONG, CompletableFuture::completedFuture))
+				.withMessageContainingAll("lock 'x' not acquired", "no answer");
+		}
+		finally {
+			answers.complete(null);
+		}
+	}
+
+	@Test
+	void cancellingEndsTheWait() {
+		ClusterLock other = this.b.acquire("x");
+		AtomicBoolean called = new AtomicBoolean();
+		CompletableFuture<Boolean> result = this.a.withLock("x", LONG,
+				(lock) -> CompletableFuture.completedFuture(called.getAndSet(true)));
+		await().until(() -> tickets() == 2);
+		result.cancel(true);
+		await().until(() -> tickets() == 1);
+		other.close();
+		this.a.acquire("x");
+		assertThat(called).isFalse();
+	}
+
+	@Test
+	void cancellingDoesNotReleaseTheLockOfWorkThatHasBegun(CapturedOutput output) {
+		CompletableFuture<String> work = new CompletableFuture<>();
+		CompletableFuture<String> result = this.a.withLock("x", LONG, (lock) -> work);
+		await().until(() -> work.getNumberOfDependents() > 0);
+		result.cancel(true);
+		assertThat(this.a.tryAcquire("x", Duration.ZERO)).isNull();
+		work.completeExceptionally(new IllegalStateException("too late"));
+		await().until(() -> tickets() == 0 && output.getAll().contains("too late"));
+	}
+
+	@Test
+	void cancellingAtAnyMomentLeaksNoLock() {
+		for (int i = 0; i < 300; i++) {
+			CompletableFuture<?> result = this.a.withLock("x" + i, LONG, CompletableFuture::completedFuture);
+			for (int spin = 0; spin < i * 20; spin++) {
+				Thread.onSpinWait();
+			}
+			result.cancel(true);
+		}
+		for (int i = 0; i < 300; i++) {
+			this.a.acquire("x" + i).close();
+		}
+		assertThat(tickets()).isZero();
+	}
+
+	@Test
+	void eventLoopIsNeverBlocked() {
+		assertThatIllegalStateException().isThrownBy(() -> onEventLoop(() -> this.a.acquire("x")))
+			.withMessageContainingAll("lock 'x'", "withLock");
+		assertThatIllegalStateException().isThrownBy(() -> onEventLoop(() -> this.a.holder("x")));
+		ClusterLock lock = this.a.acquire("x");
+		CompletableFuture<Void> answers = new CompletableFuture<>();
+		this.client.beforeApply((command) -> answers.join());
+		try {
+			onEventLoop(lock::close);
+		}
+		finally {
+			answers.complete(null);
+		}
+		await().until(() -> tickets() == 0);
+	}
+
+	private static void onEventLoop(Runnable call) {
+		Mono.fromRunnable(call).subscribeOn(Schedulers.single()).block(LONG.dividedBy(2));
+	}
+
+	@Test
+	void threadThatWaitsForItselfIsWarnedOnce(CapturedOutput output) {
+		this.a.acquire("x");
+		assertThat(this.a.tryAcquire("x", Duration.ZERO)).isNull();
+		assertThat(CompletableFuture.supplyAsync(() -> this.a.tryAcquire("x", Duration.ofMillis(1))).join()).isNull();
+		assertThat(output).doesNotContain("Lock 'x'");
+		assertThat(this.a.tryAcquire("x", Duration.ofMillis(1))).isNull();
+		assertThat(this.a.tryAcquire("x", Duration.ofMillis(1))).isNull();
+		assertThat(output.getAll()).containsOnlyOnce("Lock 'x' is asked for by the thread that acquired it")
+			.contains("threadThatWaitsForItselfIsWarnedOnce");
+	}
+
+	@Test
+	void lockWithTheNameOfAnElectionIsWarnedOf(CapturedOutput output) {
+		this.a.election("x");
+		this.a.acquire("x");
+		assertThat(output).contains("Lock 'x' is also an election");
+	}
+
+	@Test
+	void candidateSubscribesOnlyToTheReleasesOfItsElection() {
+		this.b.acquire("leader");
+		ClusterClient observed = mock(ClusterClient.class, AdditionalAnswers.delegatesTo(this.client));
+		TicketLocks candidate = new TicketLocks(observed, () -> "c", Duration.ofHours(1), LONG, (event) -> {
+		});
+		candidate.election("leader");
+		candidate.joinElections();
+		ArgumentCaptor<FeedRequest> request = ArgumentCaptor.forClass(FeedRequest.class);
+		verify(observed, timeout(LONG.toMillis())).feed(request.capture(), any());
+		assertThat(request.getValue().getPrefixesList()).containsExactly("_cluster/locks/leader/!");
+	}
+
+}

@@ -1,0 +1,254 @@
+package io.submarine.cluster.simulation;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import io.submarine.cluster.internal.client.RoutedClusterClient;
+import io.submarine.cluster.internal.client.TestSettings;
+import io.submarine.cluster.internal.concurrent.Loop;
+import io.submarine.cluster.internal.concurrent.SimulatedScheduler;
+import io.submarine.cluster.internal.job.Job;
+import io.submarine.cluster.internal.job.JobRecord;
+import io.submarine.cluster.internal.job.Jobs;
+import io.submarine.cluster.internal.job.Schedule;
+import io.submarine.cluster.internal.job.SimulatedRun;
+import io.submarine.cluster.internal.lock.TicketLocks;
+import io.submarine.cluster.internal.protocol.Keys;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Instances with the real client, locks and jobs, in simulated time. The calendar of the
+ * jobs can jump, so that a run need not simulate the heartbeats of idle hours.
+ */
+final class JobSimulation implements AutoCloseable {
+
+	static final Instant BEGIN = Instant.parse("2030-01-01T00:00:00.500Z");
+
+	private static final Duration LIMIT = Duration.ofSeconds(5);
+
+	private static final Pattern REPORT = Pattern.compile(
+			"Job '(.*)' (?:has missed|skips|was interrupted in) its (?:time |run for |\\d+ times from )(\\S+Z)(?: to (\\S+Z))?");
+
+	final SimulatedScheduler time;
+
+	final RandomGenerator random;
+
+	final SimulatedCluster cluster;
+
+	/** Those that have not ended. */
+	final List<Instance> instances = new ArrayList<>();
+
+	private final List<Start> starts = new ArrayList<>();
+
+	private final ListAppender<ILoggingEvent> log = new ListAppender<>();
+
+	private final Logger library = (Logger) LoggerFactory.getLogger("io.submarine.cluster");
+
+	private final @Nullable Level level = this.library.getLevel();
+
+	private final Logger logger = (Logger) LoggerFactory.getLogger(Jobs.class);
+
+	private Duration jumped = Duration.ZERO;
+
+	private int started;
+
+	JobSimulation(long seed) {
+		this.time = new SimulatedScheduler(seed);
+		this.random = this.time.newRandom();
+		this.cluster = new SimulatedCluster(this.time.newLoop("cluster"), this.time.newRandom(),
+				(command, before, after) -> {
+				});
+		this.library.setLevel(Level.OFF);
+		this.logger.setLevel(Level.INFO);
+		this.logger.setAdditive(false);
+		this.logger.addAppender(this.log);
+		this.log.start();
+	}
+
+	@Override
+	public void close() {
+		this.logger.detachAppender(this.log);
+		this.logger.setAdditive(true);
+		this.logger.setLevel(null);
+		this.library.setLevel(this.level);
+	}
+
+	/** The times that are multiples of a period. */
+	static Schedule.Cron every(Duration period) {
+		long seconds = period.toSeconds();
+		return new Schedule.Cron("every " + period,
+				(after) -> Instant.ofEpochSecond((after.getEpochSecond() / seconds + 1) * seconds));
+	}
+
+	/** What a correct clock shows. */
+	Instant now() {
+		return BEGIN.plus(this.time.elapsed()).plus(this.jumped);
+	}
+
+	void jumpTo(Instant later) {
+		this.jumped = this.jumped.plus(Duration.between(now(), later));
+	}
+
+	void advance(Duration duration) {
+		this.time.advance(duration);
+	}
+
+	void await(String what, Duration limit, BooleanSupplier condition) {
+		History.check(this.time.advance(limit, condition), "not in time", what);
+	}
+
+	Instance start(Duration skew, int threads, List<Task> tasks) {
+		Instance instance = new Instance("i" + ++this.started, skew, threads, tasks);
+		this.instances.add(instance);
+		return instance;
+	}
+
+	Instance start(Task... tasks) {
+		return start(Duration.ZERO, 1, List.of(tasks));
+	}
+
+	List<Start> starts(String job) {
+		return this.starts.stream().filter((start) -> start.job().equals(job)).toList();
+	}
+
+	JobRecord record(String job) {
+		return JobRecord.parse(this.cluster.committed().get(Keys.JOBS + job).getValue().toByteArray());
+	}
+
+	boolean hasRecord(String job) {
+		return this.cluster.committed().get(Keys.JOBS + job) != null;
+	}
+
+	List<String> warnings() {
+		return this.log.list.stream()
+			.filter((event) -> event.getLevel().isGreaterOrEqual(Level.WARN))
+			.map(ILoggingEvent::getFormattedMessage)
+			.toList();
+	}
+
+	/** The times that the log names as missed, skipped or interrupted. */
+	List<Instant> reported(String job, Schedule.Cron cron) {
+		List<Instant> times = new ArrayList<>();
+		for (ILoggingEvent event : this.log.list) {
+			Matcher report = REPORT.matcher(event.getFormattedMessage());
+			if (report.lookingAt() && report.group(1).equals(job)) {
+				Instant last = Instant.parse(report.group((report.group(3) != null) ? 3 : 2));
+				Stream.iterate(Instant.parse(report.group(2)), (each) -> !each.isAfter(last), cron.after()::apply)
+					.forEach(times::add);
+			}
+		}
+		return times;
+	}
+
+	record Task(String name, Schedule schedule, Supplier<Duration> duration) {
+
+		Task(String name, Schedule schedule) {
+			this(name, schedule, () -> Duration.ofMillis(50));
+		}
+
+	}
+
+	record Start(String job, Instant planned, Instant at, String instance) {
+	}
+
+	final class Instance {
+
+		final String name;
+
+		final Duration skew;
+
+		final SimulatedScheduler scheduler = JobSimulation.this.time.newProcess();
+
+		final SimulatedNetwork network;
+
+		private final Loop loop = this.scheduler.newLoop("application");
+
+		private final TicketLocks locks;
+
+		private final Jobs jobs;
+
+		/** What waits for a thread. */
+		private final Queue<Runnable> waiting = new ArrayDeque<>();
+
+		private int freeThreads;
+
+		Instance(String name, Duration skew, int threads, List<Task> tasks) {
+			this.name = name;
+			this.skew = skew;
+			this.freeThreads = threads;
+			SimulatedCluster servers = JobSimulation.this.cluster;
+			this.network = new SimulatedNetwork(servers, this.loop, JobSimulation.this.time.newLoop("network"),
+					this.scheduler.newRandom());
+			RoutedClusterClient client = new RoutedClusterClient(TestSettings
+				.of(SimulatedCluster.NAME, name, servers.servers.stream().map((server) -> server.address).toList())
+				.sessionTtl(Duration.ofSeconds(9))
+				.build(), this.network, null, this.scheduler);
+			this.locks = new TicketLocks(client, () -> name, Duration.ofSeconds(9), LIMIT, (event) -> {
+			});
+			this.jobs = new Jobs(client, this.locks, () -> name, LIMIT, Duration.ofMinutes(15));
+			client.start();
+			this.locks.joinElections();
+			this.jobs.add(tasks.stream().map(this::job).toList());
+		}
+
+		private Job job(Task task) {
+			return new Job(task.name(), task.schedule(), () -> now().plus(this.skew), (attempt) -> {
+				this.waiting.add(() -> {
+					var unused = SimulatedRun.begin(attempt)
+						.thenAccept((run) -> this.loop.execute(() -> work(task, run.orElse(null))));
+				});
+				takeThread();
+			});
+		}
+
+		private void takeThread() {
+			if (this.freeThreads > 0 && !this.waiting.isEmpty()) {
+				this.freeThreads--;
+				this.loop.execute(this.waiting.remove());
+			}
+		}
+
+		private void work(Task task, @Nullable SimulatedRun run) {
+			if (run != null) {
+				JobSimulation.this.starts.add(new Start(task.name(), run.planned(), now(), this.name));
+			}
+			this.loop.schedule(() -> {
+				if (run != null) {
+					run.end();
+				}
+				this.freeThreads++;
+				takeThread();
+			}, (run != null) ? task.duration().get() : Duration.ZERO);
+		}
+
+		/** Ends this instance when its runs have ended. */
+		CompletableFuture<?> stop() {
+			JobSimulation.this.instances.remove(this);
+			return CompletableFuture.allOf(this.locks.resign(), this.jobs.runsEnded()).thenRun(this::kill);
+		}
+
+		void kill() {
+			JobSimulation.this.instances.remove(this);
+			this.scheduler.pause(Duration.ofDays(3_650));
+			this.network.breakConnections();
+		}
+
+	}
+
+}

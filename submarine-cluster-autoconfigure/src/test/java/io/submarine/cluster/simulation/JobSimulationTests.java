@@ -1,0 +1,175 @@
+package io.submarine.cluster.simulation;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+import io.submarine.cluster.internal.job.Schedule.Cron;
+import io.submarine.cluster.simulation.JobSimulation.Instance;
+import io.submarine.cluster.simulation.JobSimulation.Start;
+import io.submarine.cluster.simulation.JobSimulation.Task;
+import org.junit.jupiter.api.Test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/**
+ * Jobs under random deployments, crashes and pauses, with clocks that are minutes apart.
+ * {@code -Dsimulation.seeds}, {@code -Dsimulation.first} and {@code -Dsimulation.seed}
+ * work as in {@link ClientSimulationTests}; a tenth of the seeds run here, and one year
+ * for each thousand.
+ */
+class JobSimulationTests {
+
+	private static final Cron OFTEN = JobSimulation.every(Duration.ofSeconds(2));
+
+	private static final Cron DAILY = JobSimulation.every(Duration.ofDays(1));
+
+	private static final Cron HOURLY = JobSimulation.every(Duration.ofHours(1));
+
+	private static final int MAX_SKEW_SECONDS = 180;
+
+	@Test
+	void eachTimeOfAFrequentJobStartsOnceOrIsReported() {
+		forSeeds(10, (simulation) -> {
+			Task often = new Task("often", OFTEN,
+					() -> upTo(simulation, (simulation.random.nextInt(10) > 0) ? 500 : 8_000));
+			Task other = new Task("other", JobSimulation.every(Duration.ofSeconds(7)), () -> upTo(simulation, 3_000));
+			int skew = simulation.random.nextBoolean() ? 3 : MAX_SKEW_SECONDS;
+			// Two sets of jobs, and so two leaders with a common job.
+			Runnable start = () -> start(simulation, skew,
+					simulation.random.nextBoolean() ? List.of(often) : List.of(often, other));
+			Stream.of(start, start, start).forEach(Runnable::run);
+			simulation.await("a record", Duration.ofSeconds(10), () -> simulation.hasRecord("often"));
+			Instant from = simulation.record("often").coveredUntil();
+			simulation.cluster.refusals = simulation.random.nextBoolean() ? simulation.random.nextDouble(0.2) : 0;
+			for (int step = 0; step < 25; step++) {
+				simulation.advance(upTo(simulation, 4_000));
+				disturb(simulation, start);
+			}
+			heal(simulation);
+			// Past all that a clock which is ahead may have covered.
+			simulation.jumpTo(simulation.now().plusSeconds(2L * skew));
+			int before = simulation.starts("often").size();
+			Instant until = simulation.now().minusSeconds(skew);
+			simulation.advance(Duration.ofSeconds(100));
+			assertThat(simulation.starts("often").size()).as("runs after the faults").isGreaterThan(before + 5);
+			checkTimes(simulation, "often", OFTEN, from, until);
+		});
+	}
+
+	@Test
+	void dailyJobRunsOnEachDayOfAYearOnWhichAnInstanceIsThere() {
+		forSeeds(1_000, (simulation) -> {
+			List<Task> tasks = List.of(new Task("daily", DAILY, () -> upTo(simulation, 5_000)),
+					new Task("hourly", HOURLY));
+			Runnable start = () -> start(simulation, MAX_SKEW_SECONDS, tasks);
+			simulation.jumpTo(JobSimulation.BEGIN.plus(Duration.ofMinutes(30)));
+			Instant from = simulation.now();
+			Stream.of(start, start).forEach(Runnable::run);
+			simulation.advance(Duration.ofSeconds(10));
+			Set<Instant> outages = new HashSet<>();
+			Instant due = from.truncatedTo(ChronoUnit.DAYS);
+			for (int day = 0; day < 365; day++) {
+				due = due.plus(Duration.ofDays(1));
+				if (simulation.random.nextInt(30) == 0) {
+					outages.add(due);
+					List.copyOf(simulation.instances).forEach(Instance::kill);
+					simulation.jumpTo(due.plus(Duration.ofMinutes(30)));
+					Stream.of(start, start).forEach(Runnable::run);
+				}
+				else {
+					// Timers notice a jump within a minute. The oldest instance leads.
+					simulation.jumpTo(due.minus(simulation.instances.get(0).skew).minusSeconds(62));
+					simulation.advance(Duration.ofSeconds(57));
+					for (int step = 0; step < 3; step++) {
+						simulation.advance(upTo(simulation, 4_000));
+						disturb(simulation, start);
+					}
+					heal(simulation);
+					simulation.advance(Duration.ofSeconds(20));
+					simulation.jumpTo(due.plusSeconds(2L * MAX_SKEW_SECONDS));
+				}
+				Instant today = due;
+				simulation.await("the time " + today, Duration.ofMinutes(2),
+						() -> !simulation.record("daily").coveredUntil().isBefore(today));
+				simulation.advance(Duration.ofSeconds(6));
+			}
+			simulation.advance(Duration.ofMinutes(2));
+			checkTimes(simulation, "daily", DAILY, from, due);
+			checkTimes(simulation, "hourly", HOURLY, from, due);
+			assertThat(simulation.warnings().stream().filter((line) -> line.startsWith("Job 'daily' has missed")))
+				.hasSameSizeAs(outages);
+			assertThat(simulation.starts("daily")).hasSizeGreaterThan(330)
+				.noneMatch((run) -> outages.contains(run.planned()));
+		});
+	}
+
+	private static void forSeeds(int share, Consumer<JobSimulation> run) {
+		Long only = Long.getLong("simulation.seed");
+		long first = (only != null) ? only : Long.getLong("simulation.first", 1);
+		long count = (only != null) ? 1 : Math.max(1, Long.getLong("simulation.seeds", 1_000) / share);
+		for (long seed = first; seed < first + count; seed++) {
+			try (JobSimulation simulation = new JobSimulation(seed)) {
+				run.accept(simulation);
+			}
+			catch (AssertionError | RuntimeException ex) {
+				throw new AssertionError("replay with -Dsimulation.seed=%s: %s".formatted(seed, ex), ex);
+			}
+		}
+	}
+
+	private static void start(JobSimulation simulation, int maxSkew, List<Task> tasks) {
+		Instance instance = simulation.start(Duration.ofSeconds(simulation.random.nextInt(-maxSkew, maxSkew + 1)),
+				simulation.random.nextInt(1, 3), tasks);
+		instance.network.losses = (simulation.random.nextInt(4) == 0) ? simulation.random.nextDouble(0.05) : 0;
+	}
+
+	private static void disturb(JobSimulation simulation, Runnable start) {
+		// The oldest instance is most likely to lead.
+		Instance instance = simulation.instances
+			.get(simulation.random.nextBoolean() ? 0 : simulation.random.nextInt(simulation.instances.size()));
+		Duration duration = upTo(simulation, simulation.random.nextBoolean() ? 1_500 : 12_000);
+		switch (simulation.random.nextInt(8)) {
+			case 0, 1 -> {
+				var unused = instance.stop();
+				start.run();
+			}
+			case 2 -> {
+				instance.kill();
+				start.run();
+			}
+			case 3 -> instance.scheduler.pause(duration);
+			case 4 -> instance.scheduler.sleep(duration);
+			case 5 -> instance.network.stall(duration);
+			case 6 -> simulation.cluster.elect(duration);
+			default -> simulation.cluster.crash(simulation.cluster.servers.get(simulation.random.nextInt(3)), duration,
+					upTo(simulation, 2_000));
+		}
+	}
+
+	private static void heal(JobSimulation simulation) {
+		simulation.cluster.refusals = 0;
+		simulation.instances.forEach((instance) -> instance.network.losses = 0);
+	}
+
+	private static void checkTimes(JobSimulation simulation, String job, Cron cron, Instant from, Instant until) {
+		List<Instant> known = new ArrayList<>(simulation.starts(job).stream().map(Start::planned).toList());
+		assertThat(known).as("started times of " + job).doesNotHaveDuplicates();
+		known.addAll(simulation.reported(job, cron));
+		Set<Instant> all = Set.copyOf(known);
+		assertThat(Stream.iterate(cron.after().apply(from), (time) -> !time.isAfter(until), cron.after()::apply)
+			.filter((time) -> !all.contains(time))).as("times of %s that neither started nor were reported", job)
+			.isEmpty();
+	}
+
+	private static Duration upTo(JobSimulation simulation, int millis) {
+		return Duration.ofMillis(simulation.random.nextInt(millis));
+	}
+
+}
