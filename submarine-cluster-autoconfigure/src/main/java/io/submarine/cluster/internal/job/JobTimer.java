@@ -32,7 +32,8 @@ final class JobTimer {
 
 	private static final Logger logger = LoggerFactory.getLogger(Jobs.class);
 
-	private static final Duration RETRY = Duration.ofSeconds(1);
+	/** So that a job passes on within a second after a run on another instance. */
+	private static final Duration RETRY = Duration.ofMillis(500);
 
 	/** Timers count by the monotonic clock, which misses a sleep and a new wall time. */
 	private static final Duration MAX_WAIT = Duration.ofMinutes(1);

@@ -15,7 +15,7 @@
  * {@code Attempt} takes these steps:
  * <ol>
  * <li>Acquire the lock, without waiting. If it is taken or a call fails, the timer tries
- * again in a second: a time stays due until it is stored.</li>
+ * again shortly: a time stays due until it is stored.</li>
  * <li>Read the record. A start without an end was interrupted.</li>
  * <li>Log the times that are missed, <i>then</i> store the planned time and the start, on
  * condition of the lock and of the record that was read.</li>

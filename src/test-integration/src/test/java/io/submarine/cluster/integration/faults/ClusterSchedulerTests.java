@@ -50,8 +50,7 @@ class ClusterSchedulerTests {
 		first.process().send("next-run " + FaultForm.choose(2000, 5000));
 		first.awaitFirst("begun", "long");
 		assertThat(first.process().terminate(ClusterProcesses.LIMIT)).isTrue();
-		// The next leader asks for a lock that is taken once in a second.
-		FaultForm.assertWithin(Duration.ofSeconds(2), "next run after the long one",
+		FaultForm.assertWithin(Duration.ofSeconds(1), "next run after the long one",
 				first.awaitFirst("ended", "long").at(), second.awaitFirst("begun", "delayed").at());
 
 		second.awaitFirst("begun", "cron");
