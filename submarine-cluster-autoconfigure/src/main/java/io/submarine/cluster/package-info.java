@@ -25,7 +25,7 @@
  * <b>An event</b> is a write, too. Applied changes and events form the feed, one sequence
  * by revision ({@code internal.state.RetainedFeed}).
  * {@code internal.server.read.FeedStreams} sends it to the processes, where
- * {@code internal.feed.FeedReader} hands it to watches, the directory and
+ * {@code internal.feed.FeedFollower} hands it to watches, the directory and
  * {@code internal.event.ListenerContainer}, which calls the listener and stores its
  * position.
  * <p>

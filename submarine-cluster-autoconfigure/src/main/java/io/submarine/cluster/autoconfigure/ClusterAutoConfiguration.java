@@ -10,6 +10,7 @@ import io.submarine.cluster.event.ClusterEventPublisher;
 import io.submarine.cluster.internal.event.ClusterEventListeners;
 import io.submarine.cluster.internal.node.ClusterNode;
 import io.submarine.cluster.internal.server.JRaftClusterServer;
+import io.submarine.cluster.internal.workbench.LockingInterpreterStarter;
 import io.submarine.cluster.lock.ClusterLocks;
 import io.submarine.cluster.lock.LeaderElection;
 import io.submarine.cluster.metadata.ClusterMetadataOperations;
@@ -122,8 +123,8 @@ public final class ClusterAutoConfiguration {
 	@Primary
 	@ConditionalOnBean(ClusterNode.class)
 	@ConditionalOnMissingBean
-	InterpreterStarter interpreterStarter(Cluster cluster, ObjectProvider<PlacementStrategy> strategy) {
-		return new InterpreterStarter(cluster.members(), cluster.locks(), cluster.metadata(),
+	InterpreterStarter interpreterStarter(ClusterNode cluster, ObjectProvider<PlacementStrategy> strategy) {
+		return new LockingInterpreterStarter(cluster.members(), cluster.locks(), cluster.metadata(),
 				strategy.getIfAvailable(PlacementStrategy::leastProcesses));
 	}
 

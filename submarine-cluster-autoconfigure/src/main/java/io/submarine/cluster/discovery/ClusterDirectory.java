@@ -38,6 +38,18 @@ public interface ClusterDirectory {
 	Optional<ClusterMember> find(String id);
 
 	/**
+	 * Finds all fields that a member has registered, with its state and its last report.
+	 * Does not wait for new reports: to get them, call {@link #reports()} first.
+	 * {@code ServerMeta} and {@code InterpreterMeta} name the fields, and give them
+	 * types.
+	 * @param kind the kind of the member
+	 * @param id the id of the member
+	 * @return a copy of the fields, as JSON's texts, numbers, lists and maps; empty if
+	 * there is no such member
+	 */
+	Optional<Map<String, Object>> details(ClusterMember.Kind kind, String id);
+
+	/**
 	 * Waits until a member has joined. Blocks. Listeners that block do not delay it.
 	 * @param id the id of the member
 	 * @param timeout how long to wait, from 1 ms to 1 hour

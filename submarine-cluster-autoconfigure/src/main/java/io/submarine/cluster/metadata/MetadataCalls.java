@@ -3,6 +3,7 @@ package io.submarine.cluster.metadata;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 import io.submarine.cluster.NotAppliedException;
@@ -11,6 +12,7 @@ import io.submarine.cluster.RequestId;
 import io.submarine.cluster.internal.client.ClusterClient;
 import io.submarine.cluster.internal.client.ReplyReader;
 import io.submarine.cluster.internal.client.TimeLimit;
+import io.submarine.cluster.internal.feed.PrefixReader;
 import io.submarine.cluster.internal.observation.ObservedClient;
 import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.Compare;
@@ -21,11 +23,13 @@ import io.submarine.cluster.internal.protocol.Get;
 import io.submarine.cluster.internal.protocol.Keys;
 import io.submarine.cluster.internal.protocol.LeaseGrant;
 import io.submarine.cluster.internal.protocol.LeaseRevoke;
+import io.submarine.cluster.internal.protocol.ListQuery;
 import io.submarine.cluster.internal.protocol.LocalServer;
 import io.submarine.cluster.internal.protocol.Operation;
 import io.submarine.cluster.internal.protocol.Put;
 import io.submarine.cluster.internal.protocol.PutResult;
 import io.submarine.cluster.internal.protocol.Query;
+import io.submarine.cluster.internal.protocol.QueryReply;
 import io.submarine.cluster.internal.protocol.Reply;
 import io.submarine.cluster.metadata.Transaction.KeyCondition;
 import io.submarine.cluster.metadata.Transaction.Step;
@@ -123,10 +127,20 @@ final class MetadataCalls {
 		}
 		checkPrefix("list", keyOrPrefix);
 		String what = "list '" + keyOrPrefix + "'";
-		return ReplyReader.ofRead(what, new EntryReader(this, what).read(keyOrPrefix, options), (found) -> {
-			options.checkStaleness("list", keyOrPrefix, found.staleness());
+		return ReplyReader.ofRead(what, readPrefix(what, keyOrPrefix, options), (found) -> {
+			options.checkStaleness("list", keyOrPrefix, Duration.ofMillis(found.getStalenessMillis()));
 			return this.codec.list(what, found, type);
 		});
+	}
+
+	/** Reads the page that the options ask for, or else all entries. */
+	CompletableFuture<QueryReply> readPrefix(String what, String prefix, ReadOptions options) {
+		Query query = options.query()
+			.setList(ListQuery.newBuilder().setPrefix(prefix).setLimit(options.limit).setAfter(options.after))
+			.build();
+		return options.isPage() ? this.observed.query(what, query, this.timeout)
+				: new PrefixReader(this.client.scheduler(), this.observed::query, this.observed::scan).read(what, query,
+						this.timeout);
 	}
 
 	static boolean isPrefix(String keyOrPrefix) {

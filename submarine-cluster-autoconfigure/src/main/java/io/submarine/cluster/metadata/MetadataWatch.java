@@ -22,7 +22,7 @@ import io.submarine.cluster.internal.feed.FeedItem;
 import io.submarine.cluster.internal.feed.FeedWatch;
 import io.submarine.cluster.internal.protocol.Entry;
 import io.submarine.cluster.internal.protocol.Keys;
-import io.submarine.cluster.metadata.EntryReader.Found;
+import io.submarine.cluster.internal.protocol.QueryReply;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -73,9 +73,8 @@ final class MetadataWatch<T> extends FeedWatch implements Watch {
 	@Override
 	protected @Nullable CompletableFuture<Runnable> readPresent() {
 		Map<String, Long> known = this.present;
-		return (known == null) ? null
-				: new EntryReader(this.metadataCalls, this.what).read(this.keyOrPrefix, ReadOptions.of())
-					.thenApply((found) -> () -> reportDifferences(known, found));
+		return (known == null) ? null : this.metadataCalls.readPrefix(this.what, this.keyOrPrefix, ReadOptions.of())
+			.thenApply((found) -> () -> reportDifferences(known, found));
 	}
 
 	/** The keys stay, so that those which the new data lacks are reported as deleted. */
@@ -86,11 +85,12 @@ final class MetadataWatch<T> extends FeedWatch implements Watch {
 		}
 	}
 
-	private void reportDifferences(Map<String, Long> known, Found found) {
-		enter(found.dataSet());
+	private void reportDifferences(Map<String, Long> known, QueryReply found) {
+		enter(found.getDataSet());
 		List<MetadataChange<T>> changes = new ArrayList<>();
 		Set<String> deleted = new HashSet<>(known.keySet());
-		List<Entry> entries = found.entries()
+		List<Entry> entries = found.getList()
+			.getEntriesList()
 			.stream()
 			// For a single key, the answer also has longer keys that begin with it.
 			.filter((entry) -> isWatched(entry.getKey()))
@@ -105,10 +105,10 @@ final class MetadataWatch<T> extends FeedWatch implements Watch {
 		});
 		for (String key : deleted) {
 			known.remove(key);
-			changes.add(new MetadataChange<>(key, Optional.empty(), found.revision()));
+			changes.add(new MetadataChange<>(key, Optional.empty(), found.getRevision()));
 		}
 		if (notify(changes)) {
-			advance(found.revision());
+			advance(found.getRevision());
 		}
 	}
 

@@ -123,7 +123,7 @@ public final class ReadOptions {
 		return Query.newBuilder().setConsistency(consistency()).setMinRevision(this.minRevision);
 	}
 
-	Query.Consistency consistency() {
+	private Query.Consistency consistency() {
 		return this.local ? Query.Consistency.LOCAL : Query.Consistency.LINEARIZABLE;
 	}
 

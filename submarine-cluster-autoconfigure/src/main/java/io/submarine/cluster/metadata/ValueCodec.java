@@ -1,6 +1,7 @@
 package io.submarine.cluster.metadata;
 
 import java.lang.reflect.Type;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -14,7 +15,7 @@ import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.NotAppliedException.Reason;
 import io.submarine.cluster.ReadFailedException;
 import io.submarine.cluster.internal.protocol.Entry;
-import io.submarine.cluster.metadata.EntryReader.Found;
+import io.submarine.cluster.internal.protocol.QueryReply;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -93,11 +94,11 @@ final class ValueCodec {
 	}
 
 	/** An entry that cannot be read does not hide the others. */
-	<T> MetadataList<T> list(String what, Found found, ParameterizedTypeReference<T> type) {
-		List<MetadataEntry<T>> entries = new ArrayList<>(found.entries().size());
+	<T> MetadataList<T> list(String what, QueryReply found, ParameterizedTypeReference<T> type) {
+		List<MetadataEntry<T>> entries = new ArrayList<>(found.getList().getEntriesCount());
 		SortedMap<String, ReadFailedException> unreadable = new TreeMap<>();
 		long fingerprint = 0;
-		for (Entry entry : found.entries()) {
+		for (Entry entry : found.getList().getEntriesList()) {
 			try {
 				entries.add(entry(entry, type));
 			}
@@ -108,9 +109,11 @@ final class ValueCodec {
 		}
 		if (!unreadable.isEmpty() && isNews(fingerprint)) {
 			logger.warn("{} leaves out {} of {} entries: see MetadataList.unreadable(). The first: {}", what,
-					unreadable.size(), found.entries().size(), unreadable.values().iterator().next().getMessage());
+					unreadable.size(), found.getList().getEntriesCount(),
+					unreadable.values().iterator().next().getMessage());
 		}
-		return new MetadataList<>(entries, unreadable, found.more(), found.revision(), found.staleness());
+		return new MetadataList<>(entries, unreadable, found.getList().getMore(), found.getRevision(),
+				Duration.ofMillis(found.getStalenessMillis()));
 	}
 
 	private synchronized boolean isNews(long fingerprint) {

@@ -9,6 +9,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Receives the changes or events of a watch in the order of their revisions, one call at
  * a time. It may block and call the cluster. Meanwhile, nothing further is fetched.
+ * All watches share a few threads, unless they have {@link WatchOptions#executor their
+ * own executor}. While all of these block, no other watch is called; a warning is logged
+ * after 5 seconds.
  *
  * @param <E> the type of the items: changes or events
  */

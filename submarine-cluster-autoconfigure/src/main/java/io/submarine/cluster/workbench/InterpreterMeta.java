@@ -6,7 +6,6 @@ import java.util.Optional;
 
 import io.submarine.cluster.ClusterMember;
 import io.submarine.cluster.discovery.ClusterDirectory;
-import io.submarine.cluster.internal.discovery.FeedClusterDirectory;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.PropertyNamingStrategies.UpperSnakeCaseStrategy;
 import tools.jackson.databind.annotation.JsonNaming;
@@ -57,8 +56,7 @@ public record InterpreterMeta(@Nullable String intpTserverHost, @Nullable Intege
 	 * @return its data with the last report; empty if there is no such client
 	 */
 	public static Optional<InterpreterMeta> find(ClusterDirectory directory, String id) {
-		return FeedClusterDirectory.of(directory)
-			.details(ClusterMember.Kind.CLIENT, id)
+		return directory.details(ClusterMember.Kind.CLIENT, id)
 			.map((all) -> JsonMapper.shared().convertValue(all, InterpreterMeta.class));
 	}
 

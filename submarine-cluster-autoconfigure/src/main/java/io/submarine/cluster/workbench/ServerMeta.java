@@ -1,13 +1,13 @@
 package io.submarine.cluster.workbench;
 
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
 import io.submarine.cluster.ClusterMember;
 import io.submarine.cluster.discovery.ClusterDirectory;
-import io.submarine.cluster.internal.discovery.FeedClusterDirectory;
 import io.submarine.cluster.internal.registration.MemberRecord;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.PropertyNamingStrategies.UpperSnakeCaseStrategy;
@@ -62,22 +62,22 @@ public record ServerMeta(@Nullable String submarineServerHost, @Nullable Integer
 	 * @return its data with the last report; empty if there is no such server
 	 */
 	public static Optional<ServerMeta> find(ClusterDirectory directory, String id) {
-		FeedClusterDirectory members = FeedClusterDirectory.of(directory);
-		return members.details(ClusterMember.Kind.SERVER, id).map((all) -> {
-			List<String> started = startedFor(members, id);
-			all.put("INTP_PROCESS_COUNT", started.size())
-				.set("INTP_PROCESS_LIST", JsonMapper.shared().valueToTree(started));
+		return directory.details(ClusterMember.Kind.SERVER, id).map((details) -> {
+			List<String> started = startedFor(directory, id);
+			Map<String, Object> all = new HashMap<>(details);
+			all.put("INTP_PROCESS_COUNT", started.size());
+			all.put("INTP_PROCESS_LIST", started);
 			return JsonMapper.shared().convertValue(all, ServerMeta.class);
 		});
 	}
 
-	private static List<String> startedFor(FeedClusterDirectory members, String server) {
-		return members.all()
+	private static List<String> startedFor(ClusterDirectory directory, String server) {
+		return directory.all()
 			.stream()
 			.filter((member) -> member.kind() == ClusterMember.Kind.CLIENT)
 			.map(ClusterMember::id)
-			.filter((id) -> members.record(ClusterMember.Kind.CLIENT, id)
-				.filter((record) -> server.equals(record.path(MemberRecord.STARTED_FOR).asString("")))
+			.filter((id) -> directory.details(ClusterMember.Kind.CLIENT, id)
+				.filter((details) -> server.equals(details.get(MemberRecord.STARTED_FOR)))
 				.isPresent())
 			.toList();
 	}

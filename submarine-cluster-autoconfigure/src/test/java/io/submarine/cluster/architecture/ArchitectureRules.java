@@ -52,7 +52,8 @@ import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.sli
 /** The rules, for a library whose packages are below {@code base}. */
 final class ArchitectureRules {
 
-	private static final String[] WIRING = { "autoconfigure", "health", "internal.metrics", "endpoint" };
+	private static final String[] WIRING = { "autoconfigure", "internal.health", "internal.metrics",
+			"internal.endpoint" };
 
 	private static final String[] BRIDGES = { "bridge.cache", "bridge.cloud", "bridge.integration", "bridge.locking",
 			"bridge.scheduling", "bridge.shedlock" };
@@ -211,13 +212,8 @@ final class ArchitectureRules {
 			.because("what a method shows must be kept; internal types may change with each version");
 	}
 
-	/**
-	 * Three packages are exempt: their public constructors and methods take the
-	 * interfaces from the application, and may show no internal type.
-	 */
 	ArchRule partsAreGiven() {
-		return noClasses().that(not(this.layers.in("health", "endpoint", "workbench")))
-			.should(testTheClassOfAPart())
+		return noClasses().should(testTheClassOfAPart())
 			.because("code that asks whether a part of a cluster is ours does nothing for a wrapper or a mock;"
 					+ " let the wiring give it the part of a ClusterNode");
 	}
@@ -227,19 +223,23 @@ final class ArchitectureRules {
 			.or(assignableTo(ClusterLocks.class))
 			.or(assignableTo(ClusterDirectory.class))
 			.or(assignableTo(ClusterEventPublisher.class));
-		return new ArchCondition<>("test the class of a part of a cluster, by instanceof or by its method 'of'") {
+		return new ArchCondition<>("test the class of a part of a cluster, by instanceof or by Class.isInstance") {
 
 			@Override
 			public void check(JavaClass type, ConditionEvents events) {
 				type.getInstanceofChecks()
 					.stream()
-					.filter((check) -> part.test(check.getRawType()) && !check.getRawType().equals(type))
+					.filter((check) -> part.test(check.getRawType()))
 					.forEach((check) -> events.add(SimpleConditionEvent.satisfied(check,
 							check.getOwner().getFullName() + " tests for " + check.getRawType().getSimpleName())));
-				type.getAccessesFromSelf()
-					.stream()
-					.filter((access) -> part.test(access.getTargetOwner()) && access.getName().equals("of"))
-					.forEach((access) -> events.add(SimpleConditionEvent.satisfied(access, access.getDescription())));
+				for (JavaCodeUnit code : type.getCodeUnits()) {
+					if (code.getReferencedClassObjects().stream().anyMatch((literal) -> part.test(literal.getRawType()))
+							&& code.getAccessesFromSelf()
+								.stream()
+								.anyMatch((access) -> access.getName().equals("isInstance"))) {
+						events.add(SimpleConditionEvent.satisfied(code, code.getFullName() + " tests with isInstance"));
+					}
+				}
 			}
 
 		};

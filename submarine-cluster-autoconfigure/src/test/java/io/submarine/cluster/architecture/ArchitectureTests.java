@@ -81,7 +81,7 @@ class ArchitectureTests {
 		JavaClasses wrong = new ClassFileImporter().importPackages(WRONG_BASE, BASE + ".internal.lock", BASE + ".lock");
 		assertThatExceptionOfType(AssertionError.class)
 			.isThrownBy(() -> new ArchitectureRules(WRONG_BASE).partsAreGiven().check(wrong))
-			.withMessageContainingAll("because", "AsksForOurClass.byInstanceof", "AsksForOurClass.byOf");
+			.withMessageContainingAll("because", "AsksForOurClass.byInstanceof", "AsksForOurClass.byIsInstance");
 	}
 
 }

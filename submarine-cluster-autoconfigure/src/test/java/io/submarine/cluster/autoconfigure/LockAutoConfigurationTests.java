@@ -9,10 +9,10 @@ import java.util.concurrent.FutureTask;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.submarine.cluster.Cluster;
 import io.submarine.cluster.NotAppliedException.Reason;
-import io.submarine.cluster.endpoint.ClusterEndpoint;
+import io.submarine.cluster.internal.endpoint.ClusterEndpoint;
 import io.submarine.cluster.internal.metrics.ClusterMetrics;
-import io.submarine.cluster.internal.metrics.ClusterMetrics.Parts;
 import io.submarine.cluster.internal.node.ClusterNode;
+import io.submarine.cluster.internal.node.ClusterParts;
 import io.submarine.cluster.lock.ClusterLock;
 import io.submarine.cluster.lock.ClusterLocks;
 import io.submarine.cluster.lock.LeaderElection;
@@ -113,7 +113,7 @@ class LockAutoConfigurationTests {
 		ClusterNode server = candidate(true).getBean(ClusterNode.class);
 		Cluster client = candidate(false).getBean(Cluster.class);
 		SimpleMeterRegistry meters = new SimpleMeterRegistry();
-		new ClusterMetrics(List.of(new Parts(server, server.locks(), server.jobs(), server.raftServer())), null)
+		new ClusterMetrics(List.of(ClusterParts.of(server, List.of(server))), null)
 			.bindTo(meters);
 		ClusterLock lock = server.locks().acquire("orders/7");
 		assertThat(server.locks().tryAcquire("orders/7", Duration.ZERO)).isNull();
@@ -136,8 +136,9 @@ class LockAutoConfigurationTests {
 
 	private static JsonNode locks(Cluster cluster, String after) {
 		return JsonMapper.shared()
-			.valueToTree(new ClusterEndpoint(List.of(cluster), ClusterEndpoint.ShowEntries.NONE).look(cluster.name(),
-					"locks", 1, after, null));
+			.valueToTree(new ClusterEndpoint(List.of(ClusterParts.of(cluster, List.of((ClusterNode) cluster))),
+					ClusterEndpoint.ShowEntries.NONE)
+				.look(cluster.name(), "locks", 1, after, null));
 	}
 
 	private ConfigurableApplicationContext candidate(boolean leads) {

@@ -36,6 +36,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class SimulatedCluster {
 
+	/** The entries or members that fit into one answer. */
+	static final int PAGE = 3;
+
 	static final String NAME = "flock";
 
 	/** So short that a reader which is away for a moment finds a gap. */
@@ -273,19 +276,22 @@ final class SimulatedCluster {
 			return reply;
 		}
 
+		boolean mayRead(Query.Consistency consistency, long minRevision) {
+			return (consistency == Query.Consistency.LOCAL && state().revision() >= minRevision)
+					|| (synchronize() && state().revision() >= minRevision);
+		}
+
 		private CallReply.Builder query(Query query) {
-			boolean local = query.getConsistency() == Query.Consistency.LOCAL;
-			if ((!local || state().revision() < query.getMinRevision())
-					&& (!synchronize() || state().revision() < query.getMinRevision())) {
+			if (!mayRead(query.getConsistency(), query.getMinRevision())) {
 				return refusal(Refusal.Code.NO_QUORUM);
 			}
 			Query.Builder asked = query.toBuilder();
-			// Pages of two, as if entries were large.
-			if (query.hasList() && query.getList().getLimit() == 0) {
-				asked.getListBuilder().setLimit(2);
+			// As if entries were large.
+			if (query.hasList()) {
+				asked.getListBuilder().setLimit(Math.min(query.getList().getLimit(), PAGE));
 			}
 			if (query.hasMembers()) {
-				asked.getMembersBuilder().setLimit(2);
+				asked.getMembersBuilder().setLimit(PAGE);
 			}
 			return CallReply.newBuilder().setQuery(state().query(asked.build()));
 		}

@@ -19,6 +19,7 @@ import io.submarine.cluster.internal.protocol.ScanRequest;
 import io.submarine.cluster.internal.protocol.StreamCall;
 import io.submarine.cluster.internal.protocol.StreamReceiver;
 import io.submarine.cluster.internal.state.ClusterState;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A connection that keeps the order of its messages in each direction. When it breaks,
@@ -110,7 +111,9 @@ final class SimulatedConnection implements Connection {
 
 	@Override
 	public StreamCall scan(ScanRequest request, StreamReceiver<ScanPage> receiver) {
-		throw new AssertionError("the entries of a simulation fit into one answer");
+		Scan scan = new Scan(request.toBuilder().setPageSize(SimulatedCluster.PAGE).build(), receiver);
+		var unused = open(scan.failure);
+		return scan;
 	}
 
 	@Override
@@ -160,6 +163,72 @@ final class SimulatedConnection implements Connection {
 	private static final class Socket {
 
 		private boolean cut;
+
+	}
+
+	private final class Scan implements StreamCall {
+
+		private final ScanRequest request;
+
+		private final StreamReceiver<ScanPage> receiver;
+
+		private final Consumer<LinkException> failure;
+
+		private @Nullable ClusterState state;
+
+		private @Nullable String after = "";
+
+		Scan(ScanRequest request, StreamReceiver<ScanPage> receiver) {
+			this.request = request;
+			this.receiver = receiver;
+			this.failure = receiver::onFailure;
+		}
+
+		@Override
+		public void request(int parts) {
+			for (int i = 0; i < parts; i++) {
+				toServer(this::sendPage);
+			}
+		}
+
+		private void sendPage() {
+			SimulatedCluster.Server server = SimulatedConnection.this.server;
+			if (this.after == null) {
+				return;
+			}
+			if (this.state == null) {
+				if (!server.has(this.request.getDataSet())
+						|| !server.mayRead(this.request.getConsistency(), this.request.getMinRevision())) {
+					end(() -> this.receiver.onFailure(new LinkException("the scan was refused", true, null)));
+					return;
+				}
+				this.state = server.state();
+			}
+			ScanPage page = this.state.scan(this.request, this.after);
+			this.after = page.getNext();
+			toClient(() -> {
+				if (SimulatedConnection.this.pending.contains(this.failure)) {
+					this.receiver.onNext(page);
+				}
+			});
+			if (this.after.isEmpty()) {
+				end(this.receiver::onEnd);
+			}
+		}
+
+		private void end(Runnable last) {
+			this.after = null;
+			toClient(() -> {
+				if (SimulatedConnection.this.pending.remove(this.failure)) {
+					last.run();
+				}
+			});
+		}
+
+		@Override
+		public void cancel() {
+			SimulatedConnection.this.pending.remove(this.failure);
+		}
 
 	}
 

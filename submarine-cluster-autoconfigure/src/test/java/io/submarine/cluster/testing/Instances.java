@@ -69,7 +69,7 @@ public final class Instances implements AfterEachCallback {
 	/** Ends the lease of the process that holds a lock. */
 	public void endLeaseOf(String lock) {
 		Cluster last = this.started.getLast().getBean(Cluster.class);
-		String key = TicketLocks.of(last.locks()).tickets(lock, false).get(lock).get(0).key();
+		String key = ((TicketLocks) last.locks()).tickets(lock, false).get(lock).get(0).key();
 		long lease = last.metadata().getEntry(key, byte[].class).orElseThrow().leaseId();
 		// Only the holder itself may do that.
 		for (ConfigurableApplicationContext instance : this.started) {

@@ -15,6 +15,7 @@ import io.submarine.cluster.internal.lock.TicketLocks;
 import io.submarine.cluster.internal.metadata.MetadataTemplates;
 import io.submarine.cluster.internal.protocol.MemberKeys;
 import io.submarine.cluster.internal.protocol.MemberState;
+import io.submarine.cluster.internal.workbench.LockingInterpreterStarter;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -40,7 +41,7 @@ class InterpreterStarterTests {
 	private final TicketLocks locks = new TicketLocks(this.client, () -> "a:1", LONG, LONG, (event) -> {
 	});
 
-	private final InterpreterStarter starter = new InterpreterStarter(this.directory, this.locks,
+	private final InterpreterStarter starter = new LockingInterpreterStarter(this.directory, this.locks,
 			MetadataTemplates.of(this.client), PlacementStrategy.leastProcesses());
 
 	private final List<String> launchedAt = new ArrayList<>();

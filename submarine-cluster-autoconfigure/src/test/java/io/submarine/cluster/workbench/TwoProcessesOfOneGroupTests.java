@@ -19,6 +19,7 @@ import io.submarine.cluster.internal.discovery.ThreeServers;
 import io.submarine.cluster.internal.lock.TicketLocks;
 import io.submarine.cluster.internal.metadata.MetadataTemplates;
 import io.submarine.cluster.internal.registration.MemberRecord;
+import io.submarine.cluster.internal.workbench.LockingInterpreterStarter;
 import io.submarine.cluster.lock.ClusterLock;
 import io.submarine.cluster.lock.ClusterLocks;
 import org.awaitility.Awaitility;
@@ -120,7 +121,7 @@ class TwoProcessesOfOneGroupTests {
 		List<InterpreterStart> launched = new CopyOnWriteArrayList<>();
 		RoutedClusterClient process = this.cluster.newClient("python-1");
 		for (int i = 0; i < 3; i++) {
-			InterpreterStarter starter = new InterpreterStarter(this.cluster.directory(i), this.locks.get(i),
+			InterpreterStarter starter = new LockingInterpreterStarter(this.cluster.directory(i), this.locks.get(i),
 					MetadataTemplates.of(this.cluster.client(i)), PlacementStrategy.leastProcesses());
 			starts.add(CompletableFuture.supplyAsync(() -> starter.start("python-1", ThreeServers.TIMEOUT, (start) -> {
 				launched.add(start);

@@ -1,12 +1,16 @@
 package io.submarine.cluster.autoconfigure.actuate;
 
+import java.util.List;
+
 import io.submarine.cluster.Cluster;
 import io.submarine.cluster.autoconfigure.ClusterAutoConfiguration;
-import io.submarine.cluster.endpoint.ClusterBackupEndpoint;
-import io.submarine.cluster.endpoint.ClusterEndpoint;
-import io.submarine.cluster.endpoint.ClusterEndpoint.ShowEntries;
-import io.submarine.cluster.endpoint.ClusterEndpointWebExtension;
-import io.submarine.cluster.endpoint.ClusterInfoContributor;
+import io.submarine.cluster.internal.endpoint.ClusterBackupEndpoint;
+import io.submarine.cluster.internal.endpoint.ClusterEndpoint;
+import io.submarine.cluster.internal.endpoint.ClusterEndpoint.ShowEntries;
+import io.submarine.cluster.internal.endpoint.ClusterEndpointWebExtension;
+import io.submarine.cluster.internal.endpoint.ClusterInfoContributor;
+import io.submarine.cluster.internal.node.ClusterNode;
+import io.submarine.cluster.internal.node.ClusterParts;
 
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.actuate.autoconfigure.endpoint.condition.ConditionalOnAvailableEndpoint;
@@ -36,8 +40,9 @@ public final class ClusterEndpointAutoConfiguration {
 	@Bean("submarine.clusterEndpoint")
 	@ConditionalOnAvailableEndpoint
 	@ConditionalOnMissingBean
-	ClusterEndpoint clusterEndpoint(ObjectProvider<Cluster> clusters, Environment environment) {
-		return new ClusterEndpoint(clusters.stream().toList(),
+	ClusterEndpoint clusterEndpoint(ObjectProvider<Cluster> clusters, ObjectProvider<ClusterNode> nodes,
+			Environment environment) {
+		return new ClusterEndpoint(parts(clusters, nodes),
 				Binder.get(environment)
 					.bind("management.endpoint.cluster.show-entries", ShowEntries.class)
 					.orElseGet(() -> ShowEntries.NONE));
@@ -46,8 +51,8 @@ public final class ClusterEndpointAutoConfiguration {
 	@Bean("submarine.clusterBackupEndpoint")
 	@ConditionalOnAvailableEndpoint(exposure = EndpointExposure.WEB)
 	@ConditionalOnMissingBean
-	ClusterBackupEndpoint clusterBackupEndpoint(ObjectProvider<Cluster> clusters) {
-		return new ClusterBackupEndpoint(clusters.stream().toList());
+	ClusterBackupEndpoint clusterBackupEndpoint(ObjectProvider<Cluster> clusters, ObjectProvider<ClusterNode> nodes) {
+		return new ClusterBackupEndpoint(parts(clusters, nodes));
 	}
 
 	@Bean("submarine.clusterEndpointWebExtension")
@@ -63,6 +68,10 @@ public final class ClusterEndpointAutoConfiguration {
 	@ConditionalOnMissingBean
 	ClusterInfoContributor clusterInfoContributor(ObjectProvider<Cluster> clusters) {
 		return new ClusterInfoContributor(clusters.stream().toList());
+	}
+
+	private static List<ClusterParts> parts(ObjectProvider<Cluster> clusters, ObjectProvider<ClusterNode> nodes) {
+		return clusters.stream().map((cluster) -> ClusterParts.of(cluster, nodes)).toList();
 	}
 
 }

@@ -5,7 +5,9 @@ import java.util.Map;
 
 import io.submarine.cluster.Cluster;
 import io.submarine.cluster.autoconfigure.ClusterAutoConfiguration;
-import io.submarine.cluster.health.ClusterHealthIndicator;
+import io.submarine.cluster.internal.health.ClusterHealthIndicator;
+import io.submarine.cluster.internal.node.ClusterNode;
+import io.submarine.cluster.internal.node.ClusterParts;
 
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -27,7 +29,7 @@ import org.springframework.context.annotation.Bean;
 @ConditionalOnBean(Cluster.class)
 @ConditionalOnEnabledHealthIndicator("submarine-cluster")
 public final class ClusterHealthContributorAutoConfiguration
-		extends CompositeHealthContributorConfiguration<ClusterHealthIndicator, Cluster> {
+		extends CompositeHealthContributorConfiguration<ClusterHealthIndicator, ClusterParts> {
 
 	ClusterHealthContributorAutoConfiguration() {
 		super(ClusterHealthIndicator::new);
@@ -35,9 +37,10 @@ public final class ClusterHealthContributorAutoConfiguration
 
 	@Bean
 	@ConditionalOnMissingBean(name = { "submarineClusterHealthIndicator", "submarineClusterHealthContributor" })
-	HealthContributor submarineClusterHealthContributor(ObjectProvider<Cluster> clusters) {
-		Map<String, Cluster> byName = new LinkedHashMap<>();
-		clusters.stream().forEach((cluster) -> byName.put(cluster.name(), cluster));
+	HealthContributor submarineClusterHealthContributor(ObjectProvider<Cluster> clusters,
+			ObjectProvider<ClusterNode> nodes) {
+		Map<String, ClusterParts> byName = new LinkedHashMap<>();
+		clusters.stream().forEach((cluster) -> byName.put(cluster.name(), ClusterParts.of(cluster, nodes)));
 		return createContributor(byName);
 	}
 

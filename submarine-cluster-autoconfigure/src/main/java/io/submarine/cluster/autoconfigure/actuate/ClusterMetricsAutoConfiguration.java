@@ -5,8 +5,8 @@ import io.submarine.cluster.Cluster;
 import io.submarine.cluster.autoconfigure.ClusterAutoConfiguration;
 import io.submarine.cluster.internal.event.ClusterEventListeners;
 import io.submarine.cluster.internal.metrics.ClusterMetrics;
-import io.submarine.cluster.internal.metrics.ClusterMetrics.Parts;
 import io.submarine.cluster.internal.node.ClusterNode;
+import io.submarine.cluster.internal.node.ClusterParts;
 
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -31,14 +31,8 @@ public final class ClusterMetricsAutoConfiguration {
 	@ConditionalOnMissingBean(name = "submarineClusterMetrics")
 	ClusterMetrics submarineClusterMetrics(ObjectProvider<Cluster> clusters, ObjectProvider<ClusterNode> nodes,
 			ObjectProvider<ClusterEventListeners> listeners) {
-		return new ClusterMetrics(clusters.stream().map((cluster) -> parts(cluster, nodes)).toList(),
+		return new ClusterMetrics(clusters.stream().map((cluster) -> ClusterParts.of(cluster, nodes)).toList(),
 				listeners.getIfAvailable());
-	}
-
-	private static Parts parts(Cluster cluster, ObjectProvider<ClusterNode> nodes) {
-		return ClusterNode.find(nodes, cluster)
-			.map((node) -> new Parts(cluster, node.locks(), node.jobs(), node.raftServer()))
-			.orElseGet(() -> new Parts(cluster, null, null, null));
 	}
 
 }

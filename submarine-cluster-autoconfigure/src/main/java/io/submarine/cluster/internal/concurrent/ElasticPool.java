@@ -15,7 +15,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Threads for tasks that may block, up to a limit. While tasks wait, one more thread than
  * those that run a task is started. So a task that blocks delays no other until the limit
- * is reached, and short tasks share a few threads. Idle threads end.
+ * is reached, and short tasks share a few threads. Idle threads end. A warning shows
+ * when all threads block while tasks wait.
  */
 final class ElasticPool implements Pool {
 
@@ -23,14 +24,19 @@ final class ElasticPool implements Pool {
 
 	private static final long IDLE_SECONDS = 10;
 
+	private static final Duration BLOCKED = Duration.ofSeconds(5);
+
 	private final String name;
 
 	private final int limit;
 
+	private final Loop timer;
+
 	private Threads threads;
 
-	ElasticPool(String name, int limit) {
+	ElasticPool(String name, int limit, Loop timer) {
 		this.name = name;
+		this.timer = timer;
 		this.limit = limit;
 		this.threads = new Threads();
 	}
@@ -64,6 +70,18 @@ final class ElasticPool implements Pool {
 		/** Threads that run a task. */
 		private int busy;
 
+		/** The number of tasks that have begun. */
+		private long begun;
+
+		/** The thread that has begun the last one. */
+		private @Nullable Thread latest;
+
+		/** Whether {@link #checkProgress} is scheduled. */
+		private boolean checking;
+
+		/** Until no task waits, so that one backlog causes one warning. */
+		private boolean warned;
+
 		synchronized void add(Runnable task) {
 			this.waiting.add(task);
 			wake();
@@ -77,6 +95,31 @@ final class ElasticPool implements Pool {
 				this.pool.execute(this::work);
 				this.active++;
 			}
+			if (this.busy == ElasticPool.this.limit && !this.waiting.isEmpty() && !this.checking && !this.warned) {
+				this.checking = true;
+				long before = this.begun;
+				ElasticPool.this.timer.schedule(() -> checkProgress(before), BLOCKED);
+			}
+		}
+
+		private void checkProgress(long begunBefore) {
+			Thread blocked;
+			int tasks;
+			synchronized (this) {
+				this.checking = false;
+				blocked = this.latest;
+				tasks = this.waiting.size();
+				if (blocked == null || tasks == 0 || this.begun != begunBefore) {
+					wake();
+					return;
+				}
+				this.warned = true;
+			}
+			Throwable place = new Throwable("where " + blocked.getName() + " is blocked");
+			place.setStackTrace(blocked.getStackTrace());
+			logger.warn("All {} threads of {} have been blocked for {} s, and {} other calls wait for them. Move work that"
+					+ " blocks to an executor of the application: for a watch with WatchOptions.executor, for a future with"
+					+ " thenApplyAsync", ElasticPool.this.limit, ElasticPool.this.name, BLOCKED.toSeconds(), tasks, place);
 		}
 
 		private void work() {
@@ -99,9 +142,12 @@ final class ElasticPool implements Pool {
 			Runnable task = this.waiting.poll();
 			if (task == null) {
 				this.active--;
+				this.warned = false;
 			}
 			else {
 				this.busy++;
+				this.begun++;
+				this.latest = Thread.currentThread();
 				wake();
 			}
 			return task;

@@ -34,7 +34,7 @@ final class SystemScheduler implements Scheduler {
 
 	@Override
 	public Pool newPool(String name, int maxThreads) {
-		return new ElasticPool(name, maxThreads);
+		return new ElasticPool(name, maxThreads, this.timer);
 	}
 
 	@Override

@@ -32,6 +32,8 @@ import io.submarine.cluster.internal.registration.MemberRecord;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import tools.jackson.core.type.TypeReference;
+import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
@@ -46,6 +48,9 @@ public final class FeedClusterDirectory implements ClusterDirectory {
 	private static final Duration MAX_WAIT = Duration.ofHours(1);
 
 	private static final Duration REPORTS_LIMIT = Duration.ofSeconds(2);
+
+	private static final TypeReference<Map<String, Object>> FIELDS = new TypeReference<>() {
+	};
 
 	private final ClusterClient client;
 
@@ -101,20 +106,6 @@ public final class FeedClusterDirectory implements ClusterDirectory {
 		this.table = MemberTable.empty(client.cluster());
 		this.reader = new MemberReader(this.client, timeout, () -> this.table.revision(), new Updates());
 		this.readAt = this.client.scheduler().clock().nanoTime() - reportPeriod.toNanos();
-	}
-
-	/**
-	 * Returns the implementation of a directory.
-	 * @param directory the directory
-	 * @return the same object
-	 * @throws IllegalArgumentException if it was not created by this library
-	 */
-	public static FeedClusterDirectory of(ClusterDirectory directory) {
-		if (directory instanceof FeedClusterDirectory own) {
-			return own;
-		}
-		throw new IllegalArgumentException(
-				"%s is not supported: only directories of this library can be used".formatted(directory.getClass()));
 	}
 
 	/**
@@ -203,24 +194,8 @@ public final class FeedClusterDirectory implements ClusterDirectory {
 		return Optional.ofNullable(table().find(id)).map(MemberTable.Known::member);
 	}
 
-	/**
-	 * Finds the record that a member has registered.
-	 * @param kind the kind of the member
-	 * @param id the id of the member
-	 * @return the record, which must not be changed; empty if there is no such member
-	 */
-	public Optional<ObjectNode> record(ClusterMember.Kind kind, String id) {
-		return Optional.ofNullable(table().find(kind, id)).map(MemberTable.Known::record);
-	}
-
-	/**
-	 * Finds the record of a member, with its state and last report. Does not wait for new
-	 * reports.
-	 * @param kind the kind of the member
-	 * @param id the id of the member
-	 * @return a copy of the record with these fields; empty if there is no such member
-	 */
-	public Optional<ObjectNode> details(ClusterMember.Kind kind, String id) {
+	@Override
+	public Optional<Map<String, Object>> details(ClusterMember.Kind kind, String id) {
 		var unused = readReports();
 		return Optional.ofNullable(table().find(kind, id)).map((known) -> {
 			ObjectNode all = known.record().deepCopy().put("STATUS", known.member().state().name());
@@ -236,7 +211,7 @@ public final class FeedClusterDirectory implements ClusterDirectory {
 					}
 				});
 			}
-			return all;
+			return JsonMapper.shared().convertValue(all, FIELDS);
 		});
 	}
 

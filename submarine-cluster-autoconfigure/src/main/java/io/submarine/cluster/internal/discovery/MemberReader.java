@@ -19,7 +19,7 @@ import io.submarine.cluster.internal.feed.FeedFilter;
 import io.submarine.cluster.internal.feed.FeedFollower;
 import io.submarine.cluster.internal.feed.FeedFollower.Start;
 import io.submarine.cluster.internal.feed.FeedItem;
-import io.submarine.cluster.internal.feed.Pages;
+import io.submarine.cluster.internal.feed.PrefixReader;
 import io.submarine.cluster.internal.protocol.Entry;
 import io.submarine.cluster.internal.protocol.Member;
 import io.submarine.cluster.internal.protocol.MemberKeys;
@@ -104,39 +104,31 @@ final class MemberReader {
 					? read(minRevision) : CompletableFuture.completedFuture(members));
 	}
 
-	/**
-	 * Reads all members once. The pages may have different revisions. The table has the
-	 * revision of the first page, and each member that of its own page. So the feed, read
-	 * from the first revision, brings all members to the same state.
-	 */
+	/** Reads all members once. */
 	CompletableFuture<Members> read(long minRevision) {
 		Query query = Query.newBuilder()
 			.setConsistency(Query.Consistency.LOCAL)
 			.setMinRevision(minRevision)
 			.setMembers(MembersQuery.getDefaultInstance())
 			.build();
-		return Pages.read(query, (next) -> this.client.query("read the members", next, this.timeout))
-			.thenApply(this::members);
+		return new PrefixReader(this.client).read("read the members", query, this.timeout).thenApply(this::members);
 	}
 
-	private Members members(Pages pages) {
+	private Members members(QueryReply reply) {
 		String cluster = this.client.cluster();
 		TreePMap<String, MemberTable.Known> members = MemberTable.empty(cluster).members();
 		Map<String, Reported> reports = new HashMap<>();
-		for (QueryReply page : pages.replies()) {
-			for (Member read : page.getMembers().getMembersList()) {
-				Entry entry = read.getEntry();
-				MemberStatus status = read.getStatus();
-				State state = (status.getState() == MemberState.MEMBER_STATE_SUSPECT) ? State.SUSPECT : State.UP;
-				members = members.plus(entry.getKey(), MemberTable.Known.of(cluster, entry.getKey(), entry.getValue(),
-						entry.getLeaseId(), Instant.EPOCH, state, page.getRevision()));
-				if (read.hasStatus()) {
-					reports.put(entry.getKey(), Reported.of(status));
-				}
+		for (Member read : reply.getMembers().getMembersList()) {
+			Entry entry = read.getEntry();
+			MemberStatus status = read.getStatus();
+			State state = (status.getState() == MemberState.MEMBER_STATE_SUSPECT) ? State.SUSPECT : State.UP;
+			members = members.plus(entry.getKey(), MemberTable.Known.of(cluster, entry.getKey(), entry.getValue(),
+					entry.getLeaseId(), Instant.EPOCH, state));
+			if (read.hasStatus()) {
+				reports.put(entry.getKey(), Reported.of(status));
 			}
 		}
-		FeedCursor cursor = pages.cursor();
-		return new Members(cursor.dataSet(), new MemberTable(cluster, members, cursor.nextRevision() - 1), reports);
+		return new Members(reply.getDataSet(), new MemberTable(cluster, members, reply.getRevision()), reports);
 	}
 
 	/** Receives the members and changes, one call at a time. */

@@ -40,10 +40,7 @@ record MemberTable(String cluster, TreePMap<String, Known> members, long revisio
 		return this.members.get(((kind == ClusterMember.Kind.SERVER) ? MemberKeys.SERVERS : MemberKeys.CLIENTS) + id);
 	}
 
-	/**
-	 * Applies changes in the order of their revisions, and reports the events. Skips
-	 * changes that a member already contains, because its page was read later.
-	 */
+	/** Applies later changes in the order of their revisions, and reports the events. */
 	MemberTable after(List<FeedItem> items, Consumer<MemberEvent> events) {
 		TreePMap<String, Known> next = this.members;
 		long newest = this.revision;
@@ -64,9 +61,6 @@ record MemberTable(String cluster, TreePMap<String, Known> members, long revisio
 
 	private TreePMap<String, Known> put(TreePMap<String, Known> present, EntryPut put, Consumer<MemberEvent> events) {
 		Known before = present.get(put.key());
-		if (before != null && before.asOf() >= put.revision()) {
-			return present;
-		}
 		State state = State.UP;
 		MemberEvent.Kind kind = MemberEvent.Kind.JOINED;
 		if (before != null && before.member().incarnation() == put.entry().getLeaseId()) {
@@ -74,7 +68,7 @@ record MemberTable(String cluster, TreePMap<String, Known> members, long revisio
 			kind = MemberEvent.Kind.CHANGED;
 		}
 		Known after = Known.of(this.cluster, put.key(), put.entry().getValue(), put.entry().getLeaseId(), put.time(),
-				state, put.revision());
+				state);
 		events.accept(new MemberEvent(kind, after.member(), put.revision()));
 		return present.plus(put.key(), after);
 	}
@@ -82,7 +76,7 @@ record MemberTable(String cluster, TreePMap<String, Known> members, long revisio
 	private static TreePMap<String, Known> deleted(TreePMap<String, Known> present, EntryDeleted deleted,
 			Consumer<MemberEvent> events) {
 		Known before = present.get(deleted.key());
-		if (before == null || before.asOf() >= deleted.revision()) {
+		if (before == null) {
 			return present;
 		}
 		MemberEvent.Kind kind = (deleted.cause() == Deletion.Cause.LEASE_EXPIRED) ? MemberEvent.Kind.LOST
@@ -97,10 +91,10 @@ record MemberTable(String cluster, TreePMap<String, Known> members, long revisio
 		boolean suspect = changed.kind() == MemberChange.Kind.SUSPECT;
 		Known before = present.get(changed.key());
 		if ((!suspect && changed.kind() != MemberChange.Kind.RECOVERED) || before == null
-				|| before.asOf() >= changed.revision() || before.member().incarnation() != changed.leaseId()) {
+				|| before.member().incarnation() != changed.leaseId()) {
 			return present;
 		}
-		Known after = before.with(suspect ? State.SUSPECT : State.UP, changed.revision());
+		Known after = before.with(suspect ? State.SUSPECT : State.UP);
 		events.accept(new MemberEvent(suspect ? MemberEvent.Kind.SUSPECT : MemberEvent.Kind.RECOVERED, after.member(),
 				changed.revision()));
 		return present.plus(changed.key(), after);
@@ -134,22 +128,18 @@ record MemberTable(String cluster, TreePMap<String, Known> members, long revisio
 		return sameRecord ? List.of(newState) : List.of(MemberEvent.Kind.CHANGED, newState);
 	}
 
-	/**
-	 * A member and its record, which is never changed. It contains all changes up to the
-	 * revision {@code asOf}.
-	 */
-	record Known(String key, ClusterMember member, ObjectNode record, long asOf) {
+	/** A member and its record, which is never changed. */
+	record Known(String key, ClusterMember member, ObjectNode record) {
 
-		static Known of(String cluster, String key, ByteString json, long lease, Instant registeredAt, State state,
-				long asOf) {
+		static Known of(String cluster, String key, ByteString json, long lease, Instant registeredAt, State state) {
 			ObjectNode record = MemberRecord.parse(key, json);
-			return new Known(key, MemberRecord.member(cluster, key, record, state, lease, registeredAt), record, asOf);
+			return new Known(key, MemberRecord.member(cluster, key, record, state, lease, registeredAt), record);
 		}
 
-		private Known with(State state, long revision) {
+		private Known with(State state) {
 			ClusterMember old = this.member;
 			return new Known(this.key, new ClusterMember(old.id(), old.kind(), old.cluster(), old.host(), old.port(),
-					old.uri(), state, old.incarnation(), old.startedAt(), old.attributes()), this.record, revision);
+					old.uri(), state, old.incarnation(), old.startedAt(), old.attributes()), this.record);
 		}
 
 		private boolean isSameIncarnation(Known other) {

@@ -15,11 +15,11 @@ import io.submarine.cluster.internal.concurrent.DaemonThreads;
 import io.submarine.cluster.internal.event.EventDelivery.StopSignal;
 import io.submarine.cluster.internal.feed.EventPublished;
 import io.submarine.cluster.internal.feed.FeedCursor;
+import io.submarine.cluster.internal.feed.FeedEnd;
 import io.submarine.cluster.internal.feed.FeedFilter;
 import io.submarine.cluster.internal.feed.FeedFollower;
 import io.submarine.cluster.internal.feed.FeedFollower.Start;
 import io.submarine.cluster.internal.feed.FeedItem;
-import io.submarine.cluster.internal.feed.FeedReader;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -114,7 +114,7 @@ final class ListenerRun implements FeedFollower.Reader {
 	 */
 	@Override
 	public CompletableFuture<Start> read() {
-		CompletableFuture<Start> atEnd = new FeedReader(this.events.client).end(this.events.settings.timeout())
+		CompletableFuture<Start> atEnd = FeedEnd.find(this.events.client, this.events.settings.timeout())
 			.thenApply((end) -> () -> startAt(end));
 		if (this.begun) {
 			return atEnd;

@@ -91,7 +91,7 @@ public abstract class FeedWatch implements FeedFollower.Reader {
 		if (present == null && this.revision < 0) {
 			// Found before the feed is read: if its server chose the position, changes
 			// made meanwhile would be missed.
-			present = new FeedReader(this.client).end(this.timeout).thenApply((end) -> () -> moveTo(end));
+			present = FeedEnd.find(this.client, this.timeout).thenApply((end) -> () -> moveTo(end));
 		}
 		return (present != null) ? present.thenApply(this::startAfter)
 				: CompletableFuture.completedFuture(startAfter(() -> {

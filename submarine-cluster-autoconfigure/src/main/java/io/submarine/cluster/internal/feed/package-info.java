@@ -2,8 +2,9 @@
  * Reads the feed: the sequence of all changes of a cluster. A change of an entry, an
  * event, or a change of a member is one
  * {@link io.submarine.cluster.internal.feed.FeedItem} with its own revision. Watches,
- * event listeners and the directory of members are readers of the feed. Start at
- * {@link io.submarine.cluster.internal.feed.FeedReader}.
+ * event listeners, locks and the directory of members follow it with a
+ * {@link io.submarine.cluster.internal.feed.FeedFollower}, and read what they start from
+ * with a {@link io.submarine.cluster.internal.feed.PrefixReader}.
  *
  * <h2>What a reader sees</h2>
  * <ul>

@@ -15,7 +15,7 @@ import io.submarine.cluster.internal.client.ClusterClient;
 import io.submarine.cluster.internal.concurrent.BackOff;
 import io.submarine.cluster.internal.concurrent.Loop;
 import io.submarine.cluster.internal.feed.FeedCursor;
-import io.submarine.cluster.internal.feed.Pages;
+import io.submarine.cluster.internal.feed.PrefixReader;
 import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.Delete;
 import io.submarine.cluster.internal.protocol.Entry;
@@ -128,29 +128,26 @@ final class LockCalls implements Executor {
 		return this.client.write(what, command.setReservedKeys(true).build(), this.timeout);
 	}
 
-	/** Lists tickets. One that exists from the first page to the last is among them. */
 	CompletableFuture<Listing> list(String prefix, Query.Consistency consistency) {
-		return list(prefix, Query.newBuilder().setConsistency(consistency));
+		return list(prefix, Query.newBuilder().setConsistency(consistency), this.client::query);
 	}
 
 	/**
 	 * Lists at any revision from one on, for which the leader need not ask its followers.
 	 */
 	CompletableFuture<Listing> listFrom(String prefix, long revision) {
-		return list(prefix, Query.newBuilder().setConsistency(Query.Consistency.LOCAL).setMinRevision(revision));
+		return list(prefix, Query.newBuilder().setConsistency(Query.Consistency.LOCAL).setMinRevision(revision),
+				this.client::queryLeader);
 	}
 
-	private CompletableFuture<Listing> list(String prefix, Query.Builder how) {
-		String what = "list '" + prefix + "'";
-		return Pages
-			.read(how.setList(ListQuery.newBuilder().setPrefix(prefix)).build(),
-					(query) -> (query.getMinRevision() > 0) ? this.client.queryLeader(what, query, this.timeout)
-							: this.client.query(what, query, this.timeout))
-			.thenApply((pages) -> new Listing(pages.replies()
+	private CompletableFuture<Listing> list(String prefix, Query.Builder how, PrefixReader.QuerySender queries) {
+		return new PrefixReader(this.client.scheduler(), queries, this.client::scan)
+			.read("list '" + prefix + "'", how.setList(ListQuery.newBuilder().setPrefix(prefix)).build(), this.timeout)
+			.thenApply((reply) -> new Listing(reply.getList()
+				.getEntriesList()
 				.stream()
-				.flatMap((page) -> page.getList().getEntriesList().stream())
 				.sorted(Comparator.comparingLong(Entry::getCreateRevision))
-				.toList(), pages.cursor()));
+				.toList(), FeedCursor.after(reply.getRevision()).in(reply.getDataSet())));
 	}
 
 	/** Tickets, the oldest first, and where the feed has their later deletions. */

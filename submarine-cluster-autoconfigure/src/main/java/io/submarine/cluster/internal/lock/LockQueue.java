@@ -187,7 +187,7 @@ final class LockQueue {
 	 * One ticket from its put to its deletion. If its lease is lost, the queue goes on
 	 * with the next turn while this one cleans up.
 	 */
-	private final class Turn implements TicketFeed.Reader {
+	private final class Turn implements TicketFeed.Place {
 
 		private final LockLease lease;
 

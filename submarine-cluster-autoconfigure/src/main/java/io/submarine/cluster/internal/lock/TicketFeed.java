@@ -3,16 +3,16 @@ package io.submarine.cluster.internal.lock;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 import io.submarine.cluster.FeedGap;
 import io.submarine.cluster.internal.feed.EntryDeleted;
 import io.submarine.cluster.internal.feed.FeedCursor;
 import io.submarine.cluster.internal.feed.FeedFilter;
+import io.submarine.cluster.internal.feed.FeedFollower;
+import io.submarine.cluster.internal.feed.FeedFollower.Start;
 import io.submarine.cluster.internal.feed.FeedItem;
-import io.submarine.cluster.internal.feed.FeedListener;
-import io.submarine.cluster.internal.feed.FeedReader;
-import io.submarine.cluster.internal.feed.FeedSubscription;
 import io.submarine.cluster.lock.ClusterLocks;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  * subscription for all of them, because a connection has few streams, and is open only
  * while it is needed. Confined to the executor of {@link LockCalls}.
  */
-final class TicketFeed implements FeedListener {
+final class TicketFeed implements FeedFollower.Reader {
 
 	private static final Logger logger = LoggerFactory.getLogger(ClusterLocks.class);
 
@@ -34,9 +34,12 @@ final class TicketFeed implements FeedListener {
 	private final Consumer<String> loseLease;
 
 	/** By the names of their locks. */
-	private final Map<String, Reader> readers = new HashMap<>();
+	private final Map<String, Place> readers = new HashMap<>();
 
-	private @Nullable FeedSubscription subscription;
+	private @Nullable FeedFollower follower;
+
+	/** Where the follower begins: each ticket reads its own list. */
+	private FeedCursor begin = FeedCursor.from(1);
 
 	/** The subscription misses no deletion from this revision on. */
 	private long completeFrom;
@@ -48,20 +51,21 @@ final class TicketFeed implements FeedListener {
 	}
 
 	/** Call this before the put: the list may be older than deletions that follow it. */
-	void add(String name, Reader reader) {
+	void add(String name, Place reader) {
 		this.readers.put(name, reader);
 	}
 
-	void remove(String name, Reader reader) {
+	void remove(String name, Place reader) {
 		this.readers.remove(name, reader);
 	}
 
 	/** Reports the deletions after a list. Returns false if a newer list is needed. */
 	boolean follow(FeedCursor listed) {
-		if (this.subscription == null) {
+		if (this.follower == null) {
 			this.completeFrom = listed.nextRevision();
-			this.subscription = new FeedReader(this.lockCalls.client)
-				.subscribe(FeedFilter.nothing().withEntries(this.prefix).withoutPuts(), listed, this, this.lockCalls);
+			this.begin = listed;
+			this.follower = new FeedFollower(this.lockCalls.client, "the locks", this.lockCalls, this);
+			var unused = this.follower.start();
 		}
 		return listed.nextRevision() >= this.completeFrom;
 	}
@@ -71,20 +75,30 @@ final class TicketFeed implements FeedListener {
 	 * for a moment costs no subscription.
 	 */
 	void review() {
-		List.copyOf(this.readers.values()).forEach(Reader::followIfHeld);
-		if (this.readers.values().stream().noneMatch(Reader::isFollowing)) {
+		List.copyOf(this.readers.values()).forEach(Place::followIfHeld);
+		if (this.readers.values().stream().noneMatch(Place::isFollowing)) {
 			close();
 		}
 	}
 
+	@Override
+	public FeedFilter filter() {
+		return FeedFilter.nothing().withEntries(this.prefix).withoutPuts();
+	}
+
+	@Override
+	public CompletableFuture<Start> read() {
+		return CompletableFuture.completedFuture(() -> this.begin);
+	}
+
 	boolean isUnused() {
-		return this.readers.isEmpty() && this.subscription == null;
+		return this.readers.isEmpty() && this.follower == null;
 	}
 
 	void close() {
-		if (this.subscription != null) {
-			this.subscription.close();
-			this.subscription = null;
+		if (this.follower != null) {
+			this.follower.stop();
+			this.follower = null;
 		}
 	}
 
@@ -92,7 +106,7 @@ final class TicketFeed implements FeedListener {
 	public void onItems(List<FeedItem> items) {
 		for (FeedItem item : items) {
 			if (item instanceof EntryDeleted deleted) {
-				Reader reader = this.readers.get(Ticket.nameOf(deleted.key()));
+				Place reader = this.readers.get(Ticket.nameOf(deleted.key()));
 				if (reader != null) {
 					reader.deleted(deleted.key());
 				}
@@ -103,7 +117,7 @@ final class TicketFeed implements FeedListener {
 	@Override
 	public void onGap(FeedGap gap) {
 		this.completeFrom = gap.toRevision() + 1;
-		this.readers.values().stream().filter(Reader::isFollowing).toList().forEach(Reader::list);
+		this.readers.values().stream().filter(Place::isFollowing).toList().forEach(Place::list);
 	}
 
 	@Override
@@ -118,6 +132,7 @@ final class TicketFeed implements FeedListener {
 
 	@Override
 	public void onEnd(FeedCursor cursor) {
+		close();
 		this.loseLease.accept(LockLease.STOPPED);
 	}
 
@@ -125,7 +140,7 @@ final class TicketFeed implements FeedListener {
 	 * A ticket that may have to wait for others, or may be deleted while it holds its
 	 * lock.
 	 */
-	interface Reader {
+	interface Place {
 
 		/** Whether it depends on the subscription. */
 		boolean isFollowing();

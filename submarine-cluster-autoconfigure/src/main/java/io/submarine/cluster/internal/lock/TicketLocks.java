@@ -105,19 +105,6 @@ public final class TicketLocks implements ClusterLocks {
 		this.events = events;
 	}
 
-	/**
-	 * Returns the implementation of locks.
-	 * @param locks the locks
-	 * @return the same object
-	 * @throws IllegalArgumentException if it was not created by this library
-	 */
-	public static TicketLocks of(ClusterLocks locks) {
-		if (locks instanceof TicketLocks own) {
-			return own;
-		}
-		throw new IllegalArgumentException("%s is not supported: use the locks of a Cluster bean".formatted(locks));
-	}
-
 	@Override
 	public ClusterLock acquire(String name) {
 		return Objects.requireNonNull(tryAcquire(name, FOREVER));

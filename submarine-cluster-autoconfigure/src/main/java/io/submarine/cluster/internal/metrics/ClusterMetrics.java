@@ -17,6 +17,7 @@ import io.submarine.cluster.internal.concurrent.Clock;
 import io.submarine.cluster.internal.event.ClusterEventListeners;
 import io.submarine.cluster.internal.job.Jobs;
 import io.submarine.cluster.internal.lock.TicketLocks;
+import io.submarine.cluster.internal.node.ClusterParts;
 import io.submarine.cluster.internal.stats.LeaderChangedEvent;
 import io.submarine.cluster.internal.stats.MonitoredServer;
 import org.jspecify.annotations.Nullable;
@@ -32,7 +33,7 @@ import org.springframework.context.event.EventListener;
  */
 public final class ClusterMetrics implements MeterBinder {
 
-	private final List<Parts> clusters;
+	private final List<ClusterParts> clusters;
 
 	private final @Nullable ClusterEventListeners listeners;
 
@@ -42,7 +43,7 @@ public final class ClusterMetrics implements MeterBinder {
 	private final Map<String, Integer> leaderChanges = new ConcurrentHashMap<>();
 
 	/** Listeners that are registered later have meters, too. */
-	public ClusterMetrics(Collection<Parts> clusters, @Nullable ClusterEventListeners listeners) {
+	public ClusterMetrics(Collection<ClusterParts> clusters, @Nullable ClusterEventListeners listeners) {
 		this.clusters = List.copyOf(clusters);
 		this.listeners = listeners;
 	}
@@ -66,7 +67,7 @@ public final class ClusterMetrics implements MeterBinder {
 
 	@Override
 	public void bindTo(MeterRegistry registry) {
-		for (Parts parts : this.clusters) {
+		for (ClusterParts parts : this.clusters) {
 			Cluster cluster = parts.cluster();
 			Meters meters = new Meters(registry, Tags.of("cluster", cluster.name()));
 			bindView(cluster, meters);
@@ -118,18 +119,6 @@ public final class ClusterMetrics implements MeterBinder {
 		meters.count("retry.rejected", "Submissions rejected because the queue was full",
 				() -> cluster.retryQueue().rejected());
 		meters.count("retry.retried", "Attempts that failed and were repeated", () -> cluster.retryQueue().retried());
-	}
-
-	/**
-	 * What is measured of a cluster.
-	 *
-	 * @param cluster shows its view and its retry queue
-	 * @param locks {@code null} if the application has replaced the cluster
-	 * @param jobs {@code null} then too
-	 * @param server {@code null} then too, and in a client
-	 */
-	public record Parts(Cluster cluster, @Nullable TicketLocks locks, @Nullable Jobs jobs,
-			@Nullable MonitoredServer server) {
 	}
 
 }

@@ -55,7 +55,7 @@ public final class UsageSampler implements Supplier<byte[]>, AutoCloseable {
 	 * @throws IllegalArgumentException if the window has no heartbeat, or too many
 	 */
 	public UsageSampler(Duration interval, Duration window, @Nullable Path directory) {
-		this(interval, window, (directory != null) ? List.of(UsageSampler::process, () -> disk(directory))
+		this(interval, window, (directory != null) ? List.of(UsageSampler::process, new Disk(directory))
 				: List.of(UsageSampler::process));
 	}
 
@@ -122,15 +122,31 @@ public final class UsageSampler implements Supplier<byte[]>, AutoCloseable {
 		return gauges;
 	}
 
-	private static Map<String, Double> disk(Path directory) {
-		try {
-			FileStore store = Files.getFileStore(directory);
-			return Map.of("DISK_FREE_BYTES", (double) store.getUsableSpace(), "DISK_TOTAL_BYTES",
-					(double) store.getTotalSpace());
+	/** Finds its file store only once, because that reads the table of all mounts. */
+	private static final class Disk implements Supplier<Map<String, Double>> {
+
+		private final Path directory;
+
+		private volatile @Nullable FileStore store;
+
+		Disk(Path directory) {
+			this.directory = directory;
 		}
-		catch (IOException ex) {
-			throw new UncheckedIOException(ex);
+
+		@Override
+		public Map<String, Double> get() {
+			try {
+				FileStore known = this.store;
+				FileStore found = (known != null) ? known : Files.getFileStore(this.directory);
+				this.store = found;
+				return Map.of("DISK_FREE_BYTES", (double) found.getUsableSpace(), "DISK_TOTAL_BYTES",
+						(double) found.getTotalSpace());
+			}
+			catch (IOException ex) {
+				throw new UncheckedIOException(ex);
+			}
 		}
+
 	}
 
 	/** Gauges that are read together, with their samples. */

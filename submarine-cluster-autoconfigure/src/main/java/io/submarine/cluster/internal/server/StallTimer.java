@@ -29,6 +29,10 @@ final class StallTimer {
 		}
 	}
 
+	long nanos() {
+		return this.stalledNanos.get();
+	}
+
 	/** Adds the time since the last check, and returns the time without progress. */
 	long advance(long nanos) {
 		return this.stalledNanos.addAndGet(nanos);

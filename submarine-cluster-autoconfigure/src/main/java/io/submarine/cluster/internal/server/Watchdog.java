@@ -69,9 +69,15 @@ final class Watchdog {
 		return stall;
 	}
 
+	/** A thread with a long limit is woken less often. */
 	private void ping(Executor thread, String problem, Duration limit) {
-		Runnable answer = watch(problem, limit)::reset;
-		this.pings.add(() -> thread.execute(answer));
+		StallTimer silence = watch(problem, limit);
+		long pauseNanos = limit.toNanos() / BACKGROUND_TIMEOUTS;
+		this.pings.add(() -> {
+			if (silence.nanos() >= pauseNanos) {
+				thread.execute(silence::reset);
+			}
+		});
 	}
 
 	/** Returns what has stalled; {@code null} if nothing has. */

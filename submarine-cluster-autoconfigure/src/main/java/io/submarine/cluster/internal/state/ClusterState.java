@@ -12,6 +12,8 @@ import io.submarine.cluster.internal.protocol.MemberStatus;
 import io.submarine.cluster.internal.protocol.MembersResult;
 import io.submarine.cluster.internal.protocol.Query;
 import io.submarine.cluster.internal.protocol.QueryReply;
+import io.submarine.cluster.internal.protocol.ScanPage;
+import io.submarine.cluster.internal.protocol.ScanRequest;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePMap;
 import org.pcollections.TreePSet;
@@ -242,6 +244,16 @@ public final class ClusterState {
 	 */
 	public MembersResult members(String prefix, String after, int limit) {
 		return Queries.members(this, prefix, after, limit);
+	}
+
+	/**
+	 * Returns a page of a scan.
+	 * @param request what is scanned
+	 * @param after empty for the first page, then the {@code next} of the page before
+	 * @return the page
+	 */
+	public ScanPage scan(ScanRequest request, String after) {
+		return Queries.scan(this, request, after);
 	}
 
 	/**

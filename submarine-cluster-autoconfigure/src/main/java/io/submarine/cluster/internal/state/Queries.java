@@ -13,6 +13,8 @@ import io.submarine.cluster.internal.protocol.MembersQuery;
 import io.submarine.cluster.internal.protocol.MembersResult;
 import io.submarine.cluster.internal.protocol.Query;
 import io.submarine.cluster.internal.protocol.QueryReply;
+import io.submarine.cluster.internal.protocol.ScanPage;
+import io.submarine.cluster.internal.protocol.ScanRequest;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePMap;
 
@@ -51,6 +53,21 @@ final class Queries {
 			reply.setFailure(ex.failure());
 		}
 		return reply.build();
+	}
+
+	static ScanPage scan(ClusterState state, ScanRequest request, String after) {
+		ScanPage.Builder page = ScanPage.newBuilder().setRevision(state.revision());
+		if (request.getMembers()) {
+			MembersResult found = members(state, request.getPrefix(), after, request.getPageSize());
+			return page.addAllMembers(found.getMembersList())
+				.setNext(found.getMore() ? found.getMembers(found.getMembersCount() - 1).getEntry().getKey() : "")
+				.build();
+		}
+		// The largest limit would give no entry to go on from.
+		ListResult found = list(state, request.getPrefix(), after, Math.min(request.getPageSize(), MAX_PAGE_ENTRIES));
+		return page.addAllEntries(found.getEntriesList())
+			.setNext(found.getMore() ? found.getEntries(found.getEntriesCount() - 1).getKey() : "")
+			.build();
 	}
 
 	private static void checkLimit(int limit) {

@@ -4,7 +4,6 @@ import java.io.InputStream;
 import java.util.Collection;
 import java.util.Optional;
 
-import io.submarine.cluster.Cluster;
 import io.submarine.cluster.ClusterServer;
 import io.submarine.cluster.ServerAddress;
 import org.jspecify.annotations.Nullable;
@@ -14,16 +13,6 @@ import org.jspecify.annotations.Nullable;
  * library is one. Thread-safe.
  */
 public interface MonitoredServer extends ClusterServer {
-
-	/**
-	 * Finds the server of a cluster in this process.
-	 * @param cluster the cluster
-	 * @return empty in a client, and if the application has a server of its own, as in a
-	 * test
-	 */
-	static Optional<MonitoredServer> of(Cluster cluster) {
-		return cluster.server().filter(MonitoredServer.class::isInstance).map(MonitoredServer.class::cast);
-	}
 
 	/**
 	 * Collects the statistics of this server. Sends no message and never waits.

@@ -3,10 +3,10 @@ package io.submarine.cluster.autoconfigure.actuate;
 import java.util.List;
 
 import io.submarine.cluster.Cluster;
-import io.submarine.cluster.endpoint.ClusterBackupEndpoint;
-import io.submarine.cluster.endpoint.ClusterEndpoint;
-import io.submarine.cluster.endpoint.ClusterEndpoint.ShowEntries;
-import io.submarine.cluster.endpoint.ClusterEndpointWebExtension;
+import io.submarine.cluster.internal.endpoint.ClusterBackupEndpoint;
+import io.submarine.cluster.internal.endpoint.ClusterEndpoint;
+import io.submarine.cluster.internal.endpoint.ClusterEndpoint.ShowEntries;
+import io.submarine.cluster.internal.endpoint.ClusterEndpointWebExtension;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.boot.actuate.endpoint.annotation.Endpoint;

@@ -76,10 +76,7 @@ class ClusterLockRegistryTests {
 		});
 		Thread caller = new Thread(calls);
 		caller.start();
-		await().until(() -> TicketLocks.of(context.getBean(ClusterLocks.class))
-			.tickets("", false)
-			.get("integration/x")
-			.size() == 2);
+		await().until(() -> context.getBean(TicketLocks.class).tickets("", false).get("integration/x").size() == 2);
 		caller.interrupt();
 		assertThat(calls).succeedsWithin(LONG).isEqualTo(true);
 	}

@@ -12,11 +12,11 @@ import java.util.concurrent.atomic.AtomicInteger;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.submarine.cluster.Cluster;
-import io.submarine.cluster.endpoint.ClusterEndpoint;
+import io.submarine.cluster.internal.endpoint.ClusterEndpoint;
 import io.submarine.cluster.internal.lock.TicketLocks;
 import io.submarine.cluster.internal.metrics.ClusterMetrics;
-import io.submarine.cluster.internal.metrics.ClusterMetrics.Parts;
 import io.submarine.cluster.internal.node.ClusterNode;
+import io.submarine.cluster.internal.node.ClusterParts;
 import io.submarine.cluster.lock.ClusterLock;
 import io.submarine.cluster.lock.ClusterLocked;
 import io.submarine.cluster.lock.ClusterLocks;
@@ -109,7 +109,7 @@ class ClusterSchedulingTests {
 		LongRun task = context.getBean(LongRun.class);
 		await().until(() -> task.begun.get() == 1);
 		this.instances.endLeaseOf("of-the-run");
-		TicketLocks locks = TicketLocks.of(context.getBean(ClusterLocks.class));
+		TicketLocks locks = context.getBean(TicketLocks.class);
 		try {
 			await().during(Duration.ofMillis(500)).until(() -> locks.lostCount() == 3 && task.begun.get() == 1);
 		}
@@ -166,7 +166,7 @@ class ClusterSchedulingTests {
 			.endsWith("such as 2020-12-31T15:00:00Z");
 		assertThat(jobs(cluster, "shop/lazy.send#2").at("/jobs/0/nextRun").asString()).as("in the zone of the job")
 			.endsWith("-12-31T15:00:00Z");
-		await().untilAsserted(() -> assertThat(TicketLocks.of(cluster.locks()).tickets("", false)).hasSize(1));
+		await().untilAsserted(() -> assertThat(((TicketLocks) cluster.locks()).tickets("", false)).hasSize(1));
 	}
 
 	@Test
@@ -192,15 +192,16 @@ class ClusterSchedulingTests {
 
 	private static JsonNode jobs(Cluster cluster, @Nullable String prefix) {
 		return JsonMapper.shared()
-			.valueToTree(new ClusterEndpoint(List.of(cluster), ClusterEndpoint.ShowEntries.NONE).look(cluster.name(),
-					"jobs", null, null, prefix));
+			.valueToTree(new ClusterEndpoint(List.of(ClusterParts.of(cluster, List.of((ClusterNode) cluster))),
+					ClusterEndpoint.ShowEntries.NONE)
+				.look(cluster.name(), "jobs", null, null, prefix));
 	}
 
 	@Test
 	void missedTimesAreCountedByAMeter() {
 		ClusterNode node = this.instances.start(Tasks.class, "spring.application.name=shop").getBean(ClusterNode.class);
 		SimpleMeterRegistry meters = new SimpleMeterRegistry();
-		new ClusterMetrics(List.of(new Parts(node, node.locks(), node.jobs(), null)), null).bindTo(meters);
+		new ClusterMetrics(List.of(new ClusterParts(node, null, null, node.locks(), node.jobs())), null).bindTo(meters);
 		await().until(
 				() -> !jobs(node, null).findValues("lastRun").isEmpty() && jobs(node, null).at("/total").asInt() == 5);
 		String job = jobs(node, null).findValuesAsString("name").get(0);

@@ -1,10 +1,8 @@
 package io.submarine.cluster.internal.client;
 
-import io.submarine.cluster.internal.protocol.Entry;
 import io.submarine.cluster.internal.protocol.FeedChunk;
 import io.submarine.cluster.internal.protocol.FeedRequest;
 import io.submarine.cluster.internal.protocol.LinkException;
-import io.submarine.cluster.internal.protocol.ListResult;
 import io.submarine.cluster.internal.protocol.ScanPage;
 import io.submarine.cluster.internal.protocol.ScanRequest;
 import io.submarine.cluster.internal.protocol.StreamCall;
@@ -129,12 +127,10 @@ abstract class ScriptedStream<T> implements StreamCall {
 
 			@Override
 			ScanPage next(ClusterState state) {
-				ListResult page = state.list(request.getPrefix(), this.after, request.getPageSize());
-				this.more = page.getMore();
-				for (Entry entry : page.getEntriesList()) {
-					this.after = entry.getKey();
-				}
-				return ScanPage.newBuilder().setRevision(state.revision()).addAllEntries(page.getEntriesList()).build();
+				ScanPage page = state.scan(request, this.after);
+				this.after = page.getNext();
+				this.more = !this.after.isEmpty();
+				return page;
 			}
 
 			@Override

@@ -1,11 +1,8 @@
 package io.submarine.cluster.internal.client;
 
-import java.util.List;
 import java.util.concurrent.Executor;
 
-import io.submarine.cluster.internal.protocol.Entry;
 import io.submarine.cluster.internal.protocol.LinkException;
-import io.submarine.cluster.internal.protocol.ListResult;
 import io.submarine.cluster.internal.protocol.ScanPage;
 import io.submarine.cluster.internal.protocol.ScanRequest;
 import io.submarine.cluster.internal.protocol.StreamCall;
@@ -73,13 +70,10 @@ final class StateScan implements StreamCall {
 	}
 
 	private void page() {
-		ListResult page = this.state.list(this.request.getPrefix(), this.after, this.request.getPageSize());
-		List<Entry> entries = page.getEntriesList();
-		this.complete = !page.getMore();
-		if (!entries.isEmpty()) {
-			this.after = entries.get(entries.size() - 1).getKey();
-		}
-		this.receiver.onNext(ScanPage.newBuilder().setRevision(this.state.revision()).addAllEntries(entries).build());
+		ScanPage page = this.state.scan(this.request, this.after);
+		this.after = page.getNext();
+		this.complete = this.after.isEmpty();
+		this.receiver.onNext(page);
 		if (this.complete) {
 			this.receiver.onEnd();
 		}

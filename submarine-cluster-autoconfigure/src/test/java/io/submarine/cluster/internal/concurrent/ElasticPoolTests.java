@@ -2,19 +2,36 @@ package io.submarine.cluster.internal.concurrent;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.mockito.Mockito.mock;
 
+@ExtendWith(OutputCaptureExtension.class)
 class ElasticPoolTests {
 
-	private final ElasticPool callbacks = new ElasticPool("callbacks-under-test", 50);
+	private final BlockingQueue<Runnable> checks = new LinkedBlockingQueue<>();
+
+	private final Loop timer = mock(Loop.class, (call) -> {
+		this.checks.add(call.getArgument(0));
+		return Loop.Task.DROPPED;
+	});
+
+	private final ElasticPool callbacks = new ElasticPool("callbacks-under-test", 50, this.timer);
 
 	private final CountDownLatch release = new CountDownLatch(1);
 
@@ -82,7 +99,7 @@ class ElasticPoolTests {
 
 	@Test
 	void taskThatFailsOrIsInterruptedLeavesNoTraceInTheNext() {
-		ElasticPool one = new ElasticPool("callbacks-under-test-one", 1);
+		ElasticPool one = new ElasticPool("callbacks-under-test-one", 1, this.timer);
 		List<Boolean> interrupted = new CopyOnWriteArrayList<>();
 		one.execute(() -> Thread.currentThread().interrupt());
 		one.execute(() -> interrupted.add(Thread.currentThread().isInterrupted()));
@@ -107,6 +124,52 @@ class ElasticPoolTests {
 		this.callbacks.execute(() -> ran.add(Thread.currentThread()));
 		await().until(() -> ran.size() == 2);
 		assertThat(ran).doesNotContain(Thread.currentThread());
+	}
+
+	@Test
+	void taskThatKeepsOthersWaitingIsReportedOnceWithItsPlace(CapturedOutput output) {
+		ElasticPool one = new ElasticPool("callbacks-under-test-one", 1, this.timer);
+		CountDownLatch blocking = new CountDownLatch(1);
+		one.execute(() -> {
+			blocking.countDown();
+			block();
+		});
+		await().until(() -> blocking.getCount() == 0);
+		one.execute(this::block);
+		await().until(() -> isBlocked("callbacks-under-test-one"));
+		this.checks.remove().run();
+		one.execute(this::block);
+		assertThat(this.checks).isEmpty();
+		assertThat(output).containsOnlyOnce("All 1 threads of callbacks-under-test-one have been blocked for 5 s")
+			.contains("WatchOptions.executor", "ElasticPoolTests.block");
+		this.release.countDown();
+		one.stop(Duration.ofSeconds(10));
+	}
+
+	@Test
+	void backlogThatMovesIsNotReported(CapturedOutput output) throws InterruptedException {
+		ElasticPool one = new ElasticPool("callbacks-under-test-moving", 1, this.timer);
+		Semaphore begun = new Semaphore(0);
+		Semaphore mayEnd = new Semaphore(0);
+		IntStream.range(0, 3).forEach((i) -> one.execute(() -> {
+			begun.release();
+			mayEnd.acquireUninterruptibly();
+		}));
+		begun.acquire();
+		mayEnd.release();
+		begun.acquire();
+		this.checks.remove().run();
+		assertThat(output).doesNotContain("have been blocked");
+		assertThat(this.checks).as("the next check").hasSize(1);
+		mayEnd.release(2);
+		one.stop(Duration.ofSeconds(10));
+	}
+
+	private static boolean isBlocked(String name) {
+		return Thread.getAllStackTraces()
+			.keySet()
+			.stream()
+			.anyMatch((thread) -> thread.getName().startsWith(name) && thread.getState() == Thread.State.WAITING);
 	}
 
 }

@@ -10,6 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 
 import com.google.protobuf.ByteString;
 import io.submarine.cluster.ClusterMember;
@@ -163,6 +164,13 @@ class ClusterDirectoryTests {
 		assertThat(this.listener.events()).extracting((event) -> event.member().incarnation())
 			.containsExactly(first, first, first, first, first, second, third, third);
 		assertThat(this.listener.events()).extracting(MemberEvent::revision).isSorted().doesNotHaveDuplicates();
+	}
+
+	@Test
+	void membersThatDoNotFitIntoOneAnswerAreAllRead() {
+		IntStream.range(0, 1_500).forEach((i) -> this.registrations.join(MemberKeys.CLIENTS + i, "{}"));
+		this.registrations.joinServer(SERVER);
+		assertThat(this.directory.all()).hasSize(1_501).last().returns(SERVER, ClusterMember::id);
 	}
 
 	@Test

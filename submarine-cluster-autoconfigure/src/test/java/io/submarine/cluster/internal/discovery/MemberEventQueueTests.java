@@ -27,7 +27,7 @@ class MemberEventQueueTests {
 		String key = MemberKeys.CLIENTS + id;
 		long revision = this.table.revision() + 1;
 		MemberTable.Known member = MemberTable.Known.of("c", key, ByteString.copyFromUtf8("{\"n\":" + number + "}"),
-				id.hashCode(), Instant.EPOCH, State.UP, revision);
+				id.hashCode(), Instant.EPOCH, State.UP);
 		this.table = new MemberTable("c", this.table.members().plus(key, member), revision);
 		this.queue.add(this.table, List.of(new MemberEvent(kind, member.member(), revision)));
 		this.queue.deliver();

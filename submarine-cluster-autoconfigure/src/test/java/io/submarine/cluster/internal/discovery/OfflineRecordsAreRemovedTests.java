@@ -91,8 +91,7 @@ class OfflineRecordsAreRemovedTests {
 				assertThat(found.host()).isEqualTo("127.0.0.1");
 				assertThat(found.port()).isEqualTo(this.cluster.servers().get(i).address().port());
 				assertThat(
-						directory.record(found.kind(), found.id()).orElseThrow().path("SUBMARINE_SERVER_PORT").asInt())
-					.isEqualTo(found.port());
+						directory.details(found.kind(), found.id()).orElseThrow()).containsEntry("SUBMARINE_SERVER_PORT", found.port());
 			}
 		}
 	}

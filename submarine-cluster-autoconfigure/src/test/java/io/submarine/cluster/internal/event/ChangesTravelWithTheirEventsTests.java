@@ -11,8 +11,8 @@ import io.submarine.cluster.internal.feed.FeedCursor;
 import io.submarine.cluster.internal.feed.FeedFilter;
 import io.submarine.cluster.internal.feed.FeedItem;
 import io.submarine.cluster.internal.feed.FeedListener;
-import io.submarine.cluster.internal.feed.FeedReader;
 import io.submarine.cluster.internal.feed.FeedSubscription;
+import io.submarine.cluster.internal.feed.Subscriptions;
 import io.submarine.cluster.internal.metadata.MetadataTemplates;
 import io.submarine.cluster.metadata.ClusterMetadataTemplate;
 import io.submarine.cluster.metadata.JsonMetadataSerializer;
@@ -50,7 +50,7 @@ class ChangesTravelWithTheirEventsTests {
 	void whoReadsTheEventFindsTheChangeAndGetsBothInOneBatch() {
 		Batches batches = new Batches();
 		FeedFilter both = FeedFilter.nothing().withEntries("").withEvents();
-		try (FeedSubscription reading = new FeedReader(this.client).subscribe(both, FeedCursor.from(1), batches)) {
+		try (FeedSubscription reading = new Subscriptions(this.client).subscribe(both, FeedCursor.from(1), batches)) {
 			for (int version = 1; version <= 20; version++) {
 				this.metadata.commit(Transaction.create()
 					.thenPut("notes/7", version)

@@ -10,8 +10,8 @@ import io.submarine.cluster.internal.feed.FeedCursor;
 import io.submarine.cluster.internal.feed.FeedFilter;
 import io.submarine.cluster.internal.feed.FeedItem;
 import io.submarine.cluster.internal.feed.FeedListener;
-import io.submarine.cluster.internal.feed.FeedReader;
 import io.submarine.cluster.internal.feed.FeedSubscription;
+import io.submarine.cluster.internal.feed.Subscriptions;
 import org.awaitility.Awaitility;
 
 /** Reads events of a cluster, whomever they are for where nothing else is said. */
@@ -28,7 +28,7 @@ final class ReadEvents implements FeedListener, AutoCloseable {
 	}
 
 	ReadEvents(ClusterClient client, FeedCursor from, FeedFilter filter) {
-		this.subscription = new FeedReader(client).subscribe(filter, from, this);
+		this.subscription = new Subscriptions(client).subscribe(filter, from, this);
 	}
 
 	/** Waits until so many events were read, and gives all that were. */

@@ -20,7 +20,7 @@ import io.submarine.cluster.internal.event.ClusterEventListeners;
 import io.submarine.cluster.internal.event.ClusterEventListeners.ListenerObserver;
 import io.submarine.cluster.internal.event.ClusterEventListeners.SkipReason;
 import io.submarine.cluster.internal.event.ClusterEventTemplate;
-import io.submarine.cluster.internal.metrics.ClusterMetrics.Parts;
+import io.submarine.cluster.internal.node.ClusterParts;
 import io.submarine.cluster.internal.stats.LeaderChangedEvent;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -45,7 +45,7 @@ class ClusterMetricsTests {
 		given(cluster.view()).willReturn(view);
 		given(cluster.status()).willReturn(view.status());
 		given(cluster.retryQueue()).willReturn(new RetryQueueView(7, 900, Duration.ofSeconds(4), 5, 6));
-		new ClusterMetrics(List.of(new Parts(cluster, null, null, null)), null).bindTo(this.registry);
+		new ClusterMetrics(List.of(new ClusterParts(cluster, null, null, null, null)), null).bindTo(this.registry);
 		assertThat(gauge("status", "status", "READ_ONLY")).isOne();
 		assertThat(gauge("status", "status", "AVAILABLE")).isZero();
 		assertThat(gauge("leading")).isOne();
@@ -63,8 +63,8 @@ class ClusterMetricsTests {
 
 	@Test
 	void changeToAnotherLeaderIsCounted() {
-		ClusterMetrics metrics = new ClusterMetrics(
-				List.of(new Parts(cluster("a"), null, null, null), new Parts(cluster("b"), null, null, null)), null);
+		ClusterMetrics metrics = new ClusterMetrics(List.of(new ClusterParts(cluster("a"), null, null, null, null),
+				new ClusterParts(cluster("b"), null, null, null, null)), null);
 		metrics.bindTo(this.registry);
 		for (Integer leader : new @Nullable Integer[] { 1, null, 1, 2, null, 1 }) {
 			metrics.leaderChanged(leader("a", leader));

@@ -29,7 +29,7 @@ import io.submarine.cluster.internal.job.Job;
 import io.submarine.cluster.internal.job.Jobs;
 import io.submarine.cluster.internal.job.Schedule;
 import io.submarine.cluster.internal.lock.TicketLocks;
-import io.submarine.cluster.internal.metrics.ClusterMetrics.Parts;
+import io.submarine.cluster.internal.node.ClusterParts;
 import io.submarine.cluster.internal.stats.MonitoredServer;
 import io.submarine.cluster.internal.stats.ServerStats;
 import org.junit.jupiter.api.Test;
@@ -119,7 +119,7 @@ class MetricsDocumentationTests {
 		given(this.server.stats()).willReturn(ServerStats.NONE);
 		given(this.server.address()).willReturn(new ServerAddress("a", 1));
 		given(this.server.view()).willReturn(view);
-		new ClusterMetrics(List.of(new Parts(this.cluster, locks, jobs, server.orElse(null))), null)
+		new ClusterMetrics(List.of(new ClusterParts(this.cluster, server.orElse(null), null, locks, jobs)), null)
 			.bindTo(this.registry);
 	}
 

@@ -39,10 +39,11 @@ public final class Locks {
 	}
 
 	public static void main(String[] arguments) throws IOException {
-		Options options = Options.parse();
+		Options options = Options.parse(Stream.concat(Stream.of("--systems=product,zookeeper,etcd"), Stream.of(arguments)).toArray(String[]::new));
 		List<Locks> systems = new ArrayList<>();
 		try {
-			for (SystemUnderTest system : SystemUnderTest.withLocks(options.benchmarks())) {
+			for (String name : options.systems()) {
+				SystemUnderTest system = SystemUnderTest.withLocks(name, options.benchmarks());
 				Benchmark.progress("starting and warming " + system.name());
 				Locks started = new Locks(TestCluster.start(system, options.folder()));
 				systems.add(started);

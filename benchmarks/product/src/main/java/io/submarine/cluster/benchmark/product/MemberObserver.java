@@ -20,9 +20,8 @@ import io.submarine.cluster.benchmark.Message;
 import io.submarine.cluster.internal.client.RoutedClusterClient;
 import io.submarine.cluster.internal.feed.FeedCursor;
 import io.submarine.cluster.internal.feed.FeedFilter;
+import io.submarine.cluster.internal.feed.FeedFollower;
 import io.submarine.cluster.internal.feed.FeedItem;
-import io.submarine.cluster.internal.feed.FeedListener;
-import io.submarine.cluster.internal.feed.FeedReader;
 import io.submarine.cluster.internal.feed.MemberChanged;
 import io.submarine.cluster.internal.metadata.MetadataTemplates;
 import io.submarine.cluster.internal.protocol.MemberChange;
@@ -32,7 +31,7 @@ import io.submarine.cluster.metadata.ClusterMetadataTemplate;
  * A client that counts changes of members in the feed, and writes the watched keys and
  * the data.
  */
-public final class MemberObserver implements FeedListener {
+public final class MemberObserver implements FeedFollower.Reader {
 
 	private static final int VALUE_BYTES = 4_000;
 
@@ -59,7 +58,7 @@ public final class MemberObserver implements FeedListener {
 	public static void main(String[] arguments) {
 		RoutedClusterClient client = ProductClient.start("observer", ProductClient.addresses(arguments[0]));
 		MemberObserver observer = new MemberObserver();
-		new FeedReader(client).subscribe(FeedFilter.nothing().withMemberChanges(), FeedCursor.from(1), observer);
+		new FeedFollower(client, "the observer", client.watchers(), observer).startAndWait();
 		ClusterMetadataTemplate metadata = MetadataTemplates.of(client);
 		CommandLoop
 			.run(Map.of("members", (request) -> observer.state(), "put", (request) -> observer.put(metadata, request),
@@ -103,6 +102,16 @@ public final class MemberObserver implements FeedListener {
 			state = state.with(count.getKey().name().toLowerCase(Locale.ROOT), count.getValue().get());
 		}
 		return state;
+	}
+
+	@Override
+	public FeedFilter filter() {
+		return FeedFilter.nothing().withMemberChanges();
+	}
+
+	@Override
+	public CompletableFuture<FeedFollower.Start> read() {
+		return CompletableFuture.completedFuture(() -> FeedCursor.from(1));
 	}
 
 	@Override

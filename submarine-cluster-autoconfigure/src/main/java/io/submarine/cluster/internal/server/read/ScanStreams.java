@@ -8,7 +8,6 @@ import java.util.concurrent.TimeUnit;
 
 import io.submarine.cluster.internal.concurrent.Clock;
 import io.submarine.cluster.internal.protocol.LinkException;
-import io.submarine.cluster.internal.protocol.ListResult;
 import io.submarine.cluster.internal.protocol.ScanPage;
 import io.submarine.cluster.internal.protocol.ScanRequest;
 import io.submarine.cluster.internal.protocol.StreamReceiver;
@@ -48,7 +47,7 @@ final class ScanStreams {
 		List.copyOf(this.open).forEach((stream) -> stream.fail(new LinkException(reason, true, null)));
 	}
 
-	/** Reads all entries under a prefix in one state. Each part is a page of them. */
+	/** Reads all entries or members under a prefix in one state, page by page. */
 	final class ScanStream extends DemandStream<ScanPage> {
 
 		private final ScanRequest request;
@@ -87,12 +86,10 @@ final class ScanStreams {
 			if (read == null) {
 				return false;
 			}
-			ListResult page = read.list(this.request.getPrefix(), this.after, this.request.getPageSize());
-			send(ScanPage.newBuilder().setRevision(read.revision()).addAllEntries(page.getEntriesList()).build());
-			if (page.getMore()) {
-				this.after = page.getEntries(page.getEntriesCount() - 1).getKey();
-			}
-			else {
+			ScanPage page = read.scan(this.request, this.after);
+			send(page);
+			this.after = page.getNext();
+			if (this.after.isEmpty()) {
 				end();
 			}
 			return true;

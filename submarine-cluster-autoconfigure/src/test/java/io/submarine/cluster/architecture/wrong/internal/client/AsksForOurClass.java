@@ -1,5 +1,7 @@
 package io.submarine.cluster.architecture.wrong.internal.client;
 
+import java.util.stream.Stream;
+
 import io.submarine.cluster.internal.lock.TicketLocks;
 import io.submarine.cluster.lock.ClusterLocks;
 
@@ -9,8 +11,8 @@ record AsksForOurClass(ClusterLocks locks) {
 		return this.locks instanceof TicketLocks;
 	}
 
-	TicketLocks byOf() {
-		return TicketLocks.of(this.locks);
+	boolean byIsInstance() {
+		return Stream.of(this.locks).anyMatch(TicketLocks.class::isInstance);
 	}
 
 }

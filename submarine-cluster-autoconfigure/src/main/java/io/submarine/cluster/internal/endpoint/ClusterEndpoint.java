@@ -1,4 +1,4 @@
-package io.submarine.cluster.endpoint;
+package io.submarine.cluster.internal.endpoint;
 
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -22,6 +22,8 @@ import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.NotAppliedException.Reason;
 import io.submarine.cluster.OutcomeUnknownException;
 import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.lock.TicketLocks;
+import io.submarine.cluster.internal.node.ClusterParts;
 import io.submarine.cluster.internal.stats.MonitoredServer;
 import io.submarine.cluster.internal.stats.ReplicaView;
 import org.jspecify.annotations.Nullable;
@@ -50,13 +52,13 @@ public class ClusterEndpoint {
 
 	private static final Duration SNAPSHOT_TIMEOUT = Duration.ofSeconds(60);
 
-	private final Map<String, Cluster> clusters = new LinkedHashMap<>();
+	private final Map<String, ClusterParts> clusters = new LinkedHashMap<>();
 
 	private final ShowEntries showEntries;
 
-	public ClusterEndpoint(Collection<? extends Cluster> clusters, ShowEntries showEntries) {
+	public ClusterEndpoint(Collection<ClusterParts> clusters, ShowEntries showEntries) {
 		this.showEntries = showEntries;
-		clusters.forEach((cluster) -> this.clusters.put(cluster.name(), cluster));
+		clusters.forEach((parts) -> this.clusters.put(parts.cluster().name(), parts));
 	}
 
 	/**
@@ -95,20 +97,20 @@ public class ClusterEndpoint {
 	@ReadOperation
 	public OperationResponseBody look(@Selector String cluster, @Selector String part, @Nullable Integer limit,
 			@Nullable String after, @Nullable String prefix) {
-		Cluster shown = cluster(this.clusters, cluster);
+		ClusterParts shown = cluster(this.clusters, cluster);
 		return switch (part) {
 			case "status" -> ClusterDescriptors.Status.of(shown);
 			case "peers" -> ClusterDescriptors.Peers.of(shown);
 			case "members" -> ClusterDescriptors.Members.of(shown);
-			case "jobs" -> ClusterDescriptors.Jobs.of(shown, (prefix != null) ? prefix : "",
+			case "jobs" -> ClusterDescriptors.Jobs.of(shown.cluster(), (prefix != null) ? prefix : "",
 					(after != null) ? after : "", limit(limit));
-			case "locks" -> ClusterDescriptors.Locks.of(shown, (prefix != null) ? prefix : "",
+			case "locks" -> ClusterDescriptors.Locks.of(locks(shown), (prefix != null) ? prefix : "",
 					(after != null) ? after : "", limit(limit));
 			case "entries" ->
 				entries(shown, (prefix != null) ? prefix : "", (after != null) ? after : "", limit(limit));
 			case "leases" ->
 				ClusterDescriptors.Leases.of(replica(shown), (after != null) ? leaseId(after) : 0, limit(limit));
-			case "queue" -> ClusterDescriptors.Queue.of(shown.retryQueue());
+			case "queue" -> ClusterDescriptors.Queue.of(shown.cluster().retryQueue());
 			case "changes" -> ClusterDescriptors.Changes.of(replica(shown), limit(limit));
 			case "limits" -> new ClusterDescriptors.Limits(replica(shown).limits());
 			default -> throw new EndpointProblemException(404,
@@ -117,7 +119,7 @@ public class ClusterEndpoint {
 		};
 	}
 
-	private OperationResponseBody entries(Cluster cluster, String prefix, String after, int limit) {
+	private OperationResponseBody entries(ClusterParts cluster, String prefix, String after, int limit) {
 		if (this.showEntries == ShowEntries.NONE) {
 			throw new EndpointProblemException(403,
 					"entries are not shown: set management.endpoint.cluster.show-entries to 'keys' or 'values'");
@@ -142,8 +144,8 @@ public class ClusterEndpoint {
 		}
 	}
 
-	static Cluster cluster(Map<String, Cluster> clusters, String name) {
-		Cluster cluster = clusters.get(name);
+	static ClusterParts cluster(Map<String, ClusterParts> clusters, String name) {
+		ClusterParts cluster = clusters.get(name);
 		if (cluster == null) {
 			throw new EndpointProblemException(404,
 					"this process is not in a cluster '%s', but in %s".formatted(name, clusters.keySet()));
@@ -151,12 +153,26 @@ public class ClusterEndpoint {
 		return cluster;
 	}
 
-	static MonitoredServer server(Cluster cluster) {
-		return MonitoredServer.of(cluster).orElseThrow(() -> noServer(cluster));
+	static MonitoredServer server(ClusterParts parts) {
+		MonitoredServer server = parts.server();
+		if (server == null) {
+			throw noServer(parts.cluster());
+		}
+		return server;
 	}
 
-	private static ReplicaView replica(Cluster cluster) {
-		return MonitoredServer.of(cluster).flatMap(MonitoredServer::replica).orElseThrow(() -> noServer(cluster));
+	private static ReplicaView replica(ClusterParts parts) {
+		return server(parts).replica().orElseThrow(() -> noServer(parts.cluster()));
+	}
+
+	private static TicketLocks locks(ClusterParts parts) {
+		TicketLocks locks = parts.locks();
+		if (locks == null) {
+			throw new EndpointProblemException(409,
+					"the locks of cluster '%s' cannot be listed: the application has replaced that cluster"
+						.formatted(parts.cluster().name()));
+		}
+		return locks;
 	}
 
 	private static EndpointProblemException noServer(Cluster cluster) {
@@ -187,13 +203,13 @@ public class ClusterEndpoint {
 	@WriteOperation
 	public OperationResponseBody operate(@Selector String cluster, @Selector String operation, @Nullable String server,
 			@Nullable String member, @Nullable String lost) {
-		Cluster operated = cluster(this.clusters, cluster);
+		ClusterParts operated = cluster(this.clusters, cluster);
 		String outcome = switch (operation) {
 			case "transfer-leadership" -> transferLeadership(server(operated), server);
 			case "snapshot" -> takeSnapshot(server(operated));
-			case "expel" -> expel(operated, member);
-			case "drain" -> drain(operated);
-			case "undrain" -> undrain(operated);
+			case "expel" -> expel(operated.cluster(), member);
+			case "drain" -> drain(operated.cluster());
+			case "undrain" -> undrain(operated.cluster());
 			case "recover" -> recover(server(operated), lost);
 			default -> throw new EndpointProblemException(404,
 					"there is no operation '%s', only transfer-leadership, snapshot, expel, drain, undrain and recover"

@@ -1,4 +1,4 @@
-package io.submarine.cluster.endpoint;
+package io.submarine.cluster.internal.endpoint;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -21,6 +21,7 @@ import io.submarine.cluster.internal.discovery.FeedClusterDirectory;
 import io.submarine.cluster.internal.job.JobRecord;
 import io.submarine.cluster.internal.lock.Ticket;
 import io.submarine.cluster.internal.lock.TicketLocks;
+import io.submarine.cluster.internal.node.ClusterParts;
 import io.submarine.cluster.internal.protocol.Keys;
 import io.submarine.cluster.internal.stats.MonitoredServer;
 import io.submarine.cluster.internal.stats.ReplicaView;
@@ -41,8 +42,8 @@ final class ClusterDescriptors {
 		return (address != null) ? address.toString() : null;
 	}
 
-	private static VotersView voters(Cluster cluster) {
-		return MonitoredServer.of(cluster).map(MonitoredServer::voters).orElse(VotersView.NONE);
+	private static VotersView voters(@Nullable MonitoredServer server) {
+		return (server != null) ? server.voters() : VotersView.NONE;
 	}
 
 	record Clusters(Map<String, Status> clusters) implements OperationResponseBody {
@@ -53,12 +54,12 @@ final class ClusterDescriptors {
 			@Nullable String waitingFor, @Nullable String leader, long term, long revision, Duration staleness,
 			boolean drained, @Nullable Server server) implements OperationResponseBody {
 
-		static Status of(Cluster cluster) {
-			ClusterView view = cluster.view();
+		static Status of(ClusterParts parts) {
+			ClusterView view = parts.cluster().view();
+			MonitoredServer server = parts.server();
 			return new Status(view.cluster(), view.self(), view.role().name(), view.status().name(), view.detail(),
-					voters(cluster).waitingFor(), text(view.leader()), view.term(), view.revision(), view.staleness(),
-					cluster.isDrained(),
-					MonitoredServer.of(cluster).map((server) -> Server.of(server.stats())).orElse(null));
+					voters(server).waitingFor(), text(view.leader()), view.term(), view.revision(), view.staleness(),
+					parts.cluster().isDrained(), (server != null) ? Server.of(server.stats()) : null);
 		}
 
 	}
@@ -78,9 +79,9 @@ final class ClusterDescriptors {
 	record Peers(@Nullable String leader, @Nullable String waitingFor,
 			List<Peer> peers) implements OperationResponseBody {
 
-		static Peers of(Cluster cluster) {
-			ClusterView view = cluster.view();
-			VotersView voters = voters(cluster);
+		static Peers of(ClusterParts parts) {
+			ClusterView view = parts.cluster().view();
+			VotersView voters = voters(parts.server());
 			return new Peers(text(view.leader()), voters.waitingFor(), voters.servers().isEmpty()
 					? view.peers().stream().map((address) -> Peer.of(view, address, null)).toList()
 					: voters.servers().stream().map((server) -> Peer.of(view, server.address(), server)).toList());
@@ -106,15 +107,16 @@ final class ClusterDescriptors {
 	record Members(long revision, boolean current, Duration staleness,
 			List<Member> members) implements OperationResponseBody {
 
-		static Members of(Cluster cluster) {
-			ClusterDirectory directory = cluster.members();
+		static Members of(ClusterParts parts) {
+			ClusterDirectory directory = parts.cluster().members();
 			Map<String, MemberReport> reports = directory.reports();
 			List<Member> members = directory.all()
 				.stream()
 				.map((member) -> Member.of(member, reports.get(member.id())))
 				.toList();
-			ClusterView view = cluster.view();
-			long revision = (directory instanceof FeedClusterDirectory feed) ? feed.revision() : view.revision();
+			ClusterView view = parts.cluster().view();
+			FeedClusterDirectory feed = parts.directory();
+			long revision = (feed != null) ? feed.revision() : view.revision();
 			return new Members(revision, view.status() == ClusterStatus.AVAILABLE, view.staleness(), members);
 		}
 
@@ -180,8 +182,8 @@ final class ClusterDescriptors {
 
 	/** A page of the locks of all processes, with {@code next} as for leases. */
 	record Locks(int total, List<Lock> locks, @Nullable String next) implements OperationResponseBody {
-		static Locks of(Cluster cluster, String prefix, String after, int limit) {
-			NavigableMap<String, List<Ticket>> all = TicketLocks.of(cluster.locks()).tickets(prefix, true);
+		static Locks of(TicketLocks locks, String prefix, String after, int limit) {
+			NavigableMap<String, List<Ticket>> all = locks.tickets(prefix, true);
 			Collection<List<Ticket>> rest = all.tailMap(after, false).values();
 			List<Lock> page = rest.stream().limit(limit).map(Lock::of).toList();
 			return new Locks(all.size(), page, (rest.size() > limit) ? page.get(limit - 1).name() : null);

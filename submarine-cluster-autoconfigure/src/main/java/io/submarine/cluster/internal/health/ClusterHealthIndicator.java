@@ -1,4 +1,4 @@
-package io.submarine.cluster.health;
+package io.submarine.cluster.internal.health;
 
 import java.time.Instant;
 import java.util.LinkedHashMap;
@@ -9,9 +9,11 @@ import io.submarine.cluster.ClusterRole;
 import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.ClusterView;
 import io.submarine.cluster.RetryQueueView;
+import io.submarine.cluster.internal.node.ClusterParts;
 import io.submarine.cluster.internal.stats.MonitoredServer;
 import io.submarine.cluster.internal.stats.ServerStats;
 import io.submarine.cluster.internal.stats.VotersView;
+import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.health.contributor.AbstractHealthIndicator;
 import org.springframework.boot.health.contributor.Health;
@@ -30,9 +32,12 @@ public class ClusterHealthIndicator extends AbstractHealthIndicator {
 
 	private final Cluster cluster;
 
-	public ClusterHealthIndicator(Cluster cluster) {
+	private final @Nullable MonitoredServer server;
+
+	public ClusterHealthIndicator(ClusterParts parts) {
 		super("Cluster health check failed");
-		this.cluster = cluster;
+		this.cluster = parts.cluster();
+		this.server = parts.server();
 	}
 
 	@Override
@@ -48,7 +53,8 @@ public class ClusterHealthIndicator extends AbstractHealthIndicator {
 			.withDetail("revision", view.revision())
 			.withDetail("staleness", view.staleness().toString())
 			.withDetail("retryQueue", describe(this.cluster.retryQueue()));
-		MonitoredServer.of(this.cluster).ifPresent((server) -> {
+		MonitoredServer server = this.server;
+		if (server != null) {
 			VotersView voters = server.voters();
 			builder.withDetail("server", describe(view, server.stats()))
 				.withDetail("servers", voters.servers().stream().map(ClusterHealthIndicator::describe).toList());
@@ -59,7 +65,7 @@ public class ClusterHealthIndicator extends AbstractHealthIndicator {
 			if (voters.waitingFor() != null) {
 				builder.withDetail("waitingFor", voters.waitingFor());
 			}
-		});
+		}
 		if (view.detail() != null) {
 			builder.withDetail("reason", view.detail());
 		}

@@ -1,10 +1,9 @@
-package io.submarine.cluster.health;
+package io.submarine.cluster.internal.health;
 
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 
 import io.submarine.cluster.Cluster;
 import io.submarine.cluster.ClusterRole;
@@ -12,6 +11,7 @@ import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.ClusterView;
 import io.submarine.cluster.RetryQueueView;
 import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.node.ClusterParts;
 import io.submarine.cluster.internal.stats.MonitoredServer;
 import io.submarine.cluster.internal.stats.ServerStats;
 import io.submarine.cluster.internal.stats.VotersView;
@@ -32,6 +32,8 @@ import static org.mockito.Mockito.verifyNoMoreInteractions;
 class ClusterHealthIndicatorTests {
 
 	private final Cluster cluster = mock(Cluster.class);
+
+	private ClusterParts parts = new ClusterParts(this.cluster, null, null, null, null);
 
 	@ParameterizedTest
 	@CsvSource({ "AVAILABLE,UP", "STARTING,OUT_OF_SERVICE", "READ_ONLY,OUT_OF_SERVICE", "UNAVAILABLE,DOWN",
@@ -66,7 +68,7 @@ class ClusterHealthIndicatorTests {
 						List.of(new VotersView.Server(ServerAddress.parse("a:1"), 11, true, true, 0L),
 								new VotersView.Server(ServerAddress.parse("b:2"), null, false, false, null)),
 						"start b:2"));
-		given(this.cluster.server()).willReturn(Optional.of(server));
+		this.parts = new ClusterParts(this.cluster, server, null, null, null);
 		Health health = health(ClusterStatus.AVAILABLE, null, null);
 		assertThat(health.getStatus()).isEqualTo(Status.UP);
 		assertThat(health.getDetails()).containsEntry("waitingFor", "start b:2")
@@ -90,7 +92,6 @@ class ClusterHealthIndicatorTests {
 		health(ClusterStatus.AVAILABLE, null, null);
 		verify(this.cluster).view();
 		verify(this.cluster).retryQueue();
-		verify(this.cluster).server();
 		verifyNoMoreInteractions(this.cluster);
 	}
 
@@ -98,7 +99,7 @@ class ClusterHealthIndicatorTests {
 		given(this.cluster.view()).willReturn(new ClusterView("submarine-server", "10.0.0.1:6060", ClusterRole.FOLLOWER,
 				status, leader, 3, 42, 50, List.of(), Duration.ofMillis(100), detail));
 		given(this.cluster.retryQueue()).willReturn(new RetryQueueView(7, 900, Duration.ofSeconds(3), 1, 2));
-		return new ClusterHealthIndicator(this.cluster).health();
+		return new ClusterHealthIndicator(this.parts).health();
 	}
 
 }

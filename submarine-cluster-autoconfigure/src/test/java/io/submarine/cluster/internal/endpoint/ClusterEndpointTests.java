@@ -1,4 +1,4 @@
-package io.submarine.cluster.endpoint;
+package io.submarine.cluster.internal.endpoint;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -21,6 +21,7 @@ import io.submarine.cluster.RetryQueueView;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.discovery.ClusterDirectory;
 import io.submarine.cluster.discovery.MemberReport;
+import io.submarine.cluster.internal.node.ClusterParts;
 import io.submarine.cluster.internal.stats.MonitoredServer;
 import io.submarine.cluster.internal.stats.ReplicaView;
 import io.submarine.cluster.internal.stats.ServerStats;
@@ -81,7 +82,6 @@ class ClusterEndpointTests {
 		given(this.cluster.view()).willReturn(view);
 		given(this.cluster.members()).willReturn(this.members);
 		given(this.cluster.retryQueue()).willReturn(new RetryQueueView(7, 900, Duration.ofSeconds(3), 1, 2));
-		given(this.cluster.server()).willReturn(Optional.of(this.server));
 		given(this.server.cluster()).willReturn(NAME);
 		given(this.server.address()).willReturn(SELF);
 		given(this.server.view()).willReturn(view);
@@ -92,7 +92,12 @@ class ClusterEndpointTests {
 				new ServerStats.Disk(40_000, 41, 42, TIME), new ServerStats.Port(50, Map.of(), 52, 53)));
 		given(this.server.replica()).willReturn(Optional.of(this.replica));
 		given(this.replica.revision()).willReturn(42L);
-		this.endpoint = new ClusterEndpoint(List.of(this.cluster), ClusterEndpoint.ShowEntries.KEYS);
+		createEndpoint(this.server);
+	}
+
+	private void createEndpoint(@Nullable MonitoredServer own) {
+		this.endpoint = new ClusterEndpoint(List.of(new ClusterParts(this.cluster, own, null, null, null)),
+				ClusterEndpoint.ShowEntries.KEYS);
 		this.web = new ClusterEndpointWebExtension(this.endpoint);
 	}
 
@@ -116,7 +121,7 @@ class ClusterEndpointTests {
 
 	@Test
 	void clientHasNoFigures() {
-		given(this.cluster.server()).willReturn(Optional.empty());
+		createEndpoint(null);
 		given(this.cluster.view()).willReturn(view(ClusterRole.CLIENT, null));
 		assertShown("status", """
 				{"cluster":"submarine-server","self":"a:1","role":"CLIENT","status":"AVAILABLE","term":3,"revision":42,\

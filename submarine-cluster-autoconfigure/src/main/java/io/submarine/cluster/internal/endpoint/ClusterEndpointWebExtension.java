@@ -1,4 +1,4 @@
-package io.submarine.cluster.endpoint;
+package io.submarine.cluster.internal.endpoint;
 
 import java.util.function.Supplier;
 

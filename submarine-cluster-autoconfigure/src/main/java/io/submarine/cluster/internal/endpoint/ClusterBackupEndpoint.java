@@ -1,11 +1,11 @@
-package io.submarine.cluster.endpoint;
+package io.submarine.cluster.internal.endpoint;
 
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-import io.submarine.cluster.Cluster;
 import io.submarine.cluster.ClusterServer;
+import io.submarine.cluster.internal.node.ClusterParts;
 import io.submarine.cluster.internal.stats.MonitoredServer;
 import org.jspecify.annotations.Nullable;
 
@@ -25,10 +25,10 @@ import org.springframework.core.io.InputStreamResource;
 @WebEndpoint(id = "clusterbackup", defaultAccess = Access.NONE)
 public class ClusterBackupEndpoint {
 
-	private final Map<String, Cluster> clusters = new LinkedHashMap<>();
+	private final Map<String, ClusterParts> clusters = new LinkedHashMap<>();
 
-	public ClusterBackupEndpoint(Collection<? extends Cluster> clusters) {
-		clusters.forEach((cluster) -> this.clusters.put(cluster.name(), cluster));
+	public ClusterBackupEndpoint(Collection<ClusterParts> clusters) {
+		clusters.forEach((parts) -> this.clusters.put(parts.cluster().name(), parts));
 	}
 
 	/**

@@ -25,14 +25,14 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-class FeedReaderTests {
+class FeedSubscriptionTests {
 
 	private static final FeedFilter ALL = FeedFilter.nothing().withEntries("");
 
 	private final StateMachineClient client = new StateMachineClient(
 			DefaultLimits.limits().toBuilder().setFeedMaxItems(20).build());
 
-	private final FeedReader reader = new FeedReader(this.client);
+	private final Subscriptions reader = new Subscriptions(this.client);
 
 	@AfterEach
 	void stop() {
@@ -64,10 +64,10 @@ class FeedReaderTests {
 
 	@Test
 	void endIsBehindAllThatWasCommittedAndBeforeWhatFollows() {
-		assertThat(this.reader.end(Duration.ofSeconds(10))).succeedsWithin(Duration.ofSeconds(10))
+		assertThat(FeedEnd.find(this.client, Duration.ofSeconds(10))).succeedsWithin(Duration.ofSeconds(10))
 			.isEqualTo(FeedCursor.from(1));
 		put("a", 3);
-		assertThat(this.reader.end(Duration.ofSeconds(10))).succeedsWithin(Duration.ofSeconds(10))
+		assertThat(FeedEnd.find(this.client, Duration.ofSeconds(10))).succeedsWithin(Duration.ofSeconds(10))
 			.isEqualTo(FeedCursor.after(3));
 		assertThat(this.client.queries()).allMatch((query) -> query.getConsistency() == Query.Consistency.LINEARIZABLE);
 	}
@@ -78,9 +78,9 @@ class FeedReaderTests {
 		this.client.beforeKeepAlive(() -> awaitUninterrupted(engine));
 		var unused = this.client.keepAlive(List.of(1L), Duration.ofSeconds(10));
 		CountDownLatch slow = new CountDownLatch(1);
-		var chained = this.reader.end(Duration.ofSeconds(10)).thenAccept((end) -> awaitUninterrupted(slow));
+		var chained = FeedEnd.find(this.client, Duration.ofSeconds(10)).thenAccept((end) -> awaitUninterrupted(slow));
 		engine.countDown();
-		assertThat(this.reader.end(Duration.ofSeconds(10))).succeedsWithin(Duration.ofSeconds(10));
+		assertThat(FeedEnd.find(this.client, Duration.ofSeconds(10))).succeedsWithin(Duration.ofSeconds(10));
 		slow.countDown();
 		assertThat(chained).succeedsWithin(Duration.ofSeconds(10));
 	}

@@ -1,9 +1,0 @@
-/**
- * The health of a cluster: see
- * {@link io.submarine.cluster.health.ClusterHealthIndicator}. Needs Spring Boot's health
- * module on the class path.
- */
-@NullMarked
-package io.submarine.cluster.health;
-
-import org.jspecify.annotations.NullMarked;
