@@ -68,15 +68,15 @@ public interface ClusterLocks {
 	 * Cancelling the future ends only the wait for the lock. Work that has begun keeps
 	 * the lock until its stage completes; its failure is then logged.
 	 * @param name the name of the lock
-	 * @param patience how long to wait for other holders, as for {@link #tryAcquire}
+	 * @param wait how long to wait for other holders, as for {@link #tryAcquire}
 	 * @param work is called at most once, on a thread of the library, and may block
 	 * @param <T> the result of the work
 	 * @return the outcome of the work, after the release, on a thread of the library. If
 	 * the work was not called, it fails with
-	 * {@link io.submarine.cluster.LockTimeoutException} after the patience, or with
-	 * another {@link io.submarine.cluster.NotAppliedException} as {@link #acquire} does
+	 * {@link io.submarine.cluster.LockTimeoutException} after that time, or with another
+	 * {@link io.submarine.cluster.NotAppliedException} as {@link #acquire} does
 	 */
-	<T extends @Nullable Object> CompletableFuture<T> withLock(String name, Duration patience,
+	<T extends @Nullable Object> CompletableFuture<T> withLock(String name, Duration wait,
 			Function<ClusterLock, ? extends CompletionStage<T>> work);
 
 	/**

@@ -97,8 +97,12 @@ final class AsyncTemplate implements AsyncClusterMetadataOperations {
 		CompletableFuture<Watch> opened = new CompletableFuture<>();
 		this.metadataCalls.client.callbacks().execute(() -> {
 			try {
-				opened.complete(
-						MetadataWatch.open(this.metadataCalls, keyOrPrefix, type, listener, WatchOptions.of(options)));
+				Watch watch = MetadataWatch.open(this.metadataCalls, keyOrPrefix, type, listener,
+						WatchOptions.of(options));
+				if (!opened.complete(watch)) {
+					// The caller has given up, and nobody else could close it.
+					watch.close();
+				}
 			}
 			catch (Throwable ex) {
 				opened.completeExceptionally(ex);

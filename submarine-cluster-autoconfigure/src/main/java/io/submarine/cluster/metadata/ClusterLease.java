@@ -26,7 +26,7 @@ public interface ClusterLease extends AutoCloseable {
 	 * longer renewed. Its entries are deleted when it ends in the cluster, which may be
 	 * later; they can be stored again with a new lease at once. If the lease is lost
 	 * already, the task runs at once. It does not run if the lease is closed, or the
-	 * application stops.
+	 * application stops; but it does when a stopped application context is started again.
 	 * @param task runs once, on another thread; may block
 	 */
 	void onLost(Runnable task);

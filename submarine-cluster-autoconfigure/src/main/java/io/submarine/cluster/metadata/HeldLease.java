@@ -102,6 +102,11 @@ final class HeldLease implements ClusterLease {
 
 	private void lost(Loss loss) {
 		if (loss == Loss.STOPPED) {
+			this.metadataCalls.client.atStart("lease " + id(), () -> {
+				logger.warn("Lease {} is lost: it ended when the application context was stopped", id());
+				this.lost.complete(null);
+				return this.lost;
+			});
 			return;
 		}
 		if (loss == Loss.UNCONFIRMED) {

@@ -8,9 +8,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Receives the changes or events of a watch in the order of their revisions, one call at
- * a time. It may block and call the cluster. Meanwhile, nothing further is fetched.
- * All watches share a few threads, unless they have {@link WatchOptions#executor their
- * own executor}. While all of these block, no other watch is called; a warning is logged
+ * a time. It may block and call the cluster. Meanwhile, nothing further is fetched. All
+ * watches share a few threads, unless they have {@link WatchOptions#executor their own
+ * executor}. While all of these block, no other watch is called; a warning is logged
  * after 5 seconds.
  *
  * @param <E> the type of the items: changes or events
@@ -26,11 +26,19 @@ public interface WatchListener<E> {
 
 	/**
 	 * Receives the items of one transaction together. The default implementation calls
-	 * {@link #onNext} for each.
+	 * {@link #onNext} for each, and {@link #onError} for each that throws. If another
+	 * implementation throws, the whole batch counts as handled.
 	 * @param items the items, at least one
 	 */
 	default void onBatch(List<E> items) {
-		items.forEach(this::onNext);
+		items.forEach((item) -> {
+			try {
+				onNext(item);
+			}
+			catch (Throwable ex) {
+				report(ex);
+			}
+		});
 	}
 
 	/**
@@ -57,6 +65,16 @@ public interface WatchListener<E> {
 	 */
 	default void onError(Throwable error) {
 		logger().error("{} failed. Its watch continues with the next change", getClass().getName(), error);
+	}
+
+	private void report(Throwable error) {
+		try {
+			onError(error);
+		}
+		catch (Throwable ex) {
+			logger().error("The error handler of {} failed on {}. Its watch continues", getClass().getName(),
+					error.toString(), ex);
+		}
 	}
 
 	private static Logger logger() {

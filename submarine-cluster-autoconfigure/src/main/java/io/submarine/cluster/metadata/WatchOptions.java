@@ -50,7 +50,8 @@ public final class WatchOptions {
 
 	/**
 	 * Calls the listener on an executor of the application instead of the few threads
-	 * that all listeners share. If the executor rejects a task, the watch ends.
+	 * that all listeners share. If the executor rejects a task, the watch ends with a
+	 * warning. It must not discard tasks silently.
 	 * @param executor runs the listener, one call at a time
 	 * @return the option
 	 */

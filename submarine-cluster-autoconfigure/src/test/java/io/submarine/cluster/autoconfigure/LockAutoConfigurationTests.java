@@ -113,8 +113,7 @@ class LockAutoConfigurationTests {
 		ClusterNode server = candidate(true).getBean(ClusterNode.class);
 		Cluster client = candidate(false).getBean(Cluster.class);
 		SimpleMeterRegistry meters = new SimpleMeterRegistry();
-		new ClusterMetrics(List.of(ClusterParts.of(server, List.of(server))), null)
-			.bindTo(meters);
+		new ClusterMetrics(List.of(ClusterParts.of(server, List.of(server))), null).bindTo(meters);
 		ClusterLock lock = server.locks().acquire("orders/7");
 		assertThat(server.locks().tryAcquire("orders/7", Duration.ZERO)).isNull();
 		for (Cluster cluster : List.of(server, client)) {

@@ -17,6 +17,7 @@ import io.submarine.cluster.OutcomeUnknownException;
 import io.submarine.cluster.ReadFailedException;
 import io.submarine.cluster.internal.client.StateMachineClient;
 import io.submarine.cluster.internal.client.StateMachineServer;
+import io.submarine.cluster.internal.concurrent.Pool;
 import io.submarine.cluster.internal.metadata.MetadataTemplates;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -60,6 +61,17 @@ class AsyncTemplateTests {
 			await().until(() -> seen.size() == 2);
 			assertThat(watch.revision()).isPositive();
 		}
+	}
+
+	@Test
+	void watchWhoseFutureWasCancelledIsClosed() throws Exception {
+		get(this.metadata.put("a", 1));
+		CompletableFuture<Void> cancelled = new CompletableFuture<>();
+		this.metadata.watch("a", Integer.class, (change) -> cancelled.join()).cancel(false);
+		cancelled.complete(null);
+		// Returns when the task that opens the watch has ended.
+		((Pool) this.client.callbacks()).stop(Duration.ofSeconds(30));
+		await().until(() -> this.client.openFeeds() == 0);
 	}
 
 	@Test

@@ -146,6 +146,18 @@ class ClusterLeaseTests {
 	}
 
 	@Test
+	void isReportedLostWhenItsStoppedClientStartsAgain(CapturedOutput output) {
+		ClusterLease lease = hold();
+		this.client.startLater();
+		this.client.stop();
+		assertThat(this.lost).isEmpty();
+		this.client.runStartTasks().join();
+		await().until(() -> this.lost.size() == 1);
+		assertThat(output)
+			.contains("Lease " + lease.id() + " is lost: it ended when the application context was stopped");
+	}
+
+	@Test
 	void isNotHeldWhenItsClientStoppedBeforeTheAnswer() {
 		ReplyReader<?, ClusterLease> call = HeldLease.grant(this.metadataCalls, TTL, this.clock);
 		await().until(() -> this.client.state().leaseCount() == 1);

@@ -116,6 +116,38 @@ class WatchTests {
 	}
 
 	@Test
+	void changeOnWhichTheListenerThrowsCostsNoOtherOfItsBatch() {
+		this.metadata.commit(Transaction.create().thenPut("a/1", 1).thenPut("a/2", 2).thenPut("a/3", 3));
+		Recorder recorder = new Recorder();
+		recorder.before = () -> {
+			if (recorder.threads.size() % 3 == 2) {
+				throw new IllegalStateException("not this one");
+			}
+		};
+		try (Watch watch = this.metadata.watch("a/", Integer.class, recorder)) {
+			this.metadata.commit(Transaction.create().thenPut("a/1", 4).thenPut("a/2", 5).thenPut("a/3", 6));
+			await().until(() -> watch.revision() == 6);
+		}
+		assertThat(recorder.values()).containsExactly(1, 3, 4, 6);
+		assertThat(recorder.errors).hasSize(2);
+	}
+
+	@Test
+	void readThatKeepsFailingInAnAvailableClusterIsLogged(CapturedOutput output) {
+		this.metadata.put("a", 1);
+		this.client.startLater();
+		Recorder recorder = new Recorder();
+		try (Watch watch = this.metadata.watch("a", Integer.class, recorder)) {
+			for (int i = 0; i < 3; i++) {
+				this.client.failNext(() -> new ReadFailedException("too slow", null));
+			}
+			this.client.runStartTasks().join();
+			assertThat(watch.revision()).isOne();
+		}
+		assertThat(output).containsOnlyOnce("keeps trying: too slow");
+	}
+
+	@Test
 	void watchOfAKeySeesNoOtherThatBeginsWithIt() {
 		this.metadata.put("a", 1);
 		this.metadata.put("ab", 2);
@@ -128,7 +160,7 @@ class WatchTests {
 	}
 
 	@Test
-	void executorThatTakesNoMoreTasksEndsTheWatch() {
+	void executorThatTakesNoMoreTasksEndsTheWatch(CapturedOutput output) {
 		AtomicInteger asked = new AtomicInteger();
 		Watch ending = this.metadata.watch("a", Integer.class, new Recorder(), WatchOptions.fromNow(),
 				WatchOptions.executor((task) -> {
@@ -144,6 +176,7 @@ class WatchTests {
 			assertThat(watch.revision()).isGreaterThan(ending.revision());
 		}
 		assertThat(asked).hasValue(1);
+		assertThat(output).contains("has rejected a task, so this watch ends");
 	}
 
 	@Test

@@ -1,5 +1,6 @@
 package io.submarine.cluster.internal.concurrent;
 
+import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -15,10 +16,26 @@ public final class DaemonThreads implements ThreadFactory {
 
 	private final AtomicInteger count = new AtomicInteger();
 
+	/**
+	 * Weak, because a factory may outlive an application that is restarted in its JVM.
+	 */
+	private final WeakReference<ClassLoader> loader;
+
 	private volatile @Nullable Thread newest;
 
+	/** Creates one whose threads have the context class loader of the caller. */
 	public DaemonThreads(String name) {
+		this(name, new WeakReference<>(Thread.currentThread().getContextClassLoader()));
+	}
+
+	private DaemonThreads(String name, WeakReference<ClassLoader> loader) {
 		this.name = name;
+		this.loader = loader;
+	}
+
+	/** A factory like this one, for the next executor. */
+	DaemonThreads successor() {
+		return new DaemonThreads(this.name, this.loader);
 	}
 
 	@Override
@@ -98,7 +115,9 @@ public final class DaemonThreads implements ThreadFactory {
 		private final DaemonThreads owner;
 
 		OwnedThread(DaemonThreads owner, Runnable task) {
-			super(task, owner.name + "-" + owner.count.incrementAndGet());
+			// It inherits nothing from the caller that happens to need it first.
+			super(null, task, owner.name + "-" + owner.count.incrementAndGet(), 0, false);
+			setContextClassLoader(owner.loader.get());
 			setDaemon(true);
 			this.owner = owner;
 		}

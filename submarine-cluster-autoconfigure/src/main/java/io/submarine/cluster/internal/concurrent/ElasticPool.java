@@ -15,8 +15,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Threads for tasks that may block, up to a limit. While tasks wait, one more thread than
  * those that run a task is started. So a task that blocks delays no other until the limit
- * is reached, and short tasks share a few threads. Idle threads end. A warning shows
- * when all threads block while tasks wait.
+ * is reached, and short tasks share a few threads. Idle threads end. A warning shows when
+ * all threads block while tasks wait.
  */
 final class ElasticPool implements Pool {
 
@@ -38,7 +38,7 @@ final class ElasticPool implements Pool {
 		this.name = name;
 		this.timer = timer;
 		this.limit = limit;
-		this.threads = new Threads();
+		this.threads = new Threads(new DaemonThreads(name));
 	}
 
 	@Override
@@ -51,7 +51,7 @@ final class ElasticPool implements Pool {
 		Threads stopping;
 		synchronized (this) {
 			stopping = this.threads;
-			this.threads = new Threads();
+			this.threads = new Threads(stopping.factory.successor());
 		}
 		stopping.end(limit).forEach(this::execute);
 	}
@@ -59,8 +59,9 @@ final class ElasticPool implements Pool {
 	/** The threads until the next stop. Guarded by itself. */
 	private final class Threads {
 
-		private final ThreadPoolExecutor pool = new ThreadPoolExecutor(0, Integer.MAX_VALUE, IDLE_SECONDS,
-				TimeUnit.SECONDS, new SynchronousQueue<>(), new DaemonThreads(ElasticPool.this.name));
+		private final DaemonThreads factory;
+
+		private final ThreadPoolExecutor pool;
 
 		private final Queue<Runnable> waiting = new ArrayDeque<>();
 
@@ -81,6 +82,12 @@ final class ElasticPool implements Pool {
 
 		/** Until no task waits, so that one backlog causes one warning. */
 		private boolean warned;
+
+		Threads(DaemonThreads factory) {
+			this.factory = factory;
+			this.pool = new ThreadPoolExecutor(0, Integer.MAX_VALUE, IDLE_SECONDS, TimeUnit.SECONDS,
+					new SynchronousQueue<>(), factory);
+		}
 
 		synchronized void add(Runnable task) {
 			this.waiting.add(task);
@@ -117,9 +124,11 @@ final class ElasticPool implements Pool {
 			}
 			Throwable place = new Throwable("where " + blocked.getName() + " is blocked");
 			place.setStackTrace(blocked.getStackTrace());
-			logger.warn("All {} threads of {} have been blocked for {} s, and {} other calls wait for them. Move work that"
-					+ " blocks to an executor of the application: for a watch with WatchOptions.executor, for a future with"
-					+ " thenApplyAsync", ElasticPool.this.limit, ElasticPool.this.name, BLOCKED.toSeconds(), tasks, place);
+			logger
+				.warn("All {} threads of {} have been blocked for {} s, and {} other calls wait for them. Move work that"
+						+ " blocks to an executor of the application: for a watch with WatchOptions.executor, for a future with"
+						+ " thenApplyAsync", ElasticPool.this.limit, ElasticPool.this.name, BLOCKED.toSeconds(), tasks,
+						place);
 		}
 
 		private void work() {

@@ -7,6 +7,7 @@ import java.util.Optional;
 import io.submarine.cluster.FeedGap;
 import io.submarine.cluster.event.ClusterEvent;
 import io.submarine.cluster.event.ClusterEventPublisher;
+import io.submarine.cluster.internal.event.ClusterEventCodec.UnreadableEventException;
 import io.submarine.cluster.internal.feed.EventPublished;
 import io.submarine.cluster.internal.feed.FeedCursor;
 import io.submarine.cluster.internal.feed.FeedFilter;
@@ -47,14 +48,22 @@ final class EventWatch<T> extends FeedWatch implements Watch {
 	@Override
 	public void onItems(List<FeedItem> items) {
 		List<ClusterEvent<T>> found = new ArrayList<>();
+		List<UnreadableEventException> unreadable = new ArrayList<>();
 		for (FeedItem item : items) {
 			if (!isClosed() && item instanceof EventPublished event) {
-				read(event).ifPresent(found::add);
+				try {
+					read(event).ifPresent(found::add);
+				}
+				catch (UnreadableEventException ex) {
+					unreadable.add(ex);
+				}
 			}
 		}
 		if (!found.isEmpty()) {
 			this.listener.onBatch(found);
 		}
+		// Last, so that an error handler that throws costs no other event.
+		unreadable.forEach(this.listener::onError);
 	}
 
 	/** The JSON of all events includes those that are addressed to other members. */

@@ -203,8 +203,10 @@ public final class FeedSubscription implements AutoCloseable {
 				FeedSubscription.this.executor.execute(() -> handle(chunk));
 			}
 			catch (RejectedExecutionException ex) {
-				logger.warn("The executor of a feed listener rejects further tasks: reading ends at {}",
-						FeedSubscription.this.cursor);
+				if (isOpen()) {
+					logger.warn("The executor of a feed listener rejects further tasks: reading ends at {}",
+							FeedSubscription.this.cursor);
+				}
 				end(FeedSubscription.this.fallback);
 			}
 		}

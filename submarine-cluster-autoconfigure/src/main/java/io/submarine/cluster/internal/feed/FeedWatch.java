@@ -4,7 +4,9 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicInteger;
 
+import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.FeedGap;
 import io.submarine.cluster.ReadFailedException;
 import io.submarine.cluster.internal.client.ClusterClient;
@@ -21,6 +23,9 @@ import org.slf4j.LoggerFactory;
 public abstract class FeedWatch implements FeedFollower.Reader {
 
 	private static final Logger logger = LoggerFactory.getLogger(FeedWatch.class);
+
+	/** One read fails with each server that is lost. */
+	private static final int FAILURES_TO_WARN = 2;
 
 	private final ClusterClient client;
 
@@ -43,6 +48,8 @@ public abstract class FeedWatch implements FeedFollower.Reader {
 
 	private volatile boolean begun;
 
+	private final AtomicInteger failedReads = new AtomicInteger();
+
 	/**
 	 * Creates a watch that is not open.
 	 * @param client the client
@@ -62,6 +69,10 @@ public abstract class FeedWatch implements FeedFollower.Reader {
 				executor.execute(task);
 			}
 			catch (RejectedExecutionException ex) {
+				if (!isClosed()) {
+					logger.warn("The executor of {} has rejected a task, so this watch ends at revision {}: {}", what,
+							revision(), ex.getMessage());
+				}
 				close();
 				throw ex;
 			}
@@ -100,6 +111,7 @@ public abstract class FeedWatch implements FeedFollower.Reader {
 
 	private Start startAfter(Runnable report) {
 		return () -> {
+			this.failedReads.set(0);
 			report.run();
 			this.begun = true;
 			return FeedCursor.after(Math.max(0, this.revision)).in(this.dataSet);
@@ -109,6 +121,13 @@ public abstract class FeedWatch implements FeedFollower.Reader {
 	@Override
 	public final void onReadFailed(Throwable failure) {
 		if (failure instanceof ReadFailedException) {
+			// Otherwise the log has the status of the cluster and its reason.
+			if (this.client.view().status() == ClusterStatus.AVAILABLE
+					&& this.failedReads.incrementAndGet() == FAILURES_TO_WARN) {
+				logger.warn(
+						"{} gets no changes, because it cannot read where to begin, and keeps trying: {}. For many entries, raise submarine.cluster.operation-timeout",
+						this.what, failure.getMessage());
+			}
 			return;
 		}
 		logger.error("{} could not {} and ends", this.what, this.begun ? "continue" : "be opened", failure);

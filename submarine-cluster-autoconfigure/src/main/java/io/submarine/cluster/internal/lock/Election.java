@@ -92,7 +92,14 @@ final class Election implements LeaderElection {
 	synchronized CompletableFuture<?> resign() {
 		this.candidate = false;
 		this.leadership = null;
-		return CompletableFuture.runAsync(this::stepDown, this.steps).thenCompose((down) -> this.released);
+		Loop.Task warning = this.locks.schedule(() -> logger.warn(
+				"This process cannot leave election '{}', because a listener of its LeadershipEvent has not returned"
+						+ " for {} ms. Use another thread for long work, and to close the application",
+				this.name, this.pause.toMillis()), this.pause);
+		return CompletableFuture.runAsync(this::stepDown, this.steps).thenCompose((down) -> {
+			warning.cancel();
+			return this.released;
+		});
 	}
 
 	private void campaign() {

@@ -35,16 +35,16 @@ final class LockedWork<T extends @Nullable Object> {
 
 	private final Waiter waiter;
 
-	private final Duration patience;
+	private final Duration wait;
 
 	private final Function<ClusterLock, ? extends CompletionStage<T>> work;
 
-	LockedWork(TicketLocks locks, LockCalls lockCalls, Waiter waiter, Duration patience,
+	LockedWork(TicketLocks locks, LockCalls lockCalls, Waiter waiter, Duration wait,
 			Function<ClusterLock, ? extends CompletionStage<T>> work) {
 		this.locks = locks;
 		this.lockCalls = lockCalls;
 		this.callbacks = lockCalls.client.callbacks();
-		this.patience = patience;
+		this.wait = wait;
 		this.waiter = waiter;
 		this.work = work;
 	}
@@ -71,13 +71,13 @@ final class LockedWork<T extends @Nullable Object> {
 		this.locks.enqueue(this.waiter);
 		Loop.Task unanswered = this.lockCalls.loop.schedule(() -> this.waiter.failed(this.locks.noAnswer()),
 				this.lockCalls.timeout);
-		Loop.Task impatient = this.lockCalls.loop.schedule(() -> {
+		Loop.Task timeLimit = this.lockCalls.loop.schedule(() -> {
 			var unused = this.waiter.answered.thenRun(this.waiter::giveUp);
-		}, this.patience);
+		}, this.wait);
 		var unused = this.result.whenComplete((value, failure) -> this.waiter.giveUp());
 		var unusedToo = this.waiter.result.whenCompleteAsync((lock, failure) -> {
 			unanswered.cancel();
-			impatient.cancel();
+			timeLimit.cancel();
 			this.locks.waited((lock != null) ? TicketLocks.Outcome.ACQUIRED
 					: (failure != null) ? TicketLocks.Outcome.FAILED : TicketLocks.Outcome.TAKEN, begun);
 			if (lock != null) {
@@ -93,7 +93,7 @@ final class LockedWork<T extends @Nullable Object> {
 
 	private LockTimeoutException timedOut() {
 		Entry holder = this.waiter.holder;
-		return new LockTimeoutException(this.waiter.name, this.patience,
+		return new LockTimeoutException(this.waiter.name, this.wait,
 				(holder != null) ? Ticket.of(holder).holder() : null);
 	}
 

@@ -29,6 +29,7 @@ import io.submarine.cluster.NotAppliedException.Reason;
 import io.submarine.cluster.internal.caller.CallingThread;
 import io.submarine.cluster.internal.client.ClusterClient;
 import io.submarine.cluster.internal.client.ReplyReader;
+import io.submarine.cluster.internal.concurrent.Loop;
 import io.submarine.cluster.internal.concurrent.Moment;
 import io.submarine.cluster.internal.protocol.Query;
 import io.submarine.cluster.lock.ClusterLock;
@@ -143,10 +144,10 @@ public final class TicketLocks implements ClusterLocks {
 	}
 
 	@Override
-	public <T extends @Nullable Object> CompletableFuture<T> withLock(String name, Duration patience,
+	public <T extends @Nullable Object> CompletableFuture<T> withLock(String name, Duration wait,
 			Function<ClusterLock, ? extends CompletionStage<T>> work) {
 		try {
-			long nanos = Math.max(0, TimeUnit.NANOSECONDS.convert(patience));
+			long nanos = Math.max(0, TimeUnit.NANOSECONDS.convert(wait));
 			return new LockedWork<T>(this, this.lockCalls, newWaiter(name, nanos, ""), Duration.ofNanos(nanos), work)
 				.start();
 		}
@@ -171,11 +172,11 @@ public final class TicketLocks implements ClusterLocks {
 		}
 	}
 
-	private Waiter newWaiter(String name, long patienceNanos, String purpose) {
+	private Waiter newWaiter(String name, long waitNanos, String purpose) {
 		if (this.elections.containsKey(name)) {
 			this.lockCalls.misuse.warn(Misuse.Kind.ELECTION, name);
 		}
-		return new Waiter(name, (patienceNanos == 0) ? Waiter.Kind.NOW : Waiter.Kind.WAITING, purpose);
+		return new Waiter(name, (waitNanos == 0) ? Waiter.Kind.NOW : Waiter.Kind.WAITING, purpose);
 	}
 
 	/** The first call starts the client and the server, which may block or throw. */
@@ -272,6 +273,10 @@ public final class TicketLocks implements ClusterLocks {
 	CompletableFuture<?> cancel(Waiter waiter) {
 		HeldLock lock = withdraw(waiter);
 		return (lock != null) ? lock.release() : CompletableFuture.completedFuture(true);
+	}
+
+	Loop.Task schedule(Runnable step, Duration delay) {
+		return this.lockCalls.loop.schedule(step, delay);
 	}
 
 	void forget(String name) {

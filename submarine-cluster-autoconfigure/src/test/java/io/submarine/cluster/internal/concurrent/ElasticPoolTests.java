@@ -1,8 +1,10 @@
 package io.submarine.cluster.internal.concurrent;
 
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -163,6 +165,22 @@ class ElasticPoolTests {
 		assertThat(this.checks).as("the next check").hasSize(1);
 		mayEnd.release(2);
 		one.stop(Duration.ofSeconds(10));
+	}
+
+	@Test
+	void threadsInheritNothingFromTheCallerThatNeedsThemFirst() {
+		ClassLoader own = Thread.currentThread().getContextClassLoader();
+		ThreadLocal<String> user = new InheritableThreadLocal<>();
+		CompletableFuture<List<Object>> seen = new CompletableFuture<>();
+		Thread caller = new Thread(() -> {
+			user.set("ann");
+			this.callbacks.stop(Duration.ZERO);
+			this.callbacks.execute(
+					() -> seen.complete(Arrays.asList(user.get(), Thread.currentThread().getContextClassLoader())));
+		});
+		caller.setContextClassLoader(ClassLoader.getPlatformClassLoader());
+		caller.start();
+		assertThat(seen.join()).containsExactly(null, own);
 	}
 
 	private static boolean isBlocked(String name) {

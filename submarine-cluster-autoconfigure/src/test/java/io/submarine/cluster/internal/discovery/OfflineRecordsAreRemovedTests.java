@@ -90,8 +90,8 @@ class OfflineRecordsAreRemovedTests {
 				var found = directory.await(this.cluster.address(i), ThreeServers.TIMEOUT).orElseThrow();
 				assertThat(found.host()).isEqualTo("127.0.0.1");
 				assertThat(found.port()).isEqualTo(this.cluster.servers().get(i).address().port());
-				assertThat(
-						directory.details(found.kind(), found.id()).orElseThrow()).containsEntry("SUBMARINE_SERVER_PORT", found.port());
+				assertThat(directory.details(found.kind(), found.id()).orElseThrow())
+					.containsEntry("SUBMARINE_SERVER_PORT", found.port());
 			}
 		}
 	}

@@ -1,8 +1,10 @@
 package io.submarine.cluster.internal.event;
 
 import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
 
+import com.google.protobuf.ByteString;
 import io.submarine.cluster.FeedGap;
 import io.submarine.cluster.internal.client.StateMachineClient;
 import io.submarine.cluster.internal.feed.EntryPut;
@@ -14,10 +16,15 @@ import io.submarine.cluster.internal.feed.FeedListener;
 import io.submarine.cluster.internal.feed.FeedSubscription;
 import io.submarine.cluster.internal.feed.Subscriptions;
 import io.submarine.cluster.internal.metadata.MetadataTemplates;
+import io.submarine.cluster.internal.protocol.Command;
+import io.submarine.cluster.internal.protocol.Event;
+import io.submarine.cluster.internal.protocol.Operation;
+import io.submarine.cluster.internal.protocol.Publish;
 import io.submarine.cluster.metadata.ClusterMetadataTemplate;
 import io.submarine.cluster.metadata.JsonMetadataSerializer;
 import io.submarine.cluster.metadata.ReadOptions;
 import io.submarine.cluster.metadata.Transaction;
+import io.submarine.cluster.metadata.Watch;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -68,6 +75,32 @@ class ChangesTravelWithTheirEventsTests {
 				.isEqualTo(new NoteRenamed("7", "name " + put.version()));
 		});
 		assertThat(batches.found).hasSize(20).doesNotContain("stale");
+	}
+
+	@Test
+	void eventThatCannotBeReadCostsAWatchNoOtherOfItsTransaction() {
+		List<String> names = new CopyOnWriteArrayList<>();
+		try (Watch watch = TestListeners.publisher(this.client, ClusterEventPublisherContract.CODEC, "me")
+			.subscribe(NoteRenamed.class, (event) -> names.add(event.payload().name()))) {
+			this.client.apply(Command.newBuilder()
+				.setTransaction(io.submarine.cluster.internal.protocol.Transaction.newBuilder()
+					.addSuccess(renamed("{\"noteId\":\"7\",\"name\":\"a\"}"))
+					.addSuccess(renamed("["))
+					.addSuccess(renamed("{\"noteId\":\"7\",\"name\":\"b\"}")))
+				.build());
+			Awaitility.await().until(() -> watch.revision() == 3);
+		}
+		assertThat(names).containsExactly("a", "b");
+	}
+
+	private static Operation.Builder renamed(String json) {
+		return Operation.newBuilder()
+			.setPublish(Publish.newBuilder()
+				.setEvent(Event.newBuilder()
+					.setId(UUID.randomUUID().toString())
+					.setOrigin("other")
+					.setType("note.renamed")
+					.setPayload(ByteString.copyFromUtf8(json))));
 	}
 
 	/** Looks, on each event, whether the change is there. */

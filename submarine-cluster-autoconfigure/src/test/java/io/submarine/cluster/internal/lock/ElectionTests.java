@@ -14,11 +14,16 @@ import io.submarine.cluster.lock.LeaderElection;
 import io.submarine.cluster.lock.LeadershipEvent;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
+@ExtendWith(OutputCaptureExtension.class)
 class ElectionTests {
 
 	private static final Duration LONG = Duration.ofSeconds(30);
@@ -67,7 +72,7 @@ class ElectionTests {
 	}
 
 	@Test
-	void nextLeadsOnlyWhenTheListenerOfTheLastHasReturned() {
+	void nextLeadsOnlyWhenTheListenerOfTheLastHasReturned(CapturedOutput output) {
 		this.a.join(true);
 		this.b.join(false);
 		CompletableFuture<Void> stopped = new CompletableFuture<>();
@@ -75,6 +80,7 @@ class ElectionTests {
 		CompletableFuture<Void> resigned = this.a.locks.resign();
 		assertThat(this.a.election.isLeader()).isFalse();
 		this.a.awaitEvents(true, false);
+		await().until(() -> output.toString().contains("cannot leave election 'x', because a listener"));
 		assertThat(resigned).isNotDone();
 		assertThat(this.b.election.isLeader()).isFalse();
 		stopped.complete(null);

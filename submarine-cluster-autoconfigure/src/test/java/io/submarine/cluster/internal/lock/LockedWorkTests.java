@@ -88,10 +88,10 @@ class LockedWorkTests {
 	}
 
 	@Test
-	void failureAfterThePatienceNamesTheHolder() {
+	void failureAfterTheWaitNamesTheHolder() {
 		this.b.acquire("x");
-		for (Duration patience : new Duration[] { Duration.ZERO, Duration.ofMillis(20) }) {
-			assertThatFailureOf(this.a.withLock("x", patience, CompletableFuture::completedFuture))
+		for (Duration wait : new Duration[] { Duration.ZERO, Duration.ofMillis(20) }) {
+			assertThatFailureOf(this.a.withLock("x", wait, CompletableFuture::completedFuture))
 				.isInstanceOfSatisfying(LockTimeoutException.class, (ex) -> {
 					assertThat(ex.lockName()).isEqualTo("x");
 					assertThat(ex.reason()).isEqualTo(Reason.LOCK_TAKEN);

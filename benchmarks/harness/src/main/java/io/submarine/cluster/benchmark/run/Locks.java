@@ -39,7 +39,9 @@ public final class Locks {
 	}
 
 	public static void main(String[] arguments) throws IOException {
-		Options options = Options.parse(Stream.concat(Stream.of("--systems=product,zookeeper,etcd"), Stream.of(arguments)).toArray(String[]::new));
+		Options options = Options
+			.parse(Stream.concat(Stream.of("--systems=product,zookeeper,etcd"), Stream.of(arguments))
+				.toArray(String[]::new));
 		List<Locks> systems = new ArrayList<>();
 		try {
 			for (String name : options.systems()) {

@@ -75,16 +75,21 @@ record SystemUnderTest(String name, Path module, String serverMain, String clien
 				base + "EventClients", List.of());
 	}
 
-	/** A system with a client that takes locks; the names of {@link #named}, and two more. */
+	/**
+	 * A system with a client that takes locks; the names of {@link #named}, and two more.
+	 */
 	static SystemUnderTest withLocks(String name, Path benchmarks) {
 		String base = "io.submarine.cluster.benchmark.";
 		Path others = benchmarks.resolve("other-locks");
 		return switch (name) {
-			case "zookeeper" -> new SystemUnderTest(name, others, base + "other.ZooKeeperServer", base + "other.CuratorClient", List.of());
-			case "etcd" -> new SystemUnderTest(name, others, base + "other.EtcdServer", base + "other.JetcdClient", List.of());
+			case "zookeeper" -> new SystemUnderTest(name, others, base + "other.ZooKeeperServer",
+					base + "other.CuratorClient", List.of());
+			case "etcd" ->
+				new SystemUnderTest(name, others, base + "other.EtcdServer", base + "other.JetcdClient", List.of());
 			default -> {
 				SystemUnderTest product = named(name, benchmarks);
-				yield new SystemUnderTest(product.name, product.module, product.serverMain, base + "product.LockClient", product.options);
+				yield new SystemUnderTest(product.name, product.module, product.serverMain, base + "product.LockClient",
+						product.options);
 			}
 		};
 	}
