@@ -75,9 +75,14 @@ record SystemUnderTest(String name, Path module, String serverMain, String clien
 				base + "EventClients", List.of());
 	}
 
-	/**
-	 * A system with a client that takes locks; the names of {@link #named}, and two more.
-	 */
+	/** The product, with a client full of applications that have jobs. */
+	static SystemUnderTest productWithJobs(Path benchmarks) {
+		String base = "io.submarine.cluster.benchmark.product.";
+		return new SystemUnderTest("product", benchmarks.resolve("product"), base + "ProductServer",
+				base + "JobInstances", List.of("-Dbenchmark.cluster=submarine-server"));
+	}
+
+	/** A system with a client that takes locks; the names of {@link #named}, and two more. */
 	static SystemUnderTest withLocks(String name, Path benchmarks) {
 		String base = "io.submarine.cluster.benchmark.";
 		Path others = benchmarks.resolve("other-locks");

@@ -12,7 +12,11 @@ import io.submarine.cluster.internal.transport.GrpcConnector;
 /** The client process. */
 public final class ProductClient {
 
-	static final String CLUSTER = "benchmark";
+	/**
+	 * Boot applications as clients need the name that {@code submarine.server.addr}
+	 * gives.
+	 */
+	static final String CLUSTER = System.getProperty("benchmark.cluster", "benchmark");
 
 	private ProductClient() {
 	}

@@ -8,6 +8,8 @@ import io.grpc.ClientInterceptor;
 import io.submarine.cluster.ClusterRole;
 import io.submarine.cluster.ClusterView;
 import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.benchmark.Message;
+import io.submarine.cluster.benchmark.ProcessorTime;
 import io.submarine.cluster.benchmark.client.ClientProgram;
 import io.submarine.cluster.benchmark.server.ServerProgram;
 import io.submarine.cluster.internal.client.ClientSettings;
@@ -48,7 +50,8 @@ public final class ProductServer {
 		ClusterMetadataTemplate template = MetadataTemplates.of(client);
 		ServerProgram.run(() -> status(server.view()),
 				Map.of("load", ClientProgram.load(new ProductTarget(client)), "local-reads",
-						(request) -> LocalReads.run(template, request), "heartbeats", new HeartbeatCounter(server)));
+						(request) -> LocalReads.run(template, request), "heartbeats", new HeartbeatCounter(server),
+						"writes", (request) -> writesSoFar(server.view()), "processor-time", new ProcessorTime()));
 	}
 
 	/** All clients of a benchmark come from one address. */
@@ -66,6 +69,10 @@ public final class ProductServer {
 	private static List<ClientInterceptor> distance() {
 		long millis = Long.getLong("benchmark.delay", 0);
 		return (millis > 0) ? List.of(new LateResponses(millis)) : List.of();
+	}
+
+	private static Message writesSoFar(ClusterView view) {
+		return Message.of("done").with("revision", view.revision()).with("applied", view.appliedIndex());
 	}
 
 	private static ServerProgram.Status status(ClusterView view) {
