@@ -174,6 +174,23 @@
 			<artifactId>spring-boot-test</artifactId>
 			<scope>test</scope>
 		</dependency>
+
+		<!-- Only processes that ask for these get them: see Jvm. -->
+		<dependency>
+			<groupId>org.springframework</groupId>
+			<artifactId>spring-jdbc</artifactId>
+			<scope>test</scope>
+		</dependency>
+		<dependency>
+			<groupId>org.springframework</groupId>
+			<artifactId>spring-tx</artifactId>
+			<scope>test</scope>
+		</dependency>
+		<dependency>
+			<groupId>com.h2database</groupId>
+			<artifactId>h2</artifactId>
+			<scope>test</scope>
+		</dependency>
 	</dependencies>
 
 	<build>
@@ -187,6 +204,8 @@
 					<systemPropertyVariables>
 						<faults.long>${faults.long}</faults.long>
 						<faults.watchdog>${faults.watchdog}</faults.watchdog>
+						<!-- H2's server would listen on all addresses. -->
+						<h2.bindAddress>127.0.0.1</h2.bindAddress>
 					</systemPropertyVariables>
 				</configuration>
 				<executions>

@@ -282,10 +282,29 @@ public final class ClusterProcesses implements BeforeEachCallback, AfterEachCall
 	 * @return the process
 	 */
 	public OwnedProcess startClient(List<String> prefix, Class<?> main, String name, String... arguments) {
+		List<String> command = new ArrayList<>(prefix);
+		command.addAll(clientCommand(main, arguments));
+		return startClient(command, name);
+	}
+
+	/**
+	 * Starts a client process that also has H2 and Spring's JDBC and transactions.
+	 * @param main its class, whose first argument is the list of servers
+	 * @param name the name of its log
+	 * @param arguments further arguments
+	 * @return the process
+	 */
+	public OwnedProcess startDatabaseClient(Class<?> main, String name, String... arguments) {
+		return startClient(Jvm.withDatabase(clientCommand(main, arguments)), name);
+	}
+
+	private List<String> clientCommand(Class<?> main, String... arguments) {
 		List<String> all = new ArrayList<>(List.of(addressList()));
 		all.addAll(List.of(arguments));
-		List<String> command = new ArrayList<>(prefix);
-		command.addAll(Jvm.quickCommand(main, all.toArray(String[]::new)));
+		return Jvm.quickCommand(main, all.toArray(String[]::new));
+	}
+
+	private OwnedProcess startClient(List<String> command, String name) {
 		OwnedProcess started = OwnedProcess.start(command, this.folder.path(), clientLog(name));
 		this.clientProcesses.add(started);
 		return started;

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.spi.ToolProvider;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -39,7 +40,7 @@ public final class Jvm {
 	 */
 	public static List<String> command(Class<?> main, String... arguments) {
 		List<String> command = new ArrayList<>(java());
-		command.addAll(List.of("-cp", classPath(false), main.getName()));
+		command.addAll(List.of("-cp", classPath(), main.getName()));
 		command.addAll(Arrays.asList(arguments));
 		return command;
 	}
@@ -54,7 +55,7 @@ public final class Jvm {
 	public static synchronized List<String> quickCommand(Class<?> main, String... arguments) {
 		Path present = archive;
 		if (present == null) {
-			List<Path> sources = Stream.of(classPath(false).split(File.pathSeparator))
+			List<Path> sources = Stream.of(classPath().split(File.pathSeparator))
 				.map(Path::of)
 				.filter(Files::exists)
 				.toList();
@@ -120,12 +121,36 @@ public final class Jvm {
 	 * @return their jar
 	 */
 	public static String devTools() {
-		return classPath(true);
+		return classPath(Jvm::isDevTools);
 	}
 
-	private static String classPath(boolean ofDevTools) {
+	/**
+	 * Adds H2 and Spring's JDBC and transactions to a command. No other has them, because
+	 * the library configures itself differently if it finds transactions.
+	 */
+	static List<String> withDatabase(List<String> command) {
+		List<String> longer = new ArrayList<>(command);
+		int index = command.indexOf("-cp") + 1;
+		// At the end, where they leave an archive of classes valid.
+		longer.set(index, command.get(index) + File.pathSeparator + classPath(Jvm::isForDatabase));
+		return longer;
+	}
+
+	private static boolean isDevTools(String entry) {
+		return entry.contains("spring-boot-devtools");
+	}
+
+	private static boolean isForDatabase(String entry) {
+		return new File(entry).getName().matches("(h2|spring-jdbc|spring-tx)-.*[.]jar");
+	}
+
+	private static String classPath() {
+		return classPath((entry) -> !isDevTools(entry) && !isForDatabase(entry));
+	}
+
+	private static String classPath(Predicate<String> entries) {
 		return Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
-			.filter((entry) -> entry.contains("spring-boot-devtools") == ofDevTools)
+			.filter(entries)
 			.collect(Collectors.joining(File.pathSeparator));
 	}
 

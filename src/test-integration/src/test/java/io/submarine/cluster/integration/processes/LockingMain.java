@@ -107,7 +107,7 @@ public class LockingMain {
 		}
 	}
 
-	private static void report(String what, String name, long token) {
+	static void report(String what, String name, long token) {
 		System.out.println(REPORT + what + " " + name + " " + token + " " + System.nanoTime() + " .");
 	}
 

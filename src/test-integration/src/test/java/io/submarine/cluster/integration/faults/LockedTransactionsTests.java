@@ -1,0 +1,88 @@
+package io.submarine.cluster.integration.faults;
+
+import java.sql.SQLException;
+import java.util.Comparator;
+import java.util.List;
+import java.util.UUID;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+import io.submarine.cluster.integration.faults.LockingProcess.Report;
+import io.submarine.cluster.integration.processes.AddingMain;
+import io.submarine.cluster.integration.processes.ClusterProcesses;
+import io.submarine.cluster.integration.processes.LoopbackPorts;
+import io.submarine.cluster.integration.processes.SharedCluster;
+import org.h2.tools.Server;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+import org.springframework.jdbc.core.simple.JdbcClient;
+import org.springframework.jdbc.datasource.SingleConnectionDataSource;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** {@code @ClusterLocked} around transactions of real processes on one database. */
+@ExtendWith(SharedCluster.class)
+class LockedTransactionsTests {
+
+	private static final String DATABASE = "mem:stock";
+
+	/** The database lives as long as this connection. */
+	private final SingleConnectionDataSource connection = new SingleConnectionDataSource("jdbc:h2:" + DATABASE, true);
+
+	private Server server;
+
+	@BeforeEach
+	void startDatabase() throws SQLException {
+		this.server = Server.createTcpServer("-tcpPort", LoopbackPorts.free(1).get(0).toString()).start();
+	}
+
+	@AfterEach
+	void stopDatabase() {
+		this.server.stop();
+		this.connection.destroy();
+	}
+
+	@Test
+	void threeProcessesLoseNoUpdateOfOneRow(ClusterProcesses cluster) {
+		JdbcClient jdbc = JdbcClient.create(this.connection);
+		jdbc.sql("create table stock (item bigint primary key, amount int)").update();
+		jdbc.sql("insert into stock values (7, 0)").update();
+		List<LockingProcess> all = Stream.generate(() -> start(cluster)).limit(3).toList();
+
+		// After a first call, none is so slow that the others finish without it.
+		add(all, 1, 1, 1);
+		add(all, 333, 332, 332);
+
+		assertThat(jdbc.sql("select amount from stock").query(Integer.class).single()).isEqualTo(1_000);
+		List<LockingProcess> turns = LockingProcess.inOrder(all, "added")
+			.stream()
+			.sorted(Comparator.comparingLong(Report::token))
+			.map(Report::by)
+			.toList();
+		assertThat(turns).hasSize(1_000).containsAll(all);
+		long changes = IntStream.range(1, turns.size()).filter((i) -> !turns.get(i).equals(turns.get(i - 1))).count();
+		System.out.println("Measured: the lock went to another process " + changes + " times");
+		assertThat(changes).as("changes of the holder, which show that the processes competed").isGreaterThan(10);
+	}
+
+	private LockingProcess start(ClusterProcesses cluster) {
+		String name = "adding-" + UUID.randomUUID();
+		return new LockingProcess(
+				cluster.startDatabaseClient(AddingMain.class, name,
+						"--database=jdbc:h2:tcp://127.0.0.1:%s/%s".formatted(this.server.getPort(), DATABASE)),
+				cluster.clientLog(name));
+	}
+
+	private static void add(List<LockingProcess> all, int... times) {
+		for (int i = 0; i < times.length; i++) {
+			all.get(i).process().send(Integer.toString(times[i]));
+		}
+		for (int i = 0; i < times.length; i++) {
+			all.get(i).awaitFirst("finished", Integer.toString(times[i]));
+		}
+	}
+
+}

@@ -1,0 +1,85 @@
+package io.submarine.cluster.integration.processes;
+
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.nio.charset.StandardCharsets;
+
+import javax.sql.DataSource;
+
+import io.submarine.cluster.lock.ClusterLocked;
+
+import org.springframework.boot.WebApplicationType;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.core.env.Environment;
+import org.springframework.jdbc.core.simple.JdbcClient;
+import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+import org.springframework.jdbc.datasource.SingleConnectionDataSource;
+import org.springframework.transaction.annotation.EnableTransactionManagement;
+import org.springframework.transaction.annotation.Transactional;
+
+/**
+ * A Boot application that is a client and adds 1 to a row of a database, as often as each
+ * line on its standard input says. It reports each sum as {@link LockingMain} does.
+ * Arguments: servers, {@code --database=URL}. It ends with the test's JVM.
+ */
+@Configuration(proxyBeanMethods = false)
+@EnableAutoConfiguration
+@EnableTransactionManagement
+public class AddingMain {
+
+	public static void main(String[] arguments) throws IOException {
+		Stock stock = new SpringApplicationBuilder(AddingMain.class).web(WebApplicationType.NONE)
+			.properties("submarine.server.addr=" + arguments[0], "submarine.cluster.role=client",
+					"submarine.cluster.security.mode=none", "submarine.cluster.operation-timeout=30s")
+			.run(arguments)
+			.getBean(Stock.class);
+		BufferedReader in = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
+		for (String line = in.readLine(); line != null; line = in.readLine()) {
+			for (int left = Integer.parseInt(line); left > 0; left--) {
+				LockingMain.report("added", "stock", stock.addOne(7));
+			}
+			LockingMain.report("finished", line, 0);
+		}
+		Runtime.getRuntime().halt(1);
+	}
+
+	@Bean
+	SingleConnectionDataSource dataSource(Environment environment) {
+		return new SingleConnectionDataSource(environment.getRequiredProperty("database"), true);
+	}
+
+	@Bean
+	DataSourceTransactionManager transactionManager(DataSource dataSource) {
+		return new DataSourceTransactionManager(dataSource);
+	}
+
+	@Bean
+	Stock stock(DataSource dataSource) {
+		return new Stock(JdbcClient.create(dataSource));
+	}
+
+	static class Stock {
+
+		private final JdbcClient jdbc;
+
+		Stock(JdbcClient jdbc) {
+			this.jdbc = jdbc;
+		}
+
+		/** Reads and then writes, so the transaction alone would lose updates. */
+		@ClusterLocked(name = "stock", key = "#item", acquireTimeout = "60s")
+		@Transactional
+		int addOne(long item) {
+			int sum = this.jdbc.sql("select amount from stock where item = ?").param(item).query(Integer.class).single()
+					+ 1;
+			this.jdbc.sql("update stock set amount = ? where item = ?").params(sum, item).update();
+			return sum;
+		}
+
+	}
+
+}
