@@ -188,6 +188,15 @@ class JobTimesTests {
 	}
 
 	@Test
+	void twoSchedulesThatAreInForceAtOnceAreWarnedOf() {
+		start(HOURLY);
+		start(new Task("job", JobSimulation.every(ofMinutes(7))), new Task("added", JobSimulation.every(ofHours(1))));
+		this.simulation.jumpTo(ONE);
+		this.simulation.advance(ofMinutes(1));
+		assertThat(this.simulation.warnings()).anyMatch((warning) -> warning.contains("It runs by both"));
+	}
+
+	@Test
 	void instanceRunsTheJobThatOnlyItHas() {
 		Task own = new Task("own", new Schedule.FixedRate(ofHours(1), Duration.ZERO));
 		start(HOURLY);

@@ -79,6 +79,12 @@ final class LockedMethod {
 			throw new IllegalArgumentException(
 					"it is %s, so no proxy can lock it. Change that%s".formatted(Modifier.toString(forbidden), kotlin));
 		}
+		if ((method.getModifiers() & (Modifier.PUBLIC | Modifier.PROTECTED)) == 0
+				&& !method.getDeclaringClass().getPackageName().equals(type.getPackageName())) {
+			throw new IllegalArgumentException(
+					"it is package-private, and %s inherits it from another package, so no proxy can lock it. Make it protected or public"
+						.formatted(type.getName()));
+		}
 		if (Modifier.isFinal(type.getModifiers()) && !Proxy.isProxyClass(type)) {
 			throw new IllegalArgumentException(
 					"its class is final or a record, so no proxy can lock it. Change that" + kotlin);

@@ -7,6 +7,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 
 import io.submarine.cluster.lock.ClusterLocked;
 import org.jspecify.annotations.Nullable;
@@ -105,16 +106,15 @@ public final class LockedMethodCheck implements BeanPostProcessor, BeanFactoryAw
 
 	private void checkProxy(String name, Object bean, Method method) {
 		if (bean instanceof Advised) {
-			try {
-				AopUtils.selectInvocableMethod(method, bean.getClass());
-				return;
-			}
-			catch (IllegalStateException ex) {
+			if (AopUtils.isJdkDynamicProxy(bean) && Stream.of(bean.getClass().getInterfaces())
+				.flatMap((type) -> Stream.of(type.getMethods()))
+				.noneMatch((offered) -> method
+					.equals(AopUtils.getMostSpecificMethod(offered, AopProxyUtils.ultimateTargetClass(bean))))) {
 				throw new IllegalStateException(LockedMethod.problem(method,
 						"the proxy of bean '%s' has only its interfaces, which lack this method. Add it to one, or set spring.aop.proxy-target-class=true"
-							.formatted(name)),
-						ex);
+							.formatted(name)));
 			}
+			return;
 		}
 		// A mock has no proxy either, and needs none.
 		String early = postProcessorThatNeeds(name, new HashSet<>());

@@ -3,6 +3,7 @@ package io.submarine.cluster.bridge.scheduling;
 import java.lang.reflect.Method;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -10,6 +11,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
+import java.util.stream.IntStream;
 
 import io.submarine.cluster.Cluster;
 import io.submarine.cluster.internal.node.ClusterNode;
@@ -149,8 +151,12 @@ final class ScheduledJobs implements MergedBeanDefinitionPostProcessor, Scheduli
 	}
 
 	private boolean isQualifier(@Nullable String text) {
+		return QUALIFIER.equals(resolve(text));
+	}
+
+	private @Nullable String resolve(@Nullable String text) {
 		return StringUtils.hasLength(text)
-				&& QUALIFIER.equals(new EmbeddedValueResolver(context().getBeanFactory()).resolveStringValue(text));
+				? new EmbeddedValueResolver(context().getBeanFactory()).resolveStringValue(text) : text;
 	}
 
 	boolean isJob(Runnable task) {
@@ -179,20 +185,31 @@ final class ScheduledJobs implements MergedBeanDefinitionPostProcessor, Scheduli
 		List<Runnable> tasks = all.stream().map((scheduled) -> scheduled.getTask().getRunnable()).toList();
 		this.names.keySet().retainAll(Set.copyOf(tasks));
 		// For this object only: a bean that is refreshed has the same jobs as before.
-		Map<String, Integer> counts = new HashMap<>();
+		Map<String, Iterator<String>> unused = new HashMap<>();
+		found.forEach((method) -> unused.put(method.getName(), jobNames(method).iterator()));
 		for (Runnable task : tasks) {
 			String text = task.toString();
-			String method = text.substring(text.lastIndexOf('.') + 1);
-			if (!this.names.containsKey(task) && found.stream().anyMatch((each) -> each.getName().equals(method))
-					&& isJob(task)) {
-				int count = counts.merge(method, 1, Integer::sum);
-				this.names.put(task, bean + "." + method + ((count > 1) ? "#" + count : ""));
+			Iterator<String> next = unused.get(text.substring(text.lastIndexOf('.') + 1));
+			if (!this.names.containsKey(task) && next != null && next.hasNext() && isJob(task)) {
+				this.names.put(task, bean + "." + next.next());
 			}
 		}
 		this.initializing.remove(bean);
 		if (this.refreshed) {
 			activate();
 		}
+	}
+
+	/**
+	 * One for each task that Spring makes of a method. A disabled schedule keeps its
+	 * number, because it may be enabled on other instances.
+	 */
+	private List<String> jobNames(Method method) {
+		List<Scheduled> schedules = jobSchedules(method);
+		return IntStream.range(0, schedules.size())
+			.filter((i) -> !Scheduled.CRON_DISABLED.equals(resolve(schedules.get(i).cron())))
+			.mapToObj((i) -> method.getName() + ((i > 0) ? "#" + (i + 1) : ""))
+			.toList();
 	}
 
 	/**

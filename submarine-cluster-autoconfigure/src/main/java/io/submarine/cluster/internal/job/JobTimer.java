@@ -183,6 +183,7 @@ final class JobTimer {
 		}
 		Duration left = untilDue(record, now);
 		this.nextRun = (left != null) ? now.plus(left) : null;
+		present().sawOwnSchedule |= !hasNewSchedule(record);
 		if (record.isRunning() || isAhead(record, now) || hasNewSchedule(record) || (left != null && left.isZero())) {
 			dispatch();
 		}
@@ -288,8 +289,16 @@ final class JobTimer {
 			this.reportedUntil = Instant.MIN;
 		}
 		if (hasNewSchedule(record)) {
-			logger.info("Job '{}' follows the schedule '{}' in place of '{}'", record.name(), this.job.schedule(),
-					record.schedule());
+			if (present().sawOwnSchedule) {
+				logger.warn(
+						"Job '{}' has the schedule '{}' here, but '{}' on an instance that has other jobs. It runs by both"
+								+ " until one of them stops",
+						record.name(), this.job.schedule(), record.schedule());
+			}
+			else {
+				logger.info("Job '{}' follows the schedule '{}' in place of '{}'", record.name(), this.job.schedule(),
+						record.schedule());
+			}
 			// Past times of the new schedule were never planned.
 			Instant next = record.next();
 			if (next == null || next.isAfter(present().since)) {
@@ -339,6 +348,8 @@ final class JobTimer {
 		private final BooleanSupplier holds;
 
 		private boolean hasRun;
+
+		private boolean sawOwnSchedule;
 
 		Leadership(Instant since, BooleanSupplier holds) {
 			this.since = since;

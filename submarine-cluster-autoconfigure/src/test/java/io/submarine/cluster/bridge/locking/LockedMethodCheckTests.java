@@ -2,11 +2,13 @@ package io.submarine.cluster.bridge.locking;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 import io.submarine.cluster.lock.ClusterLock;
 import io.submarine.cluster.lock.ClusterLocked;
 import io.submarine.cluster.lock.ClusterLocks;
+import io.submarine.cluster.testing.PackagePrivateLock;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -14,6 +16,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import reactor.core.publisher.Flux;
 
+import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
@@ -63,6 +66,19 @@ class LockedMethodCheckTests {
 		this.runner.withBean(Valid.class)
 			.withUserConfiguration(EarlyConfiguration.class)
 			.run((context) -> assertThat(context).getFailure().hasMessageContainingAll("Valid.work", "'early'"));
+	}
+
+	@Test
+	void startFailsForAPackagePrivateMethodOfAnotherPackage() {
+		this.runner.withBean(Inherits.class)
+			.run((context) -> assertThat(context).getFailure()
+				.hasMessageContainingAll("PackagePrivateLock.work", "another package"));
+	}
+
+	@Test
+	void methodOfAGenericInterfaceIsAccepted() {
+		this.runner.withBean("generic", Generic.class)
+			.run((context) -> assertThat(AopUtils.isJdkDynamicProxy(context.getBean("generic"))).isTrue());
 	}
 
 	@Test
@@ -260,6 +276,19 @@ class LockedMethodCheckTests {
 
 		@ClusterLocked(name = "a", acquireTimeout = "soon")
 		void work() {
+		}
+
+	}
+
+	static class Inherits extends PackagePrivateLock {
+
+	}
+
+	static class Generic implements Consumer<Long> {
+
+		@Override
+		@ClusterLocked(name = "a")
+		public void accept(Long id) {
 		}
 
 	}

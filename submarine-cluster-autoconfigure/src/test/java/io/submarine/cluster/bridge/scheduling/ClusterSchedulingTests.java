@@ -170,6 +170,15 @@ class ClusterSchedulingTests {
 	}
 
 	@Test
+	void disabledScheduleDoesNotRenameTheNextOne() {
+		Cluster cluster = this.instances.start(PartlyDisabled.class, "spring.application.name=shop")
+			.getBean(Cluster.class);
+		await().untilAsserted(() -> assertThat(jobs(cluster, null).findValuesAsString("name")).singleElement()
+			.asString()
+			.endsWith(".send#2"));
+	}
+
+	@Test
 	void beanThatIsCreatedAgainKeepsItsJobs(CapturedOutput output) {
 		ConfigurableApplicationContext context = this.instances.start(Refreshed.class, "spring.application.name=shop");
 		context.getBeanFactory().destroyBean("report", context.getBean("report"));
@@ -284,6 +293,16 @@ class ClusterSchedulingTests {
 
 		@Scheduled(cron = "0 0 0 30 2 *", scheduler = "clusterScheduler")
 		void never() {
+		}
+
+	}
+
+	@EnableScheduling
+	static class PartlyDisabled {
+
+		@Scheduled(cron = "${morning:-}", scheduler = "clusterScheduler")
+		@Scheduled(cron = "@yearly", scheduler = "clusterScheduler")
+		void send() {
 		}
 
 	}

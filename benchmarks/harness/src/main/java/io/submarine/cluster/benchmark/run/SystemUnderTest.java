@@ -82,7 +82,9 @@ record SystemUnderTest(String name, Path module, String serverMain, String clien
 				base + "JobInstances", List.of("-Dbenchmark.cluster=submarine-server"));
 	}
 
-	/** A system with a client that takes locks; the names of {@link #named}, and two more. */
+	/**
+	 * A system with a client that takes locks; the names of {@link #named}, and two more.
+	 */
 	static SystemUnderTest withLocks(String name, Path benchmarks) {
 		String base = "io.submarine.cluster.benchmark.";
 		Path others = benchmarks.resolve("other-locks");
