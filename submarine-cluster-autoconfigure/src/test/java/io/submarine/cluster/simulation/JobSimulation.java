@@ -4,7 +4,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
@@ -18,6 +20,7 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import com.google.protobuf.ByteString;
 import io.submarine.cluster.internal.client.RoutedClusterClient;
 import io.submarine.cluster.internal.client.TestSettings;
 import io.submarine.cluster.internal.concurrent.Loop;
@@ -55,6 +58,9 @@ final class JobSimulation implements AutoCloseable {
 	final List<Instance> instances = new ArrayList<>();
 
 	private final List<Start> starts = new ArrayList<>();
+
+	/** By their bytes, since a condition may read a record after each step. */
+	private final Map<ByteString, JobRecord> records = new HashMap<>();
 
 	private final ListAppender<ILoggingEvent> log = new ListAppender<>();
 
@@ -128,7 +134,8 @@ final class JobSimulation implements AutoCloseable {
 	}
 
 	JobRecord record(String job) {
-		return JobRecord.parse(this.cluster.committed().get(Keys.JOBS + job).getValue().toByteArray());
+		return this.records.computeIfAbsent(this.cluster.committed().get(Keys.JOBS + job).getValue(),
+				(value) -> JobRecord.parse(value.toByteArray()));
 	}
 
 	boolean hasRecord(String job) {

@@ -85,6 +85,16 @@ final class SimulatedProcess {
 
 	private long checkedRevision;
 
+	private @Nullable ClusterState checkedState;
+
+	private long checkedLease;
+
+	private long checkedIncarnation;
+
+	private boolean leaseEnded;
+
+	private boolean incarnationEnded;
+
 	private int writes;
 
 	private int lastConfirmed;
@@ -278,12 +288,21 @@ final class SimulatedProcess {
 			return;
 		}
 		ClusterState state = this.cluster.committed();
-		if (this.lease != null && this.lease.isHeld()) {
-			History.check(!this.history.hasEnded(this.lease.id(), state), "a lease is held that has ended", this.name);
+		long leaseId = (this.lease != null) ? this.lease.id() : 0;
+		long incarnation = this.registration.leaseId();
+		// Few steps change one of these.
+		if (state != this.checkedState || leaseId != this.checkedLease || incarnation != this.checkedIncarnation) {
+			this.checkedState = state;
+			this.checkedLease = leaseId;
+			this.checkedIncarnation = incarnation;
+			this.leaseEnded = leaseId != 0 && this.history.hasEnded(leaseId, state);
+			this.incarnationEnded = incarnation != 0 && this.history.hasEnded(incarnation, state);
 		}
-		if (this.registration.isRegistered()) {
-			History.check(!this.history.hasEnded(this.registration.leaseId(), state),
-					"a removed member counts as registered", this.name);
+		if (this.leaseEnded) {
+			History.check(!this.lease.isHeld(), "a lease is held that has ended", this.name);
+		}
+		if (this.incarnationEnded) {
+			History.check(!this.registration.isRegistered(), "a removed member counts as registered", this.name);
 		}
 		long revision = this.watch.revision();
 		if (revision > 0 && (this.watchedChanged || revision != this.checkedRevision)) {

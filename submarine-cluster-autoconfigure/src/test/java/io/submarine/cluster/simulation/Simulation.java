@@ -41,6 +41,11 @@ final class Simulation {
 
 	private @Nullable ClusterState backup;
 
+	/** The last lock whose ticket was found, and where. */
+	private @Nullable ClusterLock checkedLock;
+
+	private @Nullable ClusterState checkedState;
+
 	private int steps;
 
 	Simulation(long seed) {
@@ -116,7 +121,11 @@ final class Simulation {
 			// A lock of replaced data excludes nobody, until its holder notices.
 			if (lock != null && this.history.dataSetOfTicket(lock.key()) == state.dataSet()) {
 				History.check(holder == null, "a lock has two holders", process.name);
-				History.check(state.get(lock.key()) != null, "a lock is held without its ticket", process.name);
+				if (lock != this.checkedLock || state != this.checkedState) {
+					History.check(state.get(lock.key()) != null, "a lock is held without its ticket", process.name);
+					this.checkedLock = lock;
+					this.checkedState = state;
+				}
 				holder = process;
 			}
 		}

@@ -2,7 +2,6 @@ package io.submarine.cluster.internal.concurrent;
 
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.PriorityQueue;
 import java.util.Queue;
@@ -214,8 +213,7 @@ public final class SimulatedScheduler implements Scheduler, Clock {
 
 	private static final class Timeline {
 
-		private final Queue<Event> events = new PriorityQueue<>(
-				Comparator.<Event>comparingLong((event) -> event.due).thenComparingLong((event) -> event.number));
+		private final Queue<Event> events = new PriorityQueue<>();
 
 		private long now;
 
@@ -235,7 +233,7 @@ public final class SimulatedScheduler implements Scheduler, Clock {
 
 	}
 
-	private static final class Event {
+	private static final class Event implements Comparable<Event> {
 
 		private final Runnable task;
 
@@ -253,6 +251,12 @@ public final class SimulatedScheduler implements Scheduler, Clock {
 			this.due = time;
 			this.number = order;
 			return this;
+		}
+
+		@Override
+		public int compareTo(Event other) {
+			return (this.due != other.due) ? Long.compare(this.due, other.due)
+					: Long.compare(this.number, other.number);
 		}
 
 		void run() {
