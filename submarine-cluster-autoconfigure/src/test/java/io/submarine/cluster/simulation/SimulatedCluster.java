@@ -46,6 +46,9 @@ final class SimulatedCluster {
 
 	private static final Duration EXPIRY_PERIOD = Duration.ofMillis(250);
 
+	/** So high that terms can go back, and none is used twice for the same data. */
+	private static final long FIRST_TERM = 1_000_000;
+
 	final List<Server> servers = IntStream.range(0, 3).mapToObj(Server::new).toList();
 
 	private final Loop loop;
@@ -63,9 +66,14 @@ final class SimulatedCluster {
 
 	private @Nullable Server leader;
 
-	private long term;
+	private long termsFrom = FIRST_TERM;
+
+	private long term = FIRST_TERM;
 
 	private int elections;
+
+	/** Whether the leader takes commands that it can no longer commit. */
+	private boolean doomed;
 
 	/** The share of commands that the leader refuses. */
 	double refusals;
@@ -101,6 +109,7 @@ final class SimulatedCluster {
 	/** Deposes the leader. There is a new one after a while, if a majority is up then. */
 	void elect(Duration duration) {
 		this.leader = null;
+		this.doomed = false;
 		int election = ++this.elections;
 		this.loop.schedule(() -> {
 			List<Server> up = this.servers.stream().filter((server) -> server.up).toList();
@@ -112,6 +121,14 @@ final class SimulatedCluster {
 				this.renewed.clear();
 			}
 		}, duration);
+	}
+
+	/** The leader drops commands without an answer for a while, and is deposed then. */
+	void doomLeader(Duration duration, Duration election) {
+		if (this.leader != null) {
+			this.doomed = true;
+			this.loop.schedule(() -> elect(election), duration);
+		}
 	}
 
 	void crash(Server server, Duration downtime, Duration election) {
@@ -144,8 +161,15 @@ final class SimulatedCluster {
 			this.replaced.add(this.committed.dataSet());
 		}
 		this.committed = (backup != null) ? backup.restored(newDataSet(), this.loop.clock().wallMillis()) : bootstrap();
-		this.term = 0;
+		this.term = this.termsFrom;
 		install();
+	}
+
+	/** Restarts all servers from older copies that lack elections, but no write. */
+	void forgetElections(Duration downtime) {
+		this.servers.forEach((server) -> crash(server, downtime, Duration.ofMillis(100)));
+		this.termsFrom -= 1_000;
+		this.term = this.termsFrom;
 	}
 
 	private ClusterStateMachine.Applied applyTo(ClusterState state, Command command) {
@@ -233,6 +257,10 @@ final class SimulatedCluster {
 				this.connections.forEach(SimulatedConnection::pumpSoon);
 			}
 			return SimulatedCluster.this.leader != null;
+		}
+
+		boolean drops(CallRequest request) {
+			return SimulatedCluster.this.doomed && SimulatedCluster.this.leader == this && request.hasCommand();
 		}
 
 		CallReply.Builder answer(CallRequest request) {

@@ -94,6 +94,9 @@ final class SimulatedConnection implements Connection {
 			return;
 		}
 		toServer(() -> {
+			if (this.server.drops(request)) {
+				return;
+			}
 			CallReply reply = this.server.answer(request).setId(request.getId()).build();
 			if (!this.network.loses()) {
 				toClient(() -> {

@@ -63,6 +63,9 @@ final class SimulatedProcess {
 
 	final RoutedClusterClient client;
 
+	/** The last lock whose ticket this process has tried to delete. */
+	@Nullable ClusterLock sabotaged;
+
 	private final SimulatedCluster cluster;
 
 	private final History history;
@@ -277,6 +280,21 @@ final class SimulatedProcess {
 		}
 	}
 
+	/** Deletes the ticket of its lock without releasing it. No other process may. */
+	void deleteTicket() {
+		ClusterLock held = heldLock();
+		if (held != null) {
+			this.sabotaged = held;
+			expect(this.client.write("delete",
+					Command.newBuilder()
+						.setReservedKeys(true)
+						.setDelete(Delete.newBuilder().setKey(held.key()))
+						.build(),
+					LIMIT), (reply) -> {
+					});
+		}
+	}
+
 	/** The lock that this process would act on now. */
 	@Nullable ClusterLock heldLock() {
 		return (this.lock != null && !this.scheduler.isPaused() && this.lock.isHeld()) ? this.lock : null;
@@ -320,6 +338,8 @@ final class SimulatedProcess {
 		History.check(this.watched.equals(History.entries(state)), "a watch is behind", this.name, this.watched);
 		History.check(this.lock == null || this.lock.isHeld() || this.lockReportedLost,
 				"the loss of a lock is not reported", this.name);
+		History.check(this.lock == null || !this.lock.isHeld() || state.get(this.lock.key()) != null,
+				"the deletion of a ticket is not noticed", this.name);
 		History.check(
 				this.lease == null
 						|| this.leaseReportedLost != (state.leaseTtlMillis(this.lease.id()) > 0 && this.lease.isHeld()),

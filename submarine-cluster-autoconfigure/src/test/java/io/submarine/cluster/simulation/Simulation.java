@@ -81,7 +81,15 @@ final class Simulation {
 		this.history.note("faults end");
 		this.cluster.refusals = 0;
 		this.processes.forEach((process) -> process.network.losses = 0);
-		advance(RECOVERY);
+		advance(RECOVERY.dividedBy(2));
+		if (this.faults.contains(Fault.OLDER_TERM)) {
+			// A client accepts an older term ten seconds after it has looked for a
+			// leader.
+			this.processes.forEach((process) -> {
+				var unused = process.put();
+			});
+		}
+		advance(RECOVERY.dividedBy(2));
 		checkRecovered();
 	}
 
@@ -96,6 +104,9 @@ final class Simulation {
 			case MACHINE_SLEEP -> process.scheduler.sleep(duration);
 			case NETWORK_STALL -> process.network.stall(duration);
 			case CONNECTION_LOSS -> process.network.breakConnections();
+			case DOOMED_LEADER -> this.cluster.doomLeader(upTo(1_500), upTo(500));
+			case OLDER_TERM -> this.cluster.forgetElections(upTo(3_000));
+			case TICKET_DELETED -> this.processes.forEach(SimulatedProcess::deleteTicket);
 			case DATA_REPLACED -> {
 				ClusterState present = this.cluster.committed();
 				this.cluster.replaceData(this.backup, upTo(3_000));
@@ -118,8 +129,10 @@ final class Simulation {
 		for (SimulatedProcess process : this.processes) {
 			process.check();
 			ClusterLock lock = process.heldLock();
-			// A lock of replaced data excludes nobody, until its holder notices.
-			if (lock != null && this.history.dataSetOfTicket(lock.key()) == state.dataSet()) {
+			// A lock whose ticket was deleted, or is of replaced data, excludes nobody
+			// until its holder notices.
+			if (lock != null && lock != process.sabotaged
+					&& this.history.dataSetOfTicket(lock.key()) == state.dataSet()) {
 				History.check(holder == null, "a lock has two holders", process.name);
 				if (lock != this.checkedLock || state != this.checkedState) {
 					History.check(state.get(lock.key()) != null, "a lock is held without its ticket", process.name);
@@ -155,7 +168,8 @@ final class Simulation {
 	/** Besides these, answers are lost and commands refused all the time. */
 	enum Fault {
 
-		ELECTION, SERVER_CRASH, PROCESS_PAUSE, MACHINE_SLEEP, NETWORK_STALL, CONNECTION_LOSS, DATA_REPLACED
+		ELECTION, SERVER_CRASH, PROCESS_PAUSE, MACHINE_SLEEP, NETWORK_STALL, CONNECTION_LOSS, DATA_REPLACED,
+		DOOMED_LEADER, OLDER_TERM, TICKET_DELETED
 
 	}
 
