@@ -16,6 +16,11 @@ public final class BackOff {
 
 	private static final int SHARE = 40;
 
+	/**
+	 * After so long without a failure, the caller had given up, and a new outage begins.
+	 */
+	private static final long IDLE = Duration.ofSeconds(10).toNanos();
+
 	private final long max;
 
 	private final RandomGenerator random;
@@ -23,6 +28,8 @@ public final class BackOff {
 	private volatile boolean failing;
 
 	private long since;
+
+	private long last;
 
 	/**
 	 * Creates a back-off with a maximum pause.
@@ -40,10 +47,11 @@ public final class BackOff {
 	 * @return nanoseconds
 	 */
 	public synchronized long pause(long now) {
-		if (!this.failing) {
+		if (!this.failing || now - this.last > this.max + IDLE) {
 			this.since = now;
 			this.failing = true;
 		}
+		this.last = now;
 		long grown = FIRST + (now - this.since) / SHARE;
 		long spread = Math.max(FIRST_SPREAD, grown / 2);
 		return Math.min(this.max, grown + this.random.nextLong(spread + 1));

@@ -29,7 +29,16 @@ class BackOffTests {
 	void pausesGrowWithTheOutageUpToTheMaximum() {
 		this.backOff.pause(0);
 		assertThat(this.backOff.pause(2_000 * MILLI)).isBetween(55 * MILLI, 83 * MILLI);
+		for (long second = 10; second < 3_600; second += 10) {
+			this.backOff.pause(second * 1_000 * MILLI);
+		}
 		assertThat(this.backOff.pause(3_600_000 * MILLI)).isEqualTo(1_000 * MILLI);
+	}
+
+	@Test
+	void failureLongAfterTheLastOneBeginsANewOutage() {
+		this.backOff.pause(0);
+		assertThat(this.backOff.pause(30_000 * MILLI)).isBetween(5 * MILLI, 20 * MILLI);
 	}
 
 	@Test
@@ -47,7 +56,7 @@ class BackOffTests {
 	void successEndsTheOutage() {
 		this.backOff.pause(0);
 		this.backOff.succeeded();
-		assertThat(this.backOff.pause(3_600_000 * MILLI)).isBetween(5 * MILLI, 20 * MILLI);
+		assertThat(this.backOff.pause(5_000 * MILLI)).isBetween(5 * MILLI, 20 * MILLI);
 	}
 
 }
