@@ -96,7 +96,7 @@ final class LockedCalls implements CommandLoop.Command {
 		}
 
 		@Override
-		public <T extends @Nullable Object> CompletableFuture<T> withLock(String name, Duration patience,
+		public <T extends @Nullable Object> CompletableFuture<T> withLock(String name, Duration wait,
 				Function<ClusterLock, ? extends CompletionStage<T>> work) {
 			throw new UnsupportedOperationException();
 		}
