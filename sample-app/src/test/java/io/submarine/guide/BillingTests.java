@@ -1,18 +1,23 @@
 package io.submarine.guide;
 
 import java.time.Duration;
-import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.stream.IntStream;
+
 import javax.sql.DataSource;
 
 import io.submarine.cluster.Cluster;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.test.context.SpringBootTest;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 import org.springframework.jdbc.core.simple.JdbcClient;
@@ -42,19 +47,30 @@ class BillingTests {
 	private JdbcClient jdbc;
 
 	@Test
-	void concurrentCallsLoseNoUpdateOfARow() throws Exception {
+	void threeInstancesLoseNoUpdateOfARow() throws Exception {
 		this.jdbc.sql("insert into stock values (7, 0)").update();
 		ExecutorService threads = Executors.newFixedThreadPool(6);
-		try {
-			for (Future<Object> call : threads
-				.invokeAll(Collections.nCopies(100, Executors.callable(() -> this.billing.restock(7, 1))))) {
+		try (var second = startInstance(); var third = startInstance()) {
+			List<Billing> all = List.of(this.billing, second.getBean(Billing.class), third.getBean(Billing.class));
+			List<Callable<Object>> calls = IntStream.range(0, 1_000)
+				.mapToObj((call) -> Executors.callable(() -> all.get(call % 3).restock(7, 1)))
+				.toList();
+			for (Future<Object> call : threads.invokeAll(calls)) {
 				call.get();
 			}
 		}
 		finally {
 			threads.shutdownNow();
 		}
-		assertThat(this.billing.stockOf(7)).isEqualTo(100);
+		assertThat(this.billing.stockOf(7)).isEqualTo(1_000);
+	}
+
+	private ConfigurableApplicationContext startInstance() {
+		return SpringApplication.run(Application.class,
+				"--submarine.server.addr=" + this.cluster.server().orElseThrow().address(),
+				"--submarine.cluster.role=client", "--submarine.cluster.self=", "--workbench.server.addr=",
+				"--spring.main.web-application-type=none", "--submarine.cluster.security.mode=none",
+				"--submarine.cluster.security.secret=");
 	}
 
 	@Test

@@ -43,7 +43,7 @@ class ClientSimulationTests {
 			return;
 		}
 		long first = Long.getLong("simulation.first", 1);
-		long count = Long.getLong("simulation.seeds", 500);
+		long count = Long.getLong("simulation.seeds", 1_000);
 		for (long done = 1; done <= count; done++) {
 			run(first + done - 1);
 			if (done % 5_000 == 0) {

@@ -113,7 +113,7 @@ class JobSimulationTests {
 	private static void forSeeds(int share, Consumer<JobSimulation> run) {
 		Long only = Long.getLong("simulation.seed");
 		long first = (only != null) ? only : Long.getLong("simulation.first", 1);
-		long count = (only != null) ? 1 : Math.max(1, Long.getLong("simulation.seeds", 600) / share);
+		long count = (only != null) ? 1 : Math.max(1, Long.getLong("simulation.seeds", 1_000) / share);
 		for (long seed = first; seed < first + count; seed++) {
 			try (JobSimulation simulation = new JobSimulation(seed)) {
 				run.accept(simulation);
