@@ -44,7 +44,7 @@ import org.springframework.context.event.EventListener;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-/** The programs of docs/api.md and of the README do what their comments say. */
+/** The programs of the README, docs/api.md and docs/data.md do what they say. */
 @SpringBootTest(classes = { Visits.class, ProgramsTests.Listeners.class }, webEnvironment = WebEnvironment.RANDOM_PORT,
 		properties = "submarine.cluster.feed.max-items=1000")
 class ProgramsTests {
