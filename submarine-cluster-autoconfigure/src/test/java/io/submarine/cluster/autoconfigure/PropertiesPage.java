@@ -41,7 +41,7 @@ final class PropertiesPage {
 			.append("""
 
 					The properties of the cluster `workbench-server` begin with `workbench.cluster.`. Those you do not set are taken from
-					`submarine.cluster.`, with [two exceptions](configuration.md#two-clusters-in-one-process).
+					`submarine.cluster.`, with [two exceptions](submarine.md#two-clusters-in-one-process).
 
 					A `ClusterCustomizer` bean changes options that have no property: see [configuration.md](configuration.md#other-options).
 					""");
