@@ -45,6 +45,8 @@ class DocumentationTests {
 	private static final Pattern PROPERTY = Pattern
 		.compile("`((?:submarine|workbench|management)\\.[a-z.-]*[a-z])(?:=\\w+)?`");
 
+	private static final Pattern CLASS = Pattern.compile("\\b(?:[A-Z][a-z]+){2,}\\b");
+
 	/** Names there look like properties, but are meters and observations. */
 	private static final Set<String> PAGES_OF_METERS = Set.of("metrics.md", "tracing.md");
 
@@ -94,7 +96,29 @@ class DocumentationTests {
 	@MethodSource("pages")
 	void blocksAreOfKindsThatAreChecked(Path page) throws IOException {
 		assertThat(BLOCK.matcher(Files.readString(page)).results().map((found) -> found.group(1))).isSubsetOf("java",
-				"yaml", "xml");
+				"yaml", "xml", "mermaid");
+	}
+
+	@ParameterizedTest
+	@MethodSource("pages")
+	void diagramsNameClassesThatExist(Path page) throws IOException {
+		for (String block : blocks(page, "mermaid")) {
+			assertThat(block).containsPattern("^(flowchart|sequenceDiagram)\\s");
+			try (Stream<Path> files = Files.walk(ROOT.resolve("submarine-cluster-autoconfigure/src/main/java"))) {
+				List<String> known = files.map((file) -> file.getFileName().toString()).toList();
+				assertThat(CLASS.matcher(block).results().map((found) -> found.group() + ".java")).isSubsetOf(known);
+			}
+		}
+	}
+
+	@Test
+	void indexLinksEveryPage() throws IOException {
+		Path index = ROOT.resolve("docs/README.md");
+		for (Path page : pages()) {
+			if (page.startsWith(index.getParent()) && !page.equals(index)) {
+				assertThat(Files.readString(index)).contains("](" + page.getFileName() + ")");
+			}
+		}
 	}
 
 	@ParameterizedTest
