@@ -1,0 +1,60 @@
+name: CI
+
+on:
+  push:
+    branches: [main]
+  pull_request:
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+concurrency:
+  group: ci-${{ github.ref }}
+  cancel-in-progress: ${{ github.event_name == 'pull_request' }}
+
+jobs:
+  verify:
+    runs-on: ubuntu-latest
+    timeout-minutes: 90
+    # .ci/run installs Debian's packages, as root. Tests of partitions and full disks need --privileged
+    # for network namespaces and mounts, and --init reaps the processes that tests kill.
+    container:
+      image: debian:12
+      options: --init --privileged
+    env:
+      LANG: C.UTF-8
+    steps:
+      # Before the checkout, which makes no repository without Git.
+      - name: Install basic tools
+        run: |
+          apt-get update
+          apt-get install --yes --no-install-recommends ca-certificates git openssl procps python3
+          git config --system --add safe.directory "$GITHUB_WORKSPACE"
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/cache@v5
+        with:
+          path: /root/.m2/repository
+          key: maven-${{ hashFiles('**/pom.xml') }}
+          restore-keys: maven-
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 25
+      - name: Put that JDK where .ci/run looks for the newest
+        run: |
+          mkdir -p /usr/lib/jvm
+          ln -s "$JAVA_HOME" /usr/lib/jvm/newest
+      - run: .ci/run
+      - name: Keep reports and logs
+        if: failure()
+        uses: actions/upload-artifact@v6
+        with:
+          name: reports
+          retention-days: 14
+          path: |
+            **/target/surefire-reports
+            src/test-integration/target/faults/**/*.log
+            src/test-integration/target/screenshots

@@ -1,0 +1,66 @@
+name: Nightly
+
+on:
+  schedule:
+    - cron: '23 1 * * *'
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+jobs:
+  long-faults:
+    runs-on: ubuntu-latest
+    timeout-minutes: 180
+    # .ci/run installs Debian's packages, as root. Tests of partitions and full disks need --privileged
+    # for network namespaces and mounts, and --init reaps the processes that tests kill.
+    container:
+      image: debian:12
+      options: --init --privileged
+    env:
+      LANG: C.UTF-8
+    steps:
+      # Before the checkout, which makes no repository without Git.
+      - name: Install basic tools
+        run: |
+          apt-get update
+          apt-get install --yes --no-install-recommends ca-certificates git openssl procps python3
+          git config --system --add safe.directory "$GITHUB_WORKSPACE"
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/cache@v5
+        with:
+          path: /root/.m2/repository
+          key: maven-${{ hashFiles('**/pom.xml') }}
+          restore-keys: maven-
+      - run: .ci/run --install-only
+      - run: mvn --batch-mode --no-transfer-progress verify -Plong-faults
+      - name: Keep reports and logs
+        if: failure()
+        uses: actions/upload-artifact@v6
+        with:
+          name: reports
+          retention-days: 14
+          path: |
+            **/target/surefire-reports
+            src/test-integration/target/faults/**/*.log
+            src/test-integration/target/screenshots
+
+  vulnerabilities:
+    runs-on: ubuntu-latest
+    timeout-minutes: 20
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 17
+          cache: maven
+      - name: Write the starter's bill of materials
+        run: mvn --batch-mode --no-transfer-progress package -DskipTests -pl submarine-cluster-spring-boot-starter -am
+      - uses: google/osv-scanner-action/osv-scanner-action@v2.3.8
+        with:
+          scan-args: --lockfile=submarine-cluster-spring-boot-starter/target/bom.json
