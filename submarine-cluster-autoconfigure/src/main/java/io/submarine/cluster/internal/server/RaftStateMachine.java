@@ -276,6 +276,9 @@ final class RaftStateMachine extends StateMachineAdapter {
 	public void onLeaderStop(Status reason) {
 		this.waitingTerm = 0;
 		guarded(() -> {
+			if (reason.getRaftError() == RaftError.ERAFTTIMEDOUT) {
+				this.server.node.quorumLost();
+			}
 			this.server.status.leaderLost();
 			this.server.liveness.stopLeading();
 			this.server.reader.leadershipLost(RequestRefusals.notLeader(null));

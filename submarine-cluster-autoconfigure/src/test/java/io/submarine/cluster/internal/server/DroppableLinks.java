@@ -8,6 +8,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 
 import io.grpc.CallOptions;
 import io.grpc.Channel;
@@ -33,6 +34,8 @@ public final class DroppableLinks {
 
 	private final AtomicInteger heartbeats = new AtomicInteger();
 
+	private volatile BooleanSupplier allCut = () -> false;
+
 	/** Delivers delayed responses, in their order. */
 	private volatile Executor distance = Runnable::run;
 
@@ -53,7 +56,13 @@ public final class DroppableLinks {
 		this.mute.add(server);
 	}
 
+	/** Drops each message at which a condition holds. */
+	void cutAllWhile(BooleanSupplier condition) {
+		this.allCut = condition;
+	}
+
 	public void heal() {
+		this.allCut = () -> false;
 		this.mute.clear();
 		this.cut.clear();
 	}
@@ -88,7 +97,7 @@ public final class DroppableLinks {
 	}
 
 	private boolean isCut(ServerAddress from, String to) {
-		return this.mute.contains(from) || (!this.cut.isEmpty()
+		return this.allCut.getAsBoolean() || this.mute.contains(from) || (!this.cut.isEmpty()
 				&& (this.cut.contains(from) || this.cut.stream().anyMatch((server) -> server.toString().equals(to))));
 	}
 

@@ -1,15 +1,21 @@
 package io.submarine.cluster.internal.server;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 
+import com.alipay.sofa.jraft.entity.PeerId;
 import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.internal.protocol.CallReply;
 import io.submarine.cluster.internal.protocol.Query;
+import io.submarine.cluster.internal.server.raft.JRaftNodes;
 import io.submarine.cluster.internal.server.storage.CheckedProperties;
+import io.submarine.cluster.internal.server.storage.DataDirectory;
 import io.submarine.cluster.internal.server.storage.IdentityFile;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
@@ -58,6 +64,63 @@ class VotersTests {
 			cluster.put("k", "v");
 			assertThat(cluster.leader().view().peers()).hasSize(3);
 		}
+	}
+
+	@Test
+	void onlyVoterLeadsAgainAfterItLostTheServersThatItWasAdding() {
+		try (TestCluster cluster = new TestCluster(this.root, 3)) {
+			interruptBootstrap(cluster);
+			cluster.links().heal();
+			cluster.put("k", "v");
+			cluster.servers().forEach((server) -> TestCluster.awaitStatus(server, ClusterStatus.AVAILABLE));
+		}
+	}
+
+	/**
+	 * A server notes the voters of an entry while that is still on its way to the disk.
+	 */
+	@Test
+	void bootstrapEndsAfterTheJoiningServersCrashedBeforeTheirFirstEntryWasWritten() throws IOException {
+		try (TestCluster cluster = new TestCluster(this.root, 3)) {
+			JRaftClusterServer first = bootstrapping(cluster);
+			List<JRaftClusterServer> joining = cluster.servers().stream().filter((server) -> server != first).toList();
+			for (JRaftClusterServer server : joining) {
+				server.start();
+				server.stop();
+				FileSystemUtils.copyRecursively(directory(server).resolve("log"), directory(server).resolve("empty"));
+			}
+			interruptBootstrap(cluster);
+			joining.forEach(JRaftClusterServer::stop);
+			first.stop();
+			List<PeerId> voters = List.of(IdentityFile.read(directory(first)).peer());
+			for (JRaftClusterServer server : joining) {
+				Path log = directory(server).resolve("log");
+				FileSystemUtils.deleteRecursively(log);
+				Files.move(log.resolveSibling("empty"), log);
+				try (DataDirectory files = DataDirectory.open(directory(server), 0)) {
+					files.change(IdentityFile.read(files.root()).withVoters(voters));
+				}
+			}
+			cluster.links().heal();
+			cluster.start().put("k", "v");
+			assertThat(TestClient.of(joining.get(0)).read("k")).isEqualTo("v");
+		}
+	}
+
+	private static JRaftClusterServer bootstrapping(TestCluster cluster) {
+		return Collections.min(cluster.servers(), Comparator.comparing(JRaftClusterServer::address));
+	}
+
+	/**
+	 * The first server steps down with the entry that adds the others, which they lack.
+	 */
+	private static void interruptBootstrap(TestCluster cluster) {
+		JRaftClusterServer first = bootstrapping(cluster);
+		cluster.links().cutAllWhile(() -> JRaftNodes.hasJointConfiguration(first.presentNode()));
+		cluster.servers().forEach(JRaftClusterServer::start);
+		Awaitility.await()
+			.atMost(Duration.ofSeconds(30))
+			.until(() -> JRaftNodes.hasJointConfiguration(first.presentNode()) && !first.presentNode().isLeader());
 	}
 
 	/**

@@ -195,6 +195,31 @@ final class JRaftNode extends NodeImpl {
 		electAfter(Math.max(0, this.startedNanos + this.electionTimeoutNanos / 3 - Clock.SYSTEM.nanoTime()));
 	}
 
+	/**
+	 * Lets a leader be a candidate again that lost its quorum while it grew from one
+	 * voter to several. After it has stepped down, JRaft still checks the previous
+	 * voters, and gives an only voter a lease that never ends. Its election timeout would
+	 * never pass, and the others cannot be elected if their logs are shorter. A new term
+	 * ends that lease, and is always safe.
+	 */
+	void endLeaseOfOnlyVoter() {
+		this.writeLock.lock();
+		try {
+			RaftStorageFactory present = storage();
+			ConfigurationEntry newest = (present != null) ? present.lastConfiguration() : null;
+			if (newest != null && newest.getOldConf().size() == 1 && getLeaderId() == null) {
+				// Ignored unless this node is still a follower in the term in which it
+				// led.
+				long term = newest.getId().getTerm();
+				super.handlePreVoteResponse(getServerId(), term,
+						RequestVoteResponse.newBuilder().setTerm(term + 1).setGranted(false).build());
+			}
+		}
+		finally {
+			this.writeLock.unlock();
+		}
+	}
+
 	private long ownDelayNanos() {
 		return (1 + Math.max(0, this.voters.indexOf(getServerId()))) * this.electionTimeoutNanos / 8;
 	}
@@ -333,17 +358,20 @@ final class JRaftNode extends NodeImpl {
 	 * JRaft rejects candidates that are not in this node's configuration. But this node
 	 * may have missed the change that added them, and they may need its vote. So another
 	 * voter's name stands for theirs: the log, the term and the present leader are still
-	 * checked. A node without data has no configuration yet, and an empty log.
+	 * checked. A node without data has no configuration yet, and an empty log; also if it
+	 * knows voters, from an entry that a crash kept from reaching the disk.
 	 */
 	private Message preVote(RequestVoteRequest request) {
 		Message response = super.handlePreVoteRequest(request);
-		if (!(response instanceof RequestVoteResponse vote) || vote.getGranted()
-				|| this.voters.contains(PeerId.parsePeer(request.getServerId()))) {
+		if (!(response instanceof RequestVoteResponse vote) || vote.getGranted()) {
 			return response;
 		}
 		if (getLastLogIndex() == 0) {
 			boolean silent = Clock.SYSTEM.nanoTime() - this.lastContactNanos > this.electionTimeoutNanos;
 			return vote.toBuilder().setGranted(silent && request.getTerm() >= vote.getTerm()).build();
+		}
+		if (this.voters.contains(PeerId.parsePeer(request.getServerId()))) {
+			return response;
 		}
 		for (PeerId voter : this.voters) {
 			response = super.handlePreVoteRequest(request.toBuilder().setServerId(voter.toString()).build());

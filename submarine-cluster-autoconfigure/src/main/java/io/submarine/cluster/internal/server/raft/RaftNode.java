@@ -230,6 +230,11 @@ public final class RaftNode {
 		this.node.electAfterRestart();
 	}
 
+	/** The node has stepped down because too few voters answered. */
+	public void quorumLost() {
+		this.blocking.execute(this.node::endLeaseOfOnlyVoter);
+	}
+
 	/** Sets whether the node does not become a candidate. It still votes for others. */
 	public void holdElections(boolean hold) {
 		this.node.holdElections(hold);

@@ -5,7 +5,10 @@ import java.util.concurrent.CompletableFuture;
 
 import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.NodeManager;
+import com.alipay.sofa.jraft.conf.ConfigurationEntry;
+import io.submarine.cluster.internal.server.storage.RaftStorageFactory;
 import org.awaitility.Awaitility;
+import org.jspecify.annotations.Nullable;
 
 /** Simulates for a Raft node what it detects itself. */
 public final class JRaftNodes {
@@ -15,6 +18,13 @@ public final class JRaftNodes {
 
 	static JRaftNode of(Node node) {
 		return (JRaftNode) NodeManager.getInstance().get(node.getGroupId(), node.getNodeId().getPeerId());
+	}
+
+	/** Whether the log ends in the middle of a change of the voters. Takes no lock. */
+	public static boolean hasJointConfiguration(@Nullable Node node) {
+		RaftStorageFactory storage = (node != null) ? ((JRaftNode) node).storage() : null;
+		ConfigurationEntry newest = (storage != null) ? storage.lastConfiguration() : null;
+		return newest != null && !newest.isStable();
 	}
 
 	/** Runs a task while another thread has the node's lock. */
