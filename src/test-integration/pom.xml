@@ -15,6 +15,8 @@
 
 	<properties>
 		<faults.long>false</faults.long>
+		<!-- A short form keeps a core busy for two thirds of the time, so two of them share two cores well. -->
+		<faults.forks>2</faults.forks>
 		<faults.watchdog>${faults.long}</faults.watchdog>
 	</properties>
 
@@ -199,8 +201,7 @@
 				<groupId>org.apache.maven.plugins</groupId>
 				<artifactId>maven-surefire-plugin</artifactId>
 				<configuration>
-					<!-- Each test keeps a core busy for two thirds of the time, so two of them share two cores well. -->
-					<forkCount>2</forkCount>
+					<forkCount>${faults.forks}</forkCount>
 					<systemPropertyVariables>
 						<faults.long>${faults.long}</faults.long>
 						<faults.watchdog>${faults.watchdog}</faults.watchdog>
@@ -225,6 +226,8 @@
 			<id>long-faults</id>
 			<properties>
 				<faults.long>true</faults.long>
+				<!-- A long form keeps two cores busy, and checks times that only hold if its servers get them. -->
+				<faults.forks>1</faults.forks>
 				<tests.timeout>30 m</tests.timeout>
 				<tests.jvm-seconds>5400</tests.jvm-seconds>
 			</properties>
