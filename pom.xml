@@ -406,7 +406,7 @@
 			</properties>
 		</profile>
 		<profile>
-			<!-- Publishes what users need, with sources, Javadoc and signatures: see CONTRIBUTING.md. -->
+			<!-- Publishes what users need, with sources, Javadoc and signatures: see RELEASING.md. -->
 			<id>release</id>
 			<build>
 				<plugins>

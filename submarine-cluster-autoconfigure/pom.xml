@@ -397,6 +397,26 @@
 				<configuration>
 					<forkCount>${tests.forks}</forkCount>
 				</configuration>
+				<executions>
+					<execution>
+						<id>default-test</id>
+						<configuration>
+							<excludedGroups>simulation</excludedGroups>
+						</configuration>
+					</execution>
+					<!-- Simulations never wait. So the optimizing compiler pays, and beside other tests they would take the processor from those. -->
+					<execution>
+						<id>simulations</id>
+						<goals>
+							<goal>test</goal>
+						</goals>
+						<configuration>
+							<groups>simulation</groups>
+							<forkCount>1</forkCount>
+							<argLine>@{argLine} -XX:TieredStopAtLevel=4</argLine>
+						</configuration>
+					</execution>
+				</executions>
 			</plugin>
 			<plugin>
 				<groupId>org.jacoco</groupId>

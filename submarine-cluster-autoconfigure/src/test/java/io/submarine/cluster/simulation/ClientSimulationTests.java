@@ -7,6 +7,7 @@ import ch.qos.logback.classic.Logger;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
@@ -16,6 +17,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * Runs {@code -Dsimulation.seeds} seeds from {@code -Dsimulation.first} on. To replay one
  * with its trace and the clients' logs, use {@code -Dsimulation.seed}.
  */
+@Tag("simulation")
 class ClientSimulationTests {
 
 	private static final @Nullable Long SEED = Long.getLong("simulation.seed");

@@ -14,6 +14,7 @@ import io.submarine.cluster.internal.job.Schedule.Cron;
 import io.submarine.cluster.simulation.JobSimulation.Instance;
 import io.submarine.cluster.simulation.JobSimulation.Start;
 import io.submarine.cluster.simulation.JobSimulation.Task;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -24,6 +25,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * work as in {@link ClientSimulationTests}; a tenth of the seeds run here, and one year
  * for each thousand.
  */
+@Tag("simulation")
 class JobSimulationTests {
 
 	private static final Cron OFTEN = JobSimulation.every(Duration.ofSeconds(2));

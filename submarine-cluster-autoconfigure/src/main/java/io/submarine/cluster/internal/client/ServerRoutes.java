@@ -72,7 +72,15 @@ final class ServerRoutes {
 	}
 
 	private @Nullable ServerRoute find(ServerAddress server) {
-		return all().filter((route) -> route.isTo(server)).findFirst().orElse(null);
+		if (this.local != null && this.local.isTo(server)) {
+			return this.local;
+		}
+		for (ServerRoute route : this.open) {
+			if (route.isTo(server)) {
+				return route;
+			}
+		}
+		return null;
 	}
 
 	private Stream<ServerRoute> all() {

@@ -8,6 +8,7 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
@@ -17,6 +18,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * Runs {@code -Dsimulation.seeds} seeds of {@link VoterSimulation}, from
  * {@code -Dsimulation.first} on. To replay one, use {@code -Dsimulation.seed}.
  */
+@Tag("simulation")
 class VoterSimulationTests {
 
 	private final Logger logger = (Logger) LoggerFactory.getLogger(VoterDriver.class.getPackageName());
