@@ -8,7 +8,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 
 import io.grpc.CallOptions;
 import io.grpc.Channel;
@@ -34,7 +34,7 @@ public final class DroppableLinks {
 
 	private final AtomicInteger heartbeats = new AtomicInteger();
 
-	private volatile BooleanSupplier allCut = () -> false;
+	private volatile Predicate<String> unreachable = (receiver) -> false;
 
 	/** Delivers delayed responses, in their order. */
 	private volatile Executor distance = Runnable::run;
@@ -56,13 +56,13 @@ public final class DroppableLinks {
 		this.mute.add(server);
 	}
 
-	/** Drops each message at which a condition holds. */
-	void cutAllWhile(BooleanSupplier condition) {
-		this.allCut = condition;
+	/** Drops calls while a condition holds for the address of their receiver. */
+	void cutWhile(Predicate<String> condition) {
+		this.unreachable = condition;
 	}
 
 	public void heal() {
-		this.allCut = () -> false;
+		this.unreachable = (receiver) -> false;
 		this.mute.clear();
 		this.cut.clear();
 	}
@@ -97,7 +97,7 @@ public final class DroppableLinks {
 	}
 
 	private boolean isCut(ServerAddress from, String to) {
-		return this.allCut.getAsBoolean() || this.mute.contains(from) || (!this.cut.isEmpty()
+		return this.unreachable.test(to) || this.mute.contains(from) || (!this.cut.isEmpty()
 				&& (this.cut.contains(from) || this.cut.stream().anyMatch((server) -> server.toString().equals(to))));
 	}
 

@@ -9,6 +9,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 
+import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.entity.PeerId;
 import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.internal.protocol.CallReply;
@@ -107,6 +108,27 @@ class VotersTests {
 		}
 	}
 
+	/** The other two still count four voters, so they need the vote of the removed one. */
+	@Test
+	void leaderIsReplacedIfTheEndOfARemovalReachedOnlyTheRemovedServer() {
+		try (TestCluster cluster = new TestCluster(this.root, 4, TestCluster.STEADY).start()) {
+			cluster.put("before", "v");
+			JRaftClusterServer leader = cluster.leader();
+			Node node = leader.presentNode();
+			JRaftClusterServer removed = cluster.followers().get(0);
+			cluster.links()
+				.cutWhile((receiver) -> !receiver.equals(removed.address().toString())
+						&& JRaftNodes.hasConfiguration(node, 3, false));
+			node.removePeer(IdentityFile.read(directory(removed)).peer(), null);
+			Awaitility.await().until(() -> JRaftNodes.hasConfiguration(removed.presentNode(), 3, false));
+			cluster.links().isolate(leader.address());
+			leader.stop();
+			cluster.links().heal();
+			cluster.put("after", "v");
+			assertThat(TestClient.of(cluster.leader()).read("before")).isEqualTo("v");
+		}
+	}
+
 	private static JRaftClusterServer bootstrapping(TestCluster cluster) {
 		return Collections.min(cluster.servers(), Comparator.comparing(JRaftClusterServer::address));
 	}
@@ -116,11 +138,11 @@ class VotersTests {
 	 */
 	private static void interruptBootstrap(TestCluster cluster) {
 		JRaftClusterServer first = bootstrapping(cluster);
-		cluster.links().cutAllWhile(() -> JRaftNodes.hasJointConfiguration(first.presentNode()));
+		cluster.links().cutWhile((receiver) -> JRaftNodes.hasConfiguration(first.presentNode(), 3, true));
 		cluster.servers().forEach(JRaftClusterServer::start);
 		Awaitility.await()
 			.atMost(Duration.ofSeconds(30))
-			.until(() -> JRaftNodes.hasJointConfiguration(first.presentNode()) && !first.presentNode().isLeader());
+			.until(() -> JRaftNodes.hasConfiguration(first.presentNode(), 3, true) && !first.presentNode().isLeader());
 	}
 
 	/**

@@ -166,9 +166,9 @@ final class JRaftNode extends NodeImpl {
 		if (this.holdsElections) {
 			return Clock.SYSTEM.nanoTime();
 		}
-		long start = this.createdNanos
-				+ Math.max(this.lastContactNanos - this.createdNanos, this.yieldedNanos - this.createdNanos);
-		return this.avoidsElections ? start + YIELD_INTERVAL * this.electionTimeoutNanos : start;
+		long start = this.lastContactNanos + (this.avoidsElections ? YIELD_INTERVAL * this.electionTimeoutNanos : 0);
+		long yielded = this.yieldedNanos;
+		return (yielded - start > 0) ? yielded : start;
 	}
 
 	/**
@@ -249,7 +249,7 @@ final class JRaftNode extends NodeImpl {
 	 */
 	@Override
 	public Message handlePreVoteRequest(RequestVoteRequest request) {
-		Message response = preVote(trustingOnlyVoter(request));
+		Message response = preVote(comparedUpToRemoval(request));
 		if (response instanceof RequestVoteResponse vote && !vote.getGranted()
 				&& request.getLastLogTerm() > vote.getTerm() && !isLeader(false)) {
 			// The candidate has entries of a later leader. So the one that this node
@@ -284,7 +284,7 @@ final class JRaftNode extends NodeImpl {
 	public Message handleRequestVoteRequest(RequestVoteRequest request) {
 		this.voting.readLock().lock();
 		try {
-			return super.handleRequestVoteRequest(trustingOnlyVoter(request));
+			return super.handleRequestVoteRequest(comparedUpToRemoval(request));
 		}
 		finally {
 			this.voting.readLock().unlock();
@@ -316,25 +316,30 @@ final class JRaftNode extends NodeImpl {
 	}
 
 	/**
-	 * Skips the comparison of logs if the candidate is the only voter in this node's log.
-	 * It may have crashed before it wrote the entry that says so. Then it still needs the
-	 * vote of this node, which has the longer log but may not be a candidate. This is
-	 * safe because that voter has all committed entries of this log.
+	 * A node that is being removed compares logs only up to the joint configuration of
+	 * that change. The entry that ends the change may have reached nobody else. Then the
+	 * others still need the vote of this node, which has the longest log but cannot be a
+	 * candidate.
+	 * <p>
+	 * This is safe: the joint configuration is committed, so a candidate that passes has
+	 * it. That candidate also needs a majority of the new voters, and every entry that
+	 * was committed since is on such a majority (Ongaro's dissertation, section 4.3).
 	 */
-	private RequestVoteRequest trustingOnlyVoter(RequestVoteRequest request) {
-		RequestVoteRequest.Builder trusted = request.toBuilder();
+	private RequestVoteRequest comparedUpToRemoval(RequestVoteRequest request) {
+		RequestVoteRequest.Builder compared = request.toBuilder();
 		readLocked(() -> {
-			Voters logged = loggedVoters();
-			if (logged != null && logged.all().size() == 1
-					&& logged.all().get(0).toString().equals(request.getServerId())) {
+			RaftStorageFactory present = storage();
+			LogId joint = (present != null) ? present.lastChangeWithout(getServerId()) : null;
+			if (present != null && joint != null) {
+				LogId ofCandidate = new LogId(request.getLastLogIndex(), request.getLastLogTerm());
 				// Entries that arrive after this moment are still compared.
-				LogId own = Objects.requireNonNull(this.storage).lastLogId();
-				if (own.compareTo(new LogId(request.getLastLogIndex(), request.getLastLogTerm())) > 0) {
-					trusted.setLastLogTerm(own.getTerm()).setLastLogIndex(own.getIndex());
+				LogId own = present.lastLogId();
+				if (ofCandidate.compareTo(joint) >= 0 && own.compareTo(ofCandidate) > 0) {
+					compared.setLastLogTerm(own.getTerm()).setLastLogIndex(own.getIndex());
 				}
 			}
 		});
-		return trusted.build();
+		return compared.build();
 	}
 
 	/**
@@ -366,7 +371,7 @@ final class JRaftNode extends NodeImpl {
 		if (!(response instanceof RequestVoteResponse vote) || vote.getGranted()) {
 			return response;
 		}
-		if (getLastLogIndex() == 0) {
+		if (hasEmptyLog()) {
 			boolean silent = Clock.SYSTEM.nanoTime() - this.lastContactNanos > this.electionTimeoutNanos;
 			return vote.toBuilder().setGranted(silent && request.getTerm() >= vote.getTerm()).build();
 		}
@@ -380,6 +385,17 @@ final class JRaftNode extends NodeImpl {
 			}
 		}
 		return response;
+	}
+
+	/** False if the node does not run. */
+	private boolean hasEmptyLog() {
+		this.readLock.lock();
+		try {
+			return storage() != null && getLastLogIndex() == 0;
+		}
+		finally {
+			this.readLock.unlock();
+		}
 	}
 
 	@Override

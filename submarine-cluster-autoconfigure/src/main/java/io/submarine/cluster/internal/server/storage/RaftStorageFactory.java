@@ -1,11 +1,13 @@
 package io.submarine.cluster.internal.server.storage;
 
+import java.util.ConcurrentModificationException;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 
 import com.alipay.sofa.jraft.conf.ConfigurationEntry;
 import com.alipay.sofa.jraft.core.DefaultJRaftServiceFactory;
 import com.alipay.sofa.jraft.entity.LogId;
+import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.option.NodeOptions;
 import com.alipay.sofa.jraft.option.RaftOptions;
 import com.alipay.sofa.jraft.storage.LogStorage;
@@ -61,6 +63,26 @@ public final class RaftStorageFactory extends DefaultJRaftServiceFactory {
 	 */
 	public @Nullable ConfigurationEntry lastConfiguration() {
 		return this.log.configurations().getLastConfiguration();
+	}
+
+	/**
+	 * Finds the joint configuration of a change, if the newest configuration ends that
+	 * change and lacks a server. Called under the lock of the running node.
+	 * @return its entry, or the end of the snapshot that has it; else {@code null}
+	 */
+	public @Nullable LogId lastChangeWithout(PeerId server) {
+		ConfigurationEntry newest = lastConfiguration();
+		if (newest == null || newest.isEmpty() || !newest.isStable() || newest.contains(server)) {
+			return null;
+		}
+		try {
+			ConfigurationEntry before = this.log.configurations().get(newest.getId().getIndex() - 1);
+			return before.isStable() ? null : before.getId();
+		}
+		catch (IllegalArgumentException | ConcurrentModificationException ex) {
+			// A snapshot has the whole change, or takes entries over at this moment.
+			return null;
+		}
 	}
 
 	/** The last entry on disk. Called under the lock of the running node. */

@@ -56,7 +56,7 @@ final class Recovery {
 				return "the cluster needs no recovery: %s is its leader".formatted(survivor.getLeader());
 			}
 			if (lacksLog(survivor)) {
-				return "the log of %s cannot be read now: try again, and see its health"
+				return "the log of %s cannot be read now: try again, and see its health. If it crashed before it got any data, stop it"
 					.formatted(survivor.getAddress());
 			}
 		}

@@ -135,12 +135,21 @@ class JRaftNodeTests {
 		assertThat(LeaderProbe.refusesConnections(PeerIds.address(this.others.get(0)), 5_000)).isTrue();
 	}
 
+	/** A candidate that asks again and again, but cannot win, would delay it for ever. */
+	@Test
+	void candidateDoesNotProlongTheWaitOfANodeThatAvoidsElections() {
+		server.avoidLeadership(true);
+		long start = this.node.timeoutStartNanos();
+		assertThat(preVote(this.others.get(0), 1000)).isTrue();
+		assertThat(this.node.timeoutStartNanos()).isEqualTo(start);
+	}
+
 	@Test
 	void waitsLongerForALeaderWhenItAvoidsElections() {
 		long start = this.node.timeoutStartNanos();
-		this.node.avoidElections(true);
+		server.avoidLeadership(true);
 		assertThat(this.node.timeoutStartNanos()).isGreaterThan(start);
-		this.node.avoidElections(false);
+		server.avoidLeadership(false);
 		assertThat(this.node.timeoutStartNanos()).isEqualTo(start);
 	}
 

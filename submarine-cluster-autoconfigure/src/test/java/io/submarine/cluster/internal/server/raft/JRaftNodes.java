@@ -20,11 +20,14 @@ public final class JRaftNodes {
 		return (JRaftNode) NodeManager.getInstance().get(node.getGroupId(), node.getNodeId().getPeerId());
 	}
 
-	/** Whether the log ends in the middle of a change of the voters. Takes no lock. */
-	public static boolean hasJointConfiguration(@Nullable Node node) {
+	/**
+	 * Whether the newest configuration in the log has so many voters, and is the first
+	 * entry of a change or not. Takes no lock.
+	 */
+	public static boolean hasConfiguration(@Nullable Node node, int voters, boolean joint) {
 		RaftStorageFactory storage = (node != null) ? ((JRaftNode) node).storage() : null;
 		ConfigurationEntry newest = (storage != null) ? storage.lastConfiguration() : null;
-		return newest != null && !newest.isStable();
+		return newest != null && newest.getConf().size() == voters && newest.isStable() != joint;
 	}
 
 	/** Runs a task while another thread has the node's lock. */

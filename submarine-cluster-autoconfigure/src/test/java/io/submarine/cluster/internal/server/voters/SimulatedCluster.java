@@ -327,6 +327,20 @@ final class SimulatedCluster implements Clock {
 			return new LogId(this.log.size(), this.log.isEmpty() ? 0 : this.log.get(this.log.size() - 1).term);
 		}
 
+		/** As in {@code JRaftNode}: the end of the log, or the beginning of a removal. */
+		LogId requiredForVote() {
+			List<Entry> changes = this.log.stream().filter((entry) -> entry.voters != null).toList();
+			if (changes.size() > 1) {
+				Voters newest = changes.get(changes.size() - 1).voters;
+				Entry before = changes.get(changes.size() - 2);
+				if (newest.previous().isEmpty() && !newest.current().contains(this.identity.peer())
+						&& !before.voters.previous().isEmpty()) {
+					return new LogId(this.log.indexOf(before) + 1, before.term);
+				}
+			}
+			return lastLogId();
+		}
+
 		boolean isAheadOf(Disk other) {
 			return lastLogId().compareTo(other.lastLogId()) > 0;
 		}
