@@ -11,6 +11,9 @@ import java.util.Map;
 
 import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.entity.PeerId;
+import com.alipay.sofa.jraft.rpc.RaftServerService;
+import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteResponse;
 import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.internal.protocol.CallReply;
 import io.submarine.cluster.internal.protocol.Query;
@@ -108,7 +111,9 @@ class VotersTests {
 		}
 	}
 
-	/** The other two still count four voters, so they need the vote of the removed one. */
+	/**
+	 * The other two still count four voters, so they need the vote of the removed one.
+	 */
 	@Test
 	void leaderIsReplacedIfTheEndOfARemovalReachedOnlyTheRemovedServer() {
 		try (TestCluster cluster = new TestCluster(this.root, 4, TestCluster.STEADY).start()) {
@@ -119,9 +124,21 @@ class VotersTests {
 			cluster.links()
 				.cutWhile((receiver) -> !receiver.equals(removed.address().toString())
 						&& JRaftNodes.hasConfiguration(node, 3, false));
+			RequestVoteRequest ofShorterLog = RequestVoteRequest.newBuilder()
+				.setGroupId(TestCluster.NAME)
+				.setServerId(node.getNodeId().getPeerId().toString())
+				.setPeerId(removed.presentNode().getNodeId().getPeerId().toString())
+				.setTerm(100)
+				.setLastLogTerm(leader.view().term())
+				.setLastLogIndex(node.getLastLogIndex())
+				.setPreVote(false)
+				.build();
 			node.removePeer(IdentityFile.read(directory(removed)).peer(), null);
 			Awaitility.await().until(() -> JRaftNodes.hasConfiguration(removed.presentNode(), 3, false));
 			cluster.links().isolate(leader.address());
+			assertThat(((RaftServerService) removed.presentNode()).handleRequestVoteRequest(ofShorterLog))
+				.as("the vote for a candidate without the beginning of the change")
+				.isEqualTo(RequestVoteResponse.newBuilder().setTerm(100).setGranted(false).build());
 			leader.stop();
 			cluster.links().heal();
 			cluster.put("after", "v");

@@ -234,7 +234,8 @@ final class SimulatedServer implements VoterHost {
 		List<SimulatedServer> granting = voters.all()
 			.stream()
 			.map(this::node)
-			.filter((voter) -> voter != null && !voter.leader && !voter.hasLeader() && voter.disk.requiredForVote().compareTo(this.disk.lastLogId()) <= 0)
+			.filter((voter) -> voter != null && !voter.leader && !voter.hasLeader()
+					&& voter.disk.requiredForVote().compareTo(this.disk.lastLogId()) <= 0)
 			.toList();
 		if (!voters.isQuorum((voter) -> granting.contains(node(voter)))) {
 			return;
