@@ -32,7 +32,6 @@ import io.submarine.cluster.internal.concurrent.DaemonThreads;
 import io.submarine.cluster.internal.concurrent.Loop;
 import io.submarine.cluster.internal.concurrent.Ticker;
 import io.submarine.cluster.internal.protocol.ClusterService;
-import io.submarine.cluster.internal.protocol.Failure;
 import io.submarine.cluster.internal.protocol.RequestRefusals;
 import io.submarine.cluster.internal.protocol.ServerReport;
 import io.submarine.cluster.internal.server.liveness.Liveness;
@@ -213,24 +212,10 @@ final class ServerRuntime {
 		this.replicators = new Replicators(this.node, this.raft::replicators);
 		CommitNotifier followers = new CommitNotifier(this.threads.timer, this.replicators);
 		this.raft.afterResponseToEntries(followers::sendHeartbeats);
-		this.commits = new GroupCommit(settings.writes(), this.node::apply, this.threads.timer, this.clock,
-				() -> RequestRefusals.notLeader(this.status.leader()), () -> {
-					if (this.status.peers().size() > 1) {
-						followers.committed(this.replica.appliedIndex());
-					}
-				}, (session) -> this.replica.state().hasLeaseEnded(session), (commands) -> {
-					followers.proposed();
-					instrumentation.proposed(commands);
-				});
+		this.commits = new GroupCommit(settings.writes(), this.threads.timer, new RuntimeCommitHost(this, followers));
 		this.maxCommandBytes = transport.limits().messageBytes() - MESSAGE_OVERHEAD
 				- Math.toIntExact(settings.writes().maxBatchBytes());
-		this.liveness = new Liveness(this.address, this.status::leader, () -> this.status.now().renewalRefusal(),
-				this.replica::state, this.reader::awaitLeadership,
-				(command, applied, failed) -> this.commits.submit(command,
-						(reply) -> ((reply.getFailure().getCode() == Failure.Code.INTERNAL) ? failed : applied).run(),
-						(refusal) -> failed.run()),
-				(server) -> this.port.connect(this.address, server), this.clock, settings.reportInterval(),
-				instrumentation::heartbeatsReceived, instrumentation::leasesExpired, this.ticker::tickSoon);
+		this.liveness = new Liveness(this.address, settings.reportInterval(), new RuntimeLivenessHost(this));
 		open.push(this.liveness::close);
 		this.snapshots = new SnapshotPolicy(settings.snapshots(), this.snapshotFiles::bytes, this.directory::logBytes,
 				(done) -> snapshot(done, BATCH_CHECKS), this.threads.background);

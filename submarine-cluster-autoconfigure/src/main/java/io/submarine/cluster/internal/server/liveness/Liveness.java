@@ -4,10 +4,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.Function;
-import java.util.function.IntConsumer;
-import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.concurrent.Clock;
@@ -35,7 +31,7 @@ public final class Liveness {
 
 	private final ServerAddress self;
 
-	private final Supplier<@Nullable ServerAddress> leader;
+	private final Host host;
 
 	private final RunningTime time = new RunningTime(TICK_NANOS, Clock.SYSTEM.nanoTime());
 
@@ -49,40 +45,23 @@ public final class Liveness {
 
 	private final HeartbeatRelay relay;
 
-	private final Runnable tickSoon;
-
 	private long expiredNanos = Clock.SYSTEM.nanoTime();
 
 	/**
 	 * Creates one for a server that does not lead.
 	 * @param self this server
-	 * @param leader the leader, if one is known
-	 * @param notLeading why this server cannot answer as the leader; {@code null} if it
-	 * can
-	 * @param state the newest state
-	 * @param confirmLeadership lets a read proceed when a majority has confirmed, after
-	 * the call, that this server leads
-	 * @param log takes commands of the leader
-	 * @param connect connects to another server
-	 * @param clock the time of the log
 	 * @param reportInterval how often members are reported
-	 * @param heartbeatsReceived receives the number of members in each answered request
-	 * @param leasesExpired receives the number of leases that a command has ended
-	 * @param tickSoon has {@link #tick} called within {@link #TICK_NANOS}
 	 */
-	public Liveness(ServerAddress self, Supplier<@Nullable ServerAddress> leader,
-			Supplier<@Nullable Refusal> notLeading, Supplier<ClusterState> state,
-			Consumer<PendingRead> confirmLeadership, CommandLog log, Function<ServerAddress, Connection> connect,
-			LongSupplier clock, Duration reportInterval, IntConsumer heartbeatsReceived, IntConsumer leasesExpired,
-			Runnable tickSoon) {
-		this.tickSoon = tickSoon;
+	public Liveness(ServerAddress self, Duration reportInterval, Host host) {
 		this.self = self;
-		this.leader = leader;
-		this.leases = new Leases(state, this.time, log, leasesExpired);
-		this.entries = new EntryExpiry(state, clock, log);
-		this.members = new MemberTracker(state, this.time, reportInterval.toNanos(), Clock.SYSTEM::wallMillis, log);
-		this.heartbeats = new Heartbeats(notLeading, confirmLeadership, this.leases, this.members, heartbeatsReceived);
-		this.relay = new HeartbeatRelay(self, leader, this.heartbeats::take, connect);
+		this.host = host;
+		this.leases = new Leases(host::state, this.time, host, host::leasesExpired);
+		this.entries = new EntryExpiry(host::state, host::logMillis, host);
+		this.members = new MemberTracker(host::state, this.time, reportInterval.toNanos(), Clock.SYSTEM::wallMillis,
+				host);
+		this.heartbeats = new Heartbeats(host::notLeading, host::confirmLeadership, this.leases, this.members,
+				host::heartbeatsReceived);
+		this.relay = new HeartbeatRelay(self, host::leader, this.heartbeats::take, host::connect);
 	}
 
 	/** Gives every lease and every member its full time. */
@@ -111,13 +90,13 @@ public final class Liveness {
 	 */
 	public void take(CallRequest request, Consumer<CallReply> answer) {
 		PendingKeepAlive pending = PendingKeepAlive.of(request, answer);
-		if (request.getKeepAlive().getRelayed() || this.self.equals(this.leader.get())) {
+		if (request.getKeepAlive().getRelayed() || this.self.equals(this.host.leader())) {
 			this.heartbeats.take(pending);
 		}
 		else {
 			this.relay.take(pending);
 		}
-		this.tickSoon.run();
+		this.host.tickSoon();
 	}
 
 	/**
@@ -136,7 +115,7 @@ public final class Liveness {
 			this.leases.expire();
 		}
 		long delay = IDLE_TICK_NANOS;
-		if (this.self.equals(this.leader.get())) {
+		if (this.self.equals(this.host.leader())) {
 			this.entries.expire();
 			delay = Math.min(this.expiredNanos + EXPIRE_NANOS - now, this.entries.nanosUntilDue());
 		}
@@ -159,6 +138,40 @@ public final class Liveness {
 	/** Closes the connection to the leader. */
 	public void close() {
 		this.relay.close();
+	}
+
+	/** What liveness needs of its server, and reports to it. */
+	public interface Host extends CommandLog {
+
+		/** The leader, if one is known. */
+		@Nullable ServerAddress leader();
+
+		/** Why this server cannot answer as the leader; {@code null} if it can. */
+		@Nullable Refusal notLeading();
+
+		/** The newest state. */
+		ClusterState state();
+
+		/** The time of the log. */
+		long logMillis();
+
+		/**
+		 * Lets a read proceed when a majority has confirmed, after this call, that this
+		 * server leads.
+		 */
+		void confirmLeadership(PendingRead read);
+
+		Connection connect(ServerAddress other);
+
+		/** A request for so many members was answered. */
+		void heartbeatsReceived(int members);
+
+		/** A command has ended so many leases. */
+		void leasesExpired(int leases);
+
+		/** Has {@link Liveness#tick} called within {@link Liveness#TICK_NANOS}. */
+		void tickSoon();
+
 	}
 
 }

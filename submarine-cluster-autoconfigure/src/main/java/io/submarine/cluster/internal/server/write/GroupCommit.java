@@ -8,11 +8,6 @@ import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
-import java.util.function.IntConsumer;
-import java.util.function.LongPredicate;
-import java.util.function.LongSupplier;
-import java.util.function.Predicate;
-import java.util.function.Supplier;
 
 import com.alipay.sofa.jraft.Closure;
 import com.alipay.sofa.jraft.Status;
@@ -45,17 +40,9 @@ public final class GroupCommit {
 
 	private final Limits limits;
 
-	private final Predicate<Task> log;
-
 	private final Loop loop;
 
-	private final LongSupplier clock;
-
-	private final Supplier<Refusal> notLeader;
-
-	private final Runnable idle;
-
-	private final IntConsumer proposed;
+	private final Host host;
 
 	private final Object lock = new Object();
 
@@ -98,25 +85,13 @@ public final class GroupCommit {
 	/**
 	 * Creates one that refuses commands until {@link #startLeading}.
 	 * @param limits limits of the queue and of log entries
-	 * @param log proposes an entry to the Raft node, and returns whether the node has
-	 * already accepted or refused it
 	 * @param loop proposes the entries that have to wait for their turn
-	 * @param clock the time that entries carry, in milliseconds
-	 * @param notLeader the refusal while this server does not lead
-	 * @param idle called when all commands have been answered
-	 * @param sessionEnded whether a session has certainly ended
-	 * @param proposed receives the number of commands in each proposed entry
 	 */
-	public GroupCommit(Limits limits, Predicate<Task> log, Loop loop, LongSupplier clock, Supplier<Refusal> notLeader,
-			Runnable idle, LongPredicate sessionEnded, IntConsumer proposed) {
+	public GroupCommit(Limits limits, Loop loop, Host host) {
 		this.limits = limits;
-		this.log = log;
 		this.loop = loop;
-		this.clock = clock;
-		this.notLeader = notLeader;
-		this.idle = idle;
-		this.refusedFlows = new RefusedFlows(sessionEnded);
-		this.proposed = proposed;
+		this.host = host;
+		this.refusedFlows = new RefusedFlows(host::hasSessionEnded);
 	}
 
 	/** Takes commands from now on. All entries of earlier terms have been applied. */
@@ -144,7 +119,7 @@ public final class GroupCommit {
 			this.term = 0;
 			refused = emptyQueue();
 		}
-		refused.forEach((command) -> command.refuse(this.notLeader.get()));
+		refused.forEach((command) -> command.refuse(this.host.notLeader()));
 	}
 
 	/** Refuses the commands that wait and all new ones, for good. */
@@ -194,7 +169,7 @@ public final class GroupCommit {
 			return this.closed;
 		}
 		if (this.term == 0 || (command.term() != 0 && command.term() != this.term)) {
-			return this.notLeader.get();
+			return this.host.notLeader();
 		}
 		// The limits come first: the rest of a refused flow is sent again, which would
 		// add to the load.
@@ -281,15 +256,15 @@ public final class GroupCommit {
 	}
 
 	private boolean propose(List<PendingCommand> commands, long inTerm) {
-		long time = this.clock.getAsLong();
+		long time = this.host.logMillis();
 		CommandBatch.Builder content = CommandBatch.newBuilder()
 			.setTimeMillis(time)
 			.setWallOffsetMillis(this.loop.clock().wallMillis() - time);
 		commands.forEach((command) -> content.addCommands(command.command()));
-		this.proposed.accept(commands.size());
+		this.host.proposed(commands.size());
 		LogEntry entry = new LogEntry(content.build(), commands);
 		try {
-			return this.log.test(new Task(ByteBuffer.wrap(entry.content.toByteArray()), entry, inTerm));
+			return this.host.propose(new Task(ByteBuffer.wrap(entry.content.toByteArray()), entry, inTerm));
 		}
 		catch (RuntimeException ex) {
 			entry.run(new Status(RaftError.ENODESHUTDOWN, "%s", ex.getMessage()));
@@ -387,7 +362,7 @@ public final class GroupCommit {
 					&& !String.valueOf(status.getErrorMsg()).contains("leadership"))
 							? RequestRefusals.unavailable(
 									"the disk of the leader does not keep up with its log: " + status.getErrorMsg())
-							: GroupCommit.this.notLeader.get();
+							: GroupCommit.this.host.notLeader();
 		}
 
 		/** Removes the commands from the queue that follow one of these in its flow. */
@@ -413,7 +388,7 @@ public final class GroupCommit {
 
 		private void notifyIfIdle() {
 			if (isIdle()) {
-				GroupCommit.this.idle.run();
+				GroupCommit.this.host.idle();
 			}
 		}
 
@@ -458,6 +433,32 @@ public final class GroupCommit {
 							.formatted(maxPending, maxPendingBytes, maxBatchBytes, maxInFlight));
 			}
 		}
+
+	}
+
+	/** What group commit needs of its server, and reports to it. No method blocks. */
+	public interface Host {
+
+		/**
+		 * Hands an entry to the Raft node, and returns whether that has already accepted
+		 * or refused it.
+		 */
+		boolean propose(Task entry);
+
+		/** The time that entries carry. */
+		long logMillis();
+
+		/** The refusal while this server does not lead. */
+		Refusal notLeader();
+
+		/** Whether a session has certainly ended. */
+		boolean hasSessionEnded(long session);
+
+		/** An entry with so many commands is about to be proposed. */
+		void proposed(int commands);
+
+		/** All commands have been answered. */
+		void idle();
 
 	}
 

@@ -38,9 +38,8 @@ class GroupCommitTests {
 	private boolean direct = true;
 
 	private GroupCommit commits(GroupCommit.Limits limits) {
-		GroupCommit commits = new GroupCommit(limits, (task) -> this.log.add(task) && this.direct, this.loop, () -> 77,
-				() -> RequestRefusals.notLeader(null), () -> this.idle++, (session) -> false, (commands) -> {
-				});
+		GroupCommit commits = new GroupCommit(limits, this.loop,
+				new TestHost((task) -> this.log.add(task) && this.direct, () -> this.idle++));
 		commits.startLeading(3);
 		return commits;
 	}

@@ -34,10 +34,8 @@ class RefusedFlowsTests {
 
 	private final SimulatedScheduler time = new SimulatedScheduler();
 
-	private final GroupCommit commits = new GroupCommit(new GroupCommit.Limits(100, 1 << 20, 1 << 16, 1), this.log::add,
-			this.time.newLoop("timer"), () -> 77, () -> RequestRefusals.notLeader(null), () -> {
-			}, (session) -> false, (commands) -> {
-			});
+	private final GroupCommit commits = new GroupCommit(new GroupCommit.Limits(100, 1 << 20, 1 << 16, 1),
+			this.time.newLoop("timer"), new TestHost(this.log::add));
 
 	RefusedFlowsTests() {
 		this.commits.startLeading(TERM);
@@ -147,10 +145,8 @@ class RefusedFlowsTests {
 	@Test
 	void commandDoesNotOvertakeSeveralEntriesWithAnUnknownOutcome() {
 
-		GroupCommit distant = new GroupCommit(new GroupCommit.Limits(100, 1 << 20, 1 << 16, 2), this.log::add,
-				this.time.newLoop("timer"), () -> 77, () -> RequestRefusals.notLeader(null), () -> {
-				}, (session) -> false, (commands) -> {
-				});
+		GroupCommit distant = new GroupCommit(new GroupCommit.Limits(100, 1 << 20, 1 << 16, 2),
+				this.time.newLoop("timer"), new TestHost(this.log::add));
 		distant.startLeading(TERM);
 		distant.setRoundTrip(1_000_000);
 		List.of("a", "b", "c").forEach((key) -> {

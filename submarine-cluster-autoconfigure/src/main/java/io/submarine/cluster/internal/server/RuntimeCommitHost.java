@@ -1,0 +1,45 @@
+package io.submarine.cluster.internal.server;
+
+import com.alipay.sofa.jraft.entity.Task;
+import io.submarine.cluster.internal.protocol.Refusal;
+import io.submarine.cluster.internal.protocol.RequestRefusals;
+import io.submarine.cluster.internal.server.raft.CommitNotifier;
+import io.submarine.cluster.internal.server.write.GroupCommit;
+
+/** Connects {@link GroupCommit} to the other parts of its server. */
+record RuntimeCommitHost(ServerRuntime server, CommitNotifier followers) implements GroupCommit.Host {
+
+	@Override
+	public boolean propose(Task entry) {
+		return this.server.node.apply(entry);
+	}
+
+	@Override
+	public long logMillis() {
+		return this.server.clock.getAsLong();
+	}
+
+	@Override
+	public Refusal notLeader() {
+		return RequestRefusals.notLeader(this.server.status.leader());
+	}
+
+	@Override
+	public boolean hasSessionEnded(long session) {
+		return this.server.replica.state().hasLeaseEnded(session);
+	}
+
+	@Override
+	public void proposed(int commands) {
+		this.followers.proposed();
+		this.server.instrumentation.proposed(commands);
+	}
+
+	@Override
+	public void idle() {
+		if (this.server.status.peers().size() > 1) {
+			this.followers.committed(this.server.replica.appliedIndex());
+		}
+	}
+
+}

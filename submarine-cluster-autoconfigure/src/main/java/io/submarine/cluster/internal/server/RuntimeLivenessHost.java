@@ -1,0 +1,68 @@
+package io.submarine.cluster.internal.server;
+
+import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.protocol.Command;
+import io.submarine.cluster.internal.protocol.Connection;
+import io.submarine.cluster.internal.protocol.Failure;
+import io.submarine.cluster.internal.protocol.Refusal;
+import io.submarine.cluster.internal.server.liveness.Liveness;
+import io.submarine.cluster.internal.server.read.PendingRead;
+import io.submarine.cluster.internal.state.ClusterState;
+import org.jspecify.annotations.Nullable;
+
+/** Connects {@link Liveness} to the other parts of its server. */
+record RuntimeLivenessHost(ServerRuntime server) implements Liveness.Host {
+
+	@Override
+	public void propose(Command command, Runnable applied, Runnable failed) {
+		this.server.commits.submit(command,
+				(reply) -> ((reply.getFailure().getCode() == Failure.Code.INTERNAL) ? failed : applied).run(),
+				(refusal) -> failed.run());
+	}
+
+	@Override
+	public @Nullable ServerAddress leader() {
+		return this.server.status.leader();
+	}
+
+	@Override
+	public @Nullable Refusal notLeading() {
+		return this.server.status.now().renewalRefusal();
+	}
+
+	@Override
+	public ClusterState state() {
+		return this.server.replica.state();
+	}
+
+	@Override
+	public long logMillis() {
+		return this.server.clock.getAsLong();
+	}
+
+	@Override
+	public void confirmLeadership(PendingRead read) {
+		this.server.reader.awaitLeadership(read);
+	}
+
+	@Override
+	public Connection connect(ServerAddress other) {
+		return this.server.port.connect(this.server.address, other);
+	}
+
+	@Override
+	public void heartbeatsReceived(int members) {
+		this.server.instrumentation.heartbeatsReceived(members);
+	}
+
+	@Override
+	public void leasesExpired(int leases) {
+		this.server.instrumentation.leasesExpired(leases);
+	}
+
+	@Override
+	public void tickSoon() {
+		this.server.ticker.tickSoon();
+	}
+
+}

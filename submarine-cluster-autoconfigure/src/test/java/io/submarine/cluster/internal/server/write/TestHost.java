@@ -1,0 +1,46 @@
+package io.submarine.cluster.internal.server.write;
+
+import java.util.function.Predicate;
+
+import com.alipay.sofa.jraft.entity.Task;
+import io.submarine.cluster.internal.protocol.Refusal;
+import io.submarine.cluster.internal.protocol.RequestRefusals;
+
+/** A server whose Raft log the test plays. */
+record TestHost(Predicate<Task> log, Runnable onIdle) implements GroupCommit.Host {
+
+	TestHost(Predicate<Task> log) {
+		this(log, () -> {
+		});
+	}
+
+	@Override
+	public boolean propose(Task entry) {
+		return this.log.test(entry);
+	}
+
+	@Override
+	public long logMillis() {
+		return 77;
+	}
+
+	@Override
+	public Refusal notLeader() {
+		return RequestRefusals.notLeader(null);
+	}
+
+	@Override
+	public boolean hasSessionEnded(long session) {
+		return false;
+	}
+
+	@Override
+	public void proposed(int commands) {
+	}
+
+	@Override
+	public void idle() {
+		this.onIdle.run();
+	}
+
+}
