@@ -176,6 +176,19 @@ final class ClusterScheduler implements TaskScheduler {
 		}
 	}
 
+	/** Leaves all jobs to other instances, until they are activated again. */
+	synchronized void deactivate() {
+		deactivate(this.tasks);
+	}
+
+	private static void deactivate(List<ClusterTask> tasks) {
+		ClusterNode node = tasks.isEmpty() ? null : tasks.get(0).node;
+		if (node != null) {
+			node.jobs().remove(tasks.stream().map((task) -> task.job).filter(Objects::nonNull).toList());
+			tasks.forEach((task) -> task.job = null);
+		}
+	}
+
 	/** Removes all jobs at once: each single removal would begin another election. */
 	synchronized void close() {
 		remove(List.copyOf(this.tasks));
@@ -185,10 +198,7 @@ final class ClusterScheduler implements TaskScheduler {
 		if (!this.tasks.removeAll(removed)) {
 			return;
 		}
-		ClusterNode node = removed.get(0).node;
-		if (node != null) {
-			node.jobs().remove(removed.stream().map((task) -> task.job).filter(Objects::nonNull).toList());
-		}
+		deactivate(removed);
 		if (this.tasks.isEmpty() && this.keepAlive != null) {
 			this.keepAlive.cancel(false);
 			this.keepAlive = null;

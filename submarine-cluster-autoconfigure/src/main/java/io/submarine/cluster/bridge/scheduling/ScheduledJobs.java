@@ -32,7 +32,9 @@ import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.event.ApplicationContextEvent;
 import org.springframework.context.event.ContextClosedEvent;
+import org.springframework.context.event.ContextPausedEvent;
 import org.springframework.context.event.ContextRefreshedEvent;
+import org.springframework.context.event.ContextStartedEvent;
 import org.springframework.core.KotlinDetector;
 import org.springframework.core.MethodIntrospector;
 import org.springframework.core.ReactiveAdapterRegistry;
@@ -85,7 +87,8 @@ final class ScheduledJobs implements MergedBeanDefinitionPostProcessor, Scheduli
 
 	private @Nullable ClusterScheduler scheduler;
 
-	private boolean refreshed;
+	/** Whether the context is refreshed, and not paused. */
+	private boolean running;
 
 	private boolean warned;
 
@@ -195,7 +198,7 @@ final class ScheduledJobs implements MergedBeanDefinitionPostProcessor, Scheduli
 			}
 		}
 		this.initializing.remove(bean);
-		if (this.refreshed) {
+		if (this.running) {
 			activate();
 		}
 	}
@@ -264,9 +267,14 @@ final class ScheduledJobs implements MergedBeanDefinitionPostProcessor, Scheduli
 		if (!event.getApplicationContext().equals(context())) {
 			return;
 		}
-		if (event instanceof ContextRefreshedEvent) {
-			this.refreshed = true;
+		if (event instanceof ContextRefreshedEvent || event instanceof ContextStartedEvent) {
+			this.running = true;
 			activate();
+		}
+		else if (event instanceof ContextPausedEvent && this.scheduler != null) {
+			// The cluster stays active, but the scheduler runs nothing.
+			this.running = false;
+			this.scheduler.deactivate();
 		}
 		else if (event instanceof ContextClosedEvent && this.scheduler != null) {
 			this.scheduler.close();

@@ -81,6 +81,20 @@ class ClusterSchedulingTests {
 	}
 
 	@Test
+	void pausedContextLeavesItsJobsToOthersUntilItIsRestarted() {
+		ConfigurableApplicationContext paused = this.instances.start(Tasks.class);
+		Map<String, String> ran = paused.getBean(Tasks.class).ran;
+		await().until(() -> ran.keySet().equals(ALL));
+		ConfigurableApplicationContext second = this.instances.start(Tasks.class);
+		paused.pause();
+		await().until(() -> second.getBean(Tasks.class).ran.keySet().equals(ALL));
+		second.close();
+		ran.clear();
+		paused.restart();
+		await().until(() -> ran.keySet().equals(ALL));
+	}
+
+	@Test
 	void stopWaitsForARunWhichKeepsItsLocksAndItsJob() {
 		this.instances.start();
 		ConfigurableApplicationContext leader = this.instances.start(LongRun.class);
