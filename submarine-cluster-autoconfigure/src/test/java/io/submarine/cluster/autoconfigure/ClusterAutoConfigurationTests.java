@@ -30,12 +30,15 @@ import io.submarine.cluster.metadata.MetadataSerializer;
 import io.submarine.cluster.testing.FreePorts;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.context.annotation.Bean;
@@ -102,6 +105,18 @@ class ClusterAutoConfigurationTests {
 			metadata.put("kept", 2);
 			Awaitility.await().until(() -> seen.contains(2));
 			assertThat(seen).containsExactly(1, 2);
+		});
+	}
+
+	@Test
+	@ExtendWith(OutputCaptureExtension.class)
+	void watchOfAClosedContextIsWarnedOf(CapturedOutput output) {
+		runInDirectory().run((context) -> {
+			ClusterMetadataOperations metadata = context.getBean(ClusterMetadataOperations.class);
+			context.close();
+			metadata.watch("late/", Integer.class, (change) -> {
+			});
+			assertThat(output).containsPattern("is stopped or closed, so .*late/.* gets no changes");
 		});
 	}
 

@@ -68,6 +68,9 @@ public interface ClusterClient extends AutoCloseable {
 	 */
 	void start();
 
+	/** Starts this client as its first call would. That may block or throw. */
+	void startIfNew();
+
 	/**
 	 * Waits, within the drain timeout, until the retry queue is empty. Then ends the
 	 * session, all watches and all pending calls, and closes every connection.
@@ -79,6 +82,12 @@ public interface ClusterClient extends AutoCloseable {
 	 * @return true also while no server can be reached
 	 */
 	boolean isRunning();
+
+	/**
+	 * Whether the client was stopped, and not started again.
+	 * @return false also before its first start
+	 */
+	boolean isStopped();
 
 	/** The same as {@link #stop()}. */
 	@Override

@@ -226,6 +226,16 @@ public final class RoutedClusterClient implements ClusterClient {
 	}
 
 	@Override
+	public void startIfNew() {
+		begun();
+	}
+
+	@Override
+	public boolean isStopped() {
+		return this.stopped;
+	}
+
+	@Override
 	public boolean isRunning() {
 		return this.run != null;
 	}

@@ -89,6 +89,11 @@ public abstract class FeedWatch implements FeedFollower.Reader {
 		if (!this.client.atStart(this.what, this.follower::start)) {
 			this.follower.startAndWait();
 		}
+		else if (this.client.isStopped()) {
+			logger.warn(
+					"The application context is stopped or closed, so {} gets no changes unless it is started again",
+					this.what);
+		}
 	}
 
 	@Override

@@ -181,7 +181,7 @@ public final class TicketLocks implements ClusterLocks {
 
 	/** The first call starts the client and the server, which may block or throw. */
 	void startClient() {
-		var unused = this.lockCalls.client.keepAlive(List.of(), this.lockCalls.timeout);
+		this.lockCalls.client.startIfNew();
 	}
 
 	void waited(Outcome outcome, long begun) {

@@ -427,6 +427,15 @@ public final class StateMachineClient implements ClusterClient {
 	}
 
 	@Override
+	public void startIfNew() {
+	}
+
+	@Override
+	public boolean isStopped() {
+		return !isRunning();
+	}
+
+	@Override
 	public boolean isRunning() {
 		return !this.engine.isShutdown();
 	}
