@@ -7,10 +7,13 @@ import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.NotAppliedException.Reason;
+import io.submarine.cluster.internal.concurrent.BackOff;
+import io.submarine.cluster.internal.concurrent.Clock;
 import io.submarine.cluster.internal.concurrent.Pool;
 import io.submarine.cluster.internal.concurrent.Scheduler;
 import org.jspecify.annotations.Nullable;
@@ -31,7 +34,7 @@ final class EvictionQueue {
 	/** In characters; far below the default limit of an event. */
 	private static final int BATCH_LENGTH = 8_000;
 
-	private static final Duration PAUSE = Duration.ofMillis(200);
+	private static final Duration MAX_BACK_OFF = Duration.ofMillis(200);
 
 	private static final Duration STOP_LIMIT = Duration.ofSeconds(5);
 
@@ -89,6 +92,7 @@ final class EvictionQueue {
 
 	private static void publish(List<Eviction> batch, Consumer<List<Eviction>> publisher) throws InterruptedException {
 		List<Eviction> next = batch;
+		BackOff backOff = new BackOff(MAX_BACK_OFF, Scheduler.SYSTEM.newRandom());
 		for (Level level = Level.WARN;; level = Level.DEBUG) {
 			try {
 				publisher.accept(next);
@@ -103,7 +107,7 @@ final class EvictionQueue {
 				}
 				// Without a quorum an attempt fails at once. Later evictions must wait
 				// anyway.
-				Thread.sleep(PAUSE.toMillis());
+				TimeUnit.NANOSECONDS.sleep(backOff.pause(Clock.SYSTEM.nanoTime()));
 			}
 		}
 	}

@@ -17,7 +17,6 @@ import com.alipay.sofa.jraft.rpc.impl.core.InstallSnapshotRequestProcessor;
 import com.alipay.sofa.jraft.rpc.impl.core.ReadIndexRequestProcessor;
 import com.alipay.sofa.jraft.rpc.impl.core.RequestVoteRequestProcessor;
 import com.alipay.sofa.jraft.rpc.impl.core.TimeoutNowRequestProcessor;
-import com.alipay.sofa.jraft.util.NamedThreadFactory;
 import com.alipay.sofa.jraft.util.ThreadPoolsFactory;
 import com.alipay.sofa.jraft.util.Utils;
 import com.alipay.sofa.jraft.util.concurrent.DefaultFixedThreadsExecutorGroupFactory;
@@ -161,7 +160,7 @@ public final class RaftEnvironment {
 	/** One pool for all groups, because JRaft cannot unregister the pool of a group. */
 	private static final class Closures {
 
-		private static final ThreadPoolExecutor POOL = new BoundedPool(new NamedThreadFactory("raft-closures-", true),
+		private static final ThreadPoolExecutor POOL = new BoundedPool(new DaemonThreads("raft-closures"),
 				CLOSURE_THREADS, Duration.ofSeconds(2), CLOSURE_QUEUE, new ThreadPoolExecutor.CallerRunsPolicy()) {
 
 			@Override
