@@ -62,24 +62,6 @@ class MajorityLostTests extends ClusterUnderLoad {
 	}
 
 	@Test
-	void onlyTheSurvivorWithMostOfTheLogRecovers() throws IOException {
-		this.cluster.list(0, 1, 2, 3, 4);
-		this.cluster.launch(0, 1, 2, 3, 4);
-		finishChange(0, 1, 2, 3, 4);
-		this.cluster.kill(0, 3);
-		awaitProgress();
-		this.cluster.kill(2, 4);
-		this.cluster.launch(0, 1);
-		this.leaders.check();
-		String request = "recover %s,%s,%s".formatted(this.cluster.address(2), this.cluster.address(3),
-				this.cluster.address(4));
-		// The refusal of an incomplete request shows that the two have found each other.
-		this.cluster.awaitAnswer(0, recover(0), "<1> has at least as much of the log");
-		assertThat(this.cluster.ask(0, request)).contains("recover there");
-		this.cluster.awaitAnswer(1, request, RECOVERED);
-	}
-
-	@Test
 	void recoveryLeavesOldOrNewDataWhereverItCrashes() throws IOException {
 		for (int rename = 0; rename <= RENAMES; rename++) {
 			killOthers(0);

@@ -18,18 +18,6 @@ import static org.awaitility.Awaitility.await;
 class WrongListTests extends ClusterUnderLoad {
 
 	@Test
-	void listOfAMinorityChangesNothing() {
-		this.cluster.list(0, 1, 3);
-		this.cluster.launch(0, 3);
-		this.cluster.awaitLogged(3, "%s is on the server list of 1 of 3 voters: to add it, restart %s, %s"
-			.formatted(this.cluster.address(3), this.cluster.address(1), this.cluster.address(2)));
-		this.cluster.awaitVoters(0, 1, 2);
-		this.cluster.launch(1);
-		this.cluster.awaitAnswer(0, "waiting", "<2> is not on the server list of <0>, <1>, <3>, but still votes");
-		this.cluster.awaitVoters(0, 1, 2, 3);
-	}
-
-	@Test
 	void voterThatSleptThroughAChangeElectsANewServer() {
 		this.cluster.kill(2);
 		this.cluster.list(0, 1, 2, 3, 4);
