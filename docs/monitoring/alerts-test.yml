@@ -178,9 +178,9 @@ tests:
   - name: DiskSlow fires
     interval: 1m
     input_series:
-      - {series: 'submarine_cluster_log_force_seconds_bucket{cluster="c",instance="a",le="0.1"}', values: '0+0x30'}
-      - {series: 'submarine_cluster_log_force_seconds_bucket{cluster="c",instance="a",le="2"}', values: '0+60x30'}
-      - {series: 'submarine_cluster_log_force_seconds_bucket{cluster="c",instance="a",le="+Inf"}', values: '0+60x30'}
+      - {series: 'submarine_cluster_log_fsync_seconds_bucket{cluster="c",instance="a",le="0.1"}', values: '0+0x30'}
+      - {series: 'submarine_cluster_log_fsync_seconds_bucket{cluster="c",instance="a",le="2"}', values: '0+60x30'}
+      - {series: 'submarine_cluster_log_fsync_seconds_bucket{cluster="c",instance="a",le="+Inf"}', values: '0+60x30'}
     alert_rule_test:
       - eval_time: 15m
         alertname: SubmarineClusterDiskSlow
@@ -190,9 +190,9 @@ tests:
   - name: DiskSlow stays quiet
     interval: 1m
     input_series:
-      - {series: 'submarine_cluster_log_force_seconds_bucket{cluster="c",instance="a",le="0.1"}', values: '0+60x30'}
-      - {series: 'submarine_cluster_log_force_seconds_bucket{cluster="c",instance="a",le="2"}', values: '0+60x30'}
-      - {series: 'submarine_cluster_log_force_seconds_bucket{cluster="c",instance="a",le="+Inf"}', values: '0+60x30'}
+      - {series: 'submarine_cluster_log_fsync_seconds_bucket{cluster="c",instance="a",le="0.1"}', values: '0+60x30'}
+      - {series: 'submarine_cluster_log_fsync_seconds_bucket{cluster="c",instance="a",le="2"}', values: '0+60x30'}
+      - {series: 'submarine_cluster_log_fsync_seconds_bucket{cluster="c",instance="a",le="+Inf"}', values: '0+60x30'}
     alert_rule_test:
       - eval_time: 15m
         alertname: SubmarineClusterDiskSlow

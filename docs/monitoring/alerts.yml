@@ -62,7 +62,7 @@ groups:
       - alert: SubmarineClusterDiskSlow
         expr: >
           histogram_quantile(0.99, sum by (cluster, instance, le)
-          (rate(submarine_cluster_log_force_seconds_bucket[5m]))) > 0.25
+          (rate(submarine_cluster_log_fsync_seconds_bucket[5m]))) > 0.25
         for: 5m
         labels: {severity: warning}
         annotations:

@@ -100,7 +100,7 @@ final class AsyncTemplate implements AsyncClusterMetadataOperations {
 				Watch watch = MetadataWatch.open(this.metadataCalls, keyOrPrefix, type, listener,
 						WatchOptions.of(options));
 				if (!opened.complete(watch)) {
-					// The caller has given up, and nobody else could close it.
+					// The caller has stopped waiting, and nobody else could close it.
 					watch.close();
 				}
 			}

@@ -131,7 +131,7 @@ final class ClusterViews {
 		if (router == null) {
 			return stopped();
 		}
-		ServerStatus answer = router.lastStatus();
+		ReportedStatus answer = router.lastStatus();
 		String rejection = router.rejection();
 		if (rejection != null) {
 			return view(ClusterStatus.UNAVAILABLE, answer, router, rejection);
@@ -167,7 +167,7 @@ final class ClusterViews {
 	}
 
 	/** The view of the server in use, which leads or knows no leader. */
-	private ClusterView asReported(ServerStatus answer, Router router, boolean leads) {
+	private ClusterView asReported(ReportedStatus answer, Router router, boolean leads) {
 		String server = answer.reply().getSelf();
 		ClusterStatus status = ClusterStatus.valueOf(answer.reply().getStatus());
 		return switch (status) {
@@ -184,11 +184,11 @@ final class ClusterViews {
 		};
 	}
 
-	private Duration age(ServerStatus answer) {
+	private Duration age(ReportedStatus answer) {
 		return Duration.ofNanos(Math.max(0, this.clock.nanoTime() - answer.receivedAt()));
 	}
 
-	private ClusterView view(ClusterStatus status, @Nullable ServerStatus answer, @Nullable Router router,
+	private ClusterView view(ClusterStatus status, @Nullable ReportedStatus answer, @Nullable Router router,
 			@Nullable String detail) {
 		StatusReply reply = (answer != null) ? answer.reply() : StatusReply.getDefaultInstance();
 		List<ServerAddress> peers = (reply.getPeersCount() > 0)

@@ -56,14 +56,14 @@ final class LeaderSearch {
 	}
 
 	/** The leader that the server in use still names long after it was lost here. */
-	@Nullable ServerAddress unreachable(ServerStatus ofUsed) {
+	@Nullable ServerAddress unreachable(ReportedStatus ofUsed) {
 		Lost named = this.lost;
 		return (named != null && this.leader == null && ofUsed.receivedAt() - named.since > UNREACHABLE_LIMIT)
 				? named.server : null;
 	}
 
 	/** Takes the status of a server with the chosen data set. */
-	void answered(ServerRoute route, ServerStatus status, boolean used, int hints) {
+	void answered(ServerRoute route, ReportedStatus status, boolean used, int hints) {
 		Lost named = this.lost;
 		if (used && named != null
 				&& (!named.server.toString().equals(status.leader()) || status.term() != named.term)) {
@@ -90,7 +90,7 @@ final class LeaderSearch {
 		}
 	}
 
-	private void follow(ServerRoute route, ServerStatus status) {
+	private void follow(ServerRoute route, ReportedStatus status) {
 		long newTerm = status.term();
 		if ((newTerm < this.term && !hasTermGoneBack(route, status.receivedAt()))
 				|| (newTerm == this.term && route == this.leader)) {
@@ -126,7 +126,7 @@ final class LeaderSearch {
 	}
 
 	/** A server does not answer. */
-	void lose(ServerRoute route, @Nullable ServerStatus ofUsed, long now) {
+	void lose(ServerRoute route, @Nullable ReportedStatus ofUsed, long now) {
 		if (this.lost == null && ofUsed != null && ofUsed.knowsLeader()) {
 			ServerAddress named = ServerAddress.parse(ofUsed.leader());
 			this.lost = route.isTo(named) ? new Lost(named, ofUsed.term(), now) : null;

@@ -105,8 +105,8 @@ final class Router implements StatusQuestions.Listener {
 		return this.leaders.term();
 	}
 
-	/** What the server in use last said about the cluster. */
-	@Nullable ServerStatus lastStatus() {
+	/** What the server in use last reported about the cluster. */
+	@Nullable ReportedStatus lastStatus() {
 		return this.servers.lastStatus();
 	}
 
@@ -128,7 +128,7 @@ final class Router implements StatusQuestions.Listener {
 	 * The leader, if only other servers reach it. Writes are not relayed, so they fail.
 	 */
 	@Nullable ServerAddress unreachableLeader() {
-		ServerStatus last = lastStatus();
+		ReportedStatus last = lastStatus();
 		return (last != null && used() != null) ? this.leaders.unreachable(last) : null;
 	}
 
@@ -245,14 +245,14 @@ final class Router implements StatusQuestions.Listener {
 	void statusReceived(ServerRoute route, StatusReply reply) {
 		if (route == used()) {
 			this.statusAt = this.thread.nanoTime();
-			ServerStatus status = new ServerStatus(reply, this.statusAt);
+			ReportedStatus status = new ReportedStatus(reply, this.statusAt);
 			chooseDataSet(route, status);
 			consider(route, status, StatusQuestions.MAX_HINTS);
 		}
 	}
 
 	@Override
-	public void answered(StatusQuestions.Question question, @Nullable ServerStatus status) {
+	public void answered(StatusQuestions.Question question, @Nullable ReportedStatus status) {
 		ServerRoute route = question.server;
 		this.rejections.notRejectedBy(route);
 		if (status == null) {
@@ -266,7 +266,7 @@ final class Router implements StatusQuestions.Listener {
 		consider(route, status, question.hints);
 	}
 
-	private void chooseDataSet(ServerRoute route, ServerStatus status) {
+	private void chooseDataSet(ServerRoute route, ReportedStatus status) {
 		if (this.servers.chooseDataSet(route, status)) {
 			this.servers.leave(used());
 			this.leaders.reset();
@@ -276,7 +276,7 @@ final class Router implements StatusQuestions.Listener {
 		}
 	}
 
-	private void consider(ServerRoute route, ServerStatus status, int hints) {
+	private void consider(ServerRoute route, ReportedStatus status, int hints) {
 		route.noteStatus(this.dataSets.allows(status.dataSet()) && status.serves());
 		List<ServerAddress> peers = status.reply().getPeersList().stream().map(ServerAddress::parse).toList();
 		if (route.serves() && status.knowsLeader() && status.term() >= term()) {

@@ -24,7 +24,7 @@ final class ServerChoice {
 
 	private volatile @Nullable ServerRoute used;
 
-	private volatile @Nullable ServerStatus lastStatus;
+	private volatile @Nullable ReportedStatus lastStatus;
 
 	private volatile @Nullable String passedOver;
 
@@ -49,7 +49,7 @@ final class ServerChoice {
 		return this.used;
 	}
 
-	@Nullable ServerStatus lastStatus() {
+	@Nullable ReportedStatus lastStatus() {
 		return this.lastStatus;
 	}
 
@@ -66,7 +66,7 @@ final class ServerChoice {
 	 * Lets a status count for the choice of the data set.
 	 * @return whether another data set has replaced the one that was used so far
 	 */
-	boolean chooseDataSet(ServerRoute route, ServerStatus status) {
+	boolean chooseDataSet(ServerRoute route, ReportedStatus status) {
 		if (route.isLocal()) {
 			this.localDataSet = status.isClient() ? null : status.dataSet();
 		}
@@ -91,7 +91,7 @@ final class ServerChoice {
 	 * Decides whether a server that has answered is used.
 	 * @return false if it is of no use to this client, not even as the leader
 	 */
-	boolean answered(ServerRoute route, ServerStatus status, @Nullable ServerRoute leader) {
+	boolean answered(ServerRoute route, ReportedStatus status, @Nullable ServerRoute leader) {
 		String objection = objection(status);
 		if (objection != null) {
 			leave(route);
@@ -115,7 +115,7 @@ final class ServerChoice {
 		return true;
 	}
 
-	private @Nullable String objection(ServerStatus status) {
+	private @Nullable String objection(ReportedStatus status) {
 		if (status.isClient()) {
 			return "has no vote";
 		}
@@ -135,7 +135,7 @@ final class ServerChoice {
 	}
 
 	/** A server in use that is cut off from the others is left for another one. */
-	void leaveIfIsolated(ServerRoute route, ServerStatus status, @Nullable ServerRoute leader) {
+	void leaveIfIsolated(ServerRoute route, ReportedStatus status, @Nullable ServerRoute leader) {
 		boolean isolated = !status.knowsLeader() && leader != null && route == this.used && !route.isLocal();
 		if (route.countAnswersWithoutLeader(isolated) < MAX_ANSWERS_WITHOUT_LEADER) {
 			return;

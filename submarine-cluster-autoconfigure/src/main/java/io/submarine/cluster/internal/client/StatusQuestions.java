@@ -135,7 +135,7 @@ final class StatusQuestions {
 		@Override
 		void answered(CallReply reply) {
 			StatusQuestions.this.listener.answered(this, reply.hasStatus()
-					? new ServerStatus(reply.getStatus(), StatusQuestions.this.thread.nanoTime()) : null);
+					? new ReportedStatus(reply.getStatus(), StatusQuestions.this.thread.nanoTime()) : null);
 		}
 
 		@Override
@@ -165,7 +165,7 @@ final class StatusQuestions {
 		 * Has to {@linkplain Question#end end} the question.
 		 * @param status null if the server has refused to tell it
 		 */
-		void answered(Question question, @Nullable ServerStatus status);
+		void answered(Question question, @Nullable ReportedStatus status);
 
 		/** The connection has failed, or the server was silent until the time limit. */
 		void unanswered(ServerRoute route, LinkException failure, boolean silent);

@@ -17,7 +17,8 @@ public final class BackOff {
 	private static final int SHARE = 40;
 
 	/**
-	 * After so long without a failure, the caller had given up, and a new outage begins.
+	 * After so long without a failure, the caller had stopped trying, and a new outage
+	 * begins.
 	 */
 	private static final long IDLE = Duration.ofSeconds(10).toNanos();
 

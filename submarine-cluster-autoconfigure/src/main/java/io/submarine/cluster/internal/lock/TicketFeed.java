@@ -38,7 +38,7 @@ final class TicketFeed implements FeedFollower.Reader {
 
 	private @Nullable FeedFollower follower;
 
-	/** Where the follower begins: each ticket reads its own list. */
+	/** Where the follower begins: each ticket reads its own server list. */
 	private FeedCursor begin = FeedCursor.from(1);
 
 	/** The subscription misses no deletion from this revision on. */

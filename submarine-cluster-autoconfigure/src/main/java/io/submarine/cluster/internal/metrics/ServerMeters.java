@@ -71,7 +71,7 @@ final class ServerMeters implements ServerObserver {
 					reads.with("outcome", "REFUSED").histogram("reads", "Time to answer a read"));
 		}
 		this.batches = meters.summary("batch", "On the leader: changes per log entry");
-		this.logWrites = meters.histogram("log.force", "Time to write and fsync log entries");
+		this.logWrites = meters.histogram("log.fsync", "Time to write and fsync log entries");
 		this.snapshots = meters.timer("snapshot", "Time to write a snapshot");
 		this.heartbeats = meters.counter("heartbeats", "Heartbeats received by this server as leader");
 		this.expiredLeases = meters.counter("leases.expired", "Leases that expired while this server was the leader");

@@ -30,7 +30,8 @@ final class TlsHandshakes {
 			String message = String.valueOf(failure.getMessage());
 			return failure instanceof SslClosedEngineException || message.contains("close_notify")
 					|| message.contains("user_canceled")
-					// The other end said so before it had the keys, in two plain bytes.
+					// The other end reported that before it had the keys, in two plain
+					// bytes.
 					|| message.contains("AEAD cipher fragment (2)");
 		}
 		return failure instanceof IOException;

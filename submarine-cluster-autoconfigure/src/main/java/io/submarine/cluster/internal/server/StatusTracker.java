@@ -77,7 +77,9 @@ final class StatusTracker {
 	/** Why the process is a client of the other servers; {@code null} if it is not. */
 	private @Nullable String client;
 
-	/** The status while the server has no vote: its Raft node is not told who leads. */
+	/**
+	 * The status while the server has no vote: its Raft node does not learn who leads.
+	 */
 	private @Nullable ServerStatus withoutVote;
 
 	/** Whether the server has caught up with the leader since its start. */

@@ -64,7 +64,7 @@ class ClusterMetricsAutoConfigurationTests {
 				.timer()
 				.count()).isPositive();
 			assertThat(registry.get("submarine.cluster.batch").summary().totalAmount()).isGreaterThanOrEqualTo(20);
-			assertThat(registry.get("submarine.cluster.log.force").timer().count()).isPositive();
+			assertThat(registry.get("submarine.cluster.log.fsync").timer().count()).isPositive();
 			assertThat(registry.get("submarine.cluster.snapshot").timer().count()).isPositive();
 			awaitAtLeast(registry, "submarine.cluster.store.entries", 20);
 			awaitAtLeast(registry, "submarine.cluster.index.applied", 1);

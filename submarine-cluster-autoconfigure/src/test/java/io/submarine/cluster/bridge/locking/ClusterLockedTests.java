@@ -170,8 +170,8 @@ class ClusterLockedTests {
 	@Test
 	void threadThatWaitsForItsOwnEarlierFutureIsNotWarned(CapturedOutput output) {
 		CompletableFuture<String> work = new CompletableFuture<>();
-		CompletableFuture<String> first = this.orders.patient(() -> work);
-		assertThatExceptionOfType(LockTimeoutException.class).isThrownBy(() -> this.orders.patient(() -> work));
+		CompletableFuture<String> first = this.orders.waiting(() -> work);
+		assertThatExceptionOfType(LockTimeoutException.class).isThrownBy(() -> this.orders.waiting(() -> work));
 		work.complete("done");
 		assertThat(first).succeedsWithin(LONG);
 		assertThat(output).doesNotContain("Lock '");
@@ -245,7 +245,7 @@ class ClusterLockedTests {
 		}
 
 		@ClusterLocked(name = "orders/7", acquireTimeout = "1ms")
-		public <T> T patient(Supplier<T> work) {
+		public <T> T waiting(Supplier<T> work) {
 			return work.get();
 		}
 

@@ -123,7 +123,7 @@ class ServerMetersTests {
 		assertThat(millis("proposals", "outcome", "REJECTED")).isEqualTo(2);
 		assertThat(millis("reads", "consistency", "LOCAL", "outcome", "ANSWERED")).isEqualTo(3);
 		assertThat(millis("reads", "consistency", "LOCAL", "outcome", "REFUSED")).isEqualTo(4);
-		assertThat(millis("log.force")).isEqualTo(5);
+		assertThat(millis("log.fsync")).isEqualTo(5);
 		assertThat(millis("snapshot")).isEqualTo(6);
 		assertThat(this.registry.get("submarine.cluster.batch").summary().totalAmount()).isEqualTo(7);
 		assertThat(count("events.published")).isEqualTo(8);

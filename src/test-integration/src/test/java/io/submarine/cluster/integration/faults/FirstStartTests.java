@@ -29,7 +29,7 @@ class FirstStartTests extends ClusterUnderLoad {
 		this.cluster.awaitAnswer(0, "waiting", "waits for <2>:");
 		this.cluster.list(1, 2);
 		this.cluster.launch(2);
-		this.cluster.awaitAnswer(0, "waiting", "the servers must have the same list: <2> has <1>, <2>");
+		this.cluster.awaitAnswer(0, "waiting", "the servers must have the same server list: <2> has <1>, <2>");
 		assertThat(this.load.history().acknowledged()).isZero();
 		this.cluster.list(0, 1, 2);
 		this.cluster.launch(2);

@@ -30,7 +30,7 @@ public final class KnownData {
 	public static void remember(Path directory) {
 		try {
 			DurableFile.write(Files.createDirectories(directory).resolve(NAME),
-					"The listed servers had data. No empty cluster is founded while this file exists.\n"
+					"The listed servers had data. No empty cluster is bootstrapped while this file exists.\n"
 						.getBytes(StandardCharsets.UTF_8));
 		}
 		catch (IOException ex) {

@@ -109,9 +109,9 @@ final class Bootstrapping {
 	private static Start bootstrap(ServerReport own, List<ServerReport> others) {
 		for (ServerReport other : others) {
 			if (!other.getListedList().equals(own.getListedList())) {
-				return new Start.Wait("the servers must have the same list: %s has %s, and this server %s".formatted(
-						other.getAddress(), VoterRules.names(other.getListedList()),
-						VoterRules.names(own.getListedList())));
+				return new Start.Wait("the servers must have the same server list: %s has %s, and this server %s"
+					.formatted(other.getAddress(), VoterRules.names(other.getListedList()),
+							VoterRules.names(own.getListedList())));
 			}
 		}
 		List<ServerReport> all = Stream.concat(Stream.of(own), others.stream()).toList();

@@ -68,7 +68,7 @@ final class Recovery {
 			return "%s has at least as much of the log as this server: recover there".formatted(best);
 		}
 		if (!isListed(own)) {
-			return "this server is not on its own list: restart it with a list that names it";
+			return "this server is not on its own server list: restart it with a list that names it";
 		}
 		List<ServerAddress> missing = PeerIds.addresses(rules.voters((voter) -> !rules.isPresent(voter)));
 		return Set.copyOf(missing).equals(Set.copyOf(lost)) ? null

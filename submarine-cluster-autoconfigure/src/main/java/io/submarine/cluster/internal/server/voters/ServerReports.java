@@ -177,7 +177,7 @@ public final class ServerReports {
 	String wrongNames() {
 		return this.misdirected.entrySet()
 			.stream()
-			.map((server) -> ". The server at %s calls itself %s: use the same name in all lists"
+			.map((server) -> ". The server at %s calls itself %s: use the same name in all server lists"
 				.formatted(server.getKey(), server.getValue().report.getAddress()))
 			.sorted()
 			.collect(Collectors.joining());

@@ -371,7 +371,7 @@ public final class VoterDriver {
 			.setHasData(identity.dataSet() != 0 && present.hasData(data))
 			.setHasVote(present.hasVote())
 			// The state is empty after a restart until a leader is known.
-			.setFounded(this.host.store().bootstrapped() || (data.stored() && identity.voters().size() > 1))
+			.setBootstrapped(this.host.store().bootstrapped() || (data.stored() && identity.voters().size() > 1))
 			.setKnowsData(present.knowsData() || present.askedByVoter())
 			.setRestores(this.run.restores())
 			.setTerm(status.term())

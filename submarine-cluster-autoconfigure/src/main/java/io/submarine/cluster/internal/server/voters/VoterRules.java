@@ -142,7 +142,7 @@ public final class VoterRules {
 			return report.getHasData() ? foreignData(report) : "%s has not joined yet".formatted(server);
 		}
 		if (!report.getListedList().contains(server.toString())) {
-			return "%s is not on its own list: restart it with the new list".formatted(server);
+			return "%s is not on its own server list: restart it with the new list".formatted(server);
 		}
 		if (report.getFormatLevel() < this.formatLevel) {
 			return "%s needs a newer release: the cluster uses format level %s".formatted(server, this.formatLevel);

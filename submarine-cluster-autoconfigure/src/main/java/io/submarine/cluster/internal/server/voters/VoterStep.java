@@ -182,7 +182,7 @@ final class VoterStep {
 
 	/** All listed names may lead to empty servers by now, while the old ones run. */
 	private void asked(ServerReport caller) {
-		this.askedByVoter |= dataSet() == 0 && caller.getFounded() && caller.getHasVote()
+		this.askedByVoter |= dataSet() == 0 && caller.getBootstrapped() && caller.getHasVote()
 				&& caller.getListedList().equals(texts(this.run.listed()));
 	}
 
@@ -310,7 +310,7 @@ final class VoterStep {
 	 */
 	private void rememberData(boolean hasData, Collection<ServerReport> reports) {
 		boolean knows = !hasData && (this.knowsData || this.askedByVoter
-				|| reports.stream().anyMatch((report) -> report.getFounded() && report.getDataSet() == dataSet()));
+				|| reports.stream().anyMatch((report) -> report.getBootstrapped() && report.getDataSet() == dataSet()));
 		if (knows != this.knowsData) {
 			this.actions.add(new Action.RememberData(knows));
 		}
@@ -336,7 +336,7 @@ final class VoterStep {
 			return "this server starts again";
 		}
 		if (survey.unlistedCaller() != null) {
-			return "%s has data and counts this server among its own, but is not in the server list of this server: correct the lists"
+			return "%s has data and counts this server among its own, but is not in the server list of this server: correct the server lists"
 				.formatted(survey.unlistedCaller());
 		}
 		if (this.now.nanos() - this.run.createdNanos() > ServerReports.CALL_NANOS) {

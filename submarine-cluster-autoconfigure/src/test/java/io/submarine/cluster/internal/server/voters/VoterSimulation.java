@@ -292,7 +292,7 @@ final class VoterSimulation {
 				}
 				return;
 			}
-			if (refusal.startsWith("this server is not on its own list")) {
+			if (refusal.startsWith("this server is not on its own server list")) {
 				this.list = Stream.concat(this.list.stream(), Stream.of(server.address)).sorted().toList();
 				return;
 			}

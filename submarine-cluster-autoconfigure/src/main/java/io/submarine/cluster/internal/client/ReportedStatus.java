@@ -5,13 +5,13 @@ import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.internal.protocol.StatusReply;
 
 /**
- * What a server has said of itself. Role and status come as text, because a later version
- * may have further ones.
+ * What a server has reported of itself. Role and status come as text, because a later
+ * version may have further ones.
  *
  * @param reply the answer
  * @param receivedAt on the monotonic clock
  */
-record ServerStatus(StatusReply reply, long receivedAt) {
+record ReportedStatus(StatusReply reply, long receivedAt) {
 
 	/** Whether it has no vote, and only tells where the others are. */
 	boolean isClient() {
