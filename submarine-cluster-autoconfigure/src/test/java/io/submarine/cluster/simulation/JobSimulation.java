@@ -57,12 +57,26 @@ final class JobSimulation implements AutoCloseable {
 	/** Those that have not ended. */
 	final List<Instance> instances = new ArrayList<>();
 
+	/** Faults, runs and what the jobs have logged, each with its time. */
+	final List<String> trace = new ArrayList<>();
+
+	/** The number of commands that the cluster has committed. */
+	int writes;
+
 	private final List<Start> starts = new ArrayList<>();
 
 	/** By their bytes, since a condition may read a record after each step. */
 	private final Map<ByteString, JobRecord> records = new HashMap<>();
 
-	private final ListAppender<ILoggingEvent> log = new ListAppender<>();
+	private final ListAppender<ILoggingEvent> log = new ListAppender<>() {
+
+		@Override
+		protected void append(ILoggingEvent event) {
+			super.append(event);
+			note(event.getFormattedMessage());
+		}
+
+	};
 
 	private final Logger library = (Logger) LoggerFactory.getLogger("io.submarine.cluster");
 
@@ -78,8 +92,7 @@ final class JobSimulation implements AutoCloseable {
 		this.time = new SimulatedScheduler(seed);
 		this.random = this.time.newRandom();
 		this.cluster = new SimulatedCluster(this.time.newLoop("cluster"), this.time.newRandom(),
-				(command, before, after) -> {
-				});
+				(command, before, after) -> this.writes++);
 		this.library.setLevel(Level.OFF);
 		this.logger.setLevel(Level.INFO);
 		this.logger.setAdditive(false);
@@ -107,6 +120,10 @@ final class JobSimulation implements AutoCloseable {
 		return BEGIN.plus(this.time.elapsed()).plus(this.jumped);
 	}
 
+	void note(String event) {
+		this.trace.add(now() + ": " + event);
+	}
+
 	void jumpTo(Instant later) {
 		this.jumped = this.jumped.plus(Duration.between(now(), later));
 	}
@@ -122,6 +139,7 @@ final class JobSimulation implements AutoCloseable {
 	Instance start(Duration skew, int threads, List<Task> tasks) {
 		Instance instance = new Instance("i" + ++this.started, skew, threads, tasks);
 		this.instances.add(instance);
+		note(instance.name + " starts, with a clock that is off by " + skew);
 		return instance;
 	}
 
@@ -234,9 +252,11 @@ final class JobSimulation implements AutoCloseable {
 		private void work(Task task, @Nullable SimulatedRun run) {
 			if (run != null) {
 				JobSimulation.this.starts.add(new Start(task.name(), run.planned(), now(), this.name));
+				note(this.name + " runs '" + task.name() + "' for " + run.planned());
 			}
 			this.loop.schedule(() -> {
 				if (run != null) {
+					note(this.name + " has run '" + task.name() + "'");
 					run.end();
 				}
 				this.freeThreads++;
@@ -244,13 +264,22 @@ final class JobSimulation implements AutoCloseable {
 			}, (run != null) ? task.duration().get() : Duration.ZERO);
 		}
 
+		/** What the meter of missed times reads on this instance. */
+		Map<Jobs.Cause, Long> missed() {
+			Map<Jobs.Cause, Long> counts = new HashMap<>();
+			this.jobs.observe((job, cause, count) -> counts.merge(cause, count.getAsLong(), Long::sum));
+			return counts;
+		}
+
 		/** Ends this instance when its runs have ended. */
 		CompletableFuture<?> stop() {
+			note(this.name + " stops");
 			JobSimulation.this.instances.remove(this);
 			return CompletableFuture.allOf(this.locks.resign(), this.jobs.runsEnded()).thenRun(this::kill);
 		}
 
 		void kill() {
+			note(this.name + " ends");
 			JobSimulation.this.instances.remove(this);
 			this.scheduler.pause(Duration.ofDays(3_650));
 			this.network.breakConnections();

@@ -14,6 +14,7 @@ import io.submarine.cluster.internal.job.Schedule.Cron;
 import io.submarine.cluster.simulation.JobSimulation.Instance;
 import io.submarine.cluster.simulation.JobSimulation.Start;
 import io.submarine.cluster.simulation.JobSimulation.Task;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -28,6 +29,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 @Tag("simulation")
 class JobSimulationTests {
 
+	private static final @Nullable Long SEED = Long.getLong("simulation.seed");
+
 	private static final Cron OFTEN = JobSimulation.every(Duration.ofSeconds(2));
 
 	private static final Cron DAILY = JobSimulation.every(Duration.ofDays(1));
@@ -38,31 +41,42 @@ class JobSimulationTests {
 
 	@Test
 	void eachTimeOfAFrequentJobStartsOnceOrIsReported() {
-		forSeeds(10, (simulation) -> {
-			Task often = new Task("often", OFTEN,
-					() -> upTo(simulation, (simulation.random.nextInt(10) > 0) ? 500 : 8_000));
-			Task other = new Task("other", JobSimulation.every(Duration.ofSeconds(7)), () -> upTo(simulation, 3_000));
-			int skew = simulation.random.nextBoolean() ? 3 : MAX_SKEW_SECONDS;
-			// Two sets of jobs, and so two leaders with a common job.
-			Runnable start = () -> start(simulation, skew,
-					simulation.random.nextBoolean() ? List.of(often) : List.of(often, other));
-			Stream.of(start, start, start).forEach(Runnable::run);
-			simulation.await("a record", Duration.ofSeconds(10), () -> simulation.hasRecord("often"));
-			Instant from = simulation.record("often").coveredUntil();
-			simulation.cluster.refusals = simulation.random.nextBoolean() ? simulation.random.nextDouble(0.2) : 0;
-			for (int step = 0; step < 25; step++) {
-				simulation.advance(upTo(simulation, 4_000));
-				disturb(simulation, start);
-			}
-			heal(simulation);
-			// Past all that a clock which is ahead may have covered.
-			simulation.jumpTo(simulation.now().plusSeconds(2L * skew));
-			int before = simulation.starts("often").size();
-			Instant until = simulation.now().minusSeconds(skew);
-			simulation.advance(Duration.ofSeconds(100));
-			assertThat(simulation.starts("often").size()).as("runs after the faults").isGreaterThan(before + 5);
-			checkTimes(simulation, "often", OFTEN, from, until);
-		});
+		forSeeds(10, JobSimulationTests::frequentJob);
+	}
+
+	@Test
+	void seedReplaysItsRunExactly() {
+		for (long seed = 1; seed <= 2; seed++) {
+			assertThat(run(seed, JobSimulationTests::frequentJob)).as("seed " + seed)
+				.hasSizeGreaterThan(50)
+				.isEqualTo(run(seed, JobSimulationTests::frequentJob));
+		}
+	}
+
+	private static void frequentJob(JobSimulation simulation) {
+		Task often = new Task("often", OFTEN,
+				() -> upTo(simulation, (simulation.random.nextInt(10) > 0) ? 500 : 8_000));
+		Task other = new Task("other", JobSimulation.every(Duration.ofSeconds(7)), () -> upTo(simulation, 3_000));
+		int skew = simulation.random.nextBoolean() ? 3 : MAX_SKEW_SECONDS;
+		// Two sets of jobs, and so two leaders with a common job.
+		Runnable start = () -> start(simulation, skew,
+				simulation.random.nextBoolean() ? List.of(often) : List.of(often, other));
+		Stream.of(start, start, start).forEach(Runnable::run);
+		simulation.await("a record", Duration.ofSeconds(10), () -> simulation.hasRecord("often"));
+		Instant from = simulation.record("often").coveredUntil();
+		simulation.cluster.refusals = simulation.random.nextBoolean() ? simulation.random.nextDouble(0.2) : 0;
+		for (int step = 0; step < 25; step++) {
+			simulation.advance(upTo(simulation, 4_000));
+			disturb(simulation, start);
+		}
+		heal(simulation);
+		// Past all that a clock which is ahead may have covered.
+		simulation.jumpTo(simulation.now().plusSeconds(2L * skew));
+		int before = simulation.starts("often").size();
+		Instant until = simulation.now().minusSeconds(skew);
+		simulation.advance(Duration.ofSeconds(100));
+		assertThat(simulation.starts("often").size()).as("runs after the faults").isGreaterThan(before + 5);
+		checkTimes(simulation, "often", OFTEN, from, until);
 	}
 
 	@Test
@@ -112,18 +126,28 @@ class JobSimulationTests {
 		});
 	}
 
-	private static void forSeeds(int share, Consumer<JobSimulation> run) {
-		Long only = Long.getLong("simulation.seed");
-		long first = (only != null) ? only : Long.getLong("simulation.first", 1);
-		long count = (only != null) ? 1 : Math.max(1, Long.getLong("simulation.seeds", 1_000) / share);
+	private static void forSeeds(int share, Consumer<JobSimulation> scenario) {
+		long first = (SEED != null) ? SEED : Long.getLong("simulation.first", 1);
+		long count = (SEED != null) ? 1 : Math.max(1, Long.getLong("simulation.seeds", 1_000) / share);
 		for (long seed = first; seed < first + count; seed++) {
-			try (JobSimulation simulation = new JobSimulation(seed)) {
-				run.accept(simulation);
-			}
-			catch (AssertionError | RuntimeException ex) {
-				throw new AssertionError("replay with -Dsimulation.seed=%s: %s".formatted(seed, ex), ex);
+			run(seed, scenario);
+		}
+	}
+
+	private static List<String> run(long seed, Consumer<JobSimulation> scenario) {
+		JobSimulation simulation = new JobSimulation(seed);
+		try (simulation) {
+			scenario.accept(simulation);
+		}
+		catch (AssertionError | RuntimeException ex) {
+			throw new AssertionError("replay with -Dsimulation.seed=%s: %s".formatted(seed, ex), ex);
+		}
+		finally {
+			if (SEED != null && SEED == seed) {
+				simulation.trace.forEach(System.out::println);
 			}
 		}
+		return simulation.trace;
 	}
 
 	private static void start(JobSimulation simulation, int maxSkew, List<Task> tasks) {
@@ -146,12 +170,27 @@ class JobSimulationTests {
 				instance.kill();
 				start.run();
 			}
-			case 3 -> instance.scheduler.pause(duration);
-			case 4 -> instance.scheduler.sleep(duration);
-			case 5 -> instance.network.stall(duration);
-			case 6 -> simulation.cluster.elect(duration);
-			default -> simulation.cluster.crash(simulation.cluster.servers.get(simulation.random.nextInt(3)), duration,
-					upTo(simulation, 2_000));
+			case 3 -> {
+				simulation.note(instance.name + " pauses for " + duration);
+				instance.scheduler.pause(duration);
+			}
+			case 4 -> {
+				simulation.note(instance.name + " sleeps for " + duration);
+				instance.scheduler.sleep(duration);
+			}
+			case 5 -> {
+				simulation.note(instance.name + " is cut off for " + duration);
+				instance.network.stall(duration);
+			}
+			case 6 -> {
+				simulation.note("no server leads for " + duration);
+				simulation.cluster.elect(duration);
+			}
+			default -> {
+				simulation.note("a server is down for " + duration);
+				simulation.cluster.crash(simulation.cluster.servers.get(simulation.random.nextInt(3)), duration,
+						upTo(simulation, 2_000));
+			}
 		}
 	}
 

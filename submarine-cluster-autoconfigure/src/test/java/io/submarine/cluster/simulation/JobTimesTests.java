@@ -6,7 +6,9 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 import io.submarine.cluster.internal.job.JobRecord.Outcome;
+import io.submarine.cluster.internal.job.Jobs.Cause;
 import io.submarine.cluster.internal.job.Schedule;
+import io.submarine.cluster.internal.protocol.Keys;
 import io.submarine.cluster.simulation.JobSimulation.Instance;
 import io.submarine.cluster.simulation.JobSimulation.Start;
 import io.submarine.cluster.simulation.JobSimulation.Task;
@@ -99,6 +101,52 @@ class JobTimesTests {
 		assertThat(planned()).containsExactly(ONE);
 		assertThat(this.simulation.record("job").run().outcome()).isEqualTo(Outcome.INTERRUPTED);
 		assertThat(this.simulation.warnings()).singleElement().asString().contains("interrupted", leader.name);
+	}
+
+	@Test
+	void interruptedRunIsCountedOnceByTheInstanceThatTakesOver() {
+		Task slow = new Task("job", new Schedule.FixedRate(ofHours(1), Duration.ZERO), () -> ofMinutes(10));
+		start(slow).kill();
+		Instance next = start(slow);
+		stop(next);
+		assertThat(next.missed()).containsEntry(Cause.INTERRUPTED, 1L).containsEntry(Cause.LATE, 0L);
+		assertThat(start(slow).missed()).containsEntry(Cause.INTERRUPTED, 0L);
+	}
+
+	@Test
+	void timesDuringARunAreSkippedAndLoggedButNotMissed() {
+		start(new Task("job", JobSimulation.every(ofMinutes(1)), () -> ofSeconds(150)));
+		this.simulation.advance(ofMinutes(4));
+		assertThat(planned()).map(Instant::toString).containsExactly("2030-01-01T00:01:00Z", "2030-01-01T00:04:00Z");
+		assertThat(this.simulation.trace).filteredOn((event) -> event.contains("skips"))
+			.singleElement()
+			.asString()
+			.endsWith("2 times from 2030-01-01T00:02:00Z to 2030-01-01T00:03:00Z: it was still running");
+		assertThat(this.simulation.warnings()).isEmpty();
+		assertThat(this.simulation.record("job").missed()).isZero();
+	}
+
+	@Test
+	void recordExpiresThirtyDaysAfterItsNextTime() {
+		start(new Task("job", new Schedule.FixedRate(Duration.ofDays(100), Duration.ZERO)));
+		long expiry = this.simulation.cluster.committed().get(Keys.JOBS + "job").getExpiresAtMillis();
+		// The servers have another calendar than the jobs.
+		Instant end = this.simulation.now().plusMillis(expiry - this.simulation.time.clock().wallMillis());
+		assertThat(Duration.between(this.simulation.record("job").next(), end)).isCloseTo(Duration.ofDays(30),
+				ofSeconds(1));
+	}
+
+	@Test
+	void runCostsFourWritesHoweverManyInstancesThereAre() {
+		Task task = new Task("job", new Schedule.FixedRate(ofMinutes(1), Duration.ZERO));
+		for (int instances = 1; instances <= 3; instances++) {
+			start(task);
+			int runs = planned().size();
+			int writes = this.simulation.writes;
+			this.simulation.advance(ofMinutes(5));
+			assertThat(planned()).hasSize(runs + 5);
+			assertThat(this.simulation.writes - writes).as("writes with %s instances", instances).isEqualTo(5 * 4);
+		}
 	}
 
 	@Test
