@@ -2,6 +2,7 @@ package io.submarine.cluster.bridge.locking;
 
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -28,13 +29,21 @@ import reactor.core.scheduler.Schedulers;
 
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.cache.annotation.Cacheable;
+import org.springframework.cache.annotation.EnableCaching;
+import org.springframework.cache.concurrent.ConcurrentMapCacheManager;
+import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Import;
+import org.springframework.resilience.annotation.EnableResilientMethods;
+import org.springframework.resilience.annotation.Retryable;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.scheduling.annotation.EnableAsync;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.annotation.EnableTransactionManagement;
 import org.springframework.transaction.annotation.Transactional;
+import org.springframework.transaction.event.TransactionPhase;
+import org.springframework.transaction.event.TransactionalEventListener;
 import org.springframework.transaction.reactive.TransactionContextManager;
 import org.springframework.transaction.support.AbstractPlatformTransactionManager;
 import org.springframework.transaction.support.DefaultTransactionStatus;
@@ -61,12 +70,15 @@ class ClusterLockedTests {
 
 	private Transactions transactions;
 
+	private ApplicationEventPublisher events;
+
 	@BeforeEach
 	void start() {
 		ConfigurableApplicationContext context = this.instances.start(Application.class, "prefix=orders");
 		this.orders = context.getBean(Orders.class);
 		this.locks = context.getBean(ClusterLocks.class);
 		this.transactions = context.getBean(Transactions.class);
+		this.events = context;
 	}
 
 	private boolean isHeld(String name) {
@@ -133,6 +145,16 @@ class ClusterLockedTests {
 		assertThat(this.transactions.ends).containsExactly("commit under the lock");
 		assertThat(isHeld("orders/7")).isFalse();
 		assertThat(output).doesNotContain("Lock '");
+	}
+
+	@Test
+	void methodThatAListenerCallsAfterTheCommitReleasesItsLock() {
+		List<Boolean> held = new ArrayList<>();
+		Placed event = new Placed(() -> held.add(this.orders.locked(7, () -> isHeld("orders/7"))));
+		new TransactionTemplate(this.transactions).executeWithoutResult((status) -> this.events.publishEvent(event));
+		assertThat(this.transactions.ends).containsExactly("commit");
+		assertThat(held).containsExactly(true);
+		assertThat(isHeld("orders/7")).isFalse();
 	}
 
 	@Test
@@ -203,6 +225,24 @@ class ClusterLockedTests {
 	}
 
 	@Test
+	void eachRetryAcquiresTheLockAnew() {
+		List<Long> tokens = new ArrayList<>();
+		assertThatIllegalStateException().isThrownBy(() -> this.orders.retried(() -> {
+			tokens.add(ClusterLock.current().orElseThrow().token());
+			throw new IllegalStateException();
+		}));
+		assertThat(tokens).hasSize(3).doesNotHaveDuplicates();
+	}
+
+	@Test
+	void cacheIsReadUnderTheLock() {
+		assertThat(this.orders.cached(() -> "first")).isEqualTo("first");
+		assertThat(this.orders.cached(() -> "second")).isEqualTo("first");
+		this.instances.start().getBean(ClusterLocks.class).acquire("orders/7");
+		assertThatExceptionOfType(LockTimeoutException.class).isThrownBy(() -> this.orders.cached(() -> "third"));
+	}
+
+	@Test
 	void monoLocksForEachSubscriptionWithItsContext() {
 		AtomicInteger calls = new AtomicInteger();
 		Mono<String> mono = this.orders.reactive(() -> {
@@ -231,10 +271,20 @@ class ClusterLockedTests {
 	}
 
 	@EnableAsync
+	@EnableCaching
+	@EnableResilientMethods
 	@EnableTransactionManagement
-	@Import({ Orders.class, Transactions.class })
+	@Import({ Orders.class, Transactions.class, ConcurrentMapCacheManager.class })
 	static class Application {
 
+		@TransactionalEventListener(phase = TransactionPhase.AFTER_COMMIT)
+		void onPlaced(Placed event) {
+			event.reaction().run();
+		}
+
+	}
+
+	record Placed(Runnable reaction) {
 	}
 
 	static class Orders {
@@ -252,6 +302,18 @@ class ClusterLockedTests {
 		@ClusterLocked(name = "orders/7")
 		@Transactional
 		public <T> T inTransaction(Supplier<T> work) {
+			return work.get();
+		}
+
+		@Retryable(maxRetries = 2, delay = 0)
+		@ClusterLocked(name = "orders/7")
+		public void retried(Runnable work) {
+			work.run();
+		}
+
+		@ClusterLocked(name = "orders/7", acquireTimeout = "0")
+		@Cacheable(cacheNames = "orders", key = "7")
+		public String cached(Supplier<String> work) {
 			return work.get();
 		}
 
