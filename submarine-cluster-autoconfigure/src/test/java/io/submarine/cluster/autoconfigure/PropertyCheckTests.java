@@ -17,6 +17,7 @@ import org.springframework.core.env.SystemEnvironmentPropertySource;
 import org.springframework.mock.env.MockEnvironment;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatException;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatNoException;
 
@@ -116,6 +117,18 @@ class PropertyCheckTests {
 		new PropertyCheck(this.environment).warnOfUnknownNames();
 
 		assertThat(log).doesNotContain("unknown");
+	}
+
+	@Test
+	void negativeMaximumDelayOfJobsIsRefusedWithItsName() {
+		this.environment.setProperty("submarine.cluster.jobs.max-delay", "0");
+		assertThat(bind().jobs().maxDelay()).isZero();
+
+		this.environment.setProperty("submarine.cluster.jobs.max-delay", "-1s");
+		assertThatException().isThrownBy(this::bind)
+			.havingRootCause()
+			.isInstanceOf(ClusterStartException.class)
+			.withMessage("submarine.cluster.jobs.max-delay is PT-1S, but must not be negative");
 	}
 
 	private void variables(Map<String, Object> variables) {

@@ -1,6 +1,10 @@
 package io.submarine.cluster.bridge.scheduling;
 
+import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.OffsetDateTime;
+import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -12,6 +16,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.submarine.cluster.Cluster;
+import io.submarine.cluster.ConditionFailedException;
 import io.submarine.cluster.internal.endpoint.ClusterEndpoint;
 import io.submarine.cluster.internal.lock.TicketLocks;
 import io.submarine.cluster.internal.metrics.ClusterMetrics;
@@ -20,6 +25,8 @@ import io.submarine.cluster.internal.node.ClusterParts;
 import io.submarine.cluster.lock.ClusterLock;
 import io.submarine.cluster.lock.ClusterLocked;
 import io.submarine.cluster.lock.ClusterLocks;
+import io.submarine.cluster.metadata.ClusterMetadataTemplate;
+import io.submarine.cluster.metadata.Transaction;
 import io.submarine.cluster.testing.Instances;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -32,6 +39,7 @@ import tools.jackson.databind.json.JsonMapper;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.task.TaskSchedulingAutoConfiguration;
+import org.springframework.boot.task.ThreadPoolTaskSchedulerCustomizer;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
@@ -39,18 +47,22 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.context.annotation.Scope;
+import org.springframework.core.env.Environment;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.annotation.SchedulingConfigurer;
 import org.springframework.scheduling.concurrent.SimpleAsyncTaskScheduler;
+import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 import org.springframework.scheduling.config.ScheduledTaskHolder;
 import org.springframework.scheduling.config.ScheduledTaskRegistrar;
 import org.springframework.scheduling.support.ScheduledMethodRunnable;
 import org.springframework.util.ClassUtils;
+import org.springframework.util.StringUtils;
 
 import static io.submarine.cluster.testing.Instances.await;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 @ExtendWith(OutputCaptureExtension.class)
 class ClusterSchedulingTests {
@@ -131,6 +143,88 @@ class ClusterSchedulingTests {
 			task.finish.complete(null);
 		}
 		await().until(() -> task.begun.get() > 1);
+	}
+
+	@Test
+	void fencedWriteOfARunThatHasLostItsLockIsRefused() {
+		ConfigurableApplicationContext context = this.instances.start(LongRun.class, "spring.application.name=shop");
+		ClusterMetadataTemplate metadata = context.getBean(Cluster.class).metadata();
+		LongRun first = context.getBean(LongRun.class);
+		try {
+			await().until(() -> first.begun.get() == 1);
+			String key = first.lockOfTheJob.key();
+			metadata.commit(Transaction.when(key).isPresent().thenPut("books", "in time"));
+			LongRun next = this.instances.start(LongRun.class, "spring.application.name=shop").getBean(LongRun.class);
+			next.finish.complete(null);
+			this.instances.endLeaseOf("of-the-run");
+			await().until(() -> next.begun.get() > 0);
+			assertThatExceptionOfType(ConditionFailedException.class)
+				.isThrownBy(() -> metadata.commit(Transaction.when(key).isPresent().thenPut("books", "too late")));
+			assertThat(next.lockOfTheJob.token()).isGreaterThan(first.lockOfTheJob.token());
+		}
+		finally {
+			first.finish.complete(null);
+		}
+	}
+
+	@Test
+	void instanceThatDoesNotLeadKeepsItsJvmAliveUntilItIsClosed() {
+		Report leader = this.instances.start(Reports.class).getBean("daily", Report.class);
+		await().until(() -> !leader.locks.isEmpty());
+		ConfigurableApplicationContext worker = this.instances.start(Reports.class,
+				"spring.task.scheduling.thread-name-prefix=idle-worker-");
+		await().untilAsserted(() -> assertThat(threads("idle-worker-")).anyMatch((thread) -> !thread.isDaemon()));
+		worker.close();
+		await().until(() -> threads("idle-worker-").isEmpty());
+	}
+
+	private static List<Thread> threads(String prefix) {
+		return Thread.getAllStackTraces()
+			.keySet()
+			.stream()
+			.filter((thread) -> thread.getName().startsWith(prefix))
+			.toList();
+	}
+
+	@Test
+	void exceptionOfAJobReachesTheErrorHandlerOfTheScheduler() {
+		List<Throwable> handled = this.instances.start(HandledReports.class).getBean(HandledReports.class).handled;
+		await().until(() -> !handled.isEmpty());
+		assertThat(handled.get(0)).isInstanceOf(IllegalStateException.class).hasMessage("no mail server");
+	}
+
+	@Test
+	void timeComesNeverOrTwiceWhenDaylightSavingTimeChanges() {
+		this.instances.start();
+		// Berlin changes its clocks on 31 March and on 27 October.
+		assertThat(nightlyRuns("2030-03-30T12:00+01:00", "2030-04-01T02:30+02:00")).isZero();
+		assertThat(nightlyRuns("2030-10-27T02:30+02:00", "2030-10-27T02:30+01:00")).isOne();
+		assertThat(nightlyRuns("2030-10-27T02:30+01:00", "2030-10-28T02:30+01:00")).isOne();
+	}
+
+	@Test
+	void propertySetsHowLateATimeIsMadeUp() {
+		this.instances.start();
+		assertThat(nightlyRuns("2030-01-01T00:00+01:00", "2030-01-01T02:30+01:00")).isZero();
+		assertThat(nightlyRuns("2030-01-01T02:46+01:00", "2030-01-02T02:30+01:00")).isZero();
+		assertThat(
+				nightlyRuns("2030-01-02T02:46+01:00", "2030-01-03T02:30+01:00", "submarine.cluster.jobs.max-delay=17m"))
+			.isOne();
+	}
+
+	/** Counts the runs of an instance whose clock stands, until it waits for a time. */
+	private int nightlyRuns(String now, String next, String... properties) {
+		try (ConfigurableApplicationContext context = this.instances.start(Nightly.class,
+				StringUtils.addStringToArray(properties, "now=" + now))) {
+			Cluster cluster = context.getBean(Cluster.class);
+			await().untilAsserted(() -> {
+				JsonNode job = jobs(cluster, null).at("/jobs/0");
+				assertThat(job.at("/nextRun").asString(""))
+					.isEqualTo(OffsetDateTime.parse(next).toInstant().toString());
+				assertThat(job.at("/lastRun/outcome").asString("")).isNotEqualTo("RUNNING");
+			});
+			return context.getBean(Nightly.class).runs.get();
+		}
 	}
 
 	@Test
@@ -350,6 +444,43 @@ class ClusterSchedulingTests {
 
 	}
 
+	static class HandledReports extends Reports {
+
+		final List<Throwable> handled = new CopyOnWriteArrayList<>();
+
+		@Bean
+		ThreadPoolTaskSchedulerCustomizer errorHandler() {
+			return (scheduler) -> scheduler.setErrorHandler(this.handled::add);
+		}
+
+	}
+
+	@EnableScheduling
+	static class Nightly implements SchedulingConfigurer {
+
+		final AtomicInteger runs = new AtomicInteger();
+
+		private final ThreadPoolTaskScheduler scheduler;
+
+		Nightly(ThreadPoolTaskScheduler scheduler, Environment environment) {
+			this.scheduler = scheduler;
+			Instant now = OffsetDateTime.parse(environment.getRequiredProperty("now")).toInstant();
+			scheduler.setClock(Clock.fixed(now, ZoneOffset.UTC));
+		}
+
+		/** Spring's default, which looks for the bean, does not pass its clock on. */
+		@Override
+		public void configureTasks(ScheduledTaskRegistrar registrar) {
+			registrar.setTaskScheduler(this.scheduler);
+		}
+
+		@Scheduled(cron = "0 30 2 * * *", zone = "Europe/Berlin", scheduler = "clusterScheduler")
+		void run() {
+			this.runs.incrementAndGet();
+		}
+
+	}
+
 	@EnableScheduling
 	static class Refreshed {
 
@@ -460,12 +591,15 @@ class ClusterSchedulingTests {
 
 		volatile boolean heldAtTheEnd;
 
+		volatile ClusterLock lockOfTheJob;
+
 		LongRun(ClusterLocks locks) {
 			this.locks = locks;
 		}
 
 		@Scheduled(fixedDelay = 20, scheduler = "clusterScheduler")
 		void run() {
+			this.lockOfTheJob = ClusterLock.current().orElseThrow();
 			try (ClusterLock lock = this.locks.acquire("of-the-run")) {
 				this.begun.incrementAndGet();
 				this.finish.join();
