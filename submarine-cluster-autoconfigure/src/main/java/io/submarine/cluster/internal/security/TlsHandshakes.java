@@ -31,6 +31,8 @@ final class TlsHandshakes {
 			String message = failure.getMessage() + " " + failure.getCause();
 			return failure instanceof SslClosedEngineException || message.contains("close_notify")
 					|| message.contains("user_canceled")
+					// Netty wraps the failure of a write.
+					|| message.contains("writing TLS control frames")
 					// The other end reported that before it had the keys, in two plain
 					// bytes.
 					|| message.contains("AEAD cipher fragment (2)");
