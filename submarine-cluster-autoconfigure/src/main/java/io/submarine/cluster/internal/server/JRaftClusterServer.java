@@ -185,7 +185,8 @@ public final class JRaftClusterServer implements MonitoredServer {
 			this.running.set(launcher.start(before, null));
 			this.started = true;
 			reportApplication();
-			this.supervisor = new Supervisor(cluster() + "@" + this.settings.self(), this.running, launcher);
+			this.supervisor = new Supervisor(cluster() + "@" + this.settings.self(), this.running, launcher,
+					this::reportApplication);
 			this.supervisor.start();
 		}
 		finally {
@@ -442,13 +443,8 @@ public final class JRaftClusterServer implements MonitoredServer {
 
 		ServerRuntime start(ClusterView before, @Nullable String recovering) {
 			JRaftClusterServer server = JRaftClusterServer.this;
-			ServerRuntime run = ServerRuntime.start(server.settings, server.transport, new ServerCalls(server.running),
+			return ServerRuntime.start(server.settings, server.transport, new ServerCalls(server.running),
 					server.listeners, before, recovering, server.instrumentation, server.freeSpace, this);
-			// For a run that follows a failure, and so is not started by start().
-			if (server.settings.instance() != null) {
-				run.threads.timer.repeat(server::reportApplication, Watchdog.PERIOD_NANOS);
-			}
-			return run;
 		}
 
 		/** Called by a thread of the server, which ends with it. */

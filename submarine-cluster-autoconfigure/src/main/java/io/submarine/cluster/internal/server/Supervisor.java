@@ -36,6 +36,8 @@ final class Supervisor {
 
 	private final UnaryOperator<ServerRuntime> restart;
 
+	private final Runnable onRestarted;
+
 	private final Thread thread;
 
 	private volatile boolean stopped;
@@ -56,10 +58,13 @@ final class Supervisor {
 	 * Creates one that is not started.
 	 * @param running the present run of the server, which a restart replaces
 	 * @param restart starts the run that follows a failed one
+	 * @param onRestarted called when that run is the present one
 	 */
-	Supervisor(String name, AtomicReference<@Nullable ServerRuntime> running, UnaryOperator<ServerRuntime> restart) {
+	Supervisor(String name, AtomicReference<@Nullable ServerRuntime> running, UnaryOperator<ServerRuntime> restart,
+			Runnable onRestarted) {
 		this.running = running;
 		this.restart = restart;
+		this.onRestarted = onRestarted;
 		this.thread = DaemonThreads.create(name + "-supervisor", this::run);
 	}
 
@@ -167,7 +172,10 @@ final class Supervisor {
 			return 0;
 		}
 		this.startedNanos = Clock.SYSTEM.nanoTime();
-		if (!replace(next)) {
+		if (replace(next)) {
+			this.onRestarted.run();
+		}
+		else {
 			next.stop();
 		}
 		return 0;

@@ -11,6 +11,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
+import com.alipay.sofa.jraft.core.NodeImpl;
+import com.alipay.sofa.jraft.entity.EnumOutter.ErrorType;
+import com.alipay.sofa.jraft.error.RaftError;
+import com.alipay.sofa.jraft.error.RaftException;
 import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.client.ClientSettings;
@@ -153,6 +157,19 @@ class InstancesTests {
 		this.cluster.awaitWaiting('a', "<b> gets a vote when its application has finished starting");
 		starting.applicationReady();
 		this.cluster.awaitVoters("ab");
+	}
+
+	@Test
+	void standbyIsStillFitForAVoteAfterItsServerHasFailedAndStartedAgain() {
+		begin("abc");
+		this.cluster.startInstances("d");
+		JRaftClusterServer standby = this.cluster.server('d');
+		ChangingCluster.eventually().until(() -> standby.view().leader() != null);
+		((NodeImpl) standby.presentNode())
+			.onError(new RaftException(ErrorType.ERROR_TYPE_LOG, RaftError.EIO, "a fault of the test"));
+		ChangingCluster.eventually().until(() -> standby.restarts() == 1);
+		this.cluster.stop("c");
+		this.cluster.awaitVoters("abd");
 	}
 
 	@Test
