@@ -17,6 +17,7 @@ import io.submarine.cluster.internal.concurrent.Clock;
 import io.submarine.cluster.internal.protocol.Refusal;
 import io.submarine.cluster.internal.protocol.RequestRefusals;
 import io.submarine.cluster.internal.server.raft.RaftNode;
+import io.submarine.cluster.internal.server.raft.RaftSettings;
 import io.submarine.cluster.internal.server.read.Replica;
 import io.submarine.cluster.internal.server.voters.ServerReports;
 import io.submarine.cluster.internal.transport.raft.PeerIds;
@@ -364,7 +365,8 @@ final class StatusTracker {
 	long stalenessMillis() {
 		if (this.status.leading()) {
 			// A leader that was replaced meanwhile steps down within this time.
-			return TimeUnit.NANOSECONDS.toMillis(this.sleep.sleptWithin(2 * this.settings.electionTimeout().toNanos()));
+			long stepDownNanos = (RaftSettings.QUORUM_TIMEOUTS + 1) * this.settings.electionTimeout().toNanos();
+			return TimeUnit.NANOSECONDS.toMillis(this.sleep.sleptWithin(stepDownNanos));
 		}
 		Long behind = this.behindNanos;
 		long awake = Math.max(sinceLeaderNanos(), (behind != null) ? Clock.SYSTEM.nanoTime() - behind : 0);

@@ -39,7 +39,7 @@ public final class DroppableLinks {
 	/** Delivers delayed responses, in their order. */
 	private volatile Executor distance = Runnable::run;
 
-	/** Delays the responses on the streams between servers. Call it before they start. */
+	/** Delays the responses on the streams between servers from now on. */
 	void delay(Duration delay, ScheduledExecutorService oneThread) {
 		this.distance = (task) -> {
 			var unused = oneThread.schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
@@ -115,8 +115,8 @@ public final class DroppableLinks {
 			super(call);
 			this.from = from;
 			this.to = to;
-			this.responses = (method.getType() == MethodType.BIDI_STREAMING) ? DroppableLinks.this.distance
-					: Runnable::run;
+			this.responses = (method.getType() == MethodType.BIDI_STREAMING)
+					? (task) -> DroppableLinks.this.distance.execute(task) : Runnable::run;
 			this.ofHeartbeats = method.getFullMethodName().equals("submarine.cluster.v1.Raft/HEARTBEATS");
 		}
 

@@ -250,8 +250,13 @@ final class JRaftNode extends NodeImpl {
 	@Override
 	public Message handlePreVoteRequest(RequestVoteRequest request) {
 		Message response = preVote(comparedUpToRemoval(request));
+		if (response instanceof RequestVoteResponse vote && isLeader(false)) {
+			// JRaft counts the leader's lease from its slowest follower, which could so
+			// depose it. A leader without a quorum steps down by itself.
+			return vote.toBuilder().setGranted(false).build();
+		}
 		if (response instanceof RequestVoteResponse vote && !vote.getGranted()
-				&& request.getLastLogTerm() > vote.getTerm() && !isLeader(false)) {
+				&& request.getLastLogTerm() > vote.getTerm()) {
 			// The candidate has entries of a later leader. So the one that this node
 			// trusts has been replaced, and its messages were old.
 			this.leaderDownNanos = Clock.SYSTEM.nanoTime();

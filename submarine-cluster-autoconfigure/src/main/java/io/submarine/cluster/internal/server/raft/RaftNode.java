@@ -391,7 +391,13 @@ public final class RaftNode {
 		return this.alive;
 	}
 
-	/** Sets what tells {@link #alive()} that a server cannot be reached. */
+	/** Whether half or more of the voters cannot be reached, and are not just slow. */
+	boolean isQuorumDown() {
+		List<ServerAddress> voters = addresses(voters());
+		return 2 * voters.stream().filter(this.down).count() >= voters.size();
+	}
+
+	/** Sets what tells this node that a server cannot be reached. */
 	public void setDown(Predicate<ServerAddress> down) {
 		this.down = down;
 	}

@@ -8,12 +8,16 @@ import com.alipay.sofa.jraft.conf.Configuration;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.option.NodeOptions;
 import com.alipay.sofa.jraft.option.RaftOptions;
+import com.alipay.sofa.jraft.option.ReadOnlyOption;
 import io.submarine.cluster.internal.server.storage.DataDirectory;
 import io.submarine.cluster.internal.server.storage.RaftStorageFactory;
 import org.jspecify.annotations.Nullable;
 
 /** JRaft's options, for small amounts of data and few processor cores. */
 public final class RaftSettings {
+
+	/** The election timeouts for which a leader waits for a silent majority. */
+	public static final int QUORUM_TIMEOUTS = 2;
 
 	private static final int CONNECT_MILLIS = 300;
 
@@ -57,7 +61,7 @@ public final class RaftSettings {
 	 */
 	public static NodeOptions nodeOptions(RaftNode node, Duration electionTimeout, long maxEntryBytes,
 			@Nullable PeerId firstVoter, DataDirectory directory, StateMachine machine, RaftStorageFactory storage) {
-		NodeOptions options = withFastElections(node.peer());
+		NodeOptions options = withAdaptiveTimeouts(node);
 		options.setFsm(machine);
 		options.setServiceFactory(storage);
 		options.setInitialConf(new Configuration((firstVoter != null) ? List.of(firstVoter) : List.of()));
@@ -101,18 +105,33 @@ public final class RaftSettings {
 		return options;
 	}
 
-	/**
-	 * Shortens the election timeout while the process of the leader is known to be down.
-	 * JRaft neither becomes a candidate nor votes within that time after the leader's
-	 * last message.
-	 */
-	private static NodeOptions withFastElections(JRaftNode node) {
+	/** Waits longer for a server that is slow than for one that is known to be down. */
+	private static NodeOptions withAdaptiveTimeouts(RaftNode node) {
 		return new NodeOptions() {
 
+			/**
+			 * JRaft neither becomes a candidate nor votes within this time after the
+			 * leader's last message.
+			 */
 			@Override
 			public int getElectionTimeoutMs() {
 				int timeout = super.getElectionTimeoutMs();
-				return node.isLeaderDown() ? Math.max(1, timeout / 4) : timeout;
+				return node.peer().isLeaderDown() ? Math.max(1, timeout / 4) : timeout;
+			}
+
+			/**
+			 * A leader steps down unless a majority has answered a request that was sent
+			 * within this time. Each heartbeat waits for the answer to the one before, so
+			 * the time has to cover two round trips, where a follower's timeout covers
+			 * one. Otherwise a leader steps down that its followers still follow. No read
+			 * of this library relies on the lease, but a customizer may have JRaft's own
+			 * reads do so.
+			 */
+			@Override
+			public int getLeaderLeaseTimeoutMs() {
+				boolean mayWait = getRaftOptions().getReadOnlyOptions() == ReadOnlyOption.ReadOnlySafe
+						&& !node.isQuorumDown();
+				return mayWait ? QUORUM_TIMEOUTS * super.getElectionTimeoutMs() : super.getLeaderLeaseTimeoutMs();
 			}
 
 		};

@@ -35,15 +35,15 @@ final class GrpcRaftClient implements RpcClient {
 	private volatile @Nullable ReplicatorGroup replicators;
 
 	/**
-	 * JRaft waits one election timeout for a vote. That timeout is shortened while the
-	 * leader is known to be down, but a slow disk or network still needs its time. The
-	 * leader's lease is not shortened.
+	 * The minimum time to wait for a vote or the answer to a heartbeat. JRaft waits half
+	 * of it for a heartbeat, and less for a vote while the leader is known to be down.
+	 * But a slow disk, processor or network still needs its time.
 	 */
-	private volatile long minVoteMillis;
+	private volatile long electionTimeoutMillis;
 
 	@Override
 	public boolean init(RpcOptions options) {
-		this.minVoteMillis = (options instanceof NodeOptions node) ? node.getLeaderLeaseTimeoutMs() : 0;
+		this.electionTimeoutMillis = (options instanceof NodeOptions node) ? node.getElectionTimeoutMs() : 0;
 		RaftTransport found = RaftTransport.of(options);
 		this.transport = found;
 		found.started(this);
@@ -123,8 +123,10 @@ final class GrpcRaftClient implements RpcClient {
 	public void invokeAsync(Endpoint endpoint, Object request, @Nullable InvokeContext context, InvokeCallback callback,
 			long timeoutMillis) throws RemotingException {
 		Executor executor = callback.executor();
+		boolean decidesLeader = request instanceof RequestVoteRequest
+				|| RaftRequestType.of(request) == RaftRequestType.HEARTBEAT;
 		invoke(endpoint, request, callback, (executor != null) ? executor : RaftCallbacks.SHARED,
-				(request instanceof RequestVoteRequest) ? Math.max(timeoutMillis, this.minVoteMillis) : timeoutMillis);
+				decidesLeader ? Math.max(timeoutMillis, this.electionTimeoutMillis) : timeoutMillis);
 	}
 
 	private void invoke(Endpoint endpoint, Object request, InvokeCallback callback, Executor executor,
