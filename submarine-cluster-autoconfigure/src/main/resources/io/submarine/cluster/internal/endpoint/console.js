@@ -67,12 +67,16 @@ function update(present, wanted) {
 	return present;
 }
 
+const spelledOut = (character) => `⟨U+${character.codePointAt(0).toString(16).toUpperCase().padStart(4, '0')}⟩`;
+
 /** Spells out invisible characters, with which one key could pass for another. */
-const visible = (value) => String(value).replace(/(?![\n\t])[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu,
-	(character) => `⟨U+${character.codePointAt(0).toString(16).toUpperCase().padStart(4, '0')}⟩`);
+const visible = (value) => String(value).replace(/(?![\n\t])[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu, spelledOut);
+
+/** In a name, only a single plain space between other characters can be recognized. */
+const visibleName = (value) => visible(value).replace(/(?! )\p{Zs}|^ | $|(?<= ) /gu, spelledOut);
 
 /** Long names break after their slashes and dots. */
-const text = (value) => h('bdi', {}, visible(value).split(/(?<=[/.])(?=[a-z])/i).map((part, index) => [index > 0 && h('wbr', {}), part]));
+const text = (value) => h('bdi', {}, visibleName(value).split(/(?<=[/.])(?=[a-z])/i).map((part, index) => [index > 0 && h('wbr', {}), part]));
 const badge = (label, tone = 'plain') => h('span', { class: `badge ${tone}` }, label);
 const note = (...content) => h('p', { class: 'note' }, content);
 const problem = (error) => h('p', { class: 'problem' }, sentence(error.message));
@@ -701,6 +705,19 @@ const VIEWS = {
 /** A page of another origin could put the console under a button of its own. */
 const isInForeignFrame = (frame = window) => frame !== top && (!frame.frameElement || isInForeignFrame(frame.parent));
 
+/** Keeps a fragment for this tab, and returns the one kept before. A login returns to the address without its fragment. */
+function swapKeptFragment(fragment) {
+	try {
+		const kept = sessionStorage.getItem(ENDPOINT);
+		sessionStorage.setItem(ENDPOINT, fragment);
+		return kept;
+	}
+	catch {
+		// The browser allows this page no storage.
+		return null;
+	}
+}
+
 class ClusterConsole extends HTMLElement {
 
 	pollers = new Set();
@@ -729,6 +746,10 @@ class ClusterConsole extends HTMLElement {
 
 	connectedCallback() {
 		this.replaceChildren(this.#head, this.#summary, this.#tabs, this.#view, this.#result);
+		const kept = swapKeptFragment('');
+		if (kept && !location.hash) {
+			history.replaceState(null, '', kept);
+		}
 		this.#readRoute();
 		show(this.#verdict, h('strong', {}, 'Connecting…'));
 		new Poller(this, this.#summary, () => this.#loadStatus(), (loaded, error) => this.#onStatus(loaded, error));
@@ -779,6 +800,9 @@ class ClusterConsole extends HTMLElement {
 
 	#onStatus(loaded, error) {
 		const wasAway = this.failure && loaded;
+		if (wasAway || error?.kind === 'login') {
+			swapKeptFragment(error ? location.hash : '');
+		}
 		this.failure = error;
 		if (loaded) {
 			const isOther = JSON.stringify(loaded.settings) !== JSON.stringify(this.settings) || loaded.status.cluster !== this.cluster;

@@ -183,6 +183,18 @@ class ConsoleTests {
 	}
 
 	@Test
+	void signingInAgainReturnsToTheSameEntry() {
+		metadata.put("place", "where I was");
+		open("operator", "view=entries&key=place");
+		this.window.awaitText(".entry pre", "where I was");
+		this.window.dropCookies();
+		this.window.click(".verdict", "Sign in");
+		this.window.logIn("operator");
+		assertThat(this.window.run("return location.hash")).isEqualTo("#view=entries&key=place");
+		this.window.awaitText(".entry pre", "where I was");
+	}
+
+	@Test
 	void hostileKeysAndValuesAreTextAlsoOnAPhone() {
 		String key = "evil/<img src=x onerror=alert(1)>\"'&#?%2F+;/../\u202e" + "w".repeat(300);
 		metadata.put(key, "</pre><script>alert(1)</script>".getBytes(StandardCharsets.UTF_8));
@@ -206,6 +218,14 @@ class ConsoleTests {
 
 	private void assertFitsTheScreen() {
 		assertThat((Long) this.window.run("return document.documentElement.scrollWidth")).isLessThanOrEqualTo(360);
+	}
+
+	@Test
+	void keysThatDifferOnlyInSpacesLookDifferent() {
+		List.of("a b", "a  b", "a b ", " a b", "a\u00a0b").forEach((name) -> metadata.put("spaces/" + name, 1));
+		open("operator", "view=entries&key=spaces/a+b");
+		assertThat(this.window.find("[data-key='spaces/'] ul").getText()).contains("a ⟨U+0020⟩b", "a b⟨U+0020⟩",
+				"⟨U+0020⟩a b", "a⟨U+00A0⟩b");
 	}
 
 	@Test
