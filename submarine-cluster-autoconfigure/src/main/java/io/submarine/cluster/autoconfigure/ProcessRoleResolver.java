@@ -166,11 +166,12 @@ final class ProcessRoleResolver {
 						.formatted(own.directory(), own.address(), localAddresses(), this.name.addressProperty(),
 								this.name.property("self")));
 		}
-		return client(servers,
-				candidates.isEmpty()
-						? "none of %s is an address of this machine (%s)".formatted(join(servers), localAddresses())
-						: "%s are all addresses of this machine; to make this process a server, set %s to its address"
-							.formatted(join(candidates), this.name.property("self")));
+		if (!candidates.isEmpty()) {
+			return suspiciousClient(servers,
+					"several listed addresses belong to this machine. To make this process a server, set %s to its address, such as %s. Otherwise set %s=client"
+						.formatted(this.name.property("self"), candidates.get(0), this.name.property("role")));
+		}
+		return client(servers, "none of %s is an address of this machine (%s)".formatted(join(servers), localAddresses()));
 	}
 
 	/**

@@ -87,7 +87,8 @@ class ProcessRoleResolverTests {
 	void processWithSeveralListedAddressesIsClientUnlessToldWhichItIs() {
 		ProcessRole client = resolve(ONE_MACHINE, Role.AUTO, null, "localhost");
 		assertThat(client.server()).isFalse();
-		assertThat(client.reason()).contains("set submarine.cluster.self");
+		assertThat(client.reason()).contains("set submarine.cluster.self", "set submarine.cluster.role=client");
+		assertThat(client.suspicious()).isTrue();
 		ProcessRole server = resolve(ONE_MACHINE, Role.AUTO, "localhost:6062", "localhost");
 		assertThat(server.self()).isEqualTo(ServerAddress.parse("localhost:6062"));
 	}

@@ -178,7 +178,7 @@ final class ClusterViews {
 			case READ_ONLY ->
 				view((leads || this.settings.readsWithoutQuorum()) ? status : ClusterStatus.UNAVAILABLE, answer, router,
 						leads ? "the leader %s accepts no changes".formatted(server)
-								: ("server %s has no leader: half or more of the servers are down or cannot be reached;"
+								: ("server %s has no leader: half or more of the servers are down, overloaded or unreachable;"
 										+ " start them, or check the network")
 									.formatted(server));
 		};

@@ -96,7 +96,7 @@ final class DataSetChoice {
 			}
 			else if (this.replaced.contains(this.chosen) || (allAsked && now - since >= WAIT_NANOS)) {
 				logger.warn(
-						"Client of cluster {}: the data was replaced. It continues with data set {} of server {} instead of {}. Its leases are lost, and its watches and listeners get a gap",
+						"Cluster {}: the data was replaced. This process continues with data set {} of server {} instead of {}. Its leases are lost, and its watches and listeners get a gap",
 						this.cluster, dataSet, reply.getSelf(), this.chosen);
 				this.reported.clear();
 				choose(dataSet);
@@ -128,7 +128,7 @@ final class DataSetChoice {
 		if (!this.conflictLogged && count(this.chosen) < this.reported.size()) {
 			this.conflictLogged = true;
 			logger.error(
-					"Client of cluster {}: the servers have different data sets, {}. It uses {}. Correct the list of servers, or stop those with the wrong data and move their directories away",
+					"Cluster {}: the servers have different data sets, {}. This process uses {}. Correct the list of servers, or stop those with the wrong data and move their directories away",
 					this.cluster, this.reported, this.chosen);
 		}
 	}

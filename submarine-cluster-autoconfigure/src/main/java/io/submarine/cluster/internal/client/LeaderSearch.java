@@ -99,7 +99,7 @@ final class LeaderSearch {
 		this.olderTermSince = null;
 		this.lost = null;
 		this.term = newTerm;
-		logger.info("Client of cluster %s: the leader is %s, term %s".formatted(this.cluster, route, newTerm));
+		logger.info("Cluster %s: requests go to the leader %s, term %s".formatted(this.cluster, route, newTerm));
 		this.leader = route;
 		this.listener.leaderFound(route);
 	}
@@ -114,7 +114,7 @@ final class LeaderSearch {
 			return false;
 		}
 		logger.warn(
-				"Client of cluster {}: {} leads in a term before {}. If older copies of the data directories were put back, restart this process: its watches and leases cannot be trusted",
+				"Cluster {}: {} leads in a term before {}. If older copies of the data directories were put back, restart this process: its watches and leases cannot be trusted",
 				this.cluster, olderLeader, this.term);
 		return true;
 	}
@@ -133,7 +133,7 @@ final class LeaderSearch {
 		}
 		if (route == this.leader) {
 			logger
-				.info("Client of cluster %s: lost the leader %s, looking for a new one".formatted(this.cluster, route));
+				.info("Cluster %s: lost the leader %s, looking for a new one".formatted(this.cluster, route));
 			this.leader = null;
 		}
 	}

@@ -77,7 +77,7 @@ final class Rejections {
 	void logBeforeFirstAnswer(LinkException failure) {
 		if (this.routes.local() == null && this.loggedFailures.size() < MAX_LOGGED_FAILURES
 				&& this.loggedFailures.add(String.valueOf(failure.getMessage()))) {
-			logger.info("Client of cluster {}: no server has answered yet: {}", this.cluster, failure.getMessage());
+			logger.info("Cluster {}: no server has answered yet: {}", this.cluster, failure.getMessage());
 		}
 	}
 

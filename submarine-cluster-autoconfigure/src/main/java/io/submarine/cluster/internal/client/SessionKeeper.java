@@ -107,7 +107,7 @@ final class SessionKeeper {
 			Reply reply = answer.getCommand();
 			if (reply.hasLease()) {
 				long id = reply.getLease().getId();
-				logger.debug("Client of cluster {}: opened session {}", SessionKeeper.this.cluster, id);
+				logger.debug("Cluster {}: opened session {}", SessionKeeper.this.cluster, id);
 				keep(id, this.writes);
 				this.writes.sessionOpened(id);
 			}

@@ -317,7 +317,7 @@ final class JobTimer {
 			logger.warn("Job '{}' has missed {}: {}", record.name(), describe(cron, from, until, count), late
 					? "no instance could run it within %s s (submarine.cluster.jobs.max-delay)"
 						.formatted(this.jobs.maxDelay.toSeconds())
-					: "only the last time is made up. No instance could run it, or other jobs occupied all threads"
+					: "it runs only once to catch up. No instance could run it, or other jobs occupied all threads"
 							+ " of the scheduler (spring.task.scheduling.pool.size)");
 		}
 		return record.plusMissed(cron.count(record.coveredUntil(), until));

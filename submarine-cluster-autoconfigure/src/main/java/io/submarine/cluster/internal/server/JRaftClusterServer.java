@@ -194,6 +194,10 @@ public final class JRaftClusterServer implements MonitoredServer {
 		}
 	}
 
+	public Path dataDirectory() {
+		return this.settings.dataDirectory();
+	}
+
 	/** The application has finished starting, so an instance is fit for a vote. */
 	public void applicationReady() {
 		this.applicationReady = true;

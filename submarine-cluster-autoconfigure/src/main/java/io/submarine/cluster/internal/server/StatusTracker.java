@@ -341,7 +341,7 @@ final class StatusTracker {
 	}
 
 	private ServerStatus withoutQuorum() {
-		String detail = "no leader for more than %s ms: half or more of the servers are down or cannot be reached"
+		String detail = "no leader for more than %s ms: half or more of the servers are down, overloaded or unreachable"
 			.formatted(this.settings.quorumLossAfter().toMillis()) + "; "
 				+ Objects.requireNonNullElse(this.waiting, "start them, or check the network");
 		Refusal refusal = RequestRefusals.noQuorum(detail);

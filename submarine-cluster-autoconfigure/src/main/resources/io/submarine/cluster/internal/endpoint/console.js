@@ -385,7 +385,9 @@ const LISTS = {
 		remark: (app, { suspect }) => suspect > 0 && h('a', { class: 'badge warn', href: app.link({ view: 'members', search: 'suspect' }) }, `${number(suspect)} suspect`),
 		columns: (app) => [
 			{ title: 'Member', kind: 'wide', cell: ({ id, state, kind, host, port, startedAt, heartbeat, incarnation, attributes }) => h('details', {},
-				h('summary', {}, text(id), kind === 'SERVER' ? null : badge(capitalized(kind)), state !== 'UP' && badge(capitalized(state), 'warn')),
+				h('summary', {}, text(id), kind === 'SERVER' ? null : badge(capitalized(kind)), state !== 'UP' && badge(capitalized(state), 'warn'),
+					// A member stays up until its heartbeats are overdue, which would contradict the list of servers above.
+					app.route.view === 'overview' && app.unreachable.includes(id) && badge('Unreachable', 'bad')),
 				[['Host', text(port ? `${host}:${port}` : host)], ['Started', time(startedAt)], ['Heartbeat', heartbeat ? time(heartbeat) : 'none yet'], ['Incarnation', incarnation],
 					...Object.entries(attributes).sort().map(([name, value]) => [text(name), text(value)])].map(([name, value]) => h('small', {}, name, ': ', value))) },
 			{ title: 'Up for', cell: ({ startedAt }) => time(startedAt, duration(Math.max(0, age(startedAt)))) },
@@ -462,6 +464,7 @@ function serversSection(app) {
 	const role = ({ leader, standby, voter }) => (leader ? badge('Leader', 'accent') : standby ? 'Standby' : voter ? 'Voter' : voter === false ? 'No vote' : 'Server');
 	panel(app, body, () => app.read('peers'), ({ peers }) => {
 		const { status } = app;
+		app.unreachable = peers.filter(({ reachable }) => reachable === false).map(({ address }) => address);
 		const leads = peers.some(({ self, leader }) => self && leader);
 		const lost = peers.filter(({ self, voter, reachable, standby }) => !self && !standby && !(voter && reachable));
 		show(actions, app.writable && status && [
@@ -471,7 +474,6 @@ function serversSection(app) {
 		return table([
 			{ title: 'Server', kind: 'wide', cell: ({ address, self, zone }) => [text(address), self && badge('This process'), zone && h('small', {}, 'zone ', text(zone))] },
 			{ title: 'Role', cell: role },
-			peers.some(({ zone }) => zone) && { title: 'Zone', cell: ({ zone }) => (zone ? text(zone) : '–') },
 			{ title: 'State', cell: ({ reachable }) => (reachable ? badge('Reachable', 'good') : reachable === false ? badge('Unreachable', 'bad') : 'Unknown') },
 			{ title: 'Log entries behind', cell: ({ lag, reachable }) => (reachable && isPresent(lag) ? number(lag) : '–') },
 			{ title: 'Disk id', cell: ({ id }) => id ?? '–' },
@@ -721,6 +723,9 @@ function swapKeptFragment(fragment) {
 class ClusterConsole extends HTMLElement {
 
 	pollers = new Set();
+
+	/** The addresses of the servers that the overview shows as unreachable. */
+	unreachable = [];
 
 	/** The view, cluster, search and key in the fragment of the address. */
 	route = {};

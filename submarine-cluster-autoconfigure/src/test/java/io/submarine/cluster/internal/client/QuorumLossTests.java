@@ -71,7 +71,7 @@ class QuorumLossTests {
 		Throwable failure = Calls.failure(Calls.put(this.client, "b", LONG));
 		assertThat(failure).satisfies(notApplied(Reason.NO_QUORUM))
 			.hasMessageContaining("put 'b' not applied: server")
-			.hasMessageContaining("half or more of the servers are down or cannot be reached");
+			.hasMessageContaining("half or more of the servers are down, overloaded or unreachable");
 		assertThat(this.servers.state().revision()).isEqualTo(1);
 	}
 
