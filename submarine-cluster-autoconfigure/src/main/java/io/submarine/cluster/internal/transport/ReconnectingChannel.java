@@ -1,5 +1,6 @@
 package io.submarine.cluster.internal.transport;
 
+import java.net.SocketException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -24,6 +25,7 @@ import io.netty.channel.EventLoop;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.concurrent.Clock;
+import io.submarine.cluster.internal.security.ConnectionSecurity;
 import io.submarine.cluster.internal.security.Identity;
 import io.submarine.cluster.internal.transport.guard.CallMetadata;
 import io.submarine.cluster.internal.transport.guard.PortLimits;
@@ -71,6 +73,8 @@ public final class ReconnectingChannel {
 
 	private final Runnable onUp;
 
+	private final Status unknownHost;
+
 	private final CountDownLatch firstAttempt = new CountDownLatch(1);
 
 	/** Guarded by this for writing, like the failure and the channel. */
@@ -84,7 +88,7 @@ public final class ReconnectingChannel {
 	/** The server that the latest attempt reached, if it was the wrong one. */
 	private volatile @Nullable String reached;
 
-	/** Whether an attempt has ended since the connection was last up. */
+	/** Whether the last attempt that has ended found no server to talk to. */
 	private volatile boolean failed;
 
 	/** Whether a tick is scheduled. None is while the connection is up and unused. */
@@ -101,6 +105,9 @@ public final class ReconnectingChannel {
 
 	/** Whether the latest attempt has ended. Belongs to the event loop. */
 	private boolean lost;
+
+	/** When the latest attempt began. Belongs to the event loop. */
+	private long attemptNanos;
 
 	/** Until the next attempt. Belongs to the event loop. */
 	private int ticksLeft;
@@ -120,14 +127,14 @@ public final class ReconnectingChannel {
 		this.loop = loop;
 		this.settings = settings;
 		this.onUp = onUp;
+		this.unknownHost = Status.UNAVAILABLE.withDescription("no such host: " + server.host());
 		this.channel = newChannel();
 	}
 
 	private ManagedChannel newChannel() {
 		CompletableFuture<ManagedChannel> created = new CompletableFuture<>();
-		Status unknown = Status.UNAVAILABLE.withDescription("no such host: " + this.server.host());
 		created.complete(newChannel(this.server, this.self, this.loop, this.settings,
-				() -> later(() -> lost(created.join(), unknown, null))));
+				() -> later(() -> lost(created.join(), this.unknownHost, null))));
 		return created.join();
 	}
 
@@ -227,6 +234,7 @@ public final class ReconnectingChannel {
 	}
 
 	private void startStreams() {
+		this.attemptNanos = Clock.SYSTEM.nanoTime();
 		this.expected = this.streams.size();
 		try {
 			for (ReconnectingStream<?, ?, ?> stream : this.streams) {
@@ -274,7 +282,9 @@ public final class ReconnectingChannel {
 			}
 			this.reached = otherServer;
 			down(State.DOWN, reason);
-			this.failed = true;
+			// The machine of a paused process takes connections, which then time out.
+			this.failed = reason.getCause() instanceof SocketException || reason.equals(this.unknownHost)
+					|| Clock.SYSTEM.nanoTime() - this.attemptNanos < ConnectionSecurity.HANDSHAKE_TIMEOUT.toNanos();
 			this.ticksLeft = (isRejectedAsServer() || otherServer != null) ? TICKS_AFTER_REJECTION : 1;
 			scheduleTick();
 			from.shutdownNow();
@@ -315,7 +325,8 @@ public final class ReconnectingChannel {
 
 	/**
 	 * Returns whether the connection is down for more than being slow.
-	 * @return false while the first attempt goes on, however long that takes
+	 * @return false while the first attempt goes on, and if the other end takes
+	 * connections but stays silent
 	 */
 	public boolean hasFailed() {
 		return this.failed;

@@ -254,7 +254,8 @@ public final class RaftTransport {
 	/**
 	 * Returns whether a server is down or out of reach, and not just slow.
 	 * @param peer the server
-	 * @return true if an attempt to connect has failed, or the connection was lost
+	 * @return true if the last attempt to connect was refused, or did not reach its
+	 * machine
 	 */
 	public boolean isAbsent(ServerAddress peer) {
 		PeerLink link = this.links.get(peer);

@@ -1,5 +1,9 @@
 package io.submarine.cluster.internal.transport.raft;
 
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -14,6 +18,12 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesResponse;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.alipay.sofa.jraft.util.Endpoint;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.nio.NioIoHandler;
+import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.security.Identity;
+import io.submarine.cluster.internal.security.SharedSecret;
 import io.submarine.cluster.internal.transport.Loopback;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -116,6 +126,27 @@ class PeerLinkTests {
 		Loopback.soon().until(() -> !client.checkConnection(endpoint));
 		TwoPorts.assertFails(TwoPorts.invokeAt(client, endpoint, TwoPorts.entries(2, 10), 60_000),
 				ConnectionFailureException.class);
+	}
+
+	@Test
+	void pausedPeerIsNotTakenForAStoppedOneWhenItsHandshakeTimesOut() throws IOException {
+		EventLoopGroup loops = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
+		try (Loopback loopback = new Loopback()) {
+			loopback.atEnd(() -> loops.shutdownGracefully(0, 1, TimeUnit.SECONDS).syncUninterruptibly());
+			PeerLink link;
+			try (ServerSocket paused = new ServerSocket(0, 10, InetAddress.getLoopbackAddress())) {
+				paused.setSoTimeout(30_000);
+				link = new PeerLink(new ServerAddress("127.0.0.1", paused.getLocalPort()), loops.next(),
+						Loopback.settings(new SharedSecret(() -> List.of("any secret"))),
+						new Identity("cluster", "a:1", true), () -> {
+						});
+				loopback.atEnd(link::close);
+				try (Socket timedOut = paused.accept(); Socket next = paused.accept()) {
+					assertThat(link.isAbsent()).as("after %s, during %s", timedOut, next).isFalse();
+				}
+			}
+			Loopback.soon().until(link::isAbsent);
+		}
 	}
 
 	@Test
