@@ -49,8 +49,8 @@ spec:
     metadata:
       labels: {app: workbench, cluster: workbench, web: workbench}
     spec:
-      # The pause before the stop, then up to 30 s until another pod has the vote and the data.
-      terminationGracePeriodSeconds: 60
+      # The pause before the stop, up to 45 s until a replacement has joined, and the time to copy the data to it.
+      terminationGracePeriodSeconds: 120
       # By default, the pod of a dead node is replaced five minutes later than this.
       tolerations:
         - {key: node.kubernetes.io/unreachable, operator: Exists, effect: NoExecute, tolerationSeconds: 20}
@@ -80,8 +80,8 @@ spec:
             - --submarine.cluster.security.secret-file=/etc/workbench-cluster/secret
             # A new pod is ready only when it has joined the cluster.
             - --management.endpoint.health.group.readiness.include=readinessState,submarineCluster
-            # How long the last voter waits for its replacement. This is Spring Boot's default; the sample has less.
-            - --spring.lifecycle.timeout-per-shutdown-phase=30s
+            # How long the last voter waits for its replacement: longer than a cache of the DNS may hide it.
+            - --spring.lifecycle.timeout-per-shutdown-phase=45s
             # The address that browsers use. Everyone who can open it can run programs, unless there are users: see the
             # profile "secured" in docs/threat-model.md.
             - --sample.allowed-origins=http://workbench-web

@@ -171,7 +171,8 @@ final class ProcessRoleResolver {
 					"several listed addresses belong to this machine. To make this process a server, set %s to its address, such as %s. Otherwise set %s=client"
 						.formatted(this.name.property("self"), candidates.get(0), this.name.property("role")));
 		}
-		return client(servers, "none of %s is an address of this machine (%s)".formatted(join(servers), localAddresses()));
+		return client(servers,
+				"none of %s is an address of this machine (%s)".formatted(join(servers), localAddresses()));
 	}
 
 	/**

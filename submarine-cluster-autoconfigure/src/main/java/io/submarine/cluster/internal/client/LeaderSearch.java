@@ -132,8 +132,7 @@ final class LeaderSearch {
 			this.lost = route.isTo(named) ? new Lost(named, ofUsed.term(), now) : null;
 		}
 		if (route == this.leader) {
-			logger
-				.info("Cluster %s: lost the leader %s, looking for a new one".formatted(this.cluster, route));
+			logger.info("Cluster %s: lost the leader %s, looking for a new one".formatted(this.cluster, route));
 			this.leader = null;
 		}
 	}

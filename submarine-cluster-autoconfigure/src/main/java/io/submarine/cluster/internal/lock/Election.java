@@ -130,7 +130,8 @@ final class Election implements LeaderElection {
 			}
 		}));
 		if (lock.isHeld()) {
-			logger.info("This process leads election '{}', with token {}{}", this.name, lock.token(), this.name.startsWith(TicketLocks.JOB_ELECTIONS) ? ", and so runs the scheduled jobs" : "");
+			logger.info("This process leads election '{}', with token {}{}", this.name, lock.token(),
+					this.name.startsWith(TicketLocks.JOB_ELECTIONS) ? ", and so runs the scheduled jobs" : "");
 			publish(lock.token());
 		}
 	}

@@ -239,7 +239,9 @@ public final class ClusterNode implements EventSource {
 			this.server.start();
 		}
 		log.atLevel(this.role.suspicious() ? Level.WARN : Level.INFO)
-			.log((this.server != null) ? this.role.describe(this.server.address()) + ". Its data is in " + this.server.dataDirectory() : this.role.describe(null));
+			.log((this.server != null)
+					? this.role.describe(this.server.address()) + ". Its data is in " + this.server.dataDirectory()
+					: this.role.describe(null));
 		String warning = this.role.warning();
 		if (warning != null) {
 			log.warn(warning);

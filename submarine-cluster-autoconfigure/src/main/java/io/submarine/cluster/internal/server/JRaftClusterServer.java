@@ -34,6 +34,7 @@ import io.submarine.cluster.internal.server.storage.DiskMonitor;
 import io.submarine.cluster.internal.server.storage.IdentityFile;
 import io.submarine.cluster.internal.server.storage.ServerStartException;
 import io.submarine.cluster.internal.server.voters.InstanceSettings;
+import io.submarine.cluster.internal.server.voters.StopDeadline;
 import io.submarine.cluster.internal.server.voters.VoterRules;
 import io.submarine.cluster.internal.stats.MonitoredServer;
 import io.submarine.cluster.internal.stats.ReplicaView;
@@ -254,19 +255,24 @@ public final class JRaftClusterServer implements MonitoredServer {
 	/** Without the lock, because the server may have to start again meanwhile. */
 	private void awaitRelease(Duration limit) {
 		Long since = this.leavingNanos;
+		if (since == null) {
+			return;
+		}
+		StopDeadline deadline = new StopDeadline(since, limit);
 		boolean logged = false;
-		while (since != null && !mayStop() && !Thread.currentThread().isInterrupted()) {
-			long waited = Clock.SYSTEM.nanoTime() - since;
-			if (waited >= limit.toNanos()) {
+		while (!mayStop() && !Thread.currentThread().isInterrupted()) {
+			long now = Clock.SYSTEM.nanoTime();
+			ServerRuntime server = this.running.get();
+			if (deadline.hasPassed(now, server != null && !server.voters.newcomers().isEmpty())) {
 				logger.warn(
 						"{} at {} stops, although no other instance has taken over within {} s (spring.lifecycle.timeout-per-shutdown-phase)."
 								+ " If it is the last voter, the entries now exist only in {}",
 						cluster(), address(), limit.toSeconds(), this.settings.dataDirectory());
 				return;
 			}
-			if (!logged && waited > QUIET_NANOS) {
+			if (!logged && now - since > QUIET_NANOS) {
 				logged = true;
-				logger.info("{} at {} stops when another instance has taken over, or {} s after its stop began",
+				logger.info("{} at {} stops when another instance has taken over, or if none has begun to within {} s",
 						cluster(), address(), limit.toSeconds());
 			}
 			LockSupport.parkNanos(RELEASE_CHECK_NANOS);

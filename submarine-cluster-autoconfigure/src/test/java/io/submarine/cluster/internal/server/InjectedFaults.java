@@ -25,7 +25,7 @@ final class InjectedFaults {
 
 	/** Calls of the method with this name do not return until {@link #heal}. */
 	void hang(JRaftClusterServer server, String method) {
-		this.hanging.put("server-%s %s".formatted(server.address().port(), method), new CompletableFuture<>());
+		this.hanging.put(server.dataDirectory() + " " + method, new CompletableFuture<>());
 	}
 
 	void heal() {
@@ -33,7 +33,7 @@ final class InjectedFaults {
 	}
 
 	void install(NodeOptions options) {
-		String server = Path.of(options.getLogUri()).getParent().getFileName().toString();
+		String server = Path.of(options.getLogUri()).getParent().toString();
 		JRaftServiceFactory real = options.getServiceFactory();
 		options.setFsm(wrap(server, StateMachine.class, options.getFsm()));
 		options.setServiceFactory(new DefaultJRaftServiceFactory() {

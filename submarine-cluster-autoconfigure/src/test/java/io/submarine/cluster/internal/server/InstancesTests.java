@@ -121,6 +121,34 @@ class InstancesTests {
 	}
 
 	@Test
+	void lastVoterDoesNotStopInTheMiddleOfACopy() {
+		InjectedFaults faults = new InjectedFaults();
+		Duration stopTimeout = Duration.ofSeconds(5);
+		this.cluster.customizer = (usual) -> usual.customizeNodeOptions(faults::install)
+			.stallTimeout(Duration.ofMinutes(1))
+			.instance(new InstanceSettings(new ServerAddress("instances", 1), 3, "", true, Duration.ofMillis(1500),
+					stopTimeout, () -> this.cluster.addresses(this.cluster.named)));
+		begin("a");
+		this.cluster.named = "ab";
+		JRaftClusterServer successor = this.cluster.startInstance('b', null);
+		faults.hang(successor, "onSnapshotLoad");
+		successor.applicationReady();
+		CompletableFuture<Void> stopped;
+		try {
+			this.cluster.awaitWaiting('a', "the data is being copied to <b>");
+			stopped = CompletableFuture.runAsync(this.cluster.server('a')::stop);
+			ChangingCluster.eventually().during(stopTimeout.plusSeconds(2)).until(() -> !stopped.isDone());
+		}
+		finally {
+			faults.heal();
+		}
+		stopped.join();
+		this.cluster.handOver("a");
+		this.cluster.awaitVoters("b");
+		assertThat(this.cluster.has('b', "first")).isTrue();
+	}
+
+	@Test
 	void instancesThatReturnWithExchangedAddressesKeepTheirVotes() throws IOException {
 		begin("abc");
 		IdentityFile before = IdentityFile.read(this.cluster.directory('a'));

@@ -17,15 +17,14 @@ import org.jspecify.annotations.Nullable;
  * the leader and the voters
  * @param attendance the roll call, while it is complete
  * @param announcement the last instance that was about to begin a data set
- * @param original the address of the running server whose data directory this one has a
- * copy of
+ * @param refusal why its Raft node never starts in this run
  * @param restarting whether it is about to start again with other files
  * @param leaving as leader: the ids of the instances that have said that they leave
  * @param application how far its process has got
  */
 record InstanceState(KnownInstances known, List<PeerId> reportedVoters, long votersChangedNanos,
 		@Nullable Long leaderNanos, @Nullable Long asksAllNanos, RollCall.@Nullable Attendance attendance,
-		RollCall.@Nullable Announcement announcement, @Nullable String original, boolean restarting,
+		RollCall.@Nullable Announcement announcement, @Nullable String refusal, boolean restarting,
 		List<Integer> leaving, Application application) {
 
 	static InstanceState initial(long nanos) {

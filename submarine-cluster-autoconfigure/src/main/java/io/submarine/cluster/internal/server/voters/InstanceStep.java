@@ -56,7 +56,7 @@ final class InstanceStep extends VoterStep {
 
 	private RollCall.@Nullable Announcement announcement;
 
-	private @Nullable String original;
+	private @Nullable String refusal;
 
 	private boolean restarting;
 
@@ -74,7 +74,7 @@ final class InstanceStep extends VoterStep {
 		this.asksAllNanos = instance.asksAllNanos();
 		this.attendance = instance.attendance();
 		this.announcement = instance.announcement();
-		this.original = instance.original();
+		this.refusal = instance.refusal();
 		this.restarting = instance.restarting();
 		this.leaving = instance.leaving();
 		this.application = instance.application();
@@ -83,7 +83,7 @@ final class InstanceStep extends VoterStep {
 	@Override
 	InstanceState instance() {
 		return new InstanceState(this.known, this.reportedVoters, this.votersChangedNanos, this.leaderNanos,
-				this.asksAllNanos, this.attendance, this.announcement, this.original, this.restarting, this.leaving,
+				this.asksAllNanos, this.attendance, this.announcement, this.refusal, this.restarting, this.leaving,
 				this.application);
 	}
 
@@ -307,12 +307,13 @@ final class InstanceStep extends VoterStep {
 		ServerReport twin = twin(reports);
 		if (twin != null && twin.getNodeRunning()) {
 			// For good: the copy lacks what the original has acknowledged since.
-			this.original = twin.getAddress();
+			this.refusal = InstanceRules.copiedDirectory(twin.getAddress(), this.run.address().toString());
 		}
-		if (this.original != null || twin != null) {
-			return InstanceRules.copiedDirectory(
-					(this.original != null) ? this.original : Objects.requireNonNull(twin).getAddress(),
-					this.run.address().toString());
+		if (this.refusal != null) {
+			return this.refusal;
+		}
+		if (twin != null) {
+			return InstanceRules.copiedDirectory(twin.getAddress(), this.run.address().toString());
 		}
 		if (!hasAskedAll(survey)) {
 			return "this instance asks the others for their data";
@@ -328,6 +329,14 @@ final class InstanceStep extends VoterStep {
 			.map(ServerReport::getAddress)
 			.toList();
 		if (!strangers.isEmpty()) {
+			if (!this.settings.ephemeral()
+					&& reports.stream().anyMatch((report) -> report.getHasData() && report.getDataSet() > dataSet())) {
+				// For good: the name leaves out the others whenever they restart.
+				this.refusal = ("the data of this instance and that of %s belong to different clusters: stop the instances"
+						+ " with the wrong data, move their data directories away, and start this instance again")
+					.formatted(VoterRules.names(strangers));
+				return this.refusal;
+			}
 			return ("the data of this instance and that of %s belong to different clusters: stop the instances with the"
 					+ " wrong data, and move their data directories away; %s")
 				.formatted(VoterRules.names(strangers), callRoll(survey, rollCall));
@@ -337,13 +346,14 @@ final class InstanceStep extends VoterStep {
 			return problem;
 		}
 		// No time limit: with a leader, older data would end that of the others.
+		boolean isFirst = this.identity.isOnlyVoter() || (mayEndOthers && !this.settings.ephemeral()
+				&& reports.stream().noneMatch((report) -> report.getDataSet() == dataSet() && report.getNodeRunning()));
 		List<ServerAddress> slow = rollCall.silent(0)
 			.stream()
-			.filter((address) -> this.identity.isOnlyVoter() && !survey.absent().contains(address))
+			.filter((address) -> isFirst && !survey.absent().contains(address))
 			.toList();
 		if (!slow.isEmpty()) {
-			return "this instance was the only voter, and begins when these have answered or are stopped: "
-					+ VoterRules.names(slow);
+			return "this instance begins when these have answered or are stopped: " + VoterRules.names(slow);
 		}
 		this.actions.add(new Action.StartNode(null));
 		this.actions.add(Plain.DECIDE_AGAIN);
@@ -361,9 +371,10 @@ final class InstanceStep extends VoterStep {
 		if (this.identity.isVoter() && this.role == Role.VOTER) {
 			this.identity = this.identity.withRemoved(true);
 		}
-		if (own.getFormatLevel() < leader.getFormatLevelInUse() && this.role == Role.JOINING) {
-			// Never ready, so that a rollback halts before it ends the last voter.
-			return VoterRules.lack(own, leader.getFormatLevelInUse(), 0);
+		String lack = VoterRules.lack(own, leader.getFormatLevelInUse(), leader.getNeededStoreBytes());
+		if (lack != null && this.role == Role.JOINING) {
+			// Never ready, so that an update halts before it ends the last voter.
+			return lack;
 		}
 		becomeClient(STANDBY, leader, addresses(this.reportedVoters));
 		return null;
@@ -436,7 +447,8 @@ final class InstanceStep extends VoterStep {
 					+ " cluster endpoint at %s. With submarine.cluster.ephemeral=true, that happens by itself")
 				.formatted(names.isEmpty() ? "" : " (" + names + ")", first.getAddress());
 		}
-		return (this.now.nanos() - this.votersChangedNanos >= RollCall.AFTER_CHANGE_NANOS) ? null
+		// The last answer of the DNS may be some seconds old.
+		return (this.known.lookedUpNanos() - this.votersChangedNanos >= RollCall.AFTER_CHANGE_NANOS) ? null
 				: "most voters are gone: %s continues without them, when the DNS has had %s s to list new ones"
 					.formatted(first.getAddress(), TimeUnit.NANOSECONDS.toSeconds(RollCall.AFTER_CHANGE_NANOS));
 	}
@@ -488,7 +500,7 @@ final class InstanceStep extends VoterStep {
 	 */
 	private boolean mayStop(Survey survey, Collection<ServerReport> reports, @Nullable ServerReport leader,
 			boolean led) {
-		if (!survey.data().nodeStarted() && (dataSet() == 0 || this.original != null)) {
+		if (!survey.data().nodeStarted() && (dataSet() == 0 || this.refusal != null)) {
 			return true;
 		}
 		if (leader != null && leader.getReleasedList().contains(this.identity.id())

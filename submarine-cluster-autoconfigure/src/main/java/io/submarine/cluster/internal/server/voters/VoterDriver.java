@@ -494,6 +494,7 @@ public final class VoterDriver {
 				.setReady(instance.application() == InstanceState.Application.READY)
 				.setLeaving(instance.application().isLeaving())
 				.setBegins(instance.begins())
+				.setNeededStoreBytes(this.host.store().neededBytes())
 				.setFormatLevelInUse(this.host.store().formatLevel());
 		}
 		if (this.host.isLeader()) {

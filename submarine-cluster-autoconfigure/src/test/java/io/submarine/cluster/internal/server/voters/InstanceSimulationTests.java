@@ -114,6 +114,27 @@ class InstanceSimulationTests {
 	}
 
 	@Test
+	void firstPodDoesNotRecoverByAnAnswerFromBeforeTheDnsHadToListNewVoters() {
+		inKubernetes(1, 1, (platform, deployment) -> {
+			platform.dns.delay(SimulatedDns.MAX_DELAY, SimulatedDns.MAX_DELAY);
+			SimulatedContainer first = platform.leader().container;
+			long listed = platform.wallMillis() + SimulatedDns.MAX_DELAY.toMillis();
+			deployment.replicas = 3;
+			platform.runUntil("three vote after a fast start", () -> {
+				platform.containers.forEach(SimulatedContainer::start);
+				platform.running().forEach((server) -> server.driver.applicationReady());
+				return platform.voters().size() == 3;
+			});
+			platform.cutOff(first);
+			platform.run(Duration.ofMillis(listed - platform.wallMillis() - 1_000));
+			first.reachesDns = false;
+			platform.runSeconds(20, 25);
+			first.reachesDns = true;
+			platform.cutOff();
+		});
+	}
+
+	@Test
 	void containerWaitsForTwoVotersThatHaveTheLastWrites() {
 		inCompose(3, 3, (platform) -> {
 			List<SimulatedContainer> voters = platform.shuffledVoters();
@@ -175,6 +196,32 @@ class InstanceSimulationTests {
 	}
 
 	@Test
+	void waitingContainerOfAnEarlierClusterDoesNotBeginWhileTheLivingOneRestarts() {
+		simulate(SEEDS_OF_SCENARIO, false, (platform) -> {
+			List<SimulatedContainer> earlier = stopAndFoundAnother(platform, 1);
+			SimulatedContainer living = platform.leader().container;
+			earlier.forEach(SimulatedContainer::start);
+			platform.runSeconds(10, 15);
+			living.crash(platform.seconds(5, 10));
+			platform.runSeconds(20, 30);
+			earlier.forEach(SimulatedContainer::delete);
+			platform.settle(() -> true);
+		});
+	}
+
+	@Test
+	void votersOfAnEarlierClusterWaitForASlowInstance() {
+		simulate(SEEDS_OF_SCENARIO, false, (platform) -> {
+			List<SimulatedContainer> earlier = stopAndFoundAnother(platform, 3);
+			platform.leader().container.pause(platform.seconds(10, 15));
+			earlier.forEach(SimulatedContainer::start);
+			platform.runSeconds(20, 30);
+			earlier.forEach(SimulatedContainer::delete);
+			platform.settle(() -> true);
+		});
+	}
+
+	@Test
 	void releaseThatHasAllVotesButNotAllPodsCanBeRolledBack() {
 		inKubernetes(4, 5, (platform, deployment) -> {
 			// The leader knows all new pods, and prefers no old standby for its zone.
@@ -204,6 +251,37 @@ class InstanceSimulationTests {
 			platform.runSeconds(50, 60);
 			assertThat(platform.voters()).hasSize(deployment.replicas).allMatch((pod) -> pod.release.equals(newer));
 			deployment.release = newer;
+		});
+	}
+
+	@Test
+	void releaseWithTooSmallAHeapHaltsBeforeItEndsTheLastVoter() {
+		inKubernetes(1, 4, (platform, deployment) -> {
+			platform.storeBytes = 1;
+			deployment.release = deployment.release.next();
+			platform.runSeconds(90, 100);
+			platform.storeBytes = 0;
+		});
+	}
+
+	@Test
+	void lastVoterFinishesACopyThatOutlastsItsStopTimeout() {
+		inKubernetes(1, 3, (platform, deployment) -> {
+			platform.dns.delay(Duration.ZERO, Duration.ZERO);
+			platform.copyTime = platform.seconds(35, 45);
+			deployment.release = deployment.release.next();
+		});
+	}
+
+	@Test
+	void onlyPodThatWaitsLongerThanTheDnsIsLateFindsItsReplacement() {
+		inKubernetes(1, 1, (platform, deployment) -> {
+			platform.reusesAddresses = false;
+			platform.stopTimeout = Duration.ofSeconds(45);
+			platform.dns.delay(SimulatedDns.MAX_DELAY, SimulatedDns.MAX_DELAY);
+			deployment.release = deployment.release.next();
+			deployment.settle();
+			platform.leader().container.delete();
 		});
 	}
 
@@ -364,6 +442,18 @@ class InstanceSimulationTests {
 			platform.abandonWrites();
 			deployment.settle();
 		});
+	}
+
+	/** Returns the stopped containers of the first of two clusters. */
+	private static List<SimulatedContainer> stopAndFoundAnother(SimulatedPlatform platform, int number) {
+		createContainers(platform, number);
+		List<SimulatedContainer> earlier = List.copyOf(platform.containers);
+		earlier.forEach((container) -> container.crash(Duration.ofHours(1)));
+		platform.abandonWrites();
+		platform.containers.clear();
+		createContainers(platform, 1);
+		platform.containers.addAll(earlier);
+		return earlier;
 	}
 
 	private static boolean isVoterIn(SimulatedNetwork.Disk disk, PeerId peer) {

@@ -1,6 +1,7 @@
 package io.submarine.cluster.internal.server.voters;
 
 import java.time.Duration;
+import java.util.Objects;
 import java.util.List;
 
 import io.submarine.cluster.ServerAddress;
@@ -14,8 +15,6 @@ import org.jspecify.annotations.Nullable;
  * only while its process runs.
  */
 final class SimulatedContainer {
-
-	static final Duration STOP_TIMEOUT = Duration.ofSeconds(30);
 
 	private static final long NEVER = Long.MAX_VALUE;
 
@@ -36,6 +35,8 @@ final class SimulatedContainer {
 	/** If set, its DNS answers as at this moment, for as long as the rules allow that. */
 	@Nullable Long cachedMillis;
 
+	boolean reachesDns = true;
+
 	private final SimulatedPlatform platform;
 
 	private final String name;
@@ -50,7 +51,8 @@ final class SimulatedContainer {
 
 	private long resumeMillis;
 
-	private long stopBeganMillis = NEVER;
+	/** {@code null} unless it was told to stop. */
+	private @Nullable StopDeadline stopDeadline;
 
 	private long drainedMillis;
 
@@ -116,8 +118,10 @@ final class SimulatedContainer {
 	}
 
 	private boolean hasStopped() {
-		return now() - this.stopBeganMillis >= STOP_TIMEOUT.toMillis() || (now() >= this.drainedMillis
-				&& this.server != null && !this.server.paused && this.server.driver.mayStop());
+		boolean copying = this.server != null && !this.server.driver.newcomers().isEmpty();
+		return Objects.requireNonNull(this.stopDeadline).hasPassed(this.platform.nanoTime(), copying)
+				|| (now() >= this.drainedMillis && this.server != null && !this.server.paused
+						&& this.server.driver.mayStop());
 	}
 
 	private void startServer() {
@@ -178,7 +182,7 @@ final class SimulatedContainer {
 	void stop() {
 		if (!isStopping()) {
 			note("is told to stop");
-			this.stopBeganMillis = now();
+			this.stopDeadline = new StopDeadline(this.platform.nanoTime(), this.platform.stopTimeout);
 			this.drainedMillis = inSeconds(0, 2);
 			this.startMillis = this.processRuns ? this.startMillis : NEVER;
 		}
@@ -187,7 +191,7 @@ final class SimulatedContainer {
 	/** Starts a container that has stopped, or is waiting for its restart. */
 	void start() {
 		if (!this.processRuns && !isDeleted()) {
-			this.stopBeganMillis = NEVER;
+			this.stopDeadline = null;
 			this.startMillis = Math.min(this.startMillis, inSeconds(0, 3));
 		}
 	}
@@ -203,7 +207,7 @@ final class SimulatedContainer {
 		note("loses its machine");
 		endProcess();
 		this.disk.log.clear();
-		this.stopBeganMillis = now();
+		this.stopDeadline = new StopDeadline(this.platform.nanoTime(), this.platform.stopTimeout);
 		this.removalMillis = now() + listed.toMillis();
 	}
 
@@ -212,7 +216,7 @@ final class SimulatedContainer {
 	}
 
 	boolean isStopping() {
-		return this.stopBeganMillis != NEVER;
+		return this.stopDeadline != null;
 	}
 
 	boolean isDeleted() {

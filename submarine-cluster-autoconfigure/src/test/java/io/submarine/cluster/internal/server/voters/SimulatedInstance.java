@@ -96,7 +96,8 @@ final class SimulatedInstance extends SimulatedNode {
 
 	@Override
 	public void lookUp(Consumer<List<ServerAddress>> found) {
-		List<ServerAddress> answer = this.platform.mishap(20) ? List.of() : this.platform.lookUp(this.container);
+		List<ServerAddress> answer = (this.platform.mishap(20) || !this.container.reachesDns) ? List.of()
+				: this.platform.lookUp(this.container);
 		this.loop.add(() -> found.accept(answer));
 	}
 

@@ -27,6 +27,12 @@ abstract class SimulatedNetwork<N extends SimulatedNode> implements Clock {
 
 	final Random random;
 
+	/** How much heap the entries take. */
+	long storeBytes;
+
+	/** How much heap the servers that start next have for them. */
+	long storeShare;
+
 	/** The newest process at each address, running or not. */
 	final Map<ServerAddress, N> servers = new TreeMap<>();
 

@@ -100,7 +100,7 @@ abstract class SimulatedNode implements VoterHost {
 		this.stored = !disk.log.isEmpty();
 		this.createdNanos = network.nanoTime();
 		long startedMillis = network.wallMillis();
-		this.reports = new ServerReports(address, DISK_SPACE, 0, () -> report(startedMillis),
+		this.reports = new ServerReports(address, DISK_SPACE, network.storeShare, () -> report(startedMillis),
 				(to, own, answer) -> network.exchange(this, to, own, answer), network);
 		this.driver = new VoterDriver(
 				new VoterDriver.Run(address, listed, false, false, Duration.ofSeconds(1), this.createdNanos, settings),
@@ -488,7 +488,8 @@ abstract class SimulatedNode implements VoterHost {
 
 	@Override
 	public Store store() {
-		return new Store(this.appliedWrite != null, (this.appliedWrite != null) ? this.appliedWrite.formatLevel : 0, 0);
+		return new Store(this.appliedWrite != null, (this.appliedWrite != null) ? this.appliedWrite.formatLevel : 0,
+				(this.appliedWrite != null) ? this.network.storeBytes : 0);
 	}
 
 	@Override

@@ -56,6 +56,9 @@ final class SimulatedPlatform extends SimulatedNetwork<SimulatedInstance> {
 	/** Among how many zones new containers are spread. */
 	int zones = 3;
 
+	/** How long an instance that stops waits for another one. */
+	Duration stopTimeout = Duration.ofSeconds(30);
+
 	/** How long a newcomer needs to get the data. */
 	Duration copyTime = Duration.ZERO;
 
@@ -109,7 +112,7 @@ final class SimulatedPlatform extends SimulatedNetwork<SimulatedInstance> {
 
 	InstanceSettings settings(SimulatedContainer container) {
 		return new InstanceSettings(NAME, this.voters, container.zone, this.ephemeral, HEARTBEAT_TIMEOUT,
-				SimulatedContainer.STOP_TIMEOUT, () -> lookUp(container));
+				this.stopTimeout, () -> lookUp(container));
 	}
 
 	List<ServerAddress> lookUp(SimulatedContainer asking) {

@@ -284,7 +284,8 @@ class ConsoleTests {
 		this.window.awaitText("[data-key='d:6060']", "Standby", "zone north");
 		this.window.awaitText("[data-key='e:6060']", "No vote");
 		this.window.takeScreenshot("degraded");
-		this.window.run("changes.peers.peers.push({ address: document.querySelector('cluster-console').status.self, voter: true, reachable: false })");
+		this.window.run(
+				"changes.peers.peers.push({ address: document.querySelector('cluster-console').status.self, voter: true, reachable: false })");
 		this.window.awaitText("[aria-label=Members]", "Unreachable");
 		this.window.run("changes.status = { status: 'READ_ONLY', quorum: { voters: 5, reachable: 2, needed: 3 } }");
 		this.window.awaitText(".verdict", "No quorum", "3 are needed");
