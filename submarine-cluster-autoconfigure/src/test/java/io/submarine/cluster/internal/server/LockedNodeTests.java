@@ -6,11 +6,14 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.Lock;
 
+import com.alipay.sofa.jraft.ReplicatorGroup;
 import com.alipay.sofa.jraft.core.NodeImpl;
+import com.alipay.sofa.jraft.util.ThreadId;
 import io.submarine.cluster.internal.protocol.CallReply;
 import io.submarine.cluster.internal.protocol.CallRequest;
 import io.submarine.cluster.internal.protocol.KeepAlive;
 import io.submarine.cluster.internal.protocol.Query;
+import io.submarine.cluster.internal.server.storage.RaftStorageFactory;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -48,6 +51,32 @@ class LockedNodeTests {
 			}
 			assertThat(TestClient.await(replies.get(0)).hasQuery()).isTrue();
 			assertThat(TestClient.await(replies.get(1)).hasKeepAlive()).isTrue();
+		}
+	}
+
+	@Test
+	void callerOfAReadDoesNotWaitForTheReplicatorOfAFollowerThatIsBehind() {
+		try (TestCluster cluster = new TestCluster(this.root, 3, TestCluster.STEADY).start()) {
+			JRaftClusterServer leader = cluster.leader();
+			JRaftClusterServer behind = cluster.followers().get(0);
+			ReplicatorGroup replicators = (ReplicatorGroup) ReflectionTestUtils.getField(leader.presentNode(),
+					NodeImpl.class, "replicatorGroup");
+			ThreadId replicator = replicators.getReplicator(behind.node().getNodeId().getPeerId());
+			behind.stop();
+			for (int entry = 0; entry < 4 * RaftStorageFactory.ENTRIES_IN_MEMORY; entry++) {
+				cluster.put("key", "v");
+			}
+			List<CompletableFuture<CallReply>> replies;
+			TestClient client = TestClient.of(leader);
+			replicator.lock();
+			try {
+				replies = TestClient.await(CompletableFuture
+					.supplyAsync(() -> List.of(client.send(TestClient.get("key", Query.Consistency.LINEARIZABLE)))));
+			}
+			finally {
+				replicator.unlock();
+			}
+			assertThat(TestClient.await(replies.get(0)).hasQuery()).isTrue();
 		}
 	}
 

@@ -85,6 +85,19 @@ final class DirectApply {
 	}
 
 	/**
+	 * Whether the node leads, and JRaft may read from disk for a follower. Called under
+	 * the node's lock.
+	 */
+	static boolean hasFollowerBehind(JRaftNode node) {
+		try {
+			return node.isLeader(false) && (API == null || !API.followersKeepUp(node));
+		}
+		catch (ReflectiveOperationException ex) {
+			throw new IllegalStateException(ex);
+		}
+	}
+
+	/**
 	 * Takes a task for JRaft's pool if this thread is in {@link #tryApply}, which runs it
 	 * after the node is unlocked.
 	 */

@@ -327,7 +327,9 @@ public final class RaftNode {
 	/**
 	 * Runs a task under the node's lock: now, or on another thread when the lock is free.
 	 * JRaft holds the lock while it writes a vote to disk or connects to dead peers. The
-	 * callers are the threads that receive what ends this, so they must not wait.
+	 * callers are the threads that receive what ends this, so they must not wait. A
+	 * heartbeat also needs the lock of its replicator, under which JRaft reads from disk
+	 * for a follower that is behind.
 	 */
 	private void whenUnlocked(Runnable task, Closure done) {
 		Runnable guarded = () -> {
@@ -338,8 +340,9 @@ public final class RaftNode {
 				done.run(new Status(RaftError.EINTERNAL, "%s", ex));
 			}
 		};
-		if (!this.node.tryReadLocked(guarded)) {
-			this.blocking.execute(() -> this.node.readLocked(guarded));
+		Runnable later = () -> this.blocking.execute(() -> this.node.readLocked(guarded));
+		if (!this.node.tryReadLocked(() -> (DirectApply.hasFollowerBehind(this.node) ? later : guarded).run())) {
+			later.run();
 		}
 	}
 
