@@ -28,13 +28,13 @@ import org.jspecify.annotations.Nullable;
  * <p>
  * The leader asks every instance for its report, and its question tells each one who
  * votes, and where. So a cluster with a leader needs no DNS, and a standby has one
- * connection. Only an instance without a leader asks all the others.
+ * connection. Only an instance that stays without a leader asks all the others.
  */
 final class InstanceStep extends VoterStep {
 
 	private static final String STANDBY = "this instance is a standby, and works as a client";
 
-	/** Until then only the voters are asked, because an election is over sooner. */
+	/** An election is usually over sooner. */
 	private static final long ELECTION_NANOS = TimeUnit.SECONDS.toNanos(2);
 
 	/** To cancel a copy takes longer than most copies do. */
@@ -221,10 +221,20 @@ final class InstanceStep extends VoterStep {
 		this.known = this.known.with(near, nanos).with(survey.answers().aliases().values(), nanos);
 		this.leaderNanos = led ? Long.valueOf(nanos) : this.leaderNanos;
 		boolean asksAll = this.leading || !survey.data().nodeStarted() || this.leaderNanos == null
-				|| nanos - this.leaderNanos > ELECTION_NANOS
-				|| (this.application.isLeaving() && (leader == null || leader.getLeaving()));
+				|| nanos - this.leaderNanos > electionNanos(reports.values());
 		this.asksAllNanos = asksAll ? Objects.requireNonNullElse(this.asksAllNanos, nanos) : null;
 		connect(asksAll ? this.known.contacts().keySet() : near);
+	}
+
+	/**
+	 * For how long an instance without a leader asks only the voters. If all instances
+	 * connect to each other, their handshakes take the processors from an election that
+	 * is slow already.
+	 */
+	private long electionNanos(Collection<ServerReport> reports) {
+		Set<Integer> running = InstanceRules.runningById(reports).keySet();
+		return Voters.of(lastVoters()).isQuorum((voter) -> running.contains(voter.getIdx()))
+				? Math.max(ELECTION_NANOS, this.settings.heartbeatTimeout().toNanos()) : ELECTION_NANOS;
 	}
 
 	/** Whether all instances have answered, are down, or have had enough time. */

@@ -265,6 +265,20 @@ class InstanceSimulationTests {
 	}
 
 	@Test
+	void standbysDoNotAllConnectToEachOtherWhenManyStopDuringASlowElection() {
+		inKubernetes(8, 8, (platform, deployment) -> {
+			platform.runSeconds(5, 6);
+			List<SimulatedInstance> standbys = platform.running().stream().filter(SimulatedNode::isClient).toList();
+			platform.delivers = (leader, follower) -> false;
+			platform.leader().stepDown();
+			deployment.replicas = 2;
+			platform.runSeconds(6, 8);
+			assertThat(standbys).hasSize(5).allSatisfy((standby) -> assertThat(standby.others).hasSize(3));
+			platform.delivers = (leader, follower) -> true;
+		});
+	}
+
+	@Test
 	void lastVoterFinishesACopyThatOutlastsItsStopTimeout() {
 		inKubernetes(1, 3, (platform, deployment) -> {
 			platform.dns.delay(Duration.ZERO, Duration.ZERO);
