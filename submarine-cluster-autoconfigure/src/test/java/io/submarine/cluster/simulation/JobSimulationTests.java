@@ -70,6 +70,8 @@ class JobSimulationTests {
 			disturb(simulation, start);
 		}
 		heal(simulation);
+		// An instance that is stopping ends its run, which would else cover the jump.
+		simulation.advance(Duration.ofSeconds(20));
 		// Past all that a clock which is ahead may have covered.
 		simulation.jumpTo(simulation.now().plusSeconds(2L * skew));
 		int before = simulation.starts("often").size();

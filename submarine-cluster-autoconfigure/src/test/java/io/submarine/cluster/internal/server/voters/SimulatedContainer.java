@@ -1,8 +1,8 @@
 package io.submarine.cluster.internal.server.voters;
 
 import java.time.Duration;
-import java.util.Objects;
 import java.util.List;
+import java.util.Objects;
 
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.server.voters.SimulatedNetwork.Disk;

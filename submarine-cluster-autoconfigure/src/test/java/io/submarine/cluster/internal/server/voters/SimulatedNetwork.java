@@ -27,11 +27,8 @@ abstract class SimulatedNetwork<N extends SimulatedNode> implements Clock {
 
 	final Random random;
 
-	/** How much heap the entries take. */
+	/** How much heap the entries take. Simulated servers have room for none. */
 	long storeBytes;
-
-	/** How much heap the servers that start next have for them. */
-	long storeShare;
 
 	/** The newest process at each address, running or not. */
 	final Map<ServerAddress, N> servers = new TreeMap<>();

@@ -100,7 +100,7 @@ abstract class SimulatedNode implements VoterHost {
 		this.stored = !disk.log.isEmpty();
 		this.createdNanos = network.nanoTime();
 		long startedMillis = network.wallMillis();
-		this.reports = new ServerReports(address, DISK_SPACE, network.storeShare, () -> report(startedMillis),
+		this.reports = new ServerReports(address, DISK_SPACE, 0, () -> report(startedMillis),
 				(to, own, answer) -> network.exchange(this, to, own, answer), network);
 		this.driver = new VoterDriver(
 				new VoterDriver.Run(address, listed, false, false, Duration.ofSeconds(1), this.createdNanos, settings),
@@ -363,6 +363,11 @@ abstract class SimulatedNode implements VoterHost {
 		}
 		if (!voters.previous().isEmpty()) {
 			return this.disk.log.add(new Entry(this.disk.term, Voters.of(voters.current())));
+		}
+		if (!voters.current().contains(this.peer)) {
+			// As in JRaft, if it was elected in the middle of its own removal.
+			stepDown();
+			return false;
 		}
 		Change present = this.change;
 		if (present != null) {
