@@ -40,6 +40,8 @@ final class InstanceStep extends VoterStep {
 	/** To cancel a copy takes longer than most copies do. */
 	private static final long SHORT_COPY_NANOS = TimeUnit.SECONDS.toNanos(2);
 
+	private static final long STOP_SPREAD_NANOS = TimeUnit.SECONDS.toNanos(1);
+
 	private final InstanceSettings settings;
 
 	private KnownInstances known;
@@ -479,8 +481,11 @@ final class InstanceStep extends VoterStep {
 			Map<ServerAddress, ServerReport> sinceChange = recent(survey, this.changedNanos);
 			sinceChange.values().retainAll(reports);
 			boolean failed = this.attempt != null && !this.attempt.failure().isEmpty();
-			changeTo(informed ? rules(survey, sinceChange.values()).next(self, failed ? survey.random() : null) : null,
-					rules.successor(self));
+			List<PeerId> next = informed
+					? rules(survey, sinceChange.values()).next(self, failed ? survey.random() : null) : null;
+			if (next == null || next.contains(self) || knowsWhoElseStops()) {
+				changeTo(next, rules.successor(self));
+			}
 		}
 		else if (!this.before.newcomers().isEmpty() && rules.isRemovalUrgent()
 				&& this.now.nanos() - this.before.proposedNanos() > SHORT_COPY_NANOS) {
@@ -497,6 +502,14 @@ final class InstanceStep extends VoterStep {
 			.filter(Objects::nonNull)
 			.collect(Collectors.joining(". "));
 		return reasons.isEmpty() ? null : reasons;
+	}
+
+	/**
+	 * Instances that are stopped together notice that a moment apart. A hand-over to one
+	 * of them would be a needless election, just when all are busy.
+	 */
+	private boolean knowsWhoElseStops() {
+		return this.asksAllNanos != null && this.now.nanos() - this.asksAllNanos >= STOP_SPREAD_NANOS;
 	}
 
 	private InstanceRules rules(Survey survey, Collection<ServerReport> reports) {

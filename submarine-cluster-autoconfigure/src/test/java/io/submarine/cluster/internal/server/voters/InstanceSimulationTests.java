@@ -279,6 +279,21 @@ class InstanceSimulationTests {
 	}
 
 	@Test
+	void leaderDoesNotHandOverToAVoterThatIsStoppedAMomentLater() {
+		inKubernetes(5, 5, (platform, deployment) -> {
+			SimulatedInstance leader = platform.leader();
+			List<SimulatedContainer> voters = platform.voters();
+			long term = leader.disk.term;
+			leader.container.delete();
+			platform.run(Duration.ofMillis(500));
+			voters.forEach(SimulatedContainer::delete);
+			platform.runUntil("another one leads",
+					() -> platform.findLeader() != null && platform.leader().disk.term > term);
+			assertThat(platform.leader().container).isNotIn(voters);
+		});
+	}
+
+	@Test
 	void lastVoterFinishesACopyThatOutlastsItsStopTimeout() {
 		inKubernetes(1, 3, (platform, deployment) -> {
 			platform.dns.delay(Duration.ZERO, Duration.ZERO);
