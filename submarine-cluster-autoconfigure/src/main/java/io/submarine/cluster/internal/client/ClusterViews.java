@@ -175,12 +175,12 @@ final class ClusterViews {
 			case STARTING, STOPPED ->
 				view(ClusterStatus.STARTING, answer, router, "server %s is starting or stopping".formatted(server));
 			case UNAVAILABLE -> view(status, answer, router, "server %s is not available".formatted(server));
-			case READ_ONLY -> view((leads || this.settings
-				.readsWithoutQuorum()) ? status : ClusterStatus.UNAVAILABLE, answer, router, leads
-						? "the leader %s accepts no changes".formatted(server)
-						: ("server %s has no leader: half or more of the servers are down, overloaded or unreachable;"
-								+ " start them, or check the network")
-							.formatted(server));
+			case READ_ONLY ->
+				view((leads || this.settings.readsWithoutQuorum()) ? status : ClusterStatus.UNAVAILABLE, answer, router,
+						leads ? "the leader %s accepts no changes".formatted(server)
+								: ("server %s has no leader: half or more of the servers are down, overloaded"
+										+ " or unreachable; start them, or check the network")
+									.formatted(server));
 		};
 	}
 
