@@ -16,16 +16,11 @@ final class InstanceFaults {
 
 	private static final int MAX_INSTANCES = 5;
 
-	private static final long OPERATOR_MILLIS = 3_000;
-
 	private final SimulatedPlatform platform;
 
 	private final Random random;
 
 	private boolean removedContainer;
-
-	/** When the operator last had no reason to recover, or waited for a container. */
-	private long incompleteMillis;
 
 	InstanceFaults(SimulatedPlatform platform) {
 		this.platform = platform;
@@ -108,11 +103,6 @@ final class InstanceFaults {
 		containers.forEach(SimulatedContainer::start);
 		if (!this.removedContainer || !containers.stream()
 			.allMatch((container) -> container.server != null && !container.server.paused && !container.isStopping())) {
-			this.incompleteMillis = this.platform.wallMillis();
-		}
-		// To recover gives up the voters that the last look-up lacks. An operator who has
-		// just started one does not act on the advice from before that.
-		if (this.platform.wallMillis() - this.incompleteMillis < OPERATOR_MILLIS) {
 			return;
 		}
 		for (SimulatedInstance server : this.platform.running()) {
