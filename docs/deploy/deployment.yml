@@ -75,6 +75,8 @@ spec:
             - --submarine.server.addr=dns:workbench-cluster.$(POD_NAMESPACE).svc
             # A pod that has left the name never returns with its disk.
             - --submarine.cluster.ephemeral=true
+            # Longer than the DNS caches an answer, which may be about former pods with the same addresses.
+            - --submarine.cluster.bootstrap-delay=40s
             # New voters are taken from different nodes.
             - --submarine.cluster.zone=$(NODE_NAME)
             - --submarine.cluster.security.secret-file=/etc/workbench-cluster/secret

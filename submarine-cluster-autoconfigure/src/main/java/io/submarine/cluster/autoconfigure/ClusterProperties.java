@@ -29,6 +29,9 @@ import org.springframework.util.unit.DataSize;
  * @param ephemeral Whether an instance that has left the DNS name never returns with its
  * disk, as in a Kubernetes Deployment. The remaining instances then continue without a
  * majority that is gone.
+ * @param bootstrapDelay With a DNS name: time for which all instances must have run
+ * before they begin or recover a cluster. With the longest time for which the DNS caches
+ * an answer, an instance never mistakes a former owner of its address for itself.
  * @param bindAddress Address that the cluster port listens on, without a port; by default
  * the host of this server's address in the server list, and all interfaces with a DNS
  * name.
@@ -45,7 +48,7 @@ import org.springframework.util.unit.DataSize;
  * it, this server hands over leadership; below half of it, it rejects writes.
  * @param awaitQuorum Maximum time that the application waits for a leader at startup
  * before it fails to start; 0 to not wait. An instance under a DNS name always waits for
- * up to two heartbeat timeouts, but then starts without a leader.
+ * up to two heartbeat timeouts and the bootstrap delay, but then starts without a leader.
  * @param onQuorumLoss What to do while the quorum is lost: 'degrade' allows local reads,
  * 'refuse' rejects all calls.
  * @param operationTimeout Default timeout of a call.
@@ -74,15 +77,16 @@ import org.springframework.util.unit.DataSize;
 @ConfigurationProperties(ClusterProperties.PREFIX)
 record ClusterProperties(@DefaultValue("true") boolean enabled, @DefaultValue("auto") Role role, @Nullable String self,
 		@DefaultValue("3") int voters, @Nullable String zone, @DefaultValue("false") boolean ephemeral,
-		@Nullable String bindAddress, @Nullable Path dataDir, @Nullable Path restoreFrom, @Nullable String environment,
-		@Nullable String untestedJraftVersion, @DefaultValue("256MB") DataSize minFreeDisk,
-		@DefaultValue("0") Duration awaitQuorum, @DefaultValue("degrade") OnQuorumLoss onQuorumLoss,
-		@DefaultValue("5s") Duration operationTimeout, @DefaultValue("700ms") Duration electionTimeout,
-		@Nullable Duration stallTimeout, @DefaultValue("3s") Duration heartbeatInterval,
-		@DefaultValue("9s") Duration heartbeatTimeout, @DefaultValue List<String> caches, @DefaultValue Member member,
-		@DefaultValue Discovery discovery, @DefaultValue Feed feed, @DefaultValue Server server,
-		@DefaultValue Events events, @DefaultValue Jobs jobs, @DefaultValue Client client,
-		@DefaultValue Metadata metadata, @DefaultValue RetryQueue retryQueue, @DefaultValue Security security) {
+		@DefaultValue("0") Duration bootstrapDelay, @Nullable String bindAddress, @Nullable Path dataDir,
+		@Nullable Path restoreFrom, @Nullable String environment, @Nullable String untestedJraftVersion,
+		@DefaultValue("256MB") DataSize minFreeDisk, @DefaultValue("0") Duration awaitQuorum,
+		@DefaultValue("degrade") OnQuorumLoss onQuorumLoss, @DefaultValue("5s") Duration operationTimeout,
+		@DefaultValue("700ms") Duration electionTimeout, @Nullable Duration stallTimeout,
+		@DefaultValue("3s") Duration heartbeatInterval, @DefaultValue("9s") Duration heartbeatTimeout,
+		@DefaultValue List<String> caches, @DefaultValue Member member, @DefaultValue Discovery discovery,
+		@DefaultValue Feed feed, @DefaultValue Server server, @DefaultValue Events events, @DefaultValue Jobs jobs,
+		@DefaultValue Client client, @DefaultValue Metadata metadata, @DefaultValue RetryQueue retryQueue,
+		@DefaultValue Security security) {
 
 	static final String PREFIX = "submarine.cluster";
 

@@ -108,7 +108,7 @@ final class EngineSettings {
 		}
 		return new InstanceSettings(dnsName, this.properties.voters(),
 				Objects.requireNonNullElse(this.properties.zone(), ""), this.properties.ephemeral(),
-				this.properties.heartbeatTimeout(), stopTimeout,
+				this.properties.bootstrapDelay(), this.properties.heartbeatTimeout(), stopTimeout,
 				() -> InstanceRole.withSelf(InstanceRole.ofSameFamily(HostNames.instances(dnsName), self), self,
 						bind(self), LocalAddresses.ofThisMachine()));
 	}

@@ -131,7 +131,7 @@ final class InstanceRole {
 	static void warnOfMistakes(ClusterName name, ProcessRole role, ClusterProperties properties,
 			Environment environment) {
 		if (!role.byName()) {
-			List<String> unused = Stream.of("voters", "zone", "ephemeral")
+			List<String> unused = Stream.of("voters", "zone", "ephemeral", "bootstrap-delay")
 				.map(name::property)
 				.filter(environment::containsProperty)
 				.toList();

@@ -57,6 +57,14 @@ class DnsNameTests {
 	}
 
 	@Test
+	void clusterDoesNotBeginDuringTheBootstrapDelay() {
+		instance("submarine.cluster.bootstrap-delay=10m", "submarine.cluster.heartbeat-interval=100ms",
+				"submarine.cluster.heartbeat-timeout=1500ms", "submarine.cluster.await-quorum=12s")
+			.run((context) -> assertThat(context).getFailure()
+				.hasStackTraceContaining("when each has run for 600 s (submarine.cluster.bootstrap-delay)"));
+	}
+
+	@Test
 	void instanceOnKubernetesIsAskedWhetherItsDiskLasts(CapturedOutput output) {
 		instance("spring.main.cloud-platform=kubernetes", "submarine.cluster.ephemeral=false",
 				"submarine.cluster.await-quorum=1ms")
@@ -72,6 +80,7 @@ class DnsNameTests {
 			submarine.server.addr=dns:///shop   | is not a DNS name
 			submarine.server.addr=dns:          | is not a DNS name
 			submarine.cluster.voters=0          | voters is 0, must be between 1 and 9
+			submarine.cluster.bootstrap-delay=40 | bootstrap-delay is PT0.04S, must be 0 or between 1s and 10m
 			submarine.cluster.restore-from=.    | restore only a backup file
 			""")
 	void wrongSettingFailsTheStart(String property, String message) {

@@ -168,6 +168,8 @@ final class ServerRuntime {
 	/** The end of the log in the data directory that is to be restored; else 0. */
 	private final LogId restoredEnd;
 
+	private final long restoredDataSet;
+
 	private final RaftStateMachine stateMachine;
 
 	private ServerRuntime(ServerSettings settings, TransportSettings transport, ClusterService service,
@@ -226,8 +228,12 @@ final class ServerRuntime {
 		this.transfer = new LeadershipTransfer(this.address, this.node, this.reports, this.threads.timer,
 				settings.electionTimeout());
 		Path old = settings.restoreFrom();
-		this.restoredEnd = (old != null && !identity.instance() && Files.isDirectory(old) && !this.directory.hasData())
-				? OldDirectory.end(old, settings.cluster()) : new LogId();
+		OldDirectory.Replaced kept = (identity.instance() && !this.directory.hasData())
+				? OldDirectory.replaced(settings.dataDirectory(), identity) : null;
+		this.restoredDataSet = (kept != null) ? kept.dataSet() : 0;
+		this.restoredEnd = (kept != null) ? kept.end()
+				: (old != null && !identity.instance() && Files.isDirectory(old) && !this.directory.hasData())
+						? OldDirectory.end(old, settings.cluster()) : new LogId();
 		// With port 0, the files name the port of the first run.
 		boolean freePort = settings.self().port() == 0;
 		VoterDriver.Run run = new VoterDriver.Run(this.address,
@@ -379,6 +385,7 @@ final class ServerRuntime {
 
 	private ServerReport report() {
 		return this.voters.report()
+			.setRestoreDataSet(this.restoredDataSet)
 			.setRestoreTerm(this.restoredEnd.getTerm())
 			.setRestoreIndex(this.restoredEnd.getIndex())
 			.setStartedMillis(this.startedMillis)

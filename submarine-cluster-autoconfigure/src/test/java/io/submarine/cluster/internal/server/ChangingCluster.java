@@ -136,7 +136,8 @@ final class ChangingCluster implements BeforeEachCallback, AfterEachCallback {
 		return start(name,
 				settings(name, String.valueOf(name)).restoreFrom(backup)
 					.instance(new InstanceSettings(new ServerAddress("instances", 1), 3, "zone-" + name, this.ephemeral,
-							Duration.ofMillis(1500), Duration.ofSeconds(20), () -> addresses(this.named))));
+							Duration.ZERO, Duration.ofMillis(1500), Duration.ofSeconds(20),
+							() -> addresses(this.named))));
 	}
 
 	private ServerSettings.Builder settings(char name, String list) {

@@ -126,8 +126,8 @@ class InstancesTests {
 		Duration stopTimeout = Duration.ofSeconds(5);
 		this.cluster.customizer = (usual) -> usual.customizeNodeOptions(faults::install)
 			.stallTimeout(Duration.ofMinutes(1))
-			.instance(new InstanceSettings(new ServerAddress("instances", 1), 3, "", true, Duration.ofMillis(1500),
-					stopTimeout, () -> this.cluster.addresses(this.cluster.named)));
+			.instance(new InstanceSettings(new ServerAddress("instances", 1), 3, "", true, Duration.ZERO,
+					Duration.ofMillis(1500), stopTimeout, () -> this.cluster.addresses(this.cluster.named)));
 		begin("a");
 		this.cluster.named = "ab";
 		JRaftClusterServer successor = this.cluster.startInstance('b', null);
@@ -228,6 +228,30 @@ class InstancesTests {
 		assertThat(this.cluster.has('a', "first")).isTrue();
 		assertThat(this.cluster.has('a', "second")).isTrue();
 		assertThat(this.cluster.server('a').dataDiscarded()).isOne();
+	}
+
+	@Test
+	void instanceThatHasGivenUpItsDataContinuesWithItIfTheRecoveredOneIsLost() throws IOException {
+		begin("ab");
+		this.cluster.stop("a");
+		this.cluster.unname("a");
+		this.cluster.awaitWaiting('b', "call 'recover'");
+		this.cluster.server('b').recover(List.of());
+		this.cluster.awaitVoters("b");
+		Files.createDirectory(this.cluster.directory('a').resolve("before-half-deleted"));
+		// Their applications are not ready, so they get no copy.
+		this.cluster.named = "abc";
+		this.cluster.startInstance('a', null);
+		this.cluster.startInstance('c', null);
+		this.cluster.awaitWaiting('b', "<a> gets a vote when");
+		this.cluster.wipe("b");
+		this.cluster.unname("b");
+		this.cluster.awaitWaiting('c', "call 'recover' of the cluster endpoint at <a>");
+		this.cluster.awaitWaiting('a', "call 'recover' of the cluster endpoint at <a>");
+		this.cluster.server('a').recover(List.of());
+		this.cluster.server('c').applicationReady();
+		this.cluster.awaitVoters("ac");
+		assertThat(this.cluster.has('c', "first")).isTrue();
 	}
 
 	@Test
@@ -345,8 +369,9 @@ class InstancesTests {
 		this.cluster.named = "";
 		begin("b");
 		Path obstacle = Files.createDirectories(this.cluster.directory('b').resolve("environment/obstacle"));
-		this.cluster.customizer = (usual) -> usual.instance(new InstanceSettings(new ServerAddress("instances", 1), 3,
-				"", false, Duration.ofMillis(1500), Duration.ofSeconds(20), () -> this.cluster.addresses("a")));
+		this.cluster.customizer = (usual) -> usual
+			.instance(new InstanceSettings(new ServerAddress("instances", 1), 3, "", false, Duration.ZERO,
+					Duration.ofMillis(1500), Duration.ofSeconds(20), () -> this.cluster.addresses("a")));
 		this.cluster.startInstance('a', null);
 		this.cluster.awaitVoters("a");
 		this.cluster.named = "ab";
@@ -361,7 +386,7 @@ class InstancesTests {
 	void clusterBeginsAlthoughEverySecondLookUpFails() {
 		AtomicInteger lookUps = new AtomicInteger();
 		this.cluster.customizer = (usual) -> usual.instance(new InstanceSettings(new ServerAddress("instances", 1), 3,
-				"", false, Duration.ofSeconds(6), Duration.ofSeconds(20),
+				"", false, Duration.ZERO, Duration.ofSeconds(6), Duration.ofSeconds(20),
 				() -> this.cluster.addresses((lookUps.incrementAndGet() % 2 == 0) ? "" : "a")));
 		this.cluster.startInstances("a");
 		this.cluster.awaitVoters("a");
@@ -370,7 +395,7 @@ class InstancesTests {
 	@Test
 	void clusterBeginsAlthoughEachLookUpTakesFiveSeconds() {
 		this.cluster.customizer = (usual) -> usual.instance(new InstanceSettings(new ServerAddress("instances", 1), 3,
-				"", false, Duration.ofSeconds(9), Duration.ofSeconds(20),
+				"", false, Duration.ZERO, Duration.ofSeconds(9), Duration.ofSeconds(20),
 				() -> CompletableFuture
 					.supplyAsync(() -> this.cluster.addresses("a"),
 							CompletableFuture.delayedExecutor(5200, TimeUnit.MILLISECONDS))

@@ -44,7 +44,7 @@ public final class ProductServer {
 				ServerSettings
 					.builder(ProductClient.CLUSTER, self, instance ? List.of(self) : peers, Path.of(arguments[2]))
 					.instance(instance ? new InstanceSettings(new ServerAddress("instances", 1), peers.size(), "",
-							false, Duration.ofSeconds(9), Duration.ZERO, () -> peers) : null)
+							false, Duration.ZERO, Duration.ofSeconds(9), Duration.ZERO, () -> peers) : null)
 					.writes(writes())
 					.build(),
 				new TransportSettings(limits(), LinkSettings.DEFAULT, Secured.transport().security(), distance()));

@@ -251,14 +251,17 @@ public final class DataDirectory implements AutoCloseable {
 	/**
 	 * Makes the stopped server the only voter of a new data set.
 	 * @param replaces its own data set, and others
-	 * @param withoutLog the state with which it begins if it has no data
+	 * @param withoutLog the state with which it begins if it has no data, and has moved
+	 * none aside
 	 * @return the state that it has found
 	 */
 	public ClusterState recover(List<Long> replaces, Supplier<ClusterState> withoutLog) {
 		refuseIfDiverged();
 		IdentityFile identity = IdentityFile.read(this.root);
 		this.hasData = hasLog();
-		ClusterState state = this.hasData ? read(identity, new SnapshotFiles(identity.cluster())) : withoutLog.get();
+		OldDirectory.Replaced kept = this.hasData ? null : OldDirectory.replaced(this.root, identity);
+		ClusterState state = this.hasData ? read(identity, new SnapshotFiles(identity.cluster()))
+				: (kept != null) ? kept.state(identity.cluster()) : withoutLog.get();
 		IdentityFile recovered = identity.recovered(replaces);
 		replace(recovered, state.restored(recovered.dataSet(), Clock.SYSTEM.wallMillis()));
 		return state;

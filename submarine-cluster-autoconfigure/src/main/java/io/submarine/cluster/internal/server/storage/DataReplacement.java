@@ -33,6 +33,8 @@ final class DataReplacement {
 
 	static final String FOLDER = "next";
 
+	static final String OLD_PREFIX = "before-";
+
 	/** The identity is moved last: while it is in the folder, there is work left. */
 	static final List<String> FILES = List.of(DataDirectory.META, DataDirectory.LOG, DataDirectory.SNAPSHOT,
 			IdentityFile.NAME);
@@ -109,7 +111,7 @@ final class DataReplacement {
 	static Path oldFolder(Path root) throws IOException {
 		Path next = root.resolve(FOLDER);
 		Instant time = Files.getLastModifiedTime(next.resolve(IdentityFile.NAME)).toInstant();
-		return root.resolve("before-%s-%s".formatted(TIME.format(time), IdentityFile.read(next).id()));
+		return root.resolve(OLD_PREFIX + TIME.format(time) + "-" + IdentityFile.read(next).id());
 	}
 
 	private static void move(String name, Path from, Path to) throws IOException {

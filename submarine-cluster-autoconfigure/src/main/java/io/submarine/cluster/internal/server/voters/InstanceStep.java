@@ -447,8 +447,13 @@ final class InstanceStep extends VoterStep {
 		if (rollCall.canBeElected(first, isThis ? this.voters : Voters.of(peers(first.getVotersList())))) {
 			return "most voters answer, and are electing a leader";
 		}
-		if (first.getLeaving() && !first.getHasData()) {
+		if (first.getLeaving() && RollCall.storedDataSet(first) == 0) {
 			return "all instances are stopping";
+		}
+		// The data of one that stops would end during the delay.
+		if (!first.getLeaving() && !rollCall.isBootstrapDelayOver()) {
+			return "no instance has a leader: they go on when each has run for %s s (submarine.cluster.bootstrap-delay)"
+				.formatted(this.settings.bootstrapDelay().toSeconds());
 		}
 		if (rollCall.dataSets().isEmpty()) {
 			return null;

@@ -40,10 +40,10 @@ final class RollCall {
 	static final long AFTER_CHANGE_NANOS = DNS_DELAY_NANOS + TimeUnit.SECONDS.toNanos(5);
 
 	/** The identifier of a data set grows with the time of its beginning. */
-	private static final Comparator<ServerReport> BY_LOG = Comparator.comparing(ServerReport::getHasData)
+	private static final Comparator<ServerReport> BY_LOG = Comparator.comparingLong(RollCall::storedDataSet)
+		.thenComparingLong((report) -> report.getHasData() ? report.getLastLogTerm() : report.getRestoreTerm())
+		.thenComparingLong((report) -> report.getHasData() ? report.getLastLogIndex() : report.getRestoreIndex())
 		.thenComparingLong(ServerReport::getDataSet)
-		.thenComparingLong(ServerReport::getLastLogTerm)
-		.thenComparingLong(ServerReport::getLastLogIndex)
 		.thenComparing((report) -> report.getVotersList().contains(PeerIds.of(report).toString()))
 		.thenComparing((report) -> !report.getLeaving())
 		.thenComparing(ServerReport::getRestores)
@@ -171,6 +171,24 @@ final class RollCall {
 	/** A holder trusts its lock for two thirds of the heartbeat timeout. */
 	boolean hasLasted(Attendance attendance) {
 		return this.now - attendance.sinceNanos >= this.settings.heartbeatTimeout().toNanos() * 2 / 3;
+	}
+
+	/**
+	 * Whether all instances had run for the bootstrap delay when the name was looked up.
+	 * If the answer is no older than that, it lists these instances, and not former ones
+	 * with the same addresses, whose cluster may live on elsewhere.
+	 */
+	boolean isBootstrapDelayOver() {
+		long needed = this.settings.bootstrapDelay().plusNanos(this.now - this.known.lookedUpNanos()).toMillis();
+		return this.settings.bootstrapDelay().isZero()
+				|| this.reports.stream().allMatch((report) -> report.getUptimeMillis() >= needed);
+	}
+
+	/**
+	 * The data set of its log, or of the one that it has moved aside; 0 without either.
+	 */
+	static long storedDataSet(ServerReport report) {
+		return report.getHasData() ? report.getDataSet() : report.getRestoreDataSet();
 	}
 
 	/** Whether all logs can be compared. A node is locked while it asks for votes. */

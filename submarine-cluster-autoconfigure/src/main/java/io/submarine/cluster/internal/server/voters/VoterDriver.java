@@ -490,6 +490,7 @@ public final class VoterDriver {
 		if (settings != null && instance != null) {
 			report.setName(settings.name().toString())
 				.setZone(settings.zone())
+				.setUptimeMillis(TimeUnit.NANOSECONDS.toMillis(this.clock.nanoTime() - this.run.createdNanos()))
 				.setNodeRunning(data.nodeStarted())
 				.setReady(instance.application() == InstanceState.Application.READY)
 				.setLeaving(instance.application().isLeaving())
@@ -532,7 +533,8 @@ public final class VoterDriver {
 	}
 
 	/**
-	 * Checks whether this server may continue the cluster alone. Waits for new reports.
+	 * Checks whether this server may continue the cluster alone. Waits for new reports,
+	 * and for the DNS.
 	 * @return why not; {@code null} if it may
 	 */
 	public @Nullable String recoveryRefusal(Collection<ServerAddress> lost) {
@@ -543,21 +545,42 @@ public final class VoterDriver {
 		if (diskProblem != null) {
 			return "a recovery needs disk space for a copy of the data: " + diskProblem;
 		}
+		long called = this.clock.nanoTime();
+		lookUp();
+		while (!hasLookedUpSince(called) && this.clock.nanoTime() - called < RollCall.LOOK_UP_VALID_NANOS) {
+			LockSupport.parkNanos(POLL_NANOS);
+		}
 		Map<ServerAddress, ServerReport> recent = awaitNewReports();
 		for (int round = 1; round < RECOVERY_ROUNDS && recent.values().stream().anyMatch(Recovery::lacksLog); round++) {
 			LockSupport.parkNanos(POLL_NANOS);
 			recent = awaitNewReports();
 		}
-		return recoveryRefusal(lost, recent);
+		return recoveryRefusal(lost, recent, called);
 	}
 
-	@Nullable String recoveryRefusal(Collection<ServerAddress> lost, Map<ServerAddress, ServerReport> recent) {
+	/** A voter with the last writes may have started since the last look-up. */
+	void lookUp() {
+		if (this.run.instance() != null) {
+			long now = this.clock.nanoTime();
+			this.host.lookUp((found) -> step(new Observation.LookedUp(found, now)));
+		}
+	}
+
+	private boolean hasLookedUpSince(long nanos) {
+		InstanceState instance = this.state.instance();
+		return instance == null || (instance.known().named() != null && instance.known().lookedUpNanos() - nanos >= 0);
+	}
+
+	@Nullable String recoveryRefusal(Collection<ServerAddress> lost, Map<ServerAddress, ServerReport> recent, long calledNanos) {
 		Voters voters = readVoters();
 		if (this.run.instance() != null) {
 			ServerReports.Answers answers = this.reports.answers();
 			down().forEach(recent::remove);
 			recent.put(this.run.address(), answers.own());
-			return rollCall(this.state, answers, recent).refusal(voters, lost);
+			boolean informed = hasLookedUpSince(calledNanos);
+			String refusal = rollCall(this.state, answers, recent).refusal(voters, lost);
+			return (refusal != null || informed) ? refusal
+					: "the DNS does not answer, and a voter may just have started: try again";
 		}
 		return Recovery.refusal(Objects.requireNonNull(recent.get(this.run.address())),
 				this.state.rules(voters, this.host.store(), recent), recent.values(), lost);

@@ -25,7 +25,7 @@ final class InstanceFaults {
 	InstanceFaults(SimulatedPlatform platform) {
 		this.platform = platform;
 		this.random = platform.random;
-		platform.misleadsNewPods = false;
+		platform.misleadsNewPods = !platform.bootstrapDelay.isZero();
 		platform.voters = platform.pick(List.of(1, 2, 3, 3, 3, 3, 3, 5));
 		platform.copyTime = this.random.nextBoolean() ? Duration.ZERO : platform.seconds(0, 8);
 	}

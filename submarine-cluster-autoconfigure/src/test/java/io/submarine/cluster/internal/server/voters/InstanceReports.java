@@ -18,8 +18,8 @@ final class InstanceReports {
 	private final Map<ServerAddress, ServerReport.Builder> reports = new TreeMap<>();
 
 	static InstanceSettings settings(int voters) {
-		return new InstanceSettings(new ServerAddress("shop", 1), voters, "", true, Duration.ofSeconds(9),
-				Duration.ofSeconds(30), List::of);
+		return new InstanceSettings(new ServerAddress("shop", 1), voters, "", true, Duration.ZERO,
+				Duration.ofSeconds(9), Duration.ofSeconds(30), List::of);
 	}
 
 	static PeerId peer(char name) {

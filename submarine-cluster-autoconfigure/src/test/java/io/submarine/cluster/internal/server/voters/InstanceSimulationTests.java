@@ -51,6 +51,14 @@ class InstanceSimulationTests {
 	}
 
 	@Test
+	void podsWithABootstrapDelayAreSafeAlsoWhenTheDnsShowsThemOnlyThemselves() {
+		simulate(SEEDS_OF_SCENARIO, true, (platform) -> {
+			platform.bootstrapDelay = SimulatedDns.MAX_DELAY;
+			new InstanceFaults(platform).inKubernetes();
+		});
+	}
+
+	@Test
 	void containersAreSafeUnderFaultsAndSettleAfterThem() {
 		simulate(SEEDS, false, (platform) -> new InstanceFaults(platform).inCompose());
 	}
@@ -450,7 +458,95 @@ class InstanceSimulationTests {
 		});
 	}
 
-	/** The limit of the rules: such a pod cannot tell that it is not the first. */
+	@Test
+	void recoveryIsRefusedIfAVoterHasJustStarted() {
+		inCompose(2, 2, (platform) -> {
+			SimulatedContainer returning = platform.containers.get(0);
+			SimulatedInstance survivor = Objects.requireNonNull(platform.containers.get(1).server);
+			returning.crash(Duration.ofSeconds(20));
+			platform.runSeconds(15, 16);
+			assertThat(platform.recoveryRefusal(survivor, List.of())).isNull();
+			survivor.container.reachesDns = false;
+			assertThat(platform.recoveryRefusal(survivor, List.of())).startsWith("the DNS does not answer");
+			platform.cutOff(survivor.container);
+			platform.runUntil("it has started", returning::runs);
+			survivor.container.reachesDns = true;
+			assertThat(platform.recoveryRefusal(survivor, List.of()))
+				.contains("do not answer are [" + returning.address);
+			platform.cutOff();
+		});
+	}
+
+	@Test
+	void survivorContinuesWithTheFilesThatItHasMovedAsideIfTheRecoveredPodIsLost() {
+		simulate(SEEDS_OF_SCENARIO, true, (platform) -> {
+			platform.voters = 5;
+			SimulatedDeployment deployment = new SimulatedDeployment(platform, 5);
+			deployment.settle();
+			platform.runSeconds(2, 3);
+			platform.copyTime = Duration.ofMinutes(1);
+			platform.shuffledVoters().subList(0, 3).forEach((pod) -> pod.loseMachine(Duration.ZERO));
+			platform.runUntil("a survivor has given up its data", () -> platform.findLeader() != null
+					&& platform.containers.stream().anyMatch((pod) -> pod.disk.movedAside != null));
+			SimulatedNetwork.Entry first = platform.leader().disk.log.get(0);
+			platform.leader().container.loseMachine(Duration.ZERO);
+			platform.copyTime = Duration.ZERO;
+			deployment.settle();
+			assertThat(platform.leader().disk.log).contains(first);
+		});
+	}
+
+	@Test
+	void bootstrapDelayKeepsPodsThatFindOnlyTheirReusedAddressesFromFounding() {
+		inKubernetes(1, 2, (platform, deployment) -> {
+			platform.bootstrapDelay = SimulatedDns.MAX_DELAY;
+			platform.dns.delay(Duration.ZERO, Duration.ZERO);
+			platform.reusesAddresses = false;
+			deployment.maxSurge = 2;
+			deployment.release = deployment.release.next();
+			deployment.settle();
+			platform.reusesAddresses = true;
+			platform.dns.delay(SimulatedDns.MAX_DELAY, SimulatedDns.MAX_DELAY);
+			platform.cutOff(platform.containers.toArray(SimulatedContainer[]::new));
+			deployment.replicas *= 2;
+			platform.runSeconds(60, 70);
+			platform.cutOff();
+		});
+	}
+
+	@Test
+	void bootstrapDelayKeepsAPodThatHasForgottenTheFounderFromFounding() {
+		simulate(SEEDS_OF_SCENARIO, true, (platform) -> {
+			platform.bootstrapDelay = SimulatedDns.MAX_DELAY;
+			SimulatedContainer early = platform.create(Release.FIRST);
+			platform.round();
+			early.cachedMillis = platform.wallMillis();
+			platform.create(Release.FIRST);
+			platform.runUntil("one founds", () -> !platform.dataSets.isEmpty());
+			platform.cutOff(early);
+			early.crash(Duration.ZERO);
+			platform.runSeconds(60, 70);
+			platform.cutOff();
+			platform.settle(() -> true);
+			assertThat(platform.dataSets).hasSize(1);
+		});
+	}
+
+	@Test
+	void bootstrapDelayDoesNotHoldUpTheLastDataOnAPodThatStops() {
+		simulate(SEEDS_OF_SCENARIO, true, (platform) -> {
+			platform.bootstrapDelay = SimulatedDns.MAX_DELAY;
+			SimulatedDeployment deployment = new SimulatedDeployment(platform, 2);
+			deployment.settle();
+			platform.runSeconds(50, 51);
+			platform.containers.get(0).loseMachine(Duration.ZERO);
+			platform.containers.get(1).delete();
+			deployment.settle();
+			assertThat(platform.lostWrites()).isZero();
+		});
+	}
+
+	/** Without a bootstrap delay, such a pod cannot tell that it is not the first. */
 	@Test
 	void podThatIsCutOffAndFindsOnlyItselfFoundsAClusterWhichYieldsToTheOlderOne() {
 		simulate(SEEDS_OF_SCENARIO, true, (platform) -> {

@@ -207,6 +207,7 @@ final class SimulatedContainer {
 		note("loses its machine");
 		endProcess();
 		this.disk.log.clear();
+		this.disk.movedAside = null;
 		this.stopDeadline = new StopDeadline(this.platform.nanoTime(), this.platform.stopTimeout);
 		this.removalMillis = now() + listed.toMillis();
 	}

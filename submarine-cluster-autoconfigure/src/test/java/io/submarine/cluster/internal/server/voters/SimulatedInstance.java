@@ -7,6 +7,7 @@ import java.util.function.Consumer;
 import com.alipay.sofa.jraft.entity.PeerId;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.server.storage.IdentityFile;
+import io.submarine.cluster.internal.server.voters.SimulatedNetwork.Disk;
 import io.submarine.cluster.internal.server.voters.SimulatedNetwork.Entry;
 import org.jspecify.annotations.Nullable;
 
@@ -125,6 +126,9 @@ final class SimulatedInstance extends SimulatedNode {
 		mayFail(3);
 		this.container.restartServer(() -> {
 			if (reason != null || this.disk.log.isEmpty()) {
+				Disk old = new Disk(this.disk.newest().identity);
+				old.log.addAll(this.disk.newest().log);
+				this.disk.movedAside = (!old.log.isEmpty() && replaces.contains(old.identity.dataSet())) ? old : null;
 				this.disk.identity = this.platform.newIdentity(this.address).joining(dataSet, replaces);
 				this.disk.log.clear();
 				this.disk.term = 0;

@@ -232,6 +232,9 @@ abstract class SimulatedNetwork<N extends SimulatedNode> implements Clock {
 
 		boolean replaced;
 
+		/** The files that an instance has given up for those of a recovery. */
+		@Nullable Disk movedAside;
+
 		/** Since when the server remembers that its cluster has data. */
 		@Nullable Long knowsDataNanos;
 
@@ -255,6 +258,11 @@ abstract class SimulatedNetwork<N extends SimulatedNode> implements Clock {
 				}
 			}
 			return null;
+		}
+
+		/** The files with which an instance would recover. */
+		Disk newest() {
+			return (this.log.isEmpty() && this.movedAside != null) ? this.movedAside : this;
 		}
 
 		int formatLevel() {

@@ -136,7 +136,14 @@ abstract class SimulatedNode implements VoterHost {
 	}
 
 	private ServerReport report(long startedMillis) {
-		return this.driver.report().setStartedMillis(startedMillis).setFormatLevel(formatLevel()).build();
+		ServerReport.Builder report = this.driver.report();
+		Disk kept = this.disk.movedAside;
+		if (kept != null && !this.stored) {
+			report.setRestoreDataSet(kept.identity.dataSet())
+				.setRestoreTerm(kept.lastLogId().getTerm())
+				.setRestoreIndex(kept.lastLogId().getIndex());
+		}
+		return report.setStartedMillis(startedMillis).setFormatLevel(formatLevel()).build();
 	}
 
 	void note(String event) {
@@ -155,8 +162,13 @@ abstract class SimulatedNode implements VoterHost {
 			return this.driver.recoveryRefusal(lost);
 		}
 		// The driver would wait for answers in real time.
+		long called = this.network.nanoTime();
+		if (this.disk.identity.instance()) {
+			this.driver.lookUp();
+			decide();
+		}
 		this.driver.askOthers();
-		return this.driver.recoveryRefusal(lost, this.reports.since(this.createdNanos));
+		return this.driver.recoveryRefusal(lost, this.reports.since(this.createdNanos), called);
 	}
 
 	/** Lets the timer, the loop and the Raft node work. */

@@ -53,6 +53,8 @@ final class SimulatedPlatform extends SimulatedNetwork<SimulatedInstance> {
 	/** The setting of the instances that start next. */
 	int voters = 3;
 
+	Duration bootstrapDelay = Duration.ZERO;
+
 	/** Among how many zones new containers are spread. */
 	int zones = 3;
 
@@ -74,7 +76,8 @@ final class SimulatedPlatform extends SimulatedNetwork<SimulatedInstance> {
 	/**
 	 * Whether a pod may get an answer from before its time that lists its address, and no
 	 * pod of then. It takes itself for the first one, unless another instance asks it. So
-	 * the rules do not tolerate a further fault at that moment.
+	 * without a bootstrap delay, the rules do not tolerate a further fault at that
+	 * moment.
 	 */
 	boolean misleadsNewPods = true;
 
@@ -111,8 +114,8 @@ final class SimulatedPlatform extends SimulatedNetwork<SimulatedInstance> {
 	}
 
 	InstanceSettings settings(SimulatedContainer container) {
-		return new InstanceSettings(NAME, this.voters, container.zone, this.ephemeral, HEARTBEAT_TIMEOUT,
-				this.stopTimeout, () -> lookUp(container));
+		return new InstanceSettings(NAME, this.voters, container.zone, this.ephemeral, this.bootstrapDelay,
+				HEARTBEAT_TIMEOUT, this.stopTimeout, () -> lookUp(container));
 	}
 
 	List<ServerAddress> lookUp(SimulatedContainer asking) {
@@ -164,13 +167,16 @@ final class SimulatedPlatform extends SimulatedNetwork<SimulatedInstance> {
 	/** Makes an instance the only voter of a new data set, with the writes in its log. */
 	void begin(SimulatedContainer container, IdentityFile identity, List<Long> replaces) {
 		Disk disk = container.disk;
+		if (disk.log.isEmpty()) {
+			disk.log.addAll(disk.newest().log);
+		}
 		disk.identity = newDataSet(identity, replaces);
 		note("%s %s data set %s as %s".formatted(container, replaces.isEmpty() ? "founds" : "recovers as",
 				disk.identity.dataSet(), SimulatedNode.names(disk.identity.voters())));
 		Set<Entry> lost = new LinkedHashSet<>(this.writes);
 		disk.log.forEach(lost::remove);
 		for (SimulatedContainer other : this.containers) {
-			require(!this.checksDataSets || Collections.disjoint(lost, other.disk.log),
+			require(!this.checksDataSets || Collections.disjoint(lost, other.disk.newest().log),
 					() -> container + " begins a data set without acknowledged writes that " + other + " has");
 		}
 		this.writes.removeAll(lost);
