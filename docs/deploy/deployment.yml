@@ -49,8 +49,8 @@ spec:
     metadata:
       labels: {app: workbench, cluster: workbench, web: workbench}
     spec:
-      # The pause before the stop, up to 45 s until a replacement has joined, and the time to copy the data to it.
-      terminationGracePeriodSeconds: 120
+      # The pause before the stop, and the time in which a replacement must start and copy the data.
+      terminationGracePeriodSeconds: 90
       # By default, the pod of a dead node is replaced five minutes later than this.
       tolerations:
         - {key: node.kubernetes.io/unreachable, operator: Exists, effect: NoExecute, tolerationSeconds: 20}
@@ -82,8 +82,8 @@ spec:
             - --submarine.cluster.security.secret-file=/etc/workbench-cluster/secret
             # A new pod is ready only when it has joined the cluster.
             - --management.endpoint.health.group.readiness.include=readinessState,submarineCluster
-            # How long the last voter waits for its replacement: longer than a cache of the DNS may hide it.
-            - --spring.lifecycle.timeout-per-shutdown-phase=45s
+            # How long the last voter waits for its replacement: nearly all of the grace period.
+            - --spring.lifecycle.timeout-per-shutdown-phase=75s
             # The address that browsers use. Everyone who can open it can run programs, unless there are users: see the
             # profile "secured" in docs/threat-model.md.
             - --sample.allowed-origins=http://workbench-web

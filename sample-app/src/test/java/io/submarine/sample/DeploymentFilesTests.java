@@ -160,9 +160,9 @@ class DeploymentFilesTests {
 		Map<String, Object> pod = at(template(deployment), "spec");
 		assertThat(at(at(at(deployment, "spec"), "strategy"), "rollingUpdate")).containsEntry("maxUnavailable", 0);
 		assertThat(arguments(deployment)).contains("--submarine.cluster.ephemeral=true",
-				"--submarine.cluster.bootstrap-delay=40s", "--spring.lifecycle.timeout-per-shutdown-phase=45s");
+				"--submarine.cluster.bootstrap-delay=40s", "--spring.lifecycle.timeout-per-shutdown-phase=75s");
 		int pause = (int) at(at(at(container(deployment), "lifecycle"), "preStop"), "sleep").get("seconds");
-		assertThat((int) pod.get("terminationGracePeriodSeconds")).isGreaterThan(pause + 45);
+		assertThat((int) pod.get("terminationGracePeriodSeconds")).isGreaterThan(pause + 75);
 		assertThat(list(pod, "topologySpreadConstraints").get(0)).containsEntry("topologyKey", "kubernetes.io/hostname")
 			.containsEntry("whenUnsatisfiable", "ScheduleAnyway");
 		assertThat(list(pod, "tolerations")).hasSize(2)

@@ -78,6 +78,7 @@ final class EngineSettings {
 				.bind(bind(self))
 				.electionTimeout(this.properties.electionTimeout())
 				.stallTimeout(this.properties.stallTimeout())
+				.recoveryDelay(this.properties.heartbeatTimeout().multipliedBy(2).dividedBy(3))
 				.localReadsWithoutQuorum(this.properties.onQuorumLoss() == OnQuorumLoss.DEGRADE)
 				.reportInterval(this.options.reportInterval)
 				.limits(limits())

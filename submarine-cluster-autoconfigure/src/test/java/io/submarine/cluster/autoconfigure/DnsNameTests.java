@@ -61,7 +61,7 @@ class DnsNameTests {
 		instance("submarine.cluster.bootstrap-delay=10m", "submarine.cluster.heartbeat-interval=100ms",
 				"submarine.cluster.heartbeat-timeout=1500ms", "submarine.cluster.await-quorum=12s")
 			.run((context) -> assertThat(context).getFailure()
-				.hasStackTraceContaining("when each has run for 600 s (submarine.cluster.bootstrap-delay)"));
+				.hasStackTraceContaining("when these have run for 600 s (submarine.cluster.bootstrap-delay)"));
 	}
 
 	@Test

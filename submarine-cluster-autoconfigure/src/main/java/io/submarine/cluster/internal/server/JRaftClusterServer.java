@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -422,14 +423,15 @@ public final class JRaftClusterServer implements MonitoredServer {
 
 	@Override
 	public synchronized String recover(Collection<ServerAddress> lost) {
-		ServerRuntime server = this.running.get();
-		if (server != null && server.failure.hasHappened()) {
-			throw new IllegalStateException("this server has failed: " + server.failure.reason());
+		checkRecovery(lost);
+		// The recovery frees all locks, which the lost servers may have confirmed until
+		// now.
+		long end = Clock.SYSTEM.nanoTime() + this.settings.recoveryDelay().toNanos();
+		while (end - Clock.SYSTEM.nanoTime() > 0) {
+			LockSupport.parkNanos(RELEASE_CHECK_NANOS);
 		}
-		String refusal = (server != null) ? server.voters.recoveryRefusal(lost) : "this server is not running";
-		if (server == null || refusal != null) {
-			throw new IllegalStateException(refusal);
-		}
+		checkRecovery(lost);
+		ServerRuntime server = Objects.requireNonNull(this.running.get());
 		List<Long> replaces = server.voters.dataSetsToReplace();
 		try {
 			whileStopped((directory) -> directory.recover(replaces, server::firstState));
@@ -446,6 +448,17 @@ public final class JRaftClusterServer implements MonitoredServer {
 					.formatted(address(), VoterRules.names(lost));
 		logger.warn("{} was recovered. {}", cluster(), advice);
 		return advice;
+	}
+
+	private void checkRecovery(Collection<ServerAddress> lost) {
+		ServerRuntime server = this.running.get();
+		if (server != null && server.failure.hasHappened()) {
+			throw new IllegalStateException("this server has failed: " + server.failure.reason());
+		}
+		String refusal = (server != null) ? server.voters.recoveryRefusal(lost) : "this server is not running";
+		if (refusal != null) {
+			throw new IllegalStateException(refusal);
+		}
 	}
 
 	/** Starts the first run of this server, and each one after a failure. */

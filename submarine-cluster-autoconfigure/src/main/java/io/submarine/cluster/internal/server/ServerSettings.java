@@ -27,6 +27,8 @@ import org.jspecify.annotations.Nullable;
  * @param stallTimeout after which time without progress a part of the server counts as
  * hanging
  * @param quorumLossAfter after which time without a leader the quorum counts as lost
+ * @param recoveryDelay how long a recovery by an operator waits, so that no process still
+ * trusts a lock
  * @param localReadsWithoutQuorum whether local reads are answered without a quorum
  * @param reportInterval how often the leader reports the members that send heartbeats
  * @param formatLevel the newest format level that this server can apply
@@ -45,9 +47,10 @@ import org.jspecify.annotations.Nullable;
  */
 public record ServerSettings(String cluster, ServerAddress self, List<ServerAddress> peers, Path dataDirectory,
 		ServerAddress bind, Duration electionTimeout, Duration stallTimeout, Duration quorumLossAfter,
-		boolean localReadsWithoutQuorum, Duration reportInterval, int formatLevel, @Nullable Limits limits,
-		long storeShare, SnapshotPolicy.Triggers snapshots, GroupCommit.Limits writes, long minFreeDisk,
-		@Nullable Path restoreFrom, @Nullable InstanceSettings instance, Consumer<NodeOptions> nodeOptions) {
+		Duration recoveryDelay, boolean localReadsWithoutQuorum, Duration reportInterval, int formatLevel,
+		@Nullable Limits limits, long storeShare, SnapshotPolicy.Triggers snapshots, GroupCommit.Limits writes,
+		long minFreeDisk, @Nullable Path restoreFrom, @Nullable InstanceSettings instance,
+		Consumer<NodeOptions> nodeOptions) {
 
 	/**
 	 * The rest of the heap is for the feed, the application, the garbage collector, and a
@@ -122,6 +125,8 @@ public record ServerSettings(String cluster, ServerAddress self, List<ServerAddr
 
 		private @Nullable Duration stallTimeout;
 
+		private Duration recoveryDelay = Duration.ZERO;
+
 		private boolean localReadsWithoutQuorum = true;
 
 		private Duration reportInterval = Duration.ofSeconds(10);
@@ -171,6 +176,11 @@ public record ServerSettings(String cluster, ServerAddress self, List<ServerAddr
 		 */
 		public Builder stallTimeout(@Nullable Duration stallTimeout) {
 			this.stallTimeout = stallTimeout;
+			return this;
+		}
+
+		public Builder recoveryDelay(Duration recoveryDelay) {
+			this.recoveryDelay = recoveryDelay;
 			return this;
 		}
 
@@ -259,8 +269,9 @@ public record ServerSettings(String cluster, ServerAddress self, List<ServerAddr
 					(this.stallTimeout != null) ? this.stallTimeout
 							: Duration.ofMillis(Math.max(5000, 7 * this.electionTimeout.toMillis())),
 					(this.quorumLossAfter != null) ? this.quorumLossAfter : this.electionTimeout.multipliedBy(4),
-					this.localReadsWithoutQuorum, this.reportInterval, this.formatLevel, this.limits, this.storeShare,
-					this.snapshots, this.writes, this.minFreeDisk, this.restoreFrom, this.instance, this.nodeOptions);
+					this.recoveryDelay, this.localReadsWithoutQuorum, this.reportInterval, this.formatLevel,
+					this.limits, this.storeShare, this.snapshots, this.writes, this.minFreeDisk, this.restoreFrom,
+					this.instance, this.nodeOptions);
 		}
 
 	}

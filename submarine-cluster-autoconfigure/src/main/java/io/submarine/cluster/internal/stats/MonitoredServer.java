@@ -67,8 +67,9 @@ public interface MonitoredServer extends ClusterServer {
 
 	/**
 	 * Continues the cluster with the data of this server, after the majority of the
-	 * voters was lost for good. Returns when this server has started again, as the only
-	 * voter. Writes that only the lost servers had are lost with them.
+	 * voters was lost for good. First waits until no process trusts a lock. Returns when
+	 * this server has started again, as the only voter. Writes that only the lost servers
+	 * had are lost with them.
 	 * @param lost all voters that do not run with their data
 	 * @return what the operator has to do next
 	 * @throws IllegalStateException with the reason, if the cluster needs no recovery, or

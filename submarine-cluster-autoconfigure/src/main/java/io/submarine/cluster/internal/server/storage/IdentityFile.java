@@ -109,6 +109,10 @@ public record IdentityFile(String cluster, ServerAddress server, boolean instanc
 		// Instances tell the older of two data sets by this number.
 		long begun = (Clock.SYSTEM.wallMillis() << RANDOM_BITS)
 				+ ThreadLocalRandom.current().nextInt(1, 1 << RANDOM_BITS);
+		for (long replaced : this.replaces) {
+			// The clock of another machine may have been ahead.
+			begun = Math.max(begun, replaced + ThreadLocalRandom.current().nextInt(1, 1 << RANDOM_BITS));
+		}
 		return new IdentityFile(this.cluster, this.server, this.instance, this.id, begun, this.replaces,
 				List.of(peer()), false);
 	}

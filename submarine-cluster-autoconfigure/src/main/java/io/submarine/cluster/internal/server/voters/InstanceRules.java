@@ -1,5 +1,6 @@
 package io.submarine.cluster.internal.server.voters;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -28,13 +29,17 @@ import org.jspecify.annotations.Nullable;
  * the others tolerate more failures alone, as three of four do. Otherwise that voter
  * stays, because it may return.</li>
  * <li>It removes a leaving voter, unless that is the only one. This waits for no
- * successor, because the process may be killed soon.</li>
+ * successor, because the process may be killed soon. But if all instances leave, and
+ * their disks last, the voters stay.</li>
  * <li>It adds a fit standby, while too few voters are staying.</li>
  * <li>It removes a staying voter, while too many are staying.</li>
  * </ol>
  * Each change concerns one server, and needs answers of a majority before and after it.
  */
 final class InstanceRules {
+
+	/** Instances that are stopped together notice that within this time. */
+	static final Duration STOP_SPREAD = Duration.ofSeconds(1);
 
 	private final InstanceSettings settings;
 
@@ -122,6 +127,9 @@ final class InstanceRules {
 			after.remove(this.lost.get(0));
 		}
 		else if (!this.leaving.isEmpty() && before.size() > 1) {
+			if (mayAllReturn()) {
+				return null;
+			}
 			after.remove(Collections.min(this.leaving, Comparator.comparing(leader::equals)));
 		}
 		else if (this.staying.size() < wanted && !fit.isEmpty()) {
@@ -137,6 +145,20 @@ final class InstanceRules {
 						.thenComparingLong((voter) -> -votersInZoneOf(report(voter)))));
 		}
 		return (!after.equals(before) && new Voters(after, before).isQuorum(this::isPresent)) ? after : null;
+	}
+
+	/**
+	 * Whether all instances stop with lasting disks, or it is too early to tell. Any
+	 * majority of the voters can then continue, where a last voter alone might be the one
+	 * that does not return.
+	 */
+	private boolean mayAllReturn() {
+		return !this.settings.ephemeral() && (!hasBeenLeavingFor(STOP_SPREAD)
+				|| this.running.values().stream().allMatch(ServerReport::getLeaving));
+	}
+
+	private boolean hasBeenLeavingFor(Duration time) {
+		return this.leaving.stream().anyMatch((voter) -> report(voter).getLeavingMillis() >= time.toMillis());
 	}
 
 	/** The voter to which the leader hands over before its own removal. */
@@ -170,8 +192,11 @@ final class InstanceRules {
 	/** Why a standby is not fit for a vote; {@code null} if it is. */
 	private @Nullable String obstacle(ServerReport standby) {
 		String lack = VoterRules.lack(standby, this.store.formatLevel(), this.store.neededBytes());
-		// A release that dies at its start must not take the quorum from the old one.
-		return (lack != null || standby.getReady() || this.staying.isEmpty()) ? lack
+		// A release that dies at its start must take neither the quorum from the old one,
+		// nor the only copy of the data while a better successor may still come.
+		boolean lastResort = this.staying.isEmpty()
+				&& (!this.settings.ephemeral() || hasBeenLeavingFor(this.settings.stopTimeout().dividedBy(2)));
+		return (lack != null || standby.getReady() || lastResort) ? lack
 				: "%s gets a vote when its application has finished starting".formatted(standby.getAddress());
 	}
 

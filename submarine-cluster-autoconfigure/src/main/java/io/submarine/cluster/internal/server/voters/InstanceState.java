@@ -21,15 +21,16 @@ import org.jspecify.annotations.Nullable;
  * @param restarting whether it is about to start again with other files
  * @param leaving as leader: the ids of the instances that have said that they leave
  * @param application how far its process has got
+ * @param leavingNanos when its orderly stop began, if it has
  */
 record InstanceState(KnownInstances known, List<PeerId> reportedVoters, long votersChangedNanos,
 		@Nullable Long leaderNanos, @Nullable Long asksAllNanos, RollCall.@Nullable Attendance attendance,
 		RollCall.@Nullable Announcement announcement, @Nullable String refusal, boolean restarting,
-		List<Integer> leaving, Application application) {
+		List<Integer> leaving, Application application, long leavingNanos) {
 
 	static InstanceState initial(long nanos) {
 		return new InstanceState(KnownInstances.NONE, List.of(), nanos, null, nanos, null, null, null, false, List.of(),
-				Application.STARTING);
+				Application.STARTING, nanos);
 	}
 
 	/** Whether it is about to begin a data set, or is writing it. */

@@ -40,8 +40,6 @@ final class InstanceStep extends VoterStep {
 	/** To cancel a copy takes longer than most copies do. */
 	private static final long SHORT_COPY_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-	private static final long STOP_SPREAD_NANOS = TimeUnit.SECONDS.toNanos(1);
-
 	private final InstanceSettings settings;
 
 	private KnownInstances known;
@@ -66,6 +64,8 @@ final class InstanceStep extends VoterStep {
 
 	private Application application;
 
+	private long leavingNanos;
+
 	InstanceStep(VoterState state, InstanceState instance, Moment now) {
 		super(state, now);
 		this.settings = Objects.requireNonNull(state.run().instance());
@@ -80,13 +80,14 @@ final class InstanceStep extends VoterStep {
 		this.restarting = instance.restarting();
 		this.leaving = instance.leaving();
 		this.application = instance.application();
+		this.leavingNanos = instance.leavingNanos();
 	}
 
 	@Override
 	InstanceState instance() {
 		return new InstanceState(this.known, this.reportedVoters, this.votersChangedNanos, this.leaderNanos,
 				this.asksAllNanos, this.attendance, this.announcement, this.refusal, this.restarting, this.leaving,
-				this.application);
+				this.application, this.leavingNanos);
 	}
 
 	@Override
@@ -101,6 +102,7 @@ final class InstanceStep extends VoterStep {
 		else if (observation instanceof Observation.Progressed progressed) {
 			if (progressed.application().compareTo(this.application) > 0) {
 				this.application = progressed.application();
+				this.leavingNanos = this.now.nanos();
 				if (this.application.isLeaving() && this.asksAllNanos != null) {
 					// Earlier answers do not show an instance that has just started.
 					this.asksAllNanos = this.now.nanos();
@@ -388,6 +390,10 @@ final class InstanceStep extends VoterStep {
 			// Never ready, so that an update halts before it ends the last voter.
 			return lack;
 		}
+		if (leader.getCopying() && !leader.getLeaving() && this.role == Role.JOINING) {
+			// An update would stop the next voter, and leave the data on a single disk.
+			return "this instance becomes ready when the data has been copied to a new voter";
+		}
 		becomeClient(STANDBY, leader, addresses(this.reportedVoters));
 		return null;
 	}
@@ -450,16 +456,17 @@ final class InstanceStep extends VoterStep {
 		if (first.getLeaving() && RollCall.storedDataSet(first) == 0) {
 			return "all instances are stopping";
 		}
-		// The data of one that stops would end during the delay.
-		if (!first.getLeaving() && !rollCall.isBootstrapDelayOver()) {
-			return "no instance has a leader: they go on when each has run for %s s (submarine.cluster.bootstrap-delay)"
-				.formatted(this.settings.bootstrapDelay().toSeconds());
+		List<String> young = rollCall.inBootstrapDelay();
+		if (!young.isEmpty()) {
+			return "no instance has a leader: they go on when these have run for %s s (submarine.cluster.bootstrap-delay): %s"
+				.formatted(this.settings.bootstrapDelay().toSeconds(), VoterRules.names(young));
 		}
 		if (rollCall.dataSets().isEmpty()) {
 			return null;
 		}
 		if (!this.settings.ephemeral()) {
-			String names = VoterRules.names(addresses(rollCall.missing(lastVoters())));
+			String names = VoterRules
+				.names(addresses(rollCall.missing(lastVoters())).stream().filter(PeerIds::isKnown).toList());
 			return ("most voters are gone%s: start them with their data. If they are gone for good, call 'recover' of the"
 					+ " cluster endpoint at %s. With submarine.cluster.ephemeral=true, that happens by itself")
 				.formatted(names.isEmpty() ? "" : " (" + names + ")", first.getAddress());
@@ -514,7 +521,7 @@ final class InstanceStep extends VoterStep {
 	 * of them would be a needless election, just when all are busy.
 	 */
 	private boolean knowsWhoElseStops() {
-		return this.asksAllNanos != null && this.now.nanos() - this.asksAllNanos >= STOP_SPREAD_NANOS;
+		return this.asksAllNanos != null && this.now.nanos() - this.asksAllNanos >= InstanceRules.STOP_SPREAD.toNanos();
 	}
 
 	private InstanceRules rules(Survey survey, Collection<ServerReport> reports) {

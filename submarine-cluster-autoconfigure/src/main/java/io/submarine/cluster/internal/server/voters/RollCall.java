@@ -174,14 +174,17 @@ final class RollCall {
 	}
 
 	/**
-	 * Whether all instances had run for the bootstrap delay when the name was looked up.
-	 * If the answer is no older than that, it lists these instances, and not former ones
-	 * with the same addresses, whose cluster may live on elsewhere.
+	 * The instances that had not run for the bootstrap delay when the name was looked up.
+	 * An old answer may list former owners of their addresses, whose cluster lives on
+	 * elsewhere.
 	 */
-	boolean isBootstrapDelayOver() {
+	List<String> inBootstrapDelay() {
 		long needed = this.settings.bootstrapDelay().plusNanos(this.now - this.known.lookedUpNanos()).toMillis();
-		return this.settings.bootstrapDelay().isZero()
-				|| this.reports.stream().allMatch((report) -> report.getUptimeMillis() >= needed);
+		return this.settings.bootstrapDelay().isZero() ? List.of()
+				: this.reports.stream()
+					.filter((report) -> report.getUptimeMillis() < needed)
+					.map(ServerReport::getAddress)
+					.toList();
 	}
 
 	/**

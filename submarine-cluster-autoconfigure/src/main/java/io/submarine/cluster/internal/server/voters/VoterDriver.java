@@ -490,10 +490,12 @@ public final class VoterDriver {
 		if (settings != null && instance != null) {
 			report.setName(settings.name().toString())
 				.setZone(settings.zone())
-				.setUptimeMillis(TimeUnit.NANOSECONDS.toMillis(this.clock.nanoTime() - this.run.createdNanos()))
+				.setUptimeMillis(millisSince(this.run.createdNanos()))
 				.setNodeRunning(data.nodeStarted())
 				.setReady(instance.application() == InstanceState.Application.READY)
 				.setLeaving(instance.application().isLeaving())
+				.setLeavingMillis(instance.application().isLeaving() ? millisSince(instance.leavingNanos()) : 0)
+				.setCopying(!present.newcomers().isEmpty())
 				.setBegins(instance.begins())
 				.setNeededStoreBytes(this.host.store().neededBytes())
 				.setFormatLevelInUse(this.host.store().formatLevel());
@@ -515,6 +517,10 @@ public final class VoterDriver {
 			report.setLastLogTerm(last.getTerm()).setLastLogIndex(last.getIndex());
 		}
 		return report;
+	}
+
+	private long millisSince(long nanos) {
+		return TimeUnit.NANOSECONDS.toMillis(this.clock.nanoTime() - nanos);
 	}
 
 	/** The servers as the leader sees them, or else as this server does. */

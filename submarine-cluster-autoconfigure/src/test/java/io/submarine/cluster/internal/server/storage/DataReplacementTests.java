@@ -63,6 +63,12 @@ class DataReplacementTests {
 		assertHolds(this.root, this.old);
 	}
 
+	@Test
+	void recoveredDataSetIsYoungerThanOneFromAClockThatWasAhead() {
+		long ahead = 2 * this.old.dataSet();
+		assertThat(this.old.recovered(List.of(ahead)).dataSet()).isGreaterThan(ahead);
+	}
+
 	static IntStream moves() {
 		return IntStream.rangeClosed(0, 2 * DataReplacement.FILES.size());
 	}

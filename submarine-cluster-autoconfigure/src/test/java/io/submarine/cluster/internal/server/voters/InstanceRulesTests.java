@@ -100,9 +100,11 @@ class InstanceRulesTests {
 	}
 
 	@Test
-	void standbyThatIsStillStartingTakesOverFromTheLastVoter() {
-		this.reports.of('a').setLeaving(true);
+	void standbyThatIsStillStartingTakesOverFromTheLastVoterAfterHalfOfItsTime() {
+		this.reports.of('a').setLeaving(true).setLeavingMillis(14_999);
 		this.reports.of('b').setReady(false);
+		assertThat(next("a")).isNull();
+		this.reports.of('a').setLeavingMillis(15_000);
 		assertThat(next("a")).isEqualTo(peers("ab"));
 	}
 

@@ -53,7 +53,7 @@ class InstanceSimulationTests {
 	@Test
 	void podsWithABootstrapDelayAreSafeAlsoWhenTheDnsShowsThemOnlyThemselves() {
 		simulate(SEEDS_OF_SCENARIO, true, (platform) -> {
-			platform.bootstrapDelay = SimulatedDns.MAX_DELAY;
+			platform.useManifest();
 			new InstanceFaults(platform).inKubernetes();
 		});
 	}
@@ -521,10 +521,17 @@ class InstanceSimulationTests {
 			SimulatedContainer early = platform.create(Release.FIRST);
 			platform.round();
 			early.cachedMillis = platform.wallMillis();
-			platform.create(Release.FIRST);
-			platform.runUntil("one founds", () -> !platform.dataSets.isEmpty());
+			SimulatedContainer founder = platform.create(Release.FIRST);
+			platform.runUntil("the later one has drawn the lower id", () -> {
+				platform.containers.forEach((pod) -> pod.crash(Duration.ZERO));
+				platform.round();
+				return founder.disk.identity.id() < early.disk.identity.id();
+			});
+			platform.runUntil("it founds", () -> !platform.dataSets.isEmpty());
 			platform.cutOff(early);
 			early.crash(Duration.ZERO);
+			// It had no time to note the data set.
+			early.disk.identity = platform.newIdentity(SimulatedPlatform.NAME);
 			platform.runSeconds(60, 70);
 			platform.cutOff();
 			platform.settle(() -> true);
@@ -533,9 +540,9 @@ class InstanceSimulationTests {
 	}
 
 	@Test
-	void bootstrapDelayDoesNotHoldUpTheLastDataOnAPodThatStops() {
+	void podThatStopsWithTheLastDataOutlastsTheBootstrapDelay() {
 		simulate(SEEDS_OF_SCENARIO, true, (platform) -> {
-			platform.bootstrapDelay = SimulatedDns.MAX_DELAY;
+			platform.useManifest();
 			SimulatedDeployment deployment = new SimulatedDeployment(platform, 2);
 			deployment.settle();
 			platform.runSeconds(50, 51);
@@ -543,6 +550,74 @@ class InstanceSimulationTests {
 			platform.containers.get(1).delete();
 			deployment.settle();
 			assertThat(platform.lostWrites()).isZero();
+		});
+	}
+
+	@Test
+	void podThatIsCutOffAndStopsDoesNotRecoverWithTheNewOwnerOfAVotersAddress() {
+		withManifest(3, (platform, deployment) -> {
+			platform.reusesAddresses = false;
+			deployment.paused = true;
+			List<SimulatedContainer> voters = platform.shuffledVoters();
+			SimulatedContainer stale = voters.get(0);
+			platform.cutOff(stale);
+			platform.runSeconds(12, 13);
+			voters.get(1).delete();
+			platform.runSeconds(50, 51);
+			stale.cachedMillis = platform.wallMillis() - 1;
+			platform.create(Release.FIRST);
+			voters.get(2).delete();
+			platform.runUntil("it is gone", voters.get(2)::isGone);
+			SimulatedContainer heir = platform.create(Release.FIRST);
+			heir.address = voters.get(2).address;
+			heir.cachedMillis = stale.cachedMillis;
+			platform.cutOff(stale, heir);
+			stale.delete();
+			platform.runSeconds(35, 60);
+			platform.cutOff();
+			deployment.paused = false;
+		});
+	}
+
+	@Test
+	void updateWithSlowCopiesNeverLeavesTheDataOnOneDisk() {
+		withManifest(3, (platform, deployment) -> {
+			platform.copyTime = platform.seconds(10, 30);
+			deployment.release = deployment.release.next();
+			// A pod that joins in the moment before a copy begins does not wait for it.
+			platform.leastStartSeconds = 8;
+			platform.runUntil("the update is complete", () -> {
+				assertThat(platform.containers).filteredOn((pod) -> !pod.disk.log.isEmpty()).hasSizeGreaterThan(1);
+				return platform.containers.stream().allMatch((pod) -> pod.release.equals(deployment.release));
+			});
+		});
+	}
+
+	@Test
+	void onlyPodHandsItsDataToItsReplacementAndNotToAReleaseThatCrashes() {
+		withManifest(1, (platform, deployment) -> {
+			SimulatedContainer only = platform.leader().container;
+			deployment.paused = true;
+			SimulatedContainer crashing = platform.create(new Release(2, 1, true));
+			platform.runUntil("it has joined", () -> crashing.disk.identity.dataSet() != 0);
+			only.delete();
+			platform.create(Release.FIRST);
+			platform.runUntil("both have ended", () -> !only.runs() && !crashing.runs());
+			crashing.delete();
+			deployment.paused = false;
+		});
+	}
+
+	@Test
+	void anyTwoOfThreeContainersThatWereStoppedTogetherContinue() {
+		inCompose(3, 3, (platform) -> {
+			List<SimulatedContainer> voters = platform.shuffledVoters();
+			voters.get(0).stop();
+			platform.round();
+			voters.forEach(SimulatedContainer::stop);
+			platform.leader().container.delete();
+			platform.runUntil("all have stopped", () -> voters.stream().noneMatch(SimulatedContainer::runs));
+			voters.forEach(SimulatedContainer::start);
 		});
 	}
 
@@ -593,6 +668,21 @@ class InstanceSimulationTests {
 			deployment.settle();
 			platform.dns.refreshCaches();
 			platform.dns.delayByChance();
+			events.happen(platform, deployment);
+			deployment.settle();
+			assertThat(platform.dataSets).as("the data sets").hasSize(1);
+		});
+	}
+
+	/**
+	 * As {@link #inKubernetes}, with the times of the manifest and a DNS that is not
+	 * late.
+	 */
+	private void withManifest(int replicas, Events events) {
+		simulate(SEEDS_OF_SCENARIO, true, (platform) -> {
+			platform.useManifest();
+			SimulatedDeployment deployment = new SimulatedDeployment(platform, replicas);
+			deployment.settle();
 			events.happen(platform, deployment);
 			deployment.settle();
 			assertThat(platform.dataSets).as("the data sets").hasSize(1);

@@ -68,7 +68,7 @@ final class SimulatedContainer {
 		this.zone = "zone-" + platform.random.nextInt(platform.zones);
 		this.address = platform.ephemeral ? platform.freeAddress() : null;
 		this.disk = new Disk(platform.newIdentity(SimulatedPlatform.NAME));
-		this.startMillis = inSeconds(1, 10);
+		this.startMillis = inSeconds(platform.leastStartSeconds, 10);
 	}
 
 	private long now() {

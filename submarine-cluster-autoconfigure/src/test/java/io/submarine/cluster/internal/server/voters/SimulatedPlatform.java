@@ -61,6 +61,9 @@ final class SimulatedPlatform extends SimulatedNetwork<SimulatedInstance> {
 	/** How long an instance that stops waits for another one. */
 	Duration stopTimeout = Duration.ofSeconds(30);
 
+	/** A new container takes from this time to ten seconds until its port is open. */
+	int leastStartSeconds = 1;
+
 	/** How long a newcomer needs to get the data. */
 	Duration copyTime = Duration.ZERO;
 
@@ -111,6 +114,12 @@ final class SimulatedPlatform extends SimulatedNetwork<SimulatedInstance> {
 	@Override
 	void note(String event) {
 		super.note(wallMillis() / 1000.0 + " s: " + event);
+	}
+
+	/** Gives the instances that start next the times in {@code deployment.yml}. */
+	void useManifest() {
+		this.bootstrapDelay = Duration.ofSeconds(40);
+		this.stopTimeout = Duration.ofSeconds(75);
 	}
 
 	InstanceSettings settings(SimulatedContainer container) {
