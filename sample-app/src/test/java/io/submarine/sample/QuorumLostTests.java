@@ -43,6 +43,8 @@ class QuorumLostTests {
 		String list = "submarine.server.addr=127.0.0.1:%s, 127.0.0.1:%s, 127.0.0.1:%s".formatted(ports.toArray());
 		lost = "127.0.0.1:%s,127.0.0.1:%s".formatted(ports.get(1), ports.get(2));
 		server = SampleServer.start(list, "submarine.cluster.self=127.0.0.1:" + ports.get(0),
+				// A recovery waits for two thirds of the timeout.
+				"submarine.cluster.heartbeat-timeout=4500ms", "submarine.cluster.heartbeat-interval=1s",
 				"management.endpoint.cluster.access=unrestricted",
 				"management.endpoint.clusterbackup.access=read-only");
 		assertThat(status()).as("without a quorum since the start").isEqualTo("STARTING");

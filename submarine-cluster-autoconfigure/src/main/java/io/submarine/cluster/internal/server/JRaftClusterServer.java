@@ -220,8 +220,9 @@ public final class JRaftClusterServer implements MonitoredServer {
 	private void reportApplication() {
 		ServerRuntime server = this.running.get();
 		if (server != null && this.settings.instance() != null) {
-			if (this.leavingNanos != null) {
-				server.voters.applicationStopping();
+			Long leaving = this.leavingNanos;
+			if (leaving != null) {
+				server.voters.applicationStopping(leaving);
 			}
 			else if (this.applicationReady) {
 				server.voters.applicationReady();
@@ -423,10 +424,9 @@ public final class JRaftClusterServer implements MonitoredServer {
 
 	@Override
 	public synchronized String recover(Collection<ServerAddress> lost) {
-		checkRecovery(lost);
-		// The recovery frees all locks, which the lost servers may have confirmed until
-		// now.
+		// A recovery frees all locks, which lost servers may have confirmed just now.
 		long end = Clock.SYSTEM.nanoTime() + this.settings.recoveryDelay().toNanos();
+		checkRecovery(lost);
 		while (end - Clock.SYSTEM.nanoTime() > 0) {
 			LockSupport.parkNanos(RELEASE_CHECK_NANOS);
 		}

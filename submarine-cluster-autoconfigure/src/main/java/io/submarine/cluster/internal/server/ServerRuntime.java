@@ -422,6 +422,12 @@ final class ServerRuntime {
 
 	/** The state with which a new cluster begins: that of the backup, or an empty one. */
 	ClusterState firstState() {
+		if (this.restoredDataSet != 0) {
+			// It was chosen for these files. In the next run, another instance is.
+			throw new IllegalStateException(
+					"the earlier files (before-...) in %s have been deleted, and nothing was recovered: another instance may still have data"
+						.formatted(this.settings.dataDirectory()));
+		}
 		String cluster = this.settings.cluster();
 		Path file = this.settings.restoreFrom();
 		if (file == null) {

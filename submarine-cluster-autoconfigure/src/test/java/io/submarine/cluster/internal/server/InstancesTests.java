@@ -3,6 +3,7 @@ package io.submarine.cluster.internal.server;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -232,6 +233,28 @@ class InstancesTests {
 
 	@Test
 	void instanceThatHasGivenUpItsDataContinuesWithItIfTheRecoveredOneIsLost() throws IOException {
+		loseTheRecoveredInstance();
+		this.cluster.server('a').recover(List.of());
+		this.cluster.server('c').applicationReady();
+		this.cluster.awaitVoters("ac");
+		assertThat(this.cluster.has('c', "first")).isTrue();
+	}
+
+	@Test
+	void instanceWhoseEarlierFilesWereDeletedDoesNotRecoverWithoutThem() throws IOException {
+		loseTheRecoveredInstance();
+		try (DirectoryStream<Path> folders = Files.newDirectoryStream(this.cluster.directory('a'), "before-*")) {
+			for (Path folder : folders) {
+				FileSystemUtils.deleteRecursively(folder);
+			}
+		}
+		assertThatIllegalStateException().isThrownBy(() -> this.cluster.server('a').recover(List.of()))
+			.withMessageContaining("nothing was recovered");
+		this.cluster.awaitWaiting('a', "most voters are gone");
+	}
+
+	/** Leaves a, which has moved its files aside, and c, which never had any. */
+	private void loseTheRecoveredInstance() throws IOException {
 		begin("ab");
 		this.cluster.stop("a");
 		this.cluster.unname("a");
@@ -248,10 +271,6 @@ class InstancesTests {
 		this.cluster.unname("b");
 		this.cluster.awaitWaiting('c', "call 'recover' of the cluster endpoint at <a>");
 		this.cluster.awaitWaiting('a', "call 'recover' of the cluster endpoint at <a>");
-		this.cluster.server('a').recover(List.of());
-		this.cluster.server('c').applicationReady();
-		this.cluster.awaitVoters("ac");
-		assertThat(this.cluster.has('c', "first")).isTrue();
 	}
 
 	@Test

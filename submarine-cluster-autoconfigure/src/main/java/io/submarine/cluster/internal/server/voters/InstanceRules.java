@@ -161,6 +161,20 @@ final class InstanceRules {
 		return this.leaving.stream().anyMatch((voter) -> report(voter).getLeavingMillis() >= time.toMillis());
 	}
 
+	/**
+	 * The ids of the leaving instances that may end once they have no vote. A pod that
+	 * stops is not started again after a crash, so former voters keep their data until a
+	 * successor has it. Without a successor they go, because it may be waiting for their
+	 * place.
+	 */
+	List<Integer> dispensable() {
+		boolean handsOver = this.settings.ephemeral() && this.staying.isEmpty() && !standbys().isEmpty();
+		return this.reports.stream()
+			.filter((report) -> report.getLeaving() && !(handsOver && report.getHasData()))
+			.map(ServerReport::getId)
+			.toList();
+	}
+
 	/** The voter to which the leader hands over before its own removal. */
 	@Nullable ServerAddress successor(PeerId leader) {
 		return this.staying.stream()

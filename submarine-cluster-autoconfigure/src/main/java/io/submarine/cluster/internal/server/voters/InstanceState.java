@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
  * @param announcement the last instance that was about to begin a data set
  * @param refusal why its Raft node never starts in this run
  * @param restarting whether it is about to start again with other files
- * @param leaving as leader: the ids of the instances that have said that they leave
+ * @param leaving as leader: the ids of the instances that leave, and whose data is not
+ * needed
  * @param application how far its process has got
  * @param leavingNanos when its orderly stop began, if it has
  */

@@ -102,7 +102,7 @@ final class InstanceStep extends VoterStep {
 		else if (observation instanceof Observation.Progressed progressed) {
 			if (progressed.application().compareTo(this.application) > 0) {
 				this.application = progressed.application();
-				this.leavingNanos = this.now.nanos();
+				this.leavingNanos = progressed.sinceNanos();
 				if (this.application.isLeaving() && this.asksAllNanos != null) {
 					// Earlier answers do not show an instance that has just started.
 					this.asksAllNanos = this.now.nanos();
@@ -171,7 +171,7 @@ final class InstanceStep extends VoterStep {
 			this.actions.add(new Action.HoldElections(RollCall.isReplaced(dataSet(), reports.values())
 					|| twin(reports.values()) != null || (leader != null && this.role != Role.VOTER)));
 		}
-		if (this.application == Application.LEAVING && mayStop(survey, reports.values(), leader, led)) {
+		if (this.application == Application.LEAVING && mayStop(survey, reports.values(), rollCall, leader, led)) {
 			this.application = Application.RELEASED;
 		}
 		List<PeerId> shown = (leader != null && !this.leading) ? this.reportedVoters : lastVoters();
@@ -362,16 +362,18 @@ final class InstanceStep extends VoterStep {
 		// No time limit: with a leader, older data would end that of the others.
 		boolean isFirst = this.identity.isOnlyVoter() || (mayEndOthers && !this.settings.ephemeral()
 				&& reports.stream().noneMatch((report) -> report.getDataSet() == dataSet() && report.getNodeRunning()));
-		List<ServerAddress> slow = rollCall.silent(0)
-			.stream()
-			.filter((address) -> isFirst && !survey.absent().contains(address))
-			.toList();
-		if (!slow.isEmpty()) {
+		List<ServerAddress> slow = slow(survey, rollCall);
+		if (isFirst && !slow.isEmpty()) {
 			return "this instance begins when these have answered or are stopped: " + VoterRules.names(slow);
 		}
 		this.actions.add(new Action.StartNode(null));
 		this.actions.add(Plain.DECIDE_AGAIN);
 		return null;
+	}
+
+	/** The addresses under the name at which a process may run, but none answers. */
+	private static List<ServerAddress> slow(Survey survey, RollCall rollCall) {
+		return rollCall.silent(0).stream().filter((address) -> !survey.absent().contains(address)).toList();
 	}
 
 	/**
@@ -484,9 +486,8 @@ final class InstanceStep extends VoterStep {
 	/** Changes the voters, and returns what it waits for. */
 	private @Nullable String lead(Survey survey, Collection<ServerReport> reports, RollCall rollCall) {
 		PeerId self = this.identity.peer();
-
-		this.leaving = reports.stream().filter(ServerReport::getLeaving).map(ServerReport::getId).toList();
 		InstanceRules rules = rules(survey, reports);
+		this.leaving = rules.dispensable();
 		if (mayChangeVoters()) {
 			boolean informed = survey.answers()
 				.areComplete(this.before.otherVoters(), survey.down(), this.changedNanos, this.now.nanos());
@@ -533,8 +534,8 @@ final class InstanceStep extends VoterStep {
 	 * Whether a leaving instance may end. Its own log does not tell: a standby may be in
 	 * the middle of being added, and a removal may not be committed.
 	 */
-	private boolean mayStop(Survey survey, Collection<ServerReport> reports, @Nullable ServerReport leader,
-			boolean led) {
+	private boolean mayStop(Survey survey, Collection<ServerReport> reports, RollCall rollCall,
+			@Nullable ServerReport leader, boolean led) {
 		if (!survey.data().nodeStarted() && (dataSet() == 0 || this.refusal != null)) {
 			return true;
 		}
@@ -546,7 +547,8 @@ final class InstanceStep extends VoterStep {
 		if (this.settings.ephemeral() && (led || this.identity.isVoter())) {
 			return false;
 		}
-		return hasAskedAll(survey) && reports.stream()
+		// One that is paused may be the only one that stays.
+		return hasAskedAll(survey) && slow(survey, rollCall).isEmpty() && reports.stream()
 			.allMatch((report) -> report.getLeaving() || (report.getHasData() && report.getDataSet() != dataSet()));
 	}
 

@@ -31,7 +31,7 @@ sealed interface Observation {
 	}
 
 	/** The application has finished starting, or has begun to stop. */
-	record Progressed(InstanceState.Application application) implements Observation {
+	record Progressed(InstanceState.Application application, long sinceNanos) implements Observation {
 	}
 
 	/**

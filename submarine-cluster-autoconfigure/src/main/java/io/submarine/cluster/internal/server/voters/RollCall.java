@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
  * The rules by which instances without a leader begin a data set: empty, or from the
  * longest log that is left. No majority can decide that. The rules rest on one
  * assumption: <b>the DNS name lists every instance that is running, at most 40 s
- * late</b>. Of two instances, the one that entered the DNS later then finds the other.
+ * late</b>, and each answer is complete for one moment. Of two instances, the one that
+ * entered the DNS later then finds the other.
  * <p>
  * A roll call is <i>complete</i> when every address under the name has answered, one of
  * them is this instance, and none has a leader. Once that has lasted, with the same

@@ -196,12 +196,15 @@ public final class VoterDriver {
 
 	/** The application has finished starting, so this instance is fit for a vote. */
 	public void applicationReady() {
-		step(new Observation.Progressed(InstanceState.Application.READY));
+		step(new Observation.Progressed(InstanceState.Application.READY, this.clock.nanoTime()));
 	}
 
-	/** An orderly stop has begun. The instance votes until others have taken over. */
-	public void applicationStopping() {
-		step(new Observation.Progressed(InstanceState.Application.LEAVING));
+	/**
+	 * An orderly stop has begun, perhaps before this run. The instance votes until others
+	 * have taken over.
+	 */
+	public void applicationStopping(long sinceNanos) {
+		step(new Observation.Progressed(InstanceState.Application.LEAVING, sinceNanos));
 	}
 
 	/** Whether the process may end after {@link #applicationStopping}. */

@@ -520,7 +520,7 @@ class InstanceSimulationTests {
 			platform.bootstrapDelay = SimulatedDns.MAX_DELAY;
 			SimulatedContainer early = platform.create(Release.FIRST);
 			platform.round();
-			early.cachedMillis = platform.wallMillis();
+			early.cachedMillis = platform.wallMillis() - 1;
 			SimulatedContainer founder = platform.create(Release.FIRST);
 			platform.runUntil("the later one has drawn the lower id", () -> {
 				platform.containers.forEach((pod) -> pod.crash(Duration.ZERO));
@@ -530,8 +530,6 @@ class InstanceSimulationTests {
 			platform.runUntil("it founds", () -> !platform.dataSets.isEmpty());
 			platform.cutOff(early);
 			early.crash(Duration.ZERO);
-			// It had no time to note the data set.
-			early.disk.identity = platform.newIdentity(SimulatedPlatform.NAME);
 			platform.runSeconds(60, 70);
 			platform.cutOff();
 			platform.settle(() -> true);
@@ -548,6 +546,9 @@ class InstanceSimulationTests {
 			platform.runSeconds(50, 51);
 			platform.containers.get(0).loseMachine(Duration.ZERO);
 			platform.containers.get(1).delete();
+			platform.round();
+			Duration slowStart = platform.seconds(60, 120);
+			platform.containers.forEach((pod) -> pod.slowStart = slowStart);
 			deployment.settle();
 			assertThat(platform.lostWrites()).isZero();
 		});
@@ -618,6 +619,34 @@ class InstanceSimulationTests {
 			platform.leader().container.delete();
 			platform.runUntil("all have stopped", () -> voters.stream().noneMatch(SimulatedContainer::runs));
 			voters.forEach(SimulatedContainer::start);
+		});
+	}
+
+	@Test
+	void containersThatAreRemovedWaitForAPausedOneThatStays() {
+		inCompose(3, 3, (platform) -> {
+			List<SimulatedContainer> voters = platform.shuffledVoters();
+			voters.get(0).pause(platform.seconds(4, 20));
+			voters.subList(1, 3).forEach(SimulatedContainer::delete);
+		});
+	}
+
+	@Test
+	void entriesOutlastACrashOfTheLastVoterWhileItHandsThemOver() {
+		simulate(SEEDS_OF_SCENARIO, true, (platform) -> {
+			platform.useManifest();
+			SimulatedDeployment deployment = new SimulatedDeployment(platform, 6);
+			deployment.settle();
+			List<SimulatedNetwork.Entry> written = platform.leader().disk.log.stream()
+				.filter((entry) -> entry.voters == null)
+				.toList();
+			platform.copyTime = Duration.ofSeconds(10);
+			deployment.replicas = 3;
+			platform.voters().forEach(SimulatedContainer::delete);
+			platform.runSeconds(7, 9);
+			platform.leader().container.crash(Duration.ZERO);
+			deployment.settle();
+			assertThat(platform.leader().disk.log).containsAll(written);
 		});
 	}
 

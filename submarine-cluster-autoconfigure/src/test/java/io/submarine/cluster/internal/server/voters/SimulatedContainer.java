@@ -37,6 +37,9 @@ final class SimulatedContainer {
 
 	boolean reachesDns = true;
 
+	/** How much longer than usual the application takes to become ready. */
+	Duration slowStart = Duration.ZERO;
+
 	private final SimulatedPlatform platform;
 
 	private final String name;
@@ -53,6 +56,8 @@ final class SimulatedContainer {
 
 	/** {@code null} unless it was told to stop. */
 	private @Nullable StopDeadline stopDeadline;
+
+	private long stoppingNanos;
 
 	private long drainedMillis;
 
@@ -109,7 +114,7 @@ final class SimulatedContainer {
 		}
 		if (this.server != null && !this.server.paused) {
 			if (isStopping()) {
-				this.server.driver.applicationStopping();
+				this.server.driver.applicationStopping(this.stoppingNanos);
 			}
 			else if (now() >= this.readyMillis) {
 				this.server.driver.applicationReady();
@@ -129,7 +134,7 @@ final class SimulatedContainer {
 		this.address = at;
 		if (!this.processRuns) {
 			this.processRuns = true;
-			this.readyMillis = inSeconds(1, 8);
+			this.readyMillis = inSeconds(1, 8) + this.slowStart.toMillis();
 			note("starts at " + at.host());
 		}
 		this.disk.identity = this.platform.atStart(this.disk.identity, at);
@@ -182,7 +187,8 @@ final class SimulatedContainer {
 	void stop() {
 		if (!isStopping()) {
 			note("is told to stop");
-			this.stopDeadline = new StopDeadline(this.platform.nanoTime(), this.platform.stopTimeout);
+			this.stoppingNanos = this.platform.nanoTime();
+			this.stopDeadline = new StopDeadline(this.stoppingNanos, this.platform.stopTimeout);
 			this.drainedMillis = inSeconds(0, 2);
 			this.startMillis = this.processRuns ? this.startMillis : NEVER;
 		}
