@@ -424,9 +424,9 @@ public final class JRaftClusterServer implements MonitoredServer {
 
 	@Override
 	public synchronized String recover(Collection<ServerAddress> lost) {
+		checkRecovery(lost);
 		// A recovery frees all locks, which lost servers may have confirmed just now.
 		long end = Clock.SYSTEM.nanoTime() + this.settings.recoveryDelay().toNanos();
-		checkRecovery(lost);
 		while (end - Clock.SYSTEM.nanoTime() > 0) {
 			LockSupport.parkNanos(RELEASE_CHECK_NANOS);
 		}

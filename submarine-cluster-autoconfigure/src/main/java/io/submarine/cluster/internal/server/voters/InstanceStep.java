@@ -547,8 +547,9 @@ final class InstanceStep extends VoterStep {
 		if (this.settings.ephemeral() && (led || this.identity.isVoter())) {
 			return false;
 		}
-		// One that is paused may be the only one that stays.
-		return hasAskedAll(survey) && slow(survey, rollCall).isEmpty() && reports.stream()
+		// One that is paused, or still starting, may be the only one that stays.
+		List<ServerAddress> awaited = this.identity.isVoter() ? rollCall.silent(0) : slow(survey, rollCall);
+		return hasAskedAll(survey) && awaited.isEmpty() && reports.stream()
 			.allMatch((report) -> report.getLeaving() || (report.getHasData() && report.getDataSet() != dataSet()));
 	}
 

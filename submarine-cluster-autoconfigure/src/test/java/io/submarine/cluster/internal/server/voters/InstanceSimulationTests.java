@@ -632,6 +632,17 @@ class InstanceSimulationTests {
 	}
 
 	@Test
+	void containersThatAreRemovedWaitForOneThatIsListedButStillStarting() {
+		inCompose(3, 3, (platform) -> {
+			List<SimulatedContainer> voters = platform.shuffledVoters();
+			voters.get(0).crash(platform.seconds(8, 20));
+			voters.get(0).address = platform.freeAddress();
+			platform.runSeconds(3, 4);
+			voters.subList(1, 3).forEach(SimulatedContainer::delete);
+		});
+	}
+
+	@Test
 	void entriesOutlastACrashOfTheLastVoterWhileItHandsThemOver() {
 		simulate(SEEDS_OF_SCENARIO, true, (platform) -> {
 			platform.useManifest();
