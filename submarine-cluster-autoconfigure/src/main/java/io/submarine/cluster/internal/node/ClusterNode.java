@@ -37,7 +37,6 @@ import io.submarine.cluster.internal.registration.HeartbeatSettings;
 import io.submarine.cluster.internal.registration.UsageSampler;
 import io.submarine.cluster.internal.server.JRaftClusterServer;
 import io.submarine.cluster.internal.server.ServerSettings;
-import io.submarine.cluster.internal.server.voters.InstanceSettings;
 import io.submarine.cluster.internal.transport.GrpcConnector;
 import io.submarine.cluster.internal.transport.TransportSettings;
 import io.submarine.cluster.lock.LeadershipEvent;
@@ -96,9 +95,7 @@ public final class ClusterNode implements EventSource {
 		this.application = application;
 		this.role = settings.role();
 		this.quorumWait = new QuorumWait(settings.awaitQuorum());
-		InstanceSettings instance = (settings.server() != null) ? settings.server().instance() : null;
-		this.beginning = (instance != null)
-				? instance.heartbeatTimeout().multipliedBy(2).plus(instance.bootstrapDelay()) : Duration.ZERO;
+		this.beginning = (settings.server() != null) ? settings.server().timeToBegin() : Duration.ZERO;
 		this.server = (settings.server() != null) ? new JRaftClusterServer(settings.server(), settings.transport())
 				: null;
 		if (this.server != null) {

@@ -99,6 +99,12 @@ public record ServerSettings(String cluster, ServerAddress self, List<ServerAddr
 		}
 	}
 
+	/** How long instances may need to begin a cluster; zero with a fixed list. */
+	public Duration timeToBegin() {
+		return (this.instance != null)
+				? this.instance.heartbeatTimeout().multipliedBy(2).plus(this.instance.bootstrapDelay()) : Duration.ZERO;
+	}
+
 	/** A builder with the settings that have no default. */
 	public static Builder builder(String cluster, ServerAddress self, List<ServerAddress> peers, Path dataDirectory) {
 		return new Builder(cluster, self, peers, dataDirectory);

@@ -168,7 +168,8 @@ final class InstanceRules {
 	 * place.
 	 */
 	List<Integer> dispensable() {
-		boolean handsOver = this.settings.ephemeral() && this.staying.isEmpty() && !standbys().isEmpty();
+		boolean handsOver = this.settings.ephemeral() && this.staying.isEmpty()
+				&& standbys().stream().anyMatch((standby) -> lack(standby) == null);
 		return this.reports.stream()
 			.filter((report) -> report.getLeaving() && !(handsOver && report.getHasData()))
 			.map(ServerReport::getId)
@@ -205,13 +206,17 @@ final class InstanceRules {
 
 	/** Why a standby is not fit for a vote; {@code null} if it is. */
 	private @Nullable String obstacle(ServerReport standby) {
-		String lack = VoterRules.lack(standby, this.store.formatLevel(), this.store.neededBytes());
+		String lack = lack(standby);
 		// A release that dies at its start must take neither the quorum from the old one,
 		// nor the only copy of the data while a better successor may still come.
 		boolean lastResort = this.staying.isEmpty()
 				&& (!this.settings.ephemeral() || hasBeenLeavingFor(this.settings.stopTimeout().dividedBy(2)));
 		return (lack != null || standby.getReady() || lastResort) ? lack
 				: "%s gets a vote when its application has finished starting".formatted(standby.getAddress());
+	}
+
+	private @Nullable String lack(ServerReport standby) {
+		return VoterRules.lack(standby, this.store.formatLevel(), this.store.neededBytes());
 	}
 
 	/** What the leader waits for, and what to do; {@code null} if nothing. */

@@ -547,7 +547,10 @@ final class InstanceStep extends VoterStep {
 		if (this.settings.ephemeral() && (led || this.identity.isVoter())) {
 			return false;
 		}
-		// One that is paused, or still starting, may be the only one that stays.
+		// One that is paused, or has only just started, may be the only one that stays.
+		if (this.identity.isVoter() && this.known.lookedUpNanos() - this.leavingNanos < 0) {
+			return false;
+		}
 		List<ServerAddress> awaited = this.identity.isVoter() ? rollCall.silent(0) : slow(survey, rollCall);
 		return hasAskedAll(survey) && awaited.isEmpty() && reports.stream()
 			.allMatch((report) -> report.getLeaving() || (report.getHasData() && report.getDataSet() != dataSet()));

@@ -109,6 +109,16 @@ class InstanceRulesTests {
 	}
 
 	@Test
+	void formerVoterKeepsItsPlaceOnlyForAStandbyThatCanTakeTheData() {
+		this.reports.of('a').setLeaving(true).setHasData(true);
+		this.reports.of('b').setLeaving(true).setHasData(true);
+		this.reports.of('c').setFormatLevel(0);
+		assertThat(rules("a").dispensable()).contains((int) 'b');
+		this.reports.of('c').setFormatLevel(1);
+		assertThat(rules("a").dispensable()).isEmpty();
+	}
+
+	@Test
 	void instancesWithOneIdGetNoVoteAndAreNamed() {
 		this.reports.answer("ab");
 		this.reports.of('c').setId('b');

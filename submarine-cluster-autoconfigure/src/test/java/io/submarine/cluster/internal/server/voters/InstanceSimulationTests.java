@@ -643,6 +643,18 @@ class InstanceSimulationTests {
 	}
 
 	@Test
+	void containersThatAreRemovedWaitForOneThatWasListedAfterTheirLastLookUp() {
+		inCompose(3, 3, (platform) -> {
+			List<SimulatedContainer> voters = platform.shuffledVoters();
+			voters.get(0).crash(Duration.ofSeconds(25));
+			platform.runSeconds(10, 14);
+			voters.get(0).address = platform.freeAddress();
+			platform.round();
+			voters.subList(1, 3).forEach(SimulatedContainer::delete);
+		});
+	}
+
+	@Test
 	void entriesOutlastACrashOfTheLastVoterWhileItHandsThemOver() {
 		simulate(SEEDS_OF_SCENARIO, true, (platform) -> {
 			platform.useManifest();
