@@ -1,8 +1,6 @@
 package io.submarine.cluster.autoconfigure;
 
-import java.security.Security;
 import java.util.List;
-import java.util.Objects;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -161,14 +159,9 @@ final class InstanceRole {
 							+ " Set it to true in a Deployment, or to false if the pods have volumes that outlast them",
 					name.property("ephemeral"));
 		}
-		String ttl = Objects
-			.requireNonNullElse(Security.getProperty("networkaddress.cache.ttl"),
-					System.getProperty("sun.net.inetaddr.ttl", "30"))
-			.strip();
-		if (ttl.matches("-?\\d{1,9}") && (ttl.startsWith("-") || Integer.parseInt(ttl) > HostNames.SPELLINGS)) {
-			log.warn(
-					"This JVM caches DNS names for {} (networkaddress.cache.ttl), so it may overlook instances, and a second cluster may begin. Set it to 30",
-					ttl.startsWith("-") ? "ever" : ttl + " s");
+		String cacheProblem = HostNames.cacheProblem(host);
+		if (cacheProblem != null) {
+			log.warn("{}", cacheProblem);
 		}
 	}
 

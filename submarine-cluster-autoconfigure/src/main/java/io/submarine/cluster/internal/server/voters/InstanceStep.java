@@ -18,6 +18,7 @@ import io.submarine.cluster.internal.protocol.ServerReport;
 import io.submarine.cluster.internal.server.voters.Action.Plain;
 import io.submarine.cluster.internal.server.voters.InstanceState.Application;
 import io.submarine.cluster.internal.server.voters.Observation.Survey;
+import io.submarine.cluster.internal.server.voters.ServerReports.Received;
 import io.submarine.cluster.internal.server.voters.VoterState.Role;
 import io.submarine.cluster.internal.transport.raft.PeerIds;
 import org.jspecify.annotations.Nullable;
@@ -489,9 +490,10 @@ final class InstanceStep extends VoterStep {
 		InstanceRules rules = rules(survey, reports);
 		this.leaving = rules.dispensable();
 		if (mayChangeVoters()) {
+			long since = lastChangeOrStopNanos(survey);
 			boolean informed = survey.answers()
-				.areComplete(this.before.otherVoters(), survey.down(), this.changedNanos, this.now.nanos());
-			Map<ServerAddress, ServerReport> sinceChange = recent(survey, this.changedNanos);
+				.areComplete(this.before.otherVoters(), survey.down(), since, this.now.nanos());
+			Map<ServerAddress, ServerReport> sinceChange = recent(survey, since);
 			sinceChange.values().retainAll(reports);
 			boolean failed = this.attempt != null && !this.attempt.failure().isEmpty();
 			List<PeerId> next = informed
@@ -515,6 +517,20 @@ final class InstanceStep extends VoterStep {
 			.filter(Objects::nonNull)
 			.collect(Collectors.joining(". "));
 		return reasons.isEmpty() ? null : reasons;
+	}
+
+	/**
+	 * When the voters last changed, or one of them began to stop. A voter that has not
+	 * answered since then may be dead, and the removal of another would end the quorum.
+	 */
+	private long lastChangeOrStopNanos(Survey survey) {
+		return Stream
+			.concat(survey.answers().others().values().stream(),
+					Stream.of(new Received(survey.answers().own(), this.now.nanos())))
+			.filter((answer) -> answer.report().getLeaving() && this.voters.all().contains(PeerIds.of(answer.report())))
+			.mapToLong(
+					(answer) -> answer.askedNanos() - TimeUnit.MILLISECONDS.toNanos(answer.report().getLeavingMillis()))
+			.reduce(this.changedNanos, (one, other) -> (one - other > 0) ? one : other);
 	}
 
 	/**

@@ -655,6 +655,29 @@ class InstanceSimulationTests {
 	}
 
 	@Test
+	void stoppingVoterKeepsItsVoteIfAnotherHasJustFallenSilent() {
+		simulate(SEEDS_OF_SCENARIO, true, (platform) -> {
+			platform.useManifest();
+			SimulatedDeployment deployment = new SimulatedDeployment(platform, 5);
+			deployment.settle();
+			SimulatedContainer leader = platform.leader().container;
+			List<SimulatedContainer> followers = platform.shuffledVoters()
+				.stream()
+				.filter((voter) -> !voter.equals(leader))
+				.toList();
+			platform.cutOff(followers.get(0));
+			platform.runSeconds(1, 2);
+			followers.get(1).delete();
+			platform.runSeconds(7, 9);
+			followers.get(0).loseMachine(Duration.ofSeconds(150));
+			platform.cutOff();
+			leader.delete();
+			deployment.settle();
+			assertThat(platform.dataSets).as("the data sets").hasSize(1);
+		});
+	}
+
+	@Test
 	void entriesOutlastACrashOfTheLastVoterWhileItHandsThemOver() {
 		simulate(SEEDS_OF_SCENARIO, true, (platform) -> {
 			platform.useManifest();
