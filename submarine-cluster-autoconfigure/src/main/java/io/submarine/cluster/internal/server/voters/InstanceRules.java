@@ -111,7 +111,7 @@ final class InstanceRules {
 
 	/**
 	 * Decides what the leader changes next.
-	 * @param leader leaves last, and has to hand leadership over for that
+	 * @param leader has to hand leadership over before it is removed
 	 * @param random chooses a standby after a failed attempt, so that one that cannot
 	 * catch up does not keep the others waiting; else {@code null}
 	 * @return the next voters; {@code null} if nothing is to be changed, or not now
@@ -130,7 +130,7 @@ final class InstanceRules {
 			if (mayAllReturn()) {
 				return null;
 			}
-			after.remove(Collections.min(this.leaving, Comparator.comparing(leader::equals)));
+			after.remove(firstToLeave(leader));
 		}
 		else if (this.staying.size() < wanted && !fit.isEmpty()) {
 			// In a rolling update, the latest start is the one that stays.
@@ -145,6 +145,18 @@ final class InstanceRules {
 						.thenComparingLong((voter) -> -votersInZoneOf(report(voter)))));
 		}
 		return (!after.equals(before) && new Voters(after, before).isQuorum(this::isPresent)) ? after : null;
+	}
+
+	/**
+	 * The leader goes last, unless the last other voter has begun to stop clearly later.
+	 * That one is killed later, too, and so has more time to hand the data on.
+	 */
+	private PeerId firstToLeave(PeerId leader) {
+		PeerId first = Collections.min(this.leaving, Comparator.<PeerId, Boolean>comparing(leader::equals)
+			.thenComparingLong((voter) -> -report(voter).getLeavingMillis()));
+		long lead = report(leader).getLeavingMillis() - report(first).getLeavingMillis();
+		boolean endsSooner = lead > STOP_SPREAD.plusNanos(ServerReports.VALID_NANOS).toMillis();
+		return (this.voters.current().size() == 2 && endsSooner) ? leader : first;
 	}
 
 	/**

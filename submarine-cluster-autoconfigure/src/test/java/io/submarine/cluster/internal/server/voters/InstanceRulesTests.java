@@ -109,6 +109,17 @@ class InstanceRulesTests {
 	}
 
 	@Test
+	void ofTheLastTwoVotersTheLeaderStaysUnlessItHasClearlyLessTimeLeft() {
+		this.reports.of('a').setLeaving(true).setLeavingMillis(20_000);
+		this.reports.of('b').setLeaving(true).setLeavingMillis(19_000);
+		assertThat(next("ab")).isEqualTo(peers("a"));
+		this.reports.of('b').setLeavingMillis(5_000);
+		assertThat(next("ab")).isEqualTo(peers("b"));
+		this.reports.of('c').setLeaving(true).setLeavingMillis(10_000);
+		assertThat(next("abc")).isEqualTo(peers("ab"));
+	}
+
+	@Test
 	void formerVoterKeepsItsPlaceOnlyForAStandbyThatCanTakeTheData() {
 		this.reports.of('a').setLeaving(true).setHasData(true);
 		this.reports.of('b').setLeaving(true).setHasData(true);

@@ -581,6 +581,18 @@ class InstanceSimulationTests {
 	}
 
 	@Test
+	void replacementThatIsEvictedDuringItsCopyHandsTheDataOnInItsOwnGracePeriod() {
+		withManifest(1, (platform, deployment) -> {
+			platform.copyTime = platform.seconds(40, 45);
+			SimulatedInstance first = platform.leader();
+			first.container.delete();
+			platform.runUntil("the copy begins", () -> !first.newcomers.isEmpty());
+			platform.runSeconds(20, 30);
+			platform.containers.get(1).delete();
+		});
+	}
+
+	@Test
 	void updateWithSlowCopiesNeverLeavesTheDataOnOneDisk() {
 		withManifest(3, (platform, deployment) -> {
 			platform.copyTime = platform.seconds(10, 30);

@@ -125,6 +125,7 @@ final class SimulatedContainer {
 	private boolean hasStopped() {
 		boolean copying = this.server != null && !this.server.driver.newcomers().isEmpty();
 		return Objects.requireNonNull(this.stopDeadline).hasPassed(this.platform.nanoTime(), copying)
+				|| this.platform.nanoTime() - this.stoppingNanos >= this.platform.gracePeriod.toNanos()
 				|| (now() >= this.drainedMillis && this.server != null && !this.server.paused
 						&& this.server.driver.mayStop());
 	}

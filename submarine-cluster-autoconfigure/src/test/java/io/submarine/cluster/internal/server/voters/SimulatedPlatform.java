@@ -61,6 +61,9 @@ final class SimulatedPlatform extends SimulatedNetwork<SimulatedInstance> {
 	/** How long an instance that stops waits for another one. */
 	Duration stopTimeout = Duration.ofSeconds(30);
 
+	/** After this time, a process that stops is killed, also during a copy. */
+	Duration gracePeriod = Duration.ofHours(1);
+
 	/** A new container takes from this time to ten seconds until its port is open. */
 	int leastStartSeconds = 1;
 
@@ -118,6 +121,8 @@ final class SimulatedPlatform extends SimulatedNetwork<SimulatedInstance> {
 
 	/** Gives the instances that start next the times in {@code deployment.yml}. */
 	void useManifest() {
+		// What the preStop pause leaves of it.
+		this.gracePeriod = Duration.ofSeconds(80);
 		this.bootstrapDelay = Duration.ofSeconds(40);
 		this.stopTimeout = Duration.ofSeconds(75);
 	}
