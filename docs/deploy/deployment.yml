@@ -50,7 +50,7 @@ spec:
       labels: {app: workbench, cluster: workbench, web: workbench}
     spec:
       # The pause before the stop, and the time in which a replacement must start and copy the data.
-      terminationGracePeriodSeconds: 90
+      terminationGracePeriodSeconds: 120
       # By default, the pod of a dead node is replaced five minutes later than this.
       tolerations:
         - {key: node.kubernetes.io/unreachable, operator: Exists, effect: NoExecute, tolerationSeconds: 20}
@@ -82,7 +82,7 @@ spec:
             - --submarine.cluster.security.secret-file=/etc/workbench-cluster/secret
             # A new pod is ready only when it has joined the cluster.
             - --management.endpoint.health.group.readiness.include=readinessState,submarineCluster
-            # How long the last voter waits for its replacement: nearly all of the grace period.
+            # How long the last voter waits for its replacement. The rest of the grace period is for the copy.
             - --spring.lifecycle.timeout-per-shutdown-phase=75s
             # The address that browsers use. Everyone who can open it can run programs, unless there are users: see the
             # profile "secured" in docs/threat-model.md.

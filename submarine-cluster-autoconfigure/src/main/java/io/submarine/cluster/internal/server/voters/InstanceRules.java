@@ -29,8 +29,9 @@ import org.jspecify.annotations.Nullable;
  * the others tolerate more failures alone, as three of four do. Otherwise that voter
  * stays, because it may return.</li>
  * <li>It removes a leaving voter, unless that is the only one. This waits for no
- * successor, because the process may be killed soon. But if all instances leave, and
- * their disks last, the voters stay.</li>
+ * successor to start, because the process may be killed soon, but it
+ * {@linkplain #removalCanWait may wait} for the copy to a fit standby. If all instances
+ * leave, and their disks last, the voters stay.</li>
  * <li>It adds a fit standby, while too few voters are staying.</li>
  * <li>It removes a staying voter, while too many are staying.</li>
  * </ol>
@@ -122,17 +123,19 @@ final class InstanceRules {
 		List<ServerReport> fit = standbys().stream().filter((standby) -> obstacle(standby) == null).toList();
 		int wanted = this.settings.voters();
 		boolean lowersQuorum = (before.size() - this.lost.size()) / 2 < before.size() / 2;
+		boolean mayAdd = this.staying.size() < wanted && !fit.isEmpty();
+		boolean addsFirst = mayAdd && removalCanWait() && !this.leaving.contains(leader);
 		if (!this.lost.isEmpty()
 				&& (!fit.isEmpty() || !this.leaving.isEmpty() || before.size() > wanted || lowersQuorum)) {
 			after.remove(this.lost.get(0));
 		}
-		else if (!this.leaving.isEmpty() && before.size() > 1) {
+		else if (!this.leaving.isEmpty() && before.size() > 1 && !addsFirst) {
 			if (mayAllReturn()) {
 				return null;
 			}
 			after.remove(firstToLeave(leader));
 		}
-		else if (this.staying.size() < wanted && !fit.isEmpty()) {
+		else if (mayAdd) {
 			// In a rolling update, the latest start is the one that stays.
 			after.add(PeerIds.of((random != null) ? fit.get(Math.floorMod(random, fit.size()))
 					: Collections.max(fit, Comparator.<ServerReport>comparingLong((standby) -> -votersInZoneOf(standby))
@@ -169,6 +172,20 @@ final class InstanceRules {
 				|| this.running.values().stream().allMatch(ServerReport::getLeaving));
 	}
 
+	/**
+	 * Whether a leaving voter keeps its vote during the copy to its successor. Two voters
+	 * would tolerate no failure, and without lasting disks a failed one does not return.
+	 * The others must be a majority, in case it is killed early.
+	 */
+	boolean removalCanWait() {
+		return this.settings.ephemeral() && this.leaving.size() == 1 && this.staying.size() >= 2 && this.lost.isEmpty()
+				&& !isHalfOfStopTimeoutOver();
+	}
+
+	private boolean isHalfOfStopTimeoutOver() {
+		return hasBeenLeavingFor(this.settings.stopTimeout().dividedBy(2));
+	}
+
 	private boolean hasBeenLeavingFor(Duration time) {
 		return this.leaving.stream().anyMatch((voter) -> report(voter).getLeavingMillis() >= time.toMillis());
 	}
@@ -201,7 +218,7 @@ final class InstanceRules {
 
 	/** Whether a removal is due that must not wait for the copy to a new voter. */
 	boolean isRemovalUrgent() {
-		return !this.leaving.isEmpty() && this.voters.current().size() > 1;
+		return !this.leaving.isEmpty() && this.voters.current().size() > 1 && !removalCanWait();
 	}
 
 	private long votersInZoneOf(ServerReport instance) {
@@ -221,8 +238,7 @@ final class InstanceRules {
 		String lack = lack(standby);
 		// A release that dies at its start must take neither the quorum from the old one,
 		// nor the only copy of the data while a better successor may still come.
-		boolean lastResort = this.staying.isEmpty()
-				&& (!this.settings.ephemeral() || hasBeenLeavingFor(this.settings.stopTimeout().dividedBy(2)));
+		boolean lastResort = this.staying.isEmpty() && (!this.settings.ephemeral() || isHalfOfStopTimeoutOver());
 		return (lack != null || standby.getReady() || lastResort) ? lack
 				: "%s gets a vote when its application has finished starting".formatted(standby.getAddress());
 	}

@@ -248,10 +248,14 @@ final class InstanceStep extends VoterStep {
 		if (since == null) {
 			return false;
 		}
-		Set<ServerAddress> awaited = new TreeSet<>(this.others);
-		awaited.removeAll(survey.answers().aliases().keySet());
 		return this.now.nanos() - since > ServerReports.VALID_NANOS || (this.known.named() != null
-				&& survey.answers().areComplete(awaited, survey.down(), since, this.now.nanos()));
+				&& survey.answers().areComplete(otherInstances(survey), survey.down(), since, this.now.nanos()));
+	}
+
+	private Set<ServerAddress> otherInstances(Survey survey) {
+		Set<ServerAddress> instances = new TreeSet<>(this.others);
+		instances.removeAll(survey.answers().aliases().keySet());
+		return instances;
 	}
 
 	/**
@@ -491,8 +495,10 @@ final class InstanceStep extends VoterStep {
 		this.leaving = rules.dispensable();
 		if (mayChangeVoters()) {
 			long since = lastChangeOrStopNanos(survey);
-			boolean informed = survey.answers()
-				.areComplete(this.before.otherVoters(), survey.down(), since, this.now.nanos());
+			// If there is time, a standby that answers last is not overlooked.
+			Collection<ServerAddress> awaited = rules.removalCanWait() ? otherInstances(survey)
+					: this.before.otherVoters();
+			boolean informed = survey.answers().areComplete(awaited, survey.down(), since, this.now.nanos());
 			Map<ServerAddress, ServerReport> sinceChange = recent(survey, since);
 			sinceChange.values().retainAll(reports);
 			boolean failed = this.attempt != null && !this.attempt.failure().isEmpty();

@@ -109,6 +109,20 @@ class InstanceRulesTests {
 	}
 
 	@Test
+	void oneLeavingVoterKeepsItsVoteDuringTheCopyToAStandbyForHalfOfItsTime() {
+		this.reports.answer("ab");
+		this.reports.of('c').setLeaving(true).setLeavingMillis(14_999);
+		assertThat(next("abc")).isEqualTo(peers("ab"));
+		this.reports.answer("d");
+		assertThat(next("abc")).isEqualTo(peers("abcd"));
+		assertThat(rules("abc").isRemovalUrgent()).isFalse();
+		assertThat(next("abcd")).isEqualTo(peers("abd"));
+		this.reports.of('c').setLeavingMillis(15_000);
+		assertThat(rules("abc").isRemovalUrgent()).isTrue();
+		assertThat(next("abc")).isEqualTo(peers("ab"));
+	}
+
+	@Test
 	void ofTheLastTwoVotersTheLeaderStaysUnlessItHasClearlyLessTimeLeft() {
 		this.reports.of('a').setLeaving(true).setLeavingMillis(20_000);
 		this.reports.of('b').setLeaving(true).setLeavingMillis(19_000);

@@ -583,12 +583,45 @@ class InstanceSimulationTests {
 	@Test
 	void replacementThatIsEvictedDuringItsCopyHandsTheDataOnInItsOwnGracePeriod() {
 		withManifest(1, (platform, deployment) -> {
-			platform.copyTime = platform.seconds(40, 45);
+			platform.copyTime = platform.seconds(55, 60);
 			SimulatedInstance first = platform.leader();
 			first.container.delete();
 			platform.runUntil("the copy begins", () -> !first.newcomers.isEmpty());
 			platform.runSeconds(20, 30);
 			platform.containers.get(1).delete();
+		});
+	}
+
+	@Test
+	void gracePeriodCoversTwoCopiesAndAStartBetweenThem() {
+		withManifest(1, (platform, deployment) -> {
+			platform.copyTime = platform.seconds(34, 35);
+			platform.leastStartSeconds = 9;
+			SimulatedInstance first = platform.leader();
+			first.container.delete();
+			platform.runUntil("the copy begins", () -> !first.newcomers.isEmpty());
+			platform.containers.get(1).delete();
+			platform.runSeconds(32, 33);
+			platform.containers.get(2).delete();
+			// With the preStop pause, the next pod takes 25 s to start.
+			deployment.paused = true;
+			platform.runSeconds(4, 5);
+			deployment.paused = false;
+		});
+	}
+
+	@Test
+	void machineThatDiesWhileAVoteGoesToAStandbyLeavesAQuorum() {
+		withManifest(4, (platform, deployment) -> {
+			platform.copyTime = platform.seconds(3, 30);
+			List<SimulatedContainer> voters = platform.shuffledVoters();
+			voters.get(0).delete();
+			platform.runUntil("the copy begins",
+					() -> platform.findLeader() != null && !platform.leader().newcomers.isEmpty());
+			platform.runSeconds(0, 8);
+			voters.get(1).loseMachine(Duration.ofMinutes(2));
+			platform.runSeconds(100, 101);
+			assertThat(platform.findLeader()).isNotNull();
 		});
 	}
 

@@ -122,7 +122,7 @@ final class SimulatedPlatform extends SimulatedNetwork<SimulatedInstance> {
 	/** Gives the instances that start next the times in {@code deployment.yml}. */
 	void useManifest() {
 		// What the preStop pause leaves of it.
-		this.gracePeriod = Duration.ofSeconds(80);
+		this.gracePeriod = Duration.ofSeconds(110);
 		this.bootstrapDelay = Duration.ofSeconds(40);
 		this.stopTimeout = Duration.ofSeconds(75);
 	}
