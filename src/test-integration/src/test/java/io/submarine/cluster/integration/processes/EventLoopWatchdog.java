@@ -19,6 +19,9 @@ import io.submarine.cluster.internal.transport.guard.PortGuard;
  * Reports an event loop of this process that waits for 50 ms, for a lock or for a file.
  * All connections of a server wait with it. A loop that computes, loads classes or gets
  * no processor is not reported: on a busy machine, that happens to every thread.
+ * <p>
+ * Each sample pauses the whole JVM. That adds up to seconds if many JVMs share few cores,
+ * so the instances of a {@link Deployment} are not watched.
  */
 final class EventLoopWatchdog {
 

@@ -70,6 +70,7 @@ public class ListeningServerMain {
 		var unused = context.getBean(ClusterEventListeners.class)
 			.positioned(ClusterProcesses.CLUSTER)
 			.thenRun(() -> System.out.println(LISTENING));
+		EventLoopWatchdog.startIfEnabled();
 		ServerMain.obey(context.getBean(JRaftClusterServer.class));
 	}
 

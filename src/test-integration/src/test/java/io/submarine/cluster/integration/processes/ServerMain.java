@@ -57,12 +57,12 @@ public final class ServerMain {
 		Runtime.getRuntime().addShutdownHook(new Thread(server::stop));
 		server.start();
 		System.out.println(STARTED);
+		EventLoopWatchdog.startIfEnabled();
 		obey(server);
 	}
 
 	/** Serves requests of the test until its JVM ends. */
 	static void obey(JRaftClusterServer server) throws IOException {
-		EventLoopWatchdog.startIfEnabled();
 		BufferedReader in = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
 		for (String line = in.readLine(); line != null; line = in.readLine()) {
 			System.out.println(ANSWER + answer(server, line.split(" ", 2)));
