@@ -31,13 +31,14 @@
 		<url>${release.url}</url>
 	</scm>
 
+	<!-- The profile "full" adds the modules with process and compatibility tests. CONTRIBUTING.md explains the profiles. -->
 	<modules>
+		<module>src/test-support</module>
+		<module>submarine-cluster-core</module>
 		<module>submarine-cluster-autoconfigure</module>
 		<module>submarine-cluster-spring-boot-starter</module>
 		<module>examples</module>
 		<module>sample-app</module>
-		<module>src/test-integration</module>
-		<module>src/test-compatibility</module>
 	</modules>
 
 	<properties>
@@ -58,15 +59,21 @@
 		<!-- The newest of each that run on JDK 17. -->
 		<error-prone.version>2.42.0</error-prone.version>
 		<nullaway.version>0.13.1</nullaway.version>
-		<error-prone.excluded>.*/target/generated-sources/.*</error-prone.excluded>
+		<jacoco.version>0.8.15</jacoco.version>
 		<!-- Every warning but two kinds: nothing here is serialized by Java, and annotations that no processor claims are normal. -->
 		<compiler.lint>all,-processing,-serial</compiler.lint>
 		<!-- For the JVMs of tests, which end before optimized code has paid for its compilation. Only Linux knows huge pages. -->
 		<argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:ReservedCodeCacheSize=128m -XX:MetaspaceSize=128m -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</argLine>
 		<tests.timeout>5 m</tests.timeout>
 		<tests.jvm-seconds>1500</tests.jvm-seconds>
-		<!-- JVMs that run the library's tests side by side. There are eight ranges of ports for them: see FreePorts. -->
+		<!-- The number of JVMs that run the library's server tests in parallel. FreePorts supports at most eight. -->
 		<tests.forks>8</tests.forks>
+		<!-- Profiles switch the quick tests and the slow tests on and off by changing their phase. Surefire's own
+		     parameters are not used for that purpose, because a value in a pom would override -DskipTests. -->
+		<tests.quick-phase>test</tests.quick-phase>
+		<tests.slow-phase>none</tests.slow-phase>
+		<tests.required-slow-phase>.*</tests.required-slow-phase>
+		<jacoco.skip>false</jacoco.skip>
 		<!-- Given by whoever releases: see RELEASING.md. -->
 		<release.url/>
 		<release.scm/>
@@ -121,6 +128,22 @@
 				<groupId>org.pcollections</groupId>
 				<artifactId>pcollections</artifactId>
 				<version>${pcollections.version}</version>
+			</dependency>
+			<dependency>
+				<groupId>io.submarine</groupId>
+				<artifactId>submarine-cluster-test-support</artifactId>
+				<version>${project.version}</version>
+			</dependency>
+			<dependency>
+				<groupId>io.submarine</groupId>
+				<artifactId>submarine-cluster-core</artifactId>
+				<version>${project.version}</version>
+			</dependency>
+			<dependency>
+				<groupId>io.submarine</groupId>
+				<artifactId>submarine-cluster-core</artifactId>
+				<version>${project.version}</version>
+				<type>test-jar</type>
 			</dependency>
 			<dependency>
 				<groupId>io.submarine</groupId>
@@ -194,47 +217,7 @@
 					<version>3.14.1</version>
 					<configuration>
 						<parameters>true</parameters>
-						<failOnWarning>true</failOnWarning>
-						<annotationProcessorPaths>
-							<path>
-								<groupId>com.google.errorprone</groupId>
-								<artifactId>error_prone_core</artifactId>
-								<version>${error-prone.version}</version>
-							</path>
-							<path>
-								<groupId>com.uber.nullaway</groupId>
-								<artifactId>nullaway</artifactId>
-								<version>${nullaway.version}</version>
-							</path>
-						</annotationProcessorPaths>
 					</configuration>
-					<executions>
-						<execution>
-							<id>default-compile</id>
-							<configuration>
-								<!-- NullAway's JSpecify mode needs a newer JDK than 17. DefaultLocale: in Arabic, %d writes other digits. -->
-								<compilerArgs>
-									<arg>-Xlint:${compiler.lint}</arg>
-									<arg>-Xdoclint:reference,syntax,html</arg>
-									<arg>-XDcompilePolicy=simple</arg>
-									<arg>--should-stop=ifError=FLOW</arg>
-									<arg>-Xplugin:ErrorProne -XepExcludedPaths:${error-prone.excluded} -Xep:DefaultLocale:ERROR -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=io.submarine</arg>
-								</compilerArgs>
-							</configuration>
-						</execution>
-						<execution>
-							<id>default-testCompile</id>
-							<configuration>
-								<compilerArgs>
-									<arg>-Xlint:${compiler.lint}</arg>
-									<arg>-XDcompilePolicy=simple</arg>
-									<arg>--should-stop=ifError=FLOW</arg>
-									<!-- Tests hand in null to see it refused, and read what an assertion has shown to be there. -->
-									<arg>-Xplugin:ErrorProne -Xep:DefaultLocale:ERROR -Xep:NullAway:OFF</arg>
-								</compilerArgs>
-							</configuration>
-						</execution>
-					</executions>
 				</plugin>
 				<plugin>
 					<groupId>org.apache.maven.plugins</groupId>
@@ -242,6 +225,8 @@
 					<version>3.5.4</version>
 					<configuration>
 						<trimStackTrace>false</trimStackTrace>
+						<!-- The output of each test class goes to target/surefire-reports/<class>-output.txt. -->
+						<redirectTestOutputToFile>true</redirectTestOutputToFile>
 						<!-- The same on every machine. -->
 						<runOrder>alphabetical</runOrder>
 						<!-- What hangs fails: first the test, by name, then its JVM. -->
@@ -253,6 +238,12 @@
 							<tests.fork>0${surefire.forkNumber}</tests.fork>
 						</systemPropertyVariables>
 					</configuration>
+					<executions>
+						<execution>
+							<id>default-test</id>
+							<phase>${tests.quick-phase}</phase>
+						</execution>
+					</executions>
 				</plugin>
 				<plugin>
 					<groupId>org.apache.maven.plugins</groupId>
@@ -286,7 +277,12 @@
 				<plugin>
 					<groupId>org.jacoco</groupId>
 					<artifactId>jacoco-maven-plugin</artifactId>
-					<version>0.8.15</version>
+					<version>${jacoco.version}</version>
+					<configuration>
+						<includes>
+							<include>io.submarine.cluster.*</include>
+						</includes>
+					</configuration>
 				</plugin>
 				<plugin>
 					<groupId>org.apache.maven.plugins</groupId>
@@ -312,6 +308,11 @@
 								<requireMavenVersion>
 									<version>[3.8.7,)</version>
 								</requireMavenVersion>
+								<requireProperty>
+									<property>tests.slow-phase</property>
+									<regex>${tests.required-slow-phase}</regex>
+									<regexMessage>The profiles long-faults and skip-quick modify the full build, whose tests would not run. Use -Pfull,long-faults or -Pfull,skip-quick.</regexMessage>
+								</requireProperty>
 								<banDuplicatePomDependencyVersions/>
 								<requireUpperBoundDeps>
 									<excludes>
@@ -334,18 +335,6 @@
 								</bannedDependencies>
 							</rules>
 						</configuration>
-					</execution>
-				</executions>
-			</plugin>
-			<plugin>
-				<groupId>io.spring.javaformat</groupId>
-				<artifactId>spring-javaformat-maven-plugin</artifactId>
-				<executions>
-					<execution>
-						<phase>validate</phase>
-						<goals>
-							<goal>validate</goal>
-						</goals>
 					</execution>
 				</executions>
 			</plugin>
@@ -373,26 +362,159 @@
 					</execution>
 				</executions>
 			</plugin>
-			<plugin>
-				<groupId>org.apache.maven.plugins</groupId>
-				<artifactId>maven-dependency-plugin</artifactId>
-				<executions>
-					<execution>
-						<goals>
-							<goal>analyze-only</goal>
-						</goals>
-						<configuration>
-							<failOnWarning>true</failOnWarning>
-							<!-- What is not for compiling cannot be seen to be used. -->
-							<ignoreNonCompile>true</ignoreNonCompile>
-						</configuration>
-					</execution>
-				</executions>
-			</plugin>
 		</plugins>
 	</build>
 
 	<profiles>
+		<profile>
+			<!-- Adds the slow tests, the static checks and the coverage limits to the quick build. -->
+			<id>full</id>
+			<modules>
+				<module>src/test-integration</module>
+				<module>src/test-compatibility</module>
+			</modules>
+			<properties>
+				<tests.slow-phase>test</tests.slow-phase>
+			</properties>
+			<build>
+				<pluginManagement>
+					<plugins>
+						<plugin>
+							<groupId>org.apache.maven.plugins</groupId>
+							<artifactId>maven-compiler-plugin</artifactId>
+							<configuration>
+								<failOnWarning>true</failOnWarning>
+								<annotationProcessorPaths>
+									<path>
+										<groupId>com.google.errorprone</groupId>
+										<artifactId>error_prone_core</artifactId>
+										<version>${error-prone.version}</version>
+									</path>
+									<path>
+										<groupId>com.uber.nullaway</groupId>
+										<artifactId>nullaway</artifactId>
+										<version>${nullaway.version}</version>
+									</path>
+								</annotationProcessorPaths>
+							</configuration>
+							<executions>
+								<execution>
+									<id>default-compile</id>
+									<configuration>
+										<!-- NullAway's JSpecify mode needs a newer JDK than 17. DefaultLocale: in Arabic, %d writes other digits. -->
+										<compilerArgs>
+											<arg>-Xlint:${compiler.lint}</arg>
+											<arg>-Xdoclint:reference,syntax,html</arg>
+											<arg>-XDcompilePolicy=simple</arg>
+											<arg>--should-stop=ifError=FLOW</arg>
+											<arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/target/generated-sources/.* -Xep:DefaultLocale:ERROR -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=io.submarine</arg>
+										</compilerArgs>
+									</configuration>
+								</execution>
+								<execution>
+									<id>default-testCompile</id>
+									<configuration>
+										<compilerArgs>
+											<arg>-Xlint:${compiler.lint}</arg>
+											<arg>-XDcompilePolicy=simple</arg>
+											<arg>--should-stop=ifError=FLOW</arg>
+											<!-- Tests hand in null to see it refused, and read what an assertion has shown to be there. -->
+											<arg>-Xplugin:ErrorProne -Xep:DefaultLocale:ERROR -Xep:NullAway:OFF</arg>
+										</compilerArgs>
+									</configuration>
+								</execution>
+							</executions>
+						</plugin>
+					</plugins>
+				</pluginManagement>
+				<plugins>
+					<!-- The compiler plugin does not notice that its arguments have changed. After a quick build, it would
+					     treat the classes as up to date, and Error Prone would never see the sources. -->
+					<plugin>
+						<groupId>org.apache.maven.plugins</groupId>
+						<artifactId>maven-clean-plugin</artifactId>
+						<executions>
+							<execution>
+								<id>delete-unchecked-classes</id>
+								<phase>initialize</phase>
+								<goals>
+									<goal>clean</goal>
+								</goals>
+								<configuration>
+									<excludeDefaultDirectories>true</excludeDefaultDirectories>
+									<filesets>
+										<fileset>
+											<directory>${project.build.outputDirectory}</directory>
+										</fileset>
+										<fileset>
+											<directory>${project.build.testOutputDirectory}</directory>
+										</fileset>
+									</filesets>
+								</configuration>
+							</execution>
+						</executions>
+					</plugin>
+					<plugin>
+						<groupId>io.spring.javaformat</groupId>
+						<artifactId>spring-javaformat-maven-plugin</artifactId>
+						<executions>
+							<execution>
+								<phase>validate</phase>
+								<goals>
+									<goal>validate</goal>
+								</goals>
+							</execution>
+						</executions>
+					</plugin>
+					<plugin>
+						<groupId>org.apache.maven.plugins</groupId>
+						<artifactId>maven-dependency-plugin</artifactId>
+						<executions>
+							<execution>
+								<goals>
+									<goal>analyze-only</goal>
+								</goals>
+								<configuration>
+									<failOnWarning>true</failOnWarning>
+									<!-- What is not for compiling cannot be seen to be used. -->
+									<ignoreNonCompile>true</ignoreNonCompile>
+								</configuration>
+							</execution>
+						</executions>
+					</plugin>
+				</plugins>
+			</build>
+		</profile>
+		<profile>
+			<!-- Use "-Pfull,skip-quick" after a quick build, to run only the tests that the quick build has not run. -->
+			<id>skip-quick</id>
+			<properties>
+				<tests.quick-phase>none</tests.quick-phase>
+				<tests.required-slow-phase>test</tests.required-slow-phase>
+			</properties>
+		</profile>
+		<profile>
+			<!-- The nightly build. The core and the integration tests configure this profile further. -->
+			<id>long-faults</id>
+			<properties>
+				<tests.required-slow-phase>test</tests.required-slow-phase>
+			</properties>
+		</profile>
+		<profile>
+			<!-- A test that is selected with -Dtest runs even if it is slow. The other modules of the build do not contain it. -->
+			<id>selected-tests</id>
+			<activation>
+				<property>
+					<name>test</name>
+				</property>
+			</activation>
+			<properties>
+				<tests.slow-phase>test</tests.slow-phase>
+				<surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
+				<jacoco.skip>true</jacoco.skip>
+				<invoker.skip>true</invoker.skip>
+			</properties>
+		</profile>
 		<profile>
 			<id>benchmarks</id>
 			<modules>
@@ -416,7 +538,7 @@
 			</properties>
 		</profile>
 		<profile>
-			<!-- What an earlier run of some tests has covered says nothing. -->
+			<!-- Skips the steps that depend on tests: the coverage limits and the tests in a nested build. -->
 			<id>without-tests</id>
 			<activation>
 				<property>
@@ -425,6 +547,19 @@
 			</activation>
 			<properties>
 				<jacoco.skip>true</jacoco.skip>
+				<invoker.skip>true</invoker.skip>
+			</properties>
+		</profile>
+		<profile>
+			<id>without-test-classes</id>
+			<activation>
+				<property>
+					<name>maven.test.skip</name>
+				</property>
+			</activation>
+			<properties>
+				<jacoco.skip>true</jacoco.skip>
+				<invoker.skip>true</invoker.skip>
 			</properties>
 		</profile>
 		<profile>
@@ -481,8 +616,8 @@
 										</requireProperty>
 										<requireProperty>
 											<property>project.artifactId</property>
-											<regex>submarine-cluster(-autoconfigure|-spring-boot-starter)?</regex>
-											<regexMessage>Only the parent, the library and the starter are published. Set maven.deploy.skip to true in the pom of ${project.artifactId}.</regexMessage>
+											<regex>submarine-cluster(-core|-autoconfigure|-spring-boot-starter)?</regex>
+											<regexMessage>Only the parent, the core, the auto-configuration and the starter are published. Set maven.deploy.skip to true in the pom of ${project.artifactId}.</regexMessage>
 										</requireProperty>
 									</rules>
 								</configuration>
@@ -540,6 +675,8 @@
 							<legacyMode>true</legacyMode>
 							<!-- The compiler has checked it. -->
 							<doclint>none</doclint>
+							<!-- The Javadoc of the other modules has no public address to link to. -->
+							<detectOfflineLinks>false</detectOfflineLinks>
 							<notimestamp>true</notimestamp>
 						</configuration>
 						<executions>

@@ -45,6 +45,11 @@
 		</dependency>
 
 		<dependency>
+			<groupId>io.submarine</groupId>
+			<artifactId>submarine-cluster-test-support</artifactId>
+			<scope>test</scope>
+		</dependency>
+		<dependency>
 			<groupId>org.springframework.boot</groupId>
 			<artifactId>spring-boot-starter-test</artifactId>
 			<scope>test</scope>
@@ -71,6 +76,13 @@
 				<configuration>
 					<forkCount>3</forkCount>
 				</configuration>
+				<executions>
+					<!-- Most of these tests start the sample, and some need curl, OpenSSL or Python. -->
+					<execution>
+						<id>default-test</id>
+						<phase>${tests.slow-phase}</phase>
+					</execution>
+				</executions>
 			</plugin>
 			<plugin>
 				<groupId>org.springframework.boot</groupId>
@@ -96,6 +108,7 @@
 						<dependency>com.alipay.sofa:jraft-core</dependency>
 						<dependency>com.fasterxml.jackson.core:jackson-annotations</dependency>
 						<dependency>io.submarine:submarine-cluster-autoconfigure</dependency>
+						<dependency>io.submarine:submarine-cluster-core</dependency>
 						<dependency>org.apache.tomcat.embed:*</dependency>
 						<dependency>org.assertj:*</dependency>
 						<dependency>org.awaitility:*</dependency>
@@ -109,6 +122,7 @@
 					</ignoredUsedUndeclaredDependencies>
 					<ignoredNonTestScopedDependencies>
 						<dependency>com.alipay.sofa:jraft-core</dependency>
+						<dependency>io.submarine:submarine-cluster-autoconfigure</dependency>
 						<dependency>org.yaml:snakeyaml</dependency>
 					</ignoredNonTestScopedDependencies>
 				</configuration>

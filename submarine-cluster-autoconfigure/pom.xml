@@ -10,7 +10,7 @@
 
 	<artifactId>submarine-cluster-autoconfigure</artifactId>
 	<name>Submarine Cluster AutoConfigure</name>
-	<description>The library: API, Raft engine and Spring Boot auto-configuration</description>
+	<description>The Spring Boot auto-configuration, the Actuator support and the bridges of Submarine Cluster</description>
 
 	<dependencyManagement>
 		<dependencies>
@@ -24,6 +24,10 @@
 
 	<dependencies>
 		<dependency>
+			<groupId>io.submarine</groupId>
+			<artifactId>submarine-cluster-core</artifactId>
+		</dependency>
+		<dependency>
 			<groupId>org.jspecify</groupId>
 			<artifactId>jspecify</artifactId>
 		</dependency>
@@ -35,79 +39,10 @@
 			<groupId>com.alipay.sofa</groupId>
 			<artifactId>jraft-core</artifactId>
 		</dependency>
-		<!-- No optional ones: Spring's context needs them, too. -->
-		<dependency>
-			<groupId>io.micrometer</groupId>
-			<artifactId>micrometer-commons</artifactId>
-		</dependency>
+		<!-- Micrometer's observation API is not optional, because spring-context also requires it. -->
 		<dependency>
 			<groupId>io.micrometer</groupId>
 			<artifactId>micrometer-observation</artifactId>
-		</dependency>
-		<dependency>
-			<groupId>org.pcollections</groupId>
-			<artifactId>pcollections</artifactId>
-		</dependency>
-		<dependency>
-			<groupId>com.google.protobuf</groupId>
-			<artifactId>protobuf-java</artifactId>
-		</dependency>
-		<dependency>
-			<groupId>io.grpc</groupId>
-			<artifactId>grpc-api</artifactId>
-			<exclusions>
-				<exclusion>
-					<groupId>com.google.j2objc</groupId>
-					<artifactId>j2objc-annotations</artifactId>
-				</exclusion>
-			</exclusions>
-		</dependency>
-		<dependency>
-			<groupId>io.grpc</groupId>
-			<artifactId>grpc-netty</artifactId>
-			<!-- For proxies and configuration by DNS, both switched off here, and annotations that nothing reads. -->
-			<exclusions>
-				<exclusion>
-					<groupId>com.google.android</groupId>
-					<artifactId>annotations</artifactId>
-				</exclusion>
-				<exclusion>
-					<groupId>com.google.code.gson</groupId>
-					<artifactId>gson</artifactId>
-				</exclusion>
-				<exclusion>
-					<groupId>com.google.j2objc</groupId>
-					<artifactId>j2objc-annotations</artifactId>
-				</exclusion>
-				<exclusion>
-					<groupId>io.netty</groupId>
-					<artifactId>netty-handler-proxy</artifactId>
-				</exclusion>
-				<exclusion>
-					<groupId>org.codehaus.mojo</groupId>
-					<artifactId>animal-sniffer-annotations</artifactId>
-				</exclusion>
-			</exclusions>
-		</dependency>
-		<dependency>
-			<groupId>io.netty</groupId>
-			<artifactId>netty-buffer</artifactId>
-		</dependency>
-		<dependency>
-			<groupId>io.netty</groupId>
-			<artifactId>netty-codec-base</artifactId>
-		</dependency>
-		<dependency>
-			<groupId>io.netty</groupId>
-			<artifactId>netty-common</artifactId>
-		</dependency>
-		<dependency>
-			<groupId>io.netty</groupId>
-			<artifactId>netty-handler</artifactId>
-		</dependency>
-		<dependency>
-			<groupId>io.netty</groupId>
-			<artifactId>netty-transport</artifactId>
 		</dependency>
 		<dependency>
 			<groupId>tools.jackson.core</groupId>
@@ -230,6 +165,17 @@
 		</dependency>
 
 		<dependency>
+			<groupId>io.submarine</groupId>
+			<artifactId>submarine-cluster-core</artifactId>
+			<type>test-jar</type>
+			<scope>test</scope>
+		</dependency>
+		<dependency>
+			<groupId>io.submarine</groupId>
+			<artifactId>submarine-cluster-test-support</artifactId>
+			<scope>test</scope>
+		</dependency>
+		<dependency>
 			<groupId>org.junit.jupiter</groupId>
 			<artifactId>junit-jupiter-api</artifactId>
 			<scope>test</scope>
@@ -323,29 +269,7 @@
 	</dependencies>
 
 	<build>
-		<resources>
-			<resource>
-				<directory>src/main/resources</directory>
-			</resource>
-			<resource>
-				<directory>src/main/proto</directory>
-			</resource>
-		</resources>
 		<plugins>
-			<plugin>
-				<groupId>io.github.ascopes</groupId>
-				<artifactId>protobuf-maven-plugin</artifactId>
-				<configuration>
-					<protocVersion>${oldest-protobuf.version}</protocVersion>
-				</configuration>
-				<executions>
-					<execution>
-						<goals>
-							<goal>generate</goal>
-						</goals>
-					</execution>
-				</executions>
-			</plugin>
 			<plugin>
 				<groupId>org.apache.maven.plugins</groupId>
 				<artifactId>maven-compiler-plugin</artifactId>
@@ -366,65 +290,44 @@
 				<groupId>org.apache.maven.plugins</groupId>
 				<artifactId>maven-dependency-plugin</artifactId>
 				<configuration>
-					<!-- They come with Jackson and JRaft, and tests use them. -->
+					<!-- Only tests use these libraries, which are transitive dependencies of Jackson, JRaft and the core. -->
 					<ignoredUsedUndeclaredDependencies>
 						<dependency>com.fasterxml.jackson.core:jackson-annotations</dependency>
 						<dependency>io.dropwizard.metrics:metrics-core</dependency>
+						<dependency>io.grpc:grpc-api</dependency>
 					</ignoredUsedUndeclaredDependencies>
 					<ignoredNonTestScopedDependencies>
 						<dependency>com.fasterxml.jackson.core:jackson-annotations</dependency>
 						<dependency>io.dropwizard.metrics:metrics-core</dependency>
+						<dependency>io.grpc:grpc-api</dependency>
 					</ignoredNonTestScopedDependencies>
 				</configuration>
 			</plugin>
 			<plugin>
 				<groupId>org.apache.maven.plugins</groupId>
-				<artifactId>maven-antrun-plugin</artifactId>
-				<executions>
-					<execution>
-						<id>list-generated-classes</id>
-						<phase>process-classes</phase>
-						<goals>
-							<goal>run</goal>
-						</goals>
-						<configuration>
-							<exportAntProperties>true</exportAntProperties>
-							<target>
-								<fileset id="generated" dir="${project.build.directory}/generated-sources/protobuf" includes="**/*.java"/>
-								<pathconvert property="generated.classes" refid="generated" pathsep=",">
-									<compositemapper>
-										<regexpmapper from="^.*/protobuf/(.*)\.java$" to="\1.class" handledirsep="true"/>
-										<regexpmapper from="^.*/protobuf/(.*)\.java$" to="\1$$*.class" handledirsep="true"/>
-									</compositemapper>
-								</pathconvert>
-							</target>
-						</configuration>
-					</execution>
-				</executions>
-			</plugin>
-			<plugin>
-				<groupId>org.apache.maven.plugins</groupId>
 				<artifactId>maven-surefire-plugin</artifactId>
-				<configuration>
-					<forkCount>${tests.forks}</forkCount>
-				</configuration>
 				<executions>
 					<execution>
 						<id>default-test</id>
 						<configuration>
-							<excludedGroups>simulation</excludedGroups>
+							<excludedGroups>server,conditional</excludedGroups>
+							<forkCount>2</forkCount>
+							<!-- ConsoleProgress replaces the two lines that Surefire would print for each class. -->
+							<printSummary>false</printSummary>
+							<systemPropertyVariables>
+								<tests.progress>true</tests.progress>
+							</systemPropertyVariables>
 						</configuration>
 					</execution>
-					<!-- Simulations never wait. So the optimizing compiler pays, and beside other tests they would take the processor from those. -->
 					<execution>
-						<id>simulations</id>
+						<id>server-tests</id>
+						<phase>${tests.slow-phase}</phase>
 						<goals>
 							<goal>test</goal>
 						</goals>
 						<configuration>
-							<groups>simulation</groups>
-							<forkCount>1</forkCount>
-							<argLine>@{argLine} -XX:TieredStopAtLevel=4</argLine>
+							<groups>server,conditional</groups>
+							<forkCount>${tests.forks}</forkCount>
 						</configuration>
 					</execution>
 				</executions>
@@ -438,66 +341,63 @@
 						<configuration>
 							<archive>
 								<manifestEntries>
-									<Automatic-Module-Name>io.submarine.cluster</Automatic-Module-Name>
+									<Automatic-Module-Name>io.submarine.cluster.autoconfigure</Automatic-Module-Name>
 								</manifestEntries>
 							</archive>
 						</configuration>
 					</execution>
 				</executions>
 			</plugin>
+			<!-- Every build records coverage, so that the full profile can check it without repeating the quick tests. -->
 			<plugin>
 				<groupId>org.jacoco</groupId>
 				<artifactId>jacoco-maven-plugin</artifactId>
-				<configuration>
-					<!-- Messages that protoc writes are not ours to test. -->
-					<excludes>
-						<exclude>${generated.classes}</exclude>
-					</excludes>
-				</configuration>
 				<executions>
 					<execution>
 						<goals>
 							<goal>prepare-agent</goal>
 						</goals>
-						<configuration combine.self="override">
-							<includes>
-								<include>io.submarine.cluster.*</include>
-							</includes>
-						</configuration>
-					</execution>
-					<execution>
-						<id>report</id>
-						<phase>verify</phase>
-						<goals>
-							<goal>report</goal>
-						</goals>
-					</execution>
-					<execution>
-						<id>check</id>
-						<goals>
-							<goal>check</goal>
-						</goals>
-						<configuration>
-							<rules>
-								<rule>
-									<element>PACKAGE</element>
-									<includes>
-										<include>io.submarine.cluster.internal.*</include>
-										<include>io.submarine.cluster.metadata</include>
-									</includes>
-									<limits>
-										<limit>
-											<counter>LINE</counter>
-											<value>COVEREDRATIO</value>
-											<minimum>0.85</minimum>
-										</limit>
-									</limits>
-								</rule>
-							</rules>
-						</configuration>
 					</execution>
 				</executions>
 			</plugin>
 		</plugins>
 	</build>
+
+	<profiles>
+		<profile>
+			<id>full</id>
+			<build>
+				<plugins>
+					<!-- The tests of this module also cover the core. JaCoCo's Maven plugin can check only one module, so its
+					     Ant task checks both. -->
+					<plugin>
+						<groupId>org.apache.maven.plugins</groupId>
+						<artifactId>maven-antrun-plugin</artifactId>
+						<executions>
+							<execution>
+								<id>check-coverage</id>
+								<phase>verify</phase>
+								<goals>
+									<goal>run</goal>
+								</goals>
+								<configuration>
+									<skip>${jacoco.skip}</skip>
+									<target>
+										<ant antfile="${maven.multiModuleProjectDirectory}/src/coverage/check.xml"/>
+									</target>
+								</configuration>
+							</execution>
+						</executions>
+						<dependencies>
+							<dependency>
+								<groupId>org.jacoco</groupId>
+								<artifactId>org.jacoco.ant</artifactId>
+								<version>${jacoco.version}</version>
+							</dependency>
+						</dependencies>
+					</plugin>
+				</plugins>
+			</build>
+		</profile>
+	</profiles>
 </project>

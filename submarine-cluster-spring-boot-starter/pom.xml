@@ -20,6 +20,10 @@
 	<dependencies>
 		<dependency>
 			<groupId>io.submarine</groupId>
+			<artifactId>submarine-cluster-core</artifactId>
+		</dependency>
+		<dependency>
+			<groupId>io.submarine</groupId>
 			<artifactId>submarine-cluster-autoconfigure</artifactId>
 		</dependency>
 		<dependency>
@@ -32,6 +36,11 @@
 			<artifactId>protobuf-java</artifactId>
 		</dependency>
 
+		<dependency>
+			<groupId>io.submarine</groupId>
+			<artifactId>submarine-cluster-test-support</artifactId>
+			<scope>test</scope>
+		</dependency>
 		<dependency>
 			<groupId>org.springframework.boot</groupId>
 			<artifactId>spring-boot-starter-test</artifactId>
@@ -79,7 +88,7 @@
 				<executions>
 					<execution>
 						<id>list</id>
-						<phase>package</phase>
+						<phase>verify</phase>
 						<goals>
 							<goal>list</goal>
 						</goals>
@@ -96,7 +105,7 @@
 				<executions>
 					<execution>
 						<id>compare-class-path</id>
-						<phase>package</phase>
+						<phase>verify</phase>
 						<goals>
 							<goal>run</goal>
 						</goals>

@@ -11,7 +11,7 @@ permissions:
 jobs:
   long-faults:
     runs-on: ubuntu-latest
-    timeout-minutes: 180
+    timeout-minutes: 360
     # .ci/run installs Debian's packages, as root. Tests of partitions and full disks need --privileged
     # for network namespaces and mounts, and --init reaps the processes that tests kill.
     container:
@@ -35,7 +35,8 @@ jobs:
           key: maven-${{ hashFiles('**/pom.xml') }}
           restore-keys: maven-
       - run: .ci/run --install-only
-      - run: mvn --batch-mode --no-transfer-progress verify -Plong-faults
+      - run: mvn --batch-mode --no-transfer-progress verify -Pfull,long-faults
+      - run: .ci/try-it --all
       - name: Keep reports and logs
         if: failure()
         uses: actions/upload-artifact@v6
@@ -46,6 +47,29 @@ jobs:
             **/target/surefire-reports
             src/test-integration/target/faults/**/*.log
             src/**/target/screenshots
+
+  spring-boot:
+    runs-on: ubuntu-latest
+    timeout-minutes: 20
+    strategy:
+      fail-fast: false
+      matrix:
+        # The first and the newest release of each supported minor version.
+        version: ['4.0.0', '4.0.10', '4.1.0', '4.1.3', '4.2.0']
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 17
+          cache: maven
+      - run: >-
+          mvn --batch-mode --no-transfer-progress verify -Pfull -pl src/test-compatibility/spring-boot -am
+          -Dtest=SpringBootVersionTests -Dtests.spring-boot=${{ matrix.version }}
+      - name: Check that the tests have run
+        run: grep -q '<testcase ' src/test-compatibility/spring-boot/target/surefire-reports/TEST-*-${{ matrix.version }}.xml
 
   vulnerabilities:
     runs-on: ubuntu-latest

@@ -14,6 +14,10 @@
 
 	<dependencies>
 		<dependency>
+			<groupId>io.submarine</groupId>
+			<artifactId>submarine-cluster-test-support</artifactId>
+		</dependency>
+		<dependency>
 			<groupId>org.jspecify</groupId>
 			<artifactId>jspecify</artifactId>
 		</dependency>

@@ -73,9 +73,14 @@
 	<!-- The starter has no code. -->
 	<available property="has-code" file="${project.build.directory}/../src/main/java"/>
 
+	<!-- One public class of each module shows that the sources and the Javadoc are present. -->
+	<condition property="public-class" value="io/submarine/cluster/Cluster" else="io/submarine/cluster/autoconfigure/ClusterProperties">
+		<equals arg1="${project.artifactId}" arg2="submarine-cluster-core"/>
+	</condition>
+
 	<target name="library" if="has-code">
-		<require-entry jar="${files}-sources.jar" name="io/submarine/cluster/Cluster.java"/>
-		<require-entry jar="${files}-javadoc.jar" name="io/submarine/cluster/Cluster.html"/>
+		<require-entry jar="${files}-sources.jar" name="${public-class}.java"/>
+		<require-entry jar="${files}-javadoc.jar" name="${public-class}.html"/>
 		<zipfileset id="internal-pages" src="${files}-javadoc.jar" includes="**/internal/**, **/bridge/**"/>
 		<require message="${files}-javadoc.jar has pages of internal packages: see excludePackageNames in the parent's pom.">
 			<resourcecount refid="internal-pages" when="equal" count="0"/>

@@ -14,13 +14,8 @@
 	<name>Submarine Cluster Compatibility Tests</name>
 	<description>The starter in applications with other versions and libraries than it was built with</description>
 
-	<!-- The first and the newest release of each line of Spring Boot run the tests in shared/. -->
 	<modules>
-		<module>boot-4.0.0</module>
-		<module>boot-4.0.10</module>
-		<module>boot-4.1.0</module>
-		<module>boot-4.1.3</module>
-		<module>boot-4.2.0</module>
+		<module>spring-boot</module>
 		<module>libraries</module>
 		<module>console</module>
 	</modules>
@@ -53,24 +48,19 @@
 			<artifactId>spring-boot-starter-test</artifactId>
 			<scope>test</scope>
 		</dependency>
-		<dependency>
-			<groupId>com.tngtech.archunit</groupId>
-			<artifactId>archunit</artifactId>
-			<scope>test</scope>
-		</dependency>
 	</dependencies>
 
 	<build>
-		<testSourceDirectory>${maven.multiModuleProjectDirectory}/src/test-compatibility/shared/java</testSourceDirectory>
 		<plugins>
 			<plugin>
 				<groupId>org.apache.maven.plugins</groupId>
 				<artifactId>maven-surefire-plugin</artifactId>
-				<configuration>
-					<systemPropertyVariables>
-						<tests.spring-boot>${spring-boot.version}</tests.spring-boot>
-					</systemPropertyVariables>
-				</configuration>
+				<executions>
+					<execution>
+						<id>default-test</id>
+						<phase>${tests.slow-phase}</phase>
+					</execution>
+				</executions>
 			</plugin>
 		</plugins>
 	</build>

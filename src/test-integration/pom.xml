@@ -39,7 +39,17 @@
 
 		<dependency>
 			<groupId>io.submarine</groupId>
+			<artifactId>submarine-cluster-core</artifactId>
+			<scope>test</scope>
+		</dependency>
+		<dependency>
+			<groupId>io.submarine</groupId>
 			<artifactId>submarine-cluster-autoconfigure</artifactId>
+			<scope>test</scope>
+		</dependency>
+		<dependency>
+			<groupId>io.submarine</groupId>
+			<artifactId>submarine-cluster-test-support</artifactId>
 			<scope>test</scope>
 		</dependency>
 		<dependency>

@@ -55,7 +55,7 @@ class DocumentationTests {
 
 	/** Compiled sources that contain the Java of the pages. */
 	private static final List<String> SOURCES = List.of("sample-app/src/test/java/io/submarine/guide",
-			"submarine-cluster-autoconfigure/src/test/java/io/submarine/cluster/internal/event/ListenersGuide.java");
+			"submarine-cluster-core/src/test/java/io/submarine/cluster/internal/event/ListenersGuide.java");
 
 	/** Commands that run on any machine. */
 	private static final Set<String> SHELL = Set.of("export", "openssl");
@@ -104,8 +104,12 @@ class DocumentationTests {
 	void diagramsNameClassesThatExist(Path page) throws IOException {
 		for (String block : blocks(page, "mermaid")) {
 			assertThat(block).containsPattern("^(flowchart|sequenceDiagram)\\s");
-			try (Stream<Path> files = Files.walk(ROOT.resolve("submarine-cluster-autoconfigure/src/main/java"))) {
-				List<String> known = files.map((file) -> file.getFileName().toString()).toList();
+			try (Stream<Path> core = Files.walk(ROOT.resolve("submarine-cluster-core/src/main/java"));
+					Stream<Path> autoconfigure = Files
+						.walk(ROOT.resolve("submarine-cluster-autoconfigure/src/main/java"))) {
+				List<String> known = Stream.concat(core, autoconfigure)
+					.map((file) -> file.getFileName().toString())
+					.toList();
 				assertThat(CLASS.matcher(block).results().map((found) -> found.group() + ".java")).isSubsetOf(known);
 			}
 		}

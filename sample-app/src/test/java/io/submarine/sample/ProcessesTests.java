@@ -2,6 +2,7 @@ package io.submarine.sample;
 
 import java.time.Duration;
 
+import io.submarine.cluster.testing.FreePorts;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;

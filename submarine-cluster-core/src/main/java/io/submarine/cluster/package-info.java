@@ -7,12 +7,14 @@
  * <li>{@code discovery}: the members and what they report</li>
  * <li>{@code event}: events between members, and their listeners</li>
  * <li>{@code workbench}: what is specific to Submarine, such as interpreters</li>
- * <li>{@code autoconfigure}, {@code health}, {@code metrics}, {@code endpoint}: Spring
- * Boot</li>
- * <li>{@code bridge}: Spring's scheduling, proxies and caches, ShedLock, Spring Cloud and
- * Spring Integration</li>
  * <li>{@code internal}: the engine</li>
  * </ul>
+ * <p>
+ * The module {@code submarine-cluster-autoconfigure} contains the packages that need
+ * Spring Boot. The package {@code autoconfigure} creates the beans. The packages
+ * {@code internal.health}, {@code internal.metrics} and {@code internal.endpoint} support
+ * Actuator. The package {@code bridge} integrates Spring's scheduling, proxies and
+ * caches, as well as ShedLock, Spring Cloud and Spring Integration.
  * <p>
  * <b>A write</b> goes from {@code ClusterMetadataTemplate} to
  * {@code internal.client.WriteDispatcher}, which numbers it within the session of this

@@ -176,7 +176,7 @@ final class ArchitectureRules {
 		return noClasses().that(not(inWiring()))
 			.and(not(this.layers.in(BRIDGES)))
 			.and(not(this.layers.in("metadata", "event", "discovery", "workbench", "internal.event", "internal.json",
-					"internal.metadata", "internal.caller")))
+					"internal.metadata", "internal.caller", "internal.classpath")))
 			.and(not(simpleName("ConditionFailedException")))
 			.should()
 			.dependOnClassesThat(resideInAnyPackage("org.springframework.."))

@@ -4,8 +4,10 @@ import java.util.stream.Stream;
 
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
-import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.lang.ArchRule;
+import io.submarine.cluster.Cluster;
+import io.submarine.cluster.NotApplied;
+import io.submarine.cluster.autoconfigure.ClusterAutoConfiguration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -21,9 +23,7 @@ class ArchitectureTests {
 
 	private static final String WRONG_BASE = "io.submarine.cluster.architecture.wrong";
 
-	private static final JavaClasses LIBRARY = new ClassFileImporter()
-		.withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
-		.importPackages(BASE);
+	private static final JavaClasses LIBRARY = importModulesOf(Cluster.class, ClusterAutoConfiguration.class);
 
 	private static final JavaClasses WRONG = new ClassFileImporter().importPackages(WRONG_BASE);
 
@@ -44,7 +44,9 @@ class ArchitectureTests {
 
 	@Test
 	void libraryIsWhatIsLookedAt() {
-		assertThat(LIBRARY.contain(BASE + ".Cluster")).isTrue();
+		assertThat(LIBRARY.contain(Cluster.class)).isTrue();
+		assertThat(LIBRARY.contain(ClusterAutoConfiguration.class)).isTrue();
+		assertThat(LIBRARY.contain(NotApplied.class)).isFalse();
 	}
 
 	@ParameterizedTest
@@ -82,6 +84,11 @@ class ArchitectureTests {
 		assertThatExceptionOfType(AssertionError.class)
 			.isThrownBy(() -> new ArchitectureRules(WRONG_BASE).partsAreGiven().check(wrong))
 			.withMessageContainingAll("because", "AsksForOurClass.byInstanceof", "AsksForOurClass.byIsInstance");
+	}
+
+	static JavaClasses importModulesOf(Class<?>... types) {
+		return new ClassFileImporter().importUrls(
+				Stream.of(types).map((type) -> type.getProtectionDomain().getCodeSource().getLocation()).toList());
 	}
 
 }

@@ -75,7 +75,7 @@ final class Layers {
 			entry("internal.client.retry", Set.of(ROOT, "internal.protocol", "internal.file")),
 			entry("internal.client",
 					Set.of(ROOT, "internal.protocol", "internal.transport", "internal.client.retry", "internal.lease")),
-			entry("internal.file", Set.of()), entry("internal.lease", Set.of()),
+			entry("internal.classpath", Set.of()), entry("internal.file", Set.of()), entry("internal.lease", Set.of()),
 			entry("internal.server.storage",
 					Set.of(ROOT, "internal.protocol", "internal.file", "internal.state", "internal.transport.raft")),
 			entry("internal.server.voters",

@@ -6,6 +6,7 @@ import java.nio.file.Path;
 
 import io.submarine.cluster.metadata.ClusterMetadataOperations;
 import io.submarine.cluster.testing.FreePorts;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -19,6 +20,7 @@ import org.springframework.util.FileSystemUtils;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** A single server is started with another address than before. */
+@Tag("server")
 @ExtendWith(OutputCaptureExtension.class)
 class AddressChangedTests {
 

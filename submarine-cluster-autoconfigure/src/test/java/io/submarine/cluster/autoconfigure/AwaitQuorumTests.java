@@ -12,6 +12,7 @@ import io.submarine.cluster.internal.stats.LeaderChangedEvent;
 import io.submarine.cluster.metadata.ClusterMetadataOperations;
 import io.submarine.cluster.testing.FreePorts;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -25,6 +26,7 @@ import org.springframework.context.event.EventListener;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Starts with and without a cluster that can be used, and what the application hears. */
+@Tag("server")
 class AwaitQuorumTests {
 
 	private final String self = "127.0.0.1:" + FreePorts.next();

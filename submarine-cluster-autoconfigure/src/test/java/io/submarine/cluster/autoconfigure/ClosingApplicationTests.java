@@ -10,6 +10,7 @@ import io.submarine.cluster.metadata.ClusterLease;
 import io.submarine.cluster.metadata.ClusterMetadataOperations;
 import io.submarine.cluster.metadata.WriteOptions;
 import io.submarine.cluster.testing.FreePorts;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -26,6 +27,7 @@ import static io.submarine.cluster.autoconfigure.EventMembers.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** The cluster serves an application until the last of its beans is destroyed. */
+@Tag("server")
 class ClosingApplicationTests {
 
 	@TempDir

@@ -29,6 +29,7 @@ import io.submarine.cluster.metadata.ClusterMetadataTemplate;
 import io.submarine.cluster.metadata.MetadataSerializer;
 import io.submarine.cluster.testing.FreePorts;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -54,6 +55,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.mockito.BDDMockito.given;
 import static org.mockito.Mockito.mock;
 
+@Tag("server")
 class ClusterAutoConfigurationTests {
 
 	private static final String THREE = "submarine.server.addr=10.255.255.1, 10.255.255.2, 10.255.255.3";

@@ -9,6 +9,7 @@ import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.metadata.ClusterMetadataOperations;
 import io.submarine.cluster.testing.FreePorts;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -22,6 +23,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 /**
  * Applications that are in both clusters: what happens to one does not concern the other.
  */
+@Tag("server")
 class ClustersSideBySideTests {
 
 	private final String submarine = "127.0.0.1:" + FreePorts.next();

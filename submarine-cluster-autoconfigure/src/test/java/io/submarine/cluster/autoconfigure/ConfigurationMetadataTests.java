@@ -73,7 +73,7 @@ class ConfigurationMetadataTests {
 			Files.writeString(page, expected);
 		}
 		assertThat(page)
-			.as("write it by: mvn -pl submarine-cluster-autoconfigure test "
+			.as("write it by: mvn test -pl submarine-cluster-autoconfigure -am "
 					+ "-Dtest=ConfigurationMetadataTests -Ddocs.write")
 			.hasContent(expected);
 	}

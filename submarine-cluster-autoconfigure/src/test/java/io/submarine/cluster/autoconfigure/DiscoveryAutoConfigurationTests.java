@@ -23,6 +23,7 @@ import io.submarine.cluster.workbench.InterpreterStarter;
 import io.submarine.cluster.workbench.PlacementStrategy;
 import io.submarine.cluster.workbench.ServerMeta;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -45,6 +46,7 @@ import static org.mockito.ArgumentMatchers.any;
 import static org.mockito.BDDMockito.given;
 import static org.mockito.Mockito.mock;
 
+@Tag("server")
 @ExtendWith(OutputCaptureExtension.class)
 class DiscoveryAutoConfigurationTests {
 

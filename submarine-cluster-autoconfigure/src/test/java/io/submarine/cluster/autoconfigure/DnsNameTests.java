@@ -6,6 +6,7 @@ import io.submarine.cluster.Cluster;
 import io.submarine.cluster.ClusterRole;
 import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.testing.FreePorts;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,6 +22,7 @@ import org.springframework.core.NestedExceptionUtils;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Applications whose servers are given by {@code dns:} and a name. */
+@Tag("server")
 @ExtendWith(OutputCaptureExtension.class)
 class DnsNameTests {
 

@@ -10,6 +10,7 @@ import io.submarine.cluster.NotAppliedException.Reason;
 import io.submarine.cluster.metadata.ClusterMetadataOperations;
 import io.submarine.cluster.testing.FreePorts;
 import io.submarine.cluster.workbench.InterpreterStarter;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -22,6 +23,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.awaitility.Awaitility.await;
 
 /** A process that is taken out of service without being ended. */
+@Tag("server")
 class DrainTests {
 
 	private static final Duration TIMEOUT = Duration.ofSeconds(30);

@@ -16,6 +16,7 @@ import io.submarine.cluster.metadata.Transaction;
 import io.submarine.cluster.testing.FreePorts;
 import io.submarine.cluster.workbench.NoteEvent;
 import io.submarine.cluster.workbench.NoteEventType;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -30,6 +31,7 @@ import static io.submarine.cluster.autoconfigure.EventMembers.awaitMember;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.mockito.Mockito.mock;
 
+@Tag("server")
 class EventAutoConfigurationTests {
 
 	@TempDir

@@ -11,6 +11,7 @@ import io.submarine.cluster.event.ClusterEventPublisher;
 import io.submarine.cluster.event.DeadLetter;
 import io.submarine.cluster.internal.event.ClusterEventListeners;
 import io.submarine.cluster.testing.FreePorts;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledForJreRange;
 import org.junit.jupiter.api.condition.JRE;
@@ -26,6 +27,7 @@ import static io.submarine.cluster.autoconfigure.EventMembers.awaitMember;
 import static io.submarine.cluster.autoconfigure.EventMembers.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
+@Tag("server")
 class EventListenerAutoConfigurationTests {
 
 	@TempDir

@@ -11,7 +11,8 @@ import io.submarine.cluster.Cluster;
 import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.metadata.ClusterMetadataOperations;
-import io.submarine.cluster.testing.FreePorts;
+import io.submarine.cluster.testing.Addresses;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -25,9 +26,10 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
 /** A process is given the address of a cluster that is not its own. */
+@Tag("server")
 class ForeignClusterTests {
 
-	private final List<String> addresses = FreePorts.addresses(5).stream().map(ServerAddress::toString).toList();
+	private final List<String> addresses = Addresses.onLoopback(5).stream().map(ServerAddress::toString).toList();
 
 	@TempDir
 	private Path directory;

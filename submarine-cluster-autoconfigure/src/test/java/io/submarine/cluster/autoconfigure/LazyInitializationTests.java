@@ -8,6 +8,7 @@ import io.submarine.cluster.Cluster;
 import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.discovery.MemberEvent;
 import io.submarine.cluster.metadata.ClusterMetadataOperations;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -20,6 +21,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** What {@code spring.main.lazy-initialization} makes of a process: the same. */
+@Tag("server")
 class LazyInitializationTests {
 
 	private static final Duration TIMEOUT = Duration.ofSeconds(30);

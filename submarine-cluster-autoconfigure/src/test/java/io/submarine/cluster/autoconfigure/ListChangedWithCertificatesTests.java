@@ -20,6 +20,7 @@ import io.submarine.cluster.testing.FreePorts;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -33,6 +34,7 @@ import org.springframework.util.StringUtils;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** The server list changes while each server has a certificate for its own host only. */
+@Tag("server")
 @EnabledOnOs(value = OS.LINUX, disabledReason = "needs more than one loopback address")
 class ListChangedWithCertificatesTests {
 

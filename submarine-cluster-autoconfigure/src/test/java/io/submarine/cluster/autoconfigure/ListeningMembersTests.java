@@ -13,6 +13,7 @@ import io.submarine.cluster.discovery.MemberEvent;
 import io.submarine.cluster.event.ClusterEventListener;
 import io.submarine.cluster.event.ClusterEventPublisher;
 import io.submarine.cluster.testing.FreePorts;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -29,6 +30,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 /**
  * Listeners of servers and clients in one process, through the beans an application has.
  */
+@Tag("server")
 class ListeningMembersTests {
 
 	@TempDir

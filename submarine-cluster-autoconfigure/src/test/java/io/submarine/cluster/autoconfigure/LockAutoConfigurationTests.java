@@ -18,6 +18,7 @@ import io.submarine.cluster.lock.ClusterLocks;
 import io.submarine.cluster.lock.LeaderElection;
 import io.submarine.cluster.lock.LeadershipEvent;
 import io.submarine.cluster.testing.Instances;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import tools.jackson.databind.JsonNode;
@@ -34,6 +35,7 @@ import static io.submarine.cluster.NotApplied.assertThatNotApplied;
 import static io.submarine.cluster.testing.Instances.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+@Tag("server")
 class LockAutoConfigurationTests {
 
 	@RegisterExtension

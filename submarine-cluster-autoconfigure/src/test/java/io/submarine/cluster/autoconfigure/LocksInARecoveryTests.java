@@ -12,6 +12,7 @@ import io.submarine.cluster.internal.stats.MonitoredServer;
 import io.submarine.cluster.lock.ClusterLock;
 import io.submarine.cluster.testing.FreePorts;
 import io.submarine.cluster.testing.Instances;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -21,6 +22,7 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** A recovery frees all locks, also those whose holders cannot be told. */
+@Tag("server")
 class LocksInARecoveryTests {
 
 	private final ServerAddress survivor = new ServerAddress("127.0.0.1", FreePorts.next());

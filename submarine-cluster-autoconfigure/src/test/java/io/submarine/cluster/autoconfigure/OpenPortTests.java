@@ -4,6 +4,7 @@ import java.nio.file.Path;
 
 import io.submarine.cluster.metadata.ClusterMetadataOperations;
 import io.submarine.cluster.testing.FreePorts;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -18,6 +19,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 /**
  * A port that others can reach, and whose user says that nobody has to prove anything.
  */
+@Tag("server")
 @ExtendWith(OutputCaptureExtension.class)
 class OpenPortTests {
 

@@ -21,6 +21,7 @@ import io.submarine.cluster.testing.FreePorts;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -40,6 +41,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatException;
 
 /** Three servers and clients that prove to each other who they are. */
+@Tag("server")
 class SecuredClusterTests {
 
 	private static final String OLD = "submarine.cluster.security.secret=the old secret of the cluster";

@@ -9,6 +9,7 @@ import java.util.concurrent.TimeUnit;
 import io.submarine.cluster.Cluster;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -17,6 +18,7 @@ import org.springframework.context.annotation.AnnotationConfigApplicationContext
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Which classes a new process loads as a cluster of its own, and when. */
+@Tag("server")
 class ServerFootprintTests {
 
 	private static List<String> loaded;

@@ -11,6 +11,7 @@ import io.submarine.cluster.event.ClusterEventListener;
 import io.submarine.cluster.event.ClusterEventPublisher;
 import io.submarine.cluster.testing.FreePorts;
 import io.submarine.cluster.workbench.ShutdownRequest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,6 +27,7 @@ import static io.submarine.cluster.autoconfigure.EventMembers.client;
 import static io.submarine.cluster.autoconfigure.EventMembers.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
+@Tag("server")
 @ExtendWith(OutputCaptureExtension.class)
 class ShutdownTests {
 

@@ -14,6 +14,7 @@ import java.util.stream.Stream;
 import io.submarine.cluster.Cluster;
 import io.submarine.cluster.testing.FreePorts;
 import org.junit.jupiter.api.Named;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,6 +38,7 @@ import static org.mockito.AdditionalAnswers.delegatesTo;
 import static org.mockito.Mockito.mock;
 
 /** What a user reads when the application does not start. */
+@Tag("server")
 class StartFailuresTests {
 
 	private final int port = FreePorts.next();

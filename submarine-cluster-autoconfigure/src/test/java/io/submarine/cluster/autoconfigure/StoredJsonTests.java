@@ -5,6 +5,7 @@ import java.nio.file.Path;
 
 import io.submarine.cluster.event.ClusterEventType;
 import io.submarine.cluster.metadata.ClusterMetadataOperations;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.PropertyNamingStrategies;
@@ -17,6 +18,7 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** What the application's beans do to the JSON that is stored and sent. */
+@Tag("server")
 class StoredJsonTests {
 
 	@TempDir

@@ -18,6 +18,7 @@ import io.submarine.cluster.metadata.ClusterMetadataOperations;
 import io.submarine.cluster.metadata.Transaction;
 import io.submarine.cluster.testing.FreePorts;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -36,6 +37,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * A trace goes from a publisher to the listener of another member, over the cluster's
  * port. Each member has a tracer of its own: they share nothing but the cluster.
  */
+@Tag("server")
 class TracesAcrossMembersTests {
 
 	@TempDir

@@ -21,6 +21,7 @@ import io.submarine.cluster.metadata.ClusterLease;
 import io.submarine.cluster.metadata.ClusterMetadataOperations;
 import io.submarine.cluster.metadata.WriteOptions;
 import io.submarine.cluster.testing.FreePorts;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -35,6 +36,7 @@ import static io.submarine.cluster.autoconfigure.EventMembers.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** The cluster can be used as soon as it can be injected. */
+@Tag("server")
 @ExtendWith(OutputCaptureExtension.class)
 class UseWhileBeansAreMadeTests {
 

@@ -8,6 +8,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.ReadFailedException;
 import io.submarine.cluster.internal.metadata.MetadataTemplates;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -16,6 +17,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
 /** What users of the template see of a real server that starts, stops and expires. */
+@Tag("server")
 class OneServerLifeTests {
 
 	@TempDir

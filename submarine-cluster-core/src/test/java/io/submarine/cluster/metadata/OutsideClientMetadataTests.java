@@ -4,9 +4,11 @@ import java.nio.file.Path;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The contract over the cluster port of a real server. */
+@Tag("server")
 class OutsideClientMetadataTests extends ClusterMetadataOperationsContract {
 
 	private static OneServer server;

@@ -4,6 +4,7 @@ import java.util.List;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
+import io.submarine.cluster.testing.Seeds;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -14,13 +15,11 @@ import org.slf4j.LoggerFactory;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Runs {@code -Dsimulation.seeds} seeds from {@code -Dsimulation.first} on. To replay one
- * with its trace and the clients' logs, use {@code -Dsimulation.seed}.
+ * Simulates clients and the state machine under random faults, with the selected
+ * {@link Seeds}. A replay prints the trace and the logs of the clients.
  */
 @Tag("simulation")
 class ClientSimulationTests {
-
-	private static final @Nullable Long SEED = Long.getLong("simulation.seed");
 
 	private final Logger logger = (Logger) LoggerFactory.getLogger("io.submarine.cluster");
 
@@ -28,7 +27,7 @@ class ClientSimulationTests {
 
 	@BeforeEach
 	void silence() {
-		if (SEED == null) {
+		if (!Seeds.isReplay()) {
 			this.logger.setLevel(Level.OFF);
 		}
 	}
@@ -40,18 +39,7 @@ class ClientSimulationTests {
 
 	@Test
 	void writesLocksLeasesAndWatchesKeepTheirPromisesUnderFaults() {
-		if (SEED != null) {
-			run(SEED);
-			return;
-		}
-		long first = Long.getLong("simulation.first", 1);
-		long count = Long.getLong("simulation.seeds", 1_000);
-		for (long done = 1; done <= count; done++) {
-			run(first + done - 1);
-			if (done % 5_000 == 0) {
-				System.out.println(done + " of " + count + " seeds");
-			}
-		}
+		Seeds.forEach(Seeds.count(1_000), ClientSimulationTests::run);
 	}
 
 	@Test
@@ -70,7 +58,7 @@ class ClientSimulationTests {
 			throw new AssertionError("replay with -Dsimulation.seed=%s: %s".formatted(seed, ex), ex);
 		}
 		finally {
-			if (SEED != null && SEED == seed) {
+			if (Seeds.isReplay()) {
 				simulation.trace().forEach(System.out::println);
 			}
 		}

@@ -14,7 +14,7 @@ import io.submarine.cluster.internal.job.Schedule.Cron;
 import io.submarine.cluster.simulation.JobSimulation.Instance;
 import io.submarine.cluster.simulation.JobSimulation.Start;
 import io.submarine.cluster.simulation.JobSimulation.Task;
-import org.jspecify.annotations.Nullable;
+import io.submarine.cluster.testing.Seeds;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -22,14 +22,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /**
  * Jobs under random deployments, crashes and pauses, with clocks that are minutes apart.
- * {@code -Dsimulation.seeds}, {@code -Dsimulation.first} and {@code -Dsimulation.seed}
- * work as in {@link ClientSimulationTests}; a tenth of the seeds run here, and one year
- * for each thousand.
+ * The frequent job runs with a tenth of the selected {@link Seeds}, and the simulation of
+ * a whole year runs with a thousandth of them.
  */
 @Tag("simulation")
 class JobSimulationTests {
-
-	private static final @Nullable Long SEED = Long.getLong("simulation.seed");
 
 	private static final Cron OFTEN = JobSimulation.every(Duration.ofSeconds(2));
 
@@ -129,11 +126,7 @@ class JobSimulationTests {
 	}
 
 	private static void forSeeds(int share, Consumer<JobSimulation> scenario) {
-		long first = (SEED != null) ? SEED : Long.getLong("simulation.first", 1);
-		long count = (SEED != null) ? 1 : Math.max(1, Long.getLong("simulation.seeds", 1_000) / share);
-		for (long seed = first; seed < first + count; seed++) {
-			run(seed, scenario);
-		}
+		Seeds.forEach(Seeds.count(1_000) / share, (seed) -> run(seed, scenario));
 	}
 
 	private static List<String> run(long seed, Consumer<JobSimulation> scenario) {
@@ -145,7 +138,7 @@ class JobSimulationTests {
 			throw new AssertionError("replay with -Dsimulation.seed=%s: %s".formatted(seed, ex), ex);
 		}
 		finally {
-			if (SEED != null && SEED == seed) {
+			if (Seeds.isReplay()) {
 				simulation.trace.forEach(System.out::println);
 			}
 		}

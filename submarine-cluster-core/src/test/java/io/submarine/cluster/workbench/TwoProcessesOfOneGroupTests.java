@@ -25,6 +25,7 @@ import io.submarine.cluster.lock.ClusterLocks;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -34,6 +35,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * A group gets only one process. If placement looked and then started without a lock, it
  * could get two, and the orphan would keep the record alive.
  */
+@Tag("server")
 class TwoProcessesOfOneGroupTests {
 
 	private static final long SEED = 20_240_501;

@@ -16,6 +16,7 @@ import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.autoconfigure.ClusterAutoConfiguration;
 import io.submarine.cluster.metadata.ClusterMetadataTemplate;
 import org.assertj.core.api.InstanceOfAssertFactories;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -32,6 +33,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 import static org.awaitility.Awaitility.await;
 
+@Tag("server")
 class ClusterEndpointOverJmxTests {
 
 	private static final Duration TIMEOUT = Duration.ofSeconds(30);

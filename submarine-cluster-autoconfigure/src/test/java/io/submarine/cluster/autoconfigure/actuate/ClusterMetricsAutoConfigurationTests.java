@@ -15,6 +15,7 @@ import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.autoconfigure.ClusterAutoConfiguration;
 import io.submarine.cluster.internal.stats.LeaderChangedEvent;
 import io.submarine.cluster.metadata.ClusterMetadataOperations;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -28,6 +29,7 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+@Tag("server")
 class ClusterMetricsAutoConfigurationTests {
 
 	private static final String BEAN = "submarineClusterMetrics";

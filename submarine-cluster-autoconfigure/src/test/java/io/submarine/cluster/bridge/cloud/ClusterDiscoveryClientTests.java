@@ -4,6 +4,7 @@ import java.util.List;
 
 import io.submarine.cluster.Cluster;
 import io.submarine.cluster.testing.Instances;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,6 +26,7 @@ import static io.submarine.cluster.testing.Instances.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatException;
 
+@Tag("server")
 class ClusterDiscoveryClientTests {
 
 	@RegisterExtension

@@ -19,6 +19,7 @@ import io.submarine.cluster.metadata.Transaction;
 import io.submarine.cluster.metadata.WriteOptions;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -35,6 +36,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** The entries of a real server, through the endpoint. */
+@Tag("server")
 class EntriesTests {
 
 	private static final String NAME = "submarine-server";

@@ -9,6 +9,7 @@ import io.submarine.cluster.internal.registration.MemberRecord;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -18,6 +19,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * The record of a dead member is removed, and does not come back with half of its fields.
  * Two servers on one host have a record each.
  */
+@Tag("server")
 class OfflineRecordsAreRemovedTests {
 
 	@TempDir

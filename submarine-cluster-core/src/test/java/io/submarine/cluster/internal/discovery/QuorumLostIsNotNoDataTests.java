@@ -10,6 +10,7 @@ import io.submarine.cluster.internal.client.RoutedClusterClient;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -20,6 +21,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
  * Without a quorum the members must not appear to be gone: running processes would be
  * started a second time.
  */
+@Tag("server")
 class QuorumLostIsNotNoDataTests {
 
 	@TempDir

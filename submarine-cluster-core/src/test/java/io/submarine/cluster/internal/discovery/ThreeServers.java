@@ -13,7 +13,7 @@ import io.submarine.cluster.internal.server.JRaftClusterServer;
 import io.submarine.cluster.internal.server.ServerSettings;
 import io.submarine.cluster.internal.transport.GrpcConnector;
 import io.submarine.cluster.internal.transport.TransportSettings;
-import io.submarine.cluster.testing.FreePorts;
+import io.submarine.cluster.testing.Addresses;
 import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 
@@ -35,7 +35,7 @@ public final class ThreeServers implements AutoCloseable {
 	private final List<ServerAddress> addresses;
 
 	public ThreeServers(Path root) {
-		this.addresses = FreePorts.addresses(3);
+		this.addresses = Addresses.onLoopback(3);
 		for (ServerAddress address : this.addresses) {
 			JRaftClusterServer server = new JRaftClusterServer(
 					ServerSettings.builder(CLUSTER, address, this.addresses, root.resolve("server-" + address.port()))

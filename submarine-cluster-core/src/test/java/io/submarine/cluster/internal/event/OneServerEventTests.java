@@ -6,9 +6,11 @@ import io.submarine.cluster.internal.client.ClusterClient;
 import io.submarine.cluster.metadata.OneServer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The contract over the cluster port of a real server. */
+@Tag("server")
 class OneServerEventTests extends ClusterEventPublisherContract {
 
 	private static OneServer server;

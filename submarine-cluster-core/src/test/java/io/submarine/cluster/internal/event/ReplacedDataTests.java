@@ -42,9 +42,10 @@ import io.submarine.cluster.metadata.ReadOptions;
 import io.submarine.cluster.metadata.Watch;
 import io.submarine.cluster.metadata.WatchListener;
 import io.submarine.cluster.metadata.WatchOptions;
-import io.submarine.cluster.testing.FreePorts;
+import io.submarine.cluster.testing.Addresses;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -56,6 +57,7 @@ import org.springframework.util.backoff.FixedBackOff;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Processes live on while their server starts again with an empty directory. */
+@Tag("server")
 class ReplacedDataTests {
 
 	private static final Duration LIMIT = Duration.ofSeconds(30);
@@ -65,7 +67,7 @@ class ReplacedDataTests {
 	@TempDir
 	private Path root;
 
-	private final List<ServerAddress> addresses = FreePorts.addresses(1);
+	private final List<ServerAddress> addresses = Addresses.onLoopback(1);
 
 	private final DroppableLinks links = new DroppableLinks();
 

@@ -3,12 +3,14 @@ package io.submarine.cluster.internal.event;
 import io.submarine.cluster.event.ClusterEvent;
 import io.submarine.cluster.internal.client.StateMachineClient;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledForJreRange;
 import org.junit.jupiter.api.condition.JRE;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+@Tag("conditional")
 class SlowListenerTests {
 
 	private final TestListeners listeners = new TestListeners();

@@ -13,7 +13,7 @@ import io.submarine.cluster.internal.server.ServerSettings;
 import io.submarine.cluster.internal.state.DefaultLimits;
 import io.submarine.cluster.internal.transport.GrpcConnector;
 import io.submarine.cluster.internal.transport.TransportSettings;
-import io.submarine.cluster.testing.FreePorts;
+import io.submarine.cluster.testing.Addresses;
 
 import static org.awaitility.Awaitility.await;
 
@@ -31,7 +31,7 @@ final class LocalCluster implements AutoCloseable {
 
 	private final List<Runnable> closings = new ArrayList<>();
 
-	private final List<ServerAddress> addresses = FreePorts.addresses(3);
+	private final List<ServerAddress> addresses = Addresses.onLoopback(3);
 
 	LocalCluster(Path root, Duration reportInterval) {
 		for (ServerAddress address : this.addresses) {

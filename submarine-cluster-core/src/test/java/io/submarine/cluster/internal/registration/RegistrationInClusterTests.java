@@ -21,6 +21,7 @@ import io.submarine.cluster.internal.protocol.MembersQuery;
 import io.submarine.cluster.internal.protocol.Query;
 import io.submarine.cluster.internal.server.JRaftClusterServer;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -28,6 +29,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Members register, send heartbeats and expire, over real servers. */
+@Tag("server")
 class RegistrationInClusterTests {
 
 	private static final Duration LIMIT = Duration.ofSeconds(5);

@@ -8,6 +8,7 @@ import java.util.function.Predicate;
 import io.submarine.cluster.ServerAddress;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -15,6 +16,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 /** Servers that avoid leadership. */
+@Tag("server")
 class AvoidedLeadershipTests {
 
 	private static final Duration TIMEOUT = Duration.ofSeconds(60);

@@ -22,7 +22,7 @@ import io.submarine.cluster.internal.protocol.Reply;
 import io.submarine.cluster.internal.server.voters.InstanceSettings;
 import io.submarine.cluster.internal.state.ClusterState;
 import io.submarine.cluster.internal.transport.TransportSettings;
-import io.submarine.cluster.testing.FreePorts;
+import io.submarine.cluster.testing.Addresses;
 import org.awaitility.core.ConditionFactory;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.AfterEachCallback;
@@ -58,7 +58,7 @@ final class ChangingCluster implements BeforeEachCallback, AfterEachCallback {
 	/** Changes the settings of the servers that start from now on. */
 	UnaryOperator<ServerSettings.Builder> customizer = UnaryOperator.identity();
 
-	private List<ServerAddress> addresses = FreePorts.addresses(6).stream().sorted().toList();
+	private List<ServerAddress> addresses = Addresses.onLoopback(6).stream().sorted().toList();
 
 	private final DroppableLinks links = new DroppableLinks();
 

@@ -11,16 +11,18 @@ import io.submarine.cluster.internal.protocol.Query;
 import io.submarine.cluster.internal.protocol.Refusal;
 import io.submarine.cluster.internal.server.storage.SnapshotPolicy;
 import io.submarine.cluster.internal.transport.TransportSettings;
-import io.submarine.cluster.testing.FreePorts;
+import io.submarine.cluster.testing.Addresses;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Servers whose disks run out of space and get it back. */
+@Tag("server")
 class DiskShortageTests {
 
 	private static final Duration TIMEOUT = Duration.ofSeconds(60);
@@ -42,7 +44,7 @@ class DiskShortageTests {
 
 	@BeforeEach
 	void start() {
-		this.cluster = new TestCluster(this.root, FreePorts.addresses(3),
+		this.cluster = new TestCluster(this.root, Addresses.onLoopback(3),
 				TestCluster.STEADY.andThen((settings) -> settings.minFreeDisk(MIN_FREE)
 					.snapshots(new SnapshotPolicy.Triggers(Duration.ofHours(1), 50, 1 << 20))),
 				TransportSettings.DEFAULT, this::free)

@@ -23,6 +23,7 @@ import io.submarine.cluster.internal.state.ClusterStateMachine;
 import io.submarine.cluster.internal.stats.ServerObserver;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -30,6 +31,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 /** A server has intact files with another state than its peers. */
+@Tag("server")
 class DivergedServerTests {
 
 	private static final Duration TIMEOUT = Duration.ofSeconds(60);

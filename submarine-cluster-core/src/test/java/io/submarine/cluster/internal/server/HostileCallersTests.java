@@ -35,6 +35,7 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -44,6 +45,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * Whatever the port of a leader receives, the leader continues in the same term, and all
  * servers keep the same data.
  */
+@Tag("server")
 class HostileCallersTests {
 
 	private static final String SERVICE = "/submarine.cluster.v1.Cluster/";

@@ -26,6 +26,7 @@ import io.submarine.cluster.internal.server.voters.InstanceSettings;
 import io.submarine.cluster.internal.stats.VotersView;
 import io.submarine.cluster.internal.transport.GrpcConnector;
 import io.submarine.cluster.internal.transport.TransportSettings;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -37,6 +38,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 /** Servers that find each other under one name, on real files and sockets. */
+@Tag("server")
 class InstancesTests {
 
 	@RegisterExtension

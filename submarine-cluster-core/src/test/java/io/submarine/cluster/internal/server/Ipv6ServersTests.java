@@ -14,12 +14,14 @@ import io.submarine.cluster.internal.transport.Loopback;
 import io.submarine.cluster.internal.transport.TransportSettings;
 import io.submarine.cluster.testing.FreePorts;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Servers that are listed by IPv6 addresses, however those are written. */
+@Tag("server")
 class Ipv6ServersTests {
 
 	private static final List<String> LOOPBACK = List.of("::1", "0:0:0:0:0:0:0:1", "::0001");

@@ -8,6 +8,7 @@ import java.util.List;
 import io.submarine.cluster.internal.server.storage.KnownData;
 import io.submarine.cluster.internal.server.storage.ServerStartException;
 import io.submarine.cluster.internal.server.storage.ServerStartException.Problem;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -15,6 +16,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** Only an operator replaces data that a server knows of by nothing. */
+@Tag("server")
 class KnownDataTests {
 
 	@RegisterExtension

@@ -11,12 +11,14 @@ import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.KeepAlive;
 import io.submarine.cluster.internal.protocol.Query;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** A lock has one holder, even if another leader is elected very soon. */
+@Tag("server")
 class LeaseHolderCutOffTests {
 
 	private static final Duration TTL = Duration.ofSeconds(1);

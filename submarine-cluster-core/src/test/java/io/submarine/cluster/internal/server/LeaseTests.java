@@ -13,11 +13,13 @@ import io.submarine.cluster.internal.protocol.Refusal;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+@Tag("server")
 class LeaseTests {
 
 	private static TestCluster cluster;

@@ -14,6 +14,7 @@ import io.submarine.cluster.internal.protocol.CallRequest;
 import io.submarine.cluster.internal.protocol.KeepAlive;
 import io.submarine.cluster.internal.protocol.Query;
 import io.submarine.cluster.internal.server.storage.RaftStorageFactory;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -22,6 +23,7 @@ import org.springframework.test.util.ReflectionTestUtils;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** JRaft locks its node while it fsyncs a vote or connects to a dead peer. */
+@Tag("server")
 class LockedNodeTests {
 
 	@TempDir

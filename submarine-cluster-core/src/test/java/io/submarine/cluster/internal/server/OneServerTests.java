@@ -33,6 +33,7 @@ import io.submarine.cluster.internal.transport.TransportSettings;
 import io.submarine.cluster.testing.FoldersThatAreNoFiles;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -40,6 +41,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
+@Tag("server")
 class OneServerTests {
 
 	private static final ServerAddress ANY_PORT = new ServerAddress("127.0.0.1", 0);

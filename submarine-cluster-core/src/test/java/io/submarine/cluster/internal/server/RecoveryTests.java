@@ -5,6 +5,7 @@ import java.util.List;
 import io.submarine.cluster.ClusterRole;
 import io.submarine.cluster.internal.server.storage.DataDirectory;
 import io.submarine.cluster.internal.server.storage.IdentityFile;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -12,6 +13,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 /** One server continues a cluster whose majority is lost. */
+@Tag("server")
 class RecoveryTests {
 
 	@RegisterExtension

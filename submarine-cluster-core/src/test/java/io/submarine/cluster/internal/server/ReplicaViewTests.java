@@ -15,11 +15,13 @@ import io.submarine.cluster.internal.state.DefaultLimits;
 import io.submarine.cluster.internal.stats.ReplicaView;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+@Tag("server")
 class ReplicaViewTests {
 
 	private static TestCluster cluster;

@@ -11,12 +11,14 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteResponse;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Followers that are short of processor time cause no election. */
+@Tag("server")
 class SlowFollowersTests {
 
 	private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(2);

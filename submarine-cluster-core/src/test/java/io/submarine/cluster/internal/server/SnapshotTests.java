@@ -29,15 +29,17 @@ import io.submarine.cluster.internal.server.storage.SnapshotPolicy;
 import io.submarine.cluster.internal.state.DefaultLimits;
 import io.submarine.cluster.internal.stats.ServerObserver;
 import io.submarine.cluster.internal.transport.TransportSettings;
-import io.submarine.cluster.testing.FreePorts;
+import io.submarine.cluster.testing.Addresses;
 import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+@Tag("server")
 class SnapshotTests {
 
 	private static final Duration TIMEOUT = Duration.ofSeconds(30);
@@ -226,7 +228,7 @@ class SnapshotTests {
 	@Test
 	void serversThatAllStartWithAFullLogMakeRoom() {
 		AtomicLong logBytes = new AtomicLong(1L << 40);
-		List<ServerAddress> addresses = FreePorts.addresses(2);
+		List<ServerAddress> addresses = Addresses.onLoopback(2);
 		Consumer<ServerSettings.Builder> settings = (builder) -> builder.limits(SHORT_FEED)
 			.snapshots(new SnapshotPolicy.Triggers(Duration.ofHours(1), logBytes.get(), 1_000_000));
 		this.cluster = new TestCluster(this.root, addresses, settings.andThen(TestCluster.STEADY),

@@ -18,9 +18,10 @@ import io.submarine.cluster.internal.server.storage.CheckedProperties;
 import io.submarine.cluster.internal.server.storage.ServerStartException;
 import io.submarine.cluster.internal.server.storage.ServerStartException.Problem;
 import io.submarine.cluster.internal.transport.TransportSettings;
-import io.submarine.cluster.testing.FreePorts;
+import io.submarine.cluster.testing.Addresses;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -31,9 +32,10 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
  * No failed start leaves anything open: the server starts in the same JVM when the cause
  * is removed.
  */
+@Tag("server")
 class StartFailureTests {
 
-	private final ServerAddress address = FreePorts.addresses(1).get(0);
+	private final ServerAddress address = Addresses.onLoopback(1).get(0);
 
 	private Path directory;
 
@@ -107,7 +109,7 @@ class StartFailureTests {
 	@Test
 	void directoryOfARunningServer() {
 		assertStartsAgain();
-		JRaftClusterServer second = server("test-server", FreePorts.addresses(1), (settings) -> {
+		JRaftClusterServer second = server("test-server", Addresses.onLoopback(1), (settings) -> {
 		});
 		assertThat(failure(Problem.DIRECTORY_LOCKED, second)).hasMessageContaining(this.directory.toString());
 		TestClient.of(this.server).apply(TestClient.put("a", "still works"));
@@ -140,7 +142,7 @@ class StartFailureTests {
 	@Test
 	void dataOfAnotherServer() {
 		runOnce(0);
-		ServerAddress other = FreePorts.addresses(1).get(0);
+		ServerAddress other = Addresses.onLoopback(1).get(0);
 		assertThat(failure(Problem.WRONG_IDENTITY, server("test-server", List.of(other, this.address), (settings) -> {
 		}))).hasMessageContaining(this.address.toString());
 		assertStartsAgain();

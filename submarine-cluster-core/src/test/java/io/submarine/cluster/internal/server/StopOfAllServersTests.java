@@ -8,11 +8,13 @@ import java.util.concurrent.CompletableFuture;
 import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.core.State;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+@Tag("server")
 class StopOfAllServersTests {
 
 	@Test

@@ -11,8 +11,9 @@ import io.submarine.cluster.internal.protocol.FailureText;
 import io.submarine.cluster.internal.protocol.Limits;
 import io.submarine.cluster.internal.state.DefaultLimits;
 import io.submarine.cluster.internal.transport.TransportSettings;
-import io.submarine.cluster.testing.FreePorts;
+import io.submarine.cluster.testing.Addresses;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -21,6 +22,7 @@ import org.springframework.util.FileSystemUtils;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** How large store and feed may become on servers with heaps of different sizes. */
+@Tag("server")
 class StoreLimitTests {
 
 	private static final Limits FROM_HEAPS = DefaultLimits.limits()
@@ -32,7 +34,7 @@ class StoreLimitTests {
 	@TempDir
 	private Path root;
 
-	private final List<ServerAddress> addresses = FreePorts.addresses(3);
+	private final List<ServerAddress> addresses = Addresses.onLoopback(3);
 
 	private TestCluster cluster(Limits limits, long... shares) {
 		Iterator<Long> next = Arrays.stream(shares).iterator();

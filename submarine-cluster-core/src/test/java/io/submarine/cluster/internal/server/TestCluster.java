@@ -18,7 +18,7 @@ import io.submarine.cluster.internal.protocol.SessionOpen;
 import io.submarine.cluster.internal.server.raft.JRaftNodes;
 import io.submarine.cluster.internal.server.storage.DiskMonitor;
 import io.submarine.cluster.internal.transport.TransportSettings;
-import io.submarine.cluster.testing.FreePorts;
+import io.submarine.cluster.testing.Addresses;
 import org.assertj.core.api.Assertions;
 import org.awaitility.Awaitility;
 
@@ -48,7 +48,7 @@ public final class TestCluster implements AutoCloseable {
 	}
 
 	public TestCluster(Path root, int size, Consumer<ServerSettings.Builder> refine) {
-		this(root, FreePorts.addresses(size), refine, TransportSettings.DEFAULT);
+		this(root, Addresses.onLoopback(size), refine, TransportSettings.DEFAULT);
 	}
 
 	public TestCluster(Path root, List<ServerAddress> addresses, Consumer<ServerSettings.Builder> refine,

@@ -26,11 +26,13 @@ import io.submarine.cluster.internal.transport.TransportSettings;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+@Tag("server")
 class ThreeServersTests {
 
 	private static TestCluster cluster;

@@ -22,6 +22,7 @@ import io.submarine.cluster.internal.server.storage.CheckedProperties;
 import io.submarine.cluster.internal.server.storage.DataDirectory;
 import io.submarine.cluster.internal.server.storage.IdentityFile;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -30,6 +31,7 @@ import org.springframework.util.FileSystemUtils;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** How servers get their votes, and lose them with their disks. */
+@Tag("server")
 class VotersTests {
 
 	@TempDir

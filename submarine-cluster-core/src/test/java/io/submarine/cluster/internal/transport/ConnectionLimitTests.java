@@ -7,11 +7,13 @@ import java.util.List;
 
 import io.submarine.cluster.internal.transport.guard.PortLimits;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Connections and calls beyond the limits are rejected. */
+@Tag("server")
 class ConnectionLimitTests {
 
 	private final AttackedPort attacked = new AttackedPort(new PortLimits(PortLimits.DEFAULT.messageBytes(), 50, 60,

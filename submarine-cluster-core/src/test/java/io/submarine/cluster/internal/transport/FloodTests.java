@@ -5,11 +5,13 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** A flood of control frames ends the connection. */
+@Tag("server")
 class FloodTests {
 
 	/** More than the buffers of the sockets hold while the port does not read. */

@@ -9,6 +9,7 @@ import io.submarine.cluster.internal.security.ConnectionSecurity;
 import io.submarine.cluster.internal.stats.ServerStats.ConnectionRefusal;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -19,6 +20,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * Bytes that are not HTTP/2 end the connection, before and after authentication, and are
  * not decoded.
  */
+@Tag("server")
 class ForeignProtocolTests {
 
 	private AttackedPort attacked;

@@ -1,8 +1,10 @@
 package io.submarine.cluster.internal.transport;
 
 import io.submarine.cluster.testing.Certificates;
+import org.junit.jupiter.api.Tag;
 
 /** The same with mutual TLS. */
+@Tag("server")
 class ForeignProtocolWithCertificatesTests extends ForeignProtocolTests {
 
 	private static final Certificates CERTIFICATES = new Certificates();

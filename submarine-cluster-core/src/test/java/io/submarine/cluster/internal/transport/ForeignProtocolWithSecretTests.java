@@ -1,6 +1,9 @@
 package io.submarine.cluster.internal.transport;
 
+import org.junit.jupiter.api.Tag;
+
 /** The same with a shared secret. */
+@Tag("server")
 class ForeignProtocolWithSecretTests extends ForeignProtocolTests {
 
 	@Override

@@ -22,6 +22,7 @@ import io.submarine.cluster.internal.security.Identity;
 import io.submarine.cluster.internal.transport.guard.PortLimits;
 import io.submarine.cluster.testing.Certificates;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -29,6 +30,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Attacks on the handshake with a shared secret. */
+@Tag("server")
 class HandshakeAttackTests {
 
 	private static final TransportSettings SETTINGS = Secrets.settings("a secret of the cluster");

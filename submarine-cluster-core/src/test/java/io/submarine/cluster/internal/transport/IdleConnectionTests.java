@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.time.Duration;
 
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -12,6 +13,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * A connection without calls is closed after a while, unless it is one of this library's
  * clients.
  */
+@Tag("server")
 class IdleConnectionTests {
 
 	/** The time until the first call is long, because the machine may be busy. */

@@ -10,6 +10,7 @@ import java.util.Set;
 
 import io.submarine.cluster.ServerAddress;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -17,6 +18,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 /** Ports and connectors release their threads and sockets. */
+@Tag("server")
 class LifeCycleTests {
 
 	private final Loopback loopback = new Loopback();

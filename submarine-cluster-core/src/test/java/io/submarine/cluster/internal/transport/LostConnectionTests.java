@@ -12,13 +12,15 @@ import io.submarine.cluster.internal.protocol.FeedChunk;
 import io.submarine.cluster.internal.protocol.FeedRequest;
 import io.submarine.cluster.internal.protocol.LinkException;
 import io.submarine.cluster.internal.stats.ServerStats.ConnectionRefusal;
-import io.submarine.cluster.testing.FreePorts;
+import io.submarine.cluster.testing.Addresses;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** A failure says whether the request may have arrived. */
+@Tag("server")
 class LostConnectionTests {
 
 	private final Loopback loopback = new Loopback();
@@ -171,7 +173,7 @@ class LostConnectionTests {
 
 	/** An address without a server. */
 	private static ServerAddress freeAddress() {
-		return FreePorts.addresses(1).get(0);
+		return Addresses.onLoopback(1).get(0);
 	}
 
 }

@@ -18,11 +18,13 @@ import io.submarine.cluster.internal.transport.raft.RaftTransport;
 import io.submarine.cluster.testing.Certificates;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Callers with a trusted certificate are served. Only a server's may act as a server. */
+@Tag("server")
 class MutualTlsTests {
 
 	private static final Certificates CERTIFICATES = new Certificates();

@@ -9,11 +9,13 @@ import java.util.List;
 
 import io.submarine.cluster.internal.transport.guard.PortLimits;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Messages and headers beyond a limit are rejected before memory is allocated. */
+@Tag("server")
 class OversizeTests {
 
 	private final AttackedPort attacked = new AttackedPort();

@@ -7,10 +7,12 @@ import io.submarine.cluster.internal.protocol.Connection;
 import io.submarine.cluster.internal.stats.ServerStats.ConnectionRefusal;
 import io.submarine.cluster.internal.transport.guard.PortLimits;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+@Tag("server")
 class PortStatsTests {
 
 	private final Loopback loopback = new Loopback();

@@ -8,10 +8,12 @@ import java.util.Arrays;
 
 import io.grpc.Drainable;
 import io.submarine.cluster.internal.protocol.CallRequest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+@Tag("server")
 class ProtoMarshallerTests {
 
 	private final CallRequest message = Loopback.request(7);

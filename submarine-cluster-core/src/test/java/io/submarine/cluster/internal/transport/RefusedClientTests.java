@@ -22,6 +22,7 @@ import io.submarine.cluster.internal.protocol.ReplyReceiver;
 import io.submarine.cluster.internal.protocol.StatusReply;
 import io.submarine.cluster.internal.security.SharedSecret;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static io.submarine.cluster.NotApplied.notApplied;
@@ -31,6 +32,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * Calls fail at once if each server refuses the client, and wait if a server may come
  * back that does not.
  */
+@Tag("server")
 class RefusedClientTests {
 
 	private static final String OLD = "the old secret of the cluster";

@@ -7,11 +7,13 @@ import io.submarine.cluster.internal.protocol.Connection;
 import io.submarine.cluster.internal.protocol.LinkException;
 import io.submarine.cluster.internal.security.SharedSecret;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Only callers that know the cluster's secret are served. */
+@Tag("server")
 class SharedSecretTests {
 
 	private static final String OLD = "the old secret of the cluster";

@@ -5,9 +5,11 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A connection must make its first valid call in time. */
+@Tag("server")
 class SilentConnectionTests {
 
 	private final AttackedPort attacked = new AttackedPort(

@@ -16,11 +16,13 @@ import io.submarine.cluster.internal.protocol.StreamCall;
 import io.submarine.cluster.internal.transport.guard.PortLimits;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Scans and feeds over the port. */
+@Tag("server")
 class StreamsTests {
 
 	private final Loopback loopback = new Loopback();

@@ -11,11 +11,13 @@ import io.submarine.cluster.internal.stats.ServerStats.ConnectionRefusal;
 import io.submarine.cluster.internal.transport.guard.PortLimits;
 import io.submarine.cluster.testing.Certificates;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** A TLS handshake must be complete within three seconds. */
+@Tag("server")
 class UnfinishedTlsTests {
 
 	private static final Certificates CERTIFICATES = new Certificates();

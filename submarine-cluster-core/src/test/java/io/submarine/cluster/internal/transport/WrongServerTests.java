@@ -19,6 +19,7 @@ import io.submarine.cluster.internal.protocol.ServerReport;
 import io.submarine.cluster.internal.transport.raft.RaftTransport;
 import io.submarine.cluster.testing.Certificates;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -26,6 +27,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** The name of a server leads to another one, or to none. */
+@Tag("server")
 class WrongServerTests {
 
 	private static final ServerAddress OTHER = new ServerAddress("other", 6060);

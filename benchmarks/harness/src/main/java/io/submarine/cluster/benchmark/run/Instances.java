@@ -11,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 
 import io.submarine.cluster.benchmark.Message;
+import io.submarine.cluster.testing.FreePorts;
 
 /**
  * Measures instances under a DNS name: how soon they take a write, and what a standby
@@ -26,7 +27,7 @@ public final class Instances implements AutoCloseable {
 
 	private static final Duration IDLE = Duration.ofSeconds(20);
 
-	private final int port = Ports.free(1).get(0);
+	private final int port = FreePorts.next();
 
 	private final List<Child> processes = new ArrayList<>();
 

@@ -67,27 +67,11 @@ record SystemUnderTest(String name, Path module, String serverMain, String clien
 				base + "MemberObserver", List.of());
 	}
 
-	/**
-	 * The product in applications that listen to events, with a client full of others.
-	 */
-	static SystemUnderTest listeningProduct(Path benchmarks) {
-		String base = "io.submarine.cluster.benchmark.product.";
-		return new SystemUnderTest("product", benchmarks.resolve("product"), base + "EventServer",
-				base + "EventClients", List.of());
-	}
-
 	/** The product in applications that look each other up in a hosts file. */
 	static SystemUnderTest productUnderAName(Path benchmarks, Path hosts) {
 		String main = "io.submarine.cluster.benchmark.product.NamedInstances";
 		return new SystemUnderTest("product", benchmarks.resolve("product"), main, main,
 				List.of("-Djdk.net.hosts.file=" + hosts, "-Dsun.net.inetaddr.ttl=0"));
-	}
-
-	/** The product, with a client full of applications that have jobs. */
-	static SystemUnderTest productWithJobs(Path benchmarks) {
-		String base = "io.submarine.cluster.benchmark.product.";
-		return new SystemUnderTest("product", benchmarks.resolve("product"), base + "ProductServer",
-				base + "JobInstances", List.of("-Dbenchmark.cluster=submarine-server"));
 	}
 
 	/**

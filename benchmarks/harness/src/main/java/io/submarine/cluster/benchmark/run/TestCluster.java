@@ -15,6 +15,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import io.submarine.cluster.benchmark.Message;
+import io.submarine.cluster.testing.FreePorts;
 import org.jspecify.annotations.Nullable;
 
 /** Three servers of a system and its client process. */
@@ -37,7 +38,8 @@ final class TestCluster implements AutoCloseable {
 	private TestCluster(SystemUnderTest system, Path parent) throws IOException {
 		this.system = system;
 		this.folder = Files.createDirectories(parent.resolve(system.name()));
-		this.addresses = Ports.free(SERVERS).stream().map((port) -> "127.0.0.1:" + port).toList();
+		// ZooKeeper and etcd also use the ports that follow their own.
+		this.addresses = Stream.generate(() -> "127.0.0.1:" + FreePorts.nextConsecutive(3)).limit(SERVERS).toList();
 	}
 
 	static TestCluster start(SystemUnderTest system, Path parent) throws IOException {

@@ -16,7 +16,7 @@ public final class ProductClient {
 	 * Boot applications as clients need the name that {@code submarine.server.addr}
 	 * gives.
 	 */
-	static final String CLUSTER = System.getProperty("benchmark.cluster", "benchmark");
+	static final String CLUSTER = "benchmark";
 
 	private ProductClient() {
 	}

@@ -8,9 +8,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 import io.submarine.cluster.integration.processes.Jvm;
-import io.submarine.cluster.integration.processes.LoopbackPorts;
 import io.submarine.cluster.integration.processes.OwnedProcess;
 import io.submarine.cluster.metadata.ClusterMetadataOperations;
+import io.submarine.cluster.testing.FreePorts;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -29,7 +29,7 @@ class LocaleTests {
 	void serverStartsAgainOnWhatItWroteInArabic(@TempDir Path folder) throws IOException {
 		List<String> command = new ArrayList<>(
 				Jvm.quickCommand(CountingApplication.class, "--submarine.cluster.data-dir=" + folder.resolve("data"),
-						"--submarine.server.addr=[::1]:" + LoopbackPorts.free(1).get(0)));
+						"--submarine.server.addr=[::1]:" + FreePorts.next()));
 		command.addAll(1, List.of("-Duser.language=ar", "-Duser.country=EG"));
 		for (int starts = 1; starts <= 2; starts++) {
 			Path log = folder.resolve("log-" + starts);

@@ -5,8 +5,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 
 import io.submarine.cluster.integration.processes.Jvm;
-import io.submarine.cluster.integration.processes.LoopbackPorts;
 import io.submarine.cluster.integration.processes.OwnedProcess;
+import io.submarine.cluster.testing.FreePorts;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -19,7 +19,7 @@ class StopWhileStartingTests {
 
 	@Test
 	void serverThatWaitsForAQuorumEndsOnRequest(@TempDir Path folder) {
-		var ports = LoopbackPorts.free(2);
+		var ports = FreePorts.next(2);
 		String self = "127.0.0.1:" + ports.get(0);
 		Path log = folder.resolve("log");
 		OwnedProcess server = OwnedProcess.start(Jvm.command(ProcessedApplication.class,

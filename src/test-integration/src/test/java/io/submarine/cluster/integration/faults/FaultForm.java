@@ -7,7 +7,7 @@ import io.submarine.cluster.integration.processes.ClusterProcesses;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Each build runs a fault in a short form. The profile {@code long-faults} repeats it
+ * The full build runs a short form of a fault. The profile {@code long-faults} repeats it
  * more often, or lets it last longer.
  */
 final class FaultForm {

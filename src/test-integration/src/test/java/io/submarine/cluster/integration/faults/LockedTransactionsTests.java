@@ -10,8 +10,8 @@ import java.util.stream.Stream;
 import io.submarine.cluster.integration.faults.LockingProcess.Report;
 import io.submarine.cluster.integration.processes.AddingMain;
 import io.submarine.cluster.integration.processes.ClusterProcesses;
-import io.submarine.cluster.integration.processes.LoopbackPorts;
 import io.submarine.cluster.integration.processes.SharedCluster;
+import io.submarine.cluster.testing.FreePorts;
 import org.h2.tools.Server;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -36,7 +36,7 @@ class LockedTransactionsTests {
 
 	@BeforeEach
 	void startDatabase() throws SQLException {
-		this.server = Server.createTcpServer("-tcpPort", LoopbackPorts.free(1).get(0).toString()).start();
+		this.server = Server.createTcpServer("-tcpPort", String.valueOf(FreePorts.next())).start();
 	}
 
 	@AfterEach

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /** Marks a test that starts too many processes for every build: see {@link FaultForm}. */
 @Retention(RetentionPolicy.RUNTIME)
-@EnabledIfSystemProperty(named = "faults.long", matches = "true", disabledReason = "runs with -Plong-faults")
+@EnabledIfSystemProperty(named = "faults.long", matches = "true", disabledReason = "runs with -Pfull,long-faults")
 @interface LongFormOnly {
 
 }

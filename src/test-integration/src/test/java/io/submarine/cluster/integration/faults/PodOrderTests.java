@@ -14,7 +14,6 @@ import java.util.stream.IntStream;
 
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.integration.processes.ClusterProcesses;
-import io.submarine.cluster.integration.processes.LoopbackPorts;
 import io.submarine.cluster.integration.processes.OwnedProcess;
 import io.submarine.cluster.integration.processes.SampleJar;
 import io.submarine.cluster.integration.processes.TestFolder;
@@ -24,6 +23,7 @@ import io.submarine.cluster.internal.metadata.MetadataTemplates;
 import io.submarine.cluster.internal.transport.GrpcConnector;
 import io.submarine.cluster.internal.transport.TransportSettings;
 import io.submarine.cluster.metadata.ClusterMetadataTemplate;
+import io.submarine.cluster.testing.FreePorts;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.AfterEachCallback;
@@ -43,7 +43,7 @@ class PodOrderTests {
 
 	private static final Duration READY_LIMIT = Duration.ofMinutes(3);
 
-	private final List<Integer> ports = LoopbackPorts.free(2 * MAX_PODS);
+	private final List<Integer> ports = FreePorts.next(2 * MAX_PODS);
 
 	private final TestFolder folder = TestFolder.create("PodOrderTests");
 

@@ -12,9 +12,9 @@ import io.submarine.cluster.autoconfigure.ClusterAutoConfiguration;
 import io.submarine.cluster.integration.processes.ClusterProcesses;
 import io.submarine.cluster.integration.processes.Jvm;
 import io.submarine.cluster.integration.processes.ListeningServerMain;
-import io.submarine.cluster.integration.processes.LoopbackPorts;
 import io.submarine.cluster.integration.processes.OwnedProcess;
 import io.submarine.cluster.integration.processes.ServerMain;
+import io.submarine.cluster.testing.FreePorts;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -55,7 +55,7 @@ class ServerMovedTests {
 
 	@Test
 	void clientResolvesItsNameAgain() throws IOException {
-		String address = NAME + ":" + LoopbackPorts.free(1).get(0);
+		String address = NAME + ":" + FreePorts.next();
 		name("127.0.0.2");
 		OwnedProcess server = start(ServerMain.class, address, address, "data");
 		WorkloadProcess load = startLoad(address);
@@ -70,7 +70,7 @@ class ServerMovedTests {
 	/** The client starts before the server's name is in the DNS. */
 	@Test
 	void clientFindsAServerWhoseNameIsAddedLater() throws IOException {
-		String address = NAME + ":" + LoopbackPorts.free(1).get(0);
+		String address = NAME + ":" + FreePorts.next();
 		Files.createFile(this.folder.resolve("hosts"));
 		WorkloadProcess load = startLoad(address);
 		await("a failure").atMost(ClusterProcesses.LIMIT)
@@ -84,7 +84,7 @@ class ServerMovedTests {
 	@Test
 	void serverWaitsForItsOwnName() throws IOException {
 		Files.createFile(this.folder.resolve("hosts"));
-		String address = NAME + ":" + LoopbackPorts.free(1).get(0);
+		String address = NAME + ":" + FreePorts.next();
 		WorkloadProcess load = startLoad(address);
 		start(ListeningServerMain.class, "", address, "data");
 		awaitLogged("Waiting for unknown names that may belong to this machine: " + NAME);
@@ -96,7 +96,7 @@ class ServerMovedTests {
 
 	@Test
 	void clientWhoseNameTurnsOutToBeListedEndsAndStartsAgainAsThatServer() throws IOException {
-		String list = "--submarine.server.addr=" + NAME + ":" + LoopbackPorts.free(1).get(0);
+		String list = "--submarine.server.addr=" + NAME + ":" + FreePorts.next();
 		name("203.0.113.1");
 		OwnedProcess client = start(PlainMain.class, list, "--submarine.cluster.data-dir=data");
 		awaitLogged(PlainMain.class, "Client of cluster");

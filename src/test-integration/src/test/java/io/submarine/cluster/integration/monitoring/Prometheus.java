@@ -15,9 +15,9 @@ import java.util.List;
 import java.util.stream.Stream;
 
 import com.jayway.jsonpath.JsonPath;
-import io.submarine.cluster.integration.processes.LoopbackPorts;
 import io.submarine.cluster.integration.processes.OwnedProcess;
 import io.submarine.cluster.integration.processes.TestFolder;
+import io.submarine.cluster.testing.FreePorts;
 
 import org.springframework.util.StringUtils;
 
@@ -32,7 +32,7 @@ final class Prometheus implements AutoCloseable {
 
 	private final HttpClient http = HttpClient.newHttpClient();
 
-	private final int port = LoopbackPorts.free(1).get(0);
+	private final int port = FreePorts.next();
 
 	private final TestFolder folder;
 

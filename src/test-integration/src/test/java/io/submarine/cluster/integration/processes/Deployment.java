@@ -31,6 +31,7 @@ import io.submarine.cluster.internal.protocol.StatusReply;
 import io.submarine.cluster.internal.transport.GrpcConnector;
 import io.submarine.cluster.internal.transport.TransportSettings;
 import io.submarine.cluster.metadata.ClusterMetadataTemplate;
+import io.submarine.cluster.testing.FreePorts;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
@@ -52,7 +53,7 @@ public final class Deployment implements BeforeEachCallback, AfterEachCallback {
 	/** Instances wait 45 s before they give up a majority. */
 	private static final Duration LIMIT = Duration.ofMinutes(2);
 
-	private final int port = LoopbackPorts.free(1).get(0);
+	private final int port = FreePorts.next();
 
 	private final Map<Integer, OwnedProcess> processes = new ConcurrentSkipListMap<>();
 

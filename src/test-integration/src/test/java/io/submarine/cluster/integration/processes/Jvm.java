@@ -13,6 +13,7 @@ import java.util.spi.ToolProvider;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
+import io.submarine.cluster.testing.FreePorts;
 import org.jspecify.annotations.Nullable;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -90,7 +91,7 @@ public final class Jvm {
 			throw new UncheckedIOException(ex);
 		}
 		// With a second server, the archive also gets the classes for connections.
-		List<String> addresses = LoopbackPorts.free(2).stream().sorted().map((port) -> "127.0.0.1:" + port).toList();
+		List<String> addresses = FreePorts.next(2).stream().sorted().map((port) -> "127.0.0.1:" + port).toList();
 		String list = String.join(",", addresses);
 		OwnedProcess peer = OwnedProcess.start(
 				command(ServerMain.class, addresses.get(0), list, folder.resolve("peer").toString()), folder,

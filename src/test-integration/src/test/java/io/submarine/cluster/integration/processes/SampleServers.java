@@ -16,6 +16,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 import com.jayway.jsonpath.JsonPath;
+import io.submarine.cluster.testing.FreePorts;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -74,7 +75,7 @@ public final class SampleServers {
 	public void start(TestFolder forThese) {
 		this.folder = forThese;
 		this.processes.clear();
-		this.ports = LoopbackPorts.free(2 * SERVERS);
+		this.ports = FreePorts.next(2 * SERVERS);
 		try (FileChannel turn = FileChannel.open(Path.of("target/sample-start.lock"), StandardOpenOption.CREATE,
 				StandardOpenOption.WRITE)) {
 			var unused = turn.lock();

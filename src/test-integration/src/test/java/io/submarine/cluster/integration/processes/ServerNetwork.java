@@ -3,6 +3,7 @@ package io.submarine.cluster.integration.processes;
 import java.util.List;
 
 import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.testing.FreePorts;
 
 /** The network of a test's servers. */
 public interface ServerNetwork {
@@ -30,7 +31,7 @@ public interface ServerNetwork {
 
 			@Override
 			public List<ServerAddress> addresses(int servers) {
-				return LoopbackPorts.free(servers)
+				return FreePorts.next(servers)
 					.stream()
 					.sorted()
 					.map((port) -> new ServerAddress("127.0.0.1", port))

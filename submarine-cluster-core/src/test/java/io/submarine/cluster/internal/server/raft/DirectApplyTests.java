@@ -15,12 +15,14 @@ import io.submarine.cluster.internal.server.storage.RaftStorageFactory;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** These tests also fail if a new version of JRaft lacks the private method. */
+@Tag("server")
 class DirectApplyTests {
 
 	private static TestCluster cluster;

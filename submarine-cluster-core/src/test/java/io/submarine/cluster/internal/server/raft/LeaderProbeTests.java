@@ -6,7 +6,9 @@ import java.net.Proxy;
 import java.net.ProxySelector;
 import java.util.List;
 
+import io.submarine.cluster.testing.Addresses;
 import io.submarine.cluster.testing.FreePorts;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -14,6 +16,7 @@ import static org.mockito.ArgumentMatchers.any;
 import static org.mockito.BDDMockito.given;
 import static org.mockito.Mockito.mock;
 
+@Tag("server")
 class LeaderProbeTests {
 
 	@Test
@@ -24,7 +27,7 @@ class LeaderProbeTests {
 		ProxySelector before = ProxySelector.getDefault();
 		ProxySelector.setDefault(socks);
 		try {
-			assertThat(LeaderProbe.refusesConnections(FreePorts.addresses(1).get(0), 5_000)).isTrue();
+			assertThat(LeaderProbe.refusesConnections(Addresses.onLoopback(1).get(0), 5_000)).isTrue();
 		}
 		finally {
 			ProxySelector.setDefault(before);

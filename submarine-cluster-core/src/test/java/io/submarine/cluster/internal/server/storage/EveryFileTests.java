@@ -25,8 +25,9 @@ import io.submarine.cluster.internal.server.TestClient;
 import io.submarine.cluster.internal.server.TestCluster;
 import io.submarine.cluster.internal.state.SnapshotWriter;
 import io.submarine.cluster.internal.transport.TransportSettings;
-import io.submarine.cluster.testing.FreePorts;
+import io.submarine.cluster.testing.Addresses;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -41,12 +42,13 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
  * the file, or it has all data. The files are those that a real server has left, so a new
  * kind of file is tested too.
  */
+@Tag("server")
 class EveryFileTests {
 
 	/** Of a longer file, a sample of this many bytes is changed. */
 	private static final int POSITIONS = 256;
 
-	private static final ServerAddress SELF = FreePorts.addresses(1).get(0);
+	private static final ServerAddress SELF = Addresses.onLoopback(1).get(0);
 
 	/** The files before the server's last runs, by their paths in the directory. */
 	private static List<SortedMap<String, byte[]>> older;

@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
-import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 import ch.qos.logback.classic.Level;
@@ -12,6 +11,7 @@ import ch.qos.logback.classic.Logger;
 import com.alipay.sofa.jraft.entity.PeerId;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.server.voters.SimulatedContainer.Release;
+import io.submarine.cluster.testing.Seeds;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -23,15 +23,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 /**
  * Runs the rules for instances under one DNS name on a {@link SimulatedPlatform}: with
  * random faults, and through each course of events for which there is a rule. Random
- * faults run with {@code -Dsimulation.seeds} seeds, from {@code -Dsimulation.first} on,
- * and each other test with a fifth of them. To replay one, use {@code -Dsimulation.seed}.
+ * faults run with the selected {@link Seeds}, and each scenario runs with a fifth of
+ * them.
  */
 @Tag("simulation")
 class InstanceSimulationTests {
 
-	private static final long SEEDS = Long.getLong("simulation.seeds", 15);
+	private static final long SEEDS = Seeds.count(15);
 
-	private static final long SEEDS_OF_SCENARIO = Math.max(1, SEEDS / 5);
+	private static final long SEEDS_OF_SCENARIO = SEEDS / 5;
 
 	private final Logger logger = (Logger) LoggerFactory.getLogger(VoterDriver.class.getPackageName());
 
@@ -827,13 +827,12 @@ class InstanceSimulationTests {
 	}
 
 	private void simulate(long seeds, boolean ephemeral, Consumer<SimulatedPlatform> scenario) {
-		Long only = Long.getLong("simulation.seed");
-		if (only != null) {
-			run(only, ephemeral, scenario).forEach(System.out::println);
-			return;
-		}
-		long first = Long.getLong("simulation.first", 1);
-		LongStream.range(first, first + seeds).forEach((seed) -> run(seed, ephemeral, scenario));
+		Seeds.forEach(seeds, (seed) -> {
+			List<String> events = run(seed, ephemeral, scenario);
+			if (Seeds.isReplay()) {
+				events.forEach(System.out::println);
+			}
+		});
 	}
 
 	private List<String> run(long seed, boolean ephemeral, Consumer<SimulatedPlatform> scenario) {

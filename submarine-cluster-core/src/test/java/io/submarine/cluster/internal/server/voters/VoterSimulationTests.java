@@ -6,6 +6,7 @@ import java.util.stream.LongStream;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
+import io.submarine.cluster.testing.Seeds;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -14,10 +15,7 @@ import org.slf4j.LoggerFactory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/**
- * Runs {@code -Dsimulation.seeds} seeds of {@link VoterSimulation}, from
- * {@code -Dsimulation.first} on. To replay one, use {@code -Dsimulation.seed}.
- */
+/** Runs {@link VoterSimulation} with the selected {@link Seeds}. */
 @Tag("simulation")
 class VoterSimulationTests {
 
@@ -35,13 +33,12 @@ class VoterSimulationTests {
 
 	@Test
 	void votersAreSafeUnderFaultsAndSettleAfterThem() {
-		Long only = Long.getLong("simulation.seed");
-		if (only != null) {
-			run(only).forEach(System.out::println);
-			return;
-		}
-		long first = Long.getLong("simulation.first", 1);
-		LongStream.range(first, first + Long.getLong("simulation.seeds", 2_000)).forEach(this::run);
+		Seeds.forEach(Seeds.count(2_000), (seed) -> {
+			List<String> events = run(seed);
+			if (Seeds.isReplay()) {
+				events.forEach(System.out::println);
+			}
+		});
 	}
 
 	@Test

@@ -4,11 +4,13 @@ import java.util.concurrent.TimeUnit;
 
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteResponse;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** A process may be a server of two clusters, each with its own port and credentials. */
+@Tag("server")
 class OtherClusterTests {
 
 	@Test

@@ -23,12 +23,14 @@ import com.alipay.sofa.jraft.util.Endpoint;
 import io.submarine.cluster.internal.server.raft.RaftEnvironment;
 import io.submarine.cluster.internal.transport.Loopback;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /** Each request of a Raft node gets a response, and a dead peer does not block it. */
+@Tag("server")
 class PeerAnswersTests {
 
 	private static final PingRequest PING = PingRequest.newBuilder().setSendTimestamp(1).build();

@@ -26,11 +26,13 @@ import io.submarine.cluster.internal.security.Identity;
 import io.submarine.cluster.internal.security.SharedSecret;
 import io.submarine.cluster.internal.transport.Loopback;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Requests of one Raft node to another: order, flow control, timeouts and losses. */
+@Tag("server")
 class PeerLinkTests {
 
 	private final TwoPorts ports = new TwoPorts();

@@ -15,12 +15,14 @@ import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.transport.Loopback;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Three nodes of plain JRaft, each behind its own cluster port. */
+@Tag("server")
 class RaftGroupTests {
 
 	@TempDir

@@ -22,7 +22,7 @@ import io.submarine.cluster.internal.server.raft.RaftEnvironment;
 import io.submarine.cluster.internal.server.storage.RaftLogFiles;
 import io.submarine.cluster.internal.transport.ClusterPort;
 import io.submarine.cluster.internal.transport.Loopback;
-import io.submarine.cluster.testing.FreePorts;
+import io.submarine.cluster.testing.Addresses;
 
 /** A plain JRaft node with a cluster port, which can be stopped and started again. */
 final class RaftMember implements AutoCloseable {
@@ -53,7 +53,7 @@ final class RaftMember implements AutoCloseable {
 
 	RaftMember(Path folder) throws IOException {
 		this.folder = Files.createDirectories(folder);
-		this.address = FreePorts.addresses(1).get(0);
+		this.address = Addresses.onLoopback(1).get(0);
 	}
 
 	/** Binds any free port the first time, and later the same. */

@@ -16,11 +16,13 @@ import io.submarine.cluster.internal.transport.Loopback;
 import io.submarine.cluster.internal.transport.guard.PortGuard;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Only responses that cannot block are handled on the event loop. */
+@Tag("server")
 class ResponseThreadTests {
 
 	private static final AppendEntriesRequest NEWEST = TwoPorts.entries(7, 10)

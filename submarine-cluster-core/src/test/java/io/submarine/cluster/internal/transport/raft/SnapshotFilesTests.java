@@ -16,6 +16,7 @@ import com.alipay.sofa.jraft.util.Endpoint;
 import io.submarine.cluster.internal.server.raft.RaftEnvironment;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** A server can only read the files of a snapshot that was opened for it. */
+@Tag("server")
 class SnapshotFilesTests {
 
 	private final TwoPorts ports = new TwoPorts();

@@ -1,0 +1,42 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<!-- Writes one coverage report for the core and the auto-configuration, and fails if a package is below the limit. -->
+<project name="coverage" default="check">
+
+	<property name="root" location="${ant.file.coverage}/../../.."/>
+	<property name="core" location="${root}/submarine-cluster-core"/>
+	<property name="autoconfigure" location="${root}/submarine-cluster-autoconfigure"/>
+
+	<taskdef name="report" classname="org.jacoco.ant.ReportTask"/>
+
+	<target name="check">
+		<report>
+			<executiondata>
+				<file file="${core}/target/jacoco.exec"/>
+				<file file="${autoconfigure}/target/jacoco.exec"/>
+			</executiondata>
+			<structure name="Submarine Cluster">
+				<classfiles>
+					<fileset dir="${core}/target/classes" includes="**/*.class">
+						<!-- Leaves out the classes that protoc generates, which have no source file in src/main/java. -->
+						<present targetdir="${core}/src/main/java">
+							<regexpmapper from="^([^$]*)(\$.*)?\.class" to="\1.java"/>
+						</present>
+					</fileset>
+					<fileset dir="${autoconfigure}/target/classes" includes="**/*.class"/>
+				</classfiles>
+				<sourcefiles encoding="UTF-8">
+					<fileset dir="${core}/src/main/java"/>
+					<fileset dir="${autoconfigure}/src/main/java"/>
+				</sourcefiles>
+			</structure>
+			<html destdir="${root}/target/coverage"/>
+			<csv destfile="${root}/target/coverage/coverage.csv"/>
+			<check>
+				<rule element="PACKAGE" includes="io.submarine.cluster.internal.*:io.submarine.cluster.metadata">
+					<limit counter="LINE" value="COVEREDRATIO" minimum="0.85"/>
+				</rule>
+			</check>
+		</report>
+	</target>
+
+</project>

@@ -1,0 +1,93 @@
+package io.submarine.cluster.endtoend;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+
+import io.submarine.cluster.testing.FreePorts;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import static io.submarine.cluster.endtoend.ServerProcess.await;
+import static org.assertj.core.api.Assertions.assertThat;
+
+/**
+ * Runs three servers in separate processes and kills the Raft leader. The servers write
+ * their logs to the directory that contains the test reports.
+ */
+class ThreeServersTests {
+
+	private final List<ServerProcess> servers = new ArrayList<>();
+
+	@BeforeEach
+	void startServers(@TempDir Path data) throws IOException {
+		Path logs = Files.createDirectories(Path.of("target/surefire-reports").toAbsolutePath());
+		List<String> addresses = FreePorts.next(3).stream().map((port) -> "127.0.0.1:" + port).toList();
+		for (String address : addresses) {
+			String name = "server-" + (this.servers.size() + 1);
+			this.servers.add(new ServerProcess(address, String.join(",", addresses), data.resolve(name),
+					logs.resolve(getClass().getName() + "-" + name + ".log")));
+		}
+	}
+
+	@AfterEach
+	void killServers() {
+		this.servers.forEach(ServerProcess::kill);
+	}
+
+	@Test
+	void valuesLocksAndJobsSurviveTheLossOfTheLeader() {
+		this.servers.get(0).call("put greeting hello");
+		assertThat(responses("get greeting")).containsExactly("hello", "hello", "hello");
+		await("three voters").until(() -> responses("voters").equals(List.of("3", "3", "3")));
+		awaitJobOnOneServer();
+
+		ServerProcess leader = await("a leader")
+			.until(() -> this.servers.stream().filter((server) -> server.call("role").equals("LEADER")).findAny(),
+					Optional::isPresent)
+			.orElseThrow();
+		long firstToken = Long.parseLong(leader.call("lock report"));
+		assertThat(responses("lock report")).containsOnly("busy");
+
+		leader.kill();
+		this.servers.remove(leader);
+
+		assertThat(responses("get greeting")).containsExactly("hello", "hello");
+		this.servers.get(0).call("put greeting again");
+		assertThat(responses("get greeting")).containsExactly("again", "again");
+		String secondToken = await("the lock of the killed server").until(() -> this.servers.get(0).call("lock report"),
+				(response) -> !response.equals("busy"));
+		assertThat(Long.parseLong(secondToken)).isGreaterThan(firstToken);
+		assertThat(this.servers.get(1).call("lock report")).isEqualTo("busy");
+		awaitJobOnOneServer();
+	}
+
+	/** Waits until one server has run the job twice while no other server has run it. */
+	private void awaitJobOnOneServer() {
+		await("runs of the job on exactly one server").until(() -> {
+			List<Integer> before = runs();
+			List<Integer> after = await("two runs of the job").until(this::runs,
+					(runs) -> indexes().anyMatch((i) -> runs.get(i) >= before.get(i) + 2));
+			return indexes().filter((i) -> after.get(i) > before.get(i)).count() == 1;
+		});
+	}
+
+	private IntStream indexes() {
+		return IntStream.range(0, this.servers.size());
+	}
+
+	private List<Integer> runs() {
+		return responses("runs").stream().map(Integer::valueOf).toList();
+	}
+
+	private List<String> responses(String command) {
+		return this.servers.stream().map((server) -> server.call(command)).toList();
+	}
+
+}
