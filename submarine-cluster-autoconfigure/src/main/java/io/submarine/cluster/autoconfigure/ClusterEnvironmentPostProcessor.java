@@ -34,6 +34,7 @@ final class ClusterEnvironmentPostProcessor implements EnvironmentPostProcessor,
 
 	@Override
 	public void postProcessEnvironment(ConfigurableEnvironment environment, SpringApplication application) {
+		ModuleVersions.check();
 		if (Stream.of(ClusterName.values())
 			.noneMatch((name) -> name.isWanted(environment) && name.isEnabled(environment))) {
 			return;

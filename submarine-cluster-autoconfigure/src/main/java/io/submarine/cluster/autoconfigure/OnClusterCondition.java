@@ -25,6 +25,9 @@ class OnClusterCondition extends SpringBootCondition implements ConfigurationCon
 
 	@Override
 	public ConditionOutcome getMatchOutcome(ConditionContext context, AnnotatedTypeMetadata metadata) {
+		// A context that SpringApplication has not created runs no environment
+		// post-processor.
+		ModuleVersions.check();
 		MergedAnnotation<ConditionalOnCluster> annotation = metadata.getAnnotations().get(ConditionalOnCluster.class);
 		List<ConditionMessage> reasons = new ArrayList<>();
 		for (ClusterName name : annotation.getEnumArray("value", ClusterName.class)) {

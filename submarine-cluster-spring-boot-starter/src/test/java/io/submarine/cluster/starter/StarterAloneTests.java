@@ -12,12 +12,15 @@ import io.submarine.cluster.event.ClusterEventType;
 import io.submarine.cluster.internal.discovery.FeedClusterDirectory;
 import io.submarine.cluster.metadata.ClusterMetadataOperations;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.util.ClassUtils;
 
@@ -28,6 +31,7 @@ import static org.awaitility.Awaitility.await;
  * The starter without Actuator, Micrometer's metrics, or a web server. Their classes are
  * not on the class path here.
  */
+@ExtendWith(OutputCaptureExtension.class)
 class StarterAloneTests {
 
 	@ParameterizedTest
@@ -39,9 +43,10 @@ class StarterAloneTests {
 	}
 
 	@Test
-	void applicationIsAClusterOfItsOwn(@TempDir Path directory) {
+	void applicationIsAClusterOfItsOwn(@TempDir Path directory, CapturedOutput output) {
 		try (ConfigurableApplicationContext context = SpringApplication.run(Application.class,
 				"--submarine.cluster.data-dir=" + directory)) {
+			assertThat(output).contains("Started").doesNotContain("MissingStarterCheck");
 			ClusterMetadataOperations metadata = context.getBean(ClusterMetadataOperations.class);
 			metadata.put("greeting", List.of("hello"));
 			assertThat(metadata.get("greeting", String[].class).orElseThrow()).containsExactly("hello");
