@@ -52,7 +52,7 @@ public record ClientSettings(String cluster, String memberName, List<ServerAddre
 			throw new IllegalArgumentException("client of cluster %s: no server addresses".formatted(cluster));
 		}
 		requirePositive("operation timeout", operationTimeout);
-		requirePositive("session ttl", sessionTtl);
+		requirePositive("sessionTimeout", sessionTtl);
 		requirePositive("status interval", statusInterval);
 		requirePositive("maximum back-off", maxBackOff);
 		requireBetween("pending changes", maxPending, 1, 65_536);

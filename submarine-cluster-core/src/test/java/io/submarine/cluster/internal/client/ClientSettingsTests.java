@@ -27,7 +27,7 @@ class ClientSettingsTests {
 		assertThatIllegalArgumentException().isThrownBy(() -> settings().callbackThreads(0).build())
 			.withMessageContaining("callback threads is 0");
 		assertThatIllegalArgumentException().isThrownBy(() -> settings().sessionTtl(Duration.ZERO).build())
-			.withMessageContaining("session ttl is PT0S, must be positive");
+			.withMessageContaining("sessionTimeout is PT0S, must be positive");
 	}
 
 }
