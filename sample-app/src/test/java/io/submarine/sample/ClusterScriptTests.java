@@ -1,5 +1,6 @@
 package io.submarine.sample;
 
+import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -16,13 +17,17 @@ import org.junit.jupiter.api.io.TempDir;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** The script {@code cluster}, with a Java command that only prints its arguments. */
+/**
+ * Tests the script {@code cluster} with a Java command that only prints its arguments. An
+ * instance that uses DNS discovery exits immediately, because it would never be ready.
+ */
 class ClusterScriptTests {
 
 	private static final String JAVA = """
 			#!/usr/bin/env bash
 			[ "$1" != -version ] || { echo 'version "17"'; exit; }
 			echo "$@"
+			[[ "$*" != *ephemeral=true* ]] || exit
 			exec -a "java $*" sleep 60
 			""";
 
@@ -35,9 +40,7 @@ class ClusterScriptTests {
 	void layOut() throws IOException {
 		this.app = Files.createDirectories(this.root.resolve("sample-app"));
 		Files.copy(Path.of("cluster"), this.app.resolve("cluster"));
-		Path java = Files.createDirectories(this.root.resolve("jdk/bin")).resolve("java");
-		Files.writeString(java, JAVA);
-		assertThat(java.toFile().setExecutable(true)).isTrue();
+		install("java", JAVA);
 		Files.createDirectories(this.app.resolve("target"));
 	}
 
@@ -64,10 +67,32 @@ class ClusterScriptTests {
 	void instancesNeverRunBesideListedServers() throws Exception {
 		build("one");
 		start();
-		assertThat(run(1, "scale", "3")).contains("The listed servers are running");
+		Path listed = Files.createDirectories(this.app.resolve(".cluster/data-1"));
+		ProcessHandle interpreter = ProcessHandle
+			.of(Long.parseLong(Files.readAllLines(this.app.resolve(".cluster/interp.pid")).get(0)))
+			.orElseThrow();
 		assertThat(run(2, "roll")).contains("'scale 3' starts them");
 		assertThat(run(2, "scale", "0")).contains("from 1 to 8");
 		assertThat(this.app.resolve(".cluster/hosts")).doesNotExist();
+		assertThat(interpreter.isAlive()).isTrue();
+
+		assertThat(run(1, "scale", "1")).contains("It will be stopped", "Stopping interpreter", "The data is kept");
+		assertThat(interpreter.isAlive()).isFalse();
+		assertThat(listed).exists();
+	}
+
+	@Test
+	void buildShowsEachModuleWhileMavenIsRunning() throws Exception {
+		// This Maven continues only after the script has shown the module.
+		install("mvn", """
+				#!/usr/bin/env bash
+				echo '[INFO] Building Submarine Cluster Core 0.1.0                       [3/6]'
+				for attempt in $(seq 300); do grep -q 'Cluster Core' output && break; sleep 0.1; done
+				echo '[ERROR] The compiler has failed.'
+				exit 1
+				""");
+		assertThat(run(1, "start")).containsSubsequence("[3/6] Submarine Cluster Core", "The compiler has failed.",
+				"build.log");
 	}
 
 	@Test
@@ -84,6 +109,12 @@ class ClusterScriptTests {
 		assertThat(instance).doesNotExist();
 		assertThat(hosts).doesNotExist();
 		assertThat(listed).exists();
+	}
+
+	private void install(String command, String script) throws IOException {
+		Path file = Files.createDirectories(this.root.resolve("jdk/bin")).resolve(command);
+		Files.writeString(file, script);
+		assertThat(file.toFile().setExecutable(true)).isTrue();
 	}
 
 	private void build(String content) throws IOException {
@@ -113,6 +144,7 @@ class ClusterScriptTests {
 				Stream.concat(Stream.of("bash", this.app.resolve("cluster").toString()), Stream.of(arguments))
 					.toList());
 		builder.environment().put("JAVA_HOME", this.root.resolve("jdk").toString());
+		builder.environment().put("PATH", this.root.resolve("jdk/bin") + File.pathSeparator + System.getenv("PATH"));
 		Path output = this.root.resolve("output");
 		Process process = builder.redirectErrorStream(true).redirectOutput(output.toFile()).start();
 		assertThat(process.waitFor(60, TimeUnit.SECONDS)).isTrue();
