@@ -166,12 +166,6 @@
 
 		<dependency>
 			<groupId>io.submarine</groupId>
-			<artifactId>submarine-cluster-core</artifactId>
-			<type>test-jar</type>
-			<scope>test</scope>
-		</dependency>
-		<dependency>
-			<groupId>io.submarine</groupId>
 			<artifactId>submarine-cluster-test-support</artifactId>
 			<scope>test</scope>
 		</dependency>
@@ -313,7 +307,9 @@
 							<excludedGroups>server,conditional</excludedGroups>
 							<forkCount>2</forkCount>
 							<!-- ConsoleProgress replaces the two lines that Surefire would print for each class. -->
-							<printSummary>false</printSummary>
+							<statelessTestsetInfoReporter>
+								<disable>true</disable>
+							</statelessTestsetInfoReporter>
 							<systemPropertyVariables>
 								<tests.progress>true</tests.progress>
 							</systemPropertyVariables>
@@ -364,6 +360,23 @@
 	</build>
 
 	<profiles>
+		<profile>
+			<!-- With -Dmaven.test.skip, the core has no test jar, but Maven would still try to resolve it. -->
+			<id>test-fixtures</id>
+			<activation>
+				<property>
+					<name>!maven.test.skip</name>
+				</property>
+			</activation>
+			<dependencies>
+				<dependency>
+					<groupId>io.submarine</groupId>
+					<artifactId>submarine-cluster-core</artifactId>
+					<type>test-jar</type>
+					<scope>test</scope>
+				</dependency>
+			</dependencies>
+		</profile>
 		<profile>
 			<id>full</id>
 			<build>

@@ -333,7 +333,9 @@
 							<excludedGroups>server,conditional,simulation</excludedGroups>
 							<forkCount>4</forkCount>
 							<!-- ConsoleProgress replaces the two lines that Surefire would print for each class. -->
-							<printSummary>false</printSummary>
+							<statelessTestsetInfoReporter>
+								<disable>true</disable>
+							</statelessTestsetInfoReporter>
 							<systemPropertyVariables>
 								<tests.progress>true</tests.progress>
 							</systemPropertyVariables>
@@ -385,10 +387,6 @@
 						<goals>
 							<goal>test-jar</goal>
 						</goals>
-						<configuration>
-							<!-- Maven resolves this dependency even with -Dmaven.test.skip, so the jar must always exist. -->
-							<skip>false</skip>
-						</configuration>
 					</execution>
 				</executions>
 			</plugin>

@@ -76,6 +76,8 @@ class ClusterScriptTests {
 		assertThat(this.app.resolve(".cluster/hosts")).doesNotExist();
 		assertThat(interpreter.isAlive()).isTrue();
 
+		// On other systems, the script would first require additional loopback addresses.
+		install("uname", "#!/usr/bin/env bash\necho Linux\n");
 		assertThat(run(1, "scale", "1")).contains("It will be stopped", "Stopping interpreter", "The data is kept");
 		assertThat(interpreter.isAlive()).isFalse();
 		assertThat(listed).exists();

@@ -42,8 +42,9 @@ public final class ConsoleProgress implements TestExecutionListener {
 
 	private static synchronized void report(TestIdentifier test, TestExecutionResult result) {
 		if (result.getStatus() == TestExecutionResult.Status.FAILED) {
+			result.getThrowable().ifPresent((failure) -> failure.printStackTrace(System.out));
 			CONSOLE.println("FAILED: " + test.getDisplayName() + ". The stack trace and the output are in "
-					+ Path.of("target/surefire-reports").toAbsolutePath() + "/" + className(test) + "*.txt");
+					+ Path.of("target/surefire-reports").toAbsolutePath() + "/" + className(test) + "-output.txt");
 		}
 		if (test.isTest()) {
 			finished++;

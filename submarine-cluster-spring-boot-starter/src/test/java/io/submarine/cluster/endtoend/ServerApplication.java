@@ -38,9 +38,7 @@ class ServerApplication {
 
 	@Scheduled(cron = "* * * * * *", scheduler = "clusterScheduler")
 	void job() {
-		if (ClusterLock.current().isPresent()) {
-			this.runs.incrementAndGet();
-		}
+		this.runs.incrementAndGet();
 	}
 
 	private Object execute(String... command) {

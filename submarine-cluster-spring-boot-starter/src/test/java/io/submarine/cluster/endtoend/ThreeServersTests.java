@@ -52,7 +52,7 @@ class ThreeServersTests {
 			.until(() -> this.servers.stream().filter((server) -> server.call("role").equals("LEADER")).findAny(),
 					Optional::isPresent)
 			.orElseThrow();
-		long firstToken = Long.parseLong(leader.call("lock report"));
+		long firstToken = acquireLock(leader);
 		assertThat(responses("lock report")).containsOnly("busy");
 
 		leader.kill();
@@ -61,11 +61,15 @@ class ThreeServersTests {
 		assertThat(responses("get greeting")).containsExactly("hello", "hello");
 		this.servers.get(0).call("put greeting again");
 		assertThat(responses("get greeting")).containsExactly("again", "again");
-		String secondToken = await("the lock of the killed server").until(() -> this.servers.get(0).call("lock report"),
-				(response) -> !response.equals("busy"));
-		assertThat(Long.parseLong(secondToken)).isGreaterThan(firstToken);
+		assertThat(acquireLock(this.servers.get(0))).isGreaterThan(firstToken);
 		assertThat(this.servers.get(1).call("lock report")).isEqualTo("busy");
 		awaitJobOnOneServer();
+	}
+
+	/** Waits until the server holds the lock, and returns the fencing token. */
+	private static long acquireLock(ServerProcess server) {
+		return Long
+			.parseLong(await("the lock").until(() -> server.call("lock report"), (token) -> !token.equals("busy")));
 	}
 
 	/** Waits until one server has run the job twice while no other server has run it. */

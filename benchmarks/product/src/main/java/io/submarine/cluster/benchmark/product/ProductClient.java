@@ -12,10 +12,6 @@ import io.submarine.cluster.internal.transport.GrpcConnector;
 /** The client process. */
 public final class ProductClient {
 
-	/**
-	 * Boot applications as clients need the name that {@code submarine.server.addr}
-	 * gives.
-	 */
 	static final String CLUSTER = "benchmark";
 
 	private ProductClient() {
@@ -30,12 +26,8 @@ public final class ProductClient {
 	}
 
 	static RoutedClusterClient start(String name, List<ServerAddress> servers) {
-		return start(CLUSTER, name, servers);
-	}
-
-	static RoutedClusterClient start(String cluster, String name, List<ServerAddress> servers) {
-		RoutedClusterClient client = new RoutedClusterClient(ClientSettings.of(cluster, name, servers),
-				new GrpcConnector(cluster, name, Secured.transport()), null);
+		RoutedClusterClient client = new RoutedClusterClient(ClientSettings.of(CLUSTER, name, servers),
+				new GrpcConnector(CLUSTER, name, Secured.transport()), null);
 		client.start();
 		return client;
 	}

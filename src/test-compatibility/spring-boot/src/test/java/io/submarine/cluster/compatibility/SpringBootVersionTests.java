@@ -129,6 +129,8 @@ class SpringBootVersionTests {
 		await().atMost(TIMEOUT).until(() -> jobs.heldLock.size() == 3);
 		try (ConfigurableApplicationContext other = startClient()) {
 			Jobs otherJobs = other.getBean(Jobs.class);
+			// The write shows that the client is connected and can compete for the jobs.
+			other.getBean(Cluster.class).metadata().put("connected", true);
 			int runs = jobs.cronRuns.get();
 			await().atMost(TIMEOUT)
 				.until(() -> jobs.cronRuns.get() >= runs + 2 && otherJobs.heldLock.containsKey("local"));

@@ -22,7 +22,9 @@ import org.springframework.context.annotation.Configuration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Starts an application whose core has another version than its auto-configuration. */
+/**
+ * Starts an application whose core has a different version from its auto-configuration.
+ */
 class MixedVersionsTests {
 
 	@Test
