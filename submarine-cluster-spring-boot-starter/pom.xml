@@ -10,7 +10,7 @@
 
 	<artifactId>submarine-cluster-spring-boot-starter</artifactId>
 	<name>Submarine Cluster Spring Boot Starter</name>
-	<description>What an application adds: the library and all that it needs</description>
+	<description>Spring Boot starter for Submarine Cluster, an embedded Raft cluster with distributed locks, scheduled jobs, a key-value store and events</description>
 
 	<properties>
 		<!-- It has no code of its own that could use them. -->

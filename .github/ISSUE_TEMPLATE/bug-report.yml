@@ -5,32 +5,32 @@ body:
   - type: markdown
     attributes:
       value: |
-        `docs/troubleshooting.md` explains many messages. Report a vulnerability in private, as `SECURITY.md` says.
-        Remove secrets from what you paste. Attach no backup or data directory: they contain all stored values.
+        `docs/troubleshooting.md` explains many error messages. Please report vulnerabilities privately, as described in `SECURITY.md`.
+        Remove secrets from everything that you paste. Do not attach backups or data directories, because they contain all stored values.
   - type: textarea
     id: problem
     attributes:
       label: What happened, and what did you expect?
-      description: Include the steps to repeat it, and any restart, deployment or failure before it.
+      description: Include the steps to reproduce the problem, and mention any restart, deployment or failure that preceded it.
     validations:
       required: true
   - type: input
     id: versions
     attributes:
       label: Versions
-      description: Of this library, Spring Boot, Java and the operating system.
+      description: List the versions of this library, Spring Boot, Java and the operating system.
     validations:
       required: true
   - type: textarea
     id: cluster
     attributes:
       label: Your cluster
-      description: How many servers and clients, where they run, and your `submarine.*` properties.
+      description: Describe how many servers and clients you have and where they run, and include your `submarine.*` properties.
     validations:
       required: true
   - type: textarea
     id: logs
     attributes:
       label: Logs and status
-      description: From all servers if possible, with the answers of `/actuator/health` and `/actuator/cluster/submarine-server/peers`.
+      description: If possible, include the logs of all servers and the responses of `/actuator/health` and `/actuator/cluster/submarine-server/peers`.
       render: text

@@ -6,7 +6,7 @@ body:
     id: need
     attributes:
       label: What does your application need to do?
-      description: Also say how you manage today.
+      description: Also describe how you solve the problem today.
     validations:
       required: true
   - type: textarea

@@ -1,4 +1,10 @@
-# Equal instances without stable names or lasting disks: see ../deploying.md. The entries end when all pods do.
+# Runs a cluster as a Deployment, without stable host names or persistent volumes. The instances find each other through
+# DNS. See docs/deploying.md in the Submarine Cluster project.
+#
+# Warning: all data is lost if all pods stop before new pods have copied it. If the data must survive that, use the StatefulSet
+# in kubernetes.yml.
+#
+# To create the shared secret and start the cluster, run:
 #   kubectl create secret generic workbench-cluster --from-literal=secret="$(openssl rand -base64 32)"
 #   kubectl apply -f deployment.yml
 apiVersion: v1
@@ -6,10 +12,12 @@ kind: Service
 metadata:
   name: workbench-cluster
 spec:
-  # The name must list every instance that runs, also one that is starting, stopping or cut off.
+  # The DNS name of this headless Service must resolve to every running pod, including pods that are starting, stopping
+  # or unreachable. Otherwise, two separate clusters can form.
   clusterIP: None
   publishNotReadyAddresses: true
-  # A label that only instances have. Every pod that has it is waited for when a cluster begins.
+  # Put this label only on the pods of this Deployment. The instances wait for a response from every selected pod before
+  # they create or recover a cluster, so an unrelated pod would block them.
   selector: {cluster: workbench}
   ports:
     - {name: cluster, port: 6060}
@@ -37,9 +45,11 @@ kind: Deployment
 metadata:
   name: workbench
 spec:
-  # Any number but 0. Three of them vote.
+  # You can run any number of instances except zero. Up to three instances become servers, which store the data. You
+  # need three servers to tolerate the failure of one.
   replicas: 3
-  # An old pod stops only when a new one is ready. Never Recreate, which ends all disks at once.
+  # Stops an old pod only after a new pod is ready. Never use the Recreate strategy, which deletes all pods at the same
+  # time and therefore loses all data.
   strategy:
     type: RollingUpdate
     rollingUpdate: {maxUnavailable: 0}
@@ -49,13 +59,15 @@ spec:
     metadata:
       labels: {app: workbench, cluster: workbench, web: workbench}
     spec:
-      # The pause before the stop, and the time in which a replacement must start and copy the data.
+      # Covers the preStop delay, the wait for a replacement pod, and the time to copy the data to that pod.
       terminationGracePeriodSeconds: 120
-      # By default, the pod of a dead node is replaced five minutes later than this.
+      # Evicts the pod from a failed node after 20 seconds instead of the default five minutes, so that it is replaced
+      # sooner.
       tolerations:
         - {key: node.kubernetes.io/unreachable, operator: Exists, effect: NoExecute, tolerationSeconds: 20}
         - {key: node.kubernetes.io/not-ready, operator: Exists, effect: NoExecute, tolerationSeconds: 20}
-      # The pods of each release go to different nodes. Only a preference: a replacement must never stay Pending.
+      # Spreads the pods of each release over different nodes. This is only a preference, because a replacement pod must
+      # never remain Pending while a terminating server waits for it.
       topologySpreadConstraints:
         - topologyKey: kubernetes.io/hostname
           maxSkew: 1
@@ -71,21 +83,28 @@ spec:
         - name: workbench
           image: submarine-workbench
           args:
-            # With the namespace, so that a reused address never joins the pods of two applications.
+            # Include the namespace in the name. Otherwise, a reused IP address could connect the clusters of two
+            # namespaces, and one of them would lose its data.
             - --submarine.server.addr=dns:workbench-cluster.$(POD_NAMESPACE).svc
-            # A pod that has left the name never returns with its disk.
+            # Declares that a pod that has disappeared from DNS never returns with its data. The last server then waits
+            # for a replacement before it exits, and the surviving pods recover automatically if most servers are
+            # deleted.
             - --submarine.cluster.ephemeral=true
-            # Longer than the DNS caches an answer, which may be about former pods with the same addresses.
+            # Waits for cached DNS responses to expire before creating or recovering a cluster. An outdated response
+            # could hide running pods and cause a second cluster to form.
             - --submarine.cluster.bootstrap-delay=40s
-            # New voters are taken from different nodes.
+            # Makes the cluster prefer different nodes when it selects new servers.
             - --submarine.cluster.zone=$(NODE_NAME)
             - --submarine.cluster.security.secret-file=/etc/workbench-cluster/secret
-            # A new pod is ready only when it has joined the cluster.
+            # Makes a new pod ready only after it has joined the cluster. All pods are unready while a majority of the
+            # servers is unavailable.
             - --management.endpoint.health.group.readiness.include=readinessState,submarineCluster
-            # How long the last voter waits for its replacement. The rest of the grace period is for the copy.
+            # How long the last server waits for a replacement before it exits. The rest of
+            # terminationGracePeriodSeconds is available for copying the data.
             - --spring.lifecycle.timeout-per-shutdown-phase=75s
-            # The address that browsers use. Everyone who can open it can run programs, unless there are users: see the
-            # profile "secured" in docs/threat-model.md.
+            # Only for the sample application: the URL under which browsers open it. Anyone who can open the sample can
+            # run programs in the pod, unless you require a login with the Spring profile "secured" (see
+            # docs/threat-model.md in the Submarine Cluster project).
             - --sample.allowed-origins=http://workbench-web
           env:
             - name: POD_NAMESPACE
@@ -104,7 +123,7 @@ spec:
             allowPrivilegeEscalation: false
             capabilities: {drop: [ALL]}
           lifecycle:
-            # A stopping pod still gets requests until all proxies have removed its address.
+            # Keeps a terminating pod available until all proxies have stopped sending requests to it.
             preStop:
               sleep: {seconds: 10}
           startupProbe:
@@ -122,7 +141,7 @@ spec:
             - {name: data, mountPath: /data}
             - {name: secret, mountPath: /etc/workbench-cluster, readOnly: true}
       volumes:
-        # Outlasts a crash of the container, but not the pod.
+        # The data directory survives a restart of the container, but it is deleted together with the pod.
         - name: data
           emptyDir: {}
         - name: secret

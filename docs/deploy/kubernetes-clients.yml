@@ -1,4 +1,5 @@
-# Any number of further instances, as clients of the servers in kubernetes.yml: see ../kubernetes.md.
+# Runs additional instances of the application as clients of the servers in kubernetes.yml. Clients store no data, so
+# you can scale this Deployment freely. See docs/statefulset.md in the Submarine Cluster project.
 apiVersion: apps/v1
 kind: Deployment
 metadata:
@@ -9,10 +10,11 @@ spec:
     matchLabels: {app: workbench-client}
   template:
     metadata:
-      # Not the servers' label: their disruption budget must not count these pods.
+      # Do not use the servers' label "app: workbench" here. The PodDisruptionBudget of the servers must not count
+      # clients.
       labels: {app: workbench-client, web: workbench}
     spec:
-      # The pause before the stop, then 30 s each for requests and jobs.
+      # Covers the preStop delay (10 seconds), plus up to 30 seconds each for running requests and scheduled jobs.
       terminationGracePeriodSeconds: 70
       securityContext:
         runAsNonRoot: true
@@ -26,15 +28,17 @@ spec:
             - --submarine.cluster.role=client
             - --sample.allowed-origins=http://workbench-web
             - --submarine.cluster.security.secret-file=/etc/workbench-cluster/secret
-            # An instance that cannot reach the cluster gets no requests.
+            # Makes the pod unready while it cannot reach the cluster, so that it receives no HTTP requests.
             - --management.endpoint.health.group.readiness.include=readinessState,submarineCluster
-            # Where other members reach this pod.
+            # The address that this pod publishes in the cluster's member directory, so that other instances can reach
+            # it.
             - --submarine.cluster.member.host=$(POD_IP)
           env:
             - name: POD_IP
               valueFrom:
                 fieldRef: {fieldPath: status.podIP}
-            # A replaced pod has a new address. By default, JVMs cache the old one for half a minute.
+            # A replaced server pod has a new IP address. By default, the JVM would cache the old address for 30
+            # seconds.
             - {name: JDK_JAVA_OPTIONS, value: -Dsun.net.inetaddr.ttl=5}
           ports:
             - {name: http, containerPort: 8080}
@@ -45,7 +49,7 @@ spec:
             allowPrivilegeEscalation: false
             capabilities: {drop: [ALL]}
           lifecycle:
-            # A stopping pod still gets requests until all proxies have removed its address.
+            # Keeps a terminating pod available until all proxies have stopped sending requests to it.
             preStop:
               sleep: {seconds: 10}
           startupProbe:

@@ -1,4 +1,8 @@
-# For entries that outlast all pods; deployment.yml is simpler. Three servers, each with a stable name and a disk: see ../kubernetes.md. Create the secret of the cluster first:
+# Runs three servers as a StatefulSet. Each server has a stable host name and a persistent volume, so the data survives
+# the deletion of all pods. If you do not need that, deployment.yml is simpler. See docs/statefulset.md in the Submarine
+# Cluster project.
+#
+# To create the shared secret and start the cluster, run:
 #   kubectl create secret generic workbench-cluster --from-literal=secret="$(openssl rand -base64 32)"
 #   kubectl apply -f kubernetes.yml
 apiVersion: v1
@@ -7,7 +11,8 @@ metadata:
   name: workbench
 spec:
   clusterIP: None
-  # Servers must find each other before they are ready, because readiness needs a quorum.
+  # The servers must find each other before they are ready, because a server becomes ready only when a majority of the
+  # servers is connected.
   publishNotReadyAddresses: true
   selector: {app: workbench}
   ports:
@@ -18,7 +23,7 @@ kind: Service
 metadata:
   name: workbench-web
 spec:
-  # The servers, and the clients of kubernetes-clients.yml.
+  # Routes HTTP requests to the servers and to the clients in kubernetes-clients.yml.
   selector: {web: workbench}
   ports:
     - {name: http, port: 80, targetPort: http}
@@ -38,9 +43,11 @@ metadata:
   name: workbench
 spec:
   serviceName: workbench
-  # To grow, change this and the server list below together. To shrink, apply the shorter list first.
+  # To add servers, increase this number and extend submarine.server.addr in the same update. To remove servers, first
+  # apply the shorter server list, and reduce this number in a second update. Never use an autoscaler.
   replicas: 3
-  # Start all servers at once: the first one alone never becomes ready, because it waits for the others.
+  # Starts all pods at the same time. By default, Kubernetes would wait for the first pod to become ready, which cannot
+  # happen without the other servers.
   podManagementPolicy: Parallel
   selector:
     matchLabels: {app: workbench}
@@ -48,7 +55,7 @@ spec:
     metadata:
       labels: {app: workbench, web: workbench}
     spec:
-      # The pause before the stop, then 30 s each for requests and jobs.
+      # Covers the preStop delay (10 seconds), plus up to 30 seconds each for running requests and scheduled jobs.
       terminationGracePeriodSeconds: 70
       securityContext:
         runAsNonRoot: true
@@ -66,20 +73,23 @@ spec:
           args:
             - --submarine.server.addr=workbench-0.workbench:6060,workbench-1.workbench:6060,workbench-2.workbench:6060
             - --submarine.cluster.self=$(POD_NAME).workbench:6060
-            # A pod that is not listed is a client.
+            # A pod that is not in the server list runs as a client instead of failing to start.
             - --submarine.cluster.role=auto
-            # The address that browsers use. Everyone who can open it can run programs, unless there are users: see the
-            # profile "secured" in docs/threat-model.md.
+            # Only for the sample application: the URL under which browsers open it. Anyone who can open the sample can
+            # run programs in the pod, unless you require a login with the Spring profile "secured" (see
+            # docs/threat-model.md in the Submarine Cluster project).
             - --sample.allowed-origins=http://workbench-web
             - --submarine.cluster.bind-address=0.0.0.0
             - --submarine.cluster.security.secret-file=/etc/workbench-cluster/secret
-            # A server that cannot reach the cluster gets no requests.
+            # Makes the pod unready while it cannot reach the cluster. The pod then receives no HTTP requests, and a
+            # rolling update waits until the restarted server has rejoined.
             - --management.endpoint.health.group.readiness.include=readinessState,submarineCluster
           env:
             - name: POD_NAME
               valueFrom:
                 fieldRef: {fieldPath: metadata.name}
-            # A replaced pod has a new address. By default, JVMs cache the old one for half a minute.
+            # A replaced server pod has a new IP address. By default, the JVM would cache the old address for 30
+            # seconds.
             - {name: JDK_JAVA_OPTIONS, value: -Dsun.net.inetaddr.ttl=5}
           ports:
             - {name: http, containerPort: 8080}
@@ -91,7 +101,7 @@ spec:
             allowPrivilegeEscalation: false
             capabilities: {drop: [ALL]}
           lifecycle:
-            # A stopping pod still gets requests until all proxies have removed its address.
+            # Keeps a terminating pod available until all proxies have stopped sending requests to it.
             preStop:
               sleep: {seconds: 10}
           startupProbe:

@@ -1,4 +1,5 @@
-# Shows for each alert when it fires and when it does not. Run: promtool test rules alerts-test.yml
+# Unit tests that verify when each rule in alerts.yml fires and when it does not.
+# To run the tests, use: promtool test rules alerts-test.yml
 rule_files: [alerts.yml]
 evaluation_interval: 30s
 tests:
@@ -12,8 +13,8 @@ tests:
         alertname: SubmarineClusterNoLeader
         exp_alerts:
           - exp_labels: {cluster: c, severity: critical}
-            exp_annotations: {summary: "No process of cluster c knows a leader: nothing can be written"}
-  - name: NoLeader stays quiet
+            exp_annotations: {summary: "Cluster c has no Raft leader, so all writes fail"}
+  - name: NoLeader does not fire
     interval: 1m
     input_series:
       - {series: 'submarine_cluster_leader_known{cluster="c",instance="a"}', values: '0x20'}
@@ -36,8 +37,8 @@ tests:
         alertname: SubmarineClusterServerUnreachable
         exp_alerts:
           - exp_labels: {cluster: c, severity: warning}
-            exp_annotations: {summary: "The leader of cluster c cannot reach 1 of its servers"}
-  - name: ServerUnreachable stays quiet
+            exp_annotations: {summary: "The Raft leader of cluster c cannot reach 1 of the servers"}
+  - name: ServerUnreachable does not fire
     interval: 1m
     input_series:
       - {series: 'submarine_cluster_peers{cluster="c",instance="a"}', values: '3x20'}
@@ -50,24 +51,24 @@ tests:
       - eval_time: 5m
         alertname: SubmarineClusterServerUnreachable
         exp_alerts: []
-  - name: ProcessCutOff fires
+  - name: UnavailableToInstance fires
     interval: 1m
     input_series:
       - {series: 'submarine_cluster_status{cluster="c",instance="a",status="AVAILABLE"}', values: '0x20'}
     alert_rule_test:
       - eval_time: 3m
-        alertname: SubmarineClusterProcessCutOff
+        alertname: SubmarineClusterUnavailableToInstance
         exp_alerts:
           - exp_labels: {cluster: c, instance: a, severity: warning, status: AVAILABLE}
-            exp_annotations: {summary: "Cluster c is not available to a"}
-  - name: ProcessCutOff stays quiet
+            exp_annotations: {summary: "Cluster c is not fully available to instance a"}
+  - name: UnavailableToInstance does not fire
     interval: 1m
     input_series:
       - {series: 'submarine_cluster_status{cluster="c",instance="a",status="AVAILABLE"}', values: '0 1x20'}
       - {series: 'submarine_cluster_status{cluster="c",instance="a",status="READ_ONLY"}', values: '0x20'}
     alert_rule_test:
       - eval_time: 3m
-        alertname: SubmarineClusterProcessCutOff
+        alertname: SubmarineClusterUnavailableToInstance
         exp_alerts: []
   - name: LeaderChangesOften fires
     interval: 1m
@@ -78,8 +79,8 @@ tests:
         alertname: SubmarineClusterLeaderChangesOften
         exp_alerts:
           - exp_labels: {cluster: c, severity: warning}
-            exp_annotations: {summary: "Cluster c had 15 elections in 15 minutes"}
-  - name: LeaderChangesOften stays quiet
+            exp_annotations: {summary: "Cluster c held 15 Raft elections in the last 15 minutes"}
+  - name: LeaderChangesOften does not fire
     interval: 1m
     input_series:
       - {series: 'submarine_cluster_term{cluster="c",instance="a"}', values: '0 0 7x20'}
@@ -99,10 +100,10 @@ tests:
         alertname: SubmarineClusterServerFailed
         exp_alerts:
           - exp_labels: {cluster: c, instance: a, severity: warning}
-            exp_annotations: {summary: "Server a of cluster c has failed"}
+            exp_annotations: {summary: "Server a of cluster c has failed or was recently restarted after a failure"}
           - exp_labels: {cluster: c, instance: b, severity: warning}
-            exp_annotations: {summary: "Server b of cluster c has failed"}
-  - name: ServerFailed stays quiet
+            exp_annotations: {summary: "Server b of cluster c has failed or was recently restarted after a failure"}
+  - name: ServerFailed does not fire
     interval: 1m
     input_series:
       - {series: 'submarine_cluster_server_failed{cluster="c",instance="a"}', values: '1 0x20'}
@@ -123,7 +124,7 @@ tests:
         exp_alerts:
           - exp_labels: {cluster: c, instance: b, severity: warning}
             exp_annotations: {summary: "Server b of cluster c is 49999 log entries behind"}
-  - name: ReplicaBehind stays quiet
+  - name: ReplicaBehind does not fire
     interval: 1m
     input_series:
       - {series: 'submarine_cluster_index_committed{cluster="c",instance="a"}', values: '50000x20'}
@@ -142,8 +143,8 @@ tests:
         alertname: SubmarineClusterDiskNearlyFull
         exp_alerts:
           - exp_labels: {cluster: c, instance: a, severity: critical}
-            exp_annotations: {summary: "The disk of server a has 476.8MiB left"}
-  - name: DiskNearlyFull stays quiet
+            exp_annotations: {summary: "Server a has only 476.8MiB of free disk space"}
+  - name: DiskNearlyFull does not fire
     interval: 1m
     input_series:
       - {series: 'submarine_cluster_disk_free_bytes{cluster="c",instance="a"}', values: '-1x20'}
@@ -162,10 +163,10 @@ tests:
         alertname: SubmarineClusterStateDiffers
         exp_alerts:
           - exp_labels: {cluster: c, instance: a, severity: critical}
-            exp_annotations: {summary: "The data of server a differs from that of another server"}
+            exp_annotations: {summary: "Server a and another server hold different data at the same log index"}
           - exp_labels: {cluster: c, instance: b, severity: critical}
-            exp_annotations: {summary: "The data of server b differs from that of another server"}
-  - name: StateDiffers stays quiet
+            exp_annotations: {summary: "Server b and another server hold different data at the same log index"}
+  - name: StateDiffers does not fire
     interval: 1m
     input_series:
       - {series: 'submarine_cluster_state_comparisons_total{cluster="c",instance="a",outcome="EQUAL"}', values: '0+7x90'}
@@ -186,8 +187,8 @@ tests:
         alertname: SubmarineClusterDiskSlow
         exp_alerts:
           - exp_labels: {cluster: c, instance: a, severity: warning}
-            exp_annotations: {summary: "Server a needs 1.981s to write and fsync its log"}
-  - name: DiskSlow stays quiet
+            exp_annotations: {summary: "On server a, the 99th percentile of the time to write and fsync the Raft log is 1.981s"}
+  - name: DiskSlow does not fire
     interval: 1m
     input_series:
       - {series: 'submarine_cluster_log_fsync_seconds_bucket{cluster="c",instance="a",le="0.1"}', values: '0+60x30'}
@@ -208,8 +209,8 @@ tests:
         alertname: SubmarineClusterWritesSlow
         exp_alerts:
           - exp_labels: {cluster: c, severity: warning}
-            exp_annotations: {summary: "1 % of the writes of cluster c take 1.981s or longer"}
-  - name: WritesSlow stays quiet
+            exp_annotations: {summary: "The 99th percentile of the write latency in cluster c is 1.981s"}
+  - name: WritesSlow does not fire
     interval: 1m
     input_series:
       - {series: 'submarine_cluster_proposals_seconds_bucket{cluster="c",instance="a",outcome="APPLIED",le="0.1"}', values: '0+60x30'}
@@ -228,8 +229,8 @@ tests:
         alertname: SubmarineClusterWritesRefused
         exp_alerts:
           - exp_labels: {cluster: c, severity: warning}
-            exp_annotations: {summary: "Cluster c rejects 1.667 writes per second"}
-  - name: WritesRefused stays quiet
+            exp_annotations: {summary: "In cluster c, 1.667 writes per second are refused or have an unknown outcome"}
+  - name: WritesRefused does not fire
     interval: 1m
     input_series:
       - {series: 'submarine_cluster_proposals_seconds_count{cluster="c",instance="a",outcome="REJECTED"}', values: '0+100x30'}
@@ -247,8 +248,8 @@ tests:
         alertname: SubmarineClusterStoreNearlyFull
         exp_alerts:
           - exp_labels: {cluster: c, severity: warning}
-            exp_annotations: {summary: "The store of cluster c is 90% full"}
-  - name: StoreNearlyFull stays quiet
+            exp_annotations: {summary: "The key-value store of cluster c is 90% full"}
+  - name: StoreNearlyFull does not fire
     interval: 1m
     input_series:
       - {series: 'submarine_cluster_store_size_bytes{cluster="c",instance="a"}', values: '70x20'}
@@ -267,8 +268,8 @@ tests:
         alertname: SubmarineClusterLeasesNearlyFull
         exp_alerts:
           - exp_labels: {cluster: c, severity: warning}
-            exp_annotations: {summary: "Cluster c has 90% of the leases it may have"}
-  - name: LeasesNearlyFull stays quiet
+            exp_annotations: {summary: "Cluster c is using 90% of its maximum number of leases"}
+  - name: LeasesNearlyFull does not fire
     interval: 1m
     input_series:
       - {series: 'submarine_cluster_leases{cluster="c",instance="a"}', values: '70x20'}
@@ -286,8 +287,8 @@ tests:
         alertname: SubmarineClusterFeedReaderBehind
         exp_alerts:
           - exp_labels: {cluster: c, instance: a, severity: warning}
-            exp_annotations: {summary: "A watch or listener at a is 60000 revisions behind"}
-  - name: FeedReaderBehind stays quiet
+            exp_annotations: {summary: "A watch or listener that reads from server a is 60000 revisions behind"}
+  - name: FeedReaderBehind does not fire
     interval: 1m
     input_series:
       - {series: 'submarine_cluster_feed_lag{cluster="c",instance="a"}', values: '100x20'}
@@ -304,8 +305,8 @@ tests:
         alertname: SubmarineClusterSubmissionsStuck
         exp_alerts:
           - exp_labels: {cluster: c, instance: a, severity: warning}
-            exp_annotations: {summary: "A submission of a has waited for 1m 30s"}
-  - name: SubmissionsStuck stays quiet
+            exp_annotations: {summary: "A change submitted on instance a has been waiting to be committed for 1m 30s"}
+  - name: SubmissionsStuck does not fire
     interval: 1m
     input_series:
       - {series: 'submarine_cluster_retry_age_seconds{cluster="c",instance="a"}', values: '0 90 0x20'}
@@ -322,8 +323,8 @@ tests:
         alertname: SubmarineClusterSubmissionsRejected
         exp_alerts:
           - exp_labels: {cluster: c, instance: a, severity: warning}
-            exp_annotations: {summary: "The retry queue of a was full: 4 submissions rejected"}
-  - name: SubmissionsRejected stays quiet
+            exp_annotations: {summary: "Instance a rejected 4 submitted changes because its retry queue was full"}
+  - name: SubmissionsRejected does not fire
     interval: 1m
     input_series:
       - {series: 'submarine_cluster_retry_rejected_total{cluster="c",instance="a"}', values: '4x20'}
@@ -331,23 +332,23 @@ tests:
       - eval_time: 5m
         alertname: SubmarineClusterSubmissionsRejected
         exp_alerts: []
-  - name: MembersSilent fires
+  - name: LeasesExpiring fires
     interval: 1m
     input_series:
       - {series: 'submarine_cluster_leases_expired_total{cluster="c",instance="a"}', values: '0+2x20'}
     alert_rule_test:
       - eval_time: 5m
-        alertname: SubmarineClusterMembersSilent
+        alertname: SubmarineClusterLeasesExpiring
         exp_alerts:
           - exp_labels: {cluster: c, severity: warning}
-            exp_annotations: {summary: "10 leases of cluster c ended because they were not renewed"}
-  - name: MembersSilent stays quiet
+            exp_annotations: {summary: "10 leases in cluster c expired because they were not renewed"}
+  - name: LeasesExpiring does not fire
     interval: 1m
     input_series:
       - {series: 'submarine_cluster_leases_expired_total{cluster="c",instance="a"}', values: '0 0 1x20'}
     alert_rule_test:
       - eval_time: 5m
-        alertname: SubmarineClusterMembersSilent
+        alertname: SubmarineClusterLeasesExpiring
         exp_alerts: []
   - name: ConnectionsRefused fires
     interval: 1m
@@ -358,8 +359,8 @@ tests:
         alertname: SubmarineClusterConnectionsRefused
         exp_alerts:
           - exp_labels: {cluster: c, instance: a, reason: unproven, severity: warning}
-            exp_annotations: {summary: "The cluster port of a rejected 4 connections: unproven"}
-  - name: ConnectionsRefused stays quiet
+            exp_annotations: {summary: "Server a rejected 4 connections to its cluster port (reason: unproven)"}
+  - name: ConnectionsRefused does not fire
     interval: 1m
     input_series:
       - {series: 'submarine_cluster_connections_refused_total{cluster="c",instance="a",reason="unproven"}', values: '4x20'}
@@ -377,7 +378,7 @@ tests:
         exp_alerts:
           - exp_labels: {cluster: c, instance: a, peer: "b:6060", severity: warning}
             exp_annotations: {summary: "Server b:6060 of cluster c has not acknowledged 20000 log entries"}
-  - name: PeerNotFollowing stays quiet
+  - name: PeerNotFollowing does not fire
     interval: 1m
     input_series:
       - {series: 'submarine_cluster_replication_lag{cluster="c",instance="a",peer="b:6060"}', values: '20x20'}
@@ -394,8 +395,8 @@ tests:
         alertname: SubmarineClusterListenerBehind
         exp_alerts:
           - exp_labels: {cluster: c, instance: a, listener: notes, severity: warning}
-            exp_annotations: {summary: "Listener notes at a is 20000 revisions behind"}
-  - name: ListenerBehind stays quiet
+            exp_annotations: {summary: "Listener notes on instance a is 20000 revisions behind"}
+  - name: ListenerBehind does not fire
     interval: 1m
     input_series:
       - {series: 'submarine_cluster_listener_lag{cluster="c",instance="a",listener="notes"}', values: '20x20'}
@@ -412,8 +413,8 @@ tests:
         alertname: SubmarineClusterEventsFailed
         exp_alerts:
           - exp_labels: {cluster: c, listener: notes, severity: warning}
-            exp_annotations: {summary: "Listener notes skipped 4 events of cluster c after errors"}
-  - name: EventsFailed stays quiet
+            exp_annotations: {summary: "Listener notes skipped 4 events of cluster c because every attempt to handle them failed"}
+  - name: EventsFailed does not fire
     interval: 1m
     input_series:
       - {series: 'submarine_cluster_listener_dead_letters_total{cluster="c",instance="a",listener="notes"}', values: '4x20'}
@@ -430,8 +431,8 @@ tests:
         alertname: SubmarineClusterListenerMissedEvents
         exp_alerts:
           - exp_labels: {cluster: c, listener: notes, severity: warning}
-            exp_annotations: {summary: "Listener notes of cluster c missed changes that are no longer kept"}
-  - name: ListenerMissedEvents stays quiet
+            exp_annotations: {summary: "Listener notes of cluster c missed changes that the change feed no longer retains"}
+  - name: ListenerMissedEvents does not fire
     interval: 1m
     input_series:
       - {series: 'submarine_cluster_listener_gaps_total{cluster="c",instance="a",listener="notes"}', values: '4x20'}
@@ -439,7 +440,7 @@ tests:
       - eval_time: 5m
         alertname: SubmarineClusterListenerMissedEvents
         exp_alerts: []
-  - name: ElectionWithoutOneLeader fires, but not for a change of the leader
+  - name: ElectionWithoutOneLeader fires, but not during a leader change
     interval: 1m
     input_series:
       - {series: 'submarine_cluster_election_leading{cluster="c",instance="a",election="imports"}', values: '1 0x10'}
@@ -452,9 +453,9 @@ tests:
         alertname: SubmarineClusterElectionWithoutOneLeader
         exp_alerts:
           - exp_labels: {cluster: c, election: imports, severity: warning}
-            exp_annotations: {summary: "Election imports of cluster c has 0 leaders"}
+            exp_annotations: {summary: "Leader election imports in cluster c has 0 leaders instead of one"}
 
-  - name: JobMissed fires for a rise and for a counter that begins above 0, and ends
+  - name: JobMissed fires when a counter increases or starts above 0, and then resolves
     interval: 1m
     input_series:
       - {series: 'submarine_cluster_jobs_missed_total{cluster="c",instance="a",name="shop/a.run",cause="interrupted"}', values: '0x20 1x30'}
@@ -467,9 +468,9 @@ tests:
         alertname: SubmarineClusterJobMissed
         exp_alerts:
           - exp_labels: {cluster: c, instance: a, name: shop/a.run, cause: interrupted, severity: warning}
-            exp_annotations: {summary: "Job shop/a.run of cluster c has missed a run: interrupted"}
+            exp_annotations: {summary: "Job shop/a.run in cluster c missed a run (cause: interrupted)"}
           - exp_labels: {cluster: c, instance: b, name: shop/b.run, cause: late, severity: warning}
-            exp_annotations: {summary: "Job shop/b.run of cluster c has missed a run: late"}
+            exp_annotations: {summary: "Job shop/b.run in cluster c missed a run (cause: late)"}
       - eval_time: 45m
         alertname: SubmarineClusterJobMissed
         exp_alerts: []

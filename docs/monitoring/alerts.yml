@@ -1,5 +1,5 @@
-# Alert rules for Prometheus. ../operations.md explains each of them under "Alerts".
-# Test them with: promtool test rules alerts-test.yml
+# Prometheus alert rules for Submarine Cluster. The "Alerts" section of ../monitoring.md explains each alert and how to respond to it.
+# To test the rules, run: promtool test rules alerts-test.yml
 groups:
   - name: submarine-cluster
     rules:
@@ -8,7 +8,7 @@ groups:
         for: 30s
         labels: {severity: critical}
         annotations:
-          summary: "No process of cluster {{ $labels.cluster }} knows a leader: nothing can be written"
+          summary: "Cluster {{ $labels.cluster }} has no Raft leader, so all writes fail"
       - alert: SubmarineClusterServerUnreachable
         expr: >
           max by (cluster) (submarine_cluster_peers)
@@ -16,25 +16,25 @@ groups:
         for: 2m
         labels: {severity: warning}
         annotations:
-          summary: "The leader of cluster {{ $labels.cluster }} cannot reach {{ $value }} of its servers"
-      - alert: SubmarineClusterProcessCutOff
+          summary: "The Raft leader of cluster {{ $labels.cluster }} cannot reach {{ $value }} of the servers"
+      - alert: SubmarineClusterUnavailableToInstance
         expr: submarine_cluster_status{status="AVAILABLE"} == 0
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: "Cluster {{ $labels.cluster }} is not available to {{ $labels.instance }}"
+          summary: "Cluster {{ $labels.cluster }} is not fully available to instance {{ $labels.instance }}"
       - alert: SubmarineClusterLeaderChangesOften
         expr: >
           max by (cluster) (max_over_time(submarine_cluster_term[15m]))
           - min by (cluster) (min_over_time(submarine_cluster_term[15m]) > 0) > 4
         labels: {severity: warning}
         annotations:
-          summary: "Cluster {{ $labels.cluster }} had {{ $value }} elections in 15 minutes"
+          summary: "Cluster {{ $labels.cluster }} held {{ $value }} Raft elections in the last 15 minutes"
       - alert: SubmarineClusterServerFailed
         expr: submarine_cluster_server_failed == 1 or increase(submarine_cluster_server_restarts_total[15m]) > 0
         labels: {severity: warning}
         annotations:
-          summary: "Server {{ $labels.instance }} of cluster {{ $labels.cluster }} has failed"
+          summary: "Server {{ $labels.instance }} of cluster {{ $labels.cluster }} has failed or was recently restarted after a failure"
       - alert: SubmarineClusterReplicaBehind
         expr: >
           max by (cluster) (submarine_cluster_index_committed)
@@ -48,9 +48,9 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "The disk of server {{ $labels.instance }} has {{ $value | humanize1024 }}B left"
+          summary: "Server {{ $labels.instance }} has only {{ $value | humanize1024 }}B of free disk space"
       - alert: SubmarineClusterStateDiffers
-        # The second part is for a process that found it before its first scrape.
+        # increase() misses a difference that a server detected before its first scrape, so the "or" clause also matches a new counter that starts above 0.
         expr: >
           sum by (cluster, instance) (
           increase(submarine_cluster_state_comparisons_total{outcome="DIFFERENT"}[1h]) > 0
@@ -58,7 +58,7 @@ groups:
           unless submarine_cluster_state_comparisons_total{outcome="DIFFERENT"} offset 1h))
         labels: {severity: critical}
         annotations:
-          summary: "The data of server {{ $labels.instance }} differs from that of another server"
+          summary: "Server {{ $labels.instance }} and another server hold different data at the same log index"
       - alert: SubmarineClusterDiskSlow
         expr: >
           histogram_quantile(0.99, sum by (cluster, instance, le)
@@ -66,7 +66,7 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "Server {{ $labels.instance }} needs {{ $value | humanizeDuration }} to write and fsync its log"
+          summary: "On server {{ $labels.instance }}, the 99th percentile of the time to write and fsync the Raft log is {{ $value | humanizeDuration }}"
       - alert: SubmarineClusterWritesSlow
         expr: >
           histogram_quantile(0.99, sum by (cluster, le)
@@ -74,7 +74,7 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "1 % of the writes of cluster {{ $labels.cluster }} take {{ $value | humanizeDuration }} or longer"
+          summary: "The 99th percentile of the write latency in cluster {{ $labels.cluster }} is {{ $value | humanizeDuration }}"
       - alert: SubmarineClusterWritesRefused
         expr: >
           sum by (cluster)
@@ -82,46 +82,46 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "Cluster {{ $labels.cluster }} rejects {{ $value | humanize }} writes per second"
+          summary: "In cluster {{ $labels.cluster }}, {{ $value | humanize }} writes per second are refused or have an unknown outcome"
       - alert: SubmarineClusterStoreNearlyFull
         expr: max by (cluster) (submarine_cluster_store_size_bytes / submarine_cluster_store_limit_bytes) > 0.8
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "The store of cluster {{ $labels.cluster }} is {{ $value | humanizePercentage }} full"
+          summary: "The key-value store of cluster {{ $labels.cluster }} is {{ $value | humanizePercentage }} full"
       - alert: SubmarineClusterLeasesNearlyFull
         expr: max by (cluster) (submarine_cluster_leases / submarine_cluster_leases_limit) > 0.8
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "Cluster {{ $labels.cluster }} has {{ $value | humanizePercentage }} of the leases it may have"
+          summary: "Cluster {{ $labels.cluster }} is using {{ $value | humanizePercentage }} of its maximum number of leases"
       - alert: SubmarineClusterFeedReaderBehind
         expr: submarine_cluster_feed_lag > 50000
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: "A watch or listener at {{ $labels.instance }} is {{ $value }} revisions behind"
+          summary: "A watch or listener that reads from server {{ $labels.instance }} is {{ $value }} revisions behind"
       - alert: SubmarineClusterSubmissionsStuck
         expr: submarine_cluster_retry_age_seconds > 60
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: "A submission of {{ $labels.instance }} has waited for {{ $value | humanizeDuration }}"
+          summary: "A change submitted on instance {{ $labels.instance }} has been waiting to be committed for {{ $value | humanizeDuration }}"
       - alert: SubmarineClusterSubmissionsRejected
         expr: increase(submarine_cluster_retry_rejected_total[5m]) > 0
         labels: {severity: warning}
         annotations:
-          summary: "The retry queue of {{ $labels.instance }} was full: {{ $value | humanize }} submissions rejected"
-      - alert: SubmarineClusterMembersSilent
+          summary: "Instance {{ $labels.instance }} rejected {{ $value | humanize }} submitted changes because its retry queue was full"
+      - alert: SubmarineClusterLeasesExpiring
         expr: sum by (cluster) (increase(submarine_cluster_leases_expired_total[5m])) > 2
         labels: {severity: warning}
         annotations:
-          summary: "{{ $value | humanize }} leases of cluster {{ $labels.cluster }} ended because they were not renewed"
+          summary: "{{ $value | humanize }} leases in cluster {{ $labels.cluster }} expired because they were not renewed"
       - alert: SubmarineClusterConnectionsRefused
         expr: increase(submarine_cluster_connections_refused_total{reason!="silent"}[5m]) > 0
         labels: {severity: warning}
         annotations:
-          summary: "The cluster port of {{ $labels.instance }} rejected {{ $value | humanize }} connections: {{ $labels.reason }}"
+          summary: "Server {{ $labels.instance }} rejected {{ $value | humanize }} connections to its cluster port (reason: {{ $labels.reason }})"
       - alert: SubmarineClusterPeerNotFollowing
         expr: submarine_cluster_replication_lag > 10000
         for: 5m
@@ -133,28 +133,29 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "Listener {{ $labels.listener }} at {{ $labels.instance }} is {{ $value }} revisions behind"
+          summary: "Listener {{ $labels.listener }} on instance {{ $labels.instance }} is {{ $value }} revisions behind"
       - alert: SubmarineClusterEventsFailed
         expr: sum by (cluster, listener) (increase(submarine_cluster_listener_dead_letters_total[5m])) > 0
         labels: {severity: warning}
         annotations:
-          summary: "Listener {{ $labels.listener }} skipped {{ $value | humanize }} events of cluster {{ $labels.cluster }} after errors"
+          summary: "Listener {{ $labels.listener }} skipped {{ $value | humanize }} events of cluster {{ $labels.cluster }} because every attempt to handle them failed"
       - alert: SubmarineClusterListenerMissedEvents
         expr: sum by (cluster, listener) (increase(submarine_cluster_listener_gaps_total[5m])) > 0
         labels: {severity: warning}
         annotations:
-          summary: "Listener {{ $labels.listener }} of cluster {{ $labels.cluster }} missed changes that are no longer kept"
+          summary: "Listener {{ $labels.listener }} of cluster {{ $labels.cluster }} missed changes that the change feed no longer retains"
       - alert: SubmarineClusterElectionWithoutOneLeader
         expr: sum by (cluster, election) (submarine_cluster_election_leading) != 1
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: "Election {{ $labels.election }} of cluster {{ $labels.cluster }} has {{ $value }} leaders"
+          summary: "Leader election {{ $labels.election }} in cluster {{ $labels.cluster }} has {{ $value }} leaders instead of one"
       - alert: SubmarineClusterJobMissed
-        # An instance often finds a missed time at its start, before Prometheus has seen the counter at 0.
+        # An instance often detects a missed run during startup, before Prometheus has scraped the counter at 0.
+        # increase() does not count that run, so the "or" clause also matches a new counter that starts above 0.
         expr: >-
           increase(submarine_cluster_jobs_missed_total[15m]) > 0
           or (submarine_cluster_jobs_missed_total > 0 unless submarine_cluster_jobs_missed_total offset 15m)
         labels: {severity: warning}
         annotations:
-          summary: "Job {{ $labels.name }} of cluster {{ $labels.cluster }} has missed a run: {{ $labels.cause }}"
+          summary: "Job {{ $labels.name }} in cluster {{ $labels.cluster }} missed a run (cause: {{ $labels.cause }})"

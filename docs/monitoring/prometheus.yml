@@ -1,4 +1,5 @@
-# Prometheus scrapes three servers of a cluster and loads the alert rules next to this file.
+# Example Prometheus configuration that scrapes three servers and loads the alert rules from the same directory.
+# Replace the addresses below with the host and Actuator port of each of your instances.
 global:
   scrape_interval: 15s
   evaluation_interval: 15s

@@ -1,8 +1,9 @@
-# The examples ask for no password, so only this machine may call them.
+# The examples have no authentication, so they accept HTTP requests only from this machine.
 server:
   address: 127.0.0.1
 
-# Three servers on one machine. Without a profile, a process is a cluster of its own.
+# The following profiles run a cluster of three servers on one machine.
+# Without a profile, the application runs as a single-instance cluster.
 ---
 spring.config.activate.on-profile: server1
 server.port: 8081

@@ -1,7 +1,7 @@
 create table stock (
 	item bigint primary key,
 	amount int not null default 0,
-	-- The token of the newest holder of the item's lock.
+	-- The fencing token of the most recent holder of the item's lock.
 	fence bigint not null default 0
 );
 

@@ -2,20 +2,20 @@ spring:
   application:
     name: submarine-workbench
   profiles:
-    # What runs without a choice: java -jar sample-app.jar
+    # Without an explicit profile, "java -jar sample-app.jar" starts a server.
     default: server
   mvc:
     async:
-      # Every call is answered within 10 s, whatever happens.
+      # Ensures that every REST call gets a response within 10 seconds, even if the cluster is unavailable.
       request-timeout: 8s
     formcontent:
       filter:
-        # Bodies are JSON, whatever content type a client claims.
+        # Request bodies are always read as JSON, even if the content type declares form data.
         enabled: false
   web:
     resources:
       cache:
-        # Files of a page fit each other: none is taken from an earlier version.
+        # Disables browser caching, so that a page never mixes files from different versions of the application.
         use-last-modified: false
         cachecontrol:
           no-store: true
@@ -23,21 +23,24 @@ spring:
     timeout-per-shutdown-phase: 10s
 
 server:
-  # Notes run any program: --server.address=0.0.0.0 opens them to the network.
+  # Listens on loopback only, because notes can run arbitrary code. Setting --server.address=0.0.0.0 exposes that
+  # ability to the network.
   address: 127.0.0.1
   tomcat:
-    # A body too large is read to its end, so that the client sees the answer.
+    # Makes Tomcat read and discard an oversized request body, so that the HTTP client receives the error response
+    # instead of a connection reset.
     max-swallow-size: 64MB
 
 submarine:
   cluster:
     operation-timeout: 5s
     metadata:
-      # All 100 paragraphs of a note are replaced by others as one.
+      # Allows a single transaction to replace all 100 paragraphs of a note, which takes 100 deletes and 100 puts.
       max-transaction-operations: 256
 
 sample:
-  # Where else its pages may come from, as in https://notes.example: under the name that a proxy has, for example.
+  # Additional origins whose pages may call this server, such as https://notes.example. Set this if users reach the
+  # sample through a reverse proxy.
   allowed-origins:
   interpreter:
     logs: ${submarine.cluster.data-dir:${user.home}/.submarine-cluster}/interpreters
@@ -49,7 +52,7 @@ management:
   endpoints:
     web:
       exposure:
-        # Backups also need --management.endpoint.clusterbackup.access=read-only
+        # To enable backups, also set --management.endpoint.clusterbackup.access=read-only
         include: health, info, prometheus, cluster, clusterbackup
   endpoint:
     health:
@@ -78,7 +81,7 @@ spring:
       on-profile: interpreter
   web:
     resources:
-      # The pages are the servers'.
+      # Only servers serve the web pages.
       add-mappings: false
 
 server:
@@ -88,11 +91,12 @@ submarine:
   cluster:
     role: client
     events:
-      # A server stops an interpreter by an event.
+      # Lets a server stop this interpreter by sending it a shutdown event.
       allow-shutdown: true
 
 ---
-# Who may do what is a matter of the profile "secured"; see io.submarine.sample.access.
+# Disables Spring Security unless the "secured" profile is active. The access rules for that profile are in
+# io.submarine.sample.access.
 spring:
   config:
     activate:

@@ -1,4 +1,7 @@
-/** Starts and stops interpreters. Everything else on the page is the console of the library. */
+/**
+ * The controls for starting and stopping interpreters on the cluster page. The rest of the page is the library's
+ * console.
+ */
 import { Connection } from './connection.js';
 import { ask, confirm, toast } from './dialogs.js';
 import { arrange, el } from './dom.js';
@@ -6,13 +9,19 @@ import { disableWrites, showStatus } from './status-view.js';
 
 const PAUSE = 2000;
 
-/** As long as a server waits for an interpreter, by default. */
+/**
+ * How long to wait for an interpreter to start, in milliseconds. This matches the default of
+ * sample.interpreter.start-limit.
+ */
 const START_LIMIT = 60000;
 
 const connection = new Connection();
 showStatus(connection);
 
-/** Answers of REST come from the server of this page only: when that stops, the page of another one is opened. */
+/**
+ * REST calls always go to the server that served this page. If the WebSocket fails over to another server, load
+ * the page from that server.
+ */
 connection.addEventListener('open', () => {
 	if (connection.address !== location.host) {
 		location.replace(`${location.protocol}//${connection.address}/cluster.html${location.hash}`);
@@ -24,19 +33,19 @@ async function call(method, path, body) {
 	const answer = await response.text();
 	if (!response.ok) {
 		const problem = answer.startsWith('{') ? JSON.parse(answer) : {};
-		throw new Error(problem.detail ?? problem.title ?? `The server answered ${response.status}`);
+		throw new Error(problem.detail ?? problem.title ?? `The server responded with status ${response.status}.`);
 	}
 	return answer ? JSON.parse(answer) : null;
 }
 
 const attempt = (promise) => promise.catch((error) => toast(error.message));
 
-/** The elements of the running interpreters, and of those that are being started, by their groups. */
+/** The list items for running interpreters and for interpreters that are still starting, keyed by interpreter group. */
 const running = new Map();
 const starting = new Map();
 
 async function stop(id) {
-	if (await confirm('Stop the interpreter?', `What “${id}” is running ends.`, 'Stop')) {
+	if (await confirm('Stop the interpreter?', `Any paragraph that “${id}” is running will fail, and its variables and definitions will be lost.`, 'Stop')) {
 		await attempt(call('DELETE', `/api/interpreters/${encodeURIComponent(id)}`));
 	}
 }
@@ -56,15 +65,15 @@ function draw() {
 }
 
 document.getElementById('start').addEventListener('click', async () => {
-	const groupId = await ask('Start an interpreter', freeName(), 'Start', 'Its group: paragraphs run in it that begin with its name, as in “%interpreter-2.python”. The server with the least to do starts it.');
+	const groupId = await ask('Start an interpreter', freeName(), 'Start', 'Enter a name for the interpreter group. To run a paragraph in this group, start the paragraph with the group name and a language, such as “%interpreter-2.python”. The interpreter is started on the least loaded server.');
 	const place = groupId && await attempt(call('POST', '/api/interpreters', { groupId }));
 	if (place?.state === 'STARTING') {
-		starting.set(groupId, el('li', {}, el('b', { textContent: groupId }), el('span', { className: 'hint', textContent: `being started by ${place.server}` })));
-		setTimeout(() => starting.delete(groupId) && toast(`“${groupId}” has not started yet: see the log of ${place.server}.`), START_LIMIT);
+		starting.set(groupId, el('li', {}, el('b', { textContent: groupId }), el('span', { className: 'hint', textContent: `Starting on ${place.server}` })));
+		setTimeout(() => starting.delete(groupId) && toast(`Interpreter “${groupId}” has not started yet. Check the log of server ${place.server}.`), START_LIMIT);
 		draw();
 	}
 	else if (place) {
-		toast(`“${groupId}” runs already.`);
+		toast(`Interpreter “${groupId}” is already running.`);
 	}
 });
 
@@ -78,7 +87,7 @@ async function refresh() {
 		draw();
 	}
 	catch {
-		// The server has stopped or is stopping: the connection finds another one.
+		// The server is down or shutting down. The page is reloaded from another server when the WebSocket fails over.
 	}
 	setTimeout(refresh, PAUSE);
 }

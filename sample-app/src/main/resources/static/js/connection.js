@@ -4,7 +4,7 @@ const HEARTBEAT_MILLIS = 2000;
 const TIMEOUT_MILLIS = 8000;
 const PAUSE = 400;
 
-/** The cluster refused a request, or its outcome is unknown. */
+/** An error response from the server. The request was either rejected or has an unknown outcome. */
 export class RequestError extends Error {
 	constructor(data) {
 		super(data.message);
@@ -13,14 +13,19 @@ export class RequestError extends Error {
 }
 
 /**
- * The page's way to its cluster: through the server it came from, or through another when that does not answer. Requests
- * without an answer are sent again there: each can be repeated without being carried out twice.
+ * The page's WebSocket connection to the cluster. It connects to the server that served the page, and fails over to
+ * another server if that server stops responding. Requests that have not received a response are sent again after a
+ * failover, which is safe because repeating a request does not apply it twice.
  *
- * Events: "open" (read again what is shown), "cluster" (a new status), "change" (detail: the change).
+ * Dispatches "open" after every connect or reconnect (listeners should reload their data), "cluster" when the cluster
+ * status is updated, and "change" when a note changes (the change message is in event.detail).
  */
 export class Connection extends EventTarget {
 
-	/** The last status from the server, with "connected"; "loading" until the first attempt has ended. */
+	/**
+	 * The most recent cluster status from the server, plus a "connected" flag. "loading" is true until the first
+	 * connection attempt has finished.
+	 */
 	cluster = { status: 'CONNECTING', connected: false, loading: true, pages: {} };
 
 	#addresses = [location.host];
@@ -33,7 +38,7 @@ export class Connection extends EventTarget {
 		super();
 		this.#run();
 		setInterval(() => this.#heartbeat(), HEARTBEAT_MILLIS);
-		// A page that slept has missed heartbeats: check at once.
+		// A page that was offline or suspended has missed heartbeats, so check the connection immediately.
 		addEventListener('online', () => this.#heartbeat());
 		addEventListener('pagehide', () => this.#link?.socket.close());
 	}
@@ -46,7 +51,10 @@ export class Connection extends EventTarget {
 		return this.cluster.connected && this.cluster.status === 'AVAILABLE';
 	}
 
-	/** Asks for something; the promise ends with its data, or a {@link RequestError}, however many servers that takes. */
+	/**
+	 * Sends a request. The promise resolves with the response data or rejects with a {@link RequestError}. It stays
+	 * pending across failovers until a server responds.
+	 */
 	request(op, data = {}) {
 		const msgId = crypto.randomUUID?.() ?? `${Date.now()}-${Math.random()}`;
 		const text = JSON.stringify({ op, data, msgId });
@@ -68,7 +76,7 @@ export class Connection extends EventTarget {
 			if (link) {
 				await this.#use(link);
 				this.#know({ ...this.cluster, status: 'CONNECTING', connected: false });
-				// Others first: this one has just stopped answering.
+				// Try the other servers first, because the connection to this server has just been lost.
 				this.#addresses = [...this.#addresses.filter((address) => address !== link.address), link.address];
 			}
 			else {
@@ -80,7 +88,7 @@ export class Connection extends EventTarget {
 		}
 	}
 
-	/** Ends when the link does. */
+	/** Makes the given link the active connection. The promise resolves when its WebSocket closes. */
 	#use(link) {
 		return new Promise((resolve) => {
 			this.#link = link;
@@ -125,14 +133,18 @@ export class Connection extends EventTarget {
 		this.dispatchEvent(new Event('cluster'));
 	}
 
-	/** Asks the server how things are; leaves one that is silent, and one that cannot write if another can. */
+	/**
+	 * Requests the cluster status as a heartbeat. Disconnects if the server is unresponsive, or if it cannot accept
+	 * writes and another server can.
+	 */
 	async #heartbeat() {
 		const link = this.#link;
 		if (!link) {
 			return;
 		}
 		if (Date.now() - this.#receivedAt > TIMEOUT_MILLIS) {
-			// Closing takes as long as the silent server likes.
+			// Call the close handler directly, because the closing handshake with an unresponsive server can take a
+			// long time.
 			link.socket.onclose?.();
 			link.socket.onclose = null;
 			link.socket.onmessage = null;

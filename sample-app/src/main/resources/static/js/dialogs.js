@@ -1,6 +1,9 @@
 import { el } from './dom.js';
 
-/** Shows a dialog and waits for the answer: the value of the button that ended it, '' if it was dismissed. */
+/**
+ * Shows a modal dialog. Resolves with the value of the button that closed the dialog, or with '' if the dialog was
+ * dismissed.
+ */
 function show(dialog) {
 	document.body.append(dialog);
 	dialog.showModal();
@@ -17,7 +20,7 @@ function dialog(title, content, action) {
 		el('menu', {},
 			el('button', { value: '', formNoValidate: true, textContent: 'Cancel' }),
 			el('button', { value: 'ok', className: 'primary', textContent: action })));
-	// Return takes the action, not the first button.
+	// Make Enter trigger the primary button. By default it would trigger the first button, which is Cancel.
 	form.addEventListener('keydown', (event) => {
 		if (event.key === 'Enter' && event.target.tagName === 'INPUT') {
 			event.preventDefault();
@@ -27,7 +30,7 @@ function dialog(title, content, action) {
 	return el('dialog', {}, form);
 }
 
-/** Asks for a line of text; null if there is none. */
+/** Prompts for one line of text. Resolves with null if the user cancels. */
 export async function ask(title, value, action, hint = '') {
 	const input = el('input', { value, required: true, maxLength: 200, autofocus: true, 'aria-label': title });
 	const answer = show(dialog(title, [input, el('p', { className: 'hint', textContent: hint })], action));
@@ -35,12 +38,12 @@ export async function ask(title, value, action, hint = '') {
 	return (await answer) === 'ok' ? input.value.trim() : null;
 }
 
-/** Asks whether to do what cannot be undone. */
+/** Asks the user to confirm an action that cannot be undone. */
 export async function confirm(title, text, action) {
 	return (await show(dialog(title, [el('p', { textContent: text })], action))) === 'ok';
 }
 
-/** Says something that needs no answer, for a while. */
+/** Shows a notification that disappears after a few seconds. */
 export function toast(text) {
 	const note = el('div', { className: 'toast', role: 'alert', textContent: text });
 	document.body.append(note);

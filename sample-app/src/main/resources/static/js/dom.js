@@ -1,6 +1,7 @@
 /**
- * Makes an element. Text becomes text, never markup: what people write cannot become part of the page.
- * Properties that begin with "on" are listeners, those with a dash are attributes.
+ * Creates an element. String children are inserted as text and never parsed as HTML, so user input cannot inject markup.
+ * Properties whose names start with "on" are added as event listeners. Names that contain a dash, and "role", are set
+ * as attributes.
  */
 export function el(tag, properties = {}, ...children) {
 	const element = document.createElement(tag);
@@ -21,7 +22,7 @@ export function el(tag, properties = {}, ...children) {
 
 const SVG = 'http://www.w3.org/2000/svg';
 
-/** One of the icons that stand at the end of the page. */
+/** Creates an icon that refers to one of the SVG symbols defined at the end of the HTML page. */
 export function icon(name) {
 	const svg = document.createElementNS(SVG, 'svg');
 	svg.setAttribute('class', 'icon');
@@ -32,13 +33,16 @@ export function icon(name) {
 	return svg;
 }
 
-/** A button with an icon; its label is read by screen readers and shown on hover. */
+/** Creates a button that shows only an icon. The label is used for screen readers and as the tooltip. */
 export function iconButton(name, label, onclick, properties = {}) {
 	return el('button', { type: 'button', className: 'icon-button', title: label, 'aria-label': label, onclick, ...properties },
 		icon(name));
 }
 
-/** Gives a parent these children in this order, and moves only those that stand elsewhere: a text being typed keeps its cursor. */
+/**
+ * Updates the parent so that it contains exactly the given children, in order. Only misplaced children are moved,
+ * so a text field that is being edited keeps its cursor position.
+ */
 export function arrange(parent, children) {
 	const focused = document.activeElement;
 	for (const child of [...parent.children]) {

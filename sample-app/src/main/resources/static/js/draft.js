@@ -5,17 +5,25 @@ const RETRY = 1500;
 const RARE_RETRY = 15000;
 
 /**
- * The text of one paragraph as a person types it, and its way to the cluster. An edit names the revision of the text it
- * replaces; if another edit was first it is refused, and both texts are kept until the person has chosen.
+ * Holds the text of one paragraph while the user edits it, and saves the text to the cluster automatically. Each save
+ * includes the revision of the text that it replaces. If someone else has edited the paragraph first, the server
+ * rejects the save, and both texts are kept until the user chooses between them.
  *
- * What is not saved yet outlives a reload of the page. Events: "text" (another's text is to be shown), "state".
+ * Unsaved text is kept in session storage, so it survives a page reload. Dispatches "text" when the editor must
+ * display a different text, and "state" when the save state may have changed.
  */
 export class Draft extends EventTarget {
 
-	/** Another's text that stands against this one: {text, revision}; text null if the paragraph was deleted. */
+	/**
+	 * The conflicting edit by another user as {text, revision}, or null if there is no conflict. The text is null if
+	 * the paragraph was deleted.
+	 */
 	conflict = null;
 
-	/** Why the text cannot be saved, unless the reason concerns the whole cluster; null if it can. */
+	/**
+	 * The error message from the last failed save, or null. Cluster-wide outages are not reported here, because the
+	 * banner shows them.
+	 */
 	problem = null;
 
 	#connection;
@@ -51,7 +59,7 @@ export class Draft extends EventTarget {
 		return this.text === this.#saved.text ? 'saved' : 'unsaved';
 	}
 
-	/** The person has typed. */
+	/** Records the text that the user has typed and schedules a save. */
 	type(text) {
 		this.text = text;
 		if (this.problem) {
@@ -61,7 +69,7 @@ export class Draft extends EventTarget {
 		this.#saveSoon();
 	}
 
-	/** The cluster has this text now. */
+	/** Handles a version of the paragraph that was received from the server. */
 	receive({ text, revision }) {
 		if (revision <= this.#saved.revision) {
 			return;
@@ -79,17 +87,17 @@ export class Draft extends EventTarget {
 			}
 			this.#keep();
 		}
-		// Else the next attempt to save is refused, and says so with both texts.
+		// Otherwise there are local edits. The server will reject the next save, and the conflict is shown at that point.
 	}
 
-	/** The paragraph was removed: a text that is not saved is not thrown away with it. */
+	/** Handles the deletion of the paragraph. Unsaved text is reported as a conflict, so that the user does not lose it. */
 	remove() {
 		if (this.state !== 'saved') {
 			this.#object({ text: null, revision: 0 });
 		}
 	}
 
-	/** Ends a conflict: the person has seen the other text, and wants this one. */
+	/** Resolves the conflict by saving the text that the user has chosen in place of the other user's edit. */
 	resolve(text) {
 		this.#saved = this.conflict;
 		this.conflict = null;
@@ -99,7 +107,7 @@ export class Draft extends EventTarget {
 		return this.save();
 	}
 
-	/** Forgets what is not saved. */
+	/** Discards any unsaved text. */
 	forget() {
 		this.#stopTimer();
 		this.conflict = null;
@@ -107,7 +115,10 @@ export class Draft extends EventTarget {
 		this.#keep();
 	}
 
-	/** Ends when there is nothing to save, or it cannot be saved now: also if that had begun before. */
+	/**
+	 * Saves the text now, or joins a save that is already in progress. The promise resolves when all text is saved or
+	 * a save has failed.
+	 */
 	save() {
 		this.#stopTimer();
 		this.#saving ??= this.#commit().finally(() => this.#saving = null);
@@ -144,7 +155,7 @@ export class Draft extends EventTarget {
 		}
 		else {
 			this.problem = this.#connection.canWrite ? error.message : null;
-			// What was refused for its own sake is refused again, unless the cluster has changed.
+			// If the cluster is available but rejected this text, a retry will probably fail too, so retry less often.
 			this.#saveSoon(this.problem ? RARE_RETRY : RETRY);
 		}
 	}
@@ -154,7 +165,10 @@ export class Draft extends EventTarget {
 		this.dispatchEvent(new Event('state'));
 	}
 
-	/** While a person types, too: others see it grow. */
+	/**
+	 * Schedules a save unless one is already scheduled. Further typing does not postpone the save, so other users see
+	 * the text as it is typed.
+	 */
 	#saveSoon(pause = PAUSE) {
 		this.#timer ||= setTimeout(() => this.save(), pause);
 	}

@@ -1,8 +1,8 @@
 const ANSWER_LIMIT = 4000;
 
 /**
- * Opens a WebSocket to one server and asks it how its cluster is.
- * @returns {Promise<{socket: WebSocket, address: string, cluster: object}>} once it has answered
+ * Opens a WebSocket to one server and requests the cluster status.
+ * @returns {Promise<{socket: WebSocket, address: string, cluster: object}>} the link, once the server has responded
  */
 export function openLink(address) {
 	return new Promise((resolve, reject) => {
@@ -12,7 +12,7 @@ export function openLink(address) {
 			clearTimeout(timer);
 			socket.onclose = null;
 			socket.close();
-			reject(new Error(`${address} does not answer`));
+			reject(new Error(`Server ${address} is not responding`));
 		};
 		const timer = setTimeout(fail, ANSWER_LIMIT);
 		socket.onclose = fail;
@@ -30,8 +30,8 @@ export function openLink(address) {
 }
 
 /**
- * Opens a link to the first server that can write, else to the first that answers.
- * @returns the link, or null if none answers
+ * Opens a link to the first server that can accept writes. If there is none, uses the first server that responds.
+ * @returns the link, or null if no server responds
  */
 export async function openBestLink(addresses) {
 	let spare = null;

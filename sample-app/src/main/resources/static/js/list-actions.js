@@ -1,9 +1,9 @@
 import { ask, confirm, toast } from './dialogs.js';
 import { attempt, newId } from './note-actions.js';
 
-const FOLDERS = 'Folders stand before a slash, as in “Reports/2026/May”.';
+const FOLDERS = 'Use slashes to create folders, for example “Reports/2026/May”.';
 
-/** What a person can do with the list of notes, and its folders. */
+/** Creates the handlers for user actions on the note list and its folders. */
 export function listActions(connection) {
 	const request = (op, data) => attempt(connection.request(op, data));
 	const open = (made) => {
@@ -23,7 +23,7 @@ export function listActions(connection) {
 				open(await request('IMPORT_NOTE', { newId: newId(), note: JSON.parse(await file.text()) }));
 			}
 			catch {
-				toast(`“${file.name}” is no note that was saved from here.`);
+				toast(`“${file.name}” could not be imported because it is not an exported note.`);
 			}
 		},
 		renameFolder: async (folder) => {
@@ -35,12 +35,12 @@ export function listActions(connection) {
 		trashFolder: (folder) => request('MOVE_FOLDER_TO_TRASH', { folder }),
 		restoreFolder: (folder) => request('RESTORE_FOLDER', { folder }),
 		removeFolder: async (folder) => {
-			if (await confirm('Delete for good?', `All notes in the trash under “${folder}” go.`, 'Delete')) {
+			if (await confirm('Delete permanently?', `All notes from the folder “${folder}” that are in the trash will be deleted. This cannot be undone.`, 'Delete')) {
 				await request('REMOVE_FOLDER', { folder });
 			}
 		},
 		emptyTrash: async () => {
-			if (await confirm('Empty the trash?', 'Its notes cannot be brought back.', 'Delete all')) {
+			if (await confirm('Empty the trash?', 'All notes in the trash will be deleted. This cannot be undone.', 'Delete all')) {
 				await request('EMPTY_TRASH');
 			}
 		},

@@ -1,6 +1,6 @@
 import { el, icon, iconButton } from './dom.js';
 
-/** Sorts notes into the folders that their names begin with. */
+/** Builds a folder tree from the notes by splitting their names at slashes. */
 function tree(notes) {
 	const root = { folders: new Map(), notes: [], path: '' };
 	for (const note of notes) {
@@ -20,7 +20,7 @@ function tree(notes) {
 
 const byText = new Intl.Collator(undefined, { numeric: true, sensitivity: 'base' }).compare;
 
-/** The list of notes with their folders, and the trash. */
+/** Renders the sidebar, which shows the folder tree of notes and the trash. */
 export class ListView {
 
 	#notebook;
@@ -44,7 +44,7 @@ export class ListView {
 		const trash = found.filter((note) => note.trashed);
 		this.#element.replaceChildren(
 			this.#folder(tree(found.filter((note) => !note.trashed)), false),
-			...(found.length ? [] : [el('p', { className: 'hint', textContent: wanted ? 'No note has that name.' : 'No notes yet.' })]),
+			...(found.length ? [] : [el('p', { className: 'hint', textContent: wanted ? 'No notes match your search.' : 'No notes yet.' })]),
 			...(trash.length ? [this.#trash(trash)] : []));
 		this.#mark();
 		if (focused) {
@@ -67,7 +67,7 @@ export class ListView {
 
 	#trash(notes) {
 		return this.#group('trash:', [icon('trash'), `Trash (${notes.length})`],
-			[iconButton('erase', 'Delete all notes in the trash for good', this.#actions.emptyTrash, { 'data-writes': '' })],
+			[iconButton('erase', 'Empty the trash', this.#actions.emptyTrash, { 'data-writes': '' })],
 			this.#folder(tree(notes), true), true);
 	}
 
@@ -85,7 +85,7 @@ export class ListView {
 		const button = (name, label, action) => iconButton(name, label, () => action(path), { 'data-writes': '', 'data-key': `${name}:${path}` });
 		return trashed
 			? [button('restore', `Restore folder ${path}`, this.#actions.restoreFolder),
-				button('erase', `Delete folder ${path} for good`, this.#actions.removeFolder)]
+				button('erase', `Permanently delete folder ${path}`, this.#actions.removeFolder)]
 			: [button('rename', `Rename folder ${path}`, this.#actions.renameFolder),
 				button('trash', `Move folder ${path} to the trash`, this.#actions.trashFolder)];
 	}

@@ -44,14 +44,17 @@ file.addEventListener('change', async () => {
 	}
 });
 
-/** What is not saved would go with the page. */
+/** Warns the user before leaving the page if any paragraph has unsaved text. */
 addEventListener('beforeunload', (event) => {
 	if (view.views.some(({ draft }) => draft.state !== 'saved')) {
 		event.preventDefault();
 	}
 });
 
-/** The address names the open note: it can be kept, sent, and gone back to. */
+/**
+ * Opens the note whose ID is in the URL fragment. Keeping the ID there lets users bookmark and share notes, and
+ * use the Back button.
+ */
 const openNamed = () => {
 	showMenu(false);
 	notebook.open(decodeURIComponent(location.hash.slice(1)) || null);

@@ -2,7 +2,7 @@ import { confirm, toast } from './dialogs.js';
 
 export const newId = () => crypto.randomUUID?.() ?? Array.from(crypto.getRandomValues(new Uint8Array(16)), (byte) => byte.toString(16).padStart(2, '0')).join('');
 
-/** Asks the cluster, and says what went wrong if it refuses. */
+/** Waits for a request and returns its result. If the request fails, shows the error in a notification and returns null. */
 export async function attempt(promise) {
 	try {
 		return await promise;
@@ -13,7 +13,7 @@ export async function attempt(promise) {
 	}
 }
 
-/** What a person can do with the open note. */
+/** Creates the handlers for user actions on the open note. */
 export function noteActions(connection, notebook, create) {
 	const ask = (op, data = {}) => attempt(connection.request(op, { noteId: notebook.note.id, ...data }));
 	return {
@@ -30,7 +30,7 @@ export function noteActions(connection, notebook, create) {
 		restore: () => ask('RESTORE_NOTE'),
 		erase: async () => {
 			const { name } = notebook.note;
-			if (await confirm('Delete for good?', `“${name}” cannot be brought back.`, 'Delete')) {
+			if (await confirm('Delete permanently?', `The note “${name}” will be deleted. This cannot be undone.`, 'Delete')) {
 				await ask('DEL_NOTE');
 			}
 		},
@@ -45,7 +45,7 @@ export function noteActions(connection, notebook, create) {
 	};
 }
 
-/** What a person can do with one of its paragraphs. */
+/** Creates the handlers for user actions on a paragraph of the open note. */
 export function paragraphActions(connection, notebook, noteView) {
 	const ask = (op, view, data = {}) => attempt(connection.request(op, { noteId: notebook.note.id, paragraphId: view.id, ...data }));
 	const place = (view) => notebook.note.paragraphs.findIndex(({ id }) => id === view.id);
@@ -76,7 +76,7 @@ export function paragraphActions(connection, notebook, noteView) {
 		insertBelow: (view) => insert(place(view) + 1),
 		clear: (view) => ask('PARAGRAPH_CLEAR_OUTPUT', view),
 		remove: async (view) => {
-			if (!view.text.value.trim() || await confirm('Remove the paragraph?', 'Its text goes with it.', 'Remove')) {
+			if (!view.text.value.trim() || await confirm('Remove the paragraph?', 'The paragraph and its text will be deleted. This cannot be undone.', 'Remove')) {
 				view.draft.forget();
 				await ask('PARAGRAPH_REMOVE', view);
 			}
@@ -88,7 +88,7 @@ export function paragraphActions(connection, notebook, noteView) {
 				await insert(notebook.note.paragraphs.length, text);
 			}
 			else {
-				const name = 'Put back';
+				const name = 'Restored paragraph';
 				const made = await attempt(connection.request('IMPORT_NOTE', { newId: newId(), note: { name, paragraphs: [{ text }] } }));
 				if (made) {
 					location.hash = made.noteId;

@@ -1,7 +1,7 @@
 import { arrange, el, iconButton } from './dom.js';
 import { ParagraphView } from './paragraph-view.js';
 
-/** The open note. What is typed in it stays as it is while others change the rest. */
+/** Renders the open note. Changes by other users are applied without disturbing the text that this user is typing. */
 export class NoteView {
 
 	#connection;
@@ -11,7 +11,7 @@ export class NoteView {
 	#views = new Map();
 	#element = document.getElementById('note');
 	#paragraphs = el('div', { id: 'paragraphs' });
-	#title = el('input', { id: 'title', maxLength: 200, 'aria-label': 'Name of the note, with its folders', 'data-writes': '', autocomplete: 'off',
+	#title = el('input', { id: 'title', maxLength: 200, 'aria-label': 'Note name, including folders', 'data-writes': '', autocomplete: 'off',
 		onchange: () => this.#actions.rename(this.#title.value),
 		onkeydown: (event) => event.key === 'Enter' && this.#title.blur() });
 	#buttons = el('div', { className: 'buttons' });
@@ -23,12 +23,12 @@ export class NoteView {
 		notebook.addEventListener('note', () => this.#show(notebook.note));
 	}
 
-	/** The views of the paragraphs, in their order. */
+	/** Returns the paragraph views in display order. */
 	get views() {
 		return (this.#notebook.note?.paragraphs ?? []).map(({ id }) => this.#views.get(id));
 	}
 
-	/** Puts the cursor into a paragraph, once it is there. */
+	/** Moves the focus to a paragraph. If the paragraph has not been rendered yet, it receives the focus when it appears. */
 	focus(paragraphId) {
 		this.#wanted = paragraphId;
 		this.#focusWanted();
@@ -67,7 +67,8 @@ export class NoteView {
 	}
 
 	#showNone() {
-		// What someone else deleted may hold text that is not saved: it stays until another note is opened.
+		// If another user has deleted the note while it has unsaved text here, keep showing it until a different note
+		// is opened.
 		if (this.#id && location.hash === `#${this.#id}` && !this.#notebook.list.has(this.#id)) {
 			this.#views.forEach((view) => view.draft.remove());
 			if ([...this.#views.values()].some((view) => view.draft.conflict)) {
@@ -77,8 +78,8 @@ export class NoteView {
 		this.#id = null;
 		document.title = 'Submarine Workbench';
 		this.#element.replaceChildren(el('div', { className: 'empty' },
-			el('h1', { textContent: 'Notes that outlive their server' }),
-			el('p', { textContent: 'Open a note or begin a new one. Everyone who has it open, at whichever server, sees each change at once; when a server goes, this page goes on at another.' }),
+			el('h1', { textContent: 'Notes that survive a server failure' }),
+			el('p', { textContent: 'Open a note or create a new one. Everyone who has the note open sees each change immediately, no matter which server they are connected to. If your server fails, this page reconnects to another server automatically.' }),
 			el('button', { type: 'button', className: 'primary', textContent: 'New note', 'data-writes': '', onclick: () => this.#actions.create() })));
 		this.#actions.shown();
 	}
@@ -90,10 +91,10 @@ export class NoteView {
 		this.#buttons.dataset.trashed = trashed;
 		const button = (name, label, action) => iconButton(name, label, () => action(), { 'data-writes': '' });
 		this.#buttons.replaceChildren(...(trashed
-			? [button('restore', 'Restore the note', this.#actions.restore), button('erase', 'Delete the note for good', this.#actions.erase)]
+			? [button('restore', 'Restore the note', this.#actions.restore), button('erase', 'Permanently delete the note', this.#actions.erase)]
 			: [button('run', 'Run all paragraphs', this.#actions.runAll), button('clear', 'Clear all output', this.#actions.clearAll),
 				button('copy', 'Copy the note', this.#actions.copy),
-				iconButton('export', 'Save the note as a file', () => this.#actions.save()),
+				iconButton('export', 'Export the note to a file', () => this.#actions.save()),
 				button('trash', 'Move the note to the trash', this.#actions.trash)]));
 	}
 
@@ -124,7 +125,7 @@ export class NoteView {
 		return view;
 	}
 
-	/** Takes a paragraph away that only this page still shows. */
+	/** Removes the view of a deleted paragraph that was still displayed because it had unsaved text. */
 	drop(view) {
 		view.draft.forget();
 		this.#views.delete(view.id);

@@ -1,17 +1,17 @@
 const TRIES = 5;
 
 /**
- * The notes as the cluster has them: the list of all, and the one that is open. Servers send each change, with only what
- * has changed. A new connection reads everything again.
+ * The page's copy of the note list and the open note. The server pushes incremental updates for each change. After a
+ * reconnect, all data is reloaded because updates may have been missed.
  *
- * Events: "list", "note" (the open one, or another one is open).
+ * Dispatches "list" when the note list changes, and "note" when the open note changes or a different note is opened.
  */
 export class Notebook extends EventTarget {
 
-	/** Notes without their paragraphs, by id. */
+	/** All notes without their paragraphs, keyed by note ID. */
 	list = new Map();
 
-	/** The open note: {id, name, trashed, paragraphs}; null if none is, or it was deleted. */
+	/** The open note as {id, name, trashed, paragraphs}, or null if no note is open or the note was deleted. */
 	note = null;
 
 	#connection;
@@ -26,7 +26,10 @@ export class Notebook extends EventTarget {
 		connection.addEventListener('change', (event) => this.#apply(event.detail.data));
 	}
 
-	/** Shows a note, or none. The one before stays until it is there. */
+	/**
+	 * Opens the note with the given ID, or closes the open note if the ID is null. The previous note stays visible
+	 * until the new note has loaded.
+	 */
 	async open(id) {
 		this.#openId = id;
 		this.#seen = 0;
@@ -62,7 +65,10 @@ export class Notebook extends EventTarget {
 		}
 	}
 
-	/** An answer may be older than a change that arrived meanwhile: then it is read again. */
+	/**
+	 * Performs a read, and repeats it (up to TRIES attempts) if an update arrived in the meantime, because the
+	 * response could be older than that update.
+	 */
 	async #readSettled(what, op, data) {
 		for (let tries = 1; ; tries++) {
 			const before = this.#changes[what];
@@ -73,7 +79,10 @@ export class Notebook extends EventTarget {
 		}
 	}
 
-	/** The newest there is; without a quorum, what the server at hand knows. */
+	/**
+	 * Performs a linearizable read. If that fails, for example without a quorum, falls back to the connected server's
+	 * local data.
+	 */
 	async #read(op, data) {
 		try {
 			return await this.#connection.request(op, data);
@@ -98,7 +107,10 @@ export class Notebook extends EventTarget {
 		}
 	}
 
-	/** Most changes are of paragraphs: the list stays as it is, also under a finger that presses it. */
+	/**
+	 * Updates the note list only if a note was added, deleted, renamed, trashed or restored. Most changes affect only
+	 * paragraphs, and rendering the list again could interrupt a click or tap.
+	 */
 	#applyToList(noteId, note) {
 		const known = this.list.get(noteId);
 		if (note ? known?.name === note.name && known.trashed === note.trashed : !known) {

@@ -2,10 +2,10 @@ import { el, icon, iconButton } from './dom.js';
 import { Draft } from './draft.js';
 
 const STATES = {
-	READY: '', PENDING: 'Waiting for its interpreter', RUNNING: 'Running', FINISHED: 'Finished', ERROR: 'Failed', ABORT: 'Cancelled',
+	READY: '', PENDING: 'Waiting for an interpreter', RUNNING: 'Running', FINISHED: 'Finished', ERROR: 'Failed', ABORT: 'Canceled',
 };
 
-/** One paragraph: its text, its buttons and its output. */
+/** Renders one paragraph with its editor, buttons and output. */
 export class ParagraphView {
 
 	#actions;
@@ -16,7 +16,7 @@ export class ParagraphView {
 		this.#actions = actions;
 		this.draft = new Draft(connection, noteId, paragraph);
 		this.text = el('textarea', { className: 'code', rows: 1, spellcheck: false, autocapitalize: 'off', value: this.draft.text,
-			placeholder: 'Write Java, or begin with %python', 'aria-label': 'Text of the paragraph',
+			placeholder: 'Enter Java code, or start with %python for Python', 'aria-label': 'Paragraph text',
 			oninput: () => this.#typed(), onblur: () => this.draft.save(), onkeydown: (event) => this.#key(event) });
 		this.run = iconButton('run', 'Run (Ctrl+Enter)', () => actions.runOrCancel(this), { 'data-writes': '', className: 'icon-button run' });
 		this.state = el('span', { className: 'state', role: 'status' });
@@ -35,7 +35,7 @@ export class ParagraphView {
 		this.update(paragraph);
 	}
 
-	/** Shows what the cluster has. */
+	/** Updates the view with a version of the paragraph that was received from the server. */
 	update(paragraph) {
 		this.draft.receive(paragraph);
 		this.#status = paragraph.status;
@@ -48,7 +48,7 @@ export class ParagraphView {
 		this.#showState();
 	}
 
-	/** Who sees the end of what a run has printed sees what it prints next. */
+	/** Displays the output. If the user has scrolled to the bottom, keeps scrolling as new output arrives. */
 	#showOutput(output) {
 		const { result } = this;
 		if (result.textContent !== output) {
@@ -65,7 +65,7 @@ export class ParagraphView {
 		return this.#status === 'PENDING' || this.#status === 'RUNNING';
 	}
 
-	/** The text grows with what is in it where the browser does not do that by itself. */
+	/** Resizes the text area to fit its content in browsers that do not support the CSS field-sizing property. */
 	fit() {
 		if (!CSS.supports('field-sizing', 'content')) {
 			this.text.style.height = 'auto';
@@ -91,7 +91,10 @@ export class ParagraphView {
 		}
 	}
 
-	/** Another's text: the cursor stays where it was in the text. */
+	/**
+	 * Replaces the editor's content with the draft's text, for example after another user's edit. The cursor keeps its
+	 * position relative to the surrounding text.
+	 */
 	#showText() {
 		const { value, selectionStart, selectionEnd } = this.text;
 		const next = this.draft.text;
@@ -122,14 +125,14 @@ export class ParagraphView {
 	#conflictParts({ text }) {
 		const choose = (label, action, className = '') => el('button', { type: 'button', className, textContent: label, onclick: action, 'data-writes': '' });
 		if (text === null) {
-			return [el('p', { textContent: 'Someone removed this paragraph while you wrote in it.' }),
-				el('menu', {}, choose('Put it back with my text', () => this.#actions.putBack(this), 'primary'),
-					choose('Let it go', () => this.#actions.letGo(this)))];
+			return [el('p', { textContent: 'Someone else deleted this paragraph while you were editing it.' }),
+				el('menu', {}, choose('Restore with my text', () => this.#actions.putBack(this), 'primary'),
+					choose('Discard my text', () => this.#actions.letGo(this)))];
 		}
-		return [el('p', { textContent: 'Someone else changed this paragraph first, so your text above is not saved. Theirs is:' }),
+		return [el('p', { textContent: 'Your text above has not been saved because someone else changed this paragraph first. This is their version:' }),
 			el('pre', { className: 'theirs', textContent: text }),
 			el('menu', {}, choose('Keep mine', () => this.draft.resolve(this.text.value), 'primary'),
-				choose('Take theirs', () => this.draft.resolve(text)),
+				choose('Use theirs', () => this.draft.resolve(text)),
 				choose('Keep both', () => this.draft.resolve(`${text}\n${this.text.value}`)))];
 	}
 

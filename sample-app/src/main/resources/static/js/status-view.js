@@ -1,13 +1,16 @@
 const TEXTS = {
 	AVAILABLE: '',
-	READ_ONLY: 'Read only: most servers of the cluster cannot be reached. You see what this server knows. What you type stays on this page and is saved when they are back.',
-	UNAVAILABLE: 'The cluster cannot be used: most of its servers cannot be reached. What you type stays on this page and is saved when they are back.',
+	READ_ONLY: 'The notebook is read-only because a majority of the servers cannot be reached. The notes shown here may be out of date. Your edits are kept on this page and will be saved when the cluster recovers.',
+	UNAVAILABLE: 'The cluster is unavailable because a majority of the servers cannot be reached. Your edits are kept on this page and will be saved when the cluster recovers.',
 	STARTING: 'The cluster is starting.',
-	STOPPED: 'This server is stopping.',
-	CONNECTING: 'No server answers. Trying again; what you type stays on this page.',
+	STOPPED: 'This server is shutting down.',
+	CONNECTING: 'No server is responding. This page keeps trying to reconnect, and your edits are kept in the meantime.',
 };
 
-/** Says how the cluster is, and lets nothing be pressed that needs what is not there. */
+/**
+ * Keeps the status indicator and the banner up to date, and disables the controls that change data while the
+ * cluster cannot accept writes.
+ */
 export function showStatus(connection) {
 	const pill = document.getElementById('status');
 	const banner = document.getElementById('banner');
@@ -25,7 +28,10 @@ export function showStatus(connection) {
 	show();
 }
 
-/** To be called after buttons were made, too. */
+/**
+ * Enables or disables all controls marked with data-writes, depending on whether the cluster can accept writes.
+ * Call this again after creating new controls.
+ */
 export function disableWrites(connection) {
 	for (const control of document.querySelectorAll('[data-writes]')) {
 		control.disabled = !connection.canWrite;

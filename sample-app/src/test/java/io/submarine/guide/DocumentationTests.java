@@ -31,8 +31,8 @@ import org.springframework.core.io.ByteArrayResource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Each block of code in the READMEs and under {@code docs} is compiled, loaded or run.
- * What the pages link to and the properties they name exist.
+ * Verifies that every code block in the documentation is compiled, loaded or run, and
+ * that all link targets and properties that the pages mention exist.
  */
 class DocumentationTests {
 
@@ -55,14 +55,27 @@ class DocumentationTests {
 
 	/** Compiled sources that contain the Java of the pages. */
 	private static final List<String> SOURCES = List.of("sample-app/src/test/java/io/submarine/guide",
+			"sample-app/src/test/java/io/submarine/docs",
 			"submarine-cluster-core/src/test/java/io/submarine/cluster/internal/event/ListenersGuide.java");
 
 	/** Commands that run on any machine. */
 	private static final Set<String> SHELL = Set.of("export", "openssl");
 
+	/** Matches a Java string literal. */
+	private static final String LITERAL = "\"(?:[^\"\\\\\n]++|\\\\.)*+\"";
+
+	/**
+	 * Matches concatenated string literals as group 1. Comments, text blocks and
+	 * character literals are also matched, so that quotation marks inside them are
+	 * skipped.
+	 */
+	private static final Pattern STRINGS = Pattern
+		.compile("(?s)/\\*.*?\\*/|//[^\n]*|\"\"\".*?\"\"\"|'\\\\?.'|(" + LITERAL + "(?:\\s*\\+\\s*" + LITERAL + ")*+)");
+
 	static List<Path> pages() throws IOException {
 		List<Path> pages = new ArrayList<>();
-		for (Path folder : List.of(ROOT, ROOT.resolve("docs"), ROOT.resolve("examples"), ROOT.resolve("benchmarks"))) {
+		for (Path folder : List.of(ROOT, ROOT.resolve("docs"), ROOT.resolve("examples"), ROOT.resolve("benchmarks"),
+				ROOT.resolve("sample-app"))) {
 			try (Stream<Path> files = Files.list(folder)) {
 				pages.addAll(files.filter((file) -> file.toString().endsWith(".md")).sorted().toList());
 			}
@@ -123,6 +136,46 @@ class DocumentationTests {
 				assertThat(Files.readString(index)).contains("](" + page.getFileName() + ")");
 			}
 		}
+	}
+
+	/**
+	 * The troubleshooting page quotes each message as a blockquote line, with {@code ...}
+	 * for variable parts. The fixed parts must occur in order in a single string.
+	 */
+	@Test
+	void troubleshootingQuotesMessagesThatExist() throws IOException {
+		List<String> quotes = Files.readAllLines(ROOT.resolve("docs/troubleshooting.md"))
+			.stream()
+			.filter((line) -> line.startsWith(">"))
+			.map((line) -> line.substring(1).strip())
+			.toList();
+		assertThat(quotes).isNotEmpty().doesNotContain("");
+		List<String> strings = stringsInMainSources();
+		assertThat(quotes).filteredOn((quote) -> strings.stream().noneMatch(quotePattern(quote).asPredicate()))
+			.as("quoted messages that do not occur in the main sources")
+			.isEmpty();
+	}
+
+	private static Pattern quotePattern(String quote) {
+		return Pattern.compile(Pattern.quote(quote).replace("...", "\\E.+\\Q"));
+	}
+
+	/**
+	 * Returns all strings in the library's sources, with concatenated literals joined.
+	 */
+	private static List<String> stringsInMainSources() throws IOException {
+		List<String> strings = new ArrayList<>();
+		for (String module : List.of("submarine-cluster-core", "submarine-cluster-autoconfigure")) {
+			try (Stream<Path> files = Files.walk(ROOT.resolve(module).resolve("src/main/java"))) {
+				for (Path file : files.filter((path) -> path.toString().endsWith(".java")).toList()) {
+					STRINGS.matcher(Files.readString(file))
+						.results()
+						.filter((found) -> found.group(1) != null)
+						.forEach((found) -> strings.add(found.group(1).replaceAll("\"\\s*\\+\\s*\"", "")));
+				}
+			}
+		}
+		return strings;
 	}
 
 	@ParameterizedTest
@@ -261,8 +314,11 @@ class DocumentationTests {
 		return known;
 	}
 
+	/**
+	 * Ignores whitespace and line comments, so that a page can add its own explanations.
+	 */
 	private static String squeeze(String text) {
-		return text.replaceAll("\\s+", " ").strip();
+		return text.replaceAll("(?m)(^|\\s)// .*", "").replaceAll("\\s+", " ").strip();
 	}
 
 }

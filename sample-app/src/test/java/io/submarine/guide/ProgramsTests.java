@@ -44,7 +44,10 @@ import org.springframework.context.event.EventListener;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-/** The programs of the README, docs/api.md and docs/data.md do what they say. */
+/**
+ * Runs the code examples of the README and of the guides to the key-value store, events
+ * and members.
+ */
 @SpringBootTest(classes = { Visits.class, ProgramsTests.Listeners.class }, webEnvironment = WebEnvironment.RANDOM_PORT,
 		properties = "submarine.cluster.feed.max-items=1000")
 class ProgramsTests {

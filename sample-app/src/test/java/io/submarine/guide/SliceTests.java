@@ -26,7 +26,7 @@ class SliceTests {
 	void sliceStartsAndWarnsOfJobsAndLockedMethods(ApplicationContext context, CapturedOutput output) {
 		assertThat(context.getBeanNamesForType(Cluster.class)).isEmpty();
 		assertThat(context.getBean(Application.class).isLocked()).isFalse();
-		assertThat(output).contains("Application.report, do not run", "Application.isLocked, run without a lock");
+		assertThat(output).contains("Application.report, will not run", "Application.isLocked, run without a lock");
 	}
 
 	@EnableScheduling

@@ -22,13 +22,13 @@ public class Visits {
 		this.cluster = cluster;
 	}
 
-	@Scheduled(fixedDelay = 2000, scheduler = "clusterScheduler") // on one instance only
+	@Scheduled(fixedDelay = 2000, scheduler = "clusterScheduler")
 	void report() {
 		System.out.println("Visits so far: " + visits());
 	}
 
 	@GetMapping("/")
-	@ClusterLocked(name = "visits") // one caller at a time, on all instances
+	@ClusterLocked(name = "visits")
 	long visit() {
 		long next = visits() + 1;
 		this.cluster.metadata().put("visits", next);

@@ -83,10 +83,11 @@ class ClusterEndpointTests {
 	}
 
 	@ParameterizedTest
-	@CsvSource({ "other-server, 404, not in a cluster 'other-server'",
-			"submarine-server/nothing, 404, no part 'nothing'", "submarine-server/changes?limit=0, 400, from 1 to 1000",
-			"submarine-server/leases?limit=1001, 400, from 1 to 1000",
-			"submarine-server/leases?after=x, 400, the id of a lease",
+	@CsvSource({ "other-server, 404, does not belong to a cluster named 'other-server'",
+			"submarine-server/nothing, 404, Unknown part 'nothing'",
+			"submarine-server/changes?limit=0, 400, between 1 and 1000",
+			"submarine-server/leases?limit=1001, 400, between 1 and 1000",
+			"submarine-server/leases?after=x, 400, a numeric lease ID",
 			"submarine-server/entries, 403, management.endpoint.cluster.show-entries" })
 	void requestsThatCannotBeAnsweredAreProblems(String path, int status, String reason) {
 		JsonNode problem = json(this.server.get("/actuator/cluster/" + path));

@@ -71,7 +71,7 @@ class ClusterScriptTests {
 		ProcessHandle interpreter = ProcessHandle
 			.of(Long.parseLong(Files.readAllLines(this.app.resolve(".cluster/interp.pid")).get(0)))
 			.orElseThrow();
-		assertThat(run(2, "roll")).contains("'scale 3' starts them");
+		assertThat(run(2, "roll")).contains("Run 'scale 3' first");
 		assertThat(run(2, "scale", "0")).contains("from 1 to 8");
 		assertThat(this.app.resolve(".cluster/hosts")).doesNotExist();
 		assertThat(interpreter.isAlive()).isTrue();
@@ -106,7 +106,7 @@ class ClusterScriptTests {
 		start();
 		assertThat(this.app.resolve(".cluster/interp.log")).content()
 			.contains("-Djdk.net.hosts.file=" + hosts, "--submarine.server.addr=dns:workbench-cluster");
-		assertThat(run(2, "grow")).contains("use 'scale'");
+		assertThat(run(2, "grow")).contains("Use 'scale'");
 		run("stop");
 		assertThat(instance).doesNotExist();
 		assertThat(hosts).doesNotExist();

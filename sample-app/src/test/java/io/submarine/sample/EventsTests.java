@@ -83,7 +83,7 @@ class EventsTests {
 		try (EventReader events = EventReader.open(this.server, "/api/events")) {
 			JsonNode problem = problem(this.server.post("/api/events/message?target=nobody", this.body), 404);
 			assertThat(problem.get("outcome").asString()).isEqualTo("NOT_APPLIED");
-			assertThat(problem.get("detail").asString()).contains("'nobody' is no member");
+			assertThat(problem.get("detail").asString()).contains("'nobody' is not a member");
 			JsonNode published = published("/api/events/message?target=" + self);
 			Event event = events.next();
 			assertThat(event.id()).isEqualTo(published.get("revision").asString());

@@ -79,7 +79,7 @@ class HostileBodiesTests {
 				JsonNode answer = browser.answer();
 				while (!answer.path("msgId").asString("").equals("last")) {
 					assertThat(answer.toString()).as("-Dfuzz.seed=%s", seed)
-						.doesNotContain("unforeseen", "unexpectedly");
+						.doesNotContain("unexpected internal error", "unexpectedly");
 					answer = browser.answer();
 				}
 				seed++;

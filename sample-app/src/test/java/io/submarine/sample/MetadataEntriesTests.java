@@ -109,7 +109,7 @@ class MetadataEntriesTests {
 	void unknownConsistencyIsBadRequest() {
 		JsonNode refused = problem(this.server.get(this.path + "?consistency=STRONG"), 400);
 		assertThat(refused.get("detail").asString())
-			.isEqualTo("consistency is 'STRONG', must be one of [LINEARIZABLE, LOCAL]");
+			.isEqualTo("'consistency' must be one of [LINEARIZABLE, LOCAL], but was 'STRONG'");
 	}
 
 	@ParameterizedTest

@@ -157,7 +157,7 @@ class NotebookServerTests {
 			browser.sendText("x".repeat(5_000_000));
 			assertThat(browser.answer().at("/data/message").asString()).contains("too long", "4194304");
 			browser.sendBinary(new byte[] { 1 });
-			assertThat(browser.answer().at("/data/message").asString()).contains("binary");
+			assertThat(browser.answer().at("/data/message").asString()).contains("Binary WebSocket messages");
 			assertThat(browser.ask("GET_CLUSTER", "{}").get("status").asString()).isEqualTo("AVAILABLE");
 		}
 	}

@@ -122,7 +122,7 @@ class NotesTests {
 		assertThat(tooLong.get("detail").asString()).contains("65536", "submarine.cluster.metadata.max-value-size");
 		String many = "{\"paragraphs\":[" + "{\"text\":\"\"},".repeat(100) + "{\"text\":\"\"}]}";
 		assertThat(problem(this.server.put(path, many), 413).get("detail").asString()).contains("101 paragraphs",
-				"limit 100");
+				"limit of 100");
 		assertThat(json(this.server.get(path))).isEqualTo(note);
 	}
 

@@ -119,7 +119,7 @@ class ParagraphRunsTests {
 		JsonNode paragraph = note.await(0, (one) -> isOver(one));
 		assertThat(paragraph.get("status").asString()).isEqualTo("FINISHED");
 		assertThat(paragraph.get("result").asString()).startsWith("0\n1\n")
-			.contains("characters left out")
+			.contains("characters omitted")
 			.endsWith("99999\n")
 			.hasSizeLessThan(5000);
 	}
@@ -131,8 +131,8 @@ class ParagraphRunsTests {
 			assertThat(hasty.post(note.path(0), "").statusCode()).isEqualTo(202);
 			JsonNode paragraph = note.await(0, (one) -> isOver(one));
 			assertThat(paragraph.get("status").asString()).isEqualTo("ERROR");
-			assertThat(paragraph.get("result").asString())
-				.endsWith("Stopped after the maximum duration of 1 s (sample.interpreter.run-limit)\n");
+			assertThat(paragraph.get("result").asString()).endsWith(
+					"The run was stopped because it exceeded the maximum duration of 1 s (sample.interpreter.run-limit)\n");
 		}
 	}
 
@@ -180,7 +180,7 @@ class ParagraphRunsTests {
 			while (!event.get("type").asString().equals("interpreter.start-answer")) {
 				event = events.next().data();
 			}
-			assertThat(event.get("payload").get("problem").asString()).contains("no lock to start group 'x'");
+			assertThat(event.get("payload").get("problem").asString()).contains("the lock of group 'x' is not held");
 		}
 	}
 
@@ -200,7 +200,7 @@ class ParagraphRunsTests {
 		note.run(0);
 		JsonNode paragraph = note.await(0, (one) -> isOver(one));
 		assertThat(paragraph.get("status").asString()).isEqualTo("ERROR");
-		assertThat(paragraph.get("result").asString()).startsWith("No interpreter could be started: ")
+		assertThat(paragraph.get("result").asString()).startsWith("No interpreter could be started. Cause: ")
 			.contains("no-such-program");
 	}
 

@@ -129,7 +129,7 @@ class QuorumLostTests {
 	void localBackupIsRestoredInANewCluster(@TempDir Path folder) throws Exception {
 		HttpResponse<String> refused = server.get(BACKUP);
 		assertThat(refused.statusCode()).isEqualTo(503);
-		assertThat(json(refused).get("detail").asString()).startsWith("no backup was made");
+		assertThat(json(refused).get("detail").asString()).startsWith("No backup was created");
 		assertThat(server.get(BACKUP + "?consistency=any").statusCode()).isEqualTo(400);
 		HttpResponse<Path> backup = server.client()
 			.send(HttpRequest.newBuilder(server.uri(BACKUP + "?consistency=local")).build(),

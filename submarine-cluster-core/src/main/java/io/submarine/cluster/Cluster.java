@@ -9,114 +9,133 @@ import io.submarine.cluster.lock.ClusterLocks;
 import io.submarine.cluster.metadata.ClusterMetadataTemplate;
 
 /**
- * A cluster that this process belongs to, as a server or as a client. Each cluster is one
- * bean. The parts of the first cluster are beans as well; the second cluster is the bean
- * {@code workbenchCluster}. Thread-safe.
+ * The entry point to a cluster that this application instance participates in, either as
+ * a server (which stores the data and votes in Raft) or as a client (which stores no
+ * data). Implementations are thread-safe.
  * <p>
- * A cluster starts and stops with the application. Other beans can already use it in
- * their constructors, and still in their destroy methods.
+ * Each cluster is exposed as one bean. The components of the first cluster, such as its
+ * {@link #metadata() key-value store} and its {@link #locks() locks}, can also be
+ * injected directly. If a second cluster is configured, it is available as the bean named
+ * {@code workbenchCluster}.
+ * <p>
+ * A cluster starts and stops with the application. Other beans can use it throughout
+ * their lifecycle, including in their constructors and destroy methods.
  */
 public interface Cluster {
 
 	/**
-	 * The name of the cluster.
-	 * @return {@code submarine-server} or {@code workbench-server}
+	 * Returns the name of this cluster.
+	 * @return either {@code submarine-server} or {@code workbench-server}
 	 */
 	String name();
 
 	/**
-	 * What the cluster can do for this process now.
-	 * @return the status of {@link #view()}
+	 * Returns the current status of the cluster, which indicates whether this instance
+	 * can read and write. This is a shortcut for {@code view().status()}.
+	 * @return the current status
 	 */
 	default ClusterStatus status() {
 		return view().status();
 	}
 
 	/**
-	 * The cluster as this process sees it. Sends no message and works in every state.
-	 * @return a snapshot
+	 * Returns the current state of the cluster as seen by this instance. This method does
+	 * not contact other instances, so you can call it regardless of the cluster's status.
+	 * @return an immutable view of the current state
 	 */
 	ClusterView view();
 
 	/**
-	 * This process as the other members see it.
-	 * @return the member; empty until this process is registered, or if it is configured
-	 * not to register
+	 * Returns the member record of this instance, as other members see it in the
+	 * {@linkplain #members() directory}.
+	 * @return the member, or an empty {@code Optional} if this instance has not
+	 * registered yet or is configured not to register
 	 */
 	Optional<ClusterMember> self();
 
 	/**
-	 * Reads, writes and watches data.
-	 * @return the template
+	 * Returns the template for reading, writing and watching entries in the key-value
+	 * store.
+	 * @return the template for this cluster
 	 */
 	ClusterMetadataTemplate metadata();
 
 	/**
-	 * Locks and leader elections.
-	 * @return the locks
+	 * Returns the entry point for distributed locks and leader elections.
+	 * @return the lock operations for this cluster
 	 */
 	ClusterLocks locks();
 
 	/**
-	 * Publishes events.
-	 * @return the publisher
+	 * Returns the publisher for sending events to the members of this cluster.
+	 * @return the event publisher for this cluster
 	 */
 	ClusterEventPublisher events();
 
 	/**
-	 * Finds other processes.
-	 * @return the directory
+	 * Returns the directory for looking up the members of this cluster.
+	 * @return the member directory for this cluster
 	 */
 	ClusterDirectory members();
 
 	/**
-	 * Registers the attributes of this process again, because what a
-	 * {@link io.submarine.cluster.discovery.ClusterMemberCustomizer} adds has changed.
-	 * Returns at once, and repeats the write until it succeeds. Other members receive a
-	 * {@code CHANGED} event. Does nothing while this process is not a member: it
-	 * registers its present attributes when it joins.
+	 * Updates the attributes in the member record of this instance. Call this method when
+	 * the attributes that a
+	 * {@link io.submarine.cluster.discovery.ClusterMemberCustomizer} provides have
+	 * changed. Other members are notified with a {@code MemberEvent} of the kind
+	 * {@code CHANGED}.
+	 * <p>
+	 * This method returns immediately, and the update is retried in the background until
+	 * it succeeds. If this instance is not currently registered, the call has no effect,
+	 * because the instance registers its latest attributes when it joins.
 	 */
 	void refreshAttributes();
 
 	/**
-	 * The server in this process.
-	 * @return the server; empty in a client
+	 * Returns the server that is embedded in this instance.
+	 * @return the server, or an empty {@code Optional} if this instance is a client. With
+	 * DNS discovery, a standby also has an embedded server
 	 */
 	Optional<ClusterServer> server();
 
 	/**
-	 * Submissions of this process that are not committed yet.
-	 * @return a snapshot
+	 * Returns statistics about the retry queue, which holds the changes that this
+	 * instance has {@linkplain ClusterMetadataTemplate#submit submitted} but that have
+	 * not been committed yet.
+	 * @return an immutable view of the current state of the queue
 	 */
 	RetryQueueView retryQueue();
 
 	/**
-	 * Takes this process out of service without ending it, for example before maintenance
-	 * of its machine. The process leaves the {@linkplain #members() directory} and its
-	 * elections, and its server hands leadership over. The server still votes and stores
-	 * data, and this process can still read and write.
+	 * Takes this instance out of service without shutting it down, for example before
+	 * maintenance on its machine. The instance deregisters from the
+	 * {@linkplain #members() directory} and withdraws from its leader elections. If its
+	 * server is the Raft leader, the server transfers leadership. The server continues to
+	 * vote and to store data, and the instance can still read and write.
 	 * <p>
-	 * This lasts until {@link #undrain()} or a restart. Blocks until this process has
-	 * left the directory and another server leads. Does nothing if this process is
-	 * already drained.
-	 * @param timeout the maximum time to wait for the jobs that this process runs as a
-	 * leader, and then for another leader; after that, leadership is handed over as soon
+	 * This method blocks until the instance has left the directory and, within the
+	 * timeout, until another server has become the Raft leader. The instance remains
+	 * drained until you call {@link #undrain()} or restart it. Calling this method on a
+	 * drained instance has no effect.
+	 * @param timeout the maximum time to wait, first for the jobs that this instance runs
+	 * as an election leader to finish, and then again for another server to become the
+	 * Raft leader. If the timeout expires, Raft leadership is transferred later, as soon
 	 * as possible
-	 * @throws IllegalStateException if the server of this process is not running; nothing
-	 * has changed then
+	 * @throws IllegalStateException if this instance has a server that is not running, in
+	 * which case nothing is changed
 	 */
 	void drain(Duration timeout);
 
 	/**
-	 * Returns this process to service: it registers again, is a candidate in its
-	 * elections, and its server may lead again. Does nothing if this process is not
-	 * drained.
+	 * Returns a {@linkplain #drain drained} instance to service. The instance registers
+	 * as a member again and rejoins its leader elections, and its server stops avoiding
+	 * Raft leadership. Does nothing if the instance is not drained.
 	 */
 	void undrain();
 
 	/**
-	 * Whether this process is out of service.
-	 * @return true from the beginning of {@link #drain}
+	 * Returns whether this instance has been taken out of service with {@link #drain}.
+	 * @return {@code true} if the instance is drained or draining is in progress
 	 */
 	boolean isDrained();
 

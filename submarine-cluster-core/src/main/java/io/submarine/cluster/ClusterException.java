@@ -3,8 +3,14 @@ package io.submarine.cluster;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A call to the cluster failed. The subclass says that the change was not applied, that
- * it may have been, or that the call was a read.
+ * Base class for the exceptions that are thrown when a cluster operation fails. The
+ * subclass tells you whether data may have been changed:
+ * <ul>
+ * <li>{@link NotAppliedException}: the change was not applied.</li>
+ * <li>{@link OutcomeUnknownException}: the change may have been applied, or may be
+ * applied later.</li>
+ * <li>{@link ReadFailedException}: a read failed, so nothing was changed.</li>
+ * </ul>
  */
 public abstract sealed class ClusterException extends RuntimeException
 		permits NotAppliedException, OutcomeUnknownException, ReadFailedException {

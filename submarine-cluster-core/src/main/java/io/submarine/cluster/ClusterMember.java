@@ -8,23 +8,27 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A process that has registered itself in its cluster, as it was at one moment.
+ * A point-in-time record of an instance that has registered with its cluster. You can
+ * look up members in the {@link io.submarine.cluster.discovery.ClusterDirectory}.
  *
- * @param id the unique id within its kind: the address of a server, the
- * {@code submarine.cluster.member.id} or generated name of a client
- * @param kind the kind of member
+ * @param id the ID of the member, which is unique among the members of the same kind. A
+ * server uses its address, and a client uses {@code submarine.cluster.member.id} or a
+ * generated name
+ * @param kind whether the member is a server or a client
  * @param cluster the name of the cluster
- * @param host the host of the member; of a server, that of its cluster port; empty if it
- * registered none
- * @param port the port of the member; of a server, its cluster port; 0 if it registered
- * none
- * @param uri the address of its web server, as in {@code https://10.0.0.9:8443/notes}:
- * with the context path, without a slash at the end; empty without a web server
- * @param state whether its heartbeats arrive
- * @param incarnation identifies this registration: each new one of the same member has a
- * larger number
- * @param startedAt when the process was started, by its own clock
- * @param attributes the further attributes that it registered
+ * @param host the host at which the member can be reached, or an empty string if it did
+ * not register one. For a server, this is the host of its cluster address
+ * @param port the port at which the member can be reached, or 0 if it did not register
+ * one. For a server, this is its cluster port
+ * @param uri the base URI of the member's web server, including the context path and
+ * without a trailing slash (for example {@code https://10.0.0.9:8443/notes}), or an empty
+ * {@code Optional} if the member has no web server
+ * @param state whether the member's heartbeats are arriving on time
+ * @param incarnation a number that identifies this registration. It increases each time
+ * that the same member registers from scratch
+ * @param startedAt the time at which the member's process was started, according to the
+ * member's clock
+ * @param attributes the custom attributes that the member has registered
  */
 public record ClusterMember(String id, Kind kind, String cluster, String host, int port, Optional<URI> uri, State state,
 		long incarnation, Instant startedAt, Map<String, String> attributes) {
@@ -34,32 +38,47 @@ public record ClusterMember(String id, Kind kind, String cluster, String host, i
 	}
 
 	/**
-	 * Returns one attribute.
+	 * Returns the value of a custom attribute.
 	 * @param name the name of the attribute
-	 * @return the value; {@code null} if the member has no such attribute
+	 * @return the value, or {@code null} if the member has no such attribute
 	 */
 	public @Nullable String attribute(String name) {
 		return this.attributes.get(name);
 	}
 
-	/** The kinds of members. */
+	/**
+	 * The kinds of members, which are determined by how an instance is configured.
+	 */
 	public enum Kind {
 
-		/** A server of the cluster. */
+		/**
+		 * An instance that has an embedded server. With DNS discovery, this includes
+		 * standbys.
+		 */
 		SERVER,
 
-		/** A client of the cluster: any process that is not a listed server. */
+		/**
+		 * An instance that has no embedded server and stores no data, for example because
+		 * its address is not in the server list.
+		 */
 		CLIENT
 
 	}
 
-	/** Whether heartbeats arrive. After a longer silence, the member is removed. */
+	/**
+	 * The liveness of a member, based on its heartbeats. A member that sends no heartbeat
+	 * for {@code submarine.cluster.heartbeat-timeout} is removed from the directory.
+	 */
 	public enum State {
 
-		/** Heartbeats arrive. */
+		/**
+		 * The member's heartbeats are arriving on time.
+		 */
 		UP,
 
-		/** Heartbeats are missing. */
+		/**
+		 * The member has missed heartbeats and may have failed.
+		 */
 		SUSPECT
 
 	}

@@ -1,20 +1,32 @@
 package io.submarine.cluster;
 
-/** The role of a process in its cluster. */
+/**
+ * The current Raft role of an instance in its cluster.
+ */
 public enum ClusterRole {
 
-	/** The server that orders all changes. */
+	/**
+	 * The instance is the Raft leader, which is the server that orders all writes.
+	 */
 	LEADER,
 
-	/** A server that follows a leader, or waits for one. */
+	/**
+	 * The instance is a server that replicates the log of the Raft leader, or is waiting
+	 * for a leader to be elected.
+	 */
 	FOLLOWER,
 
-	/** A server that asks the others to elect it. */
+	/**
+	 * The instance is a server that is requesting votes from the other servers to become
+	 * the Raft leader.
+	 */
 	CANDIDATE,
 
 	/**
-	 * A process without a server, or whose server has no vote and does not expect one, or
-	 * has failed and not yet caught up again.
+	 * The instance does not currently act as a server. This applies if the instance has
+	 * no embedded server, if its server is not a voter and is not about to be promoted
+	 * (as for a standby with DNS discovery), or if its server has failed and has not
+	 * caught up again yet.
 	 */
 	CLIENT
 

@@ -7,114 +7,139 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The server of a cluster in this process. It stores a replica of all data and takes part
- * in elections. Applications read and write through the {@link Cluster}; this interface
- * is for operating the server.
+ * The Raft server that is embedded in this instance. A server stores a replica of all
+ * data of its cluster and takes part in Raft leader elections. This interface provides
+ * administrative operations. To read and write data, use {@link Cluster} instead.
  * <p>
- * Thread-safe. A stopped server can be started again.
+ * Implementations are thread-safe. A server can be restarted after it has been stopped.
  */
 public interface ClusterServer extends AutoCloseable {
 
 	/**
-	 * The cluster that this server belongs to.
-	 * @return the name of the cluster
+	 * Returns the name of the cluster that this server belongs to.
+	 * @return the cluster name
 	 */
 	String cluster();
 
 	/**
-	 * The address by which other servers and clients reach and identify this server.
-	 * @return the address
+	 * Returns the address that other servers and clients use to connect to this server
+	 * and to identify it.
+	 * @return the address of this server
 	 */
 	ServerAddress address();
 
 	/**
-	 * The cluster as this server sees it. Sends no message and works in every state.
-	 * @return a snapshot
+	 * Returns the current state of the cluster as seen by this server. This method does
+	 * not contact other servers, so you can call it regardless of the cluster's status.
+	 * @return an immutable view of the current state
 	 */
 	ClusterView view();
 
 	/**
-	 * Starts the server: binds the port, opens the data directory and joins the cluster.
-	 * Returns without waiting for other servers or a leader. Does nothing if the server
-	 * is running.
-	 * @throws IllegalStateException if the server cannot start. The message has the
-	 * reason and what to do; nothing remains open
+	 * Starts this server. The server binds its port, opens its data directory and joins
+	 * the cluster. This method returns without waiting for other servers or for a Raft
+	 * leader. Does nothing if the server is already running.
+	 * @throws IllegalStateException if the server cannot be started. The message
+	 * describes the cause and how to fix it. No resources are left open
 	 */
 	void start();
 
 	/**
-	 * Stops the server. Hands leadership over first, then closes all files and threads.
-	 * Does nothing if the server is not running. An instance under a DNS name also hands
-	 * its vote on, and waits for that up to
-	 * {@code spring.lifecycle.timeout-per-shutdown-phase}.
+	 * Stops this server gracefully. If the server is the Raft leader, it first transfers
+	 * leadership. It then closes its files and stops its threads. Does nothing if the
+	 * server is not running.
+	 * <p>
+	 * With DNS discovery, the server also arranges for another instance to replace it as
+	 * a voter, and waits up to {@code spring.lifecycle.timeout-per-shutdown-phase} for
+	 * that membership change.
 	 */
 	void stop();
 
 	/**
-	 * Whether the server was started and not stopped.
-	 * @return true also if the server has failed since its start
+	 * Returns whether this server has been started and not stopped since. This is not a
+	 * health check, because the result remains {@code true} if the server fails after
+	 * startup.
+	 * @return {@code true} if the server has been started and not stopped
 	 */
 	boolean isRunning();
 
 	/**
-	 * Hands leadership over to any other server.
-	 * @param timeout the maximum time to wait for the other server
-	 * @return completes when this server no longer leads; exceptionally with an
-	 * {@link IllegalStateException} that has the reason if it still leads or did not lead
+	 * Transfers Raft leadership from this server to any other server.
+	 * @param timeout the maximum time to wait for another server to take over
+	 * @return a future that completes when this server is no longer the Raft leader. If
+	 * this server was not the leader or the transfer fails, the future completes
+	 * exceptionally with an {@link IllegalStateException} that describes the reason
 	 */
 	CompletableFuture<Void> transferLeadership(Duration timeout);
 
 	/**
-	 * Hands leadership over to a certain server.
-	 * @param target the other server
-	 * @param timeout the maximum time to wait for the other server
-	 * @return completes as {@link #transferLeadership(Duration)} does; exceptionally with
-	 * an {@link IllegalArgumentException} if the target is no other server of the cluster
+	 * Transfers Raft leadership from this server to the given server.
+	 * @param target the address of the server that should become the Raft leader
+	 * @param timeout the maximum time to wait for the target to take over
+	 * @return a future that completes as described for
+	 * {@link #transferLeadership(Duration)}. If the target is not another server of this
+	 * cluster, the future completes exceptionally with an
+	 * {@link IllegalArgumentException}
 	 */
 	CompletableFuture<Void> transferLeadership(ServerAddress target, Duration timeout);
 
 	/**
-	 * Sets whether this server leaves leadership to the others, until the next call or
-	 * stop. Such a server hands leadership over as soon as another server can take it. It
-	 * still votes and stores data, and leads if no other server can. So the cluster
-	 * tolerates as many failures as before.
-	 * @param avoid true to avoid leadership
+	 * Sets whether this server avoids being the Raft leader. The setting applies until
+	 * you change it or the server is stopped.
+	 * <p>
+	 * A server that avoids leadership transfers it as soon as another server is able to
+	 * take over. The server continues to vote and to store data, and it still acts as the
+	 * leader if no other server can. The fault tolerance of the cluster is therefore not
+	 * reduced.
+	 * @param avoid {@code true} to avoid leadership, or {@code false} to restore the
+	 * normal behavior
 	 * @throws IllegalStateException if the server is not running
 	 */
 	void avoidLeadership(boolean avoid);
 
 	/**
-	 * Whether this server leaves leadership to the others.
-	 * @return false also if the server is not running
+	 * Returns whether this server {@linkplain #avoidLeadership avoids being the Raft
+	 * leader}.
+	 * @return {@code true} if the server is running and avoids leadership
 	 */
 	boolean avoidsLeadership();
 
 	/**
-	 * The servers that have recently answered this one, if it leads.
-	 * @return their addresses and its own; empty if it does not lead
+	 * Returns the servers that have recently responded to this server in its role as the
+	 * Raft leader.
+	 * @return the addresses of those servers and of this server, or an empty list if this
+	 * server is not the Raft leader
 	 */
 	List<ServerAddress> reachablePeers();
 
 	/**
-	 * Writes a snapshot now and deletes the part of the log that it covers.
-	 * @return completes when the snapshot is on disk; exceptionally if it could not be
-	 * written
+	 * Takes a Raft snapshot immediately and deletes the log entries that the snapshot
+	 * covers.
+	 * @return a future that completes when the snapshot is on disk, or completes
+	 * exceptionally if the snapshot cannot be written
 	 */
 	CompletableFuture<Void> takeSnapshot();
 
 	/**
-	 * Writes a backup of the cluster, for {@code submarine.cluster.restore-from}. It has
-	 * all data at one revision, including every change that was acknowledged before this
-	 * call. It is not encrypted. Works on the leader and on followers, and pauses neither
-	 * reads nor writes. Blocks up to 5 seconds for a quorum, and then while it writes.
-	 * @param out the target; flushed, not closed
+	 * Writes a backup of the cluster's data to the given stream. You can restore the
+	 * backup by setting {@code submarine.cluster.restore-from}. The backup is a
+	 * consistent copy of all data at a single revision, and includes every change that
+	 * was acknowledged before this call. The backup is not encrypted.
+	 * <p>
+	 * You can call this method on the Raft leader or on a follower, and the cluster
+	 * continues to serve reads and writes in the meantime. The method waits up to 5
+	 * seconds for a quorum and then blocks until the backup is written.
+	 * @param out the stream to write to, which is flushed but not closed
 	 * @throws ReadFailedException if this server is not running, has no data yet, or
-	 * reaches no quorum. Nothing was written
-	 * @throws IOException if the target fails. A restore rejects the incomplete backup
+	 * cannot reach a quorum. Nothing has been written to the stream in this case
+	 * @throws IOException if writing to the stream fails. The backup is then incomplete,
+	 * and a restore rejects it
 	 */
 	void backup(OutputStream out) throws IOException;
 
-	/** Stops the server, as {@link #stop()}. */
+	/**
+	 * Stops this server by calling {@link #stop()}.
+	 */
 	@Override
 	default void close() {
 		stop();

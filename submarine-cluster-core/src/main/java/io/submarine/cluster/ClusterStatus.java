@@ -1,30 +1,46 @@
 package io.submarine.cluster;
 
-/** What the cluster can do for this process now. */
+/**
+ * The availability of a cluster from the perspective of one instance. The status
+ * indicates which operations that instance can currently perform.
+ */
 public enum ClusterStatus {
 
-	/** This process has not found a leader since its start. */
+	/**
+	 * This instance is starting and has not found a Raft leader yet.
+	 */
 	STARTING,
 
-	/** Reads and writes work. */
+	/**
+	 * The cluster is available, and this instance can read and write.
+	 */
 	AVAILABLE,
 
 	/**
-	 * The quorum is lost and this process is configured to degrade: only local reads
-	 * work. Or disks are nearly full. If those of too many servers are, the leader
-	 * reports this, and all writes fail. If only that of this server is, this process
-	 * still reads and writes through the leader. Or this process cannot call the leader,
-	 * although other servers can. The status ends by itself with its cause.
+	 * The cluster is only partially available. This status is reported in the following
+	 * situations, and it clears automatically when the cause is resolved:
+	 * <ul>
+	 * <li>The quorum is lost and {@code submarine.cluster.on-quorum-loss} is
+	 * {@code degrade}. Only local reads succeed.</li>
+	 * <li>The disks of too many servers are nearly full. The Raft leader reports this
+	 * status, and all writes fail.</li>
+	 * <li>Only the disk of this instance's server is nearly full. This instance can still
+	 * read and write through the Raft leader.</li>
+	 * <li>This instance cannot send requests to the Raft leader, although other servers
+	 * can.</li>
+	 * </ul>
 	 */
 	READ_ONLY,
 
 	/**
-	 * The quorum is lost and this process is not configured to degrade, or no server
-	 * answers: nothing works.
+	 * This instance can neither read nor write. Either no server responds, or the quorum
+	 * is lost and {@code submarine.cluster.on-quorum-loss} is {@code refuse}.
 	 */
 	UNAVAILABLE,
 
-	/** The cluster was stopped in this process, or never started. */
+	/**
+	 * The cluster has been stopped on this instance, or was never started.
+	 */
 	STOPPED
 
 }

@@ -1,18 +1,19 @@
 package io.submarine.cluster;
 
 /**
- * The status of a cluster, as this process sees it, has changed. Published as a Spring
- * application event, for {@code @EventListener} methods: in order, one at a time, on a
- * thread that may block.
+ * A Spring application event that is published when the {@link ClusterStatus} of a
+ * cluster changes from the perspective of this instance. You can receive it with an
+ * {@code @EventListener} method. Events are published in order and one at a time, on a
+ * thread that listeners are allowed to block.
  *
- * @param before the previous view
- * @param now the view after the change
+ * @param before the view of the cluster before the change
+ * @param now the view of the cluster after the change
  */
 public record ClusterStatusChangedEvent(ClusterView before, ClusterView now) {
 
 	/**
-	 * The new status.
-	 * @return the status
+	 * Returns the status after the change.
+	 * @return the new status
 	 */
 	public ClusterStatus status() {
 		return this.now.status();

@@ -6,20 +6,24 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A cluster as one process sees it at one moment.
+ * The state of a cluster as seen by one instance at a point in time.
  *
  * @param cluster the name of the cluster
- * @param self this process: the address of a server, the name of a client
- * @param role the role of this process
- * @param status what the cluster can do for this process
- * @param leader the leader; {@code null} if this process knows no leader
- * @param term the Raft term; 0 before the first election
- * @param revision the revision of the newest change that this process knows of
- * @param appliedIndex the Raft log index that its server has applied; 0 in a client
- * @param peers the voting servers
- * @param staleness the time since the last contact with a leader; zero on the leader
- * @param detail the reason for the status, in one sentence; {@code null} if it is
- * available
+ * @param self the identity of this instance, which is the address for a server and the
+ * name for a client
+ * @param role the Raft role of this instance
+ * @param status the availability of the cluster from the perspective of this instance
+ * @param leader the address of the Raft leader, or {@code null} if this instance does not
+ * know of a leader
+ * @param term the Raft term, or 0 before the first election
+ * @param revision the revision of the most recent change that this instance knows about
+ * @param appliedIndex the index of the last Raft log entry that this instance's server
+ * has applied, or 0 for a client
+ * @param peers the addresses of the voting servers
+ * @param staleness the time since this instance was last in contact with a Raft leader,
+ * or zero if this instance is the leader
+ * @param detail a one-sentence explanation of the status, or {@code null} if the status
+ * is {@link ClusterStatus#AVAILABLE}
  */
 public record ClusterView(String cluster, String self, ClusterRole role, ClusterStatus status,
 		@Nullable ServerAddress leader, long term, long revision, long appliedIndex, List<ServerAddress> peers,

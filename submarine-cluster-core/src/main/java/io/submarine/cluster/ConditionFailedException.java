@@ -10,8 +10,10 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.core.ParameterizedTypeReference;
 
 /**
- * A condition of the caller did not hold, because another writer had changed the entry.
- * Nothing was changed.
+ * Thrown when a conditional write or a transaction is rejected because one of its
+ * conditions is not met, typically because another writer has modified the entry. Nothing
+ * was changed. The exception provides the version and the value that the entry had when
+ * the condition was evaluated.
  */
 public final class ConditionFailedException extends NotAppliedException {
 
@@ -24,22 +26,30 @@ public final class ConditionFailedException extends NotAppliedException {
 	private final transient @Nullable Function<Type, Object> foundValue;
 
 	/**
-	 * Creates an exception for tests of code that handles it.
-	 * @param key the key of the entry
-	 * @param foundVersion the version found; 0 for no entry
-	 * @param foundValue the value found; null for no entry
+	 * Creates an exception with a generic message. This constructor is intended for
+	 * testing code that handles the exception.
+	 * @param key the key of the entry whose condition was not met
+	 * @param foundVersion the actual version of the entry, or 0 if the entry did not
+	 * exist
+	 * @param foundValue the actual value of the entry, or {@code null} if the entry did
+	 * not exist
 	 */
 	public ConditionFailedException(String key, long foundVersion, @Nullable Object foundValue) {
-		this("'%s' not changed: found %s".formatted(key, (foundVersion == 0) ? "no entry" : "version " + foundVersion),
-				key, foundVersion, (foundValue != null) ? (type) -> foundValue : null);
+		this("Key '%s' was not changed because a condition was not met (found %s)".formatted(key,
+				(foundVersion == 0) ? "no entry" : "version " + foundVersion), key, foundVersion,
+				(foundValue != null) ? (type) -> foundValue : null);
 	}
 
 	/**
-	 * Creates an exception that reads the value only when {@link #foundValue} is called.
-	 * @param message what was not changed, the condition, and what was found
-	 * @param key the key of the entry
-	 * @param foundVersion the version found; 0 for no entry
-	 * @param foundValue reads the value as the given type; null for no entry
+	 * Creates an exception that deserializes the entry's value lazily, when
+	 * {@link #foundValue} is called.
+	 * @param message the detail message, which should describe the operation, the
+	 * condition and the actual state of the entry
+	 * @param key the key of the entry whose condition was not met
+	 * @param foundVersion the actual version of the entry, or 0 if the entry did not
+	 * exist
+	 * @param foundValue a function that deserializes the actual value to a given type, or
+	 * {@code null} if the entry did not exist
 	 */
 	public ConditionFailedException(String message, String key, long foundVersion,
 			@Nullable Function<Type, Object> foundValue) {
@@ -50,39 +60,48 @@ public final class ConditionFailedException extends NotAppliedException {
 	}
 
 	/**
-	 * The key of the entry whose condition did not hold.
-	 * @return the key; if {@link #foundVersion()} is -1, that of the eighth condition,
-	 * though a later one may have failed
+	 * Returns the key of the entry whose condition was not met.
+	 * <p>
+	 * If {@link #foundVersion()} returns -1, it is not known which condition of the
+	 * transaction failed. This method then returns the key of the eighth condition,
+	 * although a later condition may have been the cause.
+	 * @return the key of the entry
 	 */
 	public String key() {
 		return this.key;
 	}
 
 	/**
-	 * The version of the entry when the change was rejected.
-	 * @return the version; 0 if there was no entry; -1 if that is not known, which
-	 * happens in transactions with more than seven conditions
+	 * Returns the version that the entry had when the change was rejected.
+	 * <p>
+	 * For a transaction, only the entries of the first seven conditions are reported. If
+	 * all of those conditions were met and a later one failed, the version is unknown.
+	 * @return the version, 0 if the entry did not exist, or -1 if the version is unknown
 	 */
 	public long foundVersion() {
 		return this.foundVersion;
 	}
 
 	/**
-	 * The value of the entry when the change was rejected.
-	 * @param type the type of the value
-	 * @param <T> the type of the value
-	 * @return the value; empty if there was no entry, or if {@link #foundVersion()} is -1
-	 * @throws ReadFailedException if the value is not of that type
+	 * Returns the value that the entry had when the change was rejected.
+	 * @param type the type to deserialize the value to
+	 * @param <T> the value type
+	 * @return the value, or an empty {@code Optional} if the entry did not exist or
+	 * {@link #foundVersion()} returns -1
+	 * @throws ReadFailedException if the value cannot be deserialized to the given type
 	 */
 	public <T> Optional<T> foundValue(Class<T> type) {
 		return foundValue(ParameterizedTypeReference.<T>forType(type));
 	}
 
 	/**
-	 * As {@link #foundValue(Class)}, for a generic type such as {@code List<Note>}.
-	 * @param type the type of the value
-	 * @param <T> the type of the value
-	 * @return the value; empty if there was no entry, or if {@link #foundVersion()} is -1
+	 * Variant of {@link #foundValue(Class)} that accepts a generic type, such as
+	 * {@code List<Note>}.
+	 * @param type the type to deserialize the value to
+	 * @param <T> the value type
+	 * @return the value, or an empty {@code Optional} if the entry did not exist or
+	 * {@link #foundVersion()} returns -1
+	 * @throws ReadFailedException if the value cannot be deserialized to the given type
 	 */
 	@SuppressWarnings("unchecked")
 	public <T> Optional<T> foundValue(ParameterizedTypeReference<T> type) {

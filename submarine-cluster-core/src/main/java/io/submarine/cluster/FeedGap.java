@@ -1,17 +1,18 @@
 package io.submarine.cluster;
 
 /**
- * A range of changes that a watch or listener has missed, because the cluster no longer
- * keeps them. Anything may have changed between these revisions: read again what must be
- * known.
+ * A range of revisions that a watch or an event listener has missed because the cluster
+ * no longer retains those changes in its change feed. Any data may have changed within
+ * this range, so you should reload the state that you depend on.
  * <p>
- * If the data of the cluster was replaced, by a restore, a recovery or a new, empty
- * cluster, the gap reaches from 1 to the present revision of the new data. That is 0 if
- * it has no change yet. Forget all earlier revisions then: those that follow may be
+ * A gap is also reported if the cluster's data was replaced by a restore, a recovery or
+ * the bootstrap of a new, empty cluster. The gap then ranges from revision 1 to the
+ * current revision of the new data, which is 0 if nothing has been written yet. In this
+ * case, discard all revisions that you have stored, because subsequent revisions may be
  * lower.
  *
- * @param fromRevision the first revision missed
- * @param toRevision the last revision missed
+ * @param fromRevision the first missed revision
+ * @param toRevision the last missed revision
  */
 public record FeedGap(long fromRevision, long toRevision) {
 

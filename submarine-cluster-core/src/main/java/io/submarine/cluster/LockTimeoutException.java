@@ -5,9 +5,10 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A lock was not acquired, because others held it for as long as the caller would wait.
- * The work under the lock has not begun. The reason is
- * {@link NotAppliedException.Reason#LOCK_TAKEN}, and the message names the holder.
+ * Thrown when a lock cannot be acquired because other callers held it for the entire wait
+ * time. The code that the lock protects was not executed. The {@linkplain #reason()
+ * reason} is always {@link NotAppliedException.Reason#LOCK_TAKEN}, and the message
+ * identifies the lock holder if the holder is known.
  */
 public final class LockTimeoutException extends NotAppliedException {
 
@@ -16,20 +17,21 @@ public final class LockTimeoutException extends NotAppliedException {
 	private final String lockName;
 
 	/**
-	 * Creates an exception for a wait that has ended.
+	 * Creates an exception for a lock acquisition that has timed out.
 	 * @param lockName the name of the lock
-	 * @param waited how long the caller would wait
-	 * @param holder the id of the member that holds the lock, if it is known
+	 * @param waited the maximum time that the caller was willing to wait
+	 * @param holder the ID of the member that holds the lock, or {@code null} if the
+	 * holder is unknown
 	 */
 	public LockTimeoutException(String lockName, Duration waited, @Nullable String holder) {
-		super(Reason.LOCK_TAKEN, "lock '%.400s' not acquired within %s ms: it is held by %s".formatted(lockName,
-				Math.max(0, waited.toMillis()), (holder != null) ? holder : "another caller"), null);
+		super(Reason.LOCK_TAKEN, "Could not acquire lock '%.400s' within %s ms because it is held by %s"
+			.formatted(lockName, Math.max(0, waited.toMillis()), (holder != null) ? holder : "another caller"), null);
 		this.lockName = lockName;
 	}
 
 	/**
-	 * The lock that was not acquired.
-	 * @return its name, as the caller gave it
+	 * Returns the name of the lock that could not be acquired.
+	 * @return the lock name, exactly as the caller specified it
 	 */
 	public String lockName() {
 		return this.lockName;

@@ -3,10 +3,13 @@ package io.submarine.cluster;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The change was sent, but no answer came in time. It is applied once, now or later, or
- * not at all. To find out, read the entry, or call
- * {@link io.submarine.cluster.metadata.ClusterMetadataOperations#retry retry} with the
- * {@link #request()}.
+ * Thrown when a change was sent to the cluster but no response arrived in time. The
+ * change may have been applied, may be applied later, or may never be applied. It is not
+ * applied more than once.
+ * <p>
+ * To determine the outcome, you can read the entry, or pass the {@linkplain #request()
+ * request ID} to {@link io.submarine.cluster.metadata.ClusterMetadataOperations#retry
+ * retry}.
  */
 public final class OutcomeUnknownException extends ClusterException {
 
@@ -15,10 +18,12 @@ public final class OutcomeUnknownException extends ClusterException {
 	private final @Nullable RequestId request;
 
 	/**
-	 * Creates an exception for a change that got no answer.
-	 * @param message the operation, and why its outcome is unknown
-	 * @param request the id of the change; {@code null} if it cannot be repeated
-	 * @param cause the last failure, if any
+	 * Creates an exception for a change whose outcome is unknown.
+	 * @param message the detail message, which should describe the operation and why its
+	 * outcome is unknown
+	 * @param request the ID of the request, or {@code null} if the request cannot be
+	 * retried
+	 * @param cause the most recent underlying failure, or {@code null} if there is none
 	 */
 	public OutcomeUnknownException(String message, @Nullable RequestId request, @Nullable Throwable cause) {
 		super(message, cause);
@@ -26,8 +31,9 @@ public final class OutcomeUnknownException extends ClusterException {
 	}
 
 	/**
-	 * The id by which the change can be repeated without being applied twice.
-	 * @return the id; {@code null} if the change cannot be repeated
+	 * Returns the request ID, which allows you to retry the change without the risk of
+	 * applying it twice.
+	 * @return the request ID, or {@code null} if the request cannot be retried
 	 */
 	public @Nullable RequestId request() {
 		return this.request;

@@ -1,11 +1,12 @@
 package io.submarine.cluster;
 
 /**
- * Identifies one write. A write that is repeated with the same id is applied at most once
- * and has the result of the first attempt.
+ * The unique ID of a write request, which the cluster uses to detect duplicates. If a
+ * write is retried with the same ID, it is applied at most once and returns the result of
+ * the first attempt.
  *
- * @param session the session of the client
- * @param number the number of the write within the session, from 1
+ * @param session the ID of the session of the instance that sent the write
+ * @param number the sequence number of the write within the session, starting at 1
  */
 public record RequestId(long session, long number) {
 

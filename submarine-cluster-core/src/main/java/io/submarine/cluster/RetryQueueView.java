@@ -3,17 +3,24 @@ package io.submarine.cluster;
 import java.time.Duration;
 
 /**
- * The submissions of this process that are not committed yet, at one moment.
+ * Point-in-time statistics about the retry queue of this instance. The queue holds
+ * submissions, which are the changes that were
+ * {@linkplain io.submarine.cluster.metadata.ClusterMetadataOperations#submit submitted}
+ * for background processing but have not been committed yet.
  *
- * @param depth the number of submissions, including those in flight
- * @param bytes their size
- * @param oldestAge the age of the oldest one; zero if there is none
- * @param rejected the number that was rejected since the start because the queue was full
- * @param retried the number of attempts since the start that had to be repeated
+ * @param depth the number of submissions in the queue, including those that are in flight
+ * @param bytes the total size of those submissions, in bytes
+ * @param oldestAge the age of the oldest submission, or zero if the queue is empty
+ * @param rejected the number of submissions that have been rejected since startup because
+ * the queue was full
+ * @param retried the number of attempts that have had to be retried since startup
  */
 public record RetryQueueView(int depth, long bytes, Duration oldestAge, long rejected, long retried) {
 
-	/** The queue of a client that is not running. */
+	/**
+	 * A view of an empty queue, which is reported while the cluster is not running on
+	 * this instance.
+	 */
 	public static final RetryQueueView EMPTY = new RetryQueueView(0, 0, Duration.ZERO, 0, 0);
 
 }

@@ -7,18 +7,21 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
 /**
- * The address of a server's cluster port, as listed in {@code submarine.server.addr}. It
- * identifies the server in its cluster.
+ * The host and cluster port of a server, as listed in {@code submarine.server.addr}. The
+ * address also identifies the server within its cluster.
  * <p>
- * Addresses are normalized: names are in lower case, IPv6 addresses in the short form of
- * RFC 5952. So {@code equals} finds the same address in any notation.
+ * Addresses are normalized on creation. Host names are converted to lowercase, and IPv6
+ * addresses are converted to the compressed form defined by RFC 5952. Different notations
+ * of the same address are therefore equal.
  *
  * @param host a host name, an IPv4 address, or an IPv6 address without brackets
- * @param port the port, up to 65535; 0 lets a server bind any free port
+ * @param port the port, from 0 to 65535. Port 0 lets a server bind to any free port
  */
 public record ServerAddress(String host, int port) implements Comparable<ServerAddress> {
 
-	/** The port if an address has none. */
+	/**
+	 * The cluster port that is used if an address does not specify one.
+	 */
 	public static final int DEFAULT_PORT = 6060;
 
 	private static final int MAX_PORT = 65535;
@@ -26,16 +29,18 @@ public record ServerAddress(String host, int port) implements Comparable<ServerA
 	private static final Pattern ZEROS = Pattern.compile("(?<![^:])0(:0)+(?![^:])");
 
 	/**
-	 * Checks and normalizes the address.
-	 * @throws IllegalArgumentException if the host is empty, has a character that is not
-	 * allowed, or has colons but is not an IPv6 address, or if the port is out of range
+	 * Validates and normalizes the address.
+	 * @throws IllegalArgumentException if the host is empty, contains an illegal
+	 * character, or contains a colon without being a valid IPv6 address, or if the port
+	 * is out of range
 	 */
 	public ServerAddress {
 		if (host.isEmpty() || !host.chars().allMatch(ServerAddress::isHostCharacter)) {
-			throw notHost(host);
+			throw invalidHost(host);
 		}
 		if (port < 0 || port > MAX_PORT) {
-			throw new IllegalArgumentException("port %s is not between 0 and %s".formatted(port, MAX_PORT));
+			throw new IllegalArgumentException(
+					"The port must be between 0 and %s, but is %s.".formatted(MAX_PORT, port));
 		}
 		host = (host.indexOf(':') < 0) ? host.toLowerCase(Locale.ROOT) : ipv6(host);
 	}
@@ -43,16 +48,21 @@ public record ServerAddress(String host, int port) implements Comparable<ServerA
 	private static String ipv6(String host) {
 		int zone = (host.indexOf('%') < 0) ? host.length() : host.indexOf('%');
 		try {
-			// The brackets prevent a DNS lookup.
+			// With brackets, InetAddress parses the text as an IPv6 literal and never
+			// performs a DNS lookup.
 			String full = InetAddress.getByName("[" + host.substring(0, zone) + "]").getHostAddress();
 			return shortened(full) + host.substring(zone);
 		}
 		catch (UnknownHostException ex) {
-			throw notHost(host);
+			throw invalidHost(host);
 		}
 	}
 
-	/** Omits the longest sequence of zeros; if several are equally long, the first. */
+	/**
+	 * Compresses an IPv6 address by replacing the longest run of two or more zero groups
+	 * with {@code ::}. If several runs are equally long, the first one is replaced, as
+	 * required by RFC 5952.
+	 */
 	private static String shortened(String ipv6) {
 		MatchResult longest = null;
 		for (MatchResult zeros : ZEROS.matcher(ipv6).results().toList()) {
@@ -68,17 +78,22 @@ public record ServerAddress(String host, int port) implements Comparable<ServerA
 		return (before.isEmpty() ? ":" : before) + (after.isEmpty() ? ":" : after);
 	}
 
-	private static IllegalArgumentException notHost(String host) {
+	private static IllegalArgumentException invalidHost(String host) {
 		return new IllegalArgumentException(
-				"'%s' is not a host: letters, digits, '.', '-', '_', or an IPv6 address".formatted(host));
+				("The host '%s' is invalid. It must be an IPv6 address or consist of letters, digits, "
+						+ "'.', '-' and '_'.")
+					.formatted(host));
 	}
 
 	/**
-	 * Parses an address: {@code host}, {@code host:port}, {@code [ipv6]},
-	 * {@code [ipv6]:port}, or an IPv6 address without brackets and port.
-	 * @param text the address; white space around it is ignored
-	 * @return the address, with the {@link #DEFAULT_PORT} if the text has no port
-	 * @throws IllegalArgumentException if the text is malformed; the message says why
+	 * Parses an address in one of the formats {@code host}, {@code host:port},
+	 * {@code [ipv6]} or {@code [ipv6]:port}. An IPv6 address without a port can also be
+	 * given without brackets.
+	 * @param text the address to parse; leading and trailing whitespace is ignored
+	 * @return the address, with the {@link #DEFAULT_PORT} if the text does not specify a
+	 * port
+	 * @throws IllegalArgumentException if the text is malformed. The message describes
+	 * the problem
 	 */
 	public static ServerAddress parse(String text) {
 		String trimmed = text.strip();
@@ -93,33 +108,36 @@ public record ServerAddress(String host, int port) implements Comparable<ServerA
 			return new ServerAddress(trimmed.substring(0, colon), parsePort(trimmed.substring(colon + 1)));
 		}
 		catch (IllegalArgumentException ex) {
-			throw new IllegalArgumentException("'%s' is not a server address (host, host:port or [ipv6]:port): %s"
-				.formatted(text, ex.getMessage()), ex);
+			throw new IllegalArgumentException(
+					"'%s' is not a valid server address (expected host, host:port or [ipv6]:port). %s".formatted(text,
+							ex.getMessage()),
+					ex);
 		}
 	}
 
 	private static ServerAddress parseBracketed(String text) {
 		int end = text.indexOf(']');
 		if (end < 0) {
-			throw new IllegalArgumentException("']' is missing");
+			throw new IllegalArgumentException("The closing ']' is missing.");
 		}
 		String host = text.substring(1, end);
 		if (host.indexOf(':') < 0) {
-			throw new IllegalArgumentException("only an IPv6 address can be in brackets");
+			throw new IllegalArgumentException("Only an IPv6 address can be enclosed in brackets.");
 		}
 		String rest = text.substring(end + 1);
 		if (rest.isEmpty()) {
 			return new ServerAddress(host, DEFAULT_PORT);
 		}
 		if (!rest.startsWith(":")) {
-			throw new IllegalArgumentException("only ':port' can follow ']'");
+			throw new IllegalArgumentException("The closing ']' can only be followed by a colon and a port.");
 		}
 		return new ServerAddress(host, parsePort(rest.substring(1)));
 	}
 
 	private static int parsePort(String text) {
 		if (text.isEmpty() || text.length() > 5 || !text.chars().allMatch((c) -> c >= '0' && c <= '9')) {
-			throw new IllegalArgumentException("port '%s' is not a number from 0 to %s".formatted(text, MAX_PORT));
+			throw new IllegalArgumentException(
+					"The port must be a number from 0 to %s, but is '%s'.".formatted(MAX_PORT, text));
 		}
 		return Integer.parseInt(text);
 	}
@@ -136,8 +154,8 @@ public record ServerAddress(String host, int port) implements Comparable<ServerA
 	}
 
 	/**
-	 * Returns the address in a form that {@link #parse(String)} reads.
-	 * @return {@code host:port}, or {@code [ipv6]:port}
+	 * Returns this address in a format that {@link #parse(String)} accepts.
+	 * @return {@code host:port}, or {@code [ipv6]:port} for an IPv6 address
 	 */
 	@Override
 	public String toString() {

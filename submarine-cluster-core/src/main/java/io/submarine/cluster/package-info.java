@@ -1,58 +1,71 @@
 /**
- * A cluster in the processes of one application. {@link io.submarine.cluster.Cluster}
- * names its parts; this page shows where they are.
+ * The core API of a Raft cluster that is embedded in the instances of an application. The
+ * main entry point is {@link io.submarine.cluster.Cluster}. All types in this package are
+ * immutable or thread-safe.
+ * <h2>Packages</h2>
  * <ul>
- * <li>{@code metadata}: entries, transactions, leases and watches</li>
- * <li>{@code lock}: locks, locked methods and leader elections</li>
- * <li>{@code discovery}: the members and what they report</li>
- * <li>{@code event}: events between members, and their listeners</li>
- * <li>{@code workbench}: what is specific to Submarine, such as interpreters</li>
- * <li>{@code internal}: the engine</li>
+ * <li>{@code metadata}: the key-value store, with transactions, leases and watches</li>
+ * <li>{@code lock}: distributed locks, locked methods and leader elections</li>
+ * <li>{@code discovery}: the directory of members and their resource usage reports</li>
+ * <li>{@code event}: events that are sent between members, and event listeners</li>
+ * <li>{@code workbench}: features that are specific to Submarine, such as starting
+ * interpreters</li>
+ * <li>{@code internal}: the implementation, which is not part of the public API</li>
  * </ul>
  * <p>
- * The module {@code submarine-cluster-autoconfigure} contains the packages that need
- * Spring Boot. The package {@code autoconfigure} creates the beans. The packages
- * {@code internal.health}, {@code internal.metrics} and {@code internal.endpoint} support
- * Actuator. The package {@code bridge} integrates Spring's scheduling, proxies and
- * caches, as well as ShedLock, Spring Cloud and Spring Integration.
+ * The packages that depend on Spring Boot are in the
+ * {@code submarine-cluster-autoconfigure} module. There, {@code autoconfigure} creates
+ * the beans, and {@code internal.health}, {@code internal.metrics} and
+ * {@code internal.endpoint} provide Actuator support. The {@code bridge} package
+ * integrates with Spring's scheduling, proxies and caching, as well as with ShedLock,
+ * Spring Cloud and Spring Integration.
+ * <h2>Exceptions</h2>
  * <p>
- * <b>A write</b> goes from {@code ClusterMetadataTemplate} to
- * {@code internal.client.WriteDispatcher}, which numbers it within the session of this
- * process and sends it to the leader. There {@code internal.server.write.GroupCommit}
- * packs the waiting writes into one entry of the Raft log. When a majority has it on
- * disk, {@code internal.state.ClusterStateMachine} applies it on every server, and the
- * leader answers. {@code internal.protocol} describes what a client may conclude from
- * each answer, what follows a lost one, and how to add a command.
+ * Failed cluster operations throw a subclass of
+ * {@link io.submarine.cluster.ClusterException}. A
+ * {@link io.submarine.cluster.NotAppliedException} means that nothing was changed, an
+ * {@link io.submarine.cluster.OutcomeUnknownException} means that the change may have
+ * been applied, and a {@link io.submarine.cluster.ReadFailedException} means that a read
+ * failed.
+ * <h2>Guide to the implementation</h2>
  * <p>
- * <b>An event</b> is a write, too. Applied changes and events form the feed, one sequence
- * by revision ({@code internal.state.RetainedFeed}).
- * {@code internal.server.read.FeedStreams} sends it to the processes, where
- * {@code internal.feed.FeedFollower} hands it to watches, the directory and
- * {@code internal.event.ListenerContainer}, which calls the listener and stores its
- * position.
+ * <b>Writes.</b> {@code ClusterMetadataTemplate} passes a write to
+ * {@code internal.client.WriteDispatcher}, which assigns it a sequence number within the
+ * instance's session and sends it to the Raft leader. On the leader,
+ * {@code internal.server.write.GroupCommit} batches the pending writes into a single Raft
+ * log entry. Once a majority of the servers has stored the log entry on disk,
+ * {@code internal.state.ClusterStateMachine} applies it on every server, and the leader
+ * responds. The {@code internal.protocol} package documents what a client can conclude
+ * from each response, what happens if a response is lost, and how to add a command.
  * <p>
- * <b>Liveness</b>: {@code internal.registration} registers this process under a lease.
- * {@code internal.lease} renews it with heartbeats, which end in the memory of the
- * leader: {@code internal.server.liveness.Leases} decides when a lease ends, and
- * {@code MemberTracker} when a member is suspect. That goes through the Raft log, and
- * {@code internal.discovery} reads it from the feed.
+ * <b>Events and the change feed.</b> Publishing an event is also a write. Applied changes
+ * and events form the change feed, a single sequence ordered by revision
+ * ({@code internal.state.RetainedFeed}). {@code internal.server.read.FeedStreams} streams
+ * the change feed to the instances. On each instance, {@code internal.feed.FeedFollower}
+ * dispatches it to watches, to the member directory and to
+ * {@code internal.event.ListenerContainer}, which invokes an event listener and stores
+ * the listener's position.
  * <p>
- * <b>A lock</b> is a queue of entries under leases. {@code internal.lock.LockQueue} adds
- * one, and reads the feed until the older ones are deleted.
+ * <b>Failure detection.</b> The {@code internal.registration} package registers the
+ * instance as a member under a lease, and {@code internal.lease} renews that lease with
+ * heartbeats. The Raft leader tracks heartbeats in memory only. On the leader,
+ * {@code internal.server.liveness.Leases} decides when a lease expires, and
+ * {@code MemberTracker} decides when a member is suspect. These decisions are replicated
+ * through the Raft log, and {@code internal.discovery} reads them from the change feed.
  * <p>
- * <b>A job</b> is a lock and a stored record: see {@code internal.job}.
+ * <b>Locks.</b> A lock is a queue of entries that are attached to leases. To acquire a
+ * lock, {@code internal.lock.LockQueue} appends an entry and follows the change feed
+ * until all older entries have been deleted.
  * <p>
- * <b>Voters</b>: {@code internal.server.voters} decides which servers vote, from the
- * first start of a cluster to a changed server list, a lost disk or a recovery.
+ * <b>Jobs.</b> A scheduled job combines a lock with a record in the key-value store. See
+ * the {@code internal.job} package.
  * <p>
- * <b>Start and stop</b>: {@code internal.node} creates the parts of a process, and
- * starts, drains and stops them in order.
+ * <b>Raft membership.</b> The {@code internal.server.voters} package decides which
+ * servers vote. This covers bootstrapping a cluster, changes to the server list, the loss
+ * of a disk, and recovery.
  * <p>
- * Every failure is a {@link io.submarine.cluster.ClusterException}. After a
- * {@link io.submarine.cluster.NotAppliedException} nothing has changed, after an
- * {@link io.submarine.cluster.OutcomeUnknownException} the change may have been made, and
- * a {@link io.submarine.cluster.ReadFailedException} comes from a read. Types here are
- * immutable or thread-safe.
+ * <b>Lifecycle.</b> The {@code internal.node} package creates the components of an
+ * instance, and starts, drains and stops them in the required order.
  */
 @NullMarked
 package io.submarine.cluster;

@@ -14,10 +14,11 @@ import org.springframework.web.bind.annotation.RestController;
 import org.springframework.web.server.ResponseStatusException;
 
 /**
- * A distributed lock with fencing. The lock admits one caller for each item. But a caller
- * that pauses for long, as in a garbage collection, loses the lock and may not notice
- * before it writes. So the database keeps the token of the newest holder, and refuses all
- * earlier ones.
+ * Shows a distributed lock with fencing. The lock allows only one request at a time to
+ * update an item. However, an instance that pauses for a long time, for example during
+ * garbage collection, can lose the lock without noticing before it writes. To reject such
+ * a write, each row stores the fencing token of the most recent lock holder, and the
+ * update succeeds only if the request still has that token.
  */
 @SpringBootApplication
 @RestController
@@ -34,23 +35,26 @@ public class StockApplication {
 	int restock(@PathVariable long item, @RequestParam int amount) {
 		long token = ClusterLock.current().orElseThrow().token();
 
-		// Before the read, so that no earlier holder can change what is read.
+		// Store the token before reading the amount, so that a previous lock holder
+		// cannot change the amount after it has been read.
 		this.jdbc.sql("update stock set fence = ? where item = ? and fence < ?").params(token, item, token).update();
 
 		int present = this.jdbc.sql("select amount from stock where item = ?")
 			.param(item)
 			.query(Integer.class)
 			.optional()
-			.orElseThrow(() -> new ResponseStatusException(HttpStatus.NOT_FOUND, "There is no item " + item));
+			.orElseThrow(() -> new ResponseStatusException(HttpStatus.NOT_FOUND, "Item " + item + " not found"));
 
-		// Stands for work that one SQL statement cannot do, such as asking a supplier.
+		// In a real application, this would be work that a single SQL statement cannot
+		// do, such as calling a supplier.
 		int total = Math.addExact(present, amount);
 
 		int updated = this.jdbc.sql("update stock set amount = ? where item = ? and fence = ?")
 			.params(total, item, token)
 			.update();
 		if (updated == 0) {
-			throw new ResponseStatusException(HttpStatus.CONFLICT, "The lock has passed on; nothing was added");
+			throw new ResponseStatusException(HttpStatus.CONFLICT,
+					"The stock was not updated because this request lost its lock. Retry the request.");
 		}
 		return total;
 	}

@@ -11,8 +11,8 @@ import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
 
 /**
- * A scheduled job that runs on one instance, however many there are. If that instance
- * stops or crashes, another one takes over.
+ * Shows a scheduled job that runs on only one instance of the application. If that
+ * instance stops or crashes, another instance takes over the job.
  */
 @SpringBootApplication
 @EnableScheduling
@@ -29,7 +29,7 @@ public class ReportApplication {
 		this.sender = sender;
 	}
 
-	// Without the scheduler attribute, every instance would report.
+	// Without the scheduler attribute, this method would run on every instance.
 	@Scheduled(cron = "${report.cron:*/5 * * * * *}", scheduler = "clusterScheduler")
 	void report() {
 		logger.info("Report from {}, instances running: {}", this.sender, this.members.all().size());

@@ -15,8 +15,10 @@ import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.bind.annotation.RestController;
 
 /**
- * Settings that all instances share. Each instance keeps a copy in memory, which a watch
- * updates. So reading a setting sends no request, and works without a quorum.
+ * Shows how instances can share settings through the key-value store. Each instance keeps
+ * a copy of the settings in memory and updates that copy with a watch. Reading a setting
+ * therefore sends no request to the cluster, and it works even if a majority of the
+ * servers are unavailable.
  */
 @SpringBootApplication
 @RestController
@@ -30,7 +32,7 @@ public class SettingsApplication {
 
 	SettingsApplication(ClusterMetadataTemplate metadata) {
 		this.metadata = metadata;
-		// Delivers the present entries first, then each change.
+		// The watch delivers the existing entries first, and then every later change.
 		metadata.watch(PREFIX, String.class, (change) -> {
 			String name = change.key().substring(PREFIX.length());
 			change.value().ifPresentOrElse((value) -> this.settings.put(name, value), () -> this.settings.remove(name));

@@ -22,7 +22,10 @@ import org.springframework.security.web.SecurityFilterChain;
 
 import jakarta.servlet.DispatcherType;
 
-/** The rules of the profile {@code secured}. */
+/**
+ * Configures HTTP Basic authentication and the authorization rules for the
+ * {@code secured} profile.
+ */
 @Configuration(proxyBeanMethods = false)
 @Profile("secured")
 @EnableConfigurationProperties(AccessProperties.class)
@@ -31,19 +34,22 @@ class AccessConfiguration {
 	@Bean
 	SecurityFilterChain access(HttpSecurity http) {
 		return http.authorizeHttpRequests((requests) -> requests
-			// Asynchronous requests were authorized when they began.
+			// Async and error dispatches continue a request that has already passed
+			// through this filter chain.
 			.dispatcherTypeMatchers(DispatcherType.ASYNC, DispatcherType.ERROR)
 			.permitAll()
 			.requestMatchers(HttpMethod.GET, "/actuator/health/**")
 			.permitAll()
-			// A backup has everything, also events that were addressed to others.
+			// Only operators can download a backup, because it contains all data,
+			// including events that were sent to specific members.
 			.requestMatchers("/actuator/clusterbackup/**")
 			.hasRole(Role.OPERATOR.name())
 			.requestMatchers(HttpMethod.GET, "/actuator/**")
 			.hasRole(Role.READER.name())
 			.requestMatchers("/actuator/**")
 			.hasRole(Role.OPERATOR.name())
-			// The notebook's messages change notes.
+			// The WebSocket handshake is a GET request, but the messages that follow can
+			// change notes.
 			.requestMatchers("/ws")
 			.hasRole(Role.WRITER.name())
 			.requestMatchers(HttpMethod.GET)
@@ -52,8 +58,8 @@ class AccessConfiguration {
 			.hasRole(Role.WRITER.name()))
 			.httpBasic(Customizer.withDefaults())
 			.sessionManagement((sessions) -> sessions.sessionCreationPolicy(SessionCreationPolicy.STATELESS))
-			// ForeignPageFilter rejects pages of other sites, with this profile or
-			// without.
+			// CSRF tokens are not needed, because ForeignPageFilter rejects cross-site
+			// requests in every profile.
 			.csrf(AbstractHttpConfigurer::disable)
 			.build();
 	}

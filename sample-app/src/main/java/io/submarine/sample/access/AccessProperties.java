@@ -5,18 +5,20 @@ import java.util.Map;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 
 /**
- * The users of the sample: one for each role, with the name of the role.
+ * Configuration properties for the users of the {@code secured} profile. There is at most
+ * one user per role, and the user name is the role name in lower case.
  *
- * @param passwords by role, with the name of their encoding, as in
- * {@code {bcrypt}$2a$10$...}; a role without a password has no user
+ * @param passwords the password for each role, prefixed with the ID of its encoder, such
+ * as {@code {bcrypt}$2a$10$...}. No user is created for a role that has no password
  */
 @ConfigurationProperties("sample.access")
 record AccessProperties(Map<Role, String> passwords) {
 
 	AccessProperties {
 		if (passwords == null || passwords.isEmpty()) {
-			throw new IllegalArgumentException("the profile 'secured' needs a password for at least one of the roles"
-					+ " reader, writer and operator, for example sample.access.passwords.writer={bcrypt}...");
+			throw new IllegalArgumentException(
+					"The 'secured' profile requires a password for at least one of the roles reader, writer "
+							+ "and operator. For example, set sample.access.passwords.writer={bcrypt}<hash>.");
 		}
 	}
 

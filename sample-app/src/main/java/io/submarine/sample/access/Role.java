@@ -1,15 +1,24 @@
 package io.submarine.sample.access;
 
-/** The permissions of a user. Each role includes the permissions of those before it. */
+/**
+ * The roles that a user can have. Each role includes the permissions of the roles
+ * declared before it.
+ */
 enum Role {
 
-	/** Read stored data, the members and the status of the cluster. */
+	/**
+	 * Can read stored data, the list of members and the cluster status.
+	 */
 	READER,
 
-	/** Change stored data, run notes, publish events. */
+	/**
+	 * Can also change stored data, run notes and publish events.
+	 */
 	WRITER,
 
-	/** Operate the cluster: backups, and the write operations of the Actuator. */
+	/**
+	 * Can also download backups and invoke the write operations of Actuator endpoints.
+	 */
 	OPERATOR
 
 }

@@ -1,7 +1,7 @@
 /**
- * Access control with the Spring profile {@code secured}: readers, writers and operators,
- * by HTTP Basic. Without the profile, the sample has no login and should only be used on
- * the local machine.
+ * Access control for the {@code secured} Spring profile, which authenticates readers,
+ * writers and operators with HTTP Basic. Without this profile, the sample has no
+ * authentication and should be used only on the local machine.
  */
 @NullMarked
 package io.submarine.sample.access;

@@ -13,7 +13,8 @@ import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RestController;
 
 /**
- * Returns the cluster as this process sees it. Also works without a quorum.
+ * REST controller that returns this instance's local view of the cluster. It responds
+ * even if the cluster has no quorum.
  */
 @RestController
 class ClusterController {
@@ -23,7 +24,9 @@ class ClusterController {
 		return ViewJson.of(cluster.view());
 	}
 
-	/** A {@link ClusterView} as JSON. */
+	/**
+	 * The JSON representation of a {@link ClusterView}.
+	 */
 	record ViewJson(String cluster, String self, ClusterRole role, ClusterStatus status, @Nullable String leader,
 			long term, long revision, long appliedIndex, List<String> peers, long stalenessMillis,
 			@Nullable String detail) {

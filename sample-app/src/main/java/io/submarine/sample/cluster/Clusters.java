@@ -11,7 +11,8 @@ import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.stereotype.Component;
 
 /**
- * The clusters of this process: the submarine cluster, the workbench cluster, or both.
+ * Provides access by name to the clusters that this instance belongs to, which are
+ * {@code submarine-server}, {@code workbench-server} or both.
  */
 @Component
 public class Clusters {
@@ -23,25 +24,26 @@ public class Clusters {
 	}
 
 	/**
-	 * The cluster for calls that do not name one.
-	 * @return the submarine cluster, or the only one
+	 * Returns the cluster to use for requests that do not specify one.
+	 * @return the {@code submarine-server} cluster, or the only cluster if there is just
+	 * one
 	 */
 	public Cluster primary() {
 		return this.byName.values().iterator().next();
 	}
 
 	/**
-	 * Finds a cluster.
-	 * @param name its name
-	 * @return the cluster, if this process is in it
+	 * Returns the cluster with the given name.
+	 * @param name the cluster name
+	 * @return the cluster, or {@code null} if this instance does not belong to it
 	 */
 	public @Nullable Cluster find(String name) {
 		return this.byName.get(name);
 	}
 
 	/**
-	 * The clusters this process is in.
-	 * @return their names, the primary's first
+	 * Returns the names of the clusters that this instance belongs to.
+	 * @return the cluster names, starting with the primary cluster
 	 */
 	public Set<String> names() {
 		return this.byName.keySet();

@@ -1,5 +1,6 @@
 /**
- * The clusters of this process and their status.
+ * Provides access to the clusters that this instance belongs to, and reports their status
+ * over REST.
  */
 @NullMarked
 package io.submarine.sample.cluster;

@@ -15,10 +15,15 @@ import tools.jackson.databind.DeserializationContext;
 import tools.jackson.databind.ValueDeserializer;
 import tools.jackson.databind.annotation.JsonDeserialize;
 
-/** Events for demonstrations. The payload is any JSON. */
+/**
+ * Event types for trying out the events API. Each type accepts any JSON value as its
+ * payload.
+ */
 final class DemoEvents {
 
-	/** Creates the events, by the names of their types. */
+	/**
+	 * The factory function for each demo event, keyed by event type name.
+	 */
 	static final Map<String, Function<RawJson, Object>> BY_TYPE = Map.of("message", Message::new, "notice", Notice::new,
 			"demo", Demo::new, "test", Test::new);
 
@@ -50,7 +55,9 @@ final class DemoEvents {
 	}
 
 	/**
-	 * A delegating constructor would get an object without its beginning, and never null.
+	 * Deserializes a demo event from any JSON value. A delegating {@code @JsonCreator} is
+	 * not sufficient, because Jackson would consume the opening token of a JSON object
+	 * before delegating, and would never call the creator for JSON {@code null}.
 	 */
 	static final class Reader extends ValueDeserializer<Object> {
 

@@ -8,10 +8,12 @@ import io.submarine.sample.web.RawJson;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An event as JSON.
+ * The JSON representation of a cluster event.
  *
- * @param target the member that it is addressed to; null for all
- * @param payload the payload as it was sent; null if it is not JSON
+ * @param target the ID of the member that the event was sent to, or {@code null} for a
+ * broadcast
+ * @param payload the payload exactly as it was published, or {@code null} if it is not
+ * valid JSON
  */
 record EventJson(String id, String type, String origin, @JsonInclude @Nullable String target, long revision,
 		Instant time, @JsonInclude @Nullable RawJson payload) {

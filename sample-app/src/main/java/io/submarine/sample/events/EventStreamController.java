@@ -17,8 +17,9 @@ import org.springframework.web.bind.annotation.RestController;
 import org.springframework.web.servlet.mvc.method.annotation.SseEmitter;
 
 /**
- * All events of the cluster, for any member, as server-sent events whose ids are
- * revisions. The payloads are passed on unchanged, without creating objects.
+ * REST controller that streams all cluster events as server-sent events, including events
+ * that were sent to other members. The ID of each server-sent event is the revision of
+ * the cluster event. Payloads are forwarded unchanged, without being deserialized.
  */
 @RestController
 class EventStreamController {
@@ -52,7 +53,8 @@ class EventStreamController {
 
 		@Override
 		public void onError(Throwable error) {
-			// The client resumes after the last event it received, on any server.
+			// Closing the stream makes the HTTP client reconnect. It can resume after
+			// the last event that it received, on any server.
 			this.stream.close();
 		}
 

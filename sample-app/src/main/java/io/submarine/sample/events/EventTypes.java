@@ -24,14 +24,18 @@ import org.springframework.util.ClassUtils;
 import org.springframework.util.function.SingletonSupplier;
 
 /**
- * Creates events from the JSON of clients: types of the application and the library.
+ * Converts JSON request bodies to event objects. It supports the event types declared by
+ * this application and three of the library's event types.
  */
 @Component
 class EventTypes {
 
 	private final JsonMapper mapper;
 
-	/** The classes of payloads by the names of their types, found when first needed. */
+	/**
+	 * The payload classes, keyed by event type name. The classpath is scanned on first
+	 * use.
+	 */
 	private final SingletonSupplier<Map<String, Class<?>>> types = SingletonSupplier.of(EventTypes::find);
 
 	EventTypes(JsonMapper mapper) {
@@ -52,31 +56,33 @@ class EventTypes {
 	}
 
 	/**
-	 * Creates an event.
-	 * @param type the name of its type
-	 * @param body its payload
-	 * @return the event
-	 * @throws BadRequestException if there is no such type, or the body does not match it
+	 * Converts a request body to an event of the given type.
+	 * @param type the event type name
+	 * @param body the event payload
+	 * @return the event object
+	 * @throws BadRequestException if the type is not registered or the body does not
+	 * match the type
 	 */
 	Object read(String type, RawJson body) {
 		Map<String, Class<?>> known = this.types.obtain();
 		Class<?> payload = known.get(type);
 		if (payload == null) {
-			throw new BadRequestException(
-					"event type '%s' is not registered here, only %s".formatted(type, known.keySet()), null);
+			throw new BadRequestException("The event type '%s' is not registered. The registered types are %s."
+				.formatted(type, known.keySet()), null);
 		}
 		try {
 			Function<RawJson, Object> demo = DemoEvents.BY_TYPE.get(type);
 			@Nullable Object event = (demo != null) ? demo.apply(this.mapper.readValue(body.text(), RawJson.class))
 					: this.mapper.readValue(body.text(), payload);
 			if (event == null) {
-				throw new BadRequestException("The body is null, not an event of type '%s'".formatted(type), null);
+				throw new BadRequestException(
+						"The request body must be an event of type '%s', but was null".formatted(type), null);
 			}
 			return event;
 		}
 		catch (JacksonException ex) {
-			throw new BadRequestException(
-					"The body is not an event of type '%s': %s".formatted(type, ex.getOriginalMessage()), ex);
+			throw new BadRequestException("The request body is not a valid event of type '%s'. Cause: %s"
+				.formatted(type, ex.getOriginalMessage()), ex);
 		}
 	}
 

@@ -11,7 +11,10 @@ import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.bind.annotation.ResponseStatus;
 import org.springframework.web.bind.annotation.RestController;
 
-/** Publishes events. */
+/**
+ * REST controller that publishes an event, either to all members or to the member named
+ * by the {@code target} parameter.
+ */
 @RestController
 class EventsController {
 

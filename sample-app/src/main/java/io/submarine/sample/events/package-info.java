@@ -1,4 +1,6 @@
-/** Publishes events over REST and streams them to clients. */
+/**
+ * REST API for publishing cluster events and for receiving them as server-sent events.
+ */
 @NullMarked
 package io.submarine.sample.events;
 

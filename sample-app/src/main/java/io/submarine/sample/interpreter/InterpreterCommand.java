@@ -24,20 +24,26 @@ import org.springframework.stereotype.Component;
 import org.springframework.util.StringUtils;
 
 /**
- * The command that starts an interpreter: the configured program and the addresses of the
- * cluster. A request for a start only determines the id of the group.
+ * Builds the command line that launches an interpreter process. The program and the
+ * cluster addresses come from this server's own configuration. A start request can choose
+ * only the interpreter group, so another member cannot make this server run a different
+ * program.
  */
 @Component
 class InterpreterCommand {
 
 	/**
-	 * Settings of this server that an interpreter needs: authentication and users.
-	 * Secrets are not passed as arguments, which all users of the machine can read.
+	 * Prefixes of the properties that an interpreter inherits from this server, such as
+	 * security settings and user passwords. They are passed in an environment variable,
+	 * because every user of the machine can read command-line arguments.
 	 */
 	private static final List<String> SHARED = List.of("submarine.cluster.security.", "workbench.cluster.security.",
 			"submarine.cluster.environment", "workbench.cluster.environment", "sample.access.", "spring.ssl.");
 
-	/** Options of this JVM without which an interpreter might not find the servers. */
+	/**
+	 * System properties that affect DNS resolution. They are passed on to the
+	 * interpreter, which might otherwise be unable to find the servers.
+	 */
 	private static final List<String> NAME_LOOK_UP = List.of("jdk.net.hosts.file", "sun.net.inetaddr.ttl");
 
 	private static final String JSON = "SPRING_APPLICATION_JSON";
@@ -79,7 +85,11 @@ class InterpreterCommand {
 		return json.toString();
 	}
 
-	/** A DNS name is passed on as it is, because the voters under it come and go. */
+	/**
+	 * Returns the server addresses to pass to the interpreter. With DNS discovery, this
+	 * is the configured {@code dns:} name instead of the current addresses, because the
+	 * set of servers changes over time.
+	 */
 	private String addresses(String property, Cluster cluster) {
 		List<String> configured = Binder.get(this.environment)
 			.bind(property, Bindable.listOf(String.class))
@@ -90,12 +100,17 @@ class InterpreterCommand {
 		return cluster.view().peers().stream().map(ServerAddress::toString).collect(Collectors.joining(","));
 	}
 
-	/** This JVM and jar, or classes when it runs without one. */
+	/**
+	 * Returns the default command, which runs this application with the same Java
+	 * installation and the same jar. If the application is not running from a jar, the
+	 * command uses the current classpath.
+	 */
 	private List<String> standard() {
 		List<String> command = new ArrayList<>(
 				List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-Xmx256m",
-						// It starts in half the time, and the code of notes runs
-						// elsewhere.
+						// These options halve the startup time. Peak performance does
+						// not matter, because the code of notes runs in a separate
+						// process.
 						"-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"));
 		NAME_LOOK_UP.stream()
 			.filter((name) -> System.getProperty(name) != null)

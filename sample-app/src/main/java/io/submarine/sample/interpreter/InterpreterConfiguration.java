@@ -4,7 +4,10 @@ import org.springframework.boot.context.properties.EnableConfigurationProperties
 import org.springframework.context.annotation.Configuration;
 import org.springframework.scheduling.annotation.EnableScheduling;
 
-/** Configuration of the interpreters. */
+/**
+ * Enables the {@code sample.interpreter} properties and Spring's support for scheduled
+ * methods.
+ */
 @Configuration(proxyBeanMethods = false)
 @EnableConfigurationProperties(InterpreterSettings.class)
 @EnableScheduling

@@ -5,11 +5,12 @@ import io.submarine.cluster.workbench.InterpreterStart;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The location of an interpreter.
+ * Describes where an interpreter runs and whether it has finished starting.
  *
- * @param groupId its group
- * @param server the server that started it; {@code null} if it was started by hand
- * @param state {@code STARTING}, or {@code UP}
+ * @param groupId the interpreter group
+ * @param server the server that launched the interpreter, or {@code null} if the
+ * interpreter was started manually or the server is unknown
+ * @param state {@code STARTING} or {@code UP}
  */
 record InterpreterPlace(String groupId, @JsonInclude @Nullable String server, String state) {
 

@@ -17,8 +17,9 @@ import org.springframework.context.SmartLifecycle;
 import org.springframework.stereotype.Component;
 
 /**
- * The interpreters that this server has started. They are stopped with this server. If
- * this server crashes, the interpreters and their runs continue.
+ * Manages the interpreter processes that this server has launched. A graceful shutdown of
+ * this server stops them. If this server crashes, they keep running and their runs
+ * continue.
  */
 @Component
 class InterpreterProcesses implements SmartLifecycle {
@@ -31,7 +32,9 @@ class InterpreterProcesses implements SmartLifecycle {
 
 	private final InterpreterSettings settings;
 
-	/** By the id of their start. */
+	/**
+	 * The running processes, keyed by the ID of the start attempt that launched them.
+	 */
 	private final Map<String, Process> processes = new ConcurrentHashMap<>();
 
 	private boolean running;
@@ -42,12 +45,13 @@ class InterpreterProcesses implements SmartLifecycle {
 	}
 
 	/**
-	 * Starts the process of an attempt, at most once.
-	 * @return its id
+	 * Launches the interpreter process for a start attempt, unless the process for that
+	 * attempt is already running.
+	 * @return the operating system's process ID
 	 */
 	synchronized long start(Cluster cluster, InterpreterStart start) throws IOException {
 		if (!this.running) {
-			throw new IOException("it is being stopped");
+			throw new IOException("The server is shutting down");
 		}
 		Process present = this.processes.get(start.id());
 		if (present != null) {
@@ -60,17 +64,20 @@ class InterpreterProcesses implements SmartLifecycle {
 			.start();
 		started.getOutputStream().close();
 		this.processes.put(start.id(), started);
-		log.info("Started interpreter '{}' as process {}; its output is in {}", start.groupId(), started.pid(),
-				logFile);
+		log.info("Started interpreter '{}' with process ID {}. Its output is written to {}", start.groupId(),
+				started.pid(), logFile);
 		var unused = started.onExit().thenAccept((ended) -> {
 			this.processes.remove(start.id());
-			log.info("Interpreter '{}', process {}, exited with code {}", start.groupId(), ended.pid(),
+			log.info("Interpreter '{}' (process ID {}) exited with code {}", start.groupId(), ended.pid(),
 					ended.exitValue());
 		});
 		return started.pid();
 	}
 
-	/** Keeps the output of the previous process of the group in a second file. */
+	/**
+	 * Returns the log file for an interpreter group. If the group's previous process left
+	 * a log file, that file is first renamed to {@code .log.old}.
+	 */
 	private Path logFile(String groupId) throws IOException {
 		String name = groupId.replaceAll("[^A-Za-z0-9_-]", "_");
 		Files.createDirectories(this.settings.logs());

@@ -9,21 +9,24 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.util.unit.DataSize;
 
 /**
- * How interpreters are started, and their limits.
+ * Configuration properties for launching interpreters and limiting their runs.
  *
- * @param defaultGroup group that runs paragraphs that name none
- * @param command program and first arguments of the process of an interpreter. By default
- * the JVM and jar of this server, with the profile "interpreter"
- * @param arguments more arguments of that process, such as properties that it needs in
- * addition to the addresses of the cluster
- * @param logs directory for the output of interpreters
- * @param startLimit maximum time until a started process is a member
- * @param silenceLimit time without an answer of any server after which a process that a
- * server started exits
- * @param runLimit maximum duration of a run
- * @param maxOutput maximum size of a run's stored output, as bytes of JSON
- * @param javaOptions options of the JVM that runs the Java of paragraphs
- * @param python program that runs Python
+ * @param defaultGroup the interpreter group for paragraphs that do not specify a group
+ * @param command the program and initial arguments that launch an interpreter. By
+ * default, this server's own Java installation and jar are run with the "interpreter"
+ * profile
+ * @param arguments additional arguments for the interpreter process, such as properties
+ * that it needs besides the cluster addresses
+ * @param logs the directory for the log files of interpreters
+ * @param startLimit how long to wait for a launched interpreter to register as a member
+ * before another server is tried
+ * @param silenceLimit how long an interpreter that was launched by a server keeps running
+ * when it cannot reach any server
+ * @param runLimit the maximum duration of a run
+ * @param maxOutput the maximum size of a run's stored output, measured after JSON
+ * encoding
+ * @param javaOptions options for the JVM that runs Java paragraphs
+ * @param python the executable that runs Python paragraphs
  */
 @ConfigurationProperties("sample.interpreter")
 record InterpreterSettings(@DefaultValue("interpreter-1") String defaultGroup, @DefaultValue List<String> command,

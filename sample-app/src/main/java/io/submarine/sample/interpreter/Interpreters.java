@@ -31,8 +31,9 @@ import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.stereotype.Component;
 
 /**
- * Starts and stops interpreters in the whole cluster. To start one, it sends an event to
- * the least loaded server.
+ * Starts and stops interpreters anywhere in the cluster. To start an interpreter, this
+ * class sends a {@link StartInterpreter} event to the least loaded server, which launches
+ * the process.
  */
 @Component
 class Interpreters implements SmartInitializingSingleton, DisposableBean {
@@ -51,7 +52,10 @@ class Interpreters implements SmartInitializingSingleton, DisposableBean {
 		return thread;
 	});
 
-	/** Callers that wait for the result of a launch, by the id of the start. */
+	/**
+	 * The launch requests that are waiting for a server's reply, keyed by the ID of the
+	 * start attempt.
+	 */
 	private final Map<String, CompletableFuture<StartAnswer>> launched = new ConcurrentHashMap<>();
 
 	private final ObjectProvider<Cluster> clusters;
@@ -70,9 +74,11 @@ class Interpreters implements SmartInitializingSingleton, DisposableBean {
 	}
 
 	/**
-	 * Starts an interpreter for a group if it has none. If no server can start one, the
-	 * waiting runs of the group fail with the reason.
-	 * @return completes with the location as soon as the process runs or is being started
+	 * Starts an interpreter for the given group, unless the group already has one. If no
+	 * server can launch an interpreter, the group's waiting runs fail with a message that
+	 * gives the reason.
+	 * @return a future that completes with the interpreter's location as soon as the
+	 * interpreter is known to be running or starting
 	 */
 	CompletableFuture<InterpreterPlace> start(Cluster cluster, String groupId) {
 		CompletableFuture<InterpreterPlace> place = new CompletableFuture<>();
@@ -89,8 +95,9 @@ class Interpreters implements SmartInitializingSingleton, DisposableBean {
 			}
 			catch (RuntimeException ex) {
 				place.completeExceptionally(ex);
-				log.warn("No interpreter for group '{}'", groupId, ex);
-				// If this server is stopping, another one continues.
+				log.warn("Failed to start an interpreter for group '{}'", groupId, ex);
+				// Do not fail the waiting runs if this server is shutting down, because
+				// another server will start an interpreter for them.
 				if (launched.get() && !this.threads.isShutdown()) {
 					giveUp(cluster, groupId, ex);
 				}
@@ -99,13 +106,18 @@ class Interpreters implements SmartInitializingSingleton, DisposableBean {
 		return place;
 	}
 
-	/** As {@link #start}, without waiting. */
+	/**
+	 * Calls {@link #start} and ignores the result.
+	 */
 	void ensure(Cluster cluster, String groupId) {
 		var unused = start(cluster, groupId);
 	}
 
-	/** Starts an interpreter for a run that waits, if there is none. */
-	void attend(Cluster cluster, String noteId, String paragraphId) {
+	/**
+	 * Checks in the background whether the given paragraph has a waiting run and, if so,
+	 * ensures that the run's group has an interpreter.
+	 */
+	void ensureForWaitingRun(Cluster cluster, String noteId, String paragraphId) {
 		this.threads.execute(() -> {
 			try {
 				new Runs(cluster).find(noteId, paragraphId)
@@ -114,7 +126,8 @@ class Interpreters implements SmartInitializingSingleton, DisposableBean {
 					.ifPresent((run) -> ensure(cluster, run.groupId()));
 			}
 			catch (ClusterException ex) {
-				log.warn("Paragraph '{}' may have to wait for the next start of an interpreter", paragraphId, ex);
+				log.warn("Failed to check whether paragraph '{}' needs an interpreter. Its run may be delayed "
+						+ "until the next periodic check starts one.", paragraphId, ex);
 			}
 		});
 	}
@@ -123,7 +136,8 @@ class Interpreters implements SmartInitializingSingleton, DisposableBean {
 		return this.starters.stream()
 			.filter((starter) -> starter.cluster().equals(cluster.name()))
 			.findFirst()
-			.orElseThrow(() -> new IllegalStateException("no interpreters in cluster " + cluster.name()));
+			.orElseThrow(() -> new IllegalStateException(
+					"No InterpreterStarter bean is available for cluster '" + cluster.name() + "'"));
 	}
 
 	private void launch(Cluster cluster, InterpreterStart start) throws Exception {
@@ -134,11 +148,13 @@ class Interpreters implements SmartInitializingSingleton, DisposableBean {
 			cluster.events().send(start.server(), new StartInterpreter(start.groupId(), start.id()));
 			String problem = answer.get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS).problem();
 			if (problem != null) {
-				throw new IllegalStateException("server %s: %s".formatted(start.server(), problem));
+				throw new IllegalStateException(
+						"Server %s did not launch the interpreter. %s".formatted(start.server(), problem));
 			}
 		}
 		catch (TimeoutException ex) {
-			throw new IllegalStateException("server %s does not answer".formatted(start.server()), ex);
+			throw new IllegalStateException("Server %s did not respond to the launch request within %s seconds"
+				.formatted(start.server(), LAUNCH_LIMIT.toSeconds()), ex);
 		}
 		finally {
 			this.launched.remove(start.id());
@@ -175,19 +191,23 @@ class Interpreters implements SmartInitializingSingleton, DisposableBean {
 				.stream()
 				.filter((run) -> run.value().isWaiting() && run.value().groupId().equals(groupId))
 				.forEach((run) -> runs.end(run, ParagraphStatus.ERROR,
-						"No interpreter could be started: %s\n".formatted(reason.getMessage())));
+						"No interpreter could be started. Cause: %s\n".formatted(reason.getMessage())));
 		}
 		catch (ClusterException ex) {
-			log.debug("The runs of group '{}' keep waiting: another start will be tried", groupId, ex);
+			log.debug("Could not mark the waiting runs of group '{}' as failed. They keep waiting, and "
+					+ "starting an interpreter will be retried.", groupId, ex);
 		}
 	}
 
-	/** Asks an interpreter to stop, on any server. */
+	/**
+	 * Sends a shutdown request to the interpreter of the given group, regardless of which
+	 * server launched it.
+	 */
 	void stop(Cluster cluster, String groupId) {
 		if (InterpreterMeta.find(cluster.members(), groupId).isEmpty()) {
-			throw new NotFoundException("There is no interpreter '%s'".formatted(groupId));
+			throw new NotFoundException("Interpreter '%s' is not running".formatted(groupId));
 		}
-		cluster.events().send(groupId, new ShutdownRequest("stopped by a user"));
+		cluster.events().send(groupId, new ShutdownRequest("A user stopped the interpreter"));
 	}
 
 	@Override

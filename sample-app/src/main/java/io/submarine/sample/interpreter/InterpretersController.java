@@ -15,7 +15,9 @@ import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestMapping;
 import org.springframework.web.bind.annotation.RestController;
 
-/** Starts and stops interpreters. */
+/**
+ * REST controller that starts and stops interpreters.
+ */
 @RestController
 @RequestMapping("/api/interpreters")
 class InterpretersController {
@@ -26,13 +28,18 @@ class InterpretersController {
 		this.interpreters = interpreters;
 	}
 
-	/** Answers 202 while the process starts, 200 if the group has one. */
+	/**
+	 * Starts an interpreter for a group. Responds with status 202 if the interpreter is
+	 * starting, or with status 200 if the group already has a running interpreter.
+	 */
 	@PostMapping
 	CompletableFuture<ResponseEntity<InterpreterPlace>> start(RawJson body, Cluster cluster) {
 		String groupId = JsonBody.read(body, Wanted.class).groupId();
 		if (groupId == null || !groupId.matches("[A-Za-z0-9_-]{1,64}")) {
 			throw new BadRequestException(
-					"'%s' is not a groupId: use at most 64 letters, digits, '-' and '_'".formatted(groupId), null);
+					"'%s' is not a valid groupId. It must consist of 1 to 64 letters, digits, '-' or '_'."
+						.formatted(groupId),
+					null);
 		}
 		return this.interpreters.start(cluster, groupId)
 			.thenApply((place) -> ResponseEntity.status(place.state().equals("STARTING") ? 202 : 200).body(place));
@@ -45,9 +52,9 @@ class InterpretersController {
 	}
 
 	/**
-	 * The interpreter to start.
+	 * The request body for starting an interpreter.
 	 *
-	 * @param groupId the group
+	 * @param groupId the interpreter group to start
 	 */
 	record Wanted(@Nullable String groupId) {
 

@@ -1,6 +1,8 @@
 package io.submarine.sample.interpreter;
 
-/** The languages of paragraphs. */
+/**
+ * The programming languages in which a paragraph can be written.
+ */
 enum Language {
 
 	JAVA, PYTHON

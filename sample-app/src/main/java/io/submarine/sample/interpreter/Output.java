@@ -3,8 +3,8 @@ package io.submarine.sample.interpreter;
 import java.util.Locale;
 
 /**
- * The output of a run. If it is too long, only the beginning and the end are kept.
- * Thread-safe.
+ * Collects the output of a run. If the output exceeds the size limit, the middle is
+ * dropped and only the beginning and the end are kept. This class is thread-safe.
  */
 final class Output {
 
@@ -25,8 +25,9 @@ final class Output {
 	private long appended;
 
 	/**
-	 * Creates an empty output.
-	 * @param size the maximum size of the text as bytes of JSON, without the mark
+	 * Creates an empty output buffer.
+	 * @param size the maximum size of the text in bytes after JSON encoding, not counting
+	 * the marker that indicates truncation
 	 */
 	Output(long size) {
 		this.headSize = size - size / 4;
@@ -59,17 +60,24 @@ final class Output {
 		this.dropped += drop;
 	}
 
-	/** The number of characters appended so far. It shows whether there is new output. */
+	/**
+	 * Returns the total number of characters appended so far, including dropped
+	 * characters. Callers compare this count to detect new output.
+	 */
 	synchronized long appended() {
 		return this.appended;
 	}
 
 	synchronized String text() {
 		return (this.dropped == 0) ? this.head.toString() + this.tail : String.format(Locale.ROOT,
-				"%s\n[... %,d characters left out ...]\n%s", this.head, this.dropped, this.tail);
+				"%s\n[... %,d characters omitted ...]\n%s", this.head, this.dropped, this.tail);
 	}
 
-	/** Of a surrogate, half of what a pair needs at most. */
+	/**
+	 * Returns the number of bytes that a character occupies in a UTF-8 JSON string,
+	 * including escaping. Each half of a surrogate pair is counted as three bytes, which
+	 * is an upper estimate.
+	 */
 	private static int size(char one) {
 		if (one < ' ') {
 			return (one == '\n' || one == '\t' || one == '\r') ? 2 : 6;

@@ -9,12 +9,14 @@ import io.submarine.sample.web.BadRequestException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The code of a paragraph. Its text may begin with {@code %language} or
- * {@code %group.language}.
+ * The parsed text of a paragraph. The text can start with a directive of the form
+ * {@code %language} or {@code %group.language}. Without a directive, the text is Java
+ * code for the default group.
  *
- * @param groupId the interpreter group that runs it; {@code null} for the default group
+ * @param groupId the interpreter group that should run the code, or {@code null} for the
+ * default group
  * @param language the language of the code
- * @param code the text after that
+ * @param code the paragraph text without the directive
  */
 record ParagraphCode(@Nullable String groupId, Language language, String code) {
 
@@ -30,11 +32,14 @@ record ParagraphCode(@Nullable String groupId, Language language, String code) {
 		}
 		Language language = NAMES.get(first.group(2).toLowerCase(Locale.ROOT));
 		if (language == null) {
-			throw new BadRequestException(("There is no interpreter '%s': begin with %%java, %%python, or the group as "
-					+ "well, as in %%interpreter-2.python")
-				.formatted(first.group(2)), null);
+			throw new BadRequestException(
+					("The language '%s' is not supported. Start the paragraph with %%java or %%python, or "
+							+ "include an interpreter group, as in %%interpreter-2.python.")
+						.formatted(first.group(2)),
+					null);
 		}
-		// Lines keep their numbers.
+		// Keep the line breaks before the directive, so that line numbers in error
+		// messages match the paragraph.
 		String before = text.substring(0, first.end()).replaceAll("[^\\n]", "");
 		return new ParagraphCode(first.group(1), language, before + text.substring(first.end()));
 	}

@@ -15,9 +15,12 @@ import io.submarine.sample.note.ParagraphStatus;
 import org.springframework.stereotype.Component;
 
 /**
- * Runs paragraphs of notes. The status and output of a run are stored in the note, which
- * publishes events. Thread-safe. Methods block for some round trips, but not for the run,
- * and throw the exceptions of the cluster.
+ * Requests and cancels paragraph runs. The status and output of a run are stored in the
+ * paragraph, and each update publishes a note event.
+ * <p>
+ * This class is thread-safe. Its methods block for a few round trips to the cluster, but
+ * do not wait for the run to finish. Cluster failures are thrown as a
+ * {@link io.submarine.cluster.ClusterException}.
  */
 @Component
 public class ParagraphRuns {
@@ -32,22 +35,23 @@ public class ParagraphRuns {
 	}
 
 	/**
-	 * Requests a run of a paragraph with its present text. Does nothing if a run is
-	 * already requested or in progress.
-	 * @param cluster the cluster of the note
-	 * @param noteId the note
-	 * @param paragraphId the paragraph
-	 * @throws io.submarine.sample.web.NotFoundException if there is no such paragraph
-	 * @throws io.submarine.sample.web.BadRequestException if it names an unknown
-	 * interpreter
+	 * Requests a run of the paragraph's current text. Does nothing if the paragraph
+	 * already has a run that is waiting or in progress.
+	 * @param cluster the cluster that stores the note
+	 * @param noteId the note ID
+	 * @param paragraphId the paragraph ID
+	 * @throws io.submarine.sample.web.NotFoundException if the paragraph does not exist
+	 * @throws io.submarine.sample.web.BadRequestException if the paragraph specifies an
+	 * unsupported language
 	 */
 	public void run(Cluster cluster, String noteId, String paragraphId) {
 		try {
 			new Runs(cluster).request(noteId, paragraphId, (paragraph) -> toRun(noteId, paragraph));
 		}
 		finally {
-			// Also if the outcome of the request is unknown.
-			this.interpreters.attend(cluster, noteId, paragraphId);
+			// Check for a waiting run even after an exception, because a request with an
+			// unknown outcome may have been stored.
+			this.interpreters.ensureForWaitingRun(cluster, noteId, paragraphId);
 		}
 	}
 
@@ -59,18 +63,20 @@ public class ParagraphRuns {
 	}
 
 	/**
-	 * Cancels the run of a paragraph, if there is one. A waiting run ends at once, any
-	 * other is ended by its interpreter.
-	 * @param cluster the cluster of the note
-	 * @param noteId the note
-	 * @param paragraphId the paragraph
+	 * Cancels the paragraph's run, if it has one. A waiting run is canceled immediately.
+	 * For a run in progress, this method sends an event that asks the interpreter to
+	 * cancel the run.
+	 * @param cluster the cluster that stores the note
+	 * @param noteId the note ID
+	 * @param paragraphId the paragraph ID
 	 */
 	public void cancel(Cluster cluster, String noteId, String paragraphId) {
 		Runs runs = new Runs(cluster);
 		Optional<MetadataEntry<Run>> found = runs.find(noteId, paragraphId);
 		if (found.isPresent() && found.get().value().isWaiting()) {
 			runs.end(found.get(), ParagraphStatus.ABORT, null);
-			// Unless its interpreter has taken it meanwhile, there is none now.
+			// Read the run again. It still exists if an interpreter claimed it before it
+			// could be canceled.
 			found = readAfterChange(paragraphId, () -> runs.find(noteId, paragraphId));
 		}
 		found.ifPresent((run) -> {
@@ -78,7 +84,8 @@ public class ParagraphRuns {
 				cluster.events().send(run.value().groupId(), new RunCancelled(noteId, paragraphId, run.modRevision()));
 			}
 			catch (NotAppliedException ex) {
-				// The interpreter has left, and its runs are ended for that reason.
+				// MEMBER_NOT_FOUND means that the interpreter has left the cluster. That
+				// can be ignored, because RunKeeper ends the runs of such interpreters.
 				if (ex.reason() != Reason.MEMBER_NOT_FOUND) {
 					throw ex;
 				}
@@ -86,15 +93,21 @@ public class ParagraphRuns {
 		});
 	}
 
-	/** A failed read would be reported as a request that has changed nothing. */
+	/**
+	 * Performs a read that follows a write, and converts a read failure to an
+	 * {@link OutcomeUnknownException}. Otherwise the error response would report
+	 * {@code NOT_APPLIED}, even though the write may have been applied.
+	 */
 	static <T> T readAfterChange(String paragraphId, Supplier<T> read) {
 		try {
 			return read.get();
 		}
 		catch (ReadFailedException ex) {
 			throw new OutcomeUnknownException(
-					"The run of paragraph '%s' may have changed, but cannot be read now".formatted(paragraphId), null,
-					ex);
+					("The request to run or cancel paragraph '%s' may have been applied, but the paragraph's "
+							+ "current state could not be read")
+						.formatted(paragraphId),
+					null, ex);
 		}
 	}
 

@@ -3,14 +3,16 @@ package io.submarine.sample.interpreter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A run that is requested or in progress.
+ * The stored record of a paragraph run that is waiting or in progress. The record is
+ * deleted when the run ends.
  *
- * @param noteId the note
- * @param paragraphId its paragraph
- * @param groupId the interpreter group that runs it
+ * @param noteId the note ID
+ * @param paragraphId the paragraph ID
+ * @param groupId the interpreter group that executes the run
  * @param language the language of the code
- * @param code the code at the time of the request
- * @param takenBy the process that runs it; {@code null} while it waits
+ * @param code the paragraph's code at the time the run was requested
+ * @param takenBy the unique ID of the interpreter process that has claimed the run, or
+ * {@code null} while the run is waiting
  */
 record Run(String noteId, String paragraphId, String groupId, Language language, String code,
 		@Nullable String takenBy) {

@@ -14,7 +14,10 @@ import org.springframework.web.bind.annotation.RequestMapping;
 import org.springframework.web.bind.annotation.ResponseStatus;
 import org.springframework.web.bind.annotation.RestController;
 
-/** Runs over REST. The response is the present note, not the result of the run. */
+/**
+ * REST controller that requests and cancels paragraph runs. The response contains the
+ * current state of the note and does not wait for the run to finish.
+ */
 @RestController
 @RequestMapping("/api/notes/{id}/run/{paragraphId}")
 class RunController {

@@ -19,8 +19,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One run of a paragraph. Its output is stored periodically, less often as the run gets
- * longer. If the code does not react to an interrupt, its process is ended.
+ * Executes one run of a paragraph. The output is stored in the paragraph periodically, at
+ * intervals that grow as the run continues. To stop a run, this class interrupts the
+ * code. If the code does not stop within {@link #WAIT_LIMIT}, the process that runs the
+ * code is killed.
  */
 final class RunExecution {
 
@@ -68,7 +70,10 @@ final class RunExecution {
 		return event.revision() == this.run.modRevision();
 	}
 
-	/** Runs the code to its end, on this thread. */
+	/**
+	 * Runs the code and blocks the calling thread until the code has finished or has been
+	 * stopped.
+	 */
 	void run() {
 		showAfter(FIRST_STEP_MILLIS);
 		ScheduledFuture<?> limit = this.timer.schedule(() -> stop(End.BY_LIMIT), this.settings.runLimit().toMillis(),
@@ -110,7 +115,9 @@ final class RunExecution {
 			var unused = this.timer.schedule(() -> show(millis), millis, TimeUnit.MILLISECONDS);
 		}
 		catch (RejectedExecutionException ex) {
-			log.debug("No more output is stored: this interpreter is being stopped", ex);
+			log.debug(
+					"The output of the current run will no longer be stored because this interpreter is shutting down",
+					ex);
 		}
 	}
 
@@ -120,7 +127,7 @@ final class RunExecution {
 		}
 		long length = this.output.appended();
 		try {
-			boolean wanted = (length > this.shown) ? this.runs.show(this.run, this.output.text())
+			boolean wanted = (length > this.shown) ? this.runs.storeOutput(this.run, this.output.text())
 					: this.runs.isWanted(this.run);
 			if (!wanted) {
 				stop(End.UNWANTED);
@@ -128,12 +135,14 @@ final class RunExecution {
 			this.shown = length;
 		}
 		catch (ClusterException | ConflictException ex) {
-			log.debug("The output could not be stored yet", ex);
+			log.debug("Failed to store the output of the current run. The next periodic update will try again.", ex);
 		}
 		showAfter(Math.min(LONGEST_STEP_MILLIS, step + step / 4));
 	}
 
-	/** Stores the result. May be repeated. */
+	/**
+	 * Stores the final status and output of the run. This method is safe to retry.
+	 */
 	void end() {
 		End why = Objects.requireNonNull(this.end.get());
 		ParagraphStatus status = switch (why) {
@@ -141,10 +150,9 @@ final class RunExecution {
 			case BY_PERSON, UNWANTED -> ParagraphStatus.ABORT;
 			case BY_LIMIT -> ParagraphStatus.ERROR;
 		};
-		String limit = (why == End.BY_LIMIT)
-				? "Stopped after the maximum duration of %s s (sample.interpreter.run-limit)\n"
-					.formatted(this.settings.runLimit().toSeconds())
-				: "";
+		String limit = (why == End.BY_LIMIT) ? ("The run was stopped because it exceeded the maximum duration of %s s "
+				+ "(sample.interpreter.run-limit)\n")
+			.formatted(this.settings.runLimit().toSeconds()) : "";
 		try {
 			this.runs.end(this.run, status, this.output.text() + limit);
 		}
@@ -152,11 +160,14 @@ final class RunExecution {
 			if (ex.reason() != Reason.LIMIT_EXCEEDED && ex.reason() != Reason.STORE_FULL) {
 				throw ex;
 			}
-			this.runs.end(this.run, status, "The output is left out: %s\n".formatted(ex.getMessage()));
+			this.runs.end(this.run, status,
+					"The output of this run could not be stored. Cause: %s\n".formatted(ex.getMessage()));
 		}
 	}
 
-	/** Why the run ended. */
+	/**
+	 * The reason why a run ended.
+	 */
 	private enum End {
 
 		OF_ITSELF, BY_PERSON, BY_LIMIT, UNWANTED

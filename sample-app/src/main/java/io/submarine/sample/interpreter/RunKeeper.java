@@ -7,9 +7,12 @@ import io.submarine.cluster.Cluster;
 import io.submarine.cluster.metadata.MetadataEntry;
 
 /**
- * Ensures that each run of a cluster continues or ends. It ends runs whose interpreter
- * has left, and starts interpreters for waiting runs. Every server checks this
- * periodically and when a member leaves; transactions prevent duplicate work.
+ * Prevents runs from getting stuck. It marks a run as failed if its interpreter has left
+ * the cluster, and starts an interpreter for each group that has waiting runs but no
+ * interpreter.
+ * <p>
+ * Every server performs this check periodically and whenever a member leaves. Conditional
+ * transactions and the group's lock prevent the servers from doing the same work twice.
  */
 final class RunKeeper {
 
@@ -25,7 +28,7 @@ final class RunKeeper {
 		this.runs = new Runs(cluster);
 	}
 
-	void look() {
+	void checkRuns() {
 		Set<String> wanted = new LinkedHashSet<>();
 		for (MetadataEntry<Run> run : this.runs.all()) {
 			if (!run.value().isWaiting()) {

@@ -9,7 +9,10 @@ import org.springframework.context.annotation.Profile;
 import org.springframework.context.event.EventListener;
 import org.springframework.stereotype.Component;
 
-/** Receives the events for an interpreter. */
+/**
+ * Listens for run requests and cancellations in an interpreter process and passes them to
+ * the {@link RunWorker}.
+ */
 @Component
 @Profile("interpreter")
 @ConditionalOnProperty("submarine.interpreter.group-id")
@@ -31,7 +34,10 @@ class RunListener {
 		}
 	}
 
-	/** Runs that were requested before this process became a member are waiting, too. */
+	/**
+	 * Checks for waiting runs when this interpreter joins the cluster. Runs may have been
+	 * requested before the interpreter was able to receive {@link RunRequested} events.
+	 */
 	@EventListener
 	void joined(MemberEvent event) {
 		if (event.kind() == MemberEvent.Kind.JOINED && event.member().id().equals(this.groupId)) {

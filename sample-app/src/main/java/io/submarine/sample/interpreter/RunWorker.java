@@ -31,8 +31,9 @@ import org.springframework.context.annotation.Profile;
 import org.springframework.stereotype.Component;
 
 /**
- * Executes the waiting runs of this interpreter one after the other. Failed calls to the
- * cluster are repeated until they succeed, so that no result is lost.
+ * Executes the waiting runs of this interpreter's group, one at a time. Failed cluster
+ * operations are retried until they succeed or the interpreter shuts down, so a temporary
+ * outage does not lose a result.
  */
 @Component
 @Profile("interpreter")
@@ -41,7 +42,10 @@ class RunWorker implements DisposableBean {
 
 	private static final Logger log = LoggerFactory.getLogger(RunWorker.class);
 
-	/** Distinguishes runs of this process from those of an earlier one. */
+	/**
+	 * A unique ID for this process. It distinguishes the runs that this process has
+	 * claimed from runs that were claimed by a previous interpreter of the same group.
+	 */
 	private final String process = UUID.randomUUID().toString();
 
 	private final String groupId;
@@ -54,7 +58,10 @@ class RunWorker implements DisposableBean {
 
 	private final ExecutorService thread = Executors.newSingleThreadExecutor();
 
-	/** One shows output, which may wait for the cluster, the other stops what runs. */
+	/**
+	 * Schedules output updates and interrupts. It has two threads, so that a run can
+	 * still be stopped while an output update is blocked waiting for the cluster.
+	 */
 	private final ScheduledExecutorService timer = Executors.newScheduledThreadPool(2);
 
 	private final CountDownLatch closed = new CountDownLatch(1);
@@ -72,16 +79,18 @@ class RunWorker implements DisposableBean {
 		this.thread.execute(java::prepare);
 	}
 
-	/** Executes all waiting runs. */
+	/**
+	 * Makes the worker thread execute all waiting runs. This method returns immediately.
+	 */
 	void wake() {
 		this.thread.execute(() -> {
 			try {
 				while (runAll()) {
-					log.debug("Looking for more runs");
+					log.debug("Checking for more waiting runs");
 				}
 			}
 			catch (CancellationException ex) {
-				log.debug("This interpreter was stopped during a run", ex);
+				log.debug("Stopped processing runs because this interpreter is shutting down", ex);
 			}
 		});
 	}
@@ -93,7 +102,10 @@ class RunWorker implements DisposableBean {
 		}
 	}
 
-	/** Returns whether there was a waiting run. */
+	/**
+	 * Executes the runs that are currently waiting for this group, and returns whether
+	 * any run was executed.
+	 */
 	private boolean runAll() {
 		boolean any = false;
 		for (MetadataEntry<Run> run : retrying(this.runs::all)) {
@@ -102,7 +114,8 @@ class RunWorker implements DisposableBean {
 					any |= run(run);
 				}
 				else if (!this.process.equals(run.value().takenBy())) {
-					// It belongs to an earlier process of this group.
+					// A previous interpreter of this group claimed the run and never
+					// finished it, so mark the run as failed.
 					retrying(() -> this.runs.endLost(run, true));
 				}
 			}
@@ -111,7 +124,7 @@ class RunWorker implements DisposableBean {
 	}
 
 	private boolean run(MetadataEntry<Run> waiting) {
-		Optional<MetadataEntry<Run>> taken = retrying(() -> this.runs.take(waiting, this.process));
+		Optional<MetadataEntry<Run>> taken = retrying(() -> this.runs.claim(waiting, this.process));
 		if (taken.isEmpty()) {
 			return false;
 		}
@@ -141,15 +154,15 @@ class RunWorker implements DisposableBean {
 				return call.get();
 			}
 			catch (ClusterException | ConflictException ex) {
-				log.warn("A call to the cluster failed, trying again: {}", ex.getMessage());
+				log.warn("A cluster operation failed and will be retried in one second. Cause: {}", ex.getMessage());
 			}
 			try {
 				if (this.closed.await(1, TimeUnit.SECONDS)) {
-					throw new CancellationException("this interpreter is being stopped");
+					throw new CancellationException("This interpreter is shutting down");
 				}
 			}
 			catch (InterruptedException ex) {
-				throw new CancellationException("this interpreter is being stopped");
+				throw new CancellationException("This interpreter is shutting down");
 			}
 		}
 	}

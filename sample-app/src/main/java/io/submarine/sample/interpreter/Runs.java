@@ -18,9 +18,13 @@ import io.submarine.sample.web.NotFoundException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All requested and active runs of a cluster. Each step is one transaction with the
- * status of the paragraph, and is applied only if the run is unchanged. So only one of
- * several callers succeeds. Blocks, and throws the exceptions of the cluster.
+ * Stores the runs that are waiting or in progress, and implements their state
+ * transitions.
+ * <p>
+ * Each transition is a single transaction that also updates the paragraph's status, and
+ * it is applied only if the run's entry is unchanged. If several callers attempt a
+ * transition concurrently, only one succeeds. Methods block and throw a
+ * {@link io.submarine.cluster.ClusterException} if the cluster fails.
  */
 final class Runs {
 
@@ -37,7 +41,9 @@ final class Runs {
 		this.steps = new Notes(cluster.metadata()).runSteps();
 	}
 
-	/** All runs, in the order of their requests. */
+	/**
+	 * Returns all runs in the order in which they were requested.
+	 */
 	List<MetadataEntry<Run>> all() {
 		return this.cluster.metadata()
 			.list(PREFIX, Run.class)
@@ -51,12 +57,17 @@ final class Runs {
 		return this.cluster.metadata().getEntry(key(noteId, paragraphId), Run.class);
 	}
 
-	/** Whether a group has an interpreter now, whatever the directory shows. */
+	/**
+	 * Returns whether an interpreter is currently registered for the group. This uses a
+	 * linearizable read, because the local {@code ClusterDirectory} may be stale.
+	 */
 	boolean hasInterpreter(String groupId) {
 		return this.cluster.metadata().get(CLIENTS + groupId, byte[].class).isPresent();
 	}
 
-	/** Requests a run, unless there is one. */
+	/**
+	 * Stores a new waiting run for the paragraph, unless the paragraph already has a run.
+	 */
 	void request(String noteId, String paragraphId, Function<Paragraph, Run> wanted) {
 		this.steps.take(noteId, paragraphId, (paragraph) -> {
 			if (find(noteId, paragraphId).isPresent()) {
@@ -72,12 +83,13 @@ final class Runs {
 	}
 
 	/**
-	 * Starts a run as the interpreter of its group. May be repeated if the outcome was
-	 * unknown.
-	 * @param by the process that executes the run
-	 * @return the run after this step; none if it must not be executed
+	 * Claims a waiting run for this interpreter and marks the paragraph as running. This
+	 * method is safe to retry after an unknown outcome.
+	 * @param by the unique ID of the interpreter process that claims the run
+	 * @return the claimed run, or an empty {@code Optional} if the run could not be
+	 * claimed and must not be executed
 	 */
-	Optional<MetadataEntry<Run>> take(MetadataEntry<Run> run, String by) {
+	Optional<MetadataEntry<Run>> claim(MetadataEntry<Run> run, String by) {
 		String groupId = run.value().groupId();
 		step(run,
 				(paragraph, when) -> hasInterpreter(groupId)
@@ -88,37 +100,51 @@ final class Runs {
 			.filter((found) -> by.equals(found.value().takenBy()));
 	}
 
-	/** Whether a run must continue: neither the run nor its paragraph was removed. */
+	/**
+	 * Returns whether the run should continue, which is the case as long as the run's
+	 * entry is unchanged and its paragraph still exists.
+	 */
 	boolean isWanted(MetadataEntry<Run> run) {
-		return isThere(run) && this.steps.isThere(run.value().noteId(), run.value().paragraphId());
+		return exists(run) && this.steps.exists(run.value().noteId(), run.value().paragraphId());
 	}
 
 	/**
-	 * Stores the output of a run.
-	 * @return false if the run must not continue
+	 * Stores the output that a run has produced so far.
+	 * @return {@code false} if the run should stop because it has already been ended or
+	 * its paragraph has been removed
 	 */
-	boolean show(MetadataEntry<Run> run, String result) {
+	boolean storeOutput(MetadataEntry<Run> run, String result) {
 		return step(run, (paragraph, when) -> Optional
 			.of(new RunStep(NoteEventType.PARAGRAPH_UPDATE_OUTPUT, ParagraphStatus.RUNNING, result, when)));
 	}
 
-	/** Ends a run that has not ended yet. */
+	/**
+	 * Stores the final status and output in the paragraph and deletes the run's entry.
+	 * Does nothing if the entry has changed or has been deleted since it was read.
+	 */
 	void end(MetadataEntry<Run> run, ParagraphStatus status, @Nullable String result) {
 		step(run, (paragraph, when) -> Optional
 			.of(new RunStep(NoteEventType.PARAGRAPH_UPDATE_OUTPUT, status, result, when.thenDelete(run.key()))));
 	}
 
-	/** Ends a run whose interpreter has left, and keeps its output. */
-	void endLost(MetadataEntry<Run> run, boolean succeeded) {
+	/**
+	 * Marks a run as failed because its interpreter has left the cluster. The output
+	 * produced so far is kept.
+	 * @param replaced whether the caller is a new interpreter that has replaced the one
+	 * that claimed the run. If {@code false}, the run is ended only if the group has no
+	 * interpreter
+	 */
+	void endLost(MetadataEntry<Run> run, boolean replaced) {
 		String groupId = run.value().groupId();
 		step(run, (paragraph, when) -> {
-			if (!succeeded && hasInterpreter(groupId)) {
+			if (!replaced && hasInterpreter(groupId)) {
 				return Optional.empty();
 			}
-			Transaction ended = (succeeded ? when : when.and(CLIENTS + groupId).isAbsent()).thenDelete(run.key());
+			Transaction ended = (replaced ? when : when.and(CLIENTS + groupId).isAbsent()).thenDelete(run.key());
 			String shown = (paragraph.result() != null) ? paragraph.result() : "";
-			return Optional.of(new RunStep(NoteEventType.PARAGRAPH_UPDATE_OUTPUT, ParagraphStatus.ERROR, shown
-					+ "Interpreter '%s' ended during this run. Its definitions are lost; the next run uses a new one\n"
+			return Optional.of(new RunStep(NoteEventType.PARAGRAPH_UPDATE_OUTPUT, ParagraphStatus.ERROR,
+					shown + ("Interpreter '%s' stopped during this run, so its variables and definitions are lost. "
+							+ "The next run will use a new interpreter.\n")
 						.formatted(groupId),
 					ended));
 		});
@@ -129,19 +155,19 @@ final class Runs {
 		try {
 			return this.steps
 				.take(known.noteId(), known.paragraphId(),
-						(paragraph) -> isThere(run) ? step.of(paragraph, Transaction.when(run.key()).isUnchanged(run))
+						(paragraph) -> exists(run) ? step.of(paragraph, Transaction.when(run.key()).isUnchanged(run))
 								: Optional.empty())
 				.isPresent();
 		}
 		catch (NotFoundException ex) {
-			// The paragraph was removed, so the run is deleted, too.
+			// The paragraph has been removed, so delete its run as well.
 			this.cluster.metadata()
 				.commit(Transaction.when(run.key()).isUnchanged(run).thenDelete(run.key()).otherwiseGet(run.key()));
 			return false;
 		}
 	}
 
-	private boolean isThere(MetadataEntry<Run> run) {
+	private boolean exists(MetadataEntry<Run> run) {
 		return find(run.value().noteId(), run.value().paragraphId())
 			.filter((found) -> found.modRevision() == run.modRevision())
 			.isPresent();

@@ -17,7 +17,11 @@ import org.springframework.context.event.EventListener;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.stereotype.Component;
 
-/** Handles events about interpreters and runs, in each cluster of a server. */
+/**
+ * The server side of interpreter management. For each cluster that this server belongs
+ * to, it handles requests to launch an interpreter and triggers the checks of
+ * {@link RunKeeper}.
+ */
 @Component
 @Profile("!interpreter")
 class ServerListeners implements SmartInitializingSingleton {
@@ -48,23 +52,30 @@ class ServerListeners implements SmartInitializingSingleton {
 		});
 	}
 
-	/** Servers count, too: the lost one may have been about to start an interpreter. */
+	/**
+	 * Checks the runs whenever a member leaves or is lost. This includes servers, because
+	 * a lost server may have been about to start an interpreter.
+	 */
 	@EventListener
 	void changed(MemberEvent event) {
 		if (event.kind() == MemberEvent.Kind.LOST || event.kind() == MemberEvent.Kind.LEFT) {
-			look();
+			checkRuns();
 		}
 	}
 
-	/** Repeats periodically what failed when an event arrived. */
+	/**
+	 * Checks the runs of every cluster. The check also runs periodically, in case a check
+	 * that was triggered by an event failed.
+	 */
 	@Scheduled(initialDelay = 10, fixedDelay = 10, timeUnit = TimeUnit.SECONDS)
-	void look() {
+	void checkRuns() {
 		for (RunKeeper keeper : this.keepers) {
 			try {
-				keeper.look();
+				keeper.checkRuns();
 			}
 			catch (ClusterException ex) {
-				log.debug("The runs could not be checked", ex);
+				log.debug("Failed to check for runs that have no interpreter. The next periodic check will try again.",
+						ex);
 			}
 		}
 	}

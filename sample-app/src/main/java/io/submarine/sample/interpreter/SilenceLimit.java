@@ -20,8 +20,9 @@ import org.springframework.context.event.EventListener;
 import org.springframework.stereotype.Component;
 
 /**
- * Ends an interpreter that a server has started when no server answers any more.
- * Otherwise it could remain on the machine unnoticed.
+ * Shuts down an interpreter that was launched by a server if the cluster has been
+ * unreachable for {@code sample.interpreter.silence-limit}. Otherwise the orphaned
+ * process could keep running unnoticed after all servers are gone.
  */
 @Component
 @Profile("interpreter")
@@ -61,8 +62,8 @@ class SilenceLimit implements DisposableBean {
 	}
 
 	private void end() {
-		log.warn("This interpreter exits: no server has answered for {} (sample.interpreter.silence-limit)",
-				this.settings.silenceLimit());
+		log.warn("This interpreter is shutting down because it has been unable to reach any server for {} "
+				+ "(sample.interpreter.silence-limit)", this.settings.silenceLimit());
 		new Thread(() -> System.exit(SpringApplication.exit(this.context)), "silence-limit").start();
 	}
 

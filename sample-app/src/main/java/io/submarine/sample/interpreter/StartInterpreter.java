@@ -4,11 +4,12 @@ import io.submarine.cluster.event.ClusterEventType;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks a server to start the process of a group. The server decides which program it
- * starts, and replies with a {@link StartAnswer}.
+ * An event that asks a server to launch the interpreter process for a group. The server's
+ * own configuration determines which program it runs. The server replies with a
+ * {@link StartAnswer}.
  *
- * @param groupId the group
- * @param startId the id of the start
+ * @param groupId the interpreter group
+ * @param startId the ID of the start attempt
  */
 @ClusterEventType("interpreter.start")
 record StartInterpreter(String groupId, @Nullable String startId) {

@@ -12,8 +12,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Starts interpreters at the request of other members, but only if the lock of the group
- * is held for a start on this server. So repeated, late or forged events have no effect.
+ * Handles {@link StartInterpreter} events on a server. A process is launched only if the
+ * group's lock is currently held for the start attempt that the event names, and that
+ * attempt selected this server. Duplicate, delayed or forged events therefore do not
+ * launch additional processes.
  */
 final class StartRequests {
 
@@ -40,8 +42,8 @@ final class StartRequests {
 			}
 		}
 		catch (ClusterException ex) {
-			// The other member tries another server after a timeout.
-			log.warn("The result of the start of interpreter '{}' could not be reported", wanted.groupId(), ex);
+			// Without a reply, the requesting member times out and tries another server.
+			log.warn("Failed to reply to the request to launch interpreter '{}'", wanted.groupId(), ex);
 		}
 	}
 
@@ -55,14 +57,17 @@ final class StartRequests {
 					&& found.id().equals(startId))
 			.findAny();
 		if (start.isEmpty()) {
-			return new StartAnswer(startId, 0, "there is no lock to start group '%s' here".formatted(groupId));
+			return new StartAnswer(startId, 0,
+					("The request was ignored because the lock of group '%s' is not held for this start "
+							+ "attempt on this server")
+						.formatted(groupId));
 		}
 		try {
 			return new StartAnswer(startId, this.processes.start(this.cluster, start.get()), null);
 		}
 		catch (IOException ex) {
-			log.warn("Interpreter '{}' could not be started", groupId, ex);
-			return new StartAnswer(startId, 0, "the process could not be started: " + ex.getMessage());
+			log.warn("Failed to launch the process for interpreter '{}'", groupId, ex);
+			return new StartAnswer(startId, 0, "The process could not be started. Cause: " + ex.getMessage());
 		}
 	}
 

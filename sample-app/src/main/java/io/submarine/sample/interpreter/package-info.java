@@ -1,9 +1,12 @@
 /**
- * Runs paragraphs. A run is a stored entry from the request to its end, so a paragraph
- * has one run at a time, and no run is lost when a process crashes.
- * {@link io.submarine.sample.interpreter.ParagraphRuns} creates the run. The interpreter
- * of its group executes it and stores the output. The servers start missing interpreters,
- * and end the runs of interpreters that have crashed.
+ * Runs the code in paragraphs. Start reading at
+ * {@link io.submarine.sample.interpreter.ParagraphRuns}, which requests a run.
+ * <p>
+ * Each run is an entry in the key-value store from the time it is requested until it
+ * ends. As a result, a paragraph has at most one run at a time, and a crash does not lose
+ * track of a run. The interpreter of the run's group claims the run, executes it and
+ * stores the output. The servers start interpreters for groups that have none, and mark a
+ * run as failed if its interpreter crashes.
  */
 @NullMarked
 package io.submarine.sample.interpreter;

@@ -9,8 +9,9 @@ import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RestController;
 
 /**
- * Describes this interpreter on the port that it registers as INTP_TSERVER_PORT. So a
- * caller can check that it has reached the expected process.
+ * REST controller that returns this interpreter's member record. It is served on the port
+ * that the interpreter registers as {@code INTP_TSERVER_PORT}, so a caller can verify
+ * that it has reached the expected interpreter.
  */
 @RestController
 @Profile("interpreter")
@@ -18,7 +19,8 @@ class InterpreterController {
 
 	@GetMapping("/interpreter")
 	ClusterMember self(Cluster cluster) {
-		return cluster.self().orElseThrow(() -> new NotFoundException("This interpreter has not registered yet"));
+		return cluster.self()
+			.orElseThrow(() -> new NotFoundException("This interpreter has not registered with the cluster yet"));
 	}
 
 }

@@ -11,11 +11,14 @@ import io.submarine.cluster.workbench.ServerMeta;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A member as JSON.
+ * The JSON representation of a cluster member.
  *
- * @param kind {@code SERVER}, or {@code INTERPRETER}: each client of the notebook is one
- * @param usage empty until the leader has published a report
- * @param meta all known data of the member, with the field names of its kind
+ * @param kind {@code SERVER} or {@code INTERPRETER}. In this application, every cluster
+ * client is an interpreter
+ * @param usage the member's resource usage, which is empty until the Raft leader has
+ * published a usage report
+ * @param meta the member's {@link ServerMeta} or {@link InterpreterMeta}, depending on
+ * its kind
  */
 public record MemberJson(String id, String kind, String cluster, String host, int port, ClusterMember.State state,
 		long incarnation, Instant startedAt, @Nullable Instant heartbeat, Map<String, Object> usage,

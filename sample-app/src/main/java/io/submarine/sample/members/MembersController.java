@@ -16,8 +16,9 @@ import org.springframework.web.bind.annotation.RequestMapping;
 import org.springframework.web.bind.annotation.RestController;
 
 /**
- * The members that this process knows. Without a quorum they may be outdated: headers
- * contain their age.
+ * REST controller that returns the cluster members known to this instance. Without a
+ * quorum, the data may be stale. The {@code X-Revision} and {@code X-Staleness-Millis}
+ * response headers indicate how current it is.
  */
 @RestController
 @RequestMapping("/api/members")
@@ -39,7 +40,7 @@ class MembersController {
 		return answer(cluster,
 				directory.find(id)
 					.map((member) -> MemberJson.of(member, directory, reports))
-					.orElseThrow(() -> new NotFoundException("There is no member '%s'".formatted(id))));
+					.orElseThrow(() -> new NotFoundException("Member '%s' does not exist".formatted(id))));
 	}
 
 	private static <T> ResponseEntity<T> answer(Cluster cluster, T body) {

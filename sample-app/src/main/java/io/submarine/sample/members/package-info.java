@@ -1,5 +1,6 @@
 /**
- * The members of the clusters of this process.
+ * REST API for listing the members (servers and interpreters) of the clusters that this
+ * instance belongs to.
  */
 @NullMarked
 package io.submarine.sample.members;

@@ -8,11 +8,12 @@ import io.submarine.sample.web.RawJson;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An entry as JSON.
+ * The JSON representation of an entry in the key-value store.
  *
- * @param value the value as it was stored; null if it is not JSON
- * @param valueBytes the value in Base64 if it is not JSON: other applications may store
- * any bytes
+ * @param value the stored value, or JSON {@code null} if the stored bytes are not valid
+ * JSON
+ * @param valueBytes the stored bytes in Base64, present only if they are not valid JSON.
+ * This can happen because other applications can store arbitrary bytes
  */
 record EntryJson(String key, RawJson value, long version, long createRevision, long modRevision, long leaseId,
 		@JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String valueBytes) {

@@ -18,7 +18,10 @@ import org.springframework.web.bind.annotation.RequestMapping;
 import org.springframework.web.bind.annotation.ResponseStatus;
 import org.springframework.web.bind.annotation.RestController;
 
-/** Leases, which entries can be bound to. */
+/**
+ * REST controller that grants, renews and revokes leases. An entry that is attached to a
+ * lease is deleted when the lease expires or is revoked.
+ */
 @RestController
 @RequestMapping("/api/leases")
 class LeaseController {
@@ -28,7 +31,7 @@ class LeaseController {
 	Callable<LeaseJson> grant(RawJson body, Cluster cluster) {
 		long ttlMillis = JsonBody.read(body, GrantRequest.class).ttlMillis();
 		if (ttlMillis < 1) {
-			throw new BadRequestException("ttlMillis: %s is not positive".formatted(ttlMillis), null);
+			throw new BadRequestException("'ttlMillis' must be positive, but was %s".formatted(ttlMillis), null);
 		}
 		return () -> new LeaseJson(cluster.metadata().leases().grant(Duration.ofMillis(ttlMillis)), ttlMillis);
 	}
@@ -51,7 +54,7 @@ class LeaseController {
 
 	private static long existing(long id) {
 		if (id < 1) {
-			throw new NotFoundException("No such lease: %s".formatted(id));
+			throw new NotFoundException("Lease %s does not exist".formatted(id));
 		}
 		return id;
 	}

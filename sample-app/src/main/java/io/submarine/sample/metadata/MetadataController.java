@@ -29,8 +29,9 @@ import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.bind.annotation.RestController;
 
 /**
- * Entries over REST. Waiting calls do not hold a thread, so calls that wait for a lost
- * quorum do not block other calls.
+ * REST controller that reads and writes entries in the key-value store. The handler
+ * methods are asynchronous, so requests that are waiting for the cluster to regain its
+ * quorum do not occupy web server threads and do not block other requests.
  */
 @RestController
 @RequestMapping(MetadataController.PATH)
@@ -44,7 +45,7 @@ class MetadataController {
 	CompletableFuture<ResponseEntity<EntryJson>> put(RawJson value, @Key(after = KEYS) String key, Cluster cluster,
 			@RequestHeader HttpHeaders headers, @RequestParam(name = "lease", required = false) @Nullable Long lease) {
 		if (lease != null && lease < 1) {
-			throw new BadRequestException("lease: %s is not positive".formatted(lease), null);
+			throw new BadRequestException("'lease' must be positive, but was %s".formatted(lease), null);
 		}
 		WriteOptions[] options = (lease != null) ? new WriteOptions[] { WriteOptions.lease(lease) }
 				: new WriteOptions[0];
@@ -67,7 +68,9 @@ class MetadataController {
 	@GetMapping("/{*key}")
 	CompletableFuture<ResponseEntity<EntryJson>> get(@Key(after = KEYS) String key, Cluster cluster,
 			@RequestParam(name = "consistency", defaultValue = "LINEARIZABLE") Consistency consistency) {
-		// A key that ends with a slash is malformed, not a list.
+		// A local read uses list(), whose result includes the revision and staleness. A
+		// key with a trailing slash is invalid, but list() would accept it as a prefix,
+		// so such a key is passed to getEntry(), which rejects it.
 		return (consistency == Consistency.LOCAL && !key.endsWith("/"))
 				? cluster.metadata().async().list(key, byte[].class, ReadOptions.local()).thenApply((found) -> {
 					HttpHeaders headers = new HttpHeaders();
@@ -84,14 +87,14 @@ class MetadataController {
 	private static ResponseEntity<EntryJson> answer(String key, Optional<MetadataEntry<byte[]>> found,
 			HttpHeaders headers) {
 		EntryJson entry = found.map(EntryJson::of)
-			.orElseThrow(() -> new NotFoundException("No such key: '%s'".formatted(key), headers));
+			.orElseThrow(() -> new NotFoundException("Key '%s' does not exist".formatted(key), headers));
 		return ResponseEntity.ok().headers(headers).eTag(entry.etag()).body(entry);
 	}
 
 	@DeleteMapping("/{*key}")
 	CompletableFuture<ResponseEntity<Void>> delete(@Key(after = KEYS) String key, Cluster cluster,
 			@RequestHeader HttpHeaders headers) {
-		EntityTags.refuse(headers, HttpHeaders.IF_NONE_MATCH);
+		EntityTags.reject(headers, HttpHeaders.IF_NONE_MATCH);
 		return Preconditions.of(headers)
 			.apply((version) -> cluster.metadata()
 				.async()
@@ -106,7 +109,7 @@ class MetadataController {
 			@RequestParam(name = "after", defaultValue = "") String after,
 			@RequestParam(name = "consistency", defaultValue = "LINEARIZABLE") Consistency consistency) {
 		if (limit != null && limit < 1) {
-			throw new BadRequestException("limit: %s is not positive".formatted(limit), null);
+			throw new BadRequestException("'limit' must be positive, but was %s".formatted(limit), null);
 		}
 		return PrefixPage.read(cluster.metadata().async(), prefix,
 				(limit != null) ? Math.min(limit, PrefixPage.MAX) : PrefixPage.MAX, after, consistency);
@@ -116,7 +119,7 @@ class MetadataController {
 		boolean absent = (result != null) ? !result
 				: failure instanceof VersionConflictException conflict && conflict.found() == 0;
 		if (absent) {
-			throw new NotFoundException("No such key: '%s'".formatted(key));
+			throw new NotFoundException("Key '%s' does not exist".formatted(key));
 		}
 		if (failure != null) {
 			throw new CompletionException(failure);

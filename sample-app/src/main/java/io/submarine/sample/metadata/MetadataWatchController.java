@@ -16,7 +16,11 @@ import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.bind.annotation.RestController;
 import org.springframework.web.servlet.mvc.method.annotation.SseEmitter;
 
-/** Watches, as server-sent events whose ids are revisions. */
+/**
+ * REST controller that streams changes to the key-value store as server-sent events. The
+ * ID of each event is the revision of the change, so an HTTP client can resume the stream
+ * with the {@code Last-Event-ID} header.
+ */
 @RestController
 class MetadataWatchController {
 
@@ -32,7 +36,9 @@ class MetadataWatchController {
 			@RequestHeader(name = "Last-Event-ID", required = false) @Nullable Long lastEventId) {
 		Long first = FirstRevision.of(from, lastEventId);
 		WatchOptions begin = (first != null) ? WatchOptions.after(first - 1) : WatchOptions.fromNow();
-		// The cluster watches whole folders: other keys are filtered out here.
+		// The library only watches prefixes that consist of whole key segments. Watch
+		// the prefix up to its last slash, and let Sender filter out keys that do not
+		// match the rest.
 		String folder = prefix.substring(0, prefix.lastIndexOf('/') + 1);
 		return this.streams.open((stream) -> cluster.metadata()
 			.watch(folder, byte[].class, new Sender(stream, prefix), begin, WatchOptions.executor(stream.executor())));
@@ -58,7 +64,8 @@ class MetadataWatchController {
 
 		@Override
 		public void onError(Throwable error) {
-			// The client resumes after the last event it received, on any server.
+			// Closing the stream makes the HTTP client reconnect. It can resume after
+			// the last event that it received, on any server.
 			this.stream.close();
 		}
 

@@ -15,13 +15,19 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.http.HttpHeaders;
 
 /**
- * The conditions {@code If-Match} and {@code If-None-Match}. The cluster compares an
- * entry with a single version. So a change is tried for one permitted version, and
- * repeated for the version that was found if that is permitted, too.
+ * Applies the {@code If-Match} and {@code If-None-Match} request headers to a write.
+ * <p>
+ * These headers can allow several versions, but the cluster can compare an entry with
+ * only one version per write. The write is therefore attempted with one allowed version.
+ * If the entry turns out to have a different version that the header also allows, the
+ * write is retried with that version.
  */
 final class Preconditions {
 
-	/** Any version, or no entry. */
+	/**
+	 * The expected version of an unconditional write, which succeeds whether or not the
+	 * entry exists.
+	 */
 	static final long ANY = -1;
 
 	private static final Pattern VERSION = Pattern.compile("[1-9][0-9]{0,17}");
@@ -39,7 +45,8 @@ final class Preconditions {
 		EntityTags match = EntityTags.of(headers, HttpHeaders.IF_MATCH);
 		EntityTags noneMatch = EntityTags.of(headers, HttpHeaders.IF_NONE_MATCH);
 		if (match != null && noneMatch != null) {
-			throw new BadRequestException("If-Match and If-None-Match cannot both be given", null);
+			throw new BadRequestException("The If-Match and If-None-Match headers cannot be used in the same request",
+					null);
 		}
 		if (match != null) {
 			return new Preconditions(match, likely(match));
@@ -55,14 +62,18 @@ final class Preconditions {
 			.mapToLong(Long::parseLong)
 			.findFirst()
 			.orElseThrow(() -> new ConflictException(
-					"No entry has the version %s: they are numbers, as in \"7\"".formatted(match.tags())));
+					("None of the If-Match tags %s is a valid entry version. A version is a positive number, "
+							+ "such as \"7\".")
+						.formatted(match.tags())));
 	}
 
 	/**
-	 * Applies a change.
-	 * @param change applies it if the entry has the given version: 0 for no entry, or
-	 * {@link #ANY}
-	 * @return its result
+	 * Performs a write subject to these preconditions.
+	 * @param change a function that performs the write only if the entry has the given
+	 * version, where 0 means that the entry must not exist and {@link #ANY} means no
+	 * condition
+	 * @return a future for the result of the write, which fails with a
+	 * {@link VersionConflictException} if the preconditions are not met
 	 */
 	<T> CompletableFuture<T> apply(LongFunction<CompletableFuture<T>> change) {
 		return apply(this.first, change);

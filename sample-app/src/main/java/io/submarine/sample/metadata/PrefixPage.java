@@ -10,12 +10,16 @@ import io.submarine.sample.web.Consistency;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A page of entries whose keys begin with a prefix, which need not end with a slash. The
- * cluster lists whole folders, so this selects the part of the folder with that prefix.
+ * One page of the entries whose keys start with a given prefix.
+ * <p>
+ * The REST API accepts any prefix, but the library only lists prefixes that consist of
+ * whole key segments. This class therefore lists the prefix up to its last slash and
+ * selects the range of keys that match the full prefix.
  *
- * @param revision the revision they were read at
- * @param entries the entries
- * @param next the last key of this page, to request the next one; null on the last page
+ * @param revision the revision at which the entries were read
+ * @param entries the entries on this page
+ * @param next the last key on this page, to be passed as {@code after} to request the
+ * next page, or {@code null} if this is the last page
  */
 record PrefixPage(long revision, List<EntryJson> entries, @Nullable String next) {
 
@@ -38,7 +42,10 @@ record PrefixPage(long revision, List<EntryJson> entries, @Nullable String next)
 		});
 	}
 
-	/** What is less than the prefix, and greater than all keys that are. */
+	/**
+	 * Returns a string that sorts before the given prefix but after all smaller keys.
+	 * Listing the keys after this string therefore starts at the prefix itself.
+	 */
 	private static String justBefore(String prefix) {
 		int last = prefix.length() - 1;
 		return (last < 0) ? "" : prefix.substring(0, last) + (char) (prefix.charAt(last) - 1) + Character.MAX_VALUE;

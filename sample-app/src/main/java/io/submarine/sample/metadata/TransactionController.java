@@ -16,7 +16,10 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RestController;
 
-/** Transactions: several changes with conditions, applied together. */
+/**
+ * REST controller for transactions, which check conditions and apply several operations
+ * atomically.
+ */
 @RestController
 class TransactionController {
 
@@ -30,9 +33,11 @@ class TransactionController {
 	}
 
 	/**
-	 * What the transaction did.
+	 * The JSON representation of a transaction's result.
 	 *
-	 * @param results one per operation of the branch taken, each named as the operation
+	 * @param results one result for each operation in the branch that was executed. Each
+	 * result is an object with a single field named after the operation: {@code put},
+	 * {@code delete} or {@code get}
 	 */
 	record ResultJson(boolean succeeded, long revision, List<Object> results) {
 
@@ -67,7 +72,10 @@ class TransactionController {
 
 	}
 
-	/** An absent entry is null. */
+	/**
+	 * The result of a {@code get} operation. The field is {@code null} if the entry does
+	 * not exist.
+	 */
 	record GetJson(@JsonInclude @Nullable EntryJson get) {
 
 	}

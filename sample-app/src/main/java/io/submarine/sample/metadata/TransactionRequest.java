@@ -9,11 +9,11 @@ import io.submarine.sample.web.RawJson;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A transaction as clients send it.
+ * The request body of {@code POST /api/transactions}.
  *
- * @param compare the conditions; none if omitted
- * @param success the operations if all conditions hold
- * @param failure the operations if a condition does not hold
+ * @param compare the conditions to check; if omitted, the transaction is unconditional
+ * @param success the operations to execute if all conditions are met
+ * @param failure the operations to execute if any condition is not met
  */
 record TransactionRequest(@Nullable List<Compare> compare, @Nullable List<Operation> success,
 		@Nullable List<Operation> failure) {
@@ -22,8 +22,8 @@ record TransactionRequest(@Nullable List<Compare> compare, @Nullable List<Operat
 		Transaction transaction = Transaction.create();
 		List<Compare> compares = orEmpty(this.compare, "compare");
 		for (Compare one : compares) {
-			transaction = transaction.and(required(one.key(), "compare: key"))
-				.hasVersion(atLeast(0, required(one.version(), "compare: version"), "compare: version"));
+			transaction = transaction.and(required(one.key(), "compare.key"))
+				.hasVersion(atLeast(0, required(one.version(), "compare.version"), "compare.version"));
 		}
 		for (Operation one : success()) {
 			transaction = one.then(transaction);
@@ -32,8 +32,10 @@ record TransactionRequest(@Nullable List<Compare> compare, @Nullable List<Operat
 			transaction = one.otherwise(transaction);
 		}
 		if (failure().isEmpty() && !compares.isEmpty()) {
-			// Without an otherwise-step, a condition that does not hold is an exception.
-			transaction = transaction.otherwiseGet(required(compares.get(0).key(), "compare: key"));
+			// If a transaction has no "otherwise" operation, the library reports a
+			// failed condition as an exception. Add a harmless read so that the response
+			// is 200 with succeeded=false.
+			transaction = transaction.otherwiseGet(required(compares.get(0).key(), "compare.key"));
 		}
 		return transaction;
 	}
@@ -58,14 +60,15 @@ record TransactionRequest(@Nullable List<Compare> compare, @Nullable List<Operat
 
 	private static <T> T required(@Nullable T value, String what) {
 		if (value == null) {
-			throw new BadRequestException("%s is missing".formatted(what), null);
+			throw new BadRequestException("A required value for '%s' is missing from the transaction".formatted(what),
+					null);
 		}
 		return value;
 	}
 
 	private static long atLeast(long least, long number, String what) {
 		if (number < least) {
-			throw new BadRequestException("%s: %s is less than %s".formatted(what, number, least), null);
+			throw new BadRequestException("'%s' must be at least %s, but was %s".formatted(what, least, number), null);
 		}
 		return number;
 	}
@@ -74,13 +77,16 @@ record TransactionRequest(@Nullable List<Compare> compare, @Nullable List<Operat
 
 	}
 
-	/** Exactly one of the three is there. */
+	/**
+	 * One operation of a transaction. Exactly one of the three fields must be set.
+	 */
 	record Operation(@Nullable Put put, @Nullable Delete delete, @Nullable Get get) {
 
 		Operation {
 			int set = ((put != null) ? 1 : 0) + ((delete != null) ? 1 : 0) + ((get != null) ? 1 : 0);
 			if (set != 1) {
-				throw new BadRequestException("An operation is exactly one of 'put', 'delete' and 'get'", null);
+				throw new BadRequestException("Each operation must contain exactly one of 'put', 'delete' and 'get'",
+						null);
 			}
 		}
 
@@ -88,7 +94,7 @@ record TransactionRequest(@Nullable List<Compare> compare, @Nullable List<Operat
 			if (this.put != null) {
 				return transaction.thenPut(this.put.checkedKey(), this.put.bytes(), this.put.options());
 			}
-			return (this.delete != null) ? transaction.thenDelete(required(this.delete.key(), "delete: key"))
+			return (this.delete != null) ? transaction.thenDelete(required(this.delete.key(), "delete.key"))
 					: transaction.thenGet(getKey());
 		}
 
@@ -96,12 +102,12 @@ record TransactionRequest(@Nullable List<Compare> compare, @Nullable List<Operat
 			if (this.put != null) {
 				return transaction.otherwisePut(this.put.checkedKey(), this.put.bytes(), this.put.options());
 			}
-			return (this.delete != null) ? transaction.otherwiseDelete(required(this.delete.key(), "delete: key"))
+			return (this.delete != null) ? transaction.otherwiseDelete(required(this.delete.key(), "delete.key"))
 					: transaction.otherwiseGet(getKey());
 		}
 
 		private String getKey() {
-			return required(required(this.get, "get").key(), "get: key");
+			return required(required(this.get, "get").key(), "get.key");
 		}
 
 	}
@@ -109,16 +115,15 @@ record TransactionRequest(@Nullable List<Compare> compare, @Nullable List<Operat
 	record Put(@Nullable String key, @Nullable RawJson value, @Nullable Long lease) {
 
 		String checkedKey() {
-			return required(this.key, "put: key");
+			return required(this.key, "put.key");
 		}
 
 		byte[] bytes() {
-			return required(this.value, "put: value").bytes();
+			return required(this.value, "put.value").bytes();
 		}
 
 		WriteOptions[] options() {
-			return (this.lease != null)
-					? new WriteOptions[] { WriteOptions.lease(atLeast(1, this.lease, "put: lease")) }
+			return (this.lease != null) ? new WriteOptions[] { WriteOptions.lease(atLeast(1, this.lease, "put.lease")) }
 					: new WriteOptions[0];
 		}
 

@@ -6,7 +6,10 @@ import java.util.Map;
 import io.submarine.cluster.ConditionFailedException;
 import io.submarine.sample.web.ConflictException;
 
-/** An entry has another version than the request demands. */
+/**
+ * Thrown when the current version of an entry does not satisfy the request's
+ * {@code If-Match} or {@code If-None-Match} header.
+ */
 final class VersionConflictException extends ConflictException {
 
 	private static final long serialVersionUID = 1L;
@@ -16,8 +19,8 @@ final class VersionConflictException extends ConflictException {
 	private final long found;
 
 	VersionConflictException(long expected, ConditionFailedException failure) {
-		super("'%s' not changed: expected %s, found %s".formatted(failure.key(), describe(expected),
-				describe(failure.foundVersion())));
+		super("Key '%s' was not changed because the request expected %s but found %s".formatted(failure.key(),
+				describe(expected), describe(failure.foundVersion())));
 		this.expected = expected;
 		this.found = failure.foundVersion();
 	}

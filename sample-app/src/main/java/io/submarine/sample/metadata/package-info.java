@@ -1,5 +1,6 @@
 /**
- * The metadata center over REST: entries, watches, transactions, leases.
+ * REST API for the cluster's key-value store, including entries, watches, transactions
+ * and leases. Start reading at {@code MetadataController}.
  */
 @NullMarked
 package io.submarine.sample.metadata;

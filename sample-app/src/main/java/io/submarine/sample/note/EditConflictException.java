@@ -5,7 +5,8 @@ import java.util.Map;
 import io.submarine.sample.web.ConflictException;
 
 /**
- * A text was not replaced, because another edit has changed it in the meantime.
+ * Thrown when a change to a paragraph is rejected because someone else has edited the
+ * paragraph's text since the caller read it.
  */
 public final class EditConflictException extends ConflictException {
 
@@ -18,15 +19,16 @@ public final class EditConflictException extends ConflictException {
 	private final long revision;
 
 	/**
-	 * Reports both texts, so that the user can choose.
-	 * @param paragraphId the paragraph
-	 * @param yours the rejected text
-	 * @param theirs the present text
-	 * @param revision the revision of the present text: an edit with this revision
-	 * replaces it
+	 * Creates an exception that carries both texts, so that the user can choose between
+	 * them.
+	 * @param paragraphId the paragraph ID
+	 * @param yours the text that was rejected
+	 * @param theirs the text that is currently stored
+	 * @param revision the revision of the stored text. An edit that passes this revision
+	 * can overwrite the stored text
 	 */
 	EditConflictException(String paragraphId, String yours, String theirs, long revision) {
-		super("Paragraph '%s' was changed by someone else at revision %s: your text was not saved"
+		super("Your change was not saved because someone else edited paragraph '%s' at revision %s"
 			.formatted(paragraphId, revision));
 		this.yours = yours;
 		this.theirs = theirs;
@@ -34,8 +36,9 @@ public final class EditConflictException extends ConflictException {
 	}
 
 	/**
-	 * Both texts, and the revision that is needed to replace the present one.
-	 * @return {@code yours}, {@code theirs} and {@code revision}
+	 * Returns both texts and the revision that an edit must pass to overwrite the stored
+	 * text.
+	 * @return the fields {@code yours}, {@code theirs} and {@code revision}
 	 */
 	@Override
 	public Map<String, Object> details() {

@@ -19,18 +19,25 @@ import io.submarine.sample.web.NotFoundException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Operations on all notes of a folder, or in the trash. A folder is the beginning of the
- * names of its notes, and exists as long as it contains a note. Thread-safe. Methods
- * block, and throw a {@link NotFoundException} if the folder contains no note.
+ * Operations that affect all notes in a folder or in the trash. Folders are not stored
+ * separately. A folder is a prefix of note names, so it exists only while it contains a
+ * note.
  * <p>
- * Up to a hundred notes are changed in one transaction, more in several. If one fails, an
- * {@link OutcomeUnknownException} contains the number of changed notes. To change the
- * others, repeat the call.
+ * This class is thread-safe and its methods block. Methods that take a folder throw a
+ * {@link NotFoundException} if the folder contains no matching note.
+ * <p>
+ * Up to 100 notes are changed in a single transaction, and larger folders require several
+ * transactions. If a transaction fails after some notes have been changed, the method
+ * throws an {@link OutcomeUnknownException} that reports how many. You can repeat the
+ * call to change the remaining notes.
  */
 public final class Folders {
 
-	/** A transaction has its limit. */
-	private static final int PART = 100;
+	/**
+	 * The maximum number of notes to change in one transaction, because the library
+	 * limits the number of operations per transaction.
+	 */
+	private static final int BATCH_SIZE = 100;
 
 	private final Notes notes;
 
@@ -45,10 +52,10 @@ public final class Folders {
 	}
 
 	/**
-	 * Renames a folder with all its subfolders. If the new folder is inside the old one,
-	 * notes that are already there keep their names.
-	 * @param folder the folder
-	 * @param name its new name
+	 * Renames a folder, including its subfolders. If the new folder is inside the old
+	 * folder, notes that are already in the new folder keep their names.
+	 * @param folder the current folder name
+	 * @param name the new folder name
 	 * @return the number of notes renamed
 	 */
 	public int rename(String folder, String name) {
@@ -61,8 +68,8 @@ public final class Folders {
 	}
 
 	/**
-	 * Moves all notes of a folder to the trash.
-	 * @param folder the folder
+	 * Moves all notes in a folder to the trash.
+	 * @param folder the folder name
 	 * @return the number of notes moved
 	 */
 	public int moveToTrash(String folder) {
@@ -72,9 +79,9 @@ public final class Folders {
 	}
 
 	/**
-	 * Takes all notes of a folder out of the trash.
-	 * @param folder the folder
-	 * @return the number of notes moved
+	 * Restores all of a folder's notes from the trash.
+	 * @param folder the folder name
+	 * @return the number of notes restored
 	 */
 	public int restore(String folder) {
 		String name = NoteNames.check(folder);
@@ -82,8 +89,9 @@ public final class Folders {
 	}
 
 	/**
-	 * Deletes all notes of a folder that are in the trash, one after the other.
-	 * @param folder the folder
+	 * Permanently deletes those notes of a folder that are in the trash. Each note is
+	 * deleted in a separate transaction.
+	 * @param folder the folder name
 	 * @return the number of notes deleted
 	 */
 	public int delete(String folder) {
@@ -92,15 +100,18 @@ public final class Folders {
 	}
 
 	/**
-	 * Deletes all notes in the trash, one after the other. Notes that are restored in the
-	 * meantime are kept.
+	 * Permanently deletes all notes in the trash. Each note is deleted in a separate
+	 * transaction, and a note that is restored in the meantime is not deleted.
 	 * @return the number of notes deleted
 	 */
 	public int emptyTrash() {
 		return deleteAll(this.repository.heads(NoteHead::trashed), NoteEventType.EMPTY_TRASH, null);
 	}
 
-	/** As {@link #emptyTrash()}, for the notes that were moved there before a time. */
+	/**
+	 * Works like {@link #emptyTrash()}, but deletes only the notes that were moved to the
+	 * trash before the given time.
+	 */
 	int deleteTrashedBefore(Instant limit) {
 		return deleteAll(this.repository.heads((head) -> head.trashedAt() != null && head.trashedAt().isBefore(limit)),
 				NoteEventType.EMPTY_TRASH, null);
@@ -109,19 +120,20 @@ public final class Folders {
 	private int change(String folder, String folderAfter, NoteEventType type, Predicate<NoteHead> which,
 			UnaryOperator<NoteHead> change) {
 		List<MetadataEntry<NoteHead>> found = require(folder, which);
-		// What cannot be done with one note is done with none.
+		// Validate the change for every note before writing anything, so that one
+		// invalid name does not leave the folder partially changed.
 		for (MetadataEntry<NoteHead> head : found) {
 			var unused = change.apply(head.value());
 		}
 		List<Set<String>> parts = new ArrayList<>();
-		for (int from = 0; from < found.size(); from += PART) {
-			parts.add(found.subList(from, Math.min(found.size(), from + PART))
+		for (int from = 0; from < found.size(); from += BATCH_SIZE) {
+			parts.add(found.subList(from, Math.min(found.size(), from + BATCH_SIZE))
 				.stream()
 				.map(MetadataEntry::key)
 				.collect(Collectors.toSet()));
 		}
-		return inTurn(parts, found.size(), "changed",
-				(part) -> Attempts.make("changing folder '%s'".formatted(folder), () -> {
+		return applyInBatches(parts, found.size(), "changed",
+				(part) -> Attempts.retry("changing folder '%s'".formatted(folder), () -> {
 					List<MetadataEntry<NoteHead>> heads = in(folder, which).stream()
 						.filter((head) -> part.contains(head.key()))
 						.toList();
@@ -141,19 +153,23 @@ public final class Folders {
 	}
 
 	private int deleteAll(List<MetadataEntry<NoteHead>> found, NoteEventType type, @Nullable String folder) {
-		return inTurn(found, found.size(), "deleted", (head) -> {
+		return applyInBatches(found, found.size(), "deleted", (head) -> {
 			try {
 				return this.notes.deleteIfUnchanged(head, type, folder).isPresent() ? 1 : 0;
 			}
 			catch (NotFoundException ex) {
-				// Someone else has deleted it.
+				// The note has already been deleted by someone else.
 				return 0;
 			}
 		});
 	}
 
-	/** Changes the parts in turn. If one fails, the exception contains the progress. */
-	private static <T> int inTurn(List<T> parts, int notes, String done, ToIntFunction<T> change) {
+	/**
+	 * Applies the change to each batch of notes in turn, and returns the total number of
+	 * notes changed. If a batch fails after some notes have been changed, throws an
+	 * {@link OutcomeUnknownException} that reports the progress so far.
+	 */
+	private static <T> int applyInBatches(List<T> parts, int notes, String done, ToIntFunction<T> change) {
 		int changed = 0;
 		for (T part : parts) {
 			try {
@@ -164,7 +180,10 @@ public final class Folders {
 					throw ex;
 				}
 				throw new OutcomeUnknownException(
-						"Only %s of %s notes are %s: %s".formatted(changed, notes, done, ex.getMessage()), null, ex);
+						("The operation failed after %s of %s notes were %s. Repeat it to process the remaining "
+								+ "notes. Cause: %s")
+							.formatted(changed, notes, done, ex.getMessage()),
+						null, ex);
 			}
 		}
 		return changed;
@@ -177,7 +196,8 @@ public final class Folders {
 	private List<MetadataEntry<NoteHead>> require(String folder, Predicate<NoteHead> which) {
 		List<MetadataEntry<NoteHead>> found = in(folder, which);
 		if (found.isEmpty()) {
-			throw new NotFoundException("There is no such note in a folder '%s'".formatted(folder));
+			throw new NotFoundException(
+					"Folder '%s' contains no notes to which this operation applies".formatted(folder));
 		}
 		return found;
 	}

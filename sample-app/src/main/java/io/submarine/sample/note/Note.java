@@ -3,13 +3,15 @@ package io.submarine.sample.note;
 import java.util.List;
 
 /**
- * A note as it was at one revision of the cluster.
+ * A consistent view of a note and its paragraphs at a single revision of the key-value
+ * store.
  *
- * @param id its id
- * @param name its name; the parts before a slash are its folders
- * @param trashed whether it is in the trash
- * @param revision the last change of it or of one of its paragraphs
- * @param paragraphs its paragraphs in their order
+ * @param id the note ID
+ * @param name the full name of the note, in which slashes separate folder names
+ * @param trashed whether the note is in the trash
+ * @param revision the revision of the most recent change to the note or any of its
+ * paragraphs
+ * @param paragraphs the paragraphs, in display order
  */
 public record Note(String id, String name, boolean trashed, long revision, List<Paragraph> paragraphs) {
 

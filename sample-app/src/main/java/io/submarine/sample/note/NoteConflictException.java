@@ -4,7 +4,10 @@ import java.util.Map;
 
 import io.submarine.sample.web.ConflictException;
 
-/** A note was not changed, because it has another revision than expected. */
+/**
+ * Thrown when a change to a note is rejected because the note's current revision is not
+ * the revision that the caller expected.
+ */
 public final class NoteConflictException extends ConflictException {
 
 	private static final long serialVersionUID = 1L;
@@ -12,18 +15,21 @@ public final class NoteConflictException extends ConflictException {
 	private final long found;
 
 	/**
-	 * Reports the revision that the note has now.
-	 * @param noteId the note
-	 * @param found the present revision
+	 * Creates an exception that reports the note's current revision.
+	 * @param noteId the note ID
+	 * @param found the current revision of the note
 	 */
 	NoteConflictException(String noteId, long found) {
-		super("Note '%s' not changed: it has revision %s, another one was expected".formatted(noteId, found));
+		super(("Note '%s' was not changed because its current revision is %s, which is not the revision "
+				+ "that the request expected")
+			.formatted(noteId, found));
 		this.found = found;
 	}
 
 	/**
-	 * The revision that is needed to change the present note.
-	 * @return {@code revision}
+	 * Returns the note's current revision, which the caller must pass to retry the
+	 * change.
+	 * @return the field {@code revision}
 	 */
 	@Override
 	public Map<String, Object> details() {

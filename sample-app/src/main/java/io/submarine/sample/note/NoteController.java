@@ -23,8 +23,9 @@ import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.bind.annotation.RestController;
 
 /**
- * Notes over REST. The work is done on threads of the application: no thread of the web
- * server waits for the cluster.
+ * REST controller for notes. The handler methods return a {@link Callable}, so blocking
+ * calls to the cluster run on the application's task executor instead of a web server
+ * thread.
  */
 @RestController
 @RequestMapping(NoteController.PATH)
@@ -58,7 +59,7 @@ class NoteController {
 	Callable<ResponseEntity<Note>> replace(RawJson body, @PathVariable("id") String id, Cluster cluster,
 			@RequestHeader HttpHeaders headers) {
 		NoteDraft draft = JsonBody.read(body, NoteDraft.class);
-		EntityTags.refuse(headers, HttpHeaders.IF_NONE_MATCH);
+		EntityTags.reject(headers, HttpHeaders.IF_NONE_MATCH);
 		EntityTags expected = EntityTags.of(headers, HttpHeaders.IF_MATCH);
 		return () -> {
 			Notes notes = new Notes(cluster.metadata());
@@ -69,7 +70,7 @@ class NoteController {
 	@DeleteMapping("/{id}")
 	Callable<ResponseEntity<Void>> delete(@PathVariable("id") String id, Cluster cluster,
 			@RequestParam(name = "trash", defaultValue = "false") boolean trash, @RequestHeader HttpHeaders headers) {
-		EntityTags.refuse(headers, HttpHeaders.IF_NONE_MATCH);
+		EntityTags.reject(headers, HttpHeaders.IF_NONE_MATCH);
 		EntityTags expected = EntityTags.of(headers, HttpHeaders.IF_MATCH);
 		return () -> {
 			Notes notes = new Notes(cluster.metadata());

@@ -9,22 +9,28 @@ import io.submarine.sample.web.BadRequestException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The wanted state of a new or an existing note. Also the format of an exported note.
+ * The desired state of a new or existing note. This is also the JSON format for exporting
+ * and importing notes.
  *
- * @param name its name; null leaves it as it is
- * @param trashed whether it is in the trash; null leaves it as it is
- * @param paragraphs all its paragraphs in their order; null leaves them as they are
+ * @param name the name of the note, or {@code null} to keep the current name
+ * @param trashed whether the note should be in the trash, or {@code null} to leave it
+ * where it is
+ * @param paragraphs all paragraphs in display order, or {@code null} to keep the current
+ * paragraphs
  */
 @JsonIgnoreProperties({ "id", "revision" })
 public record NoteDraft(@Nullable String name, @Nullable Boolean trashed, @Nullable List<ParagraphDraft> paragraphs) {
 
 	public NoteDraft {
 		if (paragraphs != null && paragraphs.stream().anyMatch(Objects::isNull)) {
-			throw new BadRequestException("A paragraph is null", null);
+			throw new BadRequestException("'paragraphs' must not contain null elements", null);
 		}
 	}
 
-	/** The kind of change, for the event that notifies others. */
+	/**
+	 * Returns the type of event to publish when this draft is applied to a note with the
+	 * given head.
+	 */
 	NoteEventType changeOf(NoteHead present) {
 		if (this.paragraphs != null || (this.name != null && this.trashed != null)) {
 			return NoteEventType.NOTE_UPDATE;
@@ -36,19 +42,23 @@ public record NoteDraft(@Nullable String name, @Nullable Boolean trashed, @Nulla
 	}
 
 	/**
-	 * The wanted state of a paragraph.
+	 * The desired state of a paragraph.
 	 *
-	 * @param id the id of the paragraph; null or unknown for a new one
-	 * @param text its text; null leaves it as it is
-	 * @param status the status of its last run; only used for a new paragraph
-	 * @param result the output of its last run; only used for a new paragraph
+	 * @param id the ID of an existing paragraph. If the ID is {@code null} or unknown, a
+	 * new paragraph is created
+	 * @param text the paragraph text, or {@code null} to keep the current text
+	 * @param status the status of the most recent run, which is used only for a new
+	 * paragraph
+	 * @param result the output of the most recent run, which is used only for a new
+	 * paragraph
 	 */
 	@JsonIgnoreProperties("revision")
 	public record ParagraphDraft(@Nullable String id, @Nullable String text, @Nullable ParagraphStatus status,
 			@Nullable String result) {
 
 		StoredParagraph create() {
-			// No interpreter runs a new paragraph.
+			// A copied or imported paragraph has no run in progress, so PENDING and
+			// RUNNING are reset to READY.
 			boolean ended = this.status != ParagraphStatus.PENDING && this.status != ParagraphStatus.RUNNING;
 			ParagraphStatus state = (this.status != null && ended) ? this.status : ParagraphStatus.READY;
 			return new StoredParagraph((this.text != null) ? this.text : "", state, this.result, 0);

@@ -6,14 +6,18 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The stored data of a note, except its paragraphs. Each change of the number or order of
- * paragraphs also changes this entry. So a reader can detect whether note and paragraphs
- * were read at one revision.
+ * The head of a note, which is the stored entry that holds everything except the content
+ * of the paragraphs. Each paragraph is stored in a separate entry.
+ * <p>
+ * Every transaction that adds, removes or reorders paragraphs also updates the head. A
+ * reader can therefore use the head's revision to detect whether the paragraphs that it
+ * read are consistent with the head.
  *
- * @param name its name
- * @param trashed whether it is in the trash
- * @param trashedAt when it was moved there, if that is known
- * @param paragraphs the ids of its paragraphs in their order
+ * @param name the full name of the note
+ * @param trashed whether the note is in the trash
+ * @param trashedAt when the note was moved to the trash, or {@code null} if the note is
+ * not in the trash or the time is unknown
+ * @param paragraphs the paragraph IDs, in display order
  */
 record NoteHead(String name, boolean trashed, @Nullable Instant trashedAt, List<String> paragraphs) {
 

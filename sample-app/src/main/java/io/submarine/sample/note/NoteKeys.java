@@ -5,10 +5,16 @@ import java.util.regex.Pattern;
 
 import io.submarine.sample.web.BadRequestException;
 
-/** The keys of the entries of notes, and the format of ids. */
+/**
+ * Builds the keys under which notes are stored, and validates the IDs of notes and
+ * paragraphs.
+ */
 final class NoteKeys {
 
-	/** One entry per note, so that listing all notes reads no paragraphs. */
+	/**
+	 * The key prefix for {@link NoteHead} entries. Paragraphs use a different prefix, so
+	 * listing all notes reads only one entry per note.
+	 */
 	static final String HEADS = "notes/heads/";
 
 	private static final String PARAGRAPHS = "notes/paragraphs/";
@@ -40,7 +46,8 @@ final class NoteKeys {
 
 	static String checkId(String id) {
 		if (!ID.matcher(id).matches()) {
-			throw new BadRequestException("'%s' is no id: letters, digits, '-' and '_', at most 64".formatted(id),
+			throw new BadRequestException(
+					"'%s' is not a valid ID. An ID must consist of 1 to 64 letters, digits, '-' or '_'.".formatted(id),
 					null);
 		}
 		return id;

@@ -3,10 +3,10 @@ package io.submarine.sample.note;
 import java.util.List;
 
 /**
- * All notes at one revision.
+ * A list of all notes at a single revision.
  *
- * @param revision the revision
- * @param notes the notes, by name
+ * @param revision the revision at which the list was read
+ * @param notes the notes, sorted by name
  */
 public record NoteList(long revision, List<NoteSummary> notes) {
 

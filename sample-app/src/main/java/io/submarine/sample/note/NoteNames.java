@@ -3,7 +3,10 @@ package io.submarine.sample.note;
 import io.submarine.sample.web.BadRequestException;
 import org.jspecify.annotations.Nullable;
 
-/** The format of names of notes and folders: segments joined by slashes. */
+/**
+ * Validates the names of notes and folders. A name consists of one or more segments
+ * separated by slashes.
+ */
 final class NoteNames {
 
 	private static final int MAX_LENGTH = 200;
@@ -11,22 +14,28 @@ final class NoteNames {
 	private NoteNames() {
 	}
 
-	/** Returns the name without blanks around its segments. */
+	/**
+	 * Validates the given name and returns it with the whitespace around each segment
+	 * removed.
+	 */
 	static String check(@Nullable String name) {
 		if (name == null || name.isBlank()) {
-			throw new BadRequestException("A name is missing", null);
+			throw new BadRequestException("The name must not be empty", null);
 		}
 		if (name.length() > MAX_LENGTH) {
-			throw new BadRequestException("The name has %s characters, limit %s".formatted(name.length(), MAX_LENGTH),
-					null);
+			throw new BadRequestException("The name is %s characters long, which exceeds the limit of %s"
+				.formatted(name.length(), MAX_LENGTH), null);
 		}
 		if (name.chars().anyMatch(Character::isISOControl)) {
-			throw new BadRequestException("The name has a control character", null);
+			throw new BadRequestException("The name must not contain control characters", null);
 		}
 		StringBuilder clean = new StringBuilder();
 		for (String segment : name.strip().split("/", -1)) {
 			if (segment.isBlank()) {
-				throw new BadRequestException("The name '%s' has an empty part between slashes".formatted(name), null);
+				throw new BadRequestException(
+						"The name '%s' is invalid because it has an empty segment before or after a slash"
+							.formatted(name),
+						null);
 			}
 			clean.append(clean.isEmpty() ? "" : "/").append(segment.strip());
 		}

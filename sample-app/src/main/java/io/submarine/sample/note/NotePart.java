@@ -3,15 +3,18 @@ package io.submarine.sample.note;
 import java.util.List;
 
 /**
- * A note without most of its paragraphs, for receivers that already have the others.
+ * A partial view of a note that includes at most one paragraph. It is sent to browsers
+ * that already have the other paragraphs.
  *
- * @param id its id
- * @param name its name
- * @param trashed whether it is in the trash
- * @param revision the last change that can be seen in this
- * @param partial true, to distinguish it from a complete {@link Note} in JSON
- * @param order the ids of all its paragraphs in their order
- * @param paragraphs one of them, or none
+ * @param id the note ID
+ * @param name the full name of the note
+ * @param trashed whether the note is in the trash
+ * @param revision the revision of the most recent change to the note's head or the
+ * included paragraph
+ * @param partial always {@code true}, so that a browser can distinguish this JSON from a
+ * complete {@link Note}
+ * @param order the IDs of all paragraphs of the note, in display order
+ * @param paragraphs a list that contains the included paragraph, or an empty list
  */
 public record NotePart(String id, String name, boolean trashed, long revision, boolean partial, List<String> order,
 		List<Paragraph> paragraphs) {

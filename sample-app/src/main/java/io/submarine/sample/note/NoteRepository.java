@@ -14,7 +14,9 @@ import io.submarine.cluster.metadata.ReadOptions;
 import io.submarine.sample.web.NotFoundException;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the entries of notes. */
+/**
+ * Reads notes and paragraphs from the key-value store.
+ */
 final class NoteRepository {
 
 	private static final Comparator<NoteSummary> BY_NAME = Comparator
@@ -41,11 +43,14 @@ final class NoteRepository {
 	}
 
 	/**
-	 * The head is read last. If it is not newer than the paragraphs, both have one
-	 * revision. Otherwise the number or order of paragraphs has changed in between.
+	 * Reads a note's head and paragraphs as a consistent snapshot. The paragraphs are
+	 * read first and the head second. If the head has not been modified since the
+	 * revision at which the paragraphs were read, both reads describe the same state.
+	 * Otherwise paragraphs may have been added, removed or reordered between the reads,
+	 * and both are retried.
 	 */
 	StoredNote require(String id, ReadOptions... options) {
-		return Attempts.make("reading note '%s'".formatted(id), () -> {
+		return Attempts.retry("reading note '%s'".formatted(id), () -> {
 			MetadataList<StoredParagraph> stored = whole(
 					this.metadata.list(NoteKeys.paragraphs(id), StoredParagraph.class, options));
 			Map<String, MetadataEntry<StoredParagraph>> paragraphs = stored.entries()
@@ -59,7 +64,7 @@ final class NoteRepository {
 	}
 
 	MetadataEntry<NoteHead> requireHead(String id, ReadOptions... options) {
-		return findHead(id, options).orElseThrow(() -> new NotFoundException("There is no note '%s'".formatted(id)));
+		return findHead(id, options).orElseThrow(() -> new NotFoundException("Note '%s' does not exist".formatted(id)));
 	}
 
 	Optional<MetadataEntry<NoteHead>> findHead(String id, ReadOptions... options) {
@@ -67,8 +72,10 @@ final class NoteRepository {
 	}
 
 	/**
-	 * The first entries may be outdated by then. In that case, another change follows,
-	 * with its own event.
+	 * Reads a note's head and, optionally, one paragraph. The two reads are not atomic,
+	 * so the head may be outdated by the time the paragraph is read. This is acceptable
+	 * because the change that made it outdated publishes its own event, which updates the
+	 * browsers again.
 	 */
 	NotePart requirePart(String noteId, @Nullable String paragraphId, ReadOptions... options) {
 		MetadataEntry<NoteHead> head = requireHead(noteId, options);
@@ -92,7 +99,7 @@ final class NoteRepository {
 	}
 
 	static NotFoundException noParagraph(String noteId, String paragraphId) {
-		return new NotFoundException("Note '%s' has no paragraph '%s'".formatted(noteId, paragraphId));
+		return new NotFoundException("Note '%s' does not contain paragraph '%s'".formatted(noteId, paragraphId));
 	}
 
 	private static NoteSummary summary(MetadataEntry<NoteHead> entry) {
@@ -100,7 +107,11 @@ final class NoteRepository {
 		return new NoteSummary(NoteKeys.lastSegment(entry.key()), head.name(), head.trashed(), entry.modRevision());
 	}
 
-	/** A change that is computed from a part of the entries would lose the others. */
+	/**
+	 * Returns the given list, or throws if any of its entries could not be deserialized.
+	 * A change that was computed from an incomplete list could lose the unreadable
+	 * entries.
+	 */
 	private static <T> MetadataList<T> whole(MetadataList<T> found) {
 		if (!found.unreadable().isEmpty()) {
 			throw found.unreadable().values().iterator().next();

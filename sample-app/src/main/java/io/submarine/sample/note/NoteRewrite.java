@@ -14,11 +14,12 @@ import io.submarine.sample.web.BadRequestException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The changes that replace the paragraphs of a note.
+ * The writes that are needed to replace a note's paragraphs with those of a
+ * {@link NoteDraft}.
  *
- * @param order the new order of the ids
- * @param puts the new paragraphs, and those with a new text
- * @param deletes the ids of the removed paragraphs
+ * @param order the paragraph IDs in their new order
+ * @param puts the paragraphs that are new or whose text has changed, keyed by ID
+ * @param deletes the IDs of the paragraphs to remove
  */
 record NoteRewrite(List<String> order, Map<String, StoredParagraph> puts, Set<String> deletes) {
 
@@ -29,7 +30,8 @@ record NoteRewrite(List<String> order, Map<String, StoredParagraph> puts, Set<St
 		for (ParagraphDraft draft : drafts) {
 			String id = (present != null && draft.id() != null) ? NoteKeys.checkId(draft.id()) : NoteKeys.newId();
 			if (order.contains(id)) {
-				throw new BadRequestException("Paragraph '%s' occurs twice".formatted(id), null);
+				throw new BadRequestException("The paragraph ID '%s' appears more than once in the note".formatted(id),
+						null);
 			}
 			order.add(id);
 			MetadataEntry<StoredParagraph> entry = stored.get(id);

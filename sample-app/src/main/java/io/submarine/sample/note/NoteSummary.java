@@ -1,12 +1,13 @@
 package io.submarine.sample.note;
 
 /**
- * A note in a list of notes.
+ * An item in the list of notes. It does not include any paragraphs.
  *
- * @param id its id
- * @param name its name with its folders
- * @param trashed whether it is in the trash
- * @param revision the last change of its name, place or order of paragraphs
+ * @param id the note ID
+ * @param name the full name of the note, including its folders
+ * @param trashed whether the note is in the trash
+ * @param revision the revision of the most recent change to the note's name, trash status
+ * or paragraph order
  */
 public record NoteSummary(String id, String name, boolean trashed, long revision) {
 

@@ -14,10 +14,15 @@ import io.submarine.cluster.metadata.TransactionResult;
 import io.submarine.cluster.workbench.NoteEvent;
 import io.submarine.cluster.workbench.NoteEventType;
 
-/** The common parts of all changes of notes. */
+/**
+ * Helper methods that build and commit the transactions for changing notes.
+ */
 final class NoteWrites {
 
-	/** The maximum. A note is written in one transaction, whose size is limited. */
+	/**
+	 * The maximum number of paragraphs in a note. A whole note must fit into one
+	 * transaction, and the library limits the size of transactions.
+	 */
 	private static final int MAX_PARAGRAPHS = 100;
 
 	private final ClusterMetadataOperations metadata;
@@ -30,8 +35,9 @@ final class NoteWrites {
 	}
 
 	/**
-	 * Applies a change and publishes its event in one transaction. Returns nothing, and
-	 * changes nothing, if another writer was faster.
+	 * Commits the transaction and publishes the given event atomically with it. If a
+	 * condition fails because of a concurrent change, nothing is written and the result
+	 * is empty.
 	 */
 	Optional<NoteChange> commit(Transaction transaction, NoteEvent event) {
 		try {
@@ -43,9 +49,12 @@ final class NoteWrites {
 		}
 	}
 
-	/** Changes a head. If nothing differs, nothing is written. */
+	/**
+	 * Applies a change to a note's head, retrying on conflicts. Nothing is written if the
+	 * change leaves the head as it is.
+	 */
 	NoteChange changeHead(String noteId, NoteEventType type, UnaryOperator<NoteHead> change) {
-		return Attempts.make("changing note '%s'".formatted(noteId), () -> {
+		return Attempts.retry("changing note '%s'".formatted(noteId), () -> {
 			MetadataEntry<NoteHead> head = this.repository.requireHead(noteId);
 			NoteHead next = change.apply(head.value());
 			if (next.equals(head.value())) {
@@ -63,7 +72,10 @@ final class NoteWrites {
 		return transaction.and(entry.key()).isUnchanged(entry);
 	}
 
-	/** Requires that the note and all its paragraphs are unchanged since the read. */
+	/**
+	 * Starts a transaction that succeeds only if the note's head and all of its
+	 * paragraphs are unchanged since they were read.
+	 */
 	static Transaction whenUnchanged(StoredNote note) {
 		Transaction transaction = whenUnchanged(note.head());
 		for (MetadataEntry<StoredParagraph> paragraph : note.paragraphs().values()) {
@@ -75,8 +87,9 @@ final class NoteWrites {
 	static List<String> checkCount(List<String> paragraphs) {
 		if (paragraphs.size() > MAX_PARAGRAPHS) {
 			throw new NotAppliedException(Reason.LIMIT_EXCEEDED,
-					"The note would have %s paragraphs, limit %s: begin another note".formatted(paragraphs.size(),
-							MAX_PARAGRAPHS),
+					("The note would have %s paragraphs, which exceeds the limit of %s. Move some of the "
+							+ "content to another note.")
+						.formatted(paragraphs.size(), MAX_PARAGRAPHS),
 					null);
 		}
 		return paragraphs;

@@ -17,8 +17,9 @@ import io.submarine.sample.note.NoteDraft.ParagraphDraft;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All notes of a cluster, and the operations on whole notes. Each change is one
- * transaction, so no reader sees a part of it. Thread-safe. Methods block.
+ * The entry point for reading and changing the notes that are stored in a cluster. Each
+ * change to a note is a single transaction, so readers never see a partially applied
+ * change. This class is thread-safe and its methods block.
  */
 public final class Notes {
 
@@ -43,24 +44,24 @@ public final class Notes {
 	}
 
 	/**
-	 * The operations on paragraphs.
-	 * @return the paragraphs of all notes
+	 * Returns the operations on individual paragraphs.
+	 * @return the paragraph operations
 	 */
 	public Paragraphs paragraphs() {
 		return this.paragraphs;
 	}
 
 	/**
-	 * The operations on several notes at once.
-	 * @return the folders and the trash
+	 * Returns the operations that affect all notes in a folder or in the trash.
+	 * @return the folder operations
 	 */
 	public Folders folders() {
 		return this.folders;
 	}
 
 	/**
-	 * The stored steps of runs.
-	 * @return the runs of all paragraphs
+	 * Returns the operations that record the progress of paragraph runs.
+	 * @return the run operations
 	 */
 	public RunSteps runSteps() {
 		return this.runSteps;
@@ -68,54 +69,58 @@ public final class Notes {
 
 	/**
 	 * Lists all notes.
-	 * @param options how new the answer must be
-	 * @return the notes, those in the trash among them
+	 * @param options the read options, which determine the consistency of the read
+	 * @return all notes, including those in the trash
 	 */
 	public NoteList list(ReadOptions... options) {
 		return this.repository.list(options);
 	}
 
 	/**
-	 * Reads a note, all of it at one revision.
-	 * @param noteId the note
-	 * @param options how new the answer must be
+	 * Reads a note and all of its paragraphs at a single revision.
+	 * @param noteId the note ID
+	 * @param options the read options, which determine the consistency of the read
 	 * @return the note
-	 * @throws io.submarine.sample.web.NotFoundException if there is no such note
+	 * @throws io.submarine.sample.web.NotFoundException if the note does not exist
 	 */
 	public Note get(String noteId, ReadOptions... options) {
 		return this.repository.require(noteId, options).toNote();
 	}
 
 	/**
-	 * Reads a note as a change left it, or newer.
-	 * @param change the change
+	 * Reads a note after a change. The result reflects that change and possibly later
+	 * changes.
+	 * @param change the change that the result must reflect
 	 * @return the note
-	 * @throws io.submarine.sample.web.NotFoundException if it was deleted since
-	 * @throws OutcomeUnknownException if it cannot be read now; the change is made
+	 * @throws io.submarine.sample.web.NotFoundException if the note has been deleted
+	 * @throws OutcomeUnknownException if the read fails. The change itself has been
+	 * applied
 	 */
 	public Note get(NoteChange change) {
 		return readAfter(change, () -> get(change.noteId(), ReadOptions.notBefore(change.revision())));
 	}
 
 	/**
-	 * Reads a note with one of its paragraphs, as it is now.
-	 * @param noteId the note
-	 * @param paragraphId the paragraph
-	 * @return that part of the note
-	 * @throws io.submarine.sample.web.NotFoundException if there is no such note
+	 * Reads the current state of a note, including only one of its paragraphs.
+	 * @param noteId the note ID
+	 * @param paragraphId the ID of the paragraph to include
+	 * @return the partial note
+	 * @throws io.submarine.sample.web.NotFoundException if the note does not exist
 	 */
 	public NotePart get(String noteId, String paragraphId) {
 		return this.repository.requirePart(noteId, paragraphId);
 	}
 
 	/**
-	 * Reads a note without its paragraphs, or with one of them, as a change left it, or
-	 * newer.
-	 * @param change the change
-	 * @param paragraphId the paragraph; null for none
-	 * @return that part of the note
-	 * @throws io.submarine.sample.web.NotFoundException if it was deleted since
-	 * @throws OutcomeUnknownException if it cannot be read now; the change is made
+	 * Reads a note after a change, including at most one of its paragraphs. The result
+	 * reflects that change and possibly later changes.
+	 * @param change the change that the result must reflect
+	 * @param paragraphId the ID of the paragraph to include, or {@code null} to include
+	 * none
+	 * @return the partial note
+	 * @throws io.submarine.sample.web.NotFoundException if the note has been deleted
+	 * @throws OutcomeUnknownException if the read fails. The change itself has been
+	 * applied
 	 */
 	public NotePart get(NoteChange change, @Nullable String paragraphId) {
 		return readAfter(change, () -> this.repository.requirePart(change.noteId(), paragraphId,
@@ -127,34 +132,37 @@ public final class Notes {
 			return read.get();
 		}
 		catch (ReadFailedException ex) {
-			throw new OutcomeUnknownException("Note '%s' was changed at revision %s, but cannot be read now"
-				.formatted(change.noteId(), change.revision()), null, ex);
+			throw new OutcomeUnknownException(
+					"Note '%s' was changed at revision %s, but the updated note could not be read"
+						.formatted(change.noteId(), change.revision()),
+					null, ex);
 		}
 	}
 
 	/**
-	 * Creates a note, with one empty paragraph unless the draft has others. Paragraphs
-	 * get new ids.
-	 * @param draft its name and paragraphs
-	 * @return the change, with the note's id
+	 * Creates a note with a generated ID. The paragraphs also get generated IDs. If the
+	 * draft does not specify paragraphs, the note starts with one empty paragraph.
+	 * @param draft the name and paragraphs of the new note
+	 * @return the change, which contains the ID of the new note
 	 */
 	public NoteChange create(NoteDraft draft) {
 		return create(NoteKeys.newId(), draft, NoteEventType.NEW_NOTE);
 	}
 
 	/**
-	 * Creates a note with an id that the caller has chosen. Does nothing if that note
-	 * already exists, so the call can be repeated.
-	 * @param noteId the note's id
-	 * @param draft its name and paragraphs
-	 * @param type how it is created: as a new note, a copy or an import
+	 * Creates a note with the given ID. Does nothing if a note with that ID already
+	 * exists, so the call is safe to retry.
+	 * @param noteId the ID for the new note
+	 * @param draft the name and paragraphs of the new note
+	 * @param type the type of event to publish, which indicates whether the note is new,
+	 * copied or imported
 	 * @return the change
 	 */
 	public NoteChange create(String noteId, NoteDraft draft, NoteEventType type) {
 		List<ParagraphDraft> drafts = (draft.paragraphs() != null) ? draft.paragraphs() : List.of(EMPTY);
 		NoteRewrite rewrite = NoteRewrite.of(null, drafts);
 		NoteHead head = new NoteHead(NoteNames.check(draft.name()), false, null, rewrite.order());
-		return Attempts.make("creating a note", () -> this.writes
+		return Attempts.retry("creating a note", () -> this.writes
 			.commit(rewrite
 				.addTo(Transaction.when(NoteKeys.head(noteId)).isAbsent().thenPut(NoteKeys.head(noteId), head), noteId),
 					NoteEvent.of(type, noteId))
@@ -163,10 +171,11 @@ public final class Notes {
 	}
 
 	/**
-	 * Describes a note that is like another one.
-	 * @param noteId the other one
-	 * @param name the new note's name; null for one that says that it is a copy
-	 * @return what to create
+	 * Returns a draft for creating a copy of an existing note.
+	 * @param noteId the ID of the note to copy
+	 * @param name the name for the copy, or {@code null} to append "(copy)" to the
+	 * original name
+	 * @return the draft to pass to {@code create}
 	 */
 	public NoteDraft copyOf(String noteId, @Nullable String name) {
 		Note note = get(noteId);
@@ -178,16 +187,17 @@ public final class Notes {
 	}
 
 	/**
-	 * Replaces the state of a note.
-	 * @param noteId the note
-	 * @param draft the state
-	 * @param expected accepts the revisions of the note that the draft may replace; null
-	 * for any
+	 * Updates a note to match the given draft.
+	 * @param noteId the note ID
+	 * @param draft the desired state of the note
+	 * @param expected a condition that the note's current revision must satisfy, or
+	 * {@code null} to update the note unconditionally
 	 * @return the change
-	 * @throws io.submarine.sample.web.ConflictException if the note has another revision
+	 * @throws io.submarine.sample.web.ConflictException if the current revision does not
+	 * satisfy the condition
 	 */
 	public NoteChange replace(String noteId, NoteDraft draft, @Nullable LongPredicate expected) {
-		return Attempts.make("replacing note '%s'".formatted(noteId), () -> {
+		return Attempts.retry("replacing note '%s'".formatted(noteId), () -> {
 			StoredNote stored = requireAt(noteId, expected);
 			NoteHead present = stored.head().value();
 			Transaction transaction = NoteWrites.whenUnchanged(stored);
@@ -204,8 +214,8 @@ public final class Notes {
 	}
 
 	/**
-	 * Renames a note; the name's folders need not exist.
-	 * @param noteId the note
+	 * Renames a note. The folders in the new name do not have to exist yet.
+	 * @param noteId the note ID
 	 * @param name the new name
 	 * @return the change
 	 */
@@ -215,8 +225,8 @@ public final class Notes {
 	}
 
 	/**
-	 * Moves a note to the trash, where it keeps its name.
-	 * @param noteId the note
+	 * Moves a note to the trash. The note keeps its name.
+	 * @param noteId the note ID
 	 * @return the change
 	 */
 	public NoteChange moveToTrash(String noteId) {
@@ -224,8 +234,8 @@ public final class Notes {
 	}
 
 	/**
-	 * Takes a note out of the trash.
-	 * @param noteId the note
+	 * Restores a note from the trash.
+	 * @param noteId the note ID
 	 * @return the change
 	 */
 	public NoteChange restore(String noteId) {
@@ -234,13 +244,15 @@ public final class Notes {
 
 	/**
 	 * Deletes a note permanently.
-	 * @param noteId the note
-	 * @param expected accepts the revisions that may be deleted; null for any
+	 * @param noteId the note ID
+	 * @param expected a condition that the note's current revision must satisfy, or
+	 * {@code null} to delete the note unconditionally
 	 * @return the change
-	 * @throws io.submarine.sample.web.ConflictException if the note has another revision
+	 * @throws io.submarine.sample.web.ConflictException if the current revision does not
+	 * satisfy the condition
 	 */
 	public NoteChange delete(String noteId, @Nullable LongPredicate expected) {
-		return Attempts.make("deleting note '%s'".formatted(noteId), () -> {
+		return Attempts.retry("deleting note '%s'".formatted(noteId), () -> {
 			StoredNote stored = requireAt(noteId, expected);
 			Transaction when = (expected != null) ? NoteWrites.whenUnchanged(stored)
 					: NoteWrites.whenUnchanged(stored.head());
@@ -248,7 +260,11 @@ public final class Notes {
 		});
 	}
 
-	/** Deletes a note unless its head has changed, for example by a restore. */
+	/**
+	 * Deletes a note, unless its head has changed since it was read, for example because
+	 * the note was restored from the trash. The result is empty if the note was not
+	 * deleted.
+	 */
 	Optional<NoteChange> deleteIfUnchanged(MetadataEntry<NoteHead> head, NoteEventType type, @Nullable String folder) {
 		String noteId = NoteKeys.lastSegment(head.key());
 		StoredNote stored = this.repository.require(noteId);

@@ -1,24 +1,38 @@
 package io.submarine.sample.note;
 
-/** The status of the last run of a paragraph. */
+/**
+ * The status of a paragraph's most recent run.
+ */
 public enum ParagraphStatus {
 
-	/** It was not run, or its output was cleared. */
+	/**
+	 * The paragraph has never been run, or its output has been cleared.
+	 */
 	READY,
 
-	/** It waits for its interpreter. */
+	/**
+	 * A run has been requested and is waiting for an interpreter.
+	 */
 	PENDING,
 
-	/** It is being run. */
+	/**
+	 * An interpreter is running the paragraph.
+	 */
 	RUNNING,
 
-	/** It ran to its end. */
+	/**
+	 * The run completed successfully.
+	 */
 	FINISHED,
 
-	/** It failed; the result says why. */
+	/**
+	 * The run failed. The paragraph's result contains the error.
+	 */
 	ERROR,
 
-	/** A user cancelled it. */
+	/**
+	 * A user canceled the run.
+	 */
 	ABORT
 
 }

@@ -11,10 +11,13 @@ import io.submarine.cluster.workbench.NoteEventType;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The operations on paragraphs. To replace a text, a caller must name a revision at which
- * that text was present. Thread-safe. Methods block, and throw a
- * {@link io.submarine.sample.web.NotFoundException} if there is no such note or
- * paragraph.
+ * Operations on the paragraphs of notes. Edits use optimistic locking, which means that
+ * the caller passes the revision at which it read the text, and the edit is rejected if
+ * the text has changed since then.
+ * <p>
+ * This class is thread-safe and its methods block. They throw a
+ * {@link io.submarine.sample.web.NotFoundException} if the note or paragraph does not
+ * exist.
  */
 public final class Paragraphs {
 
@@ -28,19 +31,19 @@ public final class Paragraphs {
 	}
 
 	/**
-	 * Replaces the text of a paragraph. Does nothing if it already has the new text, so
-	 * an edit without an answer can be repeated.
-	 * @param noteId the note
-	 * @param paragraphId the paragraph
+	 * Replaces the text of a paragraph. Does nothing if the paragraph already has the new
+	 * text, so an edit whose response was lost is safe to retry.
+	 * @param noteId the note ID
+	 * @param paragraphId the paragraph ID
 	 * @param text the new text
-	 * @param seenRevision the revision of the text that it replaces, or any later one at
-	 * which that was still the text, such as the note's
+	 * @param seenRevision the revision at which the caller read the old text. This can be
+	 * the paragraph's revision or a later one, such as the note's revision
 	 * @return the change
-	 * @throws EditConflictException if another edit came after that revision; has both
-	 * texts
+	 * @throws EditConflictException if the text was edited after {@code seenRevision}.
+	 * The exception contains both texts
 	 */
 	public NoteChange edit(String noteId, String paragraphId, String text, long seenRevision) {
-		return Attempts.make("editing paragraph '%s'".formatted(paragraphId), () -> {
+		return Attempts.retry("editing paragraph '%s'".formatted(paragraphId), () -> {
 			MetadataEntry<StoredParagraph> entry = this.repository.requireParagraph(noteId, paragraphId);
 			if (entry.value().text().equals(text)) {
 				return Optional.of(new NoteChange(noteId, StoredParagraph.textRevision(entry)));
@@ -53,12 +56,13 @@ public final class Paragraphs {
 	}
 
 	/**
-	 * Adds a paragraph. Does nothing if the note already has one with that id, so the
-	 * call can be repeated.
-	 * @param noteId the note
-	 * @param paragraphId the new paragraph's id; null for a new one
-	 * @param index the position, from 0; a larger one means the end
-	 * @param text its text
+	 * Adds a paragraph to a note. Does nothing if the note already has a paragraph with
+	 * the given ID, so a call with an ID is safe to retry.
+	 * @param noteId the note ID
+	 * @param paragraphId the ID for the new paragraph, or {@code null} to generate one
+	 * @param index the zero-based position. An index beyond the last paragraph appends
+	 * the new paragraph
+	 * @param text the text of the new paragraph
 	 * @return the change
 	 */
 	public NoteChange insert(String noteId, @Nullable String paragraphId, int index, String text) {
@@ -75,10 +79,11 @@ public final class Paragraphs {
 	}
 
 	/**
-	 * Moves a paragraph.
-	 * @param noteId the note
-	 * @param paragraphId the paragraph
-	 * @param index the new position, from 0; a larger one means the end
+	 * Moves a paragraph to another position within its note.
+	 * @param noteId the note ID
+	 * @param paragraphId the paragraph ID
+	 * @param index the new zero-based position. An index beyond the last paragraph moves
+	 * the paragraph to the end
 	 * @return the change
 	 */
 	public NoteChange move(String noteId, String paragraphId, int index) {
@@ -95,13 +100,13 @@ public final class Paragraphs {
 	}
 
 	/**
-	 * Removes a paragraph.
-	 * @param noteId the note
-	 * @param paragraphId the paragraph
-	 * @param seenRevision a revision at which its text was as the caller saw it; null to
-	 * remove it whatever it says
+	 * Removes a paragraph from a note.
+	 * @param noteId the note ID
+	 * @param paragraphId the paragraph ID
+	 * @param seenRevision the revision at which the caller read the paragraph's text, or
+	 * {@code null} to remove the paragraph unconditionally
 	 * @return the change
-	 * @throws EditConflictException if it was edited after that revision
+	 * @throws EditConflictException if the text was edited after {@code seenRevision}
 	 */
 	public NoteChange remove(String noteId, String paragraphId, @Nullable Long seenRevision) {
 		return changeOrder(NoteEvent.ofParagraph(NoteEventType.PARAGRAPH_REMOVE, noteId, paragraphId),
@@ -121,12 +126,12 @@ public final class Paragraphs {
 
 	/**
 	 * Clears the output of a paragraph.
-	 * @param noteId the note
-	 * @param paragraphId the paragraph
+	 * @param noteId the note ID
+	 * @param paragraphId the paragraph ID
 	 * @return the change
 	 */
 	public NoteChange clearOutput(String noteId, String paragraphId) {
-		return Attempts.make("clearing paragraph '%s'".formatted(paragraphId), () -> {
+		return Attempts.retry("clearing the output of paragraph '%s'".formatted(paragraphId), () -> {
 			MetadataEntry<StoredParagraph> entry = this.repository.requireParagraph(noteId, paragraphId);
 			return isCleared(entry) ? Optional.of(new NoteChange(noteId, entry.modRevision()))
 					: this.writes.commit(clearing(NoteWrites.whenUnchanged(entry), entry),
@@ -135,12 +140,12 @@ public final class Paragraphs {
 	}
 
 	/**
-	 * Clears the output of all paragraphs.
-	 * @param noteId the note
+	 * Clears the output of all paragraphs in a note.
+	 * @param noteId the note ID
 	 * @return the change
 	 */
 	public NoteChange clearAllOutput(String noteId) {
-		return Attempts.make("clearing note '%s'".formatted(noteId), () -> {
+		return Attempts.retry("clearing the output of note '%s'".formatted(noteId), () -> {
 			StoredNote note = this.repository.require(noteId);
 			Transaction transaction = NoteWrites.whenUnchanged(note);
 			boolean cleared = true;
@@ -173,7 +178,7 @@ public final class Paragraphs {
 
 	private NoteChange changeOrder(NoteEvent event, OrderChange change) {
 		String noteId = event.noteIds().get(0);
-		return Attempts.make("changing note '%s'".formatted(noteId), () -> {
+		return Attempts.retry("changing note '%s'".formatted(noteId), () -> {
 			MetadataEntry<NoteHead> head = this.repository.requireHead(noteId);
 			List<String> order = new ArrayList<>(head.value().paragraphs());
 			Optional<Transaction> transaction = change.apply(order, head);
@@ -183,7 +188,11 @@ public final class Paragraphs {
 		});
 	}
 
-	/** Changes the order, and returns other changes of the transaction, if any. */
+	/**
+	 * A callback that modifies the list of paragraph IDs in place. It returns a
+	 * transaction with the conditions and paragraph writes for the change, to which the
+	 * caller adds the updated head. An empty result means that nothing has to be written.
+	 */
 	private interface OrderChange {
 
 		Optional<Transaction> apply(List<String> order, MetadataEntry<NoteHead> head);

@@ -5,12 +5,12 @@ import io.submarine.cluster.workbench.NoteEventType;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A step of a paragraph's run.
+ * A state transition of a paragraph run, which is stored by {@link RunSteps}.
  *
- * @param type the type of the published event
- * @param status the new status of the run
- * @param result the output so far
- * @param with further conditions and changes of the same transaction
+ * @param type the type of event to publish
+ * @param status the new status of the paragraph
+ * @param result the output of the run so far
+ * @param with additional conditions and writes to commit in the same transaction
  */
 public record RunStep(NoteEventType type, ParagraphStatus status, @Nullable String result, Transaction with) {
 

@@ -6,7 +6,10 @@ import java.util.function.Function;
 import io.submarine.cluster.metadata.MetadataEntry;
 import io.submarine.cluster.workbench.NoteEvent;
 
-/** Stores the progress of runs. Thread-safe. Methods block. */
+/**
+ * Records the status and output of runs in their paragraphs. This class is thread-safe
+ * and its methods block.
+ */
 public final class RunSteps {
 
 	private final NoteRepository repository;
@@ -19,26 +22,29 @@ public final class RunSteps {
 	}
 
 	/**
-	 * Whether there still is a paragraph.
-	 * @param noteId the note
-	 * @param paragraphId the paragraph
-	 * @return false if it or its note was removed
+	 * Returns whether a paragraph still exists.
+	 * @param noteId the note ID
+	 * @param paragraphId the paragraph ID
+	 * @return {@code false} if the paragraph or its note has been deleted
 	 */
-	public boolean isThere(String noteId, String paragraphId) {
+	public boolean exists(String noteId, String paragraphId) {
 		return this.repository.findParagraph(noteId, paragraphId).isPresent();
 	}
 
 	/**
-	 * Stores the next step of a run. The text of the paragraph is not changed.
-	 * @param noteId the note
-	 * @param paragraphId the paragraph
-	 * @param step returns the next step for the present paragraph, or none; called again
-	 * if another writer was faster or a condition does not hold
-	 * @return the change; none if there was nothing to do
-	 * @throws io.submarine.sample.web.NotFoundException if there is no such paragraph
+	 * Stores the next state transition of a run. The paragraph's text is not changed.
+	 * @param noteId the note ID
+	 * @param paragraphId the paragraph ID
+	 * @param step a function that receives the current paragraph and returns the
+	 * transition to store, or an empty {@code Optional} to store nothing. It is called
+	 * again if the paragraph changes concurrently or another condition of the transaction
+	 * fails
+	 * @return the change, or an empty {@code Optional} if the function returned no
+	 * transition
+	 * @throws io.submarine.sample.web.NotFoundException if the paragraph does not exist
 	 */
 	public Optional<NoteChange> take(String noteId, String paragraphId, Function<Paragraph, Optional<RunStep>> step) {
-		return Attempts.make("running paragraph '%s'".formatted(paragraphId), () -> {
+		return Attempts.retry("updating the run of paragraph '%s'".formatted(paragraphId), () -> {
 			MetadataEntry<StoredParagraph> entry = this.repository.requireParagraph(noteId, paragraphId);
 			Optional<RunStep> next = step.apply(StoredParagraph.toParagraph(paragraphId, entry));
 			if (next.isEmpty()) {

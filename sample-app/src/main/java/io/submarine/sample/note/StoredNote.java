@@ -7,11 +7,11 @@ import java.util.Map;
 import io.submarine.cluster.metadata.MetadataEntry;
 
 /**
- * The pieces of a note, all as they were at one revision.
+ * All stored entries of a note, read at a single revision.
  *
- * @param id the note's id
- * @param head its head
- * @param paragraphs its paragraphs by id
+ * @param id the note ID
+ * @param head the entry that holds the note's name and paragraph order
+ * @param paragraphs the paragraph entries, keyed by paragraph ID
  */
 record StoredNote(String id, MetadataEntry<NoteHead> head, Map<String, MetadataEntry<StoredParagraph>> paragraphs) {
 

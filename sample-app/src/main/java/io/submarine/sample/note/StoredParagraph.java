@@ -4,14 +4,14 @@ import io.submarine.cluster.metadata.MetadataEntry;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A paragraph as stored.
+ * The value of a paragraph's entry in the key-value store.
  *
- * @param text its text
- * @param status the status of its last run
- * @param result the output of its last run
- * @param textRevision the revision of this text; 0 if this entry was stored by that
- * change. So an edit is only rejected because of another edit, not because the paragraph
- * was run in the meantime
+ * @param text the paragraph text
+ * @param status the status of the most recent run
+ * @param result the output of the most recent run
+ * @param textRevision the revision at which the text was last changed, or 0 if that is
+ * the entry's own modification revision. It is tracked separately so that an edit
+ * conflicts only with other edits, and not with a run that updates the status or output
  */
 record StoredParagraph(String text, ParagraphStatus status, @Nullable String result, long textRevision) {
 

@@ -14,7 +14,11 @@ import org.springframework.context.annotation.Profile;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.stereotype.Component;
 
-/** Deletes the notes that have been in the trash for too long. Runs on one server. */
+/**
+ * A scheduled job that deletes notes that have been in the trash for longer than
+ * {@code sample.trash.keep}. The job uses the cluster scheduler, so each run happens on
+ * only one server.
+ */
 @Component
 @Profile("!interpreter")
 class TrashCleaner {
@@ -41,7 +45,8 @@ class TrashCleaner {
 				}
 			}
 			catch (ClusterException ex) {
-				log.info("Old notes stay in the trash until the next check: {}", ex.getMessage());
+				log.info("Failed to delete old notes from the trash. The next scheduled run will try again. Cause: {}",
+						ex.getMessage());
 			}
 		}
 	}

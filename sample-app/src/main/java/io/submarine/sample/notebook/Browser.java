@@ -14,13 +14,19 @@ import org.springframework.web.socket.TextMessage;
 import org.springframework.web.socket.WebSocketSession;
 
 /**
- * A connected browser. Its requests are handled in order, and messages to it are sent in
- * order. A slow browser delays no other. Thread-safe, except {@link #receive}, which the
- * web server calls for one part after the other.
+ * The WebSocket connection of one browser. Incoming requests are handled in order, and
+ * outgoing messages are sent in order. Each connection has its own queues, so a slow
+ * browser does not delay other browsers.
+ * <p>
+ * This class is thread-safe except for {@link #receive}, which the web server never calls
+ * concurrently for the same connection.
  */
 final class Browser {
 
-	/** A paragraph is at most 64 KiB; an imported note has many. */
+	/**
+	 * The maximum length of an incoming message, in characters. A single paragraph is
+	 * limited to 64 KiB, but a message that imports a note can contain many paragraphs.
+	 */
 	static final int MAX_MESSAGE = 4 * 1024 * 1024;
 
 	private static final int MAX_UNSENT = 4 * MAX_MESSAGE;
@@ -31,9 +37,9 @@ final class Browser {
 
 	private final AtomicBoolean closing = new AtomicBoolean();
 
-	private final Lane inbox;
+	private final SerialQueue inbox;
 
-	private final Lane outbox;
+	private final SerialQueue outbox;
 
 	private final StringBuilder parts = new StringBuilder();
 
@@ -41,8 +47,8 @@ final class Browser {
 
 	Browser(WebSocketSession session, Executor executor) {
 		this.session = session;
-		this.inbox = new Lane(executor, MAX_MESSAGE);
-		this.outbox = new Lane(executor, MAX_UNSENT);
+		this.inbox = new SerialQueue(executor, MAX_MESSAGE);
+		this.outbox = new SerialQueue(executor, MAX_UNSENT);
 	}
 
 	WebSocketSession session() {
@@ -50,11 +56,14 @@ final class Browser {
 	}
 
 	/**
-	 * Receives a part of a message.
-	 * @param part the part
-	 * @param last whether the message ends with it
-	 * @param work handles the complete message, after all earlier messages
-	 * @return false if the message was rejected, because it is too long or too many wait
+	 * Receives one fragment of a WebSocket message, and queues the message for handling
+	 * when it is complete.
+	 * @param part the fragment
+	 * @param last whether this is the last fragment of the message
+	 * @param work the handler for the complete message, which is called after all earlier
+	 * messages have been handled
+	 * @return {@code false} if the message was rejected because it is too long or the
+	 * queue of incoming messages is full
 	 */
 	boolean receive(String part, boolean last, Consumer<String> work) {
 		this.tooLong |= this.parts.length() + part.length() > MAX_MESSAGE;
@@ -73,33 +82,36 @@ final class Browser {
 	}
 
 	/**
-	 * Sends a message after all earlier ones. The connection of a browser that does not
-	 * read is closed. The browser then reconnects and requests what it has missed.
+	 * Queues a message to be sent after all earlier messages. If the queue is full
+	 * because the browser is not reading, the connection is closed. The browser then
+	 * reconnects and reloads its data.
 	 */
 	void send(String message) {
 		if (!this.closing.get() && !this.outbox.offer(message.length(), () -> sendNow(message))) {
-			log.info("Browser {} does not read its messages: its connection is closed",
-					this.session.getRemoteAddress());
+			log.info("Closing the WebSocket connection to {} because the browser is not reading its messages "
+					+ "fast enough", this.session.getRemoteAddress());
 			close(CloseStatus.SESSION_NOT_RELIABLE);
 		}
 	}
 
 	private void sendNow(String message) {
 		try {
-			// As bytes: the web server would reject a text with an unpaired surrogate,
-			// which JSON can contain.
+			// Encode the text first, which replaces unpaired surrogates. JSON strings
+			// can contain them, but the web server would reject the message.
 			this.session.sendMessage(new TextMessage(message.getBytes(StandardCharsets.UTF_8)));
 		}
 		catch (IOException | IllegalStateException ex) {
-			log.debug("The connection of browser {} was lost", this.session.getId(), ex);
+			log.debug("Failed to send a message because WebSocket session {} has lost its connection",
+					this.session.getId(), ex);
 			close(CloseStatus.SESSION_NOT_RELIABLE);
 		}
 	}
 
 	/**
-	 * Returns at once. The connection is closed after the message that is being sent: if
-	 * Tomcat has to close it at the same time, that message may hold it open for another
-	 * half a minute.
+	 * Closes the connection asynchronously. Queued messages are dropped, but a message
+	 * that is currently being sent is finished first. If Tomcat had to close the
+	 * connection in the middle of a send, the connection could stay open for another 30
+	 * seconds.
 	 */
 	void close(CloseStatus status) {
 		if (this.closing.compareAndSet(false, true)) {
@@ -112,7 +124,7 @@ final class Browser {
 			this.session.close(status);
 		}
 		catch (IOException | IllegalStateException ex) {
-			log.debug("The connection of browser {} was closed already", this.session.getId(), ex);
+			log.debug("WebSocket session {} was already closed", this.session.getId(), ex);
 		}
 	}
 

@@ -14,8 +14,9 @@ import org.springframework.web.socket.CloseStatus;
 import org.springframework.web.socket.WebSocketSession;
 
 /**
- * All browsers connected to this server. Before this server stops, while it is still a
- * member, it closes their connections. So they reconnect to other servers at once.
+ * Tracks the browsers that are connected to this server. During a graceful shutdown, this
+ * bean closes their connections before the server leaves the cluster, so that the
+ * browsers reconnect to other servers immediately.
  */
 class Browsers implements SmartLifecycle {
 
@@ -25,7 +26,10 @@ class Browsers implements SmartLifecycle {
 
 	private volatile @Nullable ExecutorService executor;
 
-	/** Returns nothing if too many browsers are connected. */
+	/**
+	 * Registers a new connection. Returns {@code null} if the connection limit has been
+	 * reached or this bean is not running.
+	 */
 	@Nullable Browser add(WebSocketSession session) {
 		ExecutorService running = this.executor;
 		if (running == null || this.bySession.size() >= MAX) {

@@ -4,9 +4,10 @@ import io.submarine.cluster.lock.ClusterLocked;
 import io.submarine.sample.note.Folders;
 
 /**
- * Changes one folder at a time in the whole cluster. A large folder takes several
- * transactions, so two users who rename it at once would each get a part of its notes.
- * There is one lock for all folders, because they contain each other.
+ * Serializes folder operations across the cluster with a distributed lock. Changing a
+ * large folder takes several transactions. Without the lock, two users who renamed the
+ * same folder concurrently could each move some of its notes. A single lock covers all
+ * folders, because folders can be nested.
  */
 class FolderChanges {
 

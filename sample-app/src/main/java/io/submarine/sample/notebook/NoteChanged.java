@@ -8,15 +8,16 @@ import io.submarine.sample.web.NotFoundException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The message to browsers about a changed note.
+ * The data of a message that tells a browser that a note has changed.
  *
- * @param noteId the note
+ * @param noteId the note ID
  * @param revision the revision of the change
- * @param note the note after it, or newer: all of it, or the
- * {@linkplain io.submarine.sample.note.NotePart part} that was changed; null if it is
- * deleted
- * @param paragraphId the paragraph that was changed, if it was one
- * @param folder the folder that was changed, if it was one
+ * @param note the state of the note at that revision or later. This is either the
+ * complete note or a {@linkplain io.submarine.sample.note.NotePart partial note} with the
+ * changed data, or {@code null} if the note has been deleted
+ * @param paragraphId the ID of the changed paragraph, if the change affected a single
+ * paragraph
+ * @param folder the name of the changed folder, if the change was a folder operation
  */
 record NoteChanged(String noteId, long revision, @JsonInclude @Nullable Object note,
 		@JsonInclude(Include.NON_NULL) @Nullable String paragraphId,

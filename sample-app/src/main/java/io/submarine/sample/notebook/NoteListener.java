@@ -13,8 +13,9 @@ import tools.jackson.databind.json.JsonMapper;
 import org.springframework.web.socket.CloseStatus;
 
 /**
- * Notifies the browsers of this server of changes made on any server. The present note is
- * read from this server, which has already applied the change.
+ * Forwards note changes that were made on any server to the browsers that are connected
+ * to this server. The updated note is read locally, because this server has already
+ * applied the change by the time it receives the event.
  */
 class NoteListener {
 
@@ -45,7 +46,10 @@ class NoteListener {
 		}
 	}
 
-	/** Browsers that reconnect request everything that they show. */
+	/**
+	 * Disconnects all browsers when this server has missed events from the change feed.
+	 * The browsers then reconnect and reload everything that they display.
+	 */
 	@ClusterEventListener
 	void missed(FeedGap gap) {
 		this.browsers.closeAll(CloseStatus.SERVICE_RESTARTED);

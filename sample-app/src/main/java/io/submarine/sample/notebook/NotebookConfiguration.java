@@ -12,7 +12,10 @@ import org.springframework.context.annotation.Profile;
 import org.springframework.web.socket.config.annotation.EnableWebSocket;
 import org.springframework.web.socket.config.annotation.WebSocketConfigurer;
 
-/** The notebook, which only servers have. Interpreters run its code. */
+/**
+ * Configures the notebook's WebSocket endpoint. It is active only on servers, because
+ * interpreters only execute code.
+ */
 @Configuration(proxyBeanMethods = false)
 @EnableWebSocket
 @Profile("!interpreter")
@@ -41,7 +44,8 @@ class NotebookConfiguration {
 
 	@Bean
 	WebSocketConfigurer notebookSocket(NotebookServer server) {
-		// ForeignPageFilter has already rejected pages of other sites.
+		// Allow all origins here, because ForeignPageFilter has already rejected
+		// cross-site requests.
 		return (registry) -> registry.addHandler(server, "/ws").setAllowedOriginPatterns("*");
 	}
 

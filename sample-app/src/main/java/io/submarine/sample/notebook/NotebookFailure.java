@@ -12,7 +12,11 @@ import io.submarine.sample.web.UnavailableException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Reports a failure to a browser, with the fields of the problem details of REST. */
+/**
+ * Converts an exception to the data of an {@code ERROR} message for a browser. Like a
+ * problem detail of the REST API, the data includes the {@code outcome} and the details
+ * of any conflict.
+ */
 final class NotebookFailure {
 
 	private static final Logger log = LoggerFactory.getLogger(NotebookFailure.class);
@@ -25,11 +29,11 @@ final class NotebookFailure {
 				|| ex instanceof ConflictException || ex instanceof NotFoundException
 				|| ex instanceof UnavailableException;
 		if (!foreseen) {
-			log.error("A browser's request failed unexpectedly", ex);
+			log.error("A WebSocket request from a browser failed unexpectedly", ex);
 		}
 		Map<String, Object> data = new LinkedHashMap<>();
 		data.put("message", foreseen ? String.valueOf(ex.getMessage())
-				: "The request failed unexpectedly; see the log of the server");
+				: "The request failed unexpectedly. See the server log for details.");
 		data.put("outcome", (ex instanceof OutcomeUnknownException || !foreseen) ? "UNKNOWN" : "NOT_APPLIED");
 		if (ex instanceof ConflictException conflict) {
 			data.putAll(conflict.details());

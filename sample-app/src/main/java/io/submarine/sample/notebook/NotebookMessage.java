@@ -5,12 +5,14 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /**
- * A message to a browser.
+ * A WebSocket message from the server to a browser.
  *
- * @param op the operation: a {@link io.submarine.cluster.workbench.NoteEventType}, the
- * requested one, or {@code ERROR}
- * @param data the result
- * @param msgId the id of the answered request, as sent by the browser; null if none
+ * @param op the {@link io.submarine.cluster.workbench.NoteEventType} for a change
+ * notification, the requested operation for a response, or {@code ERROR} for a failed
+ * request
+ * @param data the payload of the message
+ * @param msgId the ID that the browser sent with the request, or {@code null} if this
+ * message is not a response to a request with an ID
  */
 record NotebookMessage(String op, Object data, @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable JsonNode msgId) {
 

@@ -23,7 +23,10 @@ import io.submarine.sample.web.BadRequestException;
 import io.submarine.sample.web.Consistency;
 import org.jspecify.annotations.Nullable;
 
-/** The operations that browsers can request, by name. */
+/**
+ * Maps the operation names that a browser can send in the {@code op} field to their
+ * implementations.
+ */
 final class NotebookOperations {
 
 	private final Map<String, Function<NotebookRequest, Object>> byName = new LinkedHashMap<>();
@@ -90,11 +93,14 @@ final class NotebookOperations {
 		change(NoteEventType.PARAGRAPH_CLEAR_ALL_OUTPUT, (request) -> paragraphs.clearAllOutput(request.requireNote()));
 	}
 
-	/** Executes an operation and returns the answer. */
+	/**
+	 * Executes the named operation and returns the data for the response.
+	 */
 	Object apply(String name, NotebookRequest request) {
 		Function<NotebookRequest, Object> operation = this.byName.get(name);
 		if (operation == null) {
-			throw new BadRequestException("There is no op '%s', only %s".formatted(name, this.byName.keySet()), null);
+			throw new BadRequestException("The operation '%s' is not supported. The supported operations are %s."
+				.formatted(name, this.byName.keySet()), null);
 		}
 		return operation.apply(request);
 	}
@@ -120,7 +126,9 @@ final class NotebookOperations {
 				return new NoteChanged(note.id(), note.revision(), note, request.paragraphId(), null);
 			}
 			catch (ReadFailedException ex) {
-				throw new OutcomeUnknownException("The request is stored, but the note cannot be read now", null, ex);
+				throw new OutcomeUnknownException(
+						"The request to run or cancel the paragraph was accepted, but the updated note could not be read",
+						null, ex);
 			}
 		});
 	}

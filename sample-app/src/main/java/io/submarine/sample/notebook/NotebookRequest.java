@@ -10,19 +10,22 @@ import io.submarine.sample.web.Consistency;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The data of a request of a browser. Each operation uses the fields that it needs.
+ * The {@code data} field of a browser's WebSocket request. Each operation uses only the
+ * fields that it needs.
  *
- * @param noteId the note
- * @param newId the id of the new note; generated if omitted. If a request is repeated
- * with the same id, only one note is created
- * @param paragraphId the paragraph
+ * @param noteId the note ID
+ * @param newId the ID for a new note, which is generated if omitted. Retrying a request
+ * with the same ID creates only one note
+ * @param paragraphId the paragraph ID
  * @param name the new name of a note or folder
- * @param folder the folder
- * @param text a paragraph's text
- * @param index the position of the paragraph, from 0; at the end if omitted
- * @param revision the revision at which the browser read what it changes
- * @param note a note as exported, or its next state
- * @param consistency the required consistency; {@code LINEARIZABLE} if omitted
+ * @param folder the name of the folder to change
+ * @param text the text of a paragraph
+ * @param index the zero-based position of a paragraph. If omitted, a new paragraph is
+ * appended
+ * @param revision the revision at which the browser read the note or paragraph that it
+ * wants to change
+ * @param note the note to import, or the new state of an existing note
+ * @param consistency the read consistency, which defaults to {@code LINEARIZABLE}
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 record NotebookRequest(@JsonAlias("id") @Nullable String noteId, @Nullable String newId, @Nullable String paragraphId,
@@ -51,7 +54,7 @@ record NotebookRequest(@JsonAlias("id") @Nullable String noteId, @Nullable Strin
 
 	static <T> T require(String field, @Nullable T value) {
 		if (value == null) {
-			throw new BadRequestException("'%s' is missing in data".formatted(field), null);
+			throw new BadRequestException("The request's 'data' must contain '%s'".formatted(field), null);
 		}
 		return value;
 	}

@@ -22,8 +22,9 @@ import org.springframework.web.socket.WebSocketSession;
 import org.springframework.web.socket.handler.AbstractWebSocketHandler;
 
 /**
- * Handles the requests of browsers. It does not report changes to other browsers: all
- * servers receive them as events of the cluster, see {@link NoteListener}.
+ * The WebSocket handler for requests from browsers. It responds only to the browser that
+ * sent the request. Other browsers are notified by {@link NoteListener}, which receives
+ * each change as a cluster event on every server.
  */
 class NotebookServer extends AbstractWebSocketHandler {
 
@@ -49,9 +50,10 @@ class NotebookServer extends AbstractWebSocketHandler {
 	}
 
 	/**
-	 * Handles a message of a browser. Every message gets an answer.
-	 * @param browser the browser
-	 * @param message {@code {"op", "data", "msgId"}}
+	 * Handles one message from a browser, and always sends either a response or an error.
+	 * @param browser the browser that sent the message
+	 * @param message a JSON object with the fields {@code op}, {@code data} and
+	 * {@code msgId}
 	 */
 	void onMessage(Browser browser, String message) {
 		JsonNode msgId = null;
@@ -63,8 +65,8 @@ class NotebookServer extends AbstractWebSocketHandler {
 			answer = new NotebookMessage(op, answer(browser, op, json.get("data")), msgId);
 		}
 		catch (JacksonException ex) {
-			answer = error(new BadRequestException("The message cannot be read: " + ex.getOriginalMessage(), ex),
-					msgId);
+			answer = error(new BadRequestException(
+					"The WebSocket message could not be parsed. Cause: " + ex.getOriginalMessage(), ex), msgId);
 		}
 		catch (RuntimeException ex) {
 			answer = error(ex, msgId);
@@ -81,7 +83,10 @@ class NotebookServer extends AbstractWebSocketHandler {
 		return this.operations.apply(op, NotebookRequest.require("fields", request));
 	}
 
-	/** The status for the page, and the addresses of the other servers. */
+	/**
+	 * Returns the response to {@code GET_CLUSTER}, which contains the cluster status and
+	 * the addresses of the servers that the browser can fail over to.
+	 */
 	private Map<String, Object> cluster(Browser browser) {
 		ClusterView view = this.cluster.view();
 		Map<String, Object> data = new LinkedHashMap<>();
@@ -94,7 +99,9 @@ class NotebookServer extends AbstractWebSocketHandler {
 		return data;
 	}
 
-	/** The host name by which the browser reaches this machine. */
+	/**
+	 * Returns the host that the browser used to connect to this server.
+	 */
 	private static String host(WebSocketSession session) {
 		return Objects.requireNonNull(session.getHandshakeHeaders().getHost()).getHostString();
 	}
@@ -103,7 +110,7 @@ class NotebookServer extends AbstractWebSocketHandler {
 		return new NotebookMessage(ERROR, NotebookFailure.data(ex), msgId);
 	}
 
-	private void refuse(Browser browser, String why) {
+	private void reject(Browser browser, String why) {
 		browser.send(this.mapper.writeValueAsString(error(new BadRequestException(why, null), null)));
 	}
 
@@ -119,7 +126,8 @@ class NotebookServer extends AbstractWebSocketHandler {
 		Browser browser = this.browsers.find(session);
 		if (browser != null
 				&& !browser.receive(part.getPayload(), part.isLast(), (message) -> onMessage(browser, message))) {
-			refuse(browser, "The message is too long, or too many wait: the limit is %s characters"
+			reject(browser, ("The message was rejected because it is too long or too many messages are waiting to be "
+					+ "processed. The limit is %s characters.")
 				.formatted(Browser.MAX_MESSAGE));
 		}
 	}
@@ -128,7 +136,7 @@ class NotebookServer extends AbstractWebSocketHandler {
 	protected void handleBinaryMessage(WebSocketSession session, BinaryMessage part) {
 		Browser browser = this.browsers.find(session);
 		if (browser != null && part.isLast()) {
-			refuse(browser, "Messages are JSON in text, not binary");
+			reject(browser, "Binary WebSocket messages are not supported. Send JSON in a text message.");
 		}
 	}
 

@@ -11,14 +11,17 @@ import io.submarine.cluster.workbench.NoteEvent;
 import org.springframework.core.annotation.AliasFor;
 
 /**
- * Calls a method when notes change. Example of an annotation of the application.
+ * Marks a method that is called whenever a note changes. This is an example of a composed
+ * annotation that uses {@link ClusterEventListener} as a meta-annotation.
  */
 @Target(ElementType.METHOD)
 @Retention(RetentionPolicy.RUNTIME)
 @ClusterEventListener(NoteEvent.class)
 @interface OnNote {
 
-	/** The name of the listener. */
+	/**
+	 * Alias for {@link ClusterEventListener#id()}, which identifies the listener.
+	 */
 	@AliasFor(annotation = ClusterEventListener.class)
 	String id() default "";
 

@@ -1,8 +1,8 @@
 /**
- * The messages between browsers and servers over the WebSocket {@code /ws}. Start at
- * {@link io.submarine.sample.notebook.NotebookServer}, which handles requests, and
- * {@link io.submarine.sample.notebook.NoteListener}, which reports changes made on any
- * server.
+ * The WebSocket protocol between browsers and servers, served at {@code /ws}. Start
+ * reading at {@link io.submarine.sample.notebook.NotebookServer}, which handles requests,
+ * and {@link io.submarine.sample.notebook.NoteListener}, which notifies browsers of
+ * changes that were made on any server.
  */
 @NullMarked
 package io.submarine.sample.notebook;

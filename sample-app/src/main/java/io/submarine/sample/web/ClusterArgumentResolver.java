@@ -10,7 +10,10 @@ import org.springframework.web.context.request.NativeWebRequest;
 import org.springframework.web.method.support.HandlerMethodArgumentResolver;
 import org.springframework.web.method.support.ModelAndViewContainer;
 
-/** Provides the cluster that {@code ?cluster=} names, or the default one. */
+/**
+ * Resolves handler method parameters of type {@link Cluster} to the cluster named by the
+ * {@code cluster} query parameter, or to the primary cluster if that parameter is absent.
+ */
 final class ClusterArgumentResolver implements HandlerMethodArgumentResolver {
 
 	private final Clusters clusters;
@@ -34,7 +37,9 @@ final class ClusterArgumentResolver implements HandlerMethodArgumentResolver {
 		Cluster access = this.clusters.find(name);
 		if (access == null) {
 			throw new BadRequestException(
-					"This process is not in a cluster '%s', only in %s".formatted(name, this.clusters.names()), null);
+					"This instance does not belong to a cluster named '%s'. The available clusters are %s."
+						.formatted(name, this.clusters.names()),
+					null);
 		}
 		return access;
 	}

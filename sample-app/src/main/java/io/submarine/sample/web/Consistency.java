@@ -2,18 +2,26 @@ package io.submarine.sample.web;
 
 import io.submarine.cluster.metadata.ReadOptions;
 
-/** The consistency of a read, as callers choose it. */
+/**
+ * The read consistency that a caller can request with the {@code consistency} parameter.
+ */
 public enum Consistency {
 
-	/** Sees every change that was acknowledged before. */
+	/**
+	 * The read reflects every write that was acknowledged before the read started. This
+	 * requires a quorum.
+	 */
 	LINEARIZABLE,
 
-	/** Returns what this server has applied, also without a quorum. */
+	/**
+	 * The read returns the data that this server has applied so far. This works without a
+	 * quorum, but the data may be stale.
+	 */
 	LOCAL;
 
 	/**
-	 * Returns this consistency as options of the cluster.
-	 * @return the options of a read
+	 * Converts this consistency level to the library's read options.
+	 * @return the options to pass to a read operation
 	 */
 	public ReadOptions[] options() {
 		return (this == LOCAL) ? new ReadOptions[] { ReadOptions.local() } : new ReadOptions[0];

@@ -12,8 +12,11 @@ import org.springframework.http.MediaType;
 import org.springframework.web.servlet.mvc.method.annotation.SseEmitter;
 
 /**
- * A stream of server-sent events to one client. Ends when the client disconnects, its
- * source ends or the server stops. Thread-safe. Sending blocks while the client is slow.
+ * A stream of server-sent events to one HTTP client. The stream closes when the client
+ * disconnects, when the watch that supplies the events fails, or when the server shuts
+ * down.
+ * <p>
+ * This class is thread-safe. The {@code send} methods block if the client reads slowly.
  */
 public final class EventStream {
 
@@ -38,35 +41,40 @@ public final class EventStream {
 	}
 
 	/**
-	 * The executor for calls of {@link #send}.
-	 * @return an executor whose tasks may block
+	 * Returns the executor on which to call {@link #send}, so that a slow client does not
+	 * block the library's threads.
+	 * @return an executor whose tasks are allowed to block
 	 */
 	public Executor executor() {
 		return this.executor;
 	}
 
 	/**
-	 * Sends an event.
-	 * @param id what the client names to resume after it
-	 * @param event the event's name
-	 * @param data sent as JSON
+	 * Sends a named event.
+	 * @param id the event ID, which the client can send as {@code Last-Event-ID} to
+	 * resume after this event
+	 * @param event the event name
+	 * @param data the event data, which is serialized as JSON
 	 */
 	public void send(long id, String event, Object data) {
 		send(SseEmitter.event().id(Long.toString(id)).name(event).data(data, MediaType.APPLICATION_JSON));
 	}
 
 	/**
-	 * Sends an event without a name, as clients get those they did not name.
-	 * @param id what the client names to resume after it
-	 * @param data sent as JSON
+	 * Sends an unnamed event, which a browser delivers to its default {@code message}
+	 * listener.
+	 * @param id the event ID, which the client can send as {@code Last-Event-ID} to
+	 * resume after this event
+	 * @param data the event data, which is serialized as JSON
 	 */
 	public void send(long id, Object data) {
 		send(SseEmitter.event().id(Long.toString(id)).data(data, MediaType.APPLICATION_JSON));
 	}
 
 	/**
-	 * Sends a comment, which clients ignore, to detect a lost connection. Does nothing
-	 * while the last one is still being sent.
+	 * Sends an empty comment as a heartbeat. Clients ignore comments, but a failed write
+	 * tells the server that the connection is lost. Does nothing if the previous
+	 * heartbeat is still being sent.
 	 */
 	void sendHeartbeat() {
 		if (this.sendingHeartbeat.compareAndSet(false, true)) {
@@ -83,20 +91,24 @@ public final class EventStream {
 			this.emitter.send(event);
 		}
 		catch (IOException | IllegalStateException ex) {
-			// The connection was lost: the container ends the request by itself.
+			// The connection is lost. The servlet container completes the request
+			// automatically, so only the source of the events has to be closed.
 			end();
 		}
 	}
 
-	/** Ends the stream and its source. */
+	/**
+	 * Closes this stream and the source that supplies its events.
+	 */
 	public void close() {
 		end();
 		this.emitter.complete();
 	}
 
 	/**
-	 * Sets the source of this stream.
-	 * @param closeSource called once, when the stream ends or has ended
+	 * Registers the callback that closes the source of this stream's events.
+	 * @param closeSource called once when the stream closes, or immediately if the stream
+	 * is already closed
 	 */
 	void onClose(Runnable closeSource) {
 		this.source.set(closeSource);

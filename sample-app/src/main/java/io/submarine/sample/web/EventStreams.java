@@ -19,8 +19,9 @@ import org.springframework.stereotype.Component;
 import org.springframework.web.servlet.mvc.method.annotation.SseEmitter;
 
 /**
- * All streams of server-sent events. They are closed before the web server stops, which
- * would wait for them.
+ * Opens and tracks all streams of server-sent events. At shutdown, this bean closes the
+ * streams before the web server stops. Otherwise the web server's graceful shutdown would
+ * wait for the open requests.
  */
 @Component
 public class EventStreams implements SmartLifecycle {
@@ -34,15 +35,18 @@ public class EventStreams implements SmartLifecycle {
 	private volatile @Nullable Threads threads;
 
 	/**
-	 * Opens a stream.
-	 * @param source begins to send events to the stream, and returns how to end that
-	 * @return what the handler returns
+	 * Opens a stream of server-sent events.
+	 * @param source a function that starts sending events to the given stream and returns
+	 * the watch that supplies them. The watch is closed when the stream closes
+	 * @return the emitter to return from the handler method
 	 */
 	public SseEmitter open(Function<EventStream, Watch> source) {
 		Threads running = this.threads;
 		if (running == null || this.streams.size() >= MAX_STREAMS) {
 			throw new UnavailableException(
-					(running == null) ? "This server is stopping" : "%s streams are open".formatted(MAX_STREAMS));
+					(running == null) ? "Cannot open an event stream because this server is shutting down"
+							: "Cannot open an event stream because this server has reached its limit of %s open streams"
+								.formatted(MAX_STREAMS));
 		}
 		EventStream stream = new EventStream(running.senders(), this.streams::remove);
 		this.streams.add(stream);
@@ -53,7 +57,8 @@ public class EventStreams implements SmartLifecycle {
 			stream.close();
 			throw ex;
 		}
-		// Sends the headers: until then the client does not know that the stream is open.
+		// An initial heartbeat flushes the response headers, which tell the client that
+		// the stream is open.
 		stream.sendHeartbeat();
 		return stream.emitter();
 	}
@@ -85,9 +90,10 @@ public class EventStreams implements SmartLifecycle {
 	}
 
 	/**
-	 * A slow client only blocks its own thread.
+	 * The threads that serve the streams. The sender pool is unbounded, so a slow client
+	 * blocks only the thread that is sending to it.
 	 *
-	 * @param heartbeats sends them until it is cancelled
+	 * @param heartbeats the scheduled task that sends heartbeats until it is canceled
 	 */
 	private record Threads(ExecutorService senders, ScheduledExecutorService clock, Future<?> heartbeats) {
 

@@ -2,18 +2,24 @@ package io.submarine.sample.web;
 
 import org.jspecify.annotations.Nullable;
 
-/** The first revision that a client requests from a stream. */
+/**
+ * Determines the revision at which a stream of server-sent events starts.
+ */
 public final class FirstRevision {
 
 	private FirstRevision() {
 	}
 
 	/**
-	 * Reads the parameters of a request.
-	 * @param from the first requested revision, if given
-	 * @param lastEventId the last received revision, which takes precedence
-	 * @return the first revision wanted, from 1; {@code null} for "from now"
-	 * @throws BadRequestException if it is no revision
+	 * Returns the first revision to send, based on the request's parameter and header.
+	 * @param from the {@code from} parameter, which is the first revision that the client
+	 * wants, or {@code null} if absent
+	 * @param lastEventId the {@code Last-Event-ID} header, which is the last revision
+	 * that the client received, or {@code null} if absent. It takes precedence over
+	 * {@code from}
+	 * @return the first revision to send (at least 1), or {@code null} to send only
+	 * future changes
+	 * @throws BadRequestException if the value is not a valid revision
 	 */
 	public static @Nullable Long of(@Nullable Long from, @Nullable Long lastEventId) {
 		if (lastEventId != null) {
@@ -24,7 +30,7 @@ public final class FirstRevision {
 
 	private static long revision(String name, long revision) {
 		if (revision < 0 || revision == Long.MAX_VALUE) {
-			throw new BadRequestException("%s: %s is no revision".formatted(name, revision), null);
+			throw new BadRequestException("'%s' must be a valid revision, but was %s".formatted(name, revision), null);
 		}
 		return revision;
 	}

@@ -21,10 +21,15 @@ import org.springframework.web.server.ResponseStatusException;
 import org.springframework.web.servlet.HandlerExceptionResolver;
 
 /**
- * Rejects requests from pages of other sites, also over WebSockets. A browser sends such
- * requests from inside the network of its user, with the saved password. It names the
- * origin of the page, except in requests that change nothing and whose response other
- * origins cannot read. Other programs send no origin.
+ * Protects against cross-site request forgery and DNS rebinding by rejecting requests,
+ * including WebSocket handshakes, that come from pages of other sites. Such requests are
+ * dangerous because the browser sends them from inside the user's network and with the
+ * user's saved credentials.
+ * <p>
+ * The filter checks the {@code Host} and {@code Origin} headers. A request without an
+ * {@code Origin} header passes the origin check. Browsers omit that header only for
+ * requests that change nothing and whose response other origins cannot read, and other
+ * HTTP clients do not send it.
  */
 @Component
 class ForeignPageFilter extends OncePerRequestFilter {
@@ -33,7 +38,11 @@ class ForeignPageFilter extends OncePerRequestFilter {
 
 	private final PageAddresses pages;
 
-	/** Browsers save passwords by host name, and send none to another name. */
+	/**
+	 * Whether to skip the host name check, which is the case with the {@code secured}
+	 * profile. Browsers save credentials per host name, so a request to an attacker's
+	 * host name carries no credentials and fails authentication.
+	 */
 	private final boolean anyHost;
 
 	private final HandlerExceptionResolver problems;
@@ -63,15 +72,15 @@ class ForeignPageFilter extends OncePerRequestFilter {
 		String host = request.getServerName();
 		int port = request.getServerPort();
 		if (!this.anyHost && !this.pages.isOwnHost(host)) {
-			return ("'%s' is not a known name of this server, and may belong to an attacker. Use the server's address, as in"
-					+ " http://127.0.0.1:%s, or, if the name is yours, start it with"
-					+ " --sample.allowed-origins=http://%1$s")
+			return ("The host name '%s' is not a known name of this server and may belong to an attacker. "
+					+ "Use the server's IP address instead, for example http://127.0.0.1:%s. If the host name "
+					+ "is yours, start the server with --sample.allowed-origins=http://%1$s")
 				.formatted(host, port);
 		}
 		String origin = request.getHeader(HttpHeaders.ORIGIN);
 		if (origin != null && !this.pages.isOwnPage(origin, host, port)) {
-			return ("Pages of '%s' may not use this server. If they are yours, start it with"
-					+ " --sample.allowed-origins=%1$s")
+			return ("Requests from pages with the origin '%s' are not allowed. If you trust this origin, "
+					+ "start the server with --sample.allowed-origins=%1$s")
 				.formatted(origin);
 		}
 		return null;

@@ -4,7 +4,10 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Reads a body that must have a certain form. */
+/**
+ * Binds a JSON request body to a Java type. Binding is strict, so unknown fields,
+ * {@code null} for a primitive and fractions for an integer are rejected.
+ */
 public final class JsonBody {
 
 	private static final JsonMapper MAPPER = JsonMapper.builder()
@@ -17,23 +20,25 @@ public final class JsonBody {
 	}
 
 	/**
-	 * Reads a body.
-	 * @param json the body
-	 * @param type its form
-	 * @param <T> its form
-	 * @return the body's content
-	 * @throws BadRequestException if it has another form
+	 * Binds a request body to the given type.
+	 * @param json the request body
+	 * @param type the class to bind to
+	 * @param <T> the type to bind to
+	 * @return the bound object
+	 * @throws BadRequestException if the body is JSON {@code null} or does not match the
+	 * type
 	 */
 	public static <T> T read(RawJson json, Class<T> type) {
 		try {
 			T content = MAPPER.readValue(json.text(), type);
 			if (content == null) {
-				throw new BadRequestException("The body is null", null);
+				throw new BadRequestException("The request body must not be null", null);
 			}
 			return content;
 		}
 		catch (JacksonException ex) {
-			throw new BadRequestException("The body has not the form wanted here: " + ex.getOriginalMessage(), ex);
+			throw new BadRequestException(
+					"The request body does not have the expected structure. Cause: " + ex.getOriginalMessage(), ex);
 		}
 	}
 

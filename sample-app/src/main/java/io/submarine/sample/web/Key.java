@@ -7,8 +7,8 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Marks a handler's parameter that takes the key at the end of the path, with its slashes
- * and with everything percent-encoded decoded.
+ * Binds a handler method parameter to the entry key at the end of the request path. The
+ * key can contain slashes, and percent-encoded characters are decoded.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)
@@ -16,8 +16,8 @@ import java.lang.annotation.Target;
 public @interface Key {
 
 	/**
-	 * What comes before the key.
-	 * @return the path, with a slash at its end
+	 * The part of the request path that precedes the key.
+	 * @return the path prefix, including its trailing slash
 	 */
 	String after();
 

@@ -15,9 +15,9 @@ import org.springframework.web.method.support.ModelAndViewContainer;
 import org.springframework.web.util.UriUtils;
 
 /**
- * Takes a {@link Key} from the path as it was sent. A path variable would not do: it
- * drops what follows a semicolon and replaces bytes that are no UTF-8, so that two paths
- * could mean one key.
+ * Resolves {@link Key} parameters from the raw request URI. A {@code @PathVariable} is
+ * not suitable, because Spring drops the text after a semicolon and replaces bytes that
+ * are not valid UTF-8. Two different paths could then refer to the same key.
  */
 final class KeyArgumentResolver implements HandlerMethodArgumentResolver {
 
@@ -32,7 +32,7 @@ final class KeyArgumentResolver implements HandlerMethodArgumentResolver {
 		Key annotation = parameter.getParameterAnnotation(Key.class);
 		HttpServletRequest request = webRequest.getNativeRequest(HttpServletRequest.class);
 		if (annotation == null || request == null) {
-			throw new IllegalStateException("No path to take a key from");
+			throw new IllegalStateException("Resolving a key requires a @Key parameter and a servlet request");
 		}
 		String path = request.getRequestURI().substring(request.getContextPath().length());
 		int start = path.indexOf(annotation.after());
@@ -45,7 +45,8 @@ final class KeyArgumentResolver implements HandlerMethodArgumentResolver {
 			return StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
 		}
 		catch (CharacterCodingException | IllegalArgumentException ex) {
-			throw new BadRequestException("The path is not percent-encoded UTF-8: " + path, ex);
+			throw new BadRequestException("The key in the request path is not valid percent-encoded UTF-8: " + path,
+					ex);
 		}
 	}
 

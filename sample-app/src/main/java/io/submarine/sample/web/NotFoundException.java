@@ -2,7 +2,10 @@ package io.submarine.sample.web;
 
 import org.springframework.http.HttpHeaders;
 
-/** The requested object does not exist. Nothing was changed. */
+/**
+ * Thrown when the requested resource does not exist. The request has not changed
+ * anything. The REST API responds with status 404.
+ */
 public final class NotFoundException extends RuntimeException {
 
 	private static final long serialVersionUID = 1L;
@@ -10,17 +13,17 @@ public final class NotFoundException extends RuntimeException {
 	private final transient HttpHeaders headers;
 
 	/**
-	 * Reports a missing object.
-	 * @param message what does not exist
+	 * Creates an exception for a missing resource.
+	 * @param message a message that names the missing resource
 	 */
 	public NotFoundException(String message) {
 		this(message, HttpHeaders.EMPTY);
 	}
 
 	/**
-	 * Creates an exception with headers for the response.
-	 * @param message what does not exist
-	 * @param headers what to send with the answer
+	 * Creates an exception for a missing resource, with additional response headers.
+	 * @param message a message that names the missing resource
+	 * @param headers the headers to add to the error response
 	 */
 	public NotFoundException(String message, HttpHeaders headers) {
 		super(message);

@@ -22,14 +22,19 @@ import org.springframework.context.event.EventListener;
 import org.springframework.stereotype.Component;
 
 /**
- * The web addresses of all servers. If a server fails, its browsers continue at another
- * one, which must accept their pages. So servers that have left the cluster since the
- * start of this one are remembered. Thread-safe.
+ * Tracks the HTTP addresses of all servers in the cluster.
+ * <p>
+ * When a server fails, the pages that were loaded from it reconnect to another server,
+ * which must accept requests from their origin. An address is therefore kept after its
+ * server has left the cluster, until this server restarts. This class is thread-safe.
  */
 @Component
 public class PageAddresses {
 
-	/** Browsers do not look up hosts whose last part is a number. */
+	/**
+	 * Matches IP addresses. A browser does not resolve such a host through DNS, so an
+	 * attacker cannot use it for DNS rebinding.
+	 */
 	private static final Pattern NUMBER = Pattern.compile("[0-9.]+|\\[.+]");
 
 	private final Cluster cluster;
@@ -69,38 +74,45 @@ public class PageAddresses {
 	}
 
 	/**
-	 * The addresses of all servers, as a browser reaches them.
-	 * @param asked the host by which the browser reached this server
-	 * @return host and port by the server's id
+	 * Returns the HTTP addresses at which a browser can reach each server.
+	 * @param requestHost the host that the browser used to reach this server
+	 * @return the host and port of each server, keyed by member ID
 	 */
-	public Map<String, String> seenFrom(String asked) {
-		// A server on this one's machine is found at whatever name the browser has for
-		// it.
+	public Map<String, String> seenFrom(String requestHost) {
+		// For servers on the same machine as this server, use the host that the browser
+		// has already used to reach the machine.
 		String here = host();
 		Map<String, String> seen = new TreeMap<>();
-		this.pages
-			.forEach((id, page) -> seen.put(id, address(page.host().equals(here) ? asked : page.host(), page.port())));
+		this.pages.forEach(
+				(id, page) -> seen.put(id, address(page.host().equals(here) ? requestHost : page.host(), page.port())));
 		return seen;
 	}
 
-	/** Empty while it is unknown, because the members cannot be read. */
+	/**
+	 * Returns the host of this server, or an empty string if it is not known yet because
+	 * the members could not be read.
+	 */
 	private String host() {
 		Page own = this.pages.get(this.cluster.view().self());
 		return (own != null) ? own.host() : "";
 	}
 
-	/** Omits default ports, as browsers do. */
+	/**
+	 * Formats a host and port the way a browser does in an origin, which means omitting
+	 * the default ports 80 and 443.
+	 */
 	private static String address(String host, int port) {
 		String name = (host.contains(":") && !host.startsWith("[")) ? "[" + host + "]" : host;
 		return (port == 80 || port == 443) ? name : name + ":" + port;
 	}
 
 	/**
-	 * Whether a host name certainly belongs to this server. The owner of any other name
-	 * could make it point to this machine after a page was loaded.
-	 * @param host a name or number
-	 * @return true for numbers, and for the names of this machine, of the cluster's
-	 * servers and of allowed origins
+	 * Returns whether the given host is safe to accept in a {@code Host} header. The
+	 * owner of an unknown host name could serve a malicious page and then point the name
+	 * at this machine (DNS rebinding).
+	 * @param host a host name or IP address
+	 * @return {@code true} for any IP address, and for the host names of this machine, of
+	 * the cluster's servers and of the allowed origins
 	 */
 	boolean isOwnHost(String host) {
 		Stream<String> servers = this.cluster.view().peers().stream().map(ServerAddress::host);
@@ -112,11 +124,13 @@ public class PageAddresses {
 	}
 
 	/**
-	 * Whether a page belongs to a server of the cluster, or is allowed.
-	 * @param origin where the page came from, as in {@code http://127.0.0.1:8080}
-	 * @param host the host by which the page reached this server
-	 * @param port and the port
-	 * @return false for pages of other sites
+	 * Returns whether the given origin belongs to one of the cluster's servers or is
+	 * listed in {@code sample.allowed-origins}.
+	 * @param origin the value of the {@code Origin} header, such as
+	 * {@code http://127.0.0.1:8080}
+	 * @param host the host that the browser used to reach this server
+	 * @param port the port that the browser used to reach this server
+	 * @return {@code false} if the request comes from a page of another site
 	 */
 	boolean isOwnPage(String origin, String host, int port) {
 		String page = origin.replaceFirst("^https?://", "");

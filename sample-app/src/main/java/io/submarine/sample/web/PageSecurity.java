@@ -11,9 +11,11 @@ import org.springframework.stereotype.Component;
 import org.springframework.web.filter.OncePerRequestFilter;
 
 /**
- * Sets a content security policy. Browsers run only files of this application, even if a
- * page shows user input as markup by mistake. WebSockets may connect to any host, because
- * a page can continue at a server that is not known yet.
+ * Adds a Content Security Policy and related security headers to every response. The
+ * policy allows the browser to run only this application's scripts, even if a page
+ * accidentally renders user input as HTML. It allows WebSocket connections to any host,
+ * because a page may have to fail over to a server that was not known when the page was
+ * loaded.
  */
 @Component
 class PageSecurity extends OncePerRequestFilter {

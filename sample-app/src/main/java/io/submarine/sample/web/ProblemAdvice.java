@@ -27,8 +27,9 @@ import org.springframework.web.context.request.async.AsyncRequestTimeoutExceptio
 import org.springframework.web.servlet.mvc.method.annotation.ResponseEntityExceptionHandler;
 
 /**
- * Reports every failure as a problem detail. After a failed write, {@code outcome} shows
- * whether the change was certainly not applied or may have been.
+ * Converts every exception to an RFC 9457 problem detail. For write requests, the problem
+ * detail has an additional {@code outcome} field, which is {@code NOT_APPLIED} if the
+ * change was definitely not applied and {@code UNKNOWN} if it may have been applied.
  */
 @RestControllerAdvice
 class ProblemAdvice extends ResponseEntityExceptionHandler {
@@ -73,11 +74,14 @@ class ProblemAdvice extends ResponseEntityExceptionHandler {
 	ResponseEntity<Object> unforeseen(RuntimeException ex, WebRequest request) {
 		log.error("The request failed unexpectedly: " + request.getDescription(false), ex);
 		ProblemDetail problem = ProblemDetail.forStatusAndDetail(HttpStatus.INTERNAL_SERVER_ERROR,
-				"The request failed unexpectedly; see the log of the server");
+				"The request failed unexpectedly. See the server log for details.");
 		return answer(problem, true, new HttpHeaders(), request);
 	}
 
-	/** Adds the allowed values, which Spring omits. */
+	/**
+	 * Lists the allowed values when a request parameter is not a valid enum constant.
+	 * Spring's default message does not include them.
+	 */
 	@Override
 	protected @Nullable ResponseEntity<Object> handleTypeMismatch(TypeMismatchException ex, HttpHeaders headers,
 			HttpStatusCode status, WebRequest request) {
@@ -85,8 +89,8 @@ class ProblemAdvice extends ResponseEntityExceptionHandler {
 		if (type == null || !type.isEnum()) {
 			return super.handleTypeMismatch(ex, headers, status, request);
 		}
-		ProblemDetail problem = ProblemDetail.forStatusAndDetail(status, "%s is '%s', must be one of %s"
-			.formatted(ex.getPropertyName(), ex.getValue(), Arrays.toString(type.getEnumConstants())));
+		ProblemDetail problem = ProblemDetail.forStatusAndDetail(status, "'%s' must be one of %s, but was '%s'"
+			.formatted(ex.getPropertyName(), Arrays.toString(type.getEnumConstants()), ex.getValue()));
 		return handleExceptionInternal(ex, problem, headers, status, request);
 	}
 

@@ -14,8 +14,9 @@ import org.springframework.http.ProblemDetail;
 import org.springframework.http.converter.json.ProblemDetailJacksonMixin;
 
 /**
- * Reports requests that Tomcat itself rejects as problem details, such as a path that is
- * not percent-encoded UTF-8. Tomcat creates this class by its name.
+ * Responds with a problem detail instead of an HTML error page when Tomcat rejects a
+ * request before it reaches Spring, for example because the path is not valid
+ * percent-encoded UTF-8. This class is public because Tomcat instantiates it by name.
  */
 public class ProblemReportValve extends ErrorReportValve {
 
@@ -40,8 +41,8 @@ public class ProblemReportValve extends ErrorReportValve {
 			response.finishResponse();
 		}
 		catch (IOException ex) {
-			// The connection was lost, so there is no receiver.
-			getContainer().getLogger().debug("Error report not sent", ex);
+			// The connection is lost, so the error cannot be reported to the client.
+			getContainer().getLogger().debug("Failed to send the error response to the HTTP client", ex);
 		}
 	}
 

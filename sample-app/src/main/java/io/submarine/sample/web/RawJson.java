@@ -13,10 +13,10 @@ import tools.jackson.databind.annotation.JsonDeserialize;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * One JSON value exactly as it was sent, with all digits and blanks. It is stored and
- * returned unchanged.
+ * A single JSON value, kept as text so that it can be stored and returned exactly as it
+ * was sent, including all digits and whitespace.
  *
- * @param text the value
+ * @param text the JSON text
  */
 @JsonDeserialize(using = RawJsonDeserializer.class)
 public record RawJson(@JsonValue @JsonRawValue String text) {
@@ -24,10 +24,10 @@ public record RawJson(@JsonValue @JsonRawValue String text) {
 	private static final JsonMapper MAPPER = JsonMapper.shared();
 
 	/**
-	 * Reads what a client sent.
-	 * @param bytes JSON in UTF-8
-	 * @return the value
-	 * @throws BadRequestException if it is anything but exactly one JSON value
+	 * Validates and wraps a request body.
+	 * @param bytes the JSON text, encoded in UTF-8
+	 * @return the JSON value
+	 * @throws BadRequestException if the bytes are not exactly one valid JSON value
 	 */
 	public static RawJson parse(byte[] bytes) {
 		try {
@@ -36,17 +36,19 @@ public record RawJson(@JsonValue @JsonRawValue String text) {
 			return new RawJson(text);
 		}
 		catch (CharacterCodingException ex) {
-			throw new BadRequestException("The body is not JSON: it is not valid UTF-8", ex);
+			throw new BadRequestException("The request body is not valid JSON because it is not valid UTF-8", ex);
 		}
 		catch (JacksonException ex) {
-			throw new BadRequestException("The body is not JSON: " + ex.getOriginalMessage(), ex);
+			throw new BadRequestException("The request body is not valid JSON. Cause: " + ex.getOriginalMessage(), ex);
 		}
 	}
 
 	/**
-	 * Reads what was stored, by this application or another.
-	 * @param bytes any bytes
-	 * @return the value, if they are exactly one JSON value
+	 * Wraps a stored value, which may have been written by another application in a
+	 * format other than JSON.
+	 * @param bytes the stored bytes
+	 * @return the JSON value, or {@code null} if the bytes are not exactly one valid JSON
+	 * value
 	 */
 	public static @Nullable RawJson ofStored(byte[] bytes) {
 		try {
@@ -58,8 +60,8 @@ public record RawJson(@JsonValue @JsonRawValue String text) {
 	}
 
 	/**
-	 * The value as it is sent and stored.
-	 * @return JSON in UTF-8
+	 * Returns the bytes to store or send for this value.
+	 * @return the JSON text, encoded in UTF-8
 	 */
 	public byte[] bytes() {
 		return this.text.getBytes(StandardCharsets.UTF_8);
@@ -68,11 +70,12 @@ public record RawJson(@JsonValue @JsonRawValue String text) {
 	private static void check(String text) {
 		try (JsonParser parser = MAPPER.createParser(text)) {
 			if (parser.nextToken() == null) {
-				throw new BadRequestException("The body is empty: send one JSON value", null);
+				throw new BadRequestException("The request body is empty. It must contain exactly one JSON value.",
+						null);
 			}
 			parser.skipChildren();
 			if (parser.nextToken() != null) {
-				throw new BadRequestException("The body holds more than one JSON value", null);
+				throw new BadRequestException("The request body contains more than one JSON value", null);
 			}
 		}
 	}

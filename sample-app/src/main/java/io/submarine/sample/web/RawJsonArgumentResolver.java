@@ -13,13 +13,19 @@ import org.springframework.web.method.support.HandlerMethodArgumentResolver;
 import org.springframework.web.method.support.ModelAndViewContainer;
 
 /**
- * Provides the body as {@link RawJson}, whatever its content type is: {@code curl -d}
- * declares a form. The parameter must come first, because the container would read the
- * body as a form to look up a request parameter.
+ * Resolves handler method parameters of type {@link RawJson} from the request body. The
+ * content type is ignored, because {@code curl -d} declares form data by default.
+ * <p>
+ * The {@code RawJson} parameter must be the first parameter of the handler method.
+ * Otherwise, looking up a request parameter could make the servlet container consume the
+ * body as form data.
  */
 final class RawJsonArgumentResolver implements HandlerMethodArgumentResolver {
 
-	/** More than the largest transaction that the default limits allow. */
+	/**
+	 * The maximum size of a request body. It is larger than the largest transaction that
+	 * the library's default limits allow.
+	 */
 	static final int MAX_BYTES = 16 * 1024 * 1024;
 
 	@Override
@@ -32,7 +38,7 @@ final class RawJsonArgumentResolver implements HandlerMethodArgumentResolver {
 			NativeWebRequest webRequest, @Nullable WebDataBinderFactory binderFactory) throws IOException {
 		HttpServletRequest request = webRequest.getNativeRequest(HttpServletRequest.class);
 		if (request == null) {
-			throw new IllegalStateException("No servlet request to read a body from");
+			throw new IllegalStateException("Reading the request body requires a servlet request");
 		}
 		if (request.getContentLengthLong() > MAX_BYTES) {
 			throw new BodyTooLargeException(MAX_BYTES);

@@ -9,7 +9,10 @@ import tools.jackson.databind.DeserializationContext;
 import tools.jackson.databind.ValueDeserializer;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Reads a value from a larger body without changing the digits of its numbers. */
+/**
+ * Deserializes a {@link RawJson} value that is nested in a larger JSON document. Numbers
+ * are copied exactly, so they do not lose precision.
+ */
 public final class RawJsonDeserializer extends ValueDeserializer<RawJson> {
 
 	@Override
@@ -26,7 +29,10 @@ public final class RawJsonDeserializer extends ValueDeserializer<RawJson> {
 		return new RawJson("null");
 	}
 
-	/** A missing value is not the same as null. */
+	/**
+	 * Returns Java {@code null} for an absent field, so that callers can distinguish it
+	 * from an explicit JSON {@code null}.
+	 */
 	@Override
 	public @Nullable Object getAbsentValue(DeserializationContext context) {
 		return null;

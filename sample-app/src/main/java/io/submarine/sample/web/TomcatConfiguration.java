@@ -8,14 +8,17 @@ import org.springframework.boot.web.server.WebServerFactoryCustomizer;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
-/** Settings of Tomcat that have no property. */
+/**
+ * Configures the Tomcat settings for which Spring Boot has no property.
+ */
 @Configuration(proxyBeanMethods = false)
 class TomcatConfiguration {
 
 	@Bean
 	WebServerFactoryCustomizer<TomcatServletWebServerFactory> problemsAndSlashes() {
 		return (factory) -> {
-			// A key may be sent with its slashes encoded.
+			// Accept %2F in paths, because a caller may percent-encode the slashes in a
+			// key.
 			factory.addConnectorCustomizers(
 					(connector) -> connector.setEncodedSolidusHandling(EncodedSolidusHandling.PASS_THROUGH.getValue()));
 			factory.addContextCustomizers((context) -> {

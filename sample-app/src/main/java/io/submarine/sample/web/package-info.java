@@ -1,6 +1,6 @@
 /**
- * Common parts of the REST calls: raw JSON bodies, problem details for failures, and
- * streams of server-sent events.
+ * Infrastructure shared by the REST controllers: raw JSON request bodies, problem details
+ * for errors, streams of server-sent events, and protection against cross-site requests.
  */
 @NullMarked
 package io.submarine.sample.web;

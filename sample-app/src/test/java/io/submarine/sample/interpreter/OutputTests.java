@@ -30,7 +30,7 @@ class OutputTests {
 		}
 		assertThat(this.output.text()).startsWith("0\n1\n2\n")
 			.endsWith("9998\n9999\n")
-			.containsPattern("characters left out")
+			.containsPattern("characters omitted")
 			.hasSizeLessThan(SIZE + MARK);
 	}
 

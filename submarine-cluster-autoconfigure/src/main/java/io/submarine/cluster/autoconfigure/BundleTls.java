@@ -14,9 +14,11 @@ import org.springframework.boot.ssl.SslBundles;
 import org.springframework.boot.ssl.SslOptions;
 
 /**
- * TLS with the certificates of an SSL bundle. After a reload of the bundle, new
- * connections use its new certificates. An unusable bundle fails the start; later it is
- * ignored.
+ * Supplies the TLS context for cluster connections from a Spring Boot SSL bundle. When
+ * the bundle is reloaded, new connections use the new certificates.
+ * <p>
+ * An unusable bundle causes startup to fail. If the bundle becomes unusable in a later
+ * reload, the update is logged and ignored, and the previous certificates stay in use.
  */
 final class BundleTls implements Supplier<TlsContext> {
 
@@ -26,42 +28,44 @@ final class BundleTls implements Supplier<TlsContext> {
 
 	private final String name;
 
-	private volatile TlsContext present;
+	private volatile TlsContext current;
 
 	BundleTls(SslBundles bundles, String name) {
 		this.name = name;
 		try {
-			this.present = context(bundles.getBundle(name));
+			this.current = context(bundles.getBundle(name));
 			bundles.addBundleUpdateHandler(name, this::change);
 		}
 		catch (NoSuchSslBundleException ex) {
-			throw new IllegalArgumentException("there is no SSL bundle '%s'".formatted(name), ex);
+			throw new IllegalArgumentException("No SSL bundle named '%s' is defined.".formatted(name), ex);
 		}
 	}
 
 	@Override
 	public TlsContext get() {
-		return this.present;
+		return this.current;
 	}
 
 	private void change(SslBundle changed) {
 		try {
-			this.present = context(changed);
-			log.info("SSL bundle '{}' was reloaded: new connections use its certificates", this.name);
+			this.current = context(changed);
+			log.info("SSL bundle '{}' was reloaded. New cluster connections use the updated certificates.", this.name);
 		}
 		catch (RuntimeException ex) {
-			log.warn("SSL bundle '{}' was reloaded and cannot be used: connections keep the certificates it had before",
-					this.name, ex);
+			log.warn("SSL bundle '{}' was reloaded, but its new content cannot be used. Cluster connections "
+					+ "continue to use the previous certificates.", this.name, ex);
 		}
 	}
 
 	private static TlsContext context(SslBundle bundle) {
 		if (bundle.getStores().getKeyStore() == null) {
-			throw new IllegalArgumentException("it has no certificate with a private key for this process");
+			throw new IllegalArgumentException(
+					"The bundle has no key store with a certificate and private key for this instance.");
 		}
 		if (bundle.getStores().getTrustStore() == null) {
 			throw new IllegalArgumentException(
-					"it has no trust store, so that certificates of every public authority would be trusted");
+					"The bundle has no trust store. Without a trust store, certificates issued by any public "
+							+ "certificate authority would be trusted.");
 		}
 		SslOptions options = bundle.getOptions();
 		return new TlsContext(bundle.createSslContext(), list(options.getEnabledProtocols(), PROTOCOLS),

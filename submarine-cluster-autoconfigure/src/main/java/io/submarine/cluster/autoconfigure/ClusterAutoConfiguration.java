@@ -36,17 +36,22 @@ import org.springframework.context.annotation.Lazy;
 import org.springframework.context.annotation.Primary;
 
 /**
- * Auto-configuration for the clusters that this process belongs to.
+ * Auto-configuration for the clusters that this application instance belongs to.
  * <p>
- * {@code submarine.server.addr} lists the servers of the cluster
- * {@code submarine-server}: a process with one of the addresses is a server, every other
- * process a client. With {@code dns:} and a name, every process is a server, and some of
- * them vote. {@code workbench.server.addr} does the same for {@code workbench-server}.
- * With no list at all, the process is a submarine cluster of its own.
+ * The {@code submarine.server.addr} property configures the {@code submarine-server}
+ * cluster. If the property contains a server list, an instance that has one of the listed
+ * addresses is a server, and all other instances are clients. If the property contains
+ * {@code dns:} followed by a DNS name, the instances discover each other through DNS.
+ * Some of them become servers, and the rest are standbys. The
+ * {@code workbench.server.addr} property configures the {@code workbench-server} cluster
+ * in the same way. If neither property is set, the application runs
+ * {@code submarine-server} as a single-instance cluster.
  * <p>
- * Each cluster is a bean of the type {@link Cluster}, and each part of the first one is a
- * bean, too. In a process that belongs to both, the second is {@code workbenchCluster}.
- * Other names contain a dot, so that they do not clash with beans of the application.
+ * Each cluster is exposed as a {@link Cluster} bean. The components of the primary
+ * cluster, such as its {@link ClusterLocks}, are also exposed as beans. If the instance
+ * belongs to both clusters, {@code submarine-server} is the primary cluster, and the
+ * other cluster is available as the bean named {@code workbenchCluster}. All other bean
+ * names contain a dot so that they do not clash with the names of application beans.
  */
 @AutoConfiguration
 @ConditionalOnCluster
@@ -58,8 +63,9 @@ public final class ClusterAutoConfiguration {
 	private static final String WORKBENCH = "workbenchCluster";
 
 	/**
-	 * Between executors, which listeners may use, and web servers: no request comes
-	 * before listeners receive events.
+	 * Lifecycle phase of the cluster event listeners. The listeners start after the task
+	 * executors, which they may use, and before the web server, so that no HTTP request
+	 * is handled before the listeners receive events.
 	 */
 	private static final int LISTENERS_PHASE = SmartLifecycle.DEFAULT_PHASE - 3072;
 
@@ -152,8 +158,10 @@ public final class ClusterAutoConfiguration {
 
 	@Bean("submarine.clusterRegistration")
 	ClusterLifecycle clusterRegistration(ListableBeanFactory beans) {
-		// Only a SpringApplication has runners, and says when they have ended. That of a
-		// parent context does not count, because its events do not arrive here.
+		// Only a SpringApplication calls application runners and then publishes an
+		// ApplicationReadyEvent. We detect it by its ApplicationArguments bean. A
+		// SpringApplication that created a parent context is ignored, because the events
+		// of a parent do not reach this context.
 		boolean announcesReadiness = beans.getBeanNamesForType(ApplicationArguments.class, false, false).length > 0;
 		return new ClusterLifecycle(ClusterLifecycle.LAST, beans, (cluster) -> {
 			cluster.join();
@@ -181,7 +189,9 @@ public final class ClusterAutoConfiguration {
 	}
 
 	/**
-	 * Listeners receive events and elections are joined, though no bean depends on them.
+	 * Excludes cluster event listeners and {@link LeaderElection} beans from lazy
+	 * initialization. Typically no other bean depends on them, so lazy listeners would
+	 * never receive events and lazy elections would never be joined.
 	 */
 	@Bean("submarine.clusterEventListenerExcludeFilter")
 	static LazyInitializationExcludeFilter clusterEventListenerExcludeFilter() {

@@ -11,18 +11,24 @@ import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 
 /**
- * Closes the clusters of this process after all other beans, because those may use a
- * cluster until they are destroyed. Spring destroys beans in reverse order of creation,
- * and creates post-processors of the bean factory first.
+ * Closes the cluster resources of this instance after all other beans have been
+ * destroyed, because those beans may use a cluster during their destruction. This class
+ * is a {@link BeanFactoryPostProcessor} because Spring creates such beans first and
+ * destroys beans in reverse order of creation.
  */
 final class ClusterCloser implements BeanFactoryPostProcessor, DisposableBean {
 
-	/** The bean of this process's server in its first cluster. */
+	/**
+	 * Name of the bean that exposes this instance's server in the primary cluster.
+	 */
 	static final String SERVER = "submarine.clusterServer";
 
 	private static final Logger log = LoggerFactory.getLogger(ClusterCloser.class);
 
-	/** The newest first: a client closes its session through the server. */
+	/**
+	 * Resources to close, most recently added first. The order matters because the
+	 * cluster client needs the local server to close its session.
+	 */
 	private final Deque<AutoCloseable> open = new ConcurrentLinkedDeque<>();
 
 	<T extends AutoCloseable> T add(T resource) {
@@ -31,8 +37,9 @@ final class ClusterCloser implements BeanFactoryPostProcessor, DisposableBean {
 	}
 
 	/**
-	 * Keeps Spring from closing the server itself. The attribute of {@code @Bean} for
-	 * this is lost when the application is processed ahead of time.
+	 * Clears the destroy method of the server bean so that Spring does not close the
+	 * server too early. We cannot use {@code @Bean(destroyMethod = "")} because that
+	 * attribute is lost during ahead-of-time (AOT) processing.
 	 */
 	@Override
 	public void postProcessBeanFactory(ConfigurableListableBeanFactory beanFactory) {
@@ -48,7 +55,8 @@ final class ClusterCloser implements BeanFactoryPostProcessor, DisposableBean {
 				next.close();
 			}
 			catch (Exception ex) {
-				log.warn("A part of the cluster could not be closed. The other parts are closed", ex);
+				log.warn("Failed to close a cluster component during shutdown. The remaining components will "
+						+ "still be closed.", ex);
 			}
 		}
 	}

@@ -1,16 +1,20 @@
 package io.submarine.cluster.autoconfigure;
 
 /**
- * Changes options of a cluster that have no property. Beans of this type are called in
- * their order, once for each cluster of the process, before it starts.
+ * Callback interface for customizing the advanced {@link ClusterOptions options} of a
+ * cluster, which have no configuration property.
+ * <p>
+ * All beans of this type are called once for each cluster that the instance belongs to,
+ * before that cluster starts. You can control their order with {@code @Order} or
+ * {@code Ordered}.
  */
 @FunctionalInterface
 public interface ClusterCustomizer {
 
 	/**
-	 * Changes the options.
-	 * @param options the options, with their defaults or as earlier customizers have set
-	 * them
+	 * Customizes the options of a cluster.
+	 * @param options the options to customize, which contain the default values and any
+	 * changes made by earlier customizers
 	 */
 	void customize(ClusterOptions options);
 

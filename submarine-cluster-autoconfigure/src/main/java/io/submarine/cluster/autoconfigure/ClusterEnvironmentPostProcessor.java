@@ -13,18 +13,23 @@ import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.MapPropertySource;
 
 /**
- * Prepares the environment of a process that takes part in a cluster, and of no other. It
- * quiets loggers that report an absent peer thousands of times, unless the user has set
- * their levels, and keeps the steps of a build away from production.
+ * Prepares the environment of an application that takes part in a cluster. The
+ * environment is left unchanged if all clusters are disabled.
+ * <p>
+ * This post-processor adds default log levels that silence JRaft, which would otherwise
+ * log thousands of messages about an unreachable peer. Log levels set by the user take
+ * precedence. If the application is run as a build step, it also applies an
+ * {@link IsolatedCluster} so that the build cannot touch production servers or data.
  */
 final class ClusterEnvironmentPostProcessor implements EnvironmentPostProcessor, Ordered {
 
 	static final String PROPERTY_SOURCE = "submarineClusterDefaults";
 
 	/**
-	 * What JRaft says of an absent peer, several lines a second for as long as it is
-	 * absent, of a new server, and of the usual steps of a stop or a change of leader. We
-	 * report peers, leaders and lost quorums ourselves, once.
+	 * Default levels for JRaft's loggers. JRaft logs several lines per second for as long
+	 * as a peer is unreachable, and also logs routine events such as a new server, a
+	 * shutdown or a leader change. The library itself logs unreachable peers, leader
+	 * changes and quorum loss, once for each occurrence.
 	 */
 	private static final Map<String, Object> LOG_LEVELS = Map.of("logging.level.com.alipay.sofa.jraft", "ERROR",
 			"logging.level.com.alipay.sofa.jraft.core.ReadOnlyServiceImpl", "OFF",
@@ -40,21 +45,24 @@ final class ClusterEnvironmentPostProcessor implements EnvironmentPostProcessor,
 			return;
 		}
 		environment.getPropertySources().addLast(new MapPropertySource(PROPERTY_SOURCE, LOG_LEVELS));
-		if (isStepOfABuild()) {
-			// Last of all, because other initializers add property sources, too.
+		if (isBuildStep()) {
+			// Add the overrides as late as possible, because other initializers also add
+			// property sources and must not take precedence.
 			application.addInitializers((context) -> context.getEnvironment()
 				.getPropertySources()
 				.addFirst(new IsolatedCluster().properties(context.getEnvironment())));
 		}
-		// JRaft's pool of buffers has no limit in bytes.
+		// Disable JRaft's per-thread buffer pool by default, because it does not limit
+		// the total size of the buffers that it retains.
 		System.getProperties().putIfAbsent("jraft.max_collector_size_per_thread", "0");
 	}
 
 	/**
-	 * Ahead-of-time processing, or the training run for class data sharing, which creates
-	 * the beans and ends.
+	 * Returns whether the application is running as a build step. This is the case during
+	 * ahead-of-time (AOT) processing, and during a training run for class data sharing
+	 * (CDS), which creates the beans and then exits.
 	 */
-	private static boolean isStepOfABuild() {
+	private static boolean isBuildStep() {
 		return SpringProperties.getFlag(AbstractAotProcessor.AOT_PROCESSING)
 				|| DefaultLifecycleProcessor.ON_REFRESH_VALUE
 					.equalsIgnoreCase(SpringProperties.getProperty(DefaultLifecycleProcessor.EXIT_PROPERTY_NAME));

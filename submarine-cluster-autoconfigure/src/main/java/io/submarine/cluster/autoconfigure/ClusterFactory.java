@@ -47,7 +47,10 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.env.Environment;
 import org.springframework.util.StringUtils;
 
-/** Creates the node of a cluster from its properties and the beans of the application. */
+/**
+ * Creates the {@link ClusterNode} for a cluster from the configuration properties and the
+ * application's beans.
+ */
 final class ClusterFactory implements SmartInitializingSingleton {
 
 	private final ConfigurableApplicationContext context;
@@ -70,7 +73,9 @@ final class ClusterFactory implements SmartInitializingSingleton {
 
 	private final List<Class<?>> eventTypes;
 
-	/** The names of the clusters whose nodes were created. */
+	/**
+	 * Names of the clusters for which this factory has created a {@link ClusterNode}.
+	 */
 	private final Set<String> created = ConcurrentHashMap.newKeySet();
 
 	ClusterFactory(ConfigurableApplicationContext context, ClusterCloser closer, ClusterEventListeners listeners) {
@@ -88,7 +93,11 @@ final class ClusterFactory implements SmartInitializingSingleton {
 		this.eventTypes = EventTypes.of(context);
 	}
 
-	/** Stays the same from start to start. */
+	/**
+	 * Returns {@code spring.application.name}, or the application's base package if that
+	 * property is not set. The name must be stable across restarts because it determines
+	 * the default data directory of a single-instance cluster.
+	 */
 	private String applicationName() {
 		String name = this.environment.getProperty("spring.application.name");
 		if (StringUtils.hasText(name)) {
@@ -109,12 +118,16 @@ final class ClusterFactory implements SmartInitializingSingleton {
 	@Override
 	public void afterSingletonsInstantiated() {
 		new PropertyCheck(this.environment).warnOfUnknownNames();
-		refuseWrappedNodes();
+		rejectWrappedNodes();
 		this.applicationEvents.publishEarly();
 	}
 
-	/** The life cycle, listeners and bridges find a node among the beans, by its type. */
-	private void refuseWrappedNodes() {
+	/**
+	 * Fails startup if a {@link ClusterNode} bean has been replaced by a wrapper or
+	 * proxy. The lifecycle beans, event listeners and bridges look up the bean by its
+	 * concrete type and would silently miss a wrapped bean.
+	 */
+	private void rejectWrappedNodes() {
 		Map<String, Cluster> beans = this.context.getBeansOfType(Cluster.class);
 		Set<String> wrapped = new TreeSet<>(this.created);
 		beans.forEach((bean, cluster) -> {
@@ -124,17 +137,19 @@ final class ClusterFactory implements SmartInitializingSingleton {
 		});
 		if (!wrapped.isEmpty()) {
 			throw new ClusterStartException(
-					"The Cluster bean of %s was replaced by a wrapper or proxy after its creation. This process would not register, receive events or run scheduled tasks"
+					("The Cluster bean for %s was replaced by a wrapper or proxy after it was created. As a "
+							+ "result, this instance would not register as a member, receive events or run scheduled "
+							+ "jobs.")
 						.formatted(String.join(" and ", wrapped)),
-					"Leave beans of the type Cluster out of the BeanPostProcessor or the aspect that wraps them.");
+					"Exclude beans of type Cluster from the BeanPostProcessor or aspect that wraps them.");
 		}
 	}
 
 	ClusterNode create(ClusterName name) {
 		ClusterProperties properties = name.bind(this.environment);
 		ProcessRole processRole = ProcessRoleResolver.roleIn(name, this.environment, properties);
-		// Again, because conditions do not run in an application that was processed ahead
-		// of time.
+		// OnClusterCondition also checks the libraries, but conditions are not evaluated
+		// at runtime in an AOT-processed application.
 		SupportedLibraries.check();
 		if (processRole.server()) {
 			SupportedLibraries.checkForServer();
@@ -142,7 +157,8 @@ final class ClusterFactory implements SmartInitializingSingleton {
 		}
 		EngineSettings settings = new EngineSettings(name, processRole, properties, options(name),
 				this.context.getBeanProvider(SslBundles.class).getIfAvailable());
-		// What is added later is closed earlier.
+		// The closer works in reverse order. Add the data directory first so that it is
+		// released after the server has been closed.
 		Path data = processRole.server()
 				? this.closer.add(DataDirectoryChoice.of(name, processRole, properties, this.application)).path()
 				: null;
@@ -154,7 +170,7 @@ final class ClusterFactory implements SmartInitializingSingleton {
 		}
 		InstanceRole.warnOfMistakes(name, processRole, properties, this.environment);
 		if (!processRole.server() && properties.role() == Role.AUTO && properties.self() == null) {
-			endIfListedLater(name, processRole, properties, node);
+			exitIfListedLater(name, processRole, properties, node);
 		}
 		this.created.add(node.name());
 		return node;
@@ -166,19 +182,23 @@ final class ClusterFactory implements SmartInitializingSingleton {
 			.orElse(Duration.ofSeconds(30));
 	}
 
-	private void endIfListedLater(ClusterName name, ProcessRole processRole, ClusterProperties properties,
+	private void exitIfListedLater(ClusterName name, ProcessRole processRole, ClusterProperties properties,
 			ClusterNode node) {
 		LocalAddresses local = LocalAddresses.ofThisMachine();
 		this.closer.add(new OwnNameCheck(Scheduler.SYSTEM, () -> local.soleLocal(processRole.servers()),
 				OwnNameCheck.INTERVAL, (self) -> {
 					ClusterView view = node.view();
 					if (view.revision() > 0 && view.peers().contains(self)) {
-						// The names of all servers may have been switched to empty
-						// machines.
+						// Record that the cluster already has data. The DNS names of all
+						// servers may have been moved to empty machines, and this
+						// instance must not bootstrap an empty cluster after its
+						// restart.
 						KnownData.remember(DataDirectoryChoice.path(name.cluster(), self, properties.dataDir()));
 					}
-					shutdown().endForRestart(
-							"it runs as a client, but %s in %s is now an address of this machine. To keep it a client, set %s=client"
+					shutdown().exitForRestart(
+							("This instance started as a client, but the server address %s in %s now belongs to this "
+									+ "machine. The instance can only become that server after a restart. If it should remain "
+									+ "a client, set %s=client.")
 								.formatted(self, name.addressProperty(), name.property("role")));
 				}))
 			.start();
@@ -198,8 +218,9 @@ final class ClusterFactory implements SmartInitializingSingleton {
 	}
 
 	/**
-	 * The id of a client that is given none. Operators find the process by host and
-	 * process id, which two containers may share; the rest is random.
+	 * Generates the member ID for a client that has no configured ID. The ID contains the
+	 * host name and process ID so that operators can locate the instance. A random suffix
+	 * makes it unique, because two containers can have the same host name and process ID.
 	 */
 	private String clientName() {
 		return "%s@%s:%s-%s".formatted(this.application, LocalAddresses.hostName(), ProcessHandle.current().pid(),
@@ -207,8 +228,9 @@ final class ClusterFactory implements SmartInitializingSingleton {
 	}
 
 	/**
-	 * A request that was sent to an earlier process of this member ends no later one: the
-	 * listener begins at the end of the feed.
+	 * Registers a listener that shuts down this instance when a {@link ShutdownRequest}
+	 * is addressed to it. The listener starts at the end of the change feed, so a request
+	 * that was sent before a restart does not shut down the restarted instance.
 	 */
 	private void obeyShutdownRequests(ClusterName name, ClusterEventTemplate events) {
 		ProcessShutdown shutdown = shutdown();
@@ -219,7 +241,10 @@ final class ClusterFactory implements SmartInitializingSingleton {
 		});
 	}
 
-	/** The application context, as the node of one cluster sees it. */
+	/**
+	 * Adapts the Spring application context to the callbacks that the {@link ClusterNode}
+	 * of one cluster needs.
+	 */
 	private final class SpringBeans implements ClusterNode.Application {
 
 		private final ClusterName name;
@@ -272,8 +297,9 @@ final class ClusterFactory implements SmartInitializingSingleton {
 								ClusterFactory.this.observations));
 			}
 			catch (IllegalArgumentException ex) {
-				throw new ClusterStartException("A type of cluster events is invalid: " + ex.getMessage(),
-						"Correct the name in @ClusterEventType.");
+				throw new ClusterStartException(
+						"Cannot register the application's cluster event types. Cause: " + ex.getMessage(),
+						"Correct the name in the @ClusterEventType annotation of the event class.");
 			}
 		}
 
@@ -297,7 +323,10 @@ final class ClusterFactory implements SmartInitializingSingleton {
 			ClusterFactory.this.context.publishEvent(event);
 		}
 
-		/** On a separate thread, because the caller's ends with the context. */
+		/**
+		 * Closes the application context on a separate thread, because closing the
+		 * context stops the calling thread.
+		 */
 		@Override
 		public void orphaned() {
 			DaemonThreads.startNonDaemon("cluster-orphaned-process", ClusterFactory.this.context::close);

@@ -12,7 +12,10 @@ import org.springframework.beans.factory.BeanCreationException;
 import org.springframework.boot.diagnostics.FailureAnalysis;
 import org.springframework.boot.diagnostics.FailureAnalyzer;
 
-/** Prints why a cluster could not start, and what to do, instead of a stack trace. */
+/**
+ * A {@link FailureAnalyzer} that explains why a cluster could not start and how to fix
+ * the problem. Spring Boot prints the analysis instead of a stack trace.
+ */
 final class ClusterFailureAnalyzer implements FailureAnalyzer {
 
 	@Override
@@ -39,15 +42,20 @@ final class ClusterFailureAnalyzer implements FailureAnalyzer {
 			}
 		}
 		return (bean == null || unanswered == null) ? null : new FailureAnalysis(
-				"The bean '%s' uses the cluster while it is created, and the call failed: %s".formatted(bean,
-						unanswered.getMessage()),
-				"Start the servers of submarine.server.addr together, and see their logs. To wait longer for them,"
-						+ " raise submarine.cluster.operation-timeout. Or use the cluster when the application has started.",
+				("The bean '%s' could not be created because it calls the cluster during its "
+						+ "initialization, and the cluster was not available. Cause: %s")
+					.formatted(bean, unanswered.getMessage()),
+				"Start the servers configured in submarine.server.addr at the same time as this "
+						+ "instance, and check their logs. If the servers need more time to start, increase "
+						+ "submarine.cluster.operation-timeout. Alternatively, change the bean so that it calls "
+						+ "the cluster after the application has started.",
 				unanswered);
 	}
 
 	private static boolean isUnanswered(ClusterException call) {
-		// A value that cannot be converted has the serializer's exception as its cause.
+		// A call can also fail because a value cannot be converted. That is not an
+		// availability problem, and we recognize it by its cause, which is the
+		// serializer's exception.
 		return (call instanceof NotAppliedException write) ? write.reason() == NotAppliedException.Reason.NO_QUORUM
 				: call.getCause() == null || call.getCause() instanceof LinkException;
 	}

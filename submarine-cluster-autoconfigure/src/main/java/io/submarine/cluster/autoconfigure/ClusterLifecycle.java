@@ -13,15 +13,21 @@ import io.submarine.cluster.internal.node.ClusterNode;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.context.SmartLifecycle;
 
-/** Starts and stops a part of each cluster of this process, in one phase. */
+/**
+ * A {@link SmartLifecycle} that runs one startup step and one shutdown step for every
+ * cluster of this instance, in a given phase.
+ */
 final class ClusterLifecycle implements SmartLifecycle {
 
-	/** Before all components of the application at startup, after them at shutdown. */
+	/**
+	 * Phase that starts before all application components and stops after them.
+	 */
 	static final int FIRST = Integer.MIN_VALUE / 2;
 
 	/**
-	 * After the web server at startup, when its port is known; before its graceful
-	 * shutdown, so that other members send no more requests.
+	 * Phase that starts after the web server, when the HTTP port is known. It stops
+	 * before the graceful shutdown of the web server, so that other instances stop
+	 * sending requests to this instance first.
 	 */
 	static final int LAST = SmartLifecycle.DEFAULT_PHASE;
 
@@ -55,7 +61,11 @@ final class ClusterLifecycle implements SmartLifecycle {
 		});
 	}
 
-	/** Spring waits for the callback, within its time limit for a phase. */
+	/**
+	 * Runs the shutdown step for all clusters, in reverse order, and invokes the callback
+	 * when all steps have finished. Spring waits for the callback for up to
+	 * {@code spring.lifecycle.timeout-per-shutdown-phase}.
+	 */
 	@Override
 	public void stop(Runnable stopped) {
 		this.running = false;
@@ -65,7 +75,10 @@ final class ClusterLifecycle implements SmartLifecycle {
 			.whenComplete((done, failure) -> stopped.run());
 	}
 
-	/** Without those of a parent context, which runs them itself. */
+	/**
+	 * Returns the clusters defined in this application context. Clusters of a parent
+	 * context are excluded because the parent manages their lifecycle.
+	 */
 	private Collection<ClusterNode> clusters() {
 		return this.beans.getBeansOfType(ClusterNode.class).values();
 	}
@@ -75,7 +88,10 @@ final class ClusterLifecycle implements SmartLifecycle {
 		return this.running;
 	}
 
-	/** Other processes use this member while Spring pauses an idle test context. */
+	/**
+	 * Returns {@code false} so that the cluster keeps running when Spring pauses an idle
+	 * test context. Other instances may still depend on this instance during the pause.
+	 */
 	@Override
 	public boolean isPauseable() {
 		return false;

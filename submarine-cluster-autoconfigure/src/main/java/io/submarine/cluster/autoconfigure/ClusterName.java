@@ -11,7 +11,10 @@ import org.springframework.boot.context.properties.source.ConfigurationPropertyS
 import org.springframework.core.env.Environment;
 import org.springframework.util.StringUtils;
 
-/** The clusters that a process can belong to, and the prefixes of their properties. */
+/**
+ * The clusters that an instance can belong to, each with the names of its configuration
+ * properties.
+ */
 enum ClusterName {
 
 	SUBMARINE("submarine-server", "submarine.server.addr", ClusterProperties.PREFIX),
@@ -19,8 +22,10 @@ enum ClusterName {
 	WORKBENCH("workbench-server", "workbench.server.addr", "workbench.cluster");
 
 	/**
-	 * {@link IsolatedCluster} empties the lists of servers, and sets this property for
-	 * each cluster that the application has listed servers for.
+	 * Name of an internal property that marks a cluster as configured.
+	 * {@link IsolatedCluster} clears the address properties, so it sets this marker for
+	 * each cluster that originally had addresses. Otherwise, those clusters would not be
+	 * created.
 	 */
 	static final String ISOLATED = "isolated";
 
@@ -53,8 +58,9 @@ enum ClusterName {
 	}
 
 	/**
-	 * Whether this process takes part in the cluster: if its servers are listed, and in
-	 * the submarine cluster also if no servers are listed at all.
+	 * Returns whether the configuration asks for this cluster, regardless of the
+	 * {@code enabled} property. A cluster is wanted if its address property is set. The
+	 * submarine cluster is also wanted if neither cluster has addresses.
 	 */
 	boolean isWanted(Environment environment) {
 		return isListed(environment) || environment.containsProperty(property(ISOLATED))
@@ -65,19 +71,24 @@ enum ClusterName {
 		return ServerAddresses.areIn(environment, this.addressProperty);
 	}
 
-	/** Cheaper than {@link #bind}, for conditions. */
+	/**
+	 * Returns the value of this cluster's {@code enabled} property. Conditions use this
+	 * method because it is cheaper than binding all properties with {@link #bind}.
+	 */
 	boolean isEnabled(Environment environment) {
 		return binder(environment).bind(property("enabled"), Boolean.class).orElse(true);
 	}
 
 	ClusterProperties bind(Environment environment) {
-		new PropertyCheck(environment).refuseMistakes(this);
+		new PropertyCheck(environment).rejectMistakes(this);
 		return binder(environment).bindOrCreate(this.prefix, ClusterProperties.class);
 	}
 
 	/**
-	 * Properties that are not set for the workbench cluster are taken from the submarine
-	 * cluster, except for its backup and the address that this process has in it.
+	 * Returns a binder for this cluster's properties. The workbench cluster inherits the
+	 * properties that it does not set from the submarine cluster, with two exceptions. It
+	 * never inherits {@code restore-from}, and it does not inherit {@code self} if that
+	 * address is only valid in the submarine cluster.
 	 */
 	private Binder binder(Environment environment) {
 		List<ConfigurationPropertySource> sources = new ArrayList<>();
@@ -100,7 +111,8 @@ enum ClusterName {
 
 	private boolean isListed(Environment environment, String self) {
 		if (ServerAddresses.isName(environment, this.addressProperty)) {
-			// The host is the same in both clusters, and a port would not be.
+			// With DNS discovery, inherit 'self' only if it has no port. The instance
+			// has the same host in both clusters, but a different port.
 			return StringUtils.hasText(self) && !InstanceRole.hasPort(self);
 		}
 		return StringUtils.hasText(self) && ServerAddresses.read(environment, this.addressProperty)

@@ -12,9 +12,12 @@ import org.springframework.util.backoff.BackOff;
 import org.springframework.util.backoff.ExponentialBackOff;
 
 /**
- * Options of a cluster whose defaults suit nearly every application, so that they have no
- * property. A {@link ClusterCustomizer} changes them. An invalid value fails the start of
- * the application. Not thread-safe.
+ * Advanced options of a cluster. The defaults suit almost all applications, so these
+ * options have no configuration properties. To change them, define a
+ * {@link ClusterCustomizer} bean.
+ * <p>
+ * The setters do not validate their arguments, but an invalid value causes application
+ * startup to fail. This class is not thread-safe.
  */
 public final class ClusterOptions {
 
@@ -56,7 +59,7 @@ public final class ClusterOptions {
 	}
 
 	/**
-	 * The cluster to which these options apply.
+	 * Returns the name of the cluster to which these options apply.
 	 * @return {@code submarine-server} or {@code workbench-server}
 	 */
 	public String cluster() {
@@ -64,105 +67,118 @@ public final class ClusterOptions {
 	}
 
 	/**
-	 * Whether this process registers as a member, so that others find it and can send it
-	 * events.
-	 * @param registered true by default
+	 * Sets whether this instance registers as a member in the cluster directory.
+	 * Registration allows other instances to find this instance and address events to it.
+	 * @param registered whether to register (the default is {@code true})
 	 */
 	public void setRegistered(boolean registered) {
 		this.registered = registered;
 	}
 
 	/**
-	 * Sets how often the leader publishes the heartbeats and the usage of members.
-	 * @param interval 10 s by default
+	 * Sets how often the Raft leader publishes the latest heartbeat time and resource
+	 * usage of each member.
+	 * @param interval the interval between reports (the default is 10 seconds)
 	 */
 	public void setReportInterval(Duration interval) {
 		this.reportInterval = interval;
 	}
 
 	/**
-	 * Sets the period that the averages of this process's usage cover.
-	 * @param window 5 min by default; at least the interval of heartbeats
+	 * Sets the time window over which this instance averages the resource usage that it
+	 * reports.
+	 * @param window the length of the window, which must be at least
+	 * {@code submarine.cluster.heartbeat-interval} (the default is 5 minutes)
 	 */
 	public void setUsageWindow(Duration window) {
 		this.usageWindow = window;
 	}
 
 	/**
-	 * Sets the time without contact after which the cluster closes the session of this
-	 * process. Until then, a write that was in flight when the connection broke is
-	 * retried and applied exactly once; after it, its outcome may be unknown.
-	 * @param timeout 30 s by default
+	 * Sets how long the cluster keeps the session of this instance open without hearing
+	 * from the instance.
+	 * <p>
+	 * If the connection breaks while a write is in flight, the write is retried and
+	 * applied exactly once, provided that the session is still open. After the session
+	 * has expired, the outcome of such a write may be unknown.
+	 * @param timeout the session timeout (the default is 30 seconds)
 	 */
 	public void setSessionTimeout(Duration timeout) {
 		this.sessionTimeout = timeout;
 	}
 
 	/**
-	 * Sets how many listeners of watches run at the same time.
-	 * @param threads 3 by default
+	 * Sets the number of threads that call watch listeners, which limits how many of
+	 * those listeners can run concurrently.
+	 * @param threads the number of threads (the default is 3)
 	 */
 	public void setWatchThreads(int threads) {
 		this.watchThreads = threads;
 	}
 
 	/**
-	 * Sets the pauses between attempts to handle an event. When they end, the event is
-	 * published as a dead letter.
-	 * @param backOff by default 4 pauses, of which the first takes 500 ms and each other
-	 * one twice the time before
+	 * Sets the back-off policy for retrying an event listener that has thrown an
+	 * exception. When the retries are exhausted, the event is published as a dead letter.
+	 * @param backOff the back-off policy (the default is four retries, with delays of 500
+	 * milliseconds, 1 second, 2 seconds and 4 seconds)
 	 */
 	public void setListenerBackOff(BackOff backOff) {
 		this.listenerBackOff = backOff;
 	}
 
 	/**
-	 * Sets how long a stopping application waits for event listeners to return before it
-	 * interrupts them.
-	 * @param timeout 5 s by default
+	 * Sets how long the application waits during shutdown for running event listeners to
+	 * return. Listeners that are still running after this timeout are interrupted.
+	 * @param timeout the maximum time to wait (the default is 5 seconds)
 	 */
 	public void setListenerShutdownTimeout(Duration timeout) {
 		this.listenerShutdownTimeout = timeout;
 	}
 
 	/**
-	 * Sets how long a stopping application waits until submitted changes are committed.
-	 * @param timeout 5 s by default
+	 * Sets how long the application waits during shutdown for the submitted changes in
+	 * the retry queue to be committed.
+	 * @param timeout the maximum time to wait (the default is 5 seconds)
 	 */
 	public void setSubmissionShutdownTimeout(Duration timeout) {
 		this.submissionShutdownTimeout = timeout;
 	}
 
 	/**
-	 * Sets how many log entries the leader replicates at the same time at most. It uses
-	 * one, and one more for each millisecond of the round trip to a majority.
-	 * @param entries 4 by default
+	 * Sets the maximum number of Raft log entries that the leader replicates
+	 * concurrently. Up to this limit, the leader allows one log entry in flight, plus one
+	 * for each millisecond of round-trip time to a majority of the servers.
+	 * @param entries the maximum number of log entries in flight (the default is 4)
 	 */
 	public void setMaxLogEntriesInFlight(int entries) {
 		this.maxLogEntriesInFlight = entries;
 	}
 
 	/**
-	 * Sets how often a server writes a snapshot, if anything has changed.
-	 * @param interval 10 min by default
+	 * Sets how often a server writes a snapshot. The snapshot is skipped if nothing has
+	 * changed since the previous snapshot.
+	 * @param interval the interval between snapshots (the default is 10 minutes)
 	 */
 	public void setSnapshotInterval(Duration interval) {
 		this.snapshotInterval = interval;
 	}
 
 	/**
-	 * Changes the options of JRaft's node, each time the server of this process starts.
-	 * @param customizer gets the options with everything that the properties say; it must
-	 * not change the state machine, the directories and the peers
+	 * Adds a callback that customizes JRaft's {@link NodeOptions}. The callback is
+	 * invoked each time the server in this instance starts or restarts. It must not
+	 * change the state machine, the storage directories or the peers.
+	 * @param customizer the callback, which receives the options after the configuration
+	 * properties have been applied
 	 */
 	public void customizeNode(Consumer<NodeOptions> customizer) {
 		this.nodeOptions.add(customizer);
 	}
 
 	/**
-	 * Changes the options of JRaft's Raft implementation, each time the server of this
-	 * process starts.
-	 * @param customizer gets the options with everything that the properties say
+	 * Adds a callback that customizes JRaft's {@link RaftOptions}. The callback is
+	 * invoked each time the server in this instance starts or restarts.
+	 * @param customizer the callback, which receives the options after the configuration
+	 * properties have been applied
 	 */
 	public void customizeRaft(Consumer<RaftOptions> customizer) {
 		this.raftOptions.add(customizer);

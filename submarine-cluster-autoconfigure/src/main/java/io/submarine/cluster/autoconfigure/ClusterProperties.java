@@ -13,66 +13,85 @@ import org.springframework.util.StringUtils;
 import org.springframework.util.unit.DataSize;
 
 /**
- * What users set for a cluster. {@link ClusterOptions} has the rest.
+ * Configuration properties for a cluster. Advanced settings that have no property are in
+ * {@link ClusterOptions}.
  *
- * @param enabled Whether this process takes part in the cluster.
- * @param role Role of this process: 'server' requires that it is one of the listed
- * servers, 'client' makes it a client, 'auto' makes it a server if exactly one listed
- * address belongs to this machine, or if the servers are given by a DNS name.
- * @param self Address of this process in the list of servers, needed if several listed
- * addresses belong to this machine, or none does. With a DNS name, the address under
- * which other instances reach this one; by default that of this machine.
- * @param voters With a DNS name: number of instances that vote, if there are as many; the
- * value of the leader counts.
- * @param zone With a DNS name: machine or zone of this instance, so that new voters are
- * taken from different ones.
- * @param ephemeral Whether an instance that has left the DNS name never returns with its
- * disk, as in a Kubernetes Deployment. The remaining instances then continue without a
- * majority that is gone.
- * @param bootstrapDelay With a DNS name: time for which all instances must have run
- * before they begin or recover a cluster. With the longest time for which the DNS caches
- * an answer, an instance never mistakes a former owner of its address for itself.
- * @param bindAddress Address that the cluster port listens on, without a port; by default
- * the host of this server's address in the server list, and all interfaces with a DNS
- * name.
- * @param dataDir Directory for the data of this server, which no other process may use;
- * by default below '${user.home}/.submarine-cluster'.
- * @param restoreFrom Backup file, or data directory of a stopped server, with which a new
- * cluster begins; not used while any listed server has data, and not inherited by the
- * workbench cluster.
- * @param environment Name of the environment, such as 'production': processes with
- * different names do not connect, and a server keeps the name with its data.
- * @param untestedJraftVersion Version of JRaft with which a server starts although it is
- * not tested.
- * @param minFreeDisk Minimum free disk space in addition to that for a snapshot: below
- * it, this server hands over leadership; below half of it, it rejects writes.
- * @param awaitQuorum Maximum time that the application waits for a leader at startup
- * before it fails to start; 0 to not wait. An instance under a DNS name always waits for
- * up to two heartbeat timeouts and the bootstrap delay, but then starts without a leader.
- * @param onQuorumLoss What to do while the quorum is lost: 'degrade' allows local reads,
- * 'refuse' rejects all calls.
- * @param operationTimeout Default timeout of a call.
- * @param electionTimeout Time without contact to the leader after which a server starts
- * an election; the same on all servers.
- * @param stallTimeout Time for which the disk or a thread of a server may hang before the
- * server closes its port and starts again. By default 5s, or seven election timeouts if
- * that is more.
- * @param heartbeatInterval Time between two heartbeats of a member.
- * @param heartbeatTimeout Time without a heartbeat after which a member is removed and
- * its locks are free; best at least three times the interval.
- * @param caches Names of local Spring caches whose evictions and updates evict the entry
- * on all other instances.
- * @param member What a client registers as.
- * @param discovery Bridge to the service discovery of Spring Cloud.
- * @param feed Changes and events that the cluster keeps for readers that were
- * disconnected.
- * @param server Limits of a server.
- * @param events Events.
- * @param jobs Scheduled jobs that run on one instance.
- * @param client Connection of this process to the cluster.
- * @param metadata Limits of the stored data.
- * @param retryQueue Queue of submitted changes.
- * @param security Authentication of members.
+ * @param enabled Whether this instance takes part in the cluster.
+ * @param role Role of this instance. With a server list, 'auto' makes the instance a
+ * server if exactly one listed address belongs to this machine, and a client otherwise.
+ * With 'server', startup fails if the instance is not one of the listed servers. With DNS
+ * discovery, both 'auto' and 'server' allow the instance to become a server. With
+ * 'client', the instance is always a client and stores no data.
+ * @param self Address at which other instances reach this instance. With a server list,
+ * it selects which of the listed servers this instance is, and is required if several or
+ * none of the listed addresses belong to this machine. With DNS discovery, it defaults to
+ * an address of this machine.
+ * @param voters Target number of servers when DNS discovery is used. If there are fewer
+ * instances, all of them are servers. Additional instances are standbys. The value
+ * configured on the Raft leader applies to the whole cluster.
+ * @param zone Name of the machine or availability zone in which this instance runs. With
+ * DNS discovery, the cluster prefers instances in different zones when it promotes
+ * standbys to servers.
+ * @param ephemeral Whether an instance permanently loses its data directory when it is
+ * removed from DNS, as in a Kubernetes Deployment. If enabled, the remaining instances
+ * recover the cluster automatically after a majority of the servers has been removed from
+ * DNS, which can lose data. Only applies to DNS discovery.
+ * @param bootstrapDelay Time for which all instances must have been running before they
+ * bootstrap or recover a cluster with DNS discovery. Set it to at least the longest time
+ * for which DNS responses are cached. Otherwise, a new instance that reuses the IP
+ * address of an earlier instance can mistake an outdated DNS response for a current one.
+ * @param bindAddress Host name or IP address, without a port, to which the cluster port
+ * is bound. With a server list, defaults to the host of this server's listed address.
+ * With DNS discovery, defaults to all network interfaces.
+ * @param dataDir Directory in which this server stores its data. It must not be shared
+ * with another instance. Defaults to a subdirectory of '${user.home}/.submarine-cluster'.
+ * @param restoreFrom Backup file, or data directory of a stopped server, from which a new
+ * cluster restores its initial data. Ignored if any listed server already has data. With
+ * DNS discovery, only a backup file is supported. The workbench cluster does not inherit
+ * this property.
+ * @param environment Name of the deployment environment, such as 'production'. Instances
+ * with different environment names do not connect to each other. A server records the
+ * name in its data directory and does not start if the name changes.
+ * @param untestedJraftVersion Untested JRaft version that you accept at your own risk. A
+ * server does not start with an untested version of JRaft on the class path unless this
+ * property is set to that version.
+ * @param minFreeDisk Minimum free disk space that a server needs in addition to the space
+ * for a snapshot. Below this value, the server transfers Raft leadership to another
+ * server. Below half of this value, the server rejects writes.
+ * @param awaitQuorum Maximum time to wait for a Raft leader at startup. If there is no
+ * leader after this time, the application fails to start. Set to 0 to start without
+ * waiting. With DNS discovery, a server or standby always waits for up to twice the
+ * heartbeat timeout plus the bootstrap delay, but that wait does not cause startup to
+ * fail.
+ * @param onQuorumLoss Behavior while the cluster has no quorum. With 'degrade', local
+ * reads still succeed but may return stale data. With 'refuse', all operations are
+ * rejected.
+ * @param operationTimeout Default timeout for a cluster operation, such as a read or a
+ * write.
+ * @param electionTimeout Time without contact with the Raft leader after which a server
+ * starts a leader election. Use the same value on all servers.
+ * @param stallTimeout Maximum time for which the disk or an internal thread of a server
+ * may be unresponsive. After this time, the server closes the cluster port and restarts
+ * within the running application. Defaults to 5 seconds or seven times the election
+ * timeout, whichever is longer.
+ * @param heartbeatInterval Interval at which this instance sends heartbeats to the
+ * cluster.
+ * @param heartbeatTimeout Time without a heartbeat after which the cluster removes a
+ * member and releases its locks. Should be at least three times the heartbeat interval.
+ * @param caches Names of the local Spring caches to invalidate across the cluster. When
+ * an instance updates or evicts an entry in one of these caches, the entry is evicted on
+ * all other instances.
+ * @param member Identity and address with which a client registers as a member.
+ * @param discovery Integration with Spring Cloud service discovery.
+ * @param feed Retention limits of the change feed.
+ * @param server Resource limits of a server.
+ * @param events Settings for cluster events.
+ * @param jobs Settings for scheduled jobs that run on only one instance.
+ * @param client Settings for the connection from this instance to the cluster.
+ * @param metadata Limits of the key-value store.
+ * @param retryQueue Settings for the retry queue, which holds submitted changes until
+ * they are committed.
+ * @param security Authentication between instances.
  */
 @ConfigurationProperties(ClusterProperties.PREFIX)
 record ClusterProperties(@DefaultValue("true") boolean enabled, @DefaultValue("auto") Role role, @Nullable String self,
@@ -109,13 +128,15 @@ record ClusterProperties(@DefaultValue("true") boolean enabled, @DefaultValue("a
 	}
 
 	/**
-	 * What a client registers as.
+	 * Identity and address with which a client registers as a member.
 	 *
-	 * @param id Id of this process as a member; by default a new one at each start.
-	 * @param host Host under which other members reach this process; by default the
-	 * address of its web server, or the one from which this machine reaches the cluster.
-	 * @param port Port under which other members reach this process; by default the port
-	 * of its web server.
+	 * @param id Member ID with which this instance registers if it is a client. By
+	 * default, a new ID is generated at each startup.
+	 * @param host Host at which other instances can reach this instance if it is a
+	 * client. Defaults to the address to which the web server is bound or, if there is
+	 * none, to the local address that this machine uses to reach the cluster.
+	 * @param port Port at which other instances can reach this instance if it is a
+	 * client. Defaults to the port of the web server.
 	 */
 	record Member(@Nullable String id, @Nullable String host, @Nullable Integer port) {
 
@@ -127,51 +148,58 @@ record ClusterProperties(@DefaultValue("true") boolean enabled, @DefaultValue("a
 	}
 
 	/**
-	 * Bridge to the service discovery of Spring Cloud.
+	 * Integration with Spring Cloud service discovery.
 	 *
-	 * @param enabled Whether members are service instances for Spring Cloud, if that
-	 * library is present.
-	 * @param shutdownDelay Time for which a stopping instance still serves requests after
-	 * it has left the cluster, so that its callers learn of that first.
+	 * @param enabled Whether to expose cluster members as Spring Cloud service instances
+	 * when Spring Cloud is on the class path.
+	 * @param shutdownDelay Time for which an instance keeps serving requests during
+	 * shutdown after it has deregistered from the cluster. The delay gives callers time
+	 * to stop sending requests to the instance.
 	 */
 	record Discovery(@DefaultValue("true") boolean enabled, @DefaultValue("1s") Duration shutdownDelay) {
 
 		Discovery {
 			if (shutdownDelay.isNegative()) {
 				throw new ClusterStartException(
-						"%s.discovery.shutdown-delay is %s, but must not be negative".formatted(PREFIX, shutdownDelay),
-						"Set it to 0 to stop without a delay.");
+						"%s.discovery.shutdown-delay is %s, but must not be negative.".formatted(PREFIX, shutdownDelay),
+						"Set the property to a positive duration, or to 0 to shut down without a delay.");
 			}
 		}
 
 	}
 
 	/**
-	 * Changes and events that the cluster keeps for readers that were disconnected. The
-	 * leader's values apply to the whole cluster.
+	 * Retention limits of the change feed, from which watches and event listeners catch
+	 * up after they were disconnected. The values configured on the Raft leader apply to
+	 * the whole cluster.
 	 *
-	 * @param maxItems Maximum number of changes and events that the cluster keeps for
-	 * watches and listeners that were disconnected.
-	 * @param maxSize Maximum size of these changes and events; by default a sixteenth of
-	 * the smallest heap among the servers, and at most 64MB.
+	 * @param maxItems Maximum number of changes and events that the change feed retains
+	 * so that disconnected watches and event listeners can catch up. The value configured
+	 * on the Raft leader applies to the whole cluster.
+	 * @param maxSize Maximum total size of the changes and events that the change feed
+	 * retains. Defaults to one sixteenth of the smallest maximum heap size among the
+	 * servers, up to 64MB. The value configured on the Raft leader applies to the whole
+	 * cluster.
 	 */
 	record Feed(@DefaultValue("100000") long maxItems, @Nullable DataSize maxSize) {
 
 	}
 
 	/**
-	 * Limits of a server.
+	 * Resource limits of a server.
 	 *
-	 * @param maxConnections Maximum number of connections to the cluster port.
-	 * @param maxConnectionsPerAddress Maximum number of connections from one IP address,
-	 * which all processes behind a network address translation share; those of servers do
-	 * not count.
-	 * @param maxPendingWrites Maximum number of writes that wait in the leader, which
-	 * rejects further ones.
-	 * @param maxPendingWriteSize Maximum size of all writes that wait in the leader; by
-	 * default a sixteenth of its heap, and at most 64MB.
-	 * @param snapshotLogSize Size of the log after which a server writes a snapshot
-	 * early; four times the size of the last snapshot if that is more.
+	 * @param maxConnections Maximum number of connections that a server accepts on the
+	 * cluster port.
+	 * @param maxConnectionsPerAddress Maximum number of connections that a server accepts
+	 * from a single IP address. Instances behind the same NAT gateway share this limit.
+	 * Connections from other servers are not counted.
+	 * @param maxPendingWrites Maximum number of pending writes on the Raft leader. When
+	 * the limit is reached, the leader rejects further writes.
+	 * @param maxPendingWriteSize Maximum total size of the pending writes on the Raft
+	 * leader. Defaults to one sixteenth of the leader's maximum heap size, up to 64MB.
+	 * @param snapshotLogSize Size of the Raft log at which a server writes a snapshot
+	 * without waiting for the snapshot interval. If four times the size of the last
+	 * snapshot is larger, that size is used instead.
 	 */
 	record Server(@DefaultValue("8192") int maxConnections, @DefaultValue("256") int maxConnectionsPerAddress,
 			@DefaultValue("10000") int maxPendingWrites, @Nullable DataSize maxPendingWriteSize,
@@ -180,53 +208,58 @@ record ClusterProperties(@DefaultValue("true") boolean enabled, @DefaultValue("a
 	}
 
 	/**
-	 * Events.
+	 * Settings for cluster events.
 	 *
-	 * @param allowShutdown Whether other members may stop this process by sending it a
-	 * shutdown request.
+	 * @param allowShutdown Whether other instances are allowed to shut down this instance
+	 * by sending it a shutdown request.
 	 */
 	record Events(@DefaultValue("false") boolean allowShutdown) {
 
 	}
 
 	/**
-	 * Scheduled jobs that run on one instance.
+	 * Settings for scheduled jobs that run on only one instance.
 	 *
-	 * @param maxDelay Maximum delay with which the last time of a cron job is made up
-	 * when no instance could run it; an older time is logged as missed.
+	 * @param maxDelay Maximum delay with which a cron job catches up on a scheduled run
+	 * that no instance could start on time. Only the most recent missed run is caught up.
+	 * If that run is overdue by more than this delay, it is skipped and logged as missed.
 	 */
 	record Jobs(@DefaultValue("15m") Duration maxDelay) {
 
 		Jobs {
 			if (maxDelay.isNegative()) {
 				throw new ClusterStartException(
-						"%s.jobs.max-delay is %s, but must not be negative".formatted(PREFIX, maxDelay),
-						"Set it to 0 to make up no time.");
+						"%s.jobs.max-delay is %s, but must not be negative.".formatted(PREFIX, maxDelay),
+						"Set the property to a positive duration, or to 0 if jobs should not catch up on missed runs.");
 			}
 		}
 
 	}
 
 	/**
-	 * Connection of this process to the cluster.
+	 * Settings for the connection from this instance to the cluster.
 	 *
-	 * @param maxPending Maximum number of writes in flight for each process; the value of
-	 * the leader limits all processes.
+	 * @param maxPending Maximum number of writes that each instance can have in flight.
+	 * The value configured on the Raft leader is an upper limit for all instances.
 	 */
 	record Client(@DefaultValue("1024") int maxPending) {
 
 	}
 
 	/**
-	 * Limits of the stored data. The leader's values apply to the whole cluster.
+	 * Limits of the key-value store. The values configured on the Raft leader apply to
+	 * the whole cluster.
 	 *
-	 * @param maxValueSize Maximum size of a value; at most 1MB.
-	 * @param maxStoreSize Maximum memory for all entries; by default a quarter of the
-	 * smallest heap among the servers, and at most 256MB.
-	 * @param maxTransactionOperations Maximum number of operations, and of conditions, in
-	 * a transaction.
-	 * @param maxLeases Maximum number of leases, of which each member and each client
-	 * takes one, and one more if it uses locks.
+	 * @param maxValueSize Maximum size of a single value in the key-value store. Cannot
+	 * be set higher than 1MB.
+	 * @param maxStoreSize Maximum amount of memory that all entries in the key-value
+	 * store can use together. Defaults to one quarter of the smallest maximum heap size
+	 * among the servers, up to 256MB.
+	 * @param maxTransactionOperations Maximum number of operations in a transaction. The
+	 * same limit applies separately to the number of conditions.
+	 * @param maxLeases Maximum number of leases in the cluster. Each member registration
+	 * and each client session uses one lease, and an instance that uses locks needs one
+	 * more.
 	 */
 	record Metadata(@DefaultValue("64KB") DataSize maxValueSize, @Nullable DataSize maxStoreSize,
 			@DefaultValue("128") int maxTransactionOperations, @DefaultValue("100000") int maxLeases) {
@@ -234,31 +267,35 @@ record ClusterProperties(@DefaultValue("true") boolean enabled, @DefaultValue("a
 	}
 
 	/**
-	 * Queue of submitted changes.
-	 *
-	 * @param journal Directory for a journal that keeps submitted changes when the
-	 * process ends, and that no other process may use; by default they are kept in
-	 * memory.
-	 * @param maxSubmissions Maximum number of submitted changes that wait to be
+	 * Settings for the retry queue, which holds submitted changes until they are
 	 * committed.
-	 * @param maxSize Maximum size of all submitted changes that wait to be committed; by
-	 * default a sixteenth of the heap, and at most 16MB.
+	 *
+	 * @param journal Directory for a journal that preserves submitted changes across
+	 * restarts of this instance. It must not be shared with another instance. By default,
+	 * submitted changes are only held in memory until they are committed.
+	 * @param maxSubmissions Maximum number of submitted changes that can wait in the
+	 * retry queue to be committed.
+	 * @param maxSize Maximum total size of the submitted changes that can wait in the
+	 * retry queue to be committed. Defaults to one sixteenth of the maximum heap size, up
+	 * to 16MB.
 	 */
 	record RetryQueue(@Nullable Path journal, @DefaultValue("10000") int maxSubmissions, @Nullable DataSize maxSize) {
 
 	}
 
 	/**
-	 * Authentication of members.
+	 * Authentication between instances.
 	 *
-	 * @param mode How members authenticate, the same for all: 'mtls' by certificates,
-	 * 'secret' by a shared secret, 'none' not at all, 'auto' by what is configured,
-	 * certificates first.
-	 * @param secret Shared secrets of at least 16 characters, of which any two members
-	 * need one in common.
-	 * @param secretFile File with shared secrets, one in each line, whose changes apply
-	 * without a restart.
-	 * @param ssl Certificates.
+	 * @param mode How instances authenticate each other. Use 'mtls' for mutual TLS,
+	 * 'secret' for a shared secret, or 'none' to disable authentication. With 'auto',
+	 * mutual TLS is used if certificates are configured, and otherwise a shared secret if
+	 * one is configured. All instances must use the same method.
+	 * @param secret Shared secrets with which instances authenticate each other. Each
+	 * secret must have at least 16 characters. Two instances can connect if they have at
+	 * least one secret in common.
+	 * @param secretFile File that contains shared secrets, one per line. Changes to the
+	 * file take effect without a restart.
+	 * @param ssl Certificates for mutual TLS.
 	 */
 	record Security(@DefaultValue("auto") Mode mode, @DefaultValue List<String> secret, @Nullable Path secretFile,
 			@DefaultValue Ssl ssl) {
@@ -276,12 +313,13 @@ record ClusterProperties(@DefaultValue("true") boolean enabled, @DefaultValue("a
 		}
 
 		/**
-		 * Certificates.
+		 * Certificates for mutual TLS.
 		 *
-		 * @param bundle SSL bundle with the certificate of this process and the trusted
-		 * authorities.
-		 * @param serverNames Host names in the certificates of servers, such as
-		 * '*.example.com'; by default each server's host in the list of servers.
+		 * @param bundle Name of the SSL bundle that contains the certificate of this
+		 * instance and the trusted certificate authorities.
+		 * @param serverNames Host names that identify a certificate as belonging to a
+		 * server, such as '*.example.com'. Defaults to each server's host in the server
+		 * list, or to the DNS name when DNS discovery is used.
 		 */
 		record Ssl(@Nullable String bundle, @DefaultValue List<String> serverNames) {
 

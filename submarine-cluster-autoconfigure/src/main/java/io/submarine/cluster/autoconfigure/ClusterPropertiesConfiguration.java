@@ -14,7 +14,10 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.core.env.Environment;
 
-/** Makes the properties beans, so that Actuator's {@code configprops} shows them. */
+/**
+ * Registers the configuration properties as beans so that Actuator's {@code configprops}
+ * endpoint shows them.
+ */
 @Configuration(proxyBeanMethods = false)
 @EnableConfigurationProperties({ ClusterPropertiesConfiguration.SubmarineServers.class,
 		ClusterPropertiesConfiguration.WorkbenchServers.class, InterpreterProperties.class })
@@ -33,7 +36,11 @@ final class ClusterPropertiesConfiguration {
 		return ClusterName.WORKBENCH.bind(environment);
 	}
 
-	/** Indirect, so that editors do not list each property a second time. */
+	/**
+	 * Applies {@code @ConfigurationProperties} as a meta-annotation. The configuration
+	 * processor does not see it there, so IDEs do not list every property a second time
+	 * under the workbench prefix.
+	 */
 	@Retention(RetentionPolicy.RUNTIME)
 	@ConfigurationProperties("workbench.cluster")
 	@interface WorkbenchPrefix {
@@ -41,10 +48,13 @@ final class ClusterPropertiesConfiguration {
 	}
 
 	/**
-	 * Servers of the submarine cluster.
+	 * Server addresses of the submarine cluster.
 	 *
-	 * @param addr Addresses of the servers of the cluster 'submarine-server', such as
-	 * '10.0.0.1, server-2.example.com:6061, [fd00::3]:6060'; the default port is 6060.
+	 * @param addr Addresses of the servers of the 'submarine-server' cluster. Specify
+	 * either a server list, such as '10.0.0.1, server-2.example.com:6061,
+	 * [fd00::3]:6060', or a single name for DNS discovery, such as 'dns:shop-cluster'.
+	 * The default port is 6060. If no cluster has addresses, the application runs as a
+	 * single-instance cluster.
 	 */
 	@ConfigurationProperties("submarine.server")
 	record SubmarineServers(@DefaultValue List<String> addr) {
@@ -52,10 +62,11 @@ final class ClusterPropertiesConfiguration {
 	}
 
 	/**
-	 * Servers of the workbench cluster.
+	 * Server addresses of the workbench cluster.
 	 *
-	 * @param addr Addresses of the servers of the cluster 'workbench-server', in which
-	 * the process takes part only if they are set.
+	 * @param addr Addresses of the servers of the 'workbench-server' cluster, in the same
+	 * format as 'submarine.server.addr'. This instance takes part in the workbench
+	 * cluster only if this property is set.
 	 */
 	@ConfigurationProperties("workbench.server")
 	record WorkbenchServers(@DefaultValue List<String> addr) {
@@ -66,7 +77,10 @@ final class ClusterPropertiesConfiguration {
 	@ConditionalOnClass(SanitizingFunction.class)
 	static final class SecretConfiguration {
 
-		/** Also where the application shows all other values, and in {@code env}. */
+		/**
+		 * Masks the shared secrets in the {@code configprops} and {@code env} endpoints,
+		 * even if the application is configured to show all other values.
+		 */
 		@Bean("submarine.secretSanitizer")
 		SanitizingFunction secretSanitizer() {
 			return (data) -> data.getKey()

@@ -15,9 +15,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The secrets of a cluster, from properties and from a file. The file is read when a
- * connection is opened, at most once a second. If it becomes unusable, its last secrets
- * remain valid. Thread-safe.
+ * Supplies the shared secrets of a cluster, which come from the configuration properties
+ * and from an optional file. The file is reread when a connection is opened, at most once
+ * per second. If the file becomes unreadable or invalid, the previously loaded secrets
+ * remain in use. This class is thread-safe.
  */
 final class ClusterSecrets implements Supplier<List<String>> {
 
@@ -25,7 +26,10 @@ final class ClusterSecrets implements Supplier<List<String>> {
 
 	private static final int MIN_LENGTH = 16;
 
-	/** What is left if a shell or a template has not replaced it. */
+	/**
+	 * Matches a variable reference that a shell or template engine failed to substitute.
+	 * Such a value must not be accepted as a secret because it is easy to guess.
+	 */
 	private static final Pattern VARIABLE = Pattern.compile("\\$\\{.+}|\\$\\(.+\\)|\\$[A-Z]+(_[A-Z0-9]+)+|\\{\\{.+}}");
 
 	private static final Logger log = LoggerFactory.getLogger(ClusterSecrets.class);
@@ -36,7 +40,7 @@ final class ClusterSecrets implements Supplier<List<String>> {
 
 	private final @Nullable Path file;
 
-	private List<String> present;
+	private List<String> current;
 
 	private long readNanos = Clock.SYSTEM.nanoTime();
 
@@ -45,7 +49,7 @@ final class ClusterSecrets implements Supplier<List<String>> {
 	ClusterSecrets(List<String> fixed, @Nullable Path file) {
 		this.fixed = List.copyOf(fixed);
 		this.file = file;
-		this.present = read();
+		this.current = read();
 	}
 
 	@Override
@@ -54,17 +58,19 @@ final class ClusterSecrets implements Supplier<List<String>> {
 		if (this.file != null && now - this.readNanos >= READ_INTERVAL_NANOS) {
 			this.readNanos = now;
 			try {
-				this.present = read();
+				this.current = read();
 				this.lastProblem = null;
 			}
 			catch (IllegalArgumentException ex) {
 				if (!String.valueOf(ex.getMessage()).equals(this.lastProblem)) {
 					this.lastProblem = ex.getMessage();
-					log.warn("The secrets remain unchanged: {}", ex.getMessage());
+					log.warn(
+							"Cannot reload the cluster's shared secrets. The previous secrets remain in use. Cause: {}",
+							ex.getMessage());
 				}
 			}
 		}
-		return this.present;
+		return this.current;
 	}
 
 	private List<String> read() {
@@ -79,20 +85,21 @@ final class ClusterSecrets implements Supplier<List<String>> {
 			}
 			catch (IOException ex) {
 				throw new IllegalArgumentException(
-						"secret-file %s cannot be read (%s)".formatted(this.file, ex.getClass().getSimpleName()));
+						"The secret file %s cannot be read (%s).".formatted(this.file, ex.getClass().getSimpleName()));
 			}
 		}
 		all.addAll(this.fixed);
 		if (all.isEmpty() || all.size() > MAX_COUNT) {
 			throw new IllegalArgumentException(
-					"there are %s secrets, must be 1 to %s".formatted(all.size(), MAX_COUNT));
+					"%s secrets are configured, but between 1 and %s are required.".formatted(all.size(), MAX_COUNT));
 		}
 		if (all.stream().anyMatch((secret) -> secret.length() < MIN_LENGTH)) {
 			throw new IllegalArgumentException(
-					"a secret has fewer than %s characters and could be guessed".formatted(MIN_LENGTH));
+					"A secret has fewer than %s characters and could be guessed.".formatted(MIN_LENGTH));
 		}
 		if (all.stream().anyMatch((secret) -> VARIABLE.matcher(secret).matches())) {
-			throw new IllegalArgumentException("a secret is the name of a variable instead of its value");
+			throw new IllegalArgumentException(
+					"A secret is an unresolved variable reference instead of the value of that variable.");
 		}
 		return List.copyOf(all);
 	}

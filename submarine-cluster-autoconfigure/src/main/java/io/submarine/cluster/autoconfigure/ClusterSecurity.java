@@ -18,8 +18,9 @@ import org.slf4j.LoggerFactory;
 import org.springframework.boot.ssl.SslBundles;
 
 /**
- * Decides how the members of a cluster authenticate. A server that other machines can
- * reach does not start without authentication, unless the user has switched it off.
+ * Determines how the instances of a cluster authenticate each other. A server that is
+ * reachable from other machines fails to start without authentication, unless the user
+ * has explicitly disabled authentication.
  */
 final class ClusterSecurity {
 
@@ -37,12 +38,12 @@ final class ClusterSecurity {
 		this.bundles = bundles;
 	}
 
-	ConnectionSecurity decide(List<ServerAddress> servers, boolean byName, @Nullable ServerAddress bind) {
+	ConnectionSecurity decide(List<ServerAddress> servers, boolean dnsDiscovery, @Nullable ServerAddress bind) {
 		boolean secret = !this.properties.secret().isEmpty() || this.properties.secretFile() != null;
 		Mode mode = this.properties.mode();
 		boolean certificates = this.properties.ssl().bundle() != null || !this.properties.ssl().serverNames().isEmpty();
 		if (mode == Mode.MTLS || (mode == Mode.AUTO && certificates)) {
-			return new MutualTls(tls(), names(servers, byName));
+			return new MutualTls(tls(), names(servers, dnsDiscovery));
 		}
 		if (mode == Mode.SECRET || (mode == Mode.AUTO && secret)) {
 			return new SharedSecret(secrets());
@@ -51,8 +52,10 @@ final class ClusterSecurity {
 			if (mode == Mode.AUTO) {
 				throw open(bind);
 			}
-			log.warn("Every process that can reach {} can read and change all data of cluster {}: {} is 'none'", bind,
-					this.name.cluster(), property("mode"));
+			log.warn(
+					"Anyone who can connect to {} can read and modify all data of cluster {}, because "
+							+ "authentication is disabled ({} is 'none').",
+					bind, this.name.cluster(), property("mode"));
 		}
 		return ConnectionSecurity.NONE;
 	}
@@ -61,24 +64,31 @@ final class ClusterSecurity {
 		String bundle = this.properties.ssl().bundle();
 		try {
 			if (bundle == null || this.bundles == null) {
-				throw new IllegalArgumentException("none is set");
+				throw new IllegalArgumentException("No SSL bundle is configured.");
 			}
 			return new BundleTls(this.bundles, bundle);
 		}
 		catch (IllegalArgumentException | IllegalStateException ex) {
 			throw new ClusterStartException(
-					"The SSL bundle of cluster %s cannot be used: %s".formatted(this.name.cluster(), ex.getMessage()),
-					("Set %s to a bundle with a key store, for the certificate of this process, and a trust store, for "
-							+ "the authority of all members. Define it under 'spring.ssl.bundle.pem', for example.")
+					"Cannot set up mutual TLS for cluster %s. Cause: %s".formatted(this.name.cluster(),
+							ex.getMessage()),
+					("Set %s to the name of an SSL bundle. The bundle needs a key store with the certificate "
+							+ "of this instance, and a trust store with the certificate authority that issued the "
+							+ "certificates of all instances. You can define the bundle under 'spring.ssl.bundle.pem', "
+							+ "for example.")
 						.formatted(property("ssl.bundle")),
 					ex);
 		}
 	}
 
-	/** Certificates cannot have the addresses of instances, so they have the DNS name. */
-	private ServerNames names(List<ServerAddress> servers, boolean byName) {
+	/**
+	 * Returns the names that a server's certificate is checked against. With DNS
+	 * discovery, the IP addresses of the instances are not known when the certificates
+	 * are issued, so by default the certificates must contain the DNS name instead.
+	 */
+	private ServerNames names(List<ServerAddress> servers, boolean dnsDiscovery) {
 		List<String> configured = this.properties.ssl().serverNames();
-		return configured.isEmpty() ? new ServerNames(servers.stream().map(ServerAddress::host).toList(), byName)
+		return configured.isEmpty() ? new ServerNames(servers.stream().map(ServerAddress::host).toList(), dnsDiscovery)
 				: new ServerNames(configured, true);
 	}
 
@@ -88,8 +98,10 @@ final class ClusterSecurity {
 		}
 		catch (IllegalArgumentException ex) {
 			throw new ClusterStartException(
-					"The secret of cluster %s cannot be used: %s".formatted(this.name.cluster(), ex.getMessage()),
-					"Set the same long random secret for every member in %s or %s. 'openssl rand -base64 32' makes one."
+					"Cannot set up shared-secret authentication for cluster %s. Cause: %s"
+						.formatted(this.name.cluster(), ex.getMessage()),
+					("Configure the same long random secret on every instance by setting %s or %s. You can "
+							+ "generate a secret with 'openssl rand -base64 32'.")
 						.formatted(property("secret"), property("secret-file")),
 					ex);
 		}
@@ -97,15 +109,22 @@ final class ClusterSecurity {
 
 	private ClusterStartException open(ServerAddress bind) {
 		return new ClusterStartException(
-				"Every process that can reach %2$s could read and change all data of cluster %1$s, because members do not authenticate"
+				("Cluster %s cannot start because its port would be reachable from other machines, but no "
+						+ "authentication is configured. Anyone who can connect to %s could read and modify all "
+						+ "data.")
 					.formatted(this.name.cluster(), bind),
-				("Set the same long random secret for every member in %s ('openssl rand -base64 32' makes one), or "
-						+ "certificates in %s. If you trust every host that can reach the port, set %s=none on every "
-						+ "server.")
+				("Set %s to the same long random secret on every instance. You can generate a secret with "
+						+ "'openssl rand -base64 32'. To use TLS certificates instead, set %s. If you trust every "
+						+ "host that can reach the port, you can disable authentication by setting %s=none on "
+						+ "every server.")
 					.formatted(property("secret"), property("ssl.bundle"), property("mode")));
 	}
 
-	/** False for an unknown host: it may be known by the time the port is opened. */
+	/**
+	 * Returns whether the host resolves only to loopback addresses. Returns {@code false}
+	 * for a host that cannot be resolved yet, because it may resolve to a reachable
+	 * address by the time the port is opened.
+	 */
 	private static boolean isLoopback(String host) {
 		List<InetAddress> addresses = HostNames.lookUp(host);
 		return !addresses.isEmpty() && addresses.stream().allMatch(InetAddress::isLoopbackAddress);

@@ -8,17 +8,25 @@ import java.lang.annotation.Target;
 
 import org.springframework.context.annotation.Conditional;
 
-/** Matches if this process belongs to a cluster. */
+/**
+ * A {@link Conditional @Conditional} that matches if this instance belongs to one of the
+ * given clusters.
+ */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)
 @Target({ ElementType.TYPE, ElementType.METHOD })
 @Conditional(OnClusterCondition.class)
 @interface ConditionalOnCluster {
 
-	/** Only the first of these that the process belongs to counts. */
+	/**
+	 * The clusters to check, in order. The first cluster that the instance belongs to
+	 * determines the outcome, and the remaining clusters are ignored.
+	 */
 	ClusterName[] value() default { ClusterName.SUBMARINE, ClusterName.WORKBENCH };
 
-	/** Whether the process must be a server of the cluster. */
+	/**
+	 * Whether the condition only matches if the instance is a server of the cluster.
+	 */
 	boolean server() default false;
 
 }

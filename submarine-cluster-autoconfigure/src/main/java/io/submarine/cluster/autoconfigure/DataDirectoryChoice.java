@@ -26,21 +26,25 @@ import org.slf4j.LoggerFactory;
 import org.springframework.util.FileSystemUtils;
 
 /**
- * The directory in which the server of this process keeps its files:
+ * Chooses the data directory of this instance's server, depending on the configuration.
  *
  * <pre>
  * data-dir is set:      (data-dir)/(cluster)
- * servers are listed:   ~/.submarine-cluster/(cluster)/(host)_(port)
- * a DNS name:           ~/.submarine-cluster/(cluster)/dns-(name)_(port)
- * a cluster of its own: ~/.submarine-cluster/(cluster)/embedded-(application)
+ * server list:          ~/.submarine-cluster/(cluster)/(host)_(port)
+ * DNS discovery:        ~/.submarine-cluster/(cluster)/dns-(name)_(port)
+ * no addresses:         ~/.submarine-cluster/(cluster)/embedded-(application)
  * </pre>
  *
- * The last one belongs to the first process that runs the application, and to the first
- * application context in it. The others get a temporary directory.
+ * The "embedded" directory is locked by the first application context that uses it. If
+ * the same application is started a second time while the first instance is running,
+ * whether in the same JVM or not, the additional instance gets a temporary directory that
+ * is deleted at shutdown.
  */
 final class DataDirectoryChoice implements AutoCloseable {
 
-	/** The file with the name of the application that a directory belongs to. */
+	/**
+	 * Name of the file that records which application owns an "embedded" directory.
+	 */
 	private static final String APPLICATION = "application";
 
 	private static final Logger log = LoggerFactory.getLogger(DataDirectoryChoice.class);
@@ -65,7 +69,7 @@ final class DataDirectoryChoice implements AutoCloseable {
 			return (configured != null) ? new DataDirectoryChoice(configured.resolve(name.cluster()), null, false)
 					: claim(embedded(defaultRoot(name.cluster()), application), application);
 		}
-		if (role.byName()) {
+		if (role.dnsDiscovery()) {
 			return new DataDirectoryChoice(
 					(configured != null) ? configured.resolve(name.cluster())
 							: defaultRoot(name.cluster()).resolve("dns-" + fileName(String.valueOf(role.name()))),
@@ -75,25 +79,33 @@ final class DataDirectoryChoice implements AutoCloseable {
 		if (configured == null && properties.restoreFrom() == null && !Files.exists(path)) {
 			checkOtherDirectories(name, role.servers(), self, path);
 			String grow = (role.servers().size() == 1) ? ""
-					: ". Start it once as the only listed server, and then add the others with empty data directories";
-			ranAlone(role.cluster(), application).forEach((old) -> log.warn(
-					"Server {} starts without data. If it ran alone before, its data is in {}. To continue with"
-							+ " that data, stop this server and replace {} by that directory{}",
-					self, old, path, grow));
+					: " Then start this server once as the only entry in the server list. Afterwards, add the "
+							+ "other servers with empty data directories.";
+			ranAlone(role.cluster(), application).forEach(
+					(old) -> log.warn("Server {} is starting without data. If this application previously ran as a "
+							+ "single-instance cluster, its data is in {}. To keep using that data, stop this server "
+							+ "and replace {} with that directory.{}", self, old, path, grow));
 		}
 		return new DataDirectoryChoice(path, null, false);
 	}
 
-	/** The directory of a listed server. */
+	/**
+	 * Returns the data directory of a server in a server list.
+	 */
 	static Path path(String cluster, ServerAddress self, @Nullable Path configured) {
 		return (configured != null) ? configured.resolve(cluster)
 				: defaultRoot(cluster).resolve(fileName(self.toString()));
 	}
 
 	/**
-	 * A default directory is named after the address, so a server with a new one would
-	 * start empty beside its data. A directory with another port of this machine may
-	 * belong to another application.
+	 * Checks whether another default directory holds data that this server may have
+	 * written under a previous address. Default directories are named after the server
+	 * address, so a server whose address has changed would otherwise start empty without
+	 * notice.
+	 * <p>
+	 * Startup fails if such a directory exists, unless its address is a different port of
+	 * this machine. That directory may belong to another application, so we only log a
+	 * warning.
 	 */
 	private static void checkOtherDirectories(ClusterName name, List<ServerAddress> listed, ServerAddress self,
 			Path path) {
@@ -101,24 +113,29 @@ final class DataDirectoryChoice implements AutoCloseable {
 			if (old.voters().isEmpty() || !Collections.disjoint(old.voters(), listed)) {
 				continue;
 			}
-			String problem = "Server %s has no data, but %s has that of a cluster whose servers %s are not in %s"
+			String problem = ("Server %s has no data, but the directory %s contains the data of a cluster with the "
+					+ "servers %s. None of those servers is listed in %s, so the server addresses may have "
+					+ "changed.")
 				.formatted(self, old.directory(), old.voters(), name.addressProperty());
-			String action = "To continue with that data at the new addresses, set %s on each server to its old directory, here %s."
+			String action = ("To keep using that data at the new addresses, set %s on each server to its old data "
+					+ "directory (on this server, %s).")
 				.formatted(name.property("restore-from"), old.directory());
 			if (old.address().port() == self.port() || !LocalAddresses.ofThisMachine().isLocal(old.address().host())) {
 				throw new ClusterStartException(problem,
-						action + " To start without it, move that directory out of %s, or set %s."
+						action + " To start without that data, move the old directory out of %s, or set %s."
 							.formatted(path.getParent(), name.property("data-dir")));
 			}
 			if (!old.wasAlone()) {
-				log.warn("{}. {} Delete the new directories first, here {}", problem, action, path);
+				log.warn("{} {} Before you do so, delete the new data directory of each server (on this server, {}).",
+						problem, action, path);
 			}
 		}
 	}
 
 	/**
-	 * The default directories of single servers, and of this application without an
-	 * address.
+	 * Returns the existing default directories that may hold data from a single-instance
+	 * cluster. These are the directories of servers that were the only server of their
+	 * cluster, and the "embedded" directory of this application.
 	 */
 	private static Stream<Path> ranAlone(String cluster, String application) {
 		return Stream.concat(stored(cluster, null).stream().filter(StoredServer::wasAlone).map(StoredServer::directory),
@@ -129,7 +146,10 @@ final class DataDirectoryChoice implements AutoCloseable {
 		return Path.of(System.getProperty("user.home"), ".submarine-cluster").resolve(cluster);
 	}
 
-	/** The servers that have files where this process would keep its own. */
+	/**
+	 * Returns the servers whose data is found in the configured data directory or, if
+	 * none is configured, in any of the cluster's default directories.
+	 */
 	static List<StoredServer> stored(String cluster, @Nullable Path configured) {
 		if (configured != null) {
 			return StoredServer.read(configured.resolve(cluster)).stream().toList();
@@ -142,20 +162,25 @@ final class DataDirectoryChoice implements AutoCloseable {
 
 	private static Optional<StoredServer> storedByDefault(File directory) {
 		try {
-			// Copies and embedded clusters have other names.
+			// Skip directories that are not named after the stored address. They are
+			// copies, or belong to single-instance clusters that have no configured
+			// address.
 			return StoredServer.read(directory.toPath())
 				.filter((server) -> directory.getName().equals(fileName(server.address().toString())));
 		}
 		catch (ServerStartException ex) {
-			// It may belong to another application, so this one starts.
-			log.warn("It is not known which server {} belongs to: {}", directory, ex.getMessage());
+			// The unreadable directory may belong to another application, so it must not
+			// prevent this application from starting.
+			log.warn("Cannot determine which server the data directory {} belongs to, so the directory is "
+					+ "ignored. Cause: {}", directory, ex.getMessage());
 			return Optional.empty();
 		}
 	}
 
 	/**
-	 * Names of applications that differ only in characters that a file name cannot have
-	 * lead to different directories.
+	 * Returns the "embedded" directory of an application. Two application names can map
+	 * to the same file name because unsupported characters are replaced. In that case, a
+	 * hash of the name is appended so that the applications do not share a directory.
 	 */
 	private static Path embedded(Path root, String application) {
 		Path plain = root.resolve("embedded-" + fileName(application));
@@ -185,13 +210,17 @@ final class DataDirectoryChoice implements AutoCloseable {
 			return temporary(path);
 		}
 		catch (IOException ex) {
-			// The server fails in the same way when it starts, and says what to do.
-			log.debug("{} cannot be claimed", path, ex);
+			// Do not fail here. The server runs into the same error when it starts, and
+			// reports it with instructions for the user.
+			log.debug("Cannot lock the data directory {} for this application", path, ex);
 			return new DataDirectoryChoice(path, claim, false);
 		}
 	}
 
-	/** Empty for a new directory. */
+	/**
+	 * Returns the name of the application that owns the directory, or an empty string if
+	 * no owner has been recorded yet.
+	 */
 	private static String owner(Path directory) {
 		try {
 			return Files.readString(directory.resolve(APPLICATION));
@@ -204,15 +233,18 @@ final class DataDirectoryChoice implements AutoCloseable {
 	private static DataDirectoryChoice temporary(Path taken) {
 		try {
 			Path temporary = Files.createTempDirectory("submarine-cluster-");
-			log.warn("This application is running already, with its data in {}. This instance starts without data. It"
-					+ " keeps its own data in {} and deletes it when it stops. To keep the data, set"
-					+ " submarine.cluster.data-dir to a directory of its own", taken, temporary);
+			log.warn("Another instance of this application is already using the data directory {}. This "
+					+ "instance starts without data and uses the temporary directory {}, which is deleted at "
+					+ "shutdown. To keep the data of this instance, set submarine.cluster.data-dir to a "
+					+ "separate directory.", taken, temporary);
 			return new DataDirectoryChoice(temporary, null, true);
 		}
 		catch (IOException ex) {
 			throw new ClusterStartException(
-					"%s is in use, and no temporary directory can be created: %s".formatted(taken, ex),
-					"Set submarine.cluster.data-dir to a directory of its own.", ex);
+					("The data directory %s is in use by another instance, and a temporary directory could "
+							+ "not be created instead. Cause: %s")
+						.formatted(taken, ex),
+					"Set submarine.cluster.data-dir to a writable directory that no other instance uses.", ex);
 		}
 	}
 

@@ -33,7 +33,11 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.util.unit.DataSize;
 
-/** Translates the properties and options of a cluster into the settings of the engine. */
+/**
+ * Converts the {@link ClusterProperties} and {@link ClusterOptions} of a cluster into the
+ * settings objects of the core module. An invalid value is reported as a
+ * {@link ClusterStartException}.
+ */
 final class EngineSettings {
 
 	private static final DataSize MAX_VALUE_SIZE = DataSize.ofMegabytes(1);
@@ -56,11 +60,14 @@ final class EngineSettings {
 		this.role = role;
 		this.properties = properties;
 		this.options = options;
-		this.security = new ClusterSecurity(name, properties.security(), bundles).decide(servers(), role.byName(),
+		this.security = new ClusterSecurity(name, properties.security(), bundles).decide(servers(), role.dnsDiscovery(),
 				role.server() ? bind(self()) : null);
 	}
 
-	/** The directory is that of the server, and {@code null} in a client. */
+	/**
+	 * Creates the settings for the {@link ClusterNode}. The {@code directory} is the
+	 * server's data directory, or {@code null} if this instance is a client.
+	 */
 	ClusterNode.Settings node(@Nullable Path directory, String clientName, Duration stopTimeout) {
 		ServerSettings server = (directory != null) ? server(directory, stopTimeout) : null;
 		TransportSettings transport = transport();
@@ -104,8 +111,8 @@ final class EngineSettings {
 		Path backup = this.properties.restoreFrom();
 		if (backup != null && Files.isDirectory(backup)) {
 			throw new IllegalArgumentException(
-					"restore-from is the directory %s, but instances under a DNS name restore only a backup file"
-						.formatted(backup));
+					"%s points to the directory %s, but with DNS discovery only a backup file can be restored"
+						.formatted(this.name.property("restore-from"), backup));
 		}
 		return new InstanceSettings(dnsName, this.properties.voters(),
 				Objects.requireNonNullElse(this.properties.zone(), ""), this.properties.ephemeral(),
@@ -114,9 +121,12 @@ final class EngineSettings {
 						bind(self), LocalAddresses.ofThisMachine()));
 	}
 
-	/** An instance knows only itself at first. */
+	/**
+	 * Returns the initial server addresses. With DNS discovery, a server or standby
+	 * initially knows only its own address and discovers the other instances later.
+	 */
 	private List<ServerAddress> firstServers() {
-		return (this.role.byName() && this.role.server()) ? List.of(self()) : servers();
+		return (this.role.dnsDiscovery() && this.role.server()) ? List.of(self()) : servers();
 	}
 
 	private ClientSettings client(String memberName) {
@@ -142,7 +152,9 @@ final class EngineSettings {
 				this.properties.heartbeatTimeout(), this.properties.operationTimeout()));
 	}
 
-	/** For the caller to close. */
+	/**
+	 * Creates the sampler for this instance's resource usage. The caller must close it.
+	 */
 	private UsageSampler usage(@Nullable Path directory) {
 		return checked(
 				() -> new UsageSampler(this.properties.heartbeatInterval(), this.options.usageWindow, directory));
@@ -177,8 +189,10 @@ final class EngineSettings {
 			return (bindAddress != null) ? new ServerAddress(bindAddress, self.port()) : self;
 		}
 		catch (IllegalArgumentException ex) {
-			throw new ClusterStartException("%s: %s".formatted(this.name.property("bind-address"), ex.getMessage()),
-					"Write a host name or an address without port and brackets, such as '0.0.0.0' or '::'. The port is that in %s."
+			throw new ClusterStartException(
+					"The value of %s is invalid: %s".formatted(this.name.property("bind-address"), ex.getMessage()),
+					("Specify a host name or IP address without a port and without brackets, such as "
+							+ "'0.0.0.0' or '::'. The port is taken from %s.")
 						.formatted(this.name.addressProperty()),
 					ex);
 		}
@@ -188,8 +202,9 @@ final class EngineSettings {
 		ClusterProperties.Metadata metadata = this.properties.metadata();
 		if (metadata.maxValueSize().compareTo(MAX_VALUE_SIZE) > 0) {
 			throw new IllegalArgumentException(
-					"metadata.max-value-size is %s, at most %s: the cluster is meant for small values"
-						.formatted(metadata.maxValueSize(), MAX_VALUE_SIZE));
+					"%s is %s, but must not exceed %s because the key-value store is designed for small values"
+						.formatted(this.name.property("metadata.max-value-size"), metadata.maxValueSize(),
+								MAX_VALUE_SIZE));
 		}
 		return Limits.newBuilder()
 			.setMaxValueBytes(positive("metadata.max-value-size", metadata.maxValueSize().toBytes()))
@@ -212,7 +227,11 @@ final class EngineSettings {
 				GroupCommit.Limits.DEFAULT.maxBatchBytes(), this.options.maxLogEntriesInFlight);
 	}
 
-	/** The largest transaction must fit, and the largest pack of others. */
+	/**
+	 * Returns the maximum size of a network message. The limit leaves room for the
+	 * largest permitted transaction, up to 64 MB. It is never lower than the default,
+	 * which a full batch of smaller writes needs.
+	 */
 	private int messageBytes() {
 		long largestTransaction = this.properties.metadata().maxValueSize().toBytes()
 				* this.properties.metadata().maxTransactionOperations();
@@ -221,13 +240,14 @@ final class EngineSettings {
 				Math.min(largestTransaction + room, DataSize.ofMegabytes(64).toBytes()));
 	}
 
-	private static long positiveIfSet(String setting, @Nullable DataSize value) {
+	private long positiveIfSet(String setting, @Nullable DataSize value) {
 		return (value != null) ? positive(setting, value.toBytes()) : 0;
 	}
 
-	private static long positive(String setting, long value) {
+	private long positive(String setting, long value) {
 		if (value < 1) {
-			throw new IllegalArgumentException("%s is %s, must be positive".formatted(setting, value));
+			throw new IllegalArgumentException(
+					"%s is %s, but must be positive".formatted(this.name.property(setting), value));
 		}
 		return value;
 	}
@@ -238,8 +258,9 @@ final class EngineSettings {
 		}
 		catch (IllegalArgumentException ex) {
 			throw new ClusterStartException(
-					"A setting of cluster %s is invalid: %s".formatted(this.name.cluster(), ex.getMessage()),
-					"Correct the property under %s, or the bean of type ClusterCustomizer that has set it."
+					"The configuration of cluster %s is invalid: %s".formatted(this.name.cluster(), ex.getMessage()),
+					("Correct the property under %s. If the value was set by a ClusterCustomizer bean, "
+							+ "correct that bean.")
 						.formatted(this.name.prefix()),
 					ex);
 		}

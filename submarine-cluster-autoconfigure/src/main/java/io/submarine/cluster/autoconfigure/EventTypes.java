@@ -16,7 +16,10 @@ import org.springframework.context.annotation.ClassPathScanningCandidateComponen
 import org.springframework.core.type.filter.AnnotationTypeFilter;
 import org.springframework.util.ClassUtils;
 
-/** Finds the classes with {@link ClusterEventType} in the application's packages. */
+/**
+ * Scans the application's auto-configuration packages for classes that are annotated with
+ * {@link ClusterEventType}.
+ */
 final class EventTypes extends ClassPathScanningCandidateComponentProvider {
 
 	private EventTypes(ApplicationContext context) {

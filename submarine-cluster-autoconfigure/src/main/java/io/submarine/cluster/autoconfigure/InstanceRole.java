@@ -17,8 +17,9 @@ import org.springframework.boot.cloud.CloudPlatform;
 import org.springframework.core.env.Environment;
 
 /**
- * Decides the role and the address of a process whose servers are given by a DNS name.
- * Unless it is made a client, it is an instance.
+ * Determines the role and address of this instance when DNS discovery is used. Unless it
+ * is configured as a client, the instance gets the server role, which here means that it
+ * is either a server or a standby. {@link ProcessRoleResolver} handles server lists.
  */
 final class InstanceRole {
 
@@ -41,7 +42,7 @@ final class InstanceRole {
 		ServerAddress own = (self != null) ? configured(dnsName, self) : found(dnsName);
 		String bind = (bindAddress != null || this.local.isLoopback(own.host())) ? bindAddress : "0.0.0.0";
 		return new ProcessRole(this.name.cluster(), List.of(dnsName), true, own, bind, true,
-				"it finds the other instances under that name", false);
+				"it discovers the other instances through DNS", false);
 	}
 
 	private ServerAddress configured(ServerAddress dnsName, String self) {
@@ -49,15 +50,20 @@ final class InstanceRole {
 		ServerAddress own = ServerAddresses.parse(property, self);
 		if (hasPort(self) && own.port() != dnsName.port()) {
 			throw new ClusterStartException(
-					"%s is %s, but all instances have the port %s of %s".formatted(property, own, dnsName.port(),
-							this.name.addressProperty()),
-					"Leave the port out of %s. Instances on one machine need an address each, such as 127.0.0.2."
+					("%s is %s, but with DNS discovery all instances must use the same port, which is %s "
+							+ "according to %s.")
+						.formatted(property, own, dnsName.port(), this.name.addressProperty()),
+					("Remove the port from %s. To run several instances on one machine, give each instance a "
+							+ "separate IP address, such as 127.0.0.2.")
 						.formatted(property));
 		}
 		if (own.host().equals(dnsName.host()) || isWildcard(own)) {
 			throw new ClusterStartException(
-					"%s is %s, which is not the address of one instance".formatted(property, own.host()),
-					"Set it to the IP address under which the others reach this instance, or remove it.");
+					("%s is %s, which does not identify a single instance. The value must not be the shared "
+							+ "DNS name or a wildcard address.")
+						.formatted(property, own.host()),
+					"Set the property to the IP address at which other instances reach this instance, or "
+							+ "remove the property to detect the address automatically.");
 		}
 		return new ServerAddress(own.host(), dnsName.port());
 	}
@@ -66,36 +72,52 @@ final class InstanceRole {
 		return address.strip().matches("([^:]*|\\[.*]):\\d+");
 	}
 
-	/** The name may not list this instance yet. */
+	/**
+	 * Detects the address of this instance. A local address that is listed under the DNS
+	 * name is preferred. DNS may not list this instance yet, so the fallbacks are the
+	 * addresses of the local host name and then the addresses of the network interfaces.
+	 */
 	private ServerAddress found(ServerAddress dnsName) {
 		List<String> named = this.local.addresses(dnsName.host());
 		List<String> own = named.stream().filter(this.local::isLocal).toList();
 		if (own.stream().filter((address) -> !address.contains(":") && this.local.isLoopback(address)).count() > 1) {
 			throw new ClusterStartException(
-					"Several addresses under the name %s belong to this machine: %s".formatted(dnsName.host(),
-							String.join(", ", own)),
-					"Set %s to the address of this process, for example %s.".formatted(this.name.property("self"),
+					("Cannot determine the address of this instance because the DNS name %s resolves to "
+							+ "several addresses of this machine: %s.")
+						.formatted(dnsName.host(), String.join(", ", own)),
+					"Set %s to the address of this instance, for example %s.".formatted(this.name.property("self"),
 							own.get(0)));
 		}
-		// Debian, for example, maps the name of a machine to 127.0.1.1 on that machine.
+		// Skip fallback addresses that other machines cannot reach. Debian, for example,
+		// resolves the machine's own host name to 127.0.1.1.
 		return Stream.of(own, this.local.addresses(LocalAddresses.hostName()), this.local.describe())
 			.flatMap((addresses) -> addresses.stream()
 				.filter((address) -> own.contains(address) || isReachable(address)))
 			.findFirst()
 			.map((host) -> new ServerAddress(host, dnsName.port()))
 			.orElseThrow(() -> new ClusterStartException(
-					"This instance has not found its address: this machine has only "
-							+ String.join(", ", this.local.describe()),
-					"Set %s to the address under which the others reach it.".formatted(this.name.property("self"))));
+					"Cannot determine the address of this instance because this machine has no address that "
+							+ "other machines can reach. Its addresses are: " + String.join(", ", this.local.describe())
+							+ ".",
+					"Set %s to the address at which other instances reach this instance."
+						.formatted(this.name.property("self"))));
 	}
 
-	/** A link-local address may be the same on all machines. */
+	/**
+	 * Returns whether other machines can use this local address to reach this machine.
+	 * Loopback addresses are excluded. So are link-local addresses, which can be
+	 * identical on all machines.
+	 */
 	private boolean isReachable(String address) {
 		return !address.startsWith("fe80:") && !address.startsWith("169.254.") && this.local.isLocal(address)
 				&& !this.local.isLoopback(address);
 	}
 
-	/** A name with IPv4 and IPv6 addresses lists each instance twice. */
+	/**
+	 * Returns the addresses that are in the same IP family (IPv4 or IPv6) as
+	 * {@code self}, or all addresses if there are none. A dual-stack DNS name would
+	 * otherwise list each instance twice.
+	 */
 	static List<ServerAddress> ofSameFamily(List<ServerAddress> instances, ServerAddress self) {
 		List<ServerAddress> same = instances.stream()
 			.filter((instance) -> instance.host().contains(":") == self.host().contains(":"))
@@ -104,9 +126,10 @@ final class InstanceRole {
 	}
 
 	/**
-	 * Replaces the addresses at which this process listens by its own one. Only this
-	 * machine can tell them from those of a load balancer, or of another instance that
-	 * has chosen the same address.
+	 * Replaces every address on which this instance listens with {@code self}, so that
+	 * the instance appears only once in the DNS result. This requires a check of the
+	 * local network interfaces. By contacting such an address, we could not distinguish
+	 * it from a load balancer or from another instance that has chosen the same address.
 	 */
 	static List<ServerAddress> withSelf(List<ServerAddress> instances, ServerAddress self, ServerAddress bind,
 			LocalAddresses local) {
@@ -125,39 +148,43 @@ final class InstanceRole {
 		return address.host().equals("0.0.0.0") || address.host().equals("::");
 	}
 
-	/** Warns of settings that have no effect, or that undermine the search by name. */
+	/**
+	 * Logs a warning for DNS discovery properties that have no effect with a server list,
+	 * and for settings that make DNS discovery unsafe or less fault-tolerant.
+	 */
 	static void warnOfMistakes(ClusterName name, ProcessRole role, ClusterProperties properties,
 			Environment environment) {
-		if (!role.byName()) {
+		if (!role.dnsDiscovery()) {
 			List<String> unused = Stream.of("voters", "zone", "ephemeral", "bootstrap-delay")
 				.map(name::property)
 				.filter(environment::containsProperty)
 				.toList();
 			if (!unused.isEmpty() && !role.embedded()) {
-				log.warn(
-						"{} has no effect, because {} is a server list: all listed servers vote. It applies to a DNS name, such as 'dns:shop-cluster'",
-						String.join(" and ", unused), name.addressProperty());
+				log.warn("Ignoring {} because {} is a server list, in which all listed servers vote. Such "
+						+ "settings only apply to DNS discovery, which you enable with a value such as "
+						+ "'dns:shop-cluster'.", String.join(" and ", unused), name.addressProperty());
 			}
 			return;
 		}
 		if (role.server() && properties.voters() % 2 == 0) {
 			log.warn(
-					"{} is {}, which tolerates no more failures than {}, because more than half of the voters must run. Use an odd number",
+					"{} is {}, but that many servers tolerate no more failures than {} would, because a "
+							+ "quorum requires more than half of the servers. Use an odd number.",
 					name.property("voters"), properties.voters(), properties.voters() - 1);
 		}
 		String host = role.servers().get(0).host();
 		if (CloudPlatform.KUBERNETES.isActive(environment) && !host.contains(".")) {
-			log.warn(
-					"{} names no namespace. If the application also runs in another one with the same secret, a reused pod address joins"
-							+ " the two clusters, and one loses its data. Use 'dns:{}.<namespace>.svc'",
+			log.warn("The DNS name in {} does not include a Kubernetes namespace. If the application also "
+					+ "runs in another namespace with the same secret, a reused pod IP address can merge the "
+					+ "two clusters, and one of them then loses its data. Use 'dns:{}.<namespace>.svc' instead.",
 					name.addressProperty(), host);
 		}
 		if (CloudPlatform.KUBERNETES.isActive(environment) && role.server()
 				&& !environment.containsProperty(name.property("ephemeral"))) {
-			log.warn(
-					"{} is not set, so the last voter does not wait for its replacement, and its entries may end with its pod."
-							+ " Set it to true in a Deployment, or to false if the pods have volumes that outlast them",
-					name.property("ephemeral"));
+			log.warn("{} is not set, so the cluster assumes that pods have persistent storage. The last "
+					+ "server will not wait for a replacement when it shuts down, so all data is lost if its "
+					+ "storage is deleted with the pod. Set the property to true in a Deployment, or to false "
+					+ "if the pods have persistent volumes.", name.property("ephemeral"));
 		}
 		String cacheProblem = HostNames.cacheProblem(host);
 		if (cacheProblem != null) {

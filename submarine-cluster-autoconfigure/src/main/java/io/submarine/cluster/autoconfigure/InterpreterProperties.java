@@ -10,11 +10,15 @@ import org.springframework.core.env.Environment;
 import org.springframework.util.StringUtils;
 
 /**
- * The names that Apache Submarine has for {@code submarine.cluster.member.*}.
+ * Aliases for the {@code submarine.cluster.member.*} properties, using the names from
+ * Apache Submarine.
  *
- * @param groupId Another name for 'submarine.cluster.member.id'.
- * @param host Another name for 'submarine.cluster.member.host'.
- * @param port Another name for 'submarine.cluster.member.port'.
+ * @param groupId Alias for 'submarine.cluster.member.id', for compatibility with Apache
+ * Submarine.
+ * @param host Alias for 'submarine.cluster.member.host', for compatibility with Apache
+ * Submarine.
+ * @param port Alias for 'submarine.cluster.member.port', for compatibility with Apache
+ * Submarine.
  */
 @ConfigurationProperties(InterpreterProperties.PREFIX)
 record InterpreterProperties(@Nullable String groupId, @Nullable String host, @Nullable Integer port) {
@@ -30,7 +34,10 @@ record InterpreterProperties(@Nullable String groupId, @Nullable String host, @N
 		return Binder.get(environment).bindOrCreate(PREFIX, InterpreterProperties.class);
 	}
 
-	/** Adds the values that are set under these names. */
+	/**
+	 * Merges the values of the aliases into the given member properties. Startup fails if
+	 * a property and its alias have different values.
+	 */
 	Member addTo(Member member, ClusterName cluster) {
 		return new Member(either(cluster.property("member.id"), member.id(), "group-id", this.groupId),
 				either(cluster.property("member.host"), member.host(), "host", this.host),
@@ -39,16 +46,17 @@ record InterpreterProperties(@Nullable String groupId, @Nullable String host, @N
 
 	private static <T> @Nullable T either(String property, @Nullable T value, String otherName, @Nullable T other) {
 		if (value != null && other != null && !value.equals(other)) {
-			throw new ClusterStartException("%s is '%s', but %s.%s, which is another name for it, is '%s'"
-				.formatted(property, value, PREFIX, otherName, other), "Set only one of them.");
+			throw new ClusterStartException("%s is '%s', but its alias %s.%s has the conflicting value '%s'."
+				.formatted(property, value, PREFIX, otherName, other), "Set only one of the two properties.");
 		}
 		return (value != null) ? value : other;
 	}
 
 	/**
-	 * The attempt that a process was started by. Not for users: the server that starts
-	 * the process sets these properties, see
-	 * {@link io.submarine.cluster.workbench.InterpreterStart#arguments()}.
+	 * Identifies the start attempt that launched this interpreter process. Users do not
+	 * set these properties. The server that launches the process passes them as
+	 * {@link io.submarine.cluster.workbench.InterpreterStart#arguments() command-line
+	 * arguments}.
 	 */
 	record Start(@Nullable String server, @Nullable String startId, @Nullable Long fencing) {
 

@@ -12,23 +12,31 @@ import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.MapPropertySource;
 
 /**
- * The properties for a run that is not meant to serve: a test, or a step of a build. Each
- * cluster of the application becomes one of its own, without data. It needs nothing that
- * only production has, and touches none of its servers, directories and secrets.
+ * Provides property overrides that isolate a test or a build step from production. Each
+ * configured cluster is replaced by an empty single-instance cluster on the loopback
+ * interface. The application then needs no production-only settings, and does not access
+ * the configured servers, data directories or secrets.
  */
 final class IsolatedCluster {
 
 	private static final List<String> CLEARED = List.of("self", "restore-from", "security.secret",
 			"security.secret-file", "security.ssl.bundle", "security.ssl.server-names");
 
-	/** Kept for tests that look at them, unless they need a variable that is not set. */
+	/**
+	 * Properties that keep their configured values because tests may assert on them. They
+	 * are only cleared if they contain a placeholder that cannot be resolved.
+	 */
 	private static final List<String> NAMES = List.of("environment", "member.id", "member.host", "member.port");
 
-	private final Path folder = Path.of(System.getProperty("java.io.tmpdir"), "submarine-cluster-" + UUID.randomUUID());
+	private final Path directory = Path.of(System.getProperty("java.io.tmpdir"),
+			"submarine-cluster-" + UUID.randomUUID());
 
-	/** Where its servers keep their data. It does not exist before one starts. */
-	Path folder() {
-		return this.folder;
+	/**
+	 * Returns the temporary directory in which the isolated servers store their data. The
+	 * directory is not created until a server starts.
+	 */
+	Path directory() {
+		return this.directory;
 	}
 
 	MapPropertySource properties(ConfigurableEnvironment environment) {
@@ -43,12 +51,12 @@ final class IsolatedCluster {
 			properties.put(cluster.property("role"), "auto");
 			properties.put(cluster.property("security.mode"), "auto");
 			properties.put(cluster.property("bind-address"), "127.0.0.1");
-			properties.put(cluster.property("data-dir"), this.folder.toString());
+			properties.put(cluster.property("data-dir"), this.directory.toString());
 			CLEARED.forEach((name) -> properties.put(cluster.property(name), ""));
 			NAMES.forEach((name) -> names.add(cluster.property(name)));
 			String journal = cluster.property("retry-queue.journal");
 			if (environment.containsProperty(journal)) {
-				properties.put(journal, this.folder.resolve("journal").toString());
+				properties.put(journal, this.directory.resolve("journal").toString());
 			}
 		}
 		PropertyCheck check = new PropertyCheck(environment);

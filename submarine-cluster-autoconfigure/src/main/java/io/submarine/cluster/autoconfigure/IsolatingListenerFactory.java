@@ -18,10 +18,13 @@ import org.springframework.core.Ordered;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 
 /**
- * Calls {@code @EventListener} methods for {@link MemberEvent}s and
- * {@link LeadershipEvent}s. If one throws, Spring would not call the others: here, the
- * exception is logged instead. Only the beginning of a leadership fails, so that the
- * process resigns.
+ * Creates the listeners for {@code @EventListener} methods that handle a
+ * {@link MemberEvent} or {@link LeadershipEvent}. Spring normally skips the remaining
+ * listeners when one listener throws an exception. These listeners log the exception
+ * instead, so that the other listeners still receive the event.
+ * <p>
+ * An exception is only propagated if the event reports that this instance has become the
+ * election leader. The failure then causes the instance to resign.
  */
 final class IsolatingListenerFactory implements EventListenerFactory, Ordered {
 
@@ -49,14 +52,19 @@ final class IsolatingListenerFactory implements EventListenerFactory, Ordered {
 					if (payload instanceof LeadershipEvent leadership && leadership.leader()) {
 						throw ex;
 					}
-					log.error("{} failed to handle the event {}. It still receives later events", this, payload, ex);
+					log.error(
+							"Event listener {} failed to handle the event {}. The listener will still receive later events.",
+							this, payload, ex);
 				}
 			}
 
 		};
 	}
 
-	/** After the factory for {@code @TransactionalEventListener}, before the default. */
+	/**
+	 * Orders this factory after the factory for {@code @TransactionalEventListener}
+	 * methods and before Spring's default factory.
+	 */
 	@Override
 	public int getOrder() {
 		return Ordered.LOWEST_PRECEDENCE - 1;

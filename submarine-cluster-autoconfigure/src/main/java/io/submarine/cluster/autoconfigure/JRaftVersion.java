@@ -10,14 +10,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A server uses private parts of JRaft, and can hang or elect two leaders with another
- * version than the tested one. An application's dependency management can change it.
+ * Checks that the tested version of JRaft is on the class path, because an application's
+ * dependency management can override it. The server relies on JRaft internals, so with a
+ * different version it could hang or the cluster could elect two leaders.
  */
 final class JRaftVersion {
 
 	static final String TESTED = "1.4.1";
 
-	/** JRaft's manifest has no version. */
+	/**
+	 * Location of the Maven descriptor from which the version is read. JRaft's jar
+	 * manifest does not contain a version.
+	 */
 	static final String DESCRIPTION = "META-INF/maven/com.alipay.sofa/jraft-core/pom.properties";
 
 	private static final String UNKNOWN = "unknown";
@@ -34,12 +38,15 @@ final class JRaftVersion {
 		}
 		if (!found.equals(accepted)) {
 			throw new ClusterStartException(
-					"The version of JRaft on the class path is %s, but servers are only tested with %s, and may hang or lose writes with another"
+					("The JRaft version on the class path is %s, but Submarine Cluster has only been tested "
+							+ "with version %s. With a different version, a server may hang or lose writes.")
 						.formatted(found, TESTED),
-					"Use version %s of com.alipay.sofa:jraft-core. To start at your own risk, set %s=%s."
+					("Change your build to use version %s of com.alipay.sofa:jraft-core. To start with the "
+							+ "untested version at your own risk, set %s=%s.")
 						.formatted(TESTED, cluster.property("untested-jraft-version"), found));
 		}
-		log.warn("The version of JRaft is {}, but servers are only tested with {}", found, TESTED);
+		log.warn("Starting with JRaft version {}, although Submarine Cluster has only been tested with "
+				+ "version {}. The server may hang or lose writes.", found, TESTED);
 	}
 
 	private static String read(ClassLoader loader) {
@@ -50,7 +57,7 @@ final class JRaftVersion {
 			}
 		}
 		catch (IOException ex) {
-			log.debug("{} cannot be read", DESCRIPTION, ex);
+			log.debug("Cannot read the JRaft version from {}", DESCRIPTION, ex);
 		}
 		return description.getProperty("version", UNKNOWN);
 	}

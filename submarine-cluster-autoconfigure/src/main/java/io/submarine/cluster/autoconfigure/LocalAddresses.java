@@ -18,23 +18,34 @@ import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.transport.HostNames;
 import org.slf4j.LoggerFactory;
 
-/** The addresses of this machine. */
+/**
+ * Resolves host names and determines which addresses belong to this machine.
+ */
 interface LocalAddresses {
 
-	/** Looks host names up, which may take seconds. */
+	/**
+	 * Returns whether any address of the host belongs to this machine. This may block for
+	 * several seconds while the host name is resolved.
+	 */
 	boolean isLocal(String host);
 
-	/** Whether a host has any address. */
+	/**
+	 * Returns whether the host resolves to at least one IP address.
+	 */
 	boolean isKnown(String host);
 
-	/** Whether a port that is bound to a host is on the loopback interface. */
+	/**
+	 * Returns whether binding a port to the host would bind it to the loopback interface.
+	 */
 	boolean isLoopback(String host);
 
 	/**
-	 * The addresses of a host if they belong to this machine and to others; else empty.
+	 * Returns the addresses of a host name that resolves both to this machine and to
+	 * other machines. Returns an empty list for any other host.
 	 */
 	default List<String> sharedAddresses(String host) {
-		// A machine may lack its IPv6 address, or have its IPv4 address behind a router.
+		// Check IPv4 and IPv6 separately. A single machine may not have its IPv6 address
+		// configured, or its IPv4 address may belong to a NAT router.
 		return Stream.of(true, false)
 			.map((ipv6) -> addresses(host).stream().filter((address) -> address.contains(":") == ipv6).toList())
 			.filter((family) -> family.stream().anyMatch(this::isLocal) && !family.stream().allMatch(this::isLocal))
@@ -42,17 +53,26 @@ interface LocalAddresses {
 			.orElse(List.of());
 	}
 
-	/** The listed server on this machine, if there is just one and it is on no other. */
+	/**
+	 * Returns the listed server whose address belongs to this machine. The result is
+	 * empty unless there is exactly one such server and its host name does not also
+	 * resolve to other machines.
+	 */
 	default Optional<ServerAddress> soleLocal(List<ServerAddress> servers) {
 		List<ServerAddress> own = servers.stream().filter((server) -> isLocal(server.host())).toList();
 		return (own.size() == 1 && sharedAddresses(own.get(0).host()).isEmpty()) ? Optional.of(own.get(0))
 				: Optional.empty();
 	}
 
-	/** The IP addresses of a host. */
+	/**
+	 * Returns the IP addresses to which the host resolves.
+	 */
 	List<String> addresses(String host);
 
-	/** For messages: loopback addresses come last. */
+	/**
+	 * Returns the addresses of all network interfaces of this machine, with loopback
+	 * addresses last. The list is mainly used in messages.
+	 */
 	List<String> describe();
 
 	static LocalAddresses ofThisMachine() {
@@ -120,8 +140,9 @@ interface LocalAddresses {
 	}
 
 	/**
-	 * The address from which this machine reaches the first reachable server. Nothing is
-	 * sent.
+	 * Returns the local address that this machine uses to reach the first server to which
+	 * it has a route, or the loopback address if there is no route. Connecting a UDP
+	 * socket selects the route without sending any packets.
 	 */
 	static String towards(List<ServerAddress> servers) {
 		for (ServerAddress server : servers) {
@@ -137,7 +158,8 @@ interface LocalAddresses {
 				}
 			}
 			catch (IOException | UncheckedIOException | IllegalArgumentException ex) {
-				LoggerFactory.getLogger(LocalAddresses.class).debug("There is no route to server {}", server, ex);
+				LoggerFactory.getLogger(LocalAddresses.class)
+					.debug("Cannot find a network route to server {}", server, ex);
 			}
 		}
 		return InetAddress.getLoopbackAddress().getHostAddress();

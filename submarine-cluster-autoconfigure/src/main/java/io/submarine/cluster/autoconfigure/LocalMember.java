@@ -25,7 +25,9 @@ import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.core.env.Environment;
 import org.springframework.util.StringUtils;
 
-/** Describes this process as a member of a cluster. */
+/**
+ * Builds the member record with which this instance registers in the cluster directory.
+ */
 final class LocalMember implements ClusterRegistration.Registrant {
 
 	private static final Instant STARTED_AT = Instant.ofEpochMilli(ManagementFactory.getRuntimeMXBean().getStartTime());
@@ -72,16 +74,21 @@ final class LocalMember implements ClusterRegistration.Registrant {
 			}
 		}
 		catch (IllegalArgumentException ex) {
-			throw new ClusterStartException(property + ": " + ex.getMessage(),
-					"Write a host name or an address without port and brackets, such as '10.0.0.9' or 'fd00::9'.", ex);
+			throw new ClusterStartException("The value of " + property + " is invalid: " + ex.getMessage(),
+					"Specify a host name or IP address without a port and without brackets, such as "
+							+ "'10.0.0.9' or 'fd00::9'.",
+					ex);
 		}
 	}
 
 	private static void checkId(String property, @Nullable String id) {
 		String problem = (id != null) ? Keys.problem(MemberKeys.CLIENTS + id) : null;
 		if (problem != null) {
-			throw new ClusterStartException("%s '%s' cannot be an id: %s".formatted(property, id, problem),
-					"Use letters, digits and '-', such as 'worker-1'.");
+			throw new ClusterStartException(
+					("%s is '%s', which is not a valid member ID. The ID becomes part of a key in the "
+							+ "key-value store, and that key would be invalid: %s")
+						.formatted(property, id, problem),
+					"Choose an ID that consists of letters, digits and '-', such as 'worker-1'.");
 		}
 	}
 
@@ -99,7 +106,11 @@ final class LocalMember implements ClusterRegistration.Registrant {
 		return this.server == null && this.start.startId() != null;
 	}
 
-	/** With what customizers add, and with the port of the web server once it runs. */
+	/**
+	 * Builds the current member record. It includes the attributes added by
+	 * {@link ClusterMemberCustomizer} beans and, once the web server has started, the
+	 * HTTP port.
+	 */
 	@Override
 	public MemberRecord describe() {
 		MemberRecord.Builder member = (this.server != null) ? server(this.server.address()) : client();
@@ -116,7 +127,10 @@ final class LocalMember implements ClusterRegistration.Registrant {
 		return (webPort > 0) ? member.web(uri(webHost().orElse(address.host()), webPort)) : member;
 	}
 
-	/** Its address in this cluster, and in the other one if it is a server there too. */
+	/**
+	 * Returns this instance's server address in the given cluster, or {@code null} if the
+	 * instance is not a server of that cluster.
+	 */
 	private @Nullable ServerAddress addressIn(ClusterName other, ServerAddress own) {
 		if (other == this.name) {
 			return own;
@@ -145,7 +159,10 @@ final class LocalMember implements ClusterRegistration.Registrant {
 		return (host != null) ? host : webHost().orElseGet(() -> LocalAddresses.towards(this.role.servers()));
 	}
 
-	/** The one address that the web server listens on; empty if it listens on all. */
+	/**
+	 * Returns the address to which the web server is bound, or an empty result if the web
+	 * server listens on all interfaces.
+	 */
 	private Optional<String> webHost() {
 		return Optional.ofNullable(this.environment.getProperty("server.address"))
 			.filter(StringUtils::hasText)

@@ -15,7 +15,9 @@ import org.springframework.context.aot.AbstractAotProcessor;
 import org.springframework.core.annotation.MergedAnnotation;
 import org.springframework.core.type.AnnotatedTypeMetadata;
 
-/** Decides {@link ConditionalOnCluster} from the properties. */
+/**
+ * Evaluates {@link ConditionalOnCluster} against the configuration properties.
+ */
 class OnClusterCondition extends SpringBootCondition implements ConfigurationCondition {
 
 	@Override
@@ -25,8 +27,8 @@ class OnClusterCondition extends SpringBootCondition implements ConfigurationCon
 
 	@Override
 	public ConditionOutcome getMatchOutcome(ConditionContext context, AnnotatedTypeMetadata metadata) {
-		// A context that SpringApplication has not created runs no environment
-		// post-processor.
+		// Check here as well, because environment post-processors only run for contexts
+		// that are created by SpringApplication.
 		ModuleVersions.check();
 		MergedAnnotation<ConditionalOnCluster> annotation = metadata.getAnnotations().get(ConditionalOnCluster.class);
 		List<ConditionMessage> reasons = new ArrayList<>();
@@ -34,14 +36,15 @@ class OnClusterCondition extends SpringBootCondition implements ConfigurationCon
 			ConditionMessage.Builder message = ConditionMessage.forCondition(ConditionalOnCluster.class,
 					name.cluster());
 			if (!name.isWanted(context.getEnvironment())) {
-				reasons.add(message.because("no servers are listed for it"));
+				reasons.add(message.because("no server addresses are configured for the cluster"));
 				continue;
 			}
 			if (name.isEnabled(context.getEnvironment())) {
-				// Before any bean needs a class that may be missing.
+				// Check the libraries now, before creating a bean fails on a missing
+				// class.
 				SupportedLibraries.check();
 				return annotation.getBoolean("server") ? server(name, context, message)
-						: ConditionOutcome.match(message.because("this process belongs to it"));
+						: ConditionOutcome.match(message.because("this instance belongs to the cluster"));
 			}
 			reasons.add(message.because(name.property("enabled") + " is false"));
 		}
@@ -51,13 +54,15 @@ class OnClusterCondition extends SpringBootCondition implements ConfigurationCon
 	private static ConditionOutcome server(ClusterName name, ConditionContext context,
 			ConditionMessage.Builder message) {
 		if (Boolean.getBoolean(AbstractAotProcessor.AOT_PROCESSING)) {
-			// Where the application will run is not known yet: ClusterFactory decides.
-			return ConditionOutcome.match(message.because("it is processed ahead of time"));
+			// The role depends on the machine, which is not known at build time. Always
+			// match, and let ClusterFactory determine the role at runtime.
+			return ConditionOutcome.match(message.because("the role is not known during ahead-of-time processing"));
 		}
 		ProcessRole role = ProcessRoleResolver.roleIn(name, context.getEnvironment(),
 				name.bind(context.getEnvironment()));
 		if (role.server()) {
-			// This is the earliest moment at which a process knows that it is a server.
+			// Start preloading now, because this is the earliest point at which the
+			// instance is known to be a server.
 			Preloader.start();
 		}
 		return new ConditionOutcome(role.server(),

@@ -26,9 +26,13 @@ import org.slf4j.LoggerFactory;
 import org.springframework.core.env.Environment;
 
 /**
- * Decides whether this process is a server, and which one. A server that has left the
- * server list is recognized by its files. It must run until the cluster has removed it,
- * or the quorum could be lost.
+ * Determines whether this instance is a server or a client and, for a server, which
+ * address in the server list it has. With DNS discovery, it delegates to
+ * {@link InstanceRole}.
+ * <p>
+ * A server that has been removed from the server list is recognized by its data directory
+ * and still starts as a server. It must keep voting until the cluster has removed it from
+ * the Raft configuration, because the cluster could otherwise lose its quorum.
  */
 final class ProcessRoleResolver {
 
@@ -37,8 +41,9 @@ final class ProcessRoleResolver {
 	private static final Duration NAME_TIMEOUT = Duration.ofSeconds(30);
 
 	/**
-	 * Conditions and beans ask for the role. They must get the same answer although names
-	 * change, and wait for a name only once.
+	 * Caches the resolved roles. Several conditions and beans request the role. They must
+	 * all get the same result even if DNS records change in between, and startup should
+	 * wait only once for a host name to resolve.
 	 */
 	private static final Map<Environment, Map<List<?>, ProcessRole>> DECIDED = Collections
 		.synchronizedMap(new WeakHashMap<>());
@@ -57,7 +62,10 @@ final class ProcessRoleResolver {
 
 	private final Duration nameTimeout;
 
-	/** The servers that have files where this process would keep its own. */
+	/**
+	 * The servers whose data was found in the configured data directory or in the default
+	 * directories.
+	 */
 	private List<StoredServer> stored = List.of();
 
 	ProcessRoleResolver(ClusterName name, LocalAddresses local, @Nullable Path dataDir, @Nullable String bindAddress,
@@ -71,12 +79,12 @@ final class ProcessRoleResolver {
 
 	static ProcessRole roleIn(ClusterName name, Environment environment, ClusterProperties properties) {
 		List<ServerAddress> servers = ServerAddresses.read(environment, name.addressProperty());
-		boolean byName = ServerAddresses.isName(environment, name.addressProperty());
-		List<?> inputs = Arrays.asList(name, servers, byName, properties.role(), properties.self(),
+		boolean dnsDiscovery = ServerAddresses.isName(environment, name.addressProperty());
+		List<?> inputs = Arrays.asList(name, servers, dnsDiscovery, properties.role(), properties.self(),
 				properties.dataDir(), properties.bindAddress());
 		return DECIDED.computeIfAbsent(environment, (key) -> new ConcurrentHashMap<>())
 			.computeIfAbsent(inputs,
-					(key) -> byName
+					(key) -> dnsDiscovery
 							? new InstanceRole(name, LocalAddresses.ofThisMachine()).resolve(servers.get(0),
 									properties.role(), properties.self(), properties.bindAddress())
 							: new ProcessRoleResolver(name, LocalAddresses.ofThisMachine(), properties.dataDir(),
@@ -101,21 +109,28 @@ final class ProcessRoleResolver {
 	}
 
 	/**
-	 * Each machine with the name would take itself for this server.
-	 * @param chosen whether the user has chosen it from several. Its name may then have
-	 * the old address of a pod beside the new one, and no second cluster can be
-	 * bootstrapped
+	 * Checks that the server's host name does not also resolve to other machines.
+	 * Otherwise, each of those machines would consider itself to be this server.
+	 * @param self the address of this server
+	 * @param chosen whether the user selected the address from a list of several servers
+	 * with the {@code self} property. In that case we only log a warning, because the
+	 * name may temporarily resolve to both the old and the new IP address of a pod, and
+	 * the server cannot bootstrap a second cluster alone.
 	 */
 	private void checkOneMachine(ServerAddress self, boolean chosen) {
 		List<String> shared = this.local.sharedAddresses(self.host());
 		if (shared.isEmpty()) {
 			return;
 		}
-		String problem = "The name %s in %s has the addresses of several machines (%s), but must mean one server"
+		String problem = ("The host name %s in %s resolves to several machines (%s), but each entry in a server "
+				+ "list must identify exactly one server.")
 			.formatted(self.host(), this.name.addressProperty(), join(shared));
 		if (!chosen) {
 			throw new ClusterStartException(problem,
-					"For equal instances that come and go, as in a Deployment, set %1$s=dns:%2$s. Otherwise list each server by a name or address of its own in %1$s. Give all other instances %3$s=client. A server that has data keeps it under its new name with %4$s."
+					("If the name refers to interchangeable instances, as in a Kubernetes Deployment, enable "
+							+ "DNS discovery by setting %1$s=dns:%2$s. Otherwise, list each server with its own host "
+							+ "name or IP address in %1$s, and set %3$s=client on all other instances. To keep the "
+							+ "data of an existing server under its new name, set %4$s.")
 						.formatted(this.name.addressProperty(), self, this.name.property("role"),
 								this.name.property("restore-from")));
 		}
@@ -127,7 +142,9 @@ final class ProcessRoleResolver {
 		List<ServerAddress> candidates = servers.stream()
 			.filter((server) -> this.local.isLocal(server.host()))
 			.toList();
-		// Other processes of this machine use the default directories, too.
+		// The default directories are shared with other instances on this machine. If a
+		// listed address is local, only an explicitly configured data directory proves
+		// that the stored data belongs to this instance.
 		if (candidates.isEmpty() || this.dataDir != null) {
 			List<StoredServer> left = this.stored.stream()
 				.filter((server) -> hasLeft(server, servers) && this.local.isLocal(server.address().host()))
@@ -137,23 +154,27 @@ final class ProcessRoleResolver {
 			}
 			if (left.size() == 1) {
 				if (candidates.size() == 1) {
-					log.warn(
-							"This process runs as {}, to which its data belongs, and not as the listed {}. A server of a larger cluster changes its address like a machine that is replaced: start the new address with an empty data directory",
-							left.get(0).address(), candidates.get(0));
+					log.warn("This instance is starting as server {} instead of the listed server {}, because its "
+							+ "data directory belongs to the former address. To change the address of a server in a "
+							+ "cluster with several servers, treat it as a machine replacement and start the server at "
+							+ "the new address with an empty data directory.", left.get(0).address(),
+							candidates.get(0));
 				}
 				return leaving(servers, left.get(0));
 			}
 		}
 		if (candidates.size() == 1) {
 			return server(servers, candidates.get(0),
-					"%s is the only listed address of this machine".formatted(candidates.get(0)));
+					"%s is the only listed address that belongs to this machine".formatted(candidates.get(0)));
 		}
 		if (candidates.isEmpty() && !unknown.isEmpty()) {
 			if (role == Role.SERVER) {
 				throw stillUnknown(unknown);
 			}
 			return suspiciousClient(servers,
-					"no listed address belongs to this machine (%s), but these names are unknown: %s. This process ends if one of them turns out to be its own. To make it that server now, set %s"
+					("no listed address belongs to this machine (%s), but these host names cannot be "
+							+ "resolved: %s. If one of them later resolves to this machine, this instance exits so "
+							+ "that it can be restarted as a server. To start it as that server now, set %s")
 						.formatted(localAddresses(), join(unknown), this.name.property("self")));
 		}
 		if (role == Role.SERVER) {
@@ -162,23 +183,28 @@ final class ProcessRoleResolver {
 		if (this.dataDir != null && !this.stored.isEmpty() && servers.contains(this.stored.get(0).address())) {
 			StoredServer own = this.stored.get(0);
 			return suspiciousClient(servers,
-					"%s has the data of server %s, but that is not the one listed address of this machine (%s). To run that server, correct %s, or set %s"
+					("the directory %s contains the data of server %s, but that address cannot be matched "
+							+ "unambiguously to this machine (%s). To run this instance as that server, correct %s or "
+							+ "set %s")
 						.formatted(own.directory(), own.address(), localAddresses(), this.name.addressProperty(),
 								this.name.property("self")));
 		}
 		if (!candidates.isEmpty()) {
 			return suspiciousClient(servers,
-					"several listed addresses belong to this machine. To make this process a server, set %s to its address, such as %s. Otherwise set %s=client"
+					("several listed addresses belong to this machine. To make this instance a server, set %s "
+							+ "to its address, such as %s. If it should be a client, set %s=client")
 						.formatted(this.name.property("self"), candidates.get(0), this.name.property("role")));
 		}
-		return client(servers,
-				"none of %s is an address of this machine (%s)".formatted(join(servers), localAddresses()));
+		return client(servers, "none of the listed addresses (%s) belongs to this machine (%s)".formatted(join(servers),
+				localAddresses()));
 	}
 
 	/**
-	 * Waits while an unknown name may turn out to be that of this machine. A process does
-	 * not wait if nothing suggests that it is a server, and it can use another one.
-	 * @return the names that are still unknown; empty if a name of this machine was found
+	 * Waits for unresolved host names, because one of them may turn out to belong to this
+	 * machine. The wait is skipped if nothing suggests that this instance is a server and
+	 * at least one other server can already be resolved.
+	 * @return the host names that still cannot be resolved, or an empty list if a host
+	 * name of this machine was found
 	 */
 	private List<String> awaitOwnName(List<ServerAddress> servers, Role role) {
 		List<ServerAddress> own = this.stored.stream()
@@ -203,7 +229,9 @@ final class ProcessRoleResolver {
 	}
 
 	/**
-	 * Waits until all hosts are known, or one is local. Else returns the unknown ones.
+	 * Waits until all hosts can be resolved or one of them resolves to this machine, and
+	 * then returns an empty list. If the timeout expires first, returns the hosts that
+	 * still cannot be resolved.
 	 */
 	private List<String> await(List<String> hosts) {
 		long begun = Clock.SYSTEM.nanoTime();
@@ -214,13 +242,17 @@ final class ProcessRoleResolver {
 			if (unknown.isEmpty() || waited.compareTo(this.nameTimeout) >= 0) {
 				return unknown;
 			}
-			if (QuorumWait.isProcessEnding() || Thread.currentThread().isInterrupted()) {
+			if (QuorumWait.isJvmShuttingDown() || Thread.currentThread().isInterrupted()) {
 				throw new ClusterStartException(
-						"This process was stopped while it waited for the names " + join(unknown), "Start it again.");
+						"Startup was aborted because the application was stopped while it was waiting for these "
+								+ "host names to resolve: " + join(unknown) + ".",
+						"Start the application again.");
 			}
 			if (waited.compareTo(nextLog) >= 0) {
 				log.info(
-						"Waiting for unknown names that may belong to this machine: {} ({} of {} s). With {}=client, a process does not wait",
+						"Waiting for host names that cannot be resolved yet and may belong to this machine: {} "
+								+ "({} of {} seconds elapsed). If this instance is a client, you can skip the wait by "
+								+ "setting {}=client.",
 						join(unknown), waited.toSeconds(), this.nameTimeout.toSeconds(), this.name.property("role"));
 				nextLog = waited.plus(LOG_INTERVAL);
 			}
@@ -230,16 +262,19 @@ final class ProcessRoleResolver {
 
 	private ClusterStartException stillUnknown(List<String> hosts) {
 		return new ClusterStartException(
-				"This server of cluster %s has not found its address (this machine has %s). These names are still unknown after %s s: %s"
+				("Cannot determine the address of this server in cluster %s (the addresses of this "
+						+ "machine are %s). These host names still cannot be resolved after %s seconds: %s.")
 					.formatted(this.name.cluster(), localAddresses(), this.nameTimeout.toSeconds(), join(hosts)),
-				"Correct the name in %s, or add it to the DNS. To start without it, set %s and %s.".formatted(
-						this.name.addressProperty(), this.name.property("self"), this.name.property("bind-address")));
+				("Correct the host name in %s, or add it to DNS. To start the server before its name can "
+						+ "be resolved, set both %s and %s.")
+					.formatted(this.name.addressProperty(), this.name.property("self"),
+							this.name.property("bind-address")));
 	}
 
 	private ProcessRole alone(Role role, @Nullable String self) {
 		if (role == Role.CLIENT || self != null) {
 			throw new ClusterStartException(
-					"%s is '%s', but %s names no server".formatted(
+					"%s is '%s', which requires server addresses, but %s is not set.".formatted(
 							this.name.property((role == Role.CLIENT) ? "role" : "self"),
 							(role == Role.CLIENT) ? "client" : self, this.name.addressProperty()),
 					"Set %s to the addresses of the servers, such as '10.0.0.1:6060, 10.0.0.2:6060, 10.0.0.3:6060'."
@@ -258,19 +293,24 @@ final class ProcessRoleResolver {
 				return leaving(servers, server);
 			}
 		}
-		String problem = "%s is %s, which is not in %s".formatted(this.name.property("self"), self,
+		String problem = "%s is %s, which is not listed in %s".formatted(this.name.property("self"), self,
 				this.name.addressProperty());
 		if (role == Role.SERVER) {
-			throw new ClusterStartException("%s (%s)".formatted(problem, join(servers)),
-					"Set it to one of the listed addresses, with its port, or add it to the server list of every server.");
+			throw new ClusterStartException("%s (%s).".formatted(problem, join(servers)),
+					("Set %s to one of the listed addresses, including its port, or add the address to the "
+							+ "server list on every server.")
+						.formatted(this.name.property("self")));
 		}
 		return suspiciousClient(servers,
-				problem + ". To make this process a server, add it to the server list of every server");
+				problem + ". To make this instance a server, add its address to the server list on every server");
 	}
 
 	/**
-	 * A single server cannot leave: it has a new address. A default directory that knows
-	 * none of the listed servers belongs to another cluster.
+	 * Returns whether the stored data belongs to a server that has been removed from the
+	 * server list. This is never true for the only server of a cluster, which has changed
+	 * its address if it is not listed. It is also not true for a default directory whose
+	 * voters include none of the listed servers, because that directory belongs to a
+	 * different cluster.
 	 */
 	private boolean hasLeft(StoredServer server, List<ServerAddress> servers) {
 		return !servers.contains(server.address()) && !server.wasAlone()
@@ -279,34 +319,39 @@ final class ProcessRoleResolver {
 
 	private ProcessRole leaving(List<ServerAddress> servers, StoredServer server) {
 		return server(servers, server.address(),
-				"it is not listed, but has data in %s. It votes until the cluster has removed it, and is a client afterwards"
+				("this instance is no longer in the server list, but still has server data in %s. It "
+						+ "keeps voting until the cluster has removed it, and then continues as a client")
 					.formatted(server.directory()));
 	}
 
 	private ClusterStartException severalHaveLeft(List<StoredServer> left) {
 		return new ClusterStartException(
-				"Several servers of this machine are no longer in %s, and may still vote: %s"
+				("Cannot determine which server this instance is. This machine has data for several "
+						+ "servers that are no longer listed in %s but may still be voters: %s.")
 					.formatted(this.name.addressProperty(), join(left.stream().map(StoredServer::address).toList())),
-				"Set %s to the address that this process had, or set %s=client. If the cluster has removed them, delete %s."
+				("Set %s to the previous address of this instance, or set %s=client. If the cluster has "
+						+ "already removed those servers, delete their data directories: %s.")
 					.formatted(this.name.property("self"), this.name.property("role"),
 							join(left.stream().map(StoredServer::directory).toList())));
 	}
 
 	private ClusterStartException noneIsLocal(List<ServerAddress> servers) {
 		return new ClusterStartException(
-				"%s is 'server', but no address in %s (%s) is one of this machine (%s)".formatted(
+				"%s is 'server', but none of the addresses in %s (%s) belongs to this machine (%s).".formatted(
 						this.name.property("role"), this.name.addressProperty(), join(servers), localAddresses()),
-				("List an address of this machine in %s. If other members reach it by another address, set %s to that "
-						+ "address, and %s to the one to listen on. To make it a client, set %s=client.")
+				("Add an address of this machine to %s. If other instances reach this machine at a "
+						+ "different address, for example through NAT, set %s to that address and %s to the local "
+						+ "address to listen on. To run this instance as a client, set %s=client.")
 					.formatted(this.name.addressProperty(), this.name.property("self"),
 							this.name.property("bind-address"), this.name.property("role")));
 	}
 
 	private ClusterStartException severalAreLocal(List<ServerAddress> candidates) {
 		return new ClusterStartException(
-				"%s is 'server', but several addresses in %s belong to this machine: %s"
+				("Cannot determine which server this instance is. %s is 'server', but several addresses "
+						+ "in %s belong to this machine: %s.")
 					.formatted(this.name.property("role"), this.name.addressProperty(), join(candidates)),
-				"Set %s to the address of this process, for example %s.".formatted(this.name.property("self"),
+				"Set %s to the address of this instance, for example %s.".formatted(this.name.property("self"),
 						candidates.get(0)));
 	}
 
@@ -316,16 +361,21 @@ final class ProcessRoleResolver {
 				throw stillUnknown(List.of(self.host()));
 			}
 			if (isLoopbackOnlyHere(self, servers)) {
-				log.info(
-						"Server {} listens on all interfaces: its name means loopback on this machine, but other servers are elsewhere. To choose one, set {}",
-						self, this.name.property("bind-address"));
+				log.info("Server {} listens on all network interfaces because its host name resolves to a "
+						+ "loopback address on this machine, which the servers on other machines could not reach. "
+						+ "To listen on a specific interface, set {}.", self, this.name.property("bind-address"));
 				return new ProcessRole(this.name.cluster(), servers, false, self, "0.0.0.0", true, reason, false);
 			}
 		}
 		return new ProcessRole(this.name.cluster(), servers, false, self, this.bindAddress, true, reason, false);
 	}
 
-	/** Debian, for example, maps the name of a machine to 127.0.1.1 on that machine. */
+	/**
+	 * Returns whether the server's host name resolves to a loopback address only on this
+	 * machine, while other servers run on other machines. Debian, for example, resolves
+	 * the machine's own host name to 127.0.1.1. The other servers could not connect to a
+	 * port that is bound to that address.
+	 */
 	private boolean isLoopbackOnlyHere(ServerAddress self, List<ServerAddress> servers) {
 		boolean sameEverywhere = self.host().matches("(.*\\.)?localhost|[0-9.]+|.*:.*");
 		Stream<ServerAddress> voters = this.stored.stream()

@@ -12,7 +12,9 @@ import org.springframework.boot.ExitCodeGenerator;
 import org.springframework.boot.SpringApplication;
 import org.springframework.context.ConfigurableApplicationContext;
 
-/** Closes the application, then ends the process with its exit code. */
+/**
+ * Closes the application context and then exits the JVM with the application's exit code.
+ */
 final class ProcessShutdown {
 
 	private static final Logger logger = LoggerFactory.getLogger(ProcessShutdown.class);
@@ -27,20 +29,24 @@ final class ProcessShutdown {
 	}
 
 	void shutDown(ClusterEvent<ShutdownRequest> request) {
-		logger.info("This process stops at the request of member '{}': {}", request.origin(),
+		logger.info("This instance is shutting down at the request of member '{}'. Reason: {}", request.origin(),
 				request.payload().reason());
 		end();
 	}
 
-	/** With the exit code of a failure, after which supervisors start a process again. */
-	void endForRestart(String reason) {
-		logger.error("This process ends, and has to be started again: {}", reason);
+	/**
+	 * Shuts down with exit code 1, so that a process supervisor treats the exit as a
+	 * failure and restarts the application.
+	 */
+	void exitForRestart(String reason) {
+		logger.error("The application is exiting and must be restarted. {}", reason);
 		end(() -> 1);
 	}
 
 	/**
-	 * On a separate thread, because the caller's ends with the application. With a daemon
-	 * thread, the JVM could end with 0 when the web server has stopped.
+	 * Runs the shutdown on a separate thread, because closing the context stops the
+	 * calling thread. It must not be a daemon thread. Otherwise, the JVM could exit with
+	 * code 0 as soon as the web server has stopped.
 	 */
 	private void end(ExitCodeGenerator... codes) {
 		DaemonThreads.startNonDaemon("cluster-shutdown",

@@ -30,9 +30,9 @@ import org.springframework.util.PlaceholderResolutionException;
 import org.springframework.util.StringUtils;
 
 /**
- * Finds the mistakes in properties that Spring accepts without a word: a placeholder
- * without a value, which becomes the text of the property, and a misspelt name, which
- * leaves the default in force.
+ * Detects two configuration mistakes that Spring Boot silently accepts. An unresolved
+ * placeholder is bound as literal text, and a misspelled property name leaves the default
+ * value in effect.
  */
 final class PropertyCheck {
 
@@ -41,7 +41,9 @@ final class PropertyCheck {
 	private static final List<String> PREFIXES = List.of("submarine.server.", "submarine.cluster.",
 			"submarine.interpreter.", "workbench.server.", "workbench.cluster.");
 
-	/** The properties that users set. */
+	/**
+	 * Names of the properties that users can set.
+	 */
 	private static final List<String> DOCUMENTED = Stream
 		.concat(Stream.of(ClusterName.values())
 			.flatMap((name) -> Stream.concat(Stream.of(name.addressProperty()),
@@ -49,18 +51,27 @@ final class PropertyCheck {
 				names(InterpreterProperties.PREFIX, InterpreterProperties.class))
 		.toList();
 
-	/** Also those that the library sets. */
+	/**
+	 * Names of all valid properties, including the internal properties that the library
+	 * sets.
+	 */
 	private static final List<String> KNOWN = Stream
 		.of(DOCUMENTED.stream(), names(InterpreterProperties.PREFIX, InterpreterProperties.Start.class),
 				Stream.of(ClusterName.values()).map((name) -> name.property(ClusterName.ISOLATED)))
 		.flatMap((names) -> names)
 		.toList();
 
-	/** The variables that Kubernetes sets for each service of a namespace. */
+	/**
+	 * Matches the environment variables that Kubernetes defines for each Service in the
+	 * namespace. They can look like our properties, depending on the name of the Service.
+	 */
 	private static final Pattern SERVICE_VARIABLE = Pattern
 		.compile(".+\\.(service\\.(host|port.*)|port([.\\[]\\d.*)?)");
 
-	/** Kubernetes leaves a reference to a missing variable as it is. */
+	/**
+	 * Matches a Kubernetes variable reference such as {@code $(NAME)}. Kubernetes leaves
+	 * the reference unchanged if the variable is not defined.
+	 */
 	private static final Pattern KUBERNETES_REFERENCE = Pattern.compile("\\$\\([A-Z_][A-Z0-9_]*\\)");
 
 	private static final Pattern PLACEHOLDER = Pattern.compile("\\$\\{([^:}$]+)");
@@ -81,13 +92,19 @@ final class PropertyCheck {
 		});
 	}
 
-	/** Refuses misspelt names, and placeholders in the properties that a cluster uses. */
-	void refuseMistakes(ClusterName cluster) {
+	/**
+	 * Fails startup if a property name appears to be misspelled, or if a property that
+	 * the given cluster uses contains an unresolved placeholder.
+	 */
+	void rejectMistakes(ClusterName cluster) {
 		for (String name : unknownNames()) {
 			String meant = meant(name);
 			if (meant != null) {
-				throw new ClusterStartException("There is no property %s, so it would have no effect".formatted(name),
-						"Write %s if you mean that. Otherwise remove the property, or give it another prefix."
+				throw new ClusterStartException(
+						"The property %s does not exist and would have no effect. Its name may be misspelled."
+							.formatted(name),
+						("If you meant %s, correct the name. Otherwise, remove the property or move it to a "
+								+ "different prefix.")
 							.formatted(meant));
 			}
 		}
@@ -98,8 +115,10 @@ final class PropertyCheck {
 			String placeholder = used ? unresolved(property) : null;
 			if (placeholder != null) {
 				throw new ClusterStartException(
-						"%s has the placeholder %s, which has no value".formatted(property, placeholder),
-						"Set that variable or property for this process, or correct %s.".formatted(property));
+						"The value of %s contains the unresolved placeholder %s.".formatted(property, placeholder),
+						("Define the environment variable or property that the placeholder refers to, or correct "
+								+ "the value of %s.")
+							.formatted(property));
 			}
 		}
 	}
@@ -107,11 +126,16 @@ final class PropertyCheck {
 	void warnOfUnknownNames() {
 		List<String> ignored = unknownNames().stream().filter(PropertyCheck::hasOurPrefix).toList();
 		if (!ignored.isEmpty()) {
-			log.warn("These properties are unknown, and have no effect on the cluster: {}", String.join(", ", ignored));
+			log.warn("The following properties are unknown and have no effect on the cluster: {}",
+					String.join(", ", ignored));
 		}
 	}
 
-	/** A placeholder without a value, but never the rest, which may be a secret. */
+	/**
+	 * Returns the first unresolved placeholder in the property's value, or {@code null}
+	 * if there is none. The rest of the value is never returned because it may be a
+	 * secret.
+	 */
 	@Nullable String unresolved(String property) {
 		for (String value : rawValues(property)) {
 			try {
@@ -127,13 +151,22 @@ final class PropertyCheck {
 		return null;
 	}
 
-	/** What looks like a placeholder within a secret may be a part of that secret. */
+	/**
+	 * Returns the text that represents the placeholder in an error message. If the
+	 * placeholder is only a part of a secret, it is masked, because it may be literal
+	 * characters of the secret that happen to look like a placeholder.
+	 */
 	private static String shown(String property, String value, String placeholder) {
 		return (property.endsWith(".secret") && !value.equals(placeholder))
-				? "${...} or $(...) (for a secret with such characters, use %s-file)".formatted(property) : placeholder;
+				? "${...} or $(...). If these characters are part of the secret, use %s-file instead"
+					.formatted(property)
+				: placeholder;
 	}
 
-	/** The value in force, or its elements, with their placeholders. */
+	/**
+	 * Returns the effective value of the property, or its elements if it is a list,
+	 * without resolving placeholders.
+	 */
 	private List<String> rawValues(String property) {
 		return rawValues(ConfigurationPropertySources.get(this.environment), property);
 	}
@@ -147,7 +180,11 @@ final class PropertyCheck {
 		return values;
 	}
 
-	/** The names in the environment that resemble ours, and that nothing reads. */
+	/**
+	 * Returns the property names in the environment that resemble the library's
+	 * properties but are neither valid nor referenced by a placeholder in a valid
+	 * property.
+	 */
 	private Set<String> unknownNames() {
 		Set<String> unknown = new TreeSet<>();
 		for (ConfigurationPropertySource source : ConfigurationPropertySources.get(this.environment)) {
@@ -162,8 +199,9 @@ final class PropertyCheck {
 			}
 		}
 		if (!unknown.isEmpty()) {
-			// As in "secret: ${SUBMARINE_CLUSTER_SECRET}".
-			// A value that is overridden counts too.
+			// A name is not a mistake if a placeholder refers to it, as in "secret:
+			// ${SUBMARINE_CLUSTER_SECRET}". This includes placeholders in values that
+			// another property source overrides.
 			StreamSupport.stream(ConfigurationPropertySources.get(this.environment).spliterator(), false)
 				.flatMap(
 						(source) -> KNOWN.stream().flatMap((property) -> rawValues(List.of(source), property).stream()))
@@ -178,19 +216,29 @@ final class PropertyCheck {
 		return name.contains(".") && (distance(root, "submarine") <= 2 || distance(root, "workbench") <= 2);
 	}
 
-	/** A wrong indentation in YAML puts properties there. */
+	/**
+	 * Removes a leading {@code spring.} from the name. Incorrect indentation in a YAML
+	 * file often moves properties under that prefix.
+	 */
 	private static String withoutSpring(String name) {
 		return name.replaceFirst("^spring\\.", "");
 	}
 
-	/** Spring ignores dashes. A variable may also have an underscore for each. */
+	/**
+	 * Returns whether the name matches a valid property under Spring Boot's relaxed
+	 * binding. Dashes are ignored, and an environment variable may use an underscore in
+	 * place of each dash.
+	 */
 	private static boolean isKnown(String name, boolean variable) {
 		return KNOWN.stream()
 			.anyMatch((known) -> known.replace("-", "").equals(name.replace("-", ""))
 					|| (variable && known.replace('-', '.').equals(name)));
 	}
 
-	/** In YAML, a group whose properties are all commented out. */
+	/**
+	 * Returns whether the name is a property group without a value. This occurs in YAML
+	 * when all properties of a group are commented out.
+	 */
 	private boolean isEmptyGroup(String name) {
 		return KNOWN.stream().anyMatch((known) -> known.startsWith(name + "."))
 				&& rawValues(name).stream().allMatch(String::isEmpty);
@@ -200,16 +248,21 @@ final class PropertyCheck {
 		return PREFIXES.stream().anyMatch(name::startsWith);
 	}
 
-	/** The property of which an unknown name is a near miss, or {@code null}. */
+	/**
+	 * Returns the valid property that the user most likely intended, or {@code null} if
+	 * no property is similar to the unknown name.
+	 */
 	private @Nullable String meant(String unknown) {
 		String name = withoutSpring(unknown);
 		String nearest = Collections.min(DOCUMENTED,
 				Comparator.comparingInt((known) -> distance(letters(name), letters(known))));
-		// Two changes turn a short word into any other.
+		// Allow only one edit for short names, because two edits would match unrelated
+		// words.
 		if (distance(letters(name), letters(nearest)) <= ((lastWord(nearest).length() <= 4) ? 1 : 2)) {
 			return nearest;
 		}
-		// Applications have their own properties under "workbench", for example.
+		// Apply the looser rules below only to our own prefixes. An application may
+		// define its own properties under "workbench", for example.
 		if (!hasOurPrefix(name) && !name.matches("submarine\\.[^.]+")) {
 			return null;
 		}
@@ -224,14 +277,19 @@ final class PropertyCheck {
 			.orElse(null);
 	}
 
-	/** Such as "data-directory" for "data-dir". */
+	/**
+	 * Returns whether one name is a prefix of the other, such as "data-dir" and
+	 * "data-directory".
+	 */
 	private static boolean isLongerOrShorter(String name, String known) {
 		return hasOurPrefix(name)
 				&& (letters(name).startsWith(letters(known)) || letters(known).startsWith(letters(name)));
 	}
 
 	/**
-	 * Such as "cluster.secret" for "cluster.security.secret". Any group may be enabled.
+	 * Returns whether the name looks like the known property placed in the wrong group,
+	 * such as "cluster.secret" instead of "cluster.security.secret". Properties named
+	 * "enabled" are excluded because that name is plausible in any group.
 	 */
 	private static boolean isInAnotherGroup(String name, String known, ClusterName cluster) {
 		return (known.startsWith(cluster.prefix()) || known.equals(cluster.addressProperty()))
@@ -248,7 +306,10 @@ final class PropertyCheck {
 		return StringUtils.deleteAny(name, "._-").toLowerCase(Locale.ROOT);
 	}
 
-	/** The edit distance, in which swapping two neighbours is one change. */
+	/**
+	 * Returns the edit distance between two strings, counting a transposition of two
+	 * adjacent characters as one edit (optimal string alignment distance).
+	 */
 	private static int distance(String first, String second) {
 		int[][] changes = new int[first.length() + 1][second.length() + 1];
 		for (int i = 0; i <= first.length(); i++) {

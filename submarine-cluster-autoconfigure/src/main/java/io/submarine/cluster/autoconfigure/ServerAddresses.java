@@ -12,7 +12,10 @@ import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.core.env.Environment;
 
-/** Reads the list of servers, or the DNS name of the instances, from a property. */
+/**
+ * Parses an address property such as {@code submarine.server.addr}, which contains either
+ * a server list or a name for DNS discovery.
+ */
 final class ServerAddresses {
 
 	private static final String DNS = "dns:";
@@ -20,7 +23,10 @@ final class ServerAddresses {
 	private ServerAddresses() {
 	}
 
-	/** True also if an address is malformed. */
+	/**
+	 * Returns whether the property contains at least one address. The addresses are not
+	 * validated.
+	 */
 	static boolean areIn(Environment environment, String property) {
 		return !list(environment, property).isEmpty();
 	}
@@ -29,7 +35,11 @@ final class ServerAddresses {
 		return Binder.get(environment).bind(property, Bindable.listOf(String.class)).orElse(List.of());
 	}
 
-	/** Whether the property has {@code dns:} and a name. A host may be called "dns". */
+	/**
+	 * Returns whether the property selects DNS discovery, which is written as
+	 * {@code dns:} followed by a name. A value such as {@code dns:6060} does not, because
+	 * it is the address of a host named "dns".
+	 */
 	static boolean isName(Environment environment, String property) {
 		return list(environment, property).stream()
 			.map(String::strip)
@@ -38,21 +48,26 @@ final class ServerAddresses {
 	}
 
 	private static ServerAddress name(String property, List<String> listed) {
-		String advice = "Write one name, such as 'dns:shop-cluster' or 'dns:shop-cluster:6060'. Each address under it is an instance.";
+		String advice = "To use DNS discovery, specify exactly one DNS name that resolves to the addresses of "
+				+ "all instances, such as 'dns:shop-cluster' or 'dns:shop-cluster:6060'.";
 		String text = String.join(", ", listed).strip();
 		if (listed.size() > 1) {
-			throw new ClusterStartException("%s is '%s', but a DNS name must stand alone".formatted(property, text),
+			throw new ClusterStartException(
+					"%s is '%s', but a 'dns:' entry cannot be combined with other entries.".formatted(property, text),
 					advice);
 		}
 		String name = text.substring(DNS.length()).strip();
 		if (!name.matches("(?=[^:]*[A-Za-z])[\\w.-]+(:\\d+)?")) {
-			throw new ClusterStartException("%s is '%s', but '%s' is not a DNS name".formatted(property, text, name),
-					advice);
+			throw new ClusterStartException(
+					"%s is '%s', but '%s' is not a valid DNS name.".formatted(property, text, name), advice);
 		}
 		return parse(property, name);
 	}
 
-	/** A DNS name is returned as the only server. */
+	/**
+	 * Returns the listed server addresses. With DNS discovery, returns the DNS name and
+	 * port as the only element.
+	 */
 	static List<ServerAddress> read(Environment environment, String property) {
 		List<String> listed = list(environment, property);
 		if (isName(environment, property)) {
@@ -64,9 +79,10 @@ final class ServerAddresses {
 			ServerAddress server = parse(property, listed, text);
 			if (!seen.add(server)) {
 				throw new ClusterStartException(
-						"%s lists %s twice: %s".formatted(property, server, String.join(", ", listed)),
-						"Remove one of them. Each server needs its own address; "
-								+ "the default port is %s.".formatted(ServerAddress.DEFAULT_PORT));
+						"%s lists the address %s twice: '%s'.".formatted(property, server, String.join(", ", listed)),
+						("Remove the duplicate entry. Each server needs a unique combination of host and port. An "
+								+ "address without a port uses the default port, %s.")
+							.formatted(ServerAddress.DEFAULT_PORT));
 			}
 			servers.add(server);
 		}
@@ -76,8 +92,8 @@ final class ServerAddresses {
 	private static ServerAddress parse(String property, List<String> listed, String text) {
 		if (text.isBlank()) {
 			throw new ClusterStartException(
-					"%s has an empty element: '%s'".formatted(property, String.join(", ", listed)),
-					"Remove the superfluous comma.");
+					"%s contains an empty entry: '%s'.".formatted(property, String.join(", ", listed)),
+					"Remove the extra comma from the server list.");
 		}
 		return parse(property, text);
 	}
@@ -88,14 +104,17 @@ final class ServerAddresses {
 			server = ServerAddress.parse(text);
 		}
 		catch (IllegalArgumentException ex) {
-			throw new ClusterStartException("%s: %s".formatted(property, ex.getMessage()),
-					"Write addresses such as '10.0.0.1:6060, server-2.example.com, [fd00::3]:6060'. "
-							+ "The default port is %s.".formatted(ServerAddress.DEFAULT_PORT),
+			throw new ClusterStartException("The value of %s is invalid: %s".formatted(property, ex.getMessage()),
+					("Specify each address as a host with an optional port, such as '10.0.0.1:6060, "
+							+ "server-2.example.com, [fd00::3]:6060'. The default port is %s.")
+						.formatted(ServerAddress.DEFAULT_PORT),
 					ex);
 		}
 		if (server.port() == 0) {
-			throw new ClusterStartException("%s: %s has port 0".formatted(property, server),
-					"Set a port: the other members must know it to reach this server.");
+			throw new ClusterStartException(
+					"%s contains the address %s, but port 0 (a random port) is not supported.".formatted(property,
+							server),
+					"Specify a fixed port. Other instances must know the port in order to connect to the server.");
 		}
 		return server;
 	}

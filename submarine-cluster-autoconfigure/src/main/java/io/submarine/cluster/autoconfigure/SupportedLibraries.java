@@ -20,8 +20,10 @@ import org.springframework.core.NativeDetector;
 import org.springframework.util.ClassUtils;
 
 /**
- * The dependency management of the application chooses the versions of our libraries. One
- * that does not fit would fail later, in a thread of the engine, with a missing method.
+ * Checks at startup that the versions of Spring Boot, Netty, gRPC and Protocol Buffers
+ * are supported. The application's dependency management determines these versions.
+ * Without this check, an incompatible version would fail later on a background thread,
+ * typically with a {@link NoSuchMethodError}.
  */
 final class SupportedLibraries {
 
@@ -39,24 +41,31 @@ final class SupportedLibraries {
 	private SupportedLibraries() {
 	}
 
-	/** Checks once: each condition calls this, and the libraries do not change. */
+	/**
+	 * Checks the libraries that every instance needs. A successful result is cached
+	 * because each condition calls this method and the class path does not change.
+	 */
 	static void check() {
 		if (supported) {
 			return;
 		}
 		if (NativeDetector.inNativeImage()) {
-			throw new ClusterStartException("Submarine Cluster does not run in a native image",
+			throw new ClusterStartException("Submarine Cluster does not support GraalVM native images.",
 					"Run the application on a JVM.");
 		}
 		checkBoot(SpringBootVersion.getVersion());
 		checkNetty(LOADER);
 		checkGrpc(grpcVersions());
-		// Not a method reference, which would link the class here.
+		// Use a lambda instead of a method reference. A method reference would link the
+		// class here, outside the error handling in checkProtobuf.
 		checkProtobuf(() -> Messages.own());
 		supported = true;
 	}
 
-	/** Only servers use the messages of JRaft. */
+	/**
+	 * Checks that JRaft's Protocol Buffers messages work with the protobuf runtime. Only
+	 * servers use these messages.
+	 */
 	static void checkForServer() {
 		RaftEnvironment.filterProtobufWarnings();
 		checkProtobuf(() -> Messages.ofJRaft());
@@ -64,7 +73,8 @@ final class SupportedLibraries {
 
 	static void checkBoot(@Nullable String version) {
 		if (version != null && !version.startsWith("4.")) {
-			throw new ClusterStartException("Submarine Cluster needs Spring Boot 4, but the application has " + version,
+			throw new ClusterStartException(
+					"Submarine Cluster requires Spring Boot 4, but the application uses Spring Boot " + version + ".",
 					"Use Spring Boot 4.0, 4.1 or 4.2.");
 		}
 	}
@@ -72,13 +82,15 @@ final class SupportedLibraries {
 	static void checkNetty(ClassLoader loader) {
 		if (!ClassUtils.isPresent("io.netty.channel.IoHandler", loader)) {
 			throw new ClusterStartException(
-					"Submarine Cluster needs Netty 4.2, but the application has an older version",
+					"Submarine Cluster requires Netty 4.2, but the application uses an older version.",
 					"Use the version of io.netty:netty-bom that Spring Boot manages.");
 		}
 	}
 
 	/**
-	 * Empty if the modules were repackaged into one jar, whose manifest is not theirs.
+	 * Returns the version of each gRPC module. The result is empty if the modules have
+	 * been repackaged into a single jar, because the manifest of that jar does not
+	 * contain the gRPC version.
 	 */
 	static Map<String, String> grpcVersions() {
 		Map<String, String> versions = new TreeMap<>();
@@ -100,7 +112,10 @@ final class SupportedLibraries {
 		return (jars.size() > 1) ? versions : Map.of();
 	}
 
-	/** The modules of gRPC use internal classes of each other. */
+	/**
+	 * Checks that all gRPC modules have the same, sufficiently recent minor version. The
+	 * modules use each other's internal classes, so mixed versions can fail.
+	 */
 	static void checkGrpc(Map<String, String> versions) {
 		int[] minors = versions.values()
 			.stream()
@@ -110,9 +125,10 @@ final class SupportedLibraries {
 			.toArray();
 		if (minors.length > 1 || (minors.length == 1 && minors[0] < OLDEST_GRPC)) {
 			throw new ClusterStartException(
-					"Submarine Cluster needs all modules of gRPC in the same version, 1.%s or newer, but the application has %s"
+					("Submarine Cluster requires all gRPC modules to have the same version, 1.%s or later, "
+							+ "but the application uses %s.")
 						.formatted(OLDEST_GRPC, versions),
-					"Import one version of io.grpc:grpc-bom in the dependency management of the application.");
+					"Import a single version of io.grpc:grpc-bom in your application's dependency management.");
 		}
 	}
 
@@ -120,20 +136,28 @@ final class SupportedLibraries {
 		return (version.matches() && version.group(1).equals("1")) ? Integer.parseInt(version.group(2)) : 0;
 	}
 
-	/** Tries it, because the versions that work are no range. */
+	/**
+	 * Checks the protobuf runtime by running code that uses it. Comparing version numbers
+	 * is not enough because the compatible versions do not form a contiguous range.
+	 */
 	static void checkProtobuf(Callable<?> use) {
 		try {
 			use.call();
 		}
 		catch (Exception | LinkageError ex) {
 			throw new ClusterStartException(
-					"Submarine Cluster does not work with the protobuf-java of the application: " + ex,
-					"Use com.google.protobuf:protobuf-java 3.25.5, 3.25.8, or 4.32.1 or newer, and not protobuf-javalite.",
+					"Submarine Cluster is not compatible with the version of protobuf-java that the "
+							+ "application uses. Cause: " + ex,
+					"Use com.google.protobuf:protobuf-java 3.25.5, 3.25.8, or 4.32.1 or later. Do not use "
+							+ "protobuf-javalite.",
 					ex);
 		}
 	}
 
-	/** A class of its own, because it may fail to link. */
+	/**
+	 * Serializes and parses sample messages. This code is in a separate class because it
+	 * may fail to link against an incompatible protobuf runtime.
+	 */
 	private static final class Messages {
 
 		static Object own() throws Exception {

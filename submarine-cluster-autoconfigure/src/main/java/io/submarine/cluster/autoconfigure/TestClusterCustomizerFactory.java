@@ -25,9 +25,12 @@ import org.springframework.test.context.MergedContextConfiguration;
 import org.springframework.util.FileSystemUtils;
 
 /**
- * Gives the application of a test an {@link IsolatedCluster}. Properties of the test
- * itself count more. A test slice, which has no cluster, gets the beans that stand in for
- * jobs and locked methods. Only Spring's test framework reads this.
+ * Applies an {@link IsolatedCluster} to every Spring test context. Properties that the
+ * test itself declares take precedence over the isolation.
+ * <p>
+ * A test slice has no cluster, so this factory also registers the fallback beans that
+ * handle cluster jobs and locked methods there. Only the Spring TestContext framework
+ * loads this class.
  */
 final class TestClusterCustomizerFactory implements ContextCustomizerFactory {
 
@@ -37,15 +40,19 @@ final class TestClusterCustomizerFactory implements ContextCustomizerFactory {
 		return new TestCluster();
 	}
 
-	/** All are equal, so that tests go on sharing contexts. */
+	/**
+	 * The customizer is a record without components, so all its instances are equal and
+	 * tests can still share cached application contexts.
+	 */
 	record TestCluster() implements ContextCustomizer {
 
 		private static final Set<String> BELOW_THE_TEST = Set.of("spring.application.json",
 				StandardEnvironment.SYSTEM_PROPERTIES_PROPERTY_SOURCE_NAME);
 
 		/**
-		 * What Spring Cloud reads from a server precedes the properties of a test, but is
-		 * none of them.
+		 * Name prefix of the property sources that Spring Cloud loads from a
+		 * configuration server. They take precedence over the test's properties, but must
+		 * not be treated as properties declared by the test.
 		 */
 		private static final String SPRING_CLOUD = "bootstrapProperties";
 
@@ -61,10 +68,10 @@ final class TestClusterCustomizerFactory implements ContextCustomizerFactory {
 				.removeIf((name) -> test.bind(name, Bindable.listOf(String.class)).isBound());
 			sources.addFirst(properties);
 			if (context.getBeanFactory() instanceof DefaultSingletonBeanRegistry beans) {
-				// The first to be registered is the last to be destroyed: after the
-				// server.
+				// The disposable bean that is registered first is destroyed last, so the
+				// directory is deleted after the server has been closed.
 				beans.registerDisposableBean("submarineClusterTestFolder",
-						() -> FileSystemUtils.deleteRecursively(cluster.folder()));
+						() -> FileSystemUtils.deleteRecursively(cluster.directory()));
 			}
 			if (context.getBeanFactory() instanceof BeanDefinitionRegistry registry) {
 				define(registry, ScheduledJobsRegistrar.BEAN, ScheduledJobsRegistrar.class);

@@ -15,8 +15,9 @@ import org.slf4j.event.Level;
 import org.springframework.context.ConfigurableApplicationContext;
 
 /**
- * Publishes what happens in clusters as application events. Beans may use a cluster while
- * they are created: events of that time are published once all listeners exist.
+ * Publishes leader changes, status changes and member events as Spring application
+ * events. A bean can start a cluster while the context is still creating beans. Events
+ * from that period are queued and published when all listeners exist.
  */
 final class ViewChangePublisher {
 
@@ -24,7 +25,10 @@ final class ViewChangePublisher {
 
 	private final ConfigurableApplicationContext context;
 
-	/** Guarded by "this"; {@code null} once all beans are made. */
+	/**
+	 * Events that occurred before all singleton beans were created, or {@code null} once
+	 * they have been published. Guarded by {@code this}.
+	 */
 	private @Nullable Queue<Object> early = new ArrayDeque<>();
 
 	ViewChangePublisher(ConfigurableApplicationContext context) {
@@ -50,7 +54,10 @@ final class ViewChangePublisher {
 		send(event);
 	}
 
-	/** To be called when all beans are made. */
+	/**
+	 * Publishes the queued events and stops queuing. Must be called after all singleton
+	 * beans have been created.
+	 */
 	void publishEarly() {
 		for (Object next = nextEarly(); next != null; next = nextEarly()) {
 			send(next);
@@ -66,24 +73,25 @@ final class ViewChangePublisher {
 	}
 
 	private void send(Object event) {
-		if (!takesEvents()) {
+		if (!acceptsEvents()) {
 			return;
 		}
 		try {
 			this.context.publishEvent(event);
 		}
 		catch (RuntimeException ex) {
-			logger.atLevel(takesEvents() ? Level.ERROR : Level.DEBUG)
+			logger.atLevel(acceptsEvents() ? Level.ERROR : Level.DEBUG)
 				.setCause(ex)
-				.log("An application listener failed on {}", event);
+				.log("An application listener failed to handle the cluster event {}", event);
 		}
 	}
 
 	/**
-	 * Not after a failed start, nor while the application closes: the listeners' beans
-	 * are destroyed before the cluster.
+	 * Returns whether the context can still receive events. It cannot after a failed
+	 * startup or during shutdown, because the listener beans are destroyed before the
+	 * cluster is closed.
 	 */
-	private boolean takesEvents() {
+	private boolean acceptsEvents() {
 		return this.context.isActive() && !this.context.isClosed();
 	}
 

@@ -1,16 +1,18 @@
 /**
- * Auto-configuration: creates the beans of a cluster from {@code submarine.server.addr},
- * {@code workbench.server.addr} and the properties in
- * {@link io.submarine.cluster.autoconfigure.ClusterProperties}. Start at
- * {@link io.submarine.cluster.autoconfigure.ClusterAutoConfiguration}.
- * {@code ProcessRoleResolver} decides whether this process is a server,
- * {@code EngineSettings} turns the properties into settings of the engine, and
- * {@code ClusterFactory} creates a node from them. {@code internal.node} describes what
- * happens at a start and at a stop; {@code ClusterLifecycle} and {@code ClusterCloser}
- * only tie those steps to the phases of Spring.
+ * Auto-configuration that creates the cluster beans from {@code submarine.server.addr},
+ * {@code workbench.server.addr} and the properties defined in
+ * {@link io.submarine.cluster.autoconfigure.ClusterProperties}.
  * <p>
- * Wiring only. An invalid property, or a server that cannot start, fails the start of the
- * application with a message that says what to do.
+ * Start reading at {@link io.submarine.cluster.autoconfigure.ClusterAutoConfiguration}.
+ * {@code ProcessRoleResolver} determines whether this instance is a server or a client.
+ * {@code EngineSettings} converts the properties into the settings of the core module,
+ * from which {@code ClusterFactory} creates a {@code ClusterNode}. The startup and
+ * shutdown steps are described in the {@code internal.node} package.
+ * {@code ClusterLifecycle} and {@code ClusterCloser} only connect those steps to Spring's
+ * lifecycle phases.
+ * <p>
+ * This package only contains wiring. If a property is invalid or a server cannot start,
+ * application startup fails with a message that explains how to fix the problem.
  */
 @NullMarked
 package io.submarine.cluster.autoconfigure;

@@ -57,7 +57,8 @@ class AddressChangedTests {
 				"submarine.cluster.self=127.0.0.1:" + this.after);
 		grown.run((context) -> assertThat(context).hasNotFailed());
 		Path embedded = directory(this.after).resolveSibling("embedded-shop");
-		assertThat(log).contains("its data is in " + embedded, "Start it once as the only listed server");
+		assertThat(log).contains("its data is in " + embedded,
+				"start this server once as the only entry in the server list");
 		FileSystemUtils.deleteRecursively(directory(this.after));
 		Files.move(embedded, directory(this.after));
 		assertKept(server(this.after));

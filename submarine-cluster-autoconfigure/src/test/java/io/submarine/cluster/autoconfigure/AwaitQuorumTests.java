@@ -63,8 +63,9 @@ class AwaitQuorumTests {
 			assertThat(context).hasFailed();
 			FailureAnalysis analysis = new ClusterFailureAnalyzer().analyze(context.getStartupFailure());
 			assertThat(analysis).isNotNull();
-			assertThat(analysis.getDescription()).startsWith("The cluster 'submarine-server' is STARTING after 300 ms")
-				.contains("unreachable servers: ")
+			assertThat(analysis.getDescription()).startsWith(
+					"Cluster 'submarine-server' is not available after waiting 300 ms at startup. Its status is STARTING.")
+				.contains("servers are unreachable: ")
 				.contains(this.absent);
 			assertThat(analysis.getAction()).contains("submarine.cluster.await-quorum");
 		});

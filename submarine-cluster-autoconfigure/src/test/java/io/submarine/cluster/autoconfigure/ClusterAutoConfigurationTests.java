@@ -118,7 +118,7 @@ class ClusterAutoConfigurationTests {
 			context.close();
 			metadata.watch("late/", Integer.class, (change) -> {
 			});
-			assertThat(output).containsPattern("is stopped or closed, so .*late/.* gets no changes");
+			assertThat(output).containsPattern("No changes will be delivered for .*late/.* is stopped or closed");
 		});
 	}
 
@@ -249,7 +249,7 @@ class ClusterAutoConfigurationTests {
 			.run((context) -> assertThat(context).getFailure()
 				.hasRootCauseInstanceOf(IllegalArgumentException.class)
 				.rootCause()
-				.hasMessageContaining("metadata.max-value-size is 2097152B, at most 1048576B"));
+				.hasMessageContaining("metadata.max-value-size is 2097152B, but must not exceed 1048576B"));
 		runInDirectory("submarine.cluster.election-timeout=1ms")
 			.run((context) -> assertThat(context).getFailure().rootCause().hasMessageContaining("election timeout"));
 	}

@@ -57,8 +57,8 @@ class ClusterOptionsTests {
 	@Test
 	void invalidValueIsRejectedWithTheNameOfTheOption() {
 		assertRejected((options) -> options.setReportInterval(Duration.ZERO), "reportInterval is PT0S");
-		assertRejected((options) -> options.setSnapshotInterval(Duration.ZERO), "snapshotInterval PT0S");
-		assertRejected((options) -> options.setMaxLogEntriesInFlight(0), "maxLogEntriesInFlight 0");
+		assertRejected((options) -> options.setSnapshotInterval(Duration.ZERO), "snapshotInterval is PT0S");
+		assertRejected((options) -> options.setMaxLogEntriesInFlight(0), "maxLogEntriesInFlight is 0");
 		assertRejected((options) -> options.setSessionTimeout(Duration.ZERO), "sessionTimeout");
 		assertRejected((options) -> options.setSubmissionShutdownTimeout(Duration.ofSeconds(-1)),
 				"submissionShutdownTimeout is PT-1S");

@@ -197,7 +197,7 @@ class DiscoveryAutoConfigurationTests {
 			.run((context) -> assertThat(context).getFailure()
 				.rootCause()
 				.isInstanceOf(ClusterStartException.class)
-				.hasMessageContaining("submarine.interpreter.group-id 'a//b'"));
+				.hasMessageContaining("submarine.interpreter.group-id is 'a//b'"));
 	}
 
 	@Test

@@ -55,7 +55,8 @@ class DnsNameTests {
 				assertThat(client.getBean(Cluster.class).metadata().get("key", String.class)).contains("value");
 			});
 		});
-		assertThat(output).contains("submarine.cluster.voters is 2, which tolerates no more failures than 1");
+		assertThat(output)
+			.contains("submarine.cluster.voters is 2, but that many servers tolerate no more failures than 1");
 	}
 
 	@Test
@@ -63,7 +64,8 @@ class DnsNameTests {
 		instance("submarine.cluster.bootstrap-delay=10m", "submarine.cluster.heartbeat-interval=100ms",
 				"submarine.cluster.heartbeat-timeout=1500ms", "submarine.cluster.await-quorum=12s")
 			.run((context) -> assertThat(context).getFailure()
-				.hasStackTraceContaining("when these have run for 600 s (submarine.cluster.bootstrap-delay)"));
+				.hasStackTraceContaining(
+						"the following instances have been running for 600 s (submarine.cluster.bootstrap-delay)"));
 	}
 
 	@Test
@@ -76,15 +78,16 @@ class DnsNameTests {
 	}
 
 	@ParameterizedTest
-	@CsvSource(delimiter = '|', textBlock = """
-			submarine.server.addr=dns:a,dns:b   | a DNS name must stand alone
-			submarine.server.addr=dns:10.0.0.1  | is not a DNS name
-			submarine.server.addr=dns:///shop   | is not a DNS name
-			submarine.server.addr=dns:          | is not a DNS name
-			submarine.cluster.voters=0          | voters is 0, must be between 1 and 9
-			submarine.cluster.bootstrap-delay=40 | bootstrap-delay is PT0.04S, must be 0 or between 1s and 10m
-			submarine.cluster.restore-from=.    | restore only a backup file
-			""")
+	@CsvSource(delimiter = '|',
+			textBlock = """
+					submarine.server.addr=dns:a,dns:b   | cannot be combined with other entries
+					submarine.server.addr=dns:10.0.0.1  | is not a valid DNS name
+					submarine.server.addr=dns:///shop   | is not a valid DNS name
+					submarine.server.addr=dns:          | is not a valid DNS name
+					submarine.cluster.voters=0          | voters is 0, but it must be between 1 and 9
+					submarine.cluster.bootstrap-delay=40 | bootstrap-delay is PT0.04S, but it must be either 0 or between 1s and 10m
+					submarine.cluster.restore-from=.    | only a backup file can be restored
+					""")
 	void wrongSettingFailsTheStart(String property, String message) {
 		instance(property).run((context) -> assertThat(context).getFailure()
 			.satisfies(
@@ -96,7 +99,7 @@ class DnsNameTests {
 		instance("submarine.server.addr=127.0.0.1:" + this.port, "submarine.cluster.self=127.0.0.1:" + this.port,
 				"submarine.cluster.ephemeral=true")
 			.run((context) -> assertThat(context).hasNotFailed());
-		assertThat(output).contains("submarine.cluster.ephemeral has no effect");
+		assertThat(output).contains("Ignoring submarine.cluster.ephemeral because");
 	}
 
 }

@@ -104,7 +104,7 @@ class EventAutoConfigurationTests {
 			.run((context) -> assertThat(context).getFailure()
 				.rootCause()
 				.isInstanceOf(ClusterStartException.class)
-				.hasMessageContaining("'annotated' is the name of both")
+				.hasMessageContaining("'annotated' is used by both")
 				.hasMessageContaining(AnnotatedEvent.class.getName())
 				.hasMessageContaining(SameName.class.getName()));
 	}

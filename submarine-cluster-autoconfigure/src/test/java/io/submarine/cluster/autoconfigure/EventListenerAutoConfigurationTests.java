@@ -71,7 +71,7 @@ class EventListenerAutoConfigurationTests {
 					() -> (options) -> options.setListenerShutdownTimeout(Duration.ofSeconds(-1)))
 			.run((context) -> assertThat(context).getFailure()
 				.rootCause()
-				.hasMessage("shutdown limit is PT-1S, at least 0"));
+				.hasMessage("The listener shutdown timeout must not be negative, but is PT-1S"));
 	}
 
 	@Test

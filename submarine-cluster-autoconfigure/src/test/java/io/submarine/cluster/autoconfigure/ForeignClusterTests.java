@@ -43,7 +43,7 @@ class ForeignClusterTests {
 			// A client takes any data set that it has found for three seconds.
 			server(2, "123").withPropertyValues("submarine.cluster.operation-timeout=5s").run((context) -> {
 				Cluster staging = context.getBean(Cluster.class);
-				awaitReason(staging, "does not join it");
+				awaitReason(staging, "does not join that cluster");
 				CompletableFuture<?> read = CompletableFuture
 					.supplyAsync(() -> staging.metadata().get("customer", String.class));
 
@@ -57,7 +57,7 @@ class ForeignClusterTests {
 
 	@Test
 	void serversAndClientsOfAnotherEnvironmentAreRejectedAndSayWhy() {
-		String reason = "belongs to the environment 'production', and not to 'staging'";
+		String reason = "belongs to environment 'production', but the caller belongs to environment 'staging'";
 		server(0, "0").withPropertyValues("submarine.cluster.environment=production").run((production) -> {
 			server(1, "012").withPropertyValues("submarine.cluster.environment=staging")
 				.run((staging) -> awaitReason(staging.getBean(Cluster.class), reason));
@@ -75,7 +75,8 @@ class ForeignClusterTests {
 		String secret = "submarine.cluster.security.secret=0123456789abcdef";
 		server(0, "01").withPropertyValues(secret)
 			.run((first) -> server(1, "01").withPropertyValues(secret + "g")
-				.run((second) -> awaitReason(second.getBean(Cluster.class), "Connections are rejected")));
+				.run((second) -> awaitReason(second.getBean(Cluster.class),
+						"Connections between this server and other servers are rejected")));
 	}
 
 	/**

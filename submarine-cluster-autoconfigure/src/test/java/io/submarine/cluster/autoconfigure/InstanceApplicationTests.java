@@ -58,7 +58,7 @@ class InstanceApplicationTests {
 	@ExtendWith(OutputCaptureExtension.class)
 	void nameWithoutANamespaceIsWarnedOfOnKubernetes(CapturedOutput log) {
 		ApplicationContextRunner client = instance().withPropertyValues("submarine.cluster.role=client");
-		client.run((context) -> assertThat(log).doesNotContain("names no namespace"));
+		client.run((context) -> assertThat(log).doesNotContain("does not include a Kubernetes namespace"));
 		client.withPropertyValues("spring.main.cloud-platform=kubernetes")
 			.run((context) -> assertThat(log).contains("Use 'dns:localhost.<namespace>.svc'"));
 	}

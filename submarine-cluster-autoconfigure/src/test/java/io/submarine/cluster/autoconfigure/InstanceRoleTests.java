@@ -28,7 +28,8 @@ class InstanceRoleTests {
 		assertThat(resolve(null, List.of(), "127.0.0.1", "fe80:0:0:0:0:0:0:1", "10.0.0.2").self())
 			.isEqualTo(ServerAddress.parse("10.0.0.2:7000"));
 		assertThatExceptionOfType(ClusterStartException.class).isThrownBy(() -> resolve(null, List.of(), "127.0.0.1"))
-			.withMessage("This instance has not found its address: this machine has only 127.0.0.1");
+			.withMessage(
+					"Cannot determine the address of this instance because this machine has no address that other machines can reach. Its addresses are: 127.0.0.1.");
 	}
 
 	@Test
@@ -44,9 +45,11 @@ class InstanceRoleTests {
 	@Test
 	void selfIsNeitherTheNameNorOnAnotherPort() {
 		assertThatExceptionOfType(ClusterStartException.class).isThrownBy(() -> resolve("shop", List.of()))
-			.withMessage("submarine.cluster.self is shop, which is not the address of one instance");
+			.withMessage(
+					"submarine.cluster.self is shop, which does not identify a single instance. The value must not be the shared DNS name or a wildcard address.");
 		assertThatExceptionOfType(ClusterStartException.class).isThrownBy(() -> resolve("10.0.0.2:6060", List.of()))
-			.withMessageContaining("10.0.0.2:6060, but all instances have the port 7000");
+			.withMessageContaining(
+					"10.0.0.2:6060, but with DNS discovery all instances must use the same port, which is 7000");
 	}
 
 	@Test

@@ -106,7 +106,7 @@ class LockAutoConfigurationTests {
 			.getBean(ClusterLocks.class);
 		server.close();
 		assertThatNotApplied(Reason.NO_QUORUM).isThrownBy(() -> locks.acquire("x"))
-			.withMessageStartingWith("lock 'x' not acquired: ");
+			.withMessageStartingWith("Lock 'x' was not acquired. Cause: ");
 		assertThatNotApplied(Reason.NO_QUORUM).isThrownBy(() -> locks.tryAcquire("y", Duration.ZERO));
 	}
 

@@ -33,8 +33,8 @@ class OpenPortTests {
 				assertThat(context).hasNotFailed();
 				context.getBean(ClusterMetadataOperations.class).put("a", "1");
 			});
-		assertThat(log.getAll()).containsOnlyOnce("Every process that can reach 0.0.0.0:" + port
-				+ " can read and change all data of cluster submarine-server: submarine.cluster.security.mode is 'none'");
+		assertThat(log.getAll()).containsOnlyOnce("Anyone who can connect to 0.0.0.0:" + port
+				+ " can read and modify all data of cluster submarine-server, because authentication is disabled (submarine.cluster.security.mode is 'none')");
 	}
 
 }

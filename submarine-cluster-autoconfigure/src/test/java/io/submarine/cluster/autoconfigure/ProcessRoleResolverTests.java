@@ -69,9 +69,10 @@ class ProcessRoleResolverTests {
 		assertThat(processRole.server()).isTrue();
 		assertThat(processRole.self()).isEqualTo(ServerAddress.parse("10.0.0.2"));
 		assertThat(processRole.embedded()).isFalse();
-		assertThat(processRole.describe(processRole.self())).isEqualTo(
-				"Server 10.0.0.2:6060 of cluster submarine-server (10.0.0.1:6060, 10.0.0.2:6060, 10.0.0.3:6060): "
-						+ "10.0.0.2:6060 is the only listed address of this machine");
+		assertThat(processRole.describe(processRole.self()))
+			.isEqualTo("This instance is server 10.0.0.2:6060 of cluster 'submarine-server' "
+					+ "(server list 10.0.0.1:6060, 10.0.0.2:6060, 10.0.0.3:6060): "
+					+ "10.0.0.2:6060 is the only listed address that belongs to this machine");
 	}
 
 	@Test
@@ -79,8 +80,8 @@ class ProcessRoleResolverTests {
 		ProcessRole processRole = resolve(THREE, Role.AUTO, null, "10.0.0.9", "127.0.0.1");
 		assertThat(processRole.server()).isFalse();
 		assertThat(processRole.self()).isNull();
-		assertThat(processRole.describe(null)).startsWith("Client of cluster submarine-server (")
-			.endsWith("is an address of this machine (10.0.0.9, 127.0.0.1)");
+		assertThat(processRole.describe(null)).startsWith("This instance is a client of cluster 'submarine-server' (")
+			.endsWith(") belongs to this machine (10.0.0.9, 127.0.0.1)");
 	}
 
 	@Test
@@ -97,8 +98,8 @@ class ProcessRoleResolverTests {
 	void serverThatIsNotListedDoesNotStartAndListsTheLocalAddresses() {
 		assertThatExceptionOfType(ClusterStartException.class)
 			.isThrownBy(() -> resolve(THREE, Role.SERVER, null, "10.0.0.9", "127.0.0.1"))
-			.withMessage("submarine.cluster.role is 'server', but no address in submarine.server.addr "
-					+ "(10.0.0.1:6060, 10.0.0.2:6060, 10.0.0.3:6060) is one of this machine (10.0.0.9, 127.0.0.1)")
+			.withMessage("submarine.cluster.role is 'server', but none of the addresses in submarine.server.addr "
+					+ "(10.0.0.1:6060, 10.0.0.2:6060, 10.0.0.3:6060) belongs to this machine (10.0.0.9, 127.0.0.1).")
 			.satisfies((ex) -> assertThat(ex.action()).contains("submarine.cluster.self")
 				.contains("submarine.cluster.bind-address")
 				.contains("submarine.cluster.role=client"));
@@ -110,7 +111,7 @@ class ProcessRoleResolverTests {
 			.isThrownBy(() -> resolve(ONE_MACHINE, Role.SERVER, null, "localhost"))
 			.withMessageContaining("localhost:6061, localhost:6062, localhost:6063")
 			.satisfies((ex) -> assertThat(ex.action())
-				.isEqualTo("Set submarine.cluster.self to the address of this process, for example localhost:6061."));
+				.isEqualTo("Set submarine.cluster.self to the address of this instance, for example localhost:6061."));
 	}
 
 	@ParameterizedTest
@@ -123,8 +124,8 @@ class ProcessRoleResolverTests {
 	void serverWhoseSelfIsNotListedFails() {
 		assertThatExceptionOfType(ClusterStartException.class)
 			.isThrownBy(() -> resolve(THREE, Role.SERVER, "10.0.0.3:6061", "10.0.0.3"))
-			.withMessage("submarine.cluster.self is 10.0.0.3:6061, which is not in submarine.server.addr "
-					+ "(10.0.0.1:6060, 10.0.0.2:6060, 10.0.0.3:6060)");
+			.withMessage("submarine.cluster.self is 10.0.0.3:6061, which is not listed in submarine.server.addr "
+					+ "(10.0.0.1:6060, 10.0.0.2:6060, 10.0.0.3:6060).");
 	}
 
 	@Test
@@ -133,7 +134,7 @@ class ProcessRoleResolverTests {
 		ProcessRole processRole = resolve(THREE, Role.AUTO, "10.0.0.4", "10.0.0.4");
 		assertThat(processRole.server()).isFalse();
 		assertThat(processRole.suspicious()).isTrue();
-		assertThat(processRole.reason()).contains("10.0.0.4:6060, which is not in submarine.server.addr");
+		assertThat(processRole.reason()).contains("10.0.0.4:6060, which is not listed in submarine.server.addr");
 	}
 
 	@ParameterizedTest
@@ -184,7 +185,7 @@ class ProcessRoleResolverTests {
 		assertThat(resolve("dead.invalid", Role.CLIENT, null).suspicious()).isFalse();
 		ProcessRole client = resolve(servers, Role.AUTO, null, "10.0.0.9");
 		assertThat(client.suspicious()).isTrue();
-		assertThat(client.reason()).contains("unknown: dead.invalid");
+		assertThat(client.reason()).contains("cannot be resolved: dead.invalid");
 		this.bindAddress = "0.0.0.0";
 		assertThat(resolve(servers, Role.AUTO, "dead.invalid").server()).isTrue();
 		assertThat(log).doesNotContain("Waiting");
@@ -207,7 +208,7 @@ class ProcessRoleResolverTests {
 	void serverWhoseNameStaysUnknownDoesNotStart(Role role, @Nullable String self) {
 		assertThatExceptionOfType(ClusterStartException.class)
 			.isThrownBy(() -> resolve(THREE + ",own.invalid", role, self))
-			.withMessageEndingWith("still unknown after 0 s: own.invalid");
+			.withMessageEndingWith("still cannot be resolved after 0 seconds: own.invalid.");
 	}
 
 	@Test
@@ -242,7 +243,8 @@ class ProcessRoleResolverTests {
 	@Test
 	void selfWithoutAListIsNoClusterOfItsOwn() {
 		assertThatExceptionOfType(ClusterStartException.class).isThrownBy(() -> resolve("", Role.AUTO, "10.0.0.1"))
-			.withMessage("submarine.cluster.self is '10.0.0.1', but submarine.server.addr names no server");
+			.withMessage(
+					"submarine.cluster.self is '10.0.0.1', which requires server addresses, but submarine.server.addr is not set.");
 	}
 
 	@Test
@@ -272,7 +274,8 @@ class ProcessRoleResolverTests {
 	void malformedSelfIsNamed() {
 		assertThatExceptionOfType(ClusterStartException.class)
 			.isThrownBy(() -> resolve(THREE, Role.SERVER, "10.0.0.3:x", "10.0.0.3"))
-			.withMessageStartingWith("submarine.cluster.self: '10.0.0.3:x' is not a server address");
+			.withMessageStartingWith(
+					"The value of submarine.cluster.self is invalid: '10.0.0.3:x' is not a valid server address");
 	}
 
 	@Test
@@ -286,7 +289,7 @@ class ProcessRoleResolverTests {
 		ProcessRole processRole = resolve("", role, null, "127.0.0.1");
 		assertThat(processRole.embedded()).isTrue();
 		assertThat(processRole.describe(ServerAddress.parse("127.0.0.1:40000")))
-			.isEqualTo("This process is cluster submarine-server on its own, at 127.0.0.1:40000: "
+			.isEqualTo("This instance runs cluster 'submarine-server' as a single-instance cluster at 127.0.0.1:40000: "
 					+ "submarine.server.addr is not set");
 	}
 
@@ -294,14 +297,15 @@ class ProcessRoleResolverTests {
 	void clientWithoutListFails() {
 		assertThatExceptionOfType(ClusterStartException.class)
 			.isThrownBy(() -> resolve("", Role.CLIENT, null, "127.0.0.1"))
-			.withMessage("submarine.cluster.role is 'client', but submarine.server.addr names no server");
+			.withMessage(
+					"submarine.cluster.role is 'client', which requires server addresses, but submarine.server.addr is not set.");
 	}
 
 	@Test
 	void serversWarnOfAnEvenNumberOfServers() {
 		assertThat(resolve("10.0.0.1,10.0.0.2", Role.AUTO, null, "10.0.0.1").warning()).isEqualTo(
-				"Cluster submarine-server has 2 servers and tolerates no more failures than with 1, because more than "
-						+ "half of them must run. Use an odd number");
+				"Cluster 'submarine-server' has 2 servers, but it tolerates no more failures than a cluster of 1, "
+						+ "because a majority of the servers must be running. Use an odd number of servers.");
 		assertThat(resolve("10.0.0.1,10.0.0.2", Role.AUTO, null, "10.0.0.9").warning()).isNull();
 		assertThat(resolve(THREE, Role.AUTO, null, "10.0.0.1").warning()).isNull();
 		assertThat(resolve("", Role.AUTO, null, "10.0.0.1").warning()).isNull();

@@ -13,8 +13,10 @@ final class PropertiesPage {
 			"""
 					# Properties
 
-					Made from the library's configuration metadata, which your editor shows as well. [configuration.md](configuration.md)
-					explains what belongs together.
+					This page lists all configuration properties of the library. It is generated from the configuration metadata, so your IDE
+					shows the same descriptions. The [configuration guide](configuration.md) explains how to use the properties together.
+
+					Some advanced options have no property. You can set them with a [`ClusterCustomizer` bean](configuration.md#other-options).
 					""");
 
 	private final List<JsonNode> properties;
@@ -25,25 +27,28 @@ final class PropertiesPage {
 
 	static String of(List<JsonNode> properties) {
 		PropertiesPage page = new PropertiesPage(properties);
-		page.table("Clusters", (name) -> name.endsWith(".server.addr"));
+		page.section("Server addresses", (name) -> name.endsWith(".server.addr"));
 		String prefix = ClusterProperties.PREFIX + ".";
-		page.table("This process in a cluster", (name) -> name.startsWith(prefix) && isDirect(name, prefix));
+		page.section("General properties", (name) -> name.startsWith(prefix) && isDirect(name, prefix));
 		properties.stream()
 			.map((property) -> property.get("name").asString())
 			.filter((name) -> name.startsWith(prefix) && !isDirect(name, prefix))
 			.map((name) -> name.substring(0, name.indexOf('.', prefix.length()) + 1))
 			.distinct()
 			.sorted()
-			.forEach((group) -> page.table("`" + group + "*`", (name) -> name.startsWith(group)));
-		page.table("Apache Submarine's names", (name) -> name.startsWith("submarine.interpreter."));
-		page.table("Actuator", (name) -> name.startsWith("management."));
+			.forEach((group) -> page.section("`" + group + "*`", (name) -> name.startsWith(group)));
+		page.section("Aliases for Apache Submarine", (name) -> name.startsWith("submarine.interpreter."));
+		page.section("Actuator", (name) -> name.startsWith("management."));
 		page.text
 			.append("""
 
-					The properties of the cluster `workbench-server` begin with `workbench.cluster.`. Those you do not set are taken from
-					`submarine.cluster.`, with [two exceptions](submarine.md#two-clusters-in-one-process).
+					## Properties of a second cluster
 
-					A `ClusterCustomizer` bean changes options that have no property: see [configuration.md](configuration.md#other-options).
+					An application can also belong to a [second cluster](submarine.md#two-clusters-in-one-process), which is named `workbench-server`.
+					To configure that cluster, use the prefix `workbench.cluster.` instead of `submarine.cluster.`.
+
+					If you do not set a property for the second cluster, it inherits the value from the first cluster, with two exceptions.
+					It never inherits `restore-from`, and it does not inherit `self` if that address is valid only in the first cluster.
 					""");
 		return page.text.toString();
 	}
@@ -52,23 +57,24 @@ final class PropertiesPage {
 		return name.indexOf('.', prefix.length()) < 0;
 	}
 
-	private void table(String title, Predicate<String> wanted) {
-		this.text.append("\n## %s\n\n| property | default | meaning |\n|---|---|---|\n".formatted(title));
+	private void section(String title, Predicate<String> wanted) {
+		this.text.append("\n## %s\n\n".formatted(title));
 		this.properties.stream()
 			.filter((property) -> wanted.test(property.get("name").asString()))
 			.sorted(Comparator.comparing((property) -> property.get("name").asString()))
-			.map(PropertiesPage::row)
+			.map(PropertiesPage::item)
 			.forEach(this.text::append);
 	}
 
-	private static String row(JsonNode property) {
+	private static String item(JsonNode property) {
 		JsonNode value = property.get("defaultValue");
-		return "| `%s` | %s | %s |\n".formatted(property.get("name").asString(),
-				(value != null) ? "`" + value.asString() + "`" : "", meaning(property.get("description").asString()));
+		String defaultValue = (value != null) ? " (default: `%s`)".formatted(value.asString()) : "";
+		return "* **`%s`**%s: %s\n".formatted(property.get("name").asString(), defaultValue,
+				toMarkdown(property.get("description").asString()));
 	}
 
-	/** What descriptions put into quotes is code. */
-	private static String meaning(String description) {
+	/** Formats the text that a description encloses in single quotes as inline code. */
+	private static String toMarkdown(String description) {
 		return description.replaceAll("(?<![a-z])'([^']+)'(?![a-z])", "`$1`");
 	}
 

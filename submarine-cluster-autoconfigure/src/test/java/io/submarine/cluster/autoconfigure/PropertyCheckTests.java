@@ -34,11 +34,11 @@ class PropertyCheckTests {
 		for (String placeholder : List.of("${MISSING}", "$(MISSING)")) {
 			this.environment.setProperty(property, "confidential" + placeholder);
 			assertThatExceptionOfType(ClusterStartException.class).isThrownBy(this::bind)
-				.withMessage(property.replace("[0]", "") + " has the placeholder " + (property
-					.contains(".secret") && !property.endsWith("-file")
-							? "${...} or $(...) (for a secret with such characters, use submarine.cluster.security.secret-file)"
-							: placeholder)
-						+ ", which has no value")
+				.withMessage("The value of " + property.replace("[0]", "") + " contains the unresolved placeholder "
+						+ (property.contains(".secret") && !property.endsWith("-file")
+								? "${...} or $(...). If these characters are part of the secret, use submarine.cluster.security.secret-file instead"
+								: placeholder)
+						+ ".")
 				.withNoCause();
 		}
 	}
@@ -76,7 +76,7 @@ class PropertyCheckTests {
 
 		assertThatExceptionOfType(ClusterStartException.class).isThrownBy(this::bind)
 			.withMessageContaining(written.replace("[0]", ""))
-			.satisfies((ex) -> assertThat(ex.action()).startsWith("Write " + meant + " "));
+			.satisfies((ex) -> assertThat(ex.action()).startsWith("If you meant " + meant + ", "));
 	}
 
 	@Test
@@ -128,7 +128,7 @@ class PropertyCheckTests {
 		assertThatException().isThrownBy(this::bind)
 			.havingRootCause()
 			.isInstanceOf(ClusterStartException.class)
-			.withMessage("submarine.cluster.jobs.max-delay is PT-1S, but must not be negative");
+			.withMessage("submarine.cluster.jobs.max-delay is PT-1S, but must not be negative.");
 	}
 
 	private void variables(Map<String, Object> variables) {

@@ -65,13 +65,16 @@ class SecuredClusterTests {
 	void whoLacksTheSecretIsToldSoOnceAndChangesNothing(CapturedOutput log) {
 		List<ConfigurableApplicationContext> servers = servers(OLD);
 		assertThatNotApplied(Reason.NO_QUORUM).isThrownBy(() -> client(NEW).put("a", "1"));
-		assertThat(log.getAll()).containsOnlyOnce("Not connected to cluster submarine-server")
-			.containsOnlyOnce("the cluster is UNAVAILABLE: all servers reject this process")
+		assertThat(log.getAll())
+			.containsOnlyOnce("Could not establish a secure connection to cluster 'submarine-server'")
+			.containsOnlyOnce("is now UNAVAILABLE: all servers reject connections from this instance")
 			.doesNotContain("secret of the cluster");
-		assertThat(log.getAll().lines().filter((line) -> line.contains("has no secret in common with this process")))
+		assertThat(log.getAll()
+			.lines()
+			.filter((line) -> line.contains("has no shared secret in common with this instance")))
 			.as("the warning, and the status with what to do")
 			.hasSize(2);
-		assertThat(log.getAll().lines().filter((line) -> line.contains("Refused a connection from 127.0.0.1")))
+		assertThat(log.getAll().lines().filter((line) -> line.contains("Closed a connection from 127.0.0.1")))
 			.hasSizeBetween(1, 3);
 		ClusterMetadataOperations member = client(OLD);
 		assertThat(member.get("a", String.class)).isEmpty();
@@ -93,8 +96,8 @@ class SecuredClusterTests {
 			.satisfies((failure) -> {
 				FailureAnalysis analysis = new ClusterFailureAnalyzer().analyze(failure);
 				assertThat(analysis).isNotNull();
-				assertThat(analysis.getDescription()).contains("has no secret in common with this process");
-				assertThat(analysis.getAction()).startsWith("Give this process the same secret");
+				assertThat(analysis.getDescription()).contains("has no shared secret in common with this instance");
+				assertThat(analysis.getAction()).startsWith("Configure this instance with the same secret");
 			});
 	}
 
@@ -163,7 +166,7 @@ class SecuredClusterTests {
 			return false;
 		}
 		catch (RuntimeException ex) {
-			assertThat(ex).hasStackTraceContaining("all servers reject this process");
+			assertThat(ex).hasStackTraceContaining("all servers reject connections from this instance");
 			return true;
 		}
 	}

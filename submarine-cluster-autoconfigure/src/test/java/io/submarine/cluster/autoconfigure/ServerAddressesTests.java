@@ -51,7 +51,8 @@ class ServerAddressesTests {
 		this.environment.setProperty(PROPERTY, "10.0.0.9, " + address);
 		assertThatExceptionOfType(ClusterStartException.class)
 			.isThrownBy(() -> ServerAddresses.read(this.environment, PROPERTY))
-			.withMessageStartingWith("submarine.server.addr: '" + address + "' is not a server address")
+			.withMessageStartingWith(
+					"The value of submarine.server.addr is invalid: '" + address + "' is not a valid server address")
 			.satisfies((ex) -> assertThat(ex.action()).contains("10.0.0.1:6060").contains("6060"));
 	}
 
@@ -60,7 +61,7 @@ class ServerAddressesTests {
 		this.environment.setProperty(PROPERTY, "10.0.0.1,,10.0.0.2");
 		assertThatExceptionOfType(ClusterStartException.class)
 			.isThrownBy(() -> ServerAddresses.read(this.environment, PROPERTY))
-			.withMessage("submarine.server.addr has an empty element: '10.0.0.1, , 10.0.0.2'");
+			.withMessage("submarine.server.addr contains an empty entry: '10.0.0.1, , 10.0.0.2'.");
 	}
 
 	@Test
@@ -68,7 +69,8 @@ class ServerAddressesTests {
 		this.environment.setProperty(PROPERTY, "10.0.0.1:0");
 		assertThatExceptionOfType(ClusterStartException.class)
 			.isThrownBy(() -> ServerAddresses.read(this.environment, PROPERTY))
-			.withMessage("submarine.server.addr: 10.0.0.1:0 has port 0");
+			.withMessage(
+					"submarine.server.addr contains the address 10.0.0.1:0, but port 0 (a random port) is not supported.");
 	}
 
 	@Test
@@ -77,7 +79,7 @@ class ServerAddressesTests {
 			this.environment.setProperty(PROPERTY, String.join(", ", list));
 			assertThatExceptionOfType(ClusterStartException.class)
 				.isThrownBy(() -> ServerAddresses.read(this.environment, PROPERTY))
-				.withMessage("submarine.server.addr lists %s:6060 twice: %s".formatted(list.get(2),
+				.withMessage("submarine.server.addr lists the address %s:6060 twice: '%s'.".formatted(list.get(2),
 						String.join(", ", list)));
 		}
 	}

@@ -51,7 +51,8 @@ class ShutdownTests {
 						await().until(() -> kept.getBean(Shutdowns.class).seen.size() == 2);
 						await().until(() -> !Recorded.ended.isEmpty());
 						assertThat(Recorded.ended).containsExactly("ending 0");
-						assertThat(log).contains("at the request of member '127.0.0.1:%s': enough".formatted(port));
+						assertThat(log)
+							.contains("at the request of member '127.0.0.1:%s'. Reason: enough".formatted(port));
 					}));
 		});
 	}

@@ -52,32 +52,33 @@ class StartFailuresTests {
 	void noAddressIsLocal() {
 		FailureAnalysis analysis = fail("submarine.server.addr=10.255.255.1", "submarine.cluster.role=server");
 		assertThat(analysis.getDescription())
-			.startsWith("submarine.cluster.role is 'server', but no address in submarine.server.addr "
-					+ "(10.255.255.1:6060) is one of this machine (")
+			.startsWith("submarine.cluster.role is 'server', but none of the addresses in submarine.server.addr "
+					+ "(10.255.255.1:6060) belongs to this machine (")
 			.contains("127.0.0.1");
-		assertThat(analysis.getAction()).startsWith("List an address of this machine in submarine.server.addr.");
+		assertThat(analysis.getAction()).startsWith("Add an address of this machine to submarine.server.addr.");
 	}
 
 	@Test
 	void malformedAddress() {
 		FailureAnalysis analysis = fail("submarine.server.addr=10.0.0.1, 10.0.0.2:sixty");
-		assertThat(analysis.getDescription())
-			.startsWith("submarine.server.addr: '10.0.0.2:sixty' is not a server address");
-		assertThat(analysis.getAction()).startsWith("Write addresses such as '10.0.0.1:6060, ");
+		assertThat(analysis.getDescription()).startsWith(
+				"The value of submarine.server.addr is invalid: '10.0.0.2:sixty' is not a valid server address");
+		assertThat(analysis.getAction())
+			.startsWith("Specify each address as a host with an optional port, such as '10.0.0.1:6060, ");
 	}
 
 	@Test
 	void duplicateAddress() {
 		FailureAnalysis analysis = fail("submarine.server.addr=10.0.0.1, 10.0.0.2, 10.0.0.1:6060");
-		assertThat(analysis.getDescription())
-			.isEqualTo("submarine.server.addr lists 10.0.0.1:6060 twice: 10.0.0.1, 10.0.0.2, 10.0.0.1:6060");
-		assertThat(analysis.getAction()).startsWith("Remove one of them.");
+		assertThat(analysis.getDescription()).isEqualTo(
+				"submarine.server.addr lists the address 10.0.0.1:6060 twice: '10.0.0.1, 10.0.0.2, 10.0.0.1:6060'.");
+		assertThat(analysis.getAction()).startsWith("Remove the duplicate entry.");
 	}
 
 	@Test
 	void malformedAddressOfTheWorkbenchCluster() {
 		assertThat(fail("workbench.server.addr=[fd00::1").getDescription())
-			.startsWith("workbench.server.addr: '[fd00::1' is not a server address");
+			.startsWith("The value of workbench.server.addr is invalid: '[fd00::1' is not a valid server address");
 	}
 
 	@Test
@@ -91,7 +92,7 @@ class StartFailuresTests {
 		FailureAnalysis analysis = fail(runner("submarine.server.addr=" + this.self)
 			.withInitializer((context) -> context.getBeanFactory().addBeanPostProcessor(wrapper)));
 		assertThat(analysis.getDescription())
-			.startsWith("The Cluster bean of submarine-server was replaced by a wrapper");
+			.startsWith("The Cluster bean for submarine-server was replaced by a wrapper");
 		assertThat(analysis.getAction()).contains("BeanPostProcessor");
 	}
 
@@ -102,7 +103,7 @@ class StartFailuresTests {
 			FailureAnalysis analysis = fail("submarine.server.addr=" + this.self);
 			assertThat(analysis.getDescription())
 				.startsWith("The cluster server could not start: cluster port " + this.self + " could not be opened");
-			assertThat(analysis.getAction()).startsWith("Stop what uses the port");
+			assertThat(analysis.getAction()).startsWith("Stop the process that is using the port");
 		}
 	}
 
@@ -114,7 +115,7 @@ class StartFailuresTests {
 			assertThat(analysis.getDescription()).isEqualTo("The cluster server could not start: data directory "
 					+ this.directory.resolve("submarine-server") + " is in use by another server");
 			assertThat(analysis.getAction()).isEqualTo(
-					"Stop the other server, or give each server a data directory of its own (submarine.cluster.data-dir).");
+					"Stop the other server, or set submarine.cluster.data-dir to a separate directory for each server.");
 		});
 	}
 
@@ -134,7 +135,8 @@ class StartFailuresTests {
 		String other = "127.0.0.1:" + FreePorts.next();
 		FailureAnalysis analysis = fail("submarine.server.addr=" + this.self + "," + other,
 				"submarine.cluster.self=" + other);
-		assertThat(analysis.getDescription()).contains("the data belongs to server '" + this.self + "', but this is '");
+		assertThat(analysis.getDescription())
+			.contains("records the server address '" + this.self + "' for the stored data, but this server uses '");
 	}
 
 	@Test
@@ -143,23 +145,24 @@ class StartFailuresTests {
 		Path file = this.directory.resolve("submarine-server/meta/raft_meta");
 		Files.writeString(file, Files.readString(file).replace("term=", "term=9"));
 		FailureAnalysis analysis = fail("submarine.server.addr=" + this.self);
-		assertThat(analysis.getDescription()).contains(file.toString()).contains("is damaged");
-		assertThat(analysis.getAction()).startsWith("Move the data directory away");
+		assertThat(analysis.getDescription()).contains(file.toString()).contains("is corrupt");
+		assertThat(analysis.getAction()).startsWith("Move the data directory to a backup location");
 	}
 
 	@Test
 	void valueThatIsTooLarge() {
 		FailureAnalysis analysis = fail("submarine.cluster.metadata.max-value-size=2MB");
-		assertThat(analysis.getDescription())
-			.startsWith("A setting of cluster submarine-server is invalid: metadata.max-value-size is ");
+		assertThat(analysis.getDescription()).startsWith(
+				"The configuration of cluster submarine-server is invalid: submarine.cluster.metadata.max-value-size is ");
 		assertThat(analysis.getAction()).startsWith("Correct the property under submarine.cluster");
 	}
 
 	@Test
 	void portOpenToEverybody() {
 		FailureAnalysis analysis = fail("submarine.server.addr=" + this.self, "submarine.cluster.bind-address=0.0.0.0");
-		assertThat(analysis.getDescription()).isEqualTo("Every process that can reach 0.0.0.0:" + this.port
-				+ " could read and change all data of cluster submarine-server, because members do not authenticate");
+		assertThat(analysis.getDescription()).isEqualTo(
+				"Cluster submarine-server cannot start because its port would be reachable from other machines, but no authentication is configured. Anyone who can connect to 0.0.0.0:"
+						+ this.port + " could read and modify all data.");
 		assertThat(analysis.getAction()).contains("submarine.cluster.security.secret")
 			.contains("submarine.cluster.security.mode=none");
 	}
@@ -167,18 +170,18 @@ class StartFailuresTests {
 	@Test
 	void secretThatCouldBeGuessed() {
 		FailureAnalysis analysis = fail("submarine.cluster.security.secret=swordfish");
-		assertThat(analysis.getDescription())
-			.isEqualTo("The secret of cluster submarine-server cannot be used: a secret has fewer than 16 "
-					+ "characters and could be guessed");
+		assertThat(analysis.getDescription()).isEqualTo(
+				"Cannot set up shared-secret authentication for cluster submarine-server. Cause: A secret has fewer than 16 "
+						+ "characters and could be guessed.");
 		assertThat(analysis.getAction()).contains("openssl rand -base64 32");
 	}
 
 	@Test
 	void missingSecret() {
 		assertThat(fail("submarine.cluster.security.mode=secret").getDescription())
-			.endsWith("there are 0 secrets, must be 1 to 8");
+			.endsWith("0 secrets are configured, but between 1 and 8 are required.");
 		assertThat(fail("submarine.cluster.security.secret-file=" + this.directory.resolve("none")).getDescription())
-			.endsWith("none cannot be read (NoSuchFileException)");
+			.endsWith("none cannot be read (NoSuchFileException).");
 	}
 
 	@Test
@@ -187,7 +190,7 @@ class StartFailuresTests {
 		FailureAnalysis analysis = fail("submarine.server.addr=" + this.self);
 		assertThat(analysis.getDescription())
 			.startsWith("The cluster server could not start: data directory " + file + " cannot be used: ");
-		assertThat(analysis.getAction()).startsWith("Give this process write access");
+		assertThat(analysis.getAction()).startsWith("Make sure that the application can write");
 	}
 
 	@Test
@@ -198,7 +201,7 @@ class StartFailuresTests {
 			assertThat(running).hasNotFailed();
 			FailureAnalysis analysis = fail(client, journal);
 			assertThat(analysis.getDescription())
-				.startsWith("The cluster client could not start: the journal of submissions " + this.directory)
+				.startsWith("The cluster client could not start: the retry queue journal " + this.directory)
 				.endsWith(" is in use by another process");
 			assertThat(analysis.getAction()).contains("submarine.cluster.retry-queue.journal");
 		});
@@ -209,25 +212,25 @@ class StartFailuresTests {
 		FailureAnalysis analysis = fail("submarine.server.addr=127.0.0.1:1, 127.0.0.1:2, 127.0.0.1:3",
 				"submarine.cluster.role=client", "submarine.cluster.await-quorum=100ms");
 		assertThat(analysis.getDescription()).contains("127.0.0.1:1", "127.0.0.1:2", "127.0.0.1:3");
-		assertThat(analysis.getAction()).startsWith("Start more than half of the servers")
+		assertThat(analysis.getAction()).startsWith("Start a majority of the servers")
 			.contains("'submarine.cluster.await-quorum'");
 	}
 
 	@ParameterizedTest
 	@CsvSource(delimiter = '|',
 			textBlock = """
-					submarine.server.addr=10.0.0.1,,10.0.0.2 | submarine.server.addr has an empty element | Remove the superfluous
-					submarine.server.addr=10.0.0.1:0 | submarine.server.addr: 10.0.0.1:0 has port 0 | Set a port
-					submarine.cluster.role=client | submarine.cluster.role is 'client', but submarine.server.addr names no | Set
-					submarine.cluster.await-quorum=-1s | The property await-quorum is PT-1S | Set a duration
-					submarine.interpreter.group-id=a//b | submarine.interpreter.group-id 'a//b' cannot be an id | Use letters
-					submarine.cluster.bind-address=0.0.0.0:6060 | submarine.cluster.bind-address: | Write a host name
-					submarine.cluster.environment=my shop | A setting of cluster submarine-server is invalid: environment | Correct the property
-					submarine.cluster.security.ssl.server-names=a | The SSL bundle of cluster submarine-server cannot | Set
-					submarine.cluster.security.secret=$MY_CLUSTER_SECRET | The secret of cluster submarine-server cannot | Set
-					submarine.cluster.security.secret=${MY_CLUSTER_SECRET} | submarine.cluster.security.secret has the placeholder | Set
-					submarine.server.address=a | There is no property submarine.server.address | Write submarine.server.addr
-					submarine.cluster.client.max-pending=0 | A setting of cluster submarine-server is invalid: | Correct the property
+					submarine.server.addr=10.0.0.1,,10.0.0.2 | submarine.server.addr contains an empty entry | Remove the extra
+					submarine.server.addr=10.0.0.1:0 | submarine.server.addr contains the address 10.0.0.1:0, but port 0 | Specify a fixed port
+					submarine.cluster.role=client | submarine.cluster.role is 'client', which requires server addresses, but submarine.server.addr is not set | Set
+					submarine.cluster.await-quorum=-1s | The property submarine.cluster.await-quorum is PT-1S | Set submarine.cluster.await-quorum to a positive duration
+					submarine.interpreter.group-id=a//b | submarine.interpreter.group-id is 'a//b', which is not a valid member ID | Choose an ID
+					submarine.cluster.bind-address=0.0.0.0:6060 | The value of submarine.cluster.bind-address is invalid: | Specify a host name
+					submarine.cluster.environment=my shop | The configuration of cluster submarine-server is invalid: environment | Correct the property
+					submarine.cluster.security.ssl.server-names=a | Cannot set up mutual TLS for cluster submarine-server | Set
+					submarine.cluster.security.secret=$MY_CLUSTER_SECRET | Cannot set up shared-secret authentication for cluster submarine-server | Configure
+					submarine.cluster.security.secret=${MY_CLUSTER_SECRET} | The value of submarine.cluster.security.secret contains the unresolved placeholder | Define
+					submarine.server.address=a | The property submarine.server.address does not exist | If you meant submarine.server.addr
+					submarine.cluster.client.max-pending=0 | The configuration of cluster submarine-server is invalid: | Correct the property
 					""")
 	void propertyThatMakesNoSense(String property, String description, String action) {
 		FailureAnalysis analysis = fail(property);
@@ -241,10 +244,12 @@ class StartFailuresTests {
 		runner(list).run((context) -> context.getBean(Cluster.class).metadata().put("a", "kept"));
 		runner(list, "submarine.cluster.environment=production").run((context) -> assertThat(context).hasNotFailed());
 
-		assertThat(fail(list).getDescription()).endsWith("environment 'production', but this process names none");
+		assertThat(fail(list).getDescription())
+			.endsWith("environment 'production', but this instance has no environment configured");
 		FailureAnalysis analysis = fail(list, "submarine.cluster.environment=staging");
-		assertThat(analysis.getDescription()).endsWith("environment 'production', but this process to 'staging'");
-		assertThat(analysis.getAction()).contains("submarine.cluster.environment", "delete this file");
+		assertThat(analysis.getDescription())
+			.endsWith("environment 'production', but this instance is configured for 'staging'");
+		assertThat(analysis.getAction()).contains("submarine.cluster.environment", "delete the file 'environment'");
 
 		Files.delete(this.directory.resolve("submarine-server/environment"));
 		runner(list, "submarine.cluster.environment=staging")
@@ -280,7 +285,7 @@ class StartFailuresTests {
 
 		FailureAnalysis analysis = fail(using(use, "submarine.server.addr=" + this.self));
 
-		assertThat(analysis.getAction()).startsWith("Give this process write access");
+		assertThat(analysis.getAction()).startsWith("Make sure that the application can write");
 		assertThat(log).doesNotContain("ServerStartException");
 	}
 
@@ -290,7 +295,8 @@ class StartFailuresTests {
 				using((cluster) -> cluster.metadata().put("a", "b"), "submarine.server.addr=127.0.0.1:1",
 						"submarine.cluster.role=client", "submarine.cluster.operation-timeout=100ms"));
 
-		assertThat(analysis.getDescription()).startsWith("The bean 'user' uses the cluster while it is created");
+		assertThat(analysis.getDescription())
+			.startsWith("The bean 'user' could not be created because it calls the cluster during its initialization");
 		assertThat(analysis.getAction()).contains("submarine.cluster.operation-timeout");
 	}
 

@@ -21,16 +21,16 @@ class SupportedLibrariesTests {
 	@Test
 	void otherGenerationOfBootOrNettyIsRefused() {
 		assertRefused(() -> SupportedLibraries.checkBoot("3.5.16"),
-				"needs Spring Boot 4, but the application has 3.5.16");
+				"requires Spring Boot 4, but the application uses Spring Boot 3.5.16");
 		assertRefused(() -> SupportedLibraries.checkNetty(new FilteredClassLoader("io.netty.channel.IoHandler")),
-				"needs Netty 4.2");
+				"requires Netty 4.2");
 	}
 
 	@Test
 	void modulesOfGrpcNeedOneVersionThatIsNotTooOld() {
 		assertRefused(() -> SupportedLibraries.checkGrpc(Map.of("grpc-core", "1.75.0", "grpc-netty", "1.84.1")),
 				"grpc-core=1.75.0");
-		assertRefused(() -> SupportedLibraries.checkGrpc(Map.of("grpc-core", "1.74.0")), "1.75 or newer");
+		assertRefused(() -> SupportedLibraries.checkGrpc(Map.of("grpc-core", "1.74.0")), "1.75 or later");
 		assertThatNoException()
 			.isThrownBy(() -> SupportedLibraries.checkGrpc(Map.of("grpc-core", "1.84.0", "grpc-netty", "1.84.1")));
 	}
@@ -45,7 +45,7 @@ class SupportedLibrariesTests {
 	void protobufThatLacksAClassIsRefused() {
 		assertRefused(() -> SupportedLibraries.checkProtobuf(() -> {
 			throw new NoClassDefFoundError("GeneratedMessageV3");
-		}), "protobuf-java of the application: java.lang.NoClassDefFoundError: GeneratedMessageV3");
+		}), "protobuf-java that the application uses. Cause: java.lang.NoClassDefFoundError: GeneratedMessageV3");
 	}
 
 }

@@ -97,9 +97,9 @@ class UseWhileBeansAreMadeTests {
 			.withBean(Throwing.class)
 			.run((server) -> {
 				assertThat(server).hasNotFailed();
-				await().untilAsserted(
-						() -> assertThat(log).containsPattern("ERROR.* listener failed on ClusterStatusChangedEvent")
-							.containsPattern("ERROR.* listener failed on LeaderChangedEvent"));
+				await().untilAsserted(() -> assertThat(log)
+					.containsPattern("ERROR.* listener failed to handle the cluster event ClusterStatusChangedEvent")
+					.containsPattern("ERROR.* listener failed to handle the cluster event LeaderChangedEvent"));
 			});
 	}
 

@@ -80,7 +80,7 @@ public final class Instances implements AfterEachCallback {
 				}
 			}
 			catch (NotAppliedException ex) {
-				assertThat(ex).hasMessageContaining("of another process");
+				assertThat(ex).hasMessageContaining("belongs to another instance");
 			}
 		}
 		throw new AssertionError("no instance holds " + lock);

@@ -3,18 +3,24 @@ package io.submarine.cluster.discovery;
 import java.util.Map;
 
 /**
- * Adds attributes to the registration of this process. Beans of this type are called in
- * their order, for each cluster, whenever the process registers: at its start, again if
- * it was removed from the cluster, and after {@code Cluster.refreshAttributes()}.
+ * Callback interface for adding custom attributes to the member record of this instance.
+ * <p>
+ * Beans of this type are called in order, once for each cluster, whenever the instance
+ * registers as a member. This happens at startup, when the instance registers again after
+ * it was removed from the cluster, and after a call to
+ * {@code Cluster.refreshAttributes()}.
  */
 @FunctionalInterface
 public interface ClusterMemberCustomizer {
 
 	/**
-	 * Adds attributes, which others find in
-	 * {@link io.submarine.cluster.ClusterMember#attributes()}. May block. If it throws,
-	 * the process is not registered yet, and the call is repeated.
-	 * @param attributes the attributes by name; add yours to this map
+	 * Adds attributes to the member record. Other members can read them from
+	 * {@link io.submarine.cluster.ClusterMember#attributes()}.
+	 * <p>
+	 * This method is allowed to block. If it throws an exception, the registration is
+	 * postponed and the method is called again later.
+	 * @param attributes the mutable map of attribute names to values, to which you add
+	 * your attributes
 	 */
 	void customize(Map<String, String> attributes);
 

@@ -3,27 +3,32 @@ package io.submarine.cluster.discovery;
 import io.submarine.cluster.ClusterMember;
 
 /**
- * A member joined, changed or left. It is published as a Spring application event:
- *
- * <pre class="code">
+ * A Spring application event that is published when a member joins the cluster, changes
+ * or leaves. You can receive it as follows: <pre class="code">
  * &#64;EventListener
  * void onMember(MemberEvent event) { ... }
  * </pre>
- *
- * The members that exist at the start are published first, as {@link Kind#JOINED}. The
- * events of one cluster are published one at a time, in the order of their revisions. The
- * {@link ClusterDirectory} contains each change before its event is published. A listener
- * may block: that only delays later events. If thousands of events are waiting, they are
- * replaced by the differences between the members then and now.
  * <p>
- * If an {@code @EventListener} method throws an exception, it is logged, and all other
- * methods still receive the event. If an {@code ApplicationListener} bean throws, the
- * listeners after it miss this event.
+ * At startup, a {@link Kind#JOINED} event is published for each existing member before
+ * any other event. The events of a cluster are published one at a time, in revision
+ * order. The {@link ClusterDirectory} already reflects a change when its event is
+ * published.
+ * <p>
+ * Listeners are allowed to block, which only delays subsequent events. If the backlog
+ * grows to thousands of events, the pending events are replaced by events that describe
+ * only the net difference between the last published state and the current members.
+ * <p>
+ * If an {@code @EventListener} method throws an exception, the exception is logged and
+ * all other listener methods still receive the event. If an {@code ApplicationListener}
+ * bean throws an exception, the listeners that are ordered after it do not receive the
+ * event.
  *
- * @param kind what happened
- * @param member the member after the change; for one that has left, its last state
- * @param revision the position among all changes. For members that existed at the start,
- * and for changes that the cluster no longer keeps: the revision at which they were found
+ * @param kind the kind of change
+ * @param member the member after the change, or its last known state if it has left the
+ * cluster
+ * @param revision the revision of the change. For members that already existed at
+ * startup, and for changes that the cluster no longer retains, this is the revision at
+ * which the change was detected
  */
 public record MemberEvent(Kind kind, ClusterMember member, long revision) {
 
@@ -32,30 +37,42 @@ public record MemberEvent(Kind kind, ClusterMember member, long revision) {
 		return "%s %s %s '%s'".formatted(this.revision, this.kind, this.member.kind(), this.member.id());
 	}
 
-	/** What happened. */
+	/**
+	 * The kinds of changes to a member.
+	 */
 	public enum Kind {
 
 		/**
-		 * The member registered, for the first time or as a new incarnation, or existed
-		 * at the start.
+		 * The member has registered, either for the first time or as a new incarnation.
+		 * This kind is also used for members that already exist when this instance
+		 * starts.
 		 */
 		JOINED,
 
-		/** The member registered other attributes or addresses. */
+		/**
+		 * The member has updated its attributes or addresses.
+		 */
 		CHANGED,
 
-		/** Heartbeats of the member are missing. */
+		/**
+		 * The member has missed heartbeats and may have failed.
+		 */
 		SUSPECT,
 
-		/** Heartbeats arrive again after {@link #SUSPECT}. */
+		/**
+		 * The member has resumed sending heartbeats after being {@link #SUSPECT}.
+		 */
 		RECOVERED,
 
 		/**
-		 * The member was removed: heartbeats were missing, or the reason is unknown.
+		 * The member was removed because its heartbeats timed out, or for an unknown
+		 * reason.
 		 */
 		LOST,
 
-		/** The process was stopped, or an operator removed the member. */
+		/**
+		 * The member was shut down gracefully, or an operator removed it.
+		 */
 		LEFT
 
 	}

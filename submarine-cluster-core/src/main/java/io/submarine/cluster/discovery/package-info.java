@@ -1,11 +1,13 @@
 /**
- * Finds the members of a cluster. Each process registers itself and finds all others.
- * Start at {@link io.submarine.cluster.discovery.ClusterDirectory}.
+ * Discovery of the members of a cluster. Each instance registers itself as a member and
+ * can look up all other members. The main entry point is
+ * {@link io.submarine.cluster.discovery.ClusterDirectory}.
  * <p>
- * Types here are thread-safe or immutable. Look-ups read a copy in this process, which
- * follows the feed of the cluster. If the quorum is lost, they return the members known
- * last. If the members are unknown, look-ups throw a
- * {@link io.submarine.cluster.ReadFailedException} and never return an empty result.
+ * All types in this package are thread-safe or immutable. Lookups are served from a local
+ * copy that is kept up to date through the cluster's change feed. If the quorum is lost,
+ * lookups return the last known members. If the members could not be loaded yet, lookups
+ * throw a {@link io.submarine.cluster.ReadFailedException} instead of returning an empty
+ * result.
  */
 @NullMarked
 package io.submarine.cluster.discovery;

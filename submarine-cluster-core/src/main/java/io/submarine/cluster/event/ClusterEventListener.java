@@ -7,35 +7,36 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Calls a method for each event of a type.
- *
- * <pre class="code">
+ * Marks a bean method as a listener for cluster events. <pre class="code">
  * &#64;ClusterEventListener
  * void evict(CacheEvicted event) { ... }
  * </pre>
- *
  * <p>
- * The parameters select the events: the payload, the {@link ClusterEvent} around it, or
- * both. A {@code ClusterEvent<?>} selects all registered types, and a
- * {@code ClusterEvent<byte[]>} selects every event, as JSON. A method with a
- * {@link io.submarine.cluster.FeedGap} as its only parameter is called when other
- * listeners of the same bean have missed events that the cluster no longer keeps.
+ * The parameter types determine which events the method receives. The method can declare
+ * the payload, the {@link ClusterEvent} that wraps the payload, or both. A
+ * {@code ClusterEvent<?>} parameter receives events of all registered types, and a
+ * {@code ClusterEvent<byte[]>} parameter receives events of any type as raw JSON. A
+ * method whose only parameter is a {@link io.submarine.cluster.FeedGap} is called when
+ * another listener method of the same bean has missed events that the cluster no longer
+ * retains.
  * <p>
- * Each method has its own thread. It is called with one event at a time, in the order of
- * revisions, and may block. It receives each event at least once: after a crash, events
- * of the last second may be repeated with the same id. If the method throws, it is called
- * again. After the last attempt, the event is published as a {@link DeadLetter}.
+ * Each listener method runs on a dedicated thread and may block. It receives one event at
+ * a time, in revision order. Delivery is at least once: after a crash, the events handled
+ * during the last second may be redelivered with the same IDs. If the method throws an
+ * exception, the call is retried. If the last attempt also fails, the event is published
+ * as a {@link DeadLetter}.
  * <p>
- * The method may return a future or a reactive type such as {@code Mono}, or be a
- * suspending function of Kotlin. The listener subscribes, and waits for the end before
- * the next event; an error counts as a failed call. As with {@code @EventListener},
- * values that the method returns are published as application events, in this process
- * only.
+ * The method can return a future or a reactive type such as {@code Mono}, or it can be a
+ * Kotlin suspending function. The library subscribes to the result and waits for it to
+ * complete before delivering the next event. An error result is treated as a failed call.
+ * As with {@code @EventListener}, any values that the method returns are published as
+ * Spring application events, on this instance only.
  * <p>
- * Methods with the same id and an
- * {@link org.springframework.core.annotation.Order @Order} each receive every event one
- * after the other. Attributes of type String, except for the condition, may contain
- * placeholders. The annotation can be used on other annotations.
+ * Methods that have the same {@link #id()} and are annotated with
+ * {@link org.springframework.core.annotation.Order @Order} share one listener, which
+ * passes each event to those methods in order. All string attributes except
+ * {@link #condition()} can contain property placeholders. You can also use this
+ * annotation as a meta-annotation.
  */
 @Target({ ElementType.METHOD, ElementType.ANNOTATION_TYPE })
 @Retention(RetentionPolicy.RUNTIME)
@@ -44,43 +45,49 @@ import java.lang.annotation.Target;
 public @interface ClusterEventListener {
 
 	/**
-	 * The classes of the payloads to receive.
-	 * @return the classes; by default that of the parameter. Subclasses are included
+	 * The payload classes that the listener receives, including their subclasses.
+	 * @return the payload classes. By default, the class is derived from the method's
+	 * parameter type.
 	 */
 	Class<?>[] value() default {};
 
 	/**
-	 * The name of the listener in the registry, metrics and logs. A server stores the
-	 * listener's position under this name, and continues there after a restart.
-	 * @return 1 to 100 letters, digits, {@code .}, {@code _} and {@code -}; by default
-	 * made of the names of bean and method
+	 * The ID that identifies the listener in the {@link ClusterEventListenerRegistry}, in
+	 * metrics and in logs. A server saves the listener's position in the event stream
+	 * under this ID, and resumes from that position after a restart.
+	 * @return 1 to 100 characters from letters, digits, {@code .}, {@code _} and
+	 * {@code -}, starting with a letter or digit. By default, the ID is derived from the
+	 * bean name and the method name.
 	 */
 	String id() default "";
 
 	/**
-	 * A SpEL expression that selects events. It can use {@code #payload}, the parameters
-	 * by their names, the {@link ClusterEvent} as root object, {@code event} and
-	 * {@code args} as with {@code @EventListener}, and beans as {@code @name}.
-	 * @return the condition; by default all events are handled
+	 * A SpEL expression that an event must satisfy to be passed to the method. The root
+	 * object is the {@link ClusterEvent}. The expression can refer to {@code #payload},
+	 * to method parameters by name, to {@code event} and {@code args} as in
+	 * {@code @EventListener}, and to beans as {@code @name}.
+	 * @return the condition. By default, all events are handled.
 	 */
 	String condition() default "";
 
 	/**
-	 * Whether the listener receives events that this process published.
-	 * @return false to ignore them
+	 * Whether the listener receives events that were published by this instance.
+	 * @return {@code true} (the default) to receive such events, or {@code false} to
+	 * ignore them
 	 */
 	boolean ownEvents() default true;
 
 	/**
-	 * Whether the listener starts with the application. If not, start it through the
-	 * {@link ClusterEventListenerRegistry}.
-	 * @return {@code true} (default) or {@code false}
+	 * Whether the listener starts automatically with the application. If it does not, you
+	 * can start it through the {@link ClusterEventListenerRegistry}.
+	 * @return {@code true} (the default) or {@code false}
 	 */
 	String autoStartup() default "";
 
 	/**
-	 * The cluster whose events to receive.
-	 * @return its name; by default the primary cluster of the application
+	 * The cluster from which the listener receives events.
+	 * @return the name of the cluster. By default, the application's primary cluster is
+	 * used.
 	 */
 	String cluster() default "";
 

@@ -2,18 +2,24 @@ package io.submarine.cluster.event;
 
 import org.springframework.context.Lifecycle;
 
-/** Starts and stops single listeners. Thread-safe. */
+/**
+ * Provides access to individual {@link ClusterEventListener} listeners so that you can
+ * start and stop them. Implementations are thread-safe.
+ */
 public interface ClusterEventListenerRegistry {
 
 	/**
-	 * Finds a listener, which can then be stopped and started.
+	 * Returns the listener with the given ID as a {@link Lifecycle} that you can stop and
+	 * start.
 	 * <p>
-	 * A stopped listener misses nothing: it continues at its position when it is started.
-	 * {@code stop()} waits for the call in progress up to the shutdown limit, then
-	 * interrupts it. That event is repeated after the next start.
-	 * @param id the {@link ClusterEventListener#id() id} of the listener
+	 * Stopping a listener does not discard events, because the listener resumes from its
+	 * previous position when it is started again. {@code stop()} waits for a call that is
+	 * in progress, up to the listener shutdown timeout (5 seconds by default), and then
+	 * interrupts the call. The interrupted event is redelivered when the listener is next
+	 * started.
+	 * @param id the {@link ClusterEventListener#id() ID} of the listener
 	 * @return the listener
-	 * @throws IllegalArgumentException if there is no listener with this id
+	 * @throws IllegalArgumentException if no listener has the given ID
 	 */
 	Lifecycle get(String id);
 

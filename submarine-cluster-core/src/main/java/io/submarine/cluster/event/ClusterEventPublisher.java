@@ -7,68 +7,74 @@ import io.submarine.cluster.metadata.WatchListener;
 import io.submarine.cluster.metadata.WatchOptions;
 
 /**
- * Publishes events to the members of one cluster, which receive them with
- * {@link ClusterEventListener} methods. Thread-safe. Tests can mock this interface.
+ * Publishes events to the instances of one cluster, which receive them through
+ * {@link ClusterEventListener} methods. Implementations are thread-safe. You can mock
+ * this interface in tests.
  * <p>
- * When a method returns, a majority of the servers has the event on disk. All receivers
- * get the events and all other changes in the same order. The events of one thread keep
- * their order. A call blocks for at most the operation timeout. Until then it is retried,
- * but the event is published at most once.
+ * When a blocking method returns, a majority of the servers have written the event to
+ * disk. All receivers see events and all other changes in the same order, and events that
+ * are published by one thread keep their order. A call blocks for no longer than the
+ * operation timeout. Within that time, the library retries failed requests, but it
+ * publishes the event at most once.
  */
 public interface ClusterEventPublisher {
 
 	/**
-	 * Publishes an event to every member, this one included.
-	 * @param event an instance of a class with {@link ClusterEventType}
-	 * @return its id and revision
-	 * @throws io.submarine.cluster.NotAppliedException if the event was not published:
-	 * its class is not an event type or would not be read back from its JSON as it is, a
-	 * limit is exceeded, or there is no quorum
-	 * @throws io.submarine.cluster.OutcomeUnknownException if no answer came in time: the
-	 * event may be published, now or later
+	 * Publishes an event to all instances, including this one.
+	 * @param event an object whose class is annotated with {@link ClusterEventType}
+	 * @return the ID and the revision of the published event
+	 * @throws io.submarine.cluster.NotAppliedException if the event was definitely not
+	 * published, because its class is not an event type, it would not survive a JSON
+	 * round trip unchanged, a limit is exceeded, or the cluster has no quorum
+	 * @throws io.submarine.cluster.OutcomeUnknownException if the cluster did not respond
+	 * in time. The event may have been published, or may still be published later.
 	 */
 	PublishedEvent publish(Object event);
 
 	/**
-	 * Sends an event to one member.
-	 * @param memberId the id of a server or client
-	 * @param event an instance of a class with {@link ClusterEventType}
-	 * @return its id and revision
-	 * @throws io.submarine.cluster.NotAppliedException as for {@link #publish(Object)},
-	 * and if there is no such member
-	 * @throws io.submarine.cluster.OutcomeUnknownException as for
+	 * Sends an event to a single instance.
+	 * @param memberId the member ID of the receiving server or client
+	 * @param event an object whose class is annotated with {@link ClusterEventType}
+	 * @return the ID and the revision of the published event
+	 * @throws io.submarine.cluster.NotAppliedException in the same cases as
+	 * {@link #publish(Object)}, or if no member has the given ID
+	 * @throws io.submarine.cluster.OutcomeUnknownException in the same cases as
 	 * {@link #publish(Object)}
 	 */
 	PublishedEvent send(String memberId, Object event);
 
 	/**
-	 * As {@link #publish}, without blocking.
-	 * @param event an instance of a class with {@link ClusterEventType}
-	 * @return completes within the operation timeout, or fails with the exception of
-	 * {@link #publish}. Dependent stages may block. To cancel it does not cancel the
-	 * event
+	 * Publishes an event to all instances without blocking. This is the asynchronous
+	 * variant of {@link #publish}.
+	 * @param event an object whose class is annotated with {@link ClusterEventType}
+	 * @return a future that completes within the operation timeout, or fails with the
+	 * exception that {@link #publish} would throw. Dependent stages are allowed to block.
+	 * Canceling the future does not prevent the event from being published.
 	 */
 	CompletableFuture<PublishedEvent> publishAsync(Object event);
 
 	/**
-	 * As {@link #send}, without blocking.
-	 * @param memberId the id of a server or client
-	 * @param event an instance of a class with {@link ClusterEventType}
-	 * @return as for {@link #publishAsync}
+	 * Sends an event to a single instance without blocking. This is the asynchronous
+	 * variant of {@link #send}.
+	 * @param memberId the member ID of the receiving server or client
+	 * @param event an object whose class is annotated with {@link ClusterEventType}
+	 * @return a future that behaves like the future returned by {@link #publishAsync}
 	 */
 	CompletableFuture<PublishedEvent> sendAsync(String memberId, Object event);
 
 	/**
-	 * Receives events while the watch is open, for example in a gateway that forwards
-	 * them. To handle each event once, even across restarts, use a
-	 * {@link ClusterEventListener} method instead.
-	 * @param type an event class, for events of that type that are addressed to this
-	 * member or to all; {@code byte[].class} for the JSON of all events, including those
-	 * that are addressed to other members
-	 * @param listener receives the events
-	 * @param options where to begin, by default now, and the executor of the listener
-	 * @param <T> the type of the events
-	 * @return the watch, for the caller to close
+	 * Subscribes to events until the returned watch is closed. This is useful in a
+	 * gateway that forwards events, for example. If you need to handle every event, even
+	 * across restarts, use a {@link ClusterEventListener} method instead.
+	 * @param type the event class to receive. The listener gets the events of that type
+	 * that are addressed to this instance or to all instances. Pass {@code byte[].class}
+	 * to receive all events as raw JSON, including events that are addressed to other
+	 * instances.
+	 * @param listener the listener that receives the events
+	 * @param options the revision to start from (by default, only new events are
+	 * received) and the executor on which the listener is called
+	 * @param <T> the type of the event payloads
+	 * @return the watch, which the caller must close
 	 */
 	<T> Watch subscribe(Class<T> type, WatchListener<ClusterEvent<T>> listener, WatchOptions... options);
 

@@ -7,15 +7,14 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Declares a class as an event. Only instances of annotated classes and of their
- * subclasses can be published and received. The name of the type is sent instead of the
- * class name, so that an event can never instantiate another class. A subclass needs
- * {@code @JsonTypeInfo} on the annotated class: an event that would not be read back as
- * it is, is not published.
+ * Declares a class as a cluster event type. Only objects of annotated classes and their
+ * subclasses can be published and received. The type name is sent instead of the class
+ * name, so an incoming event can never cause an arbitrary class to be instantiated. To
+ * publish subclasses, add {@code @JsonTypeInfo} to the annotated class. The publisher
+ * rejects any event that would not survive a JSON round trip unchanged.
  * <p>
- * Annotated classes in the packages of the application are found at its start. Others are
- * registered when a listener or a publisher uses them.
- *
+ * Annotated classes in the application's packages are detected at startup. Other
+ * annotated classes are registered when a listener or a publisher first uses them.
  * <pre class="code">
  * &#64;ClusterEventType("cache.evicted")
  * record CacheEvicted(String cache, String key) {}
@@ -27,10 +26,11 @@ import java.lang.annotation.Target;
 public @interface ClusterEventType {
 
 	/**
-	 * The name of the type, unique in the cluster. Keep it when the class is renamed or
-	 * moved: members may still have to read events with the old name.
-	 * @return at most 128 characters: words of lower-case letters and digits, joined by
-	 * {@code .} or {@code -}
+	 * The name of the event type, which must be unique in the cluster. Keep the name when
+	 * you rename or move the class, because instances may still need to read events that
+	 * were published under that name.
+	 * @return a name of at most 128 characters, consisting of words of lowercase letters
+	 * and digits that are separated by {@code .} or {@code -}
 	 */
 	String value();
 

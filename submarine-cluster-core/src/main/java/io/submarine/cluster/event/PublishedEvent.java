@@ -1,11 +1,12 @@
 package io.submarine.cluster.event;
 
 /**
- * The id and position of a published event.
+ * The ID and the revision of an event that has been published.
  *
- * @param id the id that its receivers see
- * @param revision its position among all changes of the cluster: a read at this revision
- * or later sees all changes that were made before the event
+ * @param id the event ID, which receivers see as {@link ClusterEvent#id()}
+ * @param revision the position of the event in the sequence of all changes in the
+ * cluster. A read at this revision or a later one sees all changes that were made before
+ * the event.
  */
 public record PublishedEvent(String id, long revision) {
 

@@ -1,11 +1,13 @@
 /**
- * Events between the members of a cluster, in one order with all changes of metadata.
- * Publish them with {@link io.submarine.cluster.event.ClusterEventPublisher}, and receive
- * them with {@link io.submarine.cluster.event.ClusterEventListener} methods. An event is
- * an instance of a class with {@link io.submarine.cluster.event.ClusterEventType}.
+ * Events that the instances of a cluster send to each other. Events and changes to the
+ * key-value store share a single total order. An event is an object whose class is
+ * annotated with {@link io.submarine.cluster.event.ClusterEventType}. Publish events with
+ * {@link io.submarine.cluster.event.ClusterEventPublisher}, and receive them with
+ * {@link io.submarine.cluster.event.ClusterEventListener} methods.
  * <p>
- * Types here are thread-safe or immutable. Publishing fails as a write does; an event
- * that a listener cannot handle becomes a {@link io.submarine.cluster.event.DeadLetter}.
+ * The types in this package are thread-safe or immutable. Publishing an event can fail in
+ * the same ways as writing to the key-value store. An event that a listener fails to
+ * handle is published as a {@link io.submarine.cluster.event.DeadLetter}.
  */
 @NullMarked
 package io.submarine.cluster.event;

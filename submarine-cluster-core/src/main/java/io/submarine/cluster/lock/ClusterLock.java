@@ -5,72 +5,87 @@ import java.util.Optional;
 import io.submarine.cluster.internal.caller.CallingThread;
 
 /**
- * An acquired lock. It is held until it is closed or lost. Thread-safe: any thread may
- * close it.
+ * A distributed lock that has been acquired. The lock is held until it is closed or lost.
+ * Implementations are thread-safe, and any thread can close the lock.
  * <p>
- * A lock is lost when this process has had no answer from the cluster for two thirds of
- * {@code heartbeat-timeout}. The cluster passes it on only after the whole timeout, so
- * the holder has the last third to stop its work. A lock is also lost when the
- * application ends, or the data of the cluster is replaced.
+ * A lock is lost when the cluster has not confirmed a heartbeat from this instance for
+ * two thirds of {@code submarine.cluster.heartbeat-timeout}. The cluster grants the lock
+ * to the next caller only after the full timeout, so the holder has the remaining third
+ * to stop its work. A lock is also lost when the application shuts down, or when the
+ * cluster's data is replaced, for example by a restore.
  * <p>
- * A process can pause between a check of {@link #isHeld()} and its next step, for any
- * length of time. Where a late write would do harm, let the receiver check the
- * {@link #token()} or the {@link #key()}.
+ * A process can pause for any length of time between a call to {@link #isHeld()} and its
+ * next step, for example during garbage collection. If a delayed write could cause harm,
+ * have the system that receives the write check the {@linkplain #token() fencing token},
+ * or make the write conditional on the lock's {@link #key()}.
  */
 public interface ClusterLock extends AutoCloseable {
 
 	/**
-	 * The lock of the innermost job or {@link ClusterLocked} method that runs on this
-	 * thread, for fencing. Do not close it: it is released when that ends.
-	 * @return empty outside of such a method, in one that returns a {@code Mono} or
-	 * suspends, and without a cluster
+	 * Returns the lock of the innermost job or {@link ClusterLocked} method that is
+	 * running on the current thread. You can use this lock to fence writes. Do not close
+	 * the lock, because the library releases it when the job or method finishes.
+	 * @return the lock, or empty if the thread is not running a job or a
+	 * {@code ClusterLocked} method, if the method returns a {@code Mono} or is a
+	 * suspending function, or if the application context has no cluster
 	 */
 	static Optional<ClusterLock> current() {
 		return Optional.ofNullable((ClusterLock) CallingThread.lock());
 	}
 
 	/**
-	 * The fencing token. Send it with each write to another system, which rejects tokens
-	 * that are smaller than one it has seen.
-	 * @return a positive number, larger than that of every earlier holder of this lock
-	 * since the data of the cluster was last replaced
+	 * Returns the fencing token of this lock. To protect an external system from a former
+	 * lock holder, send the token with every write, and have that system reject any token
+	 * that is smaller than the largest token it has seen.
+	 * @return a positive number that is greater than the token of every previous holder
+	 * of this lock since the cluster's data was last replaced
 	 */
 	long token();
 
 	/**
-	 * Whether this lock is still held. Reads the clocks and sends no message. The time
-	 * for which a machine has slept counts as soon as its wall clock shows it. It is
-	 * never true for two holders at once, unless the clock of a server runs 1.5 times as
-	 * fast as that of this process, this process revokes the lease of its {@link #key()},
-	 * or the data of the cluster is replaced.
-	 * @return false once the lock is closed or lost, and never true again
+	 * Returns whether this lock is still held. This method only reads the local clocks
+	 * and does not contact the cluster. Time during which the machine was suspended is
+	 * taken into account as soon as the system clock reflects it.
+	 * <p>
+	 * This method never returns {@code true} for two holders at the same time, unless a
+	 * server's clock runs at least 1.5 times as fast as the clock of this instance, this
+	 * instance revokes the lease that is attached to the lock's {@link #key()}, or the
+	 * cluster's data is replaced.
+	 * @return {@code true} while the lock is held, and permanently {@code false} once the
+	 * lock has been closed or lost
 	 */
 	boolean isHeld();
 
 	/**
-	 * Runs a task once when this lock is lost, or now if it is lost already. No task
-	 * begins after {@link #close()}.
-	 * @param task runs on another thread and may block; what it throws is logged
+	 * Registers a callback that runs once when this lock is lost. If the lock is already
+	 * lost, the callback runs immediately. No callback starts after {@link #close()} has
+	 * been called.
+	 * @param task the callback, which runs on a separate thread and may block. Any
+	 * exception that it throws is logged.
 	 */
 	void onLost(Runnable task);
 
 	/**
-	 * The key of an entry that proves this lock: while it exists, no other caller holds
-	 * the lock. Use it as a condition, {@code Transaction.when(lock.key()).isPresent()}.
-	 * @return a key that is never used again
+	 * Returns the key of the entry that represents this lock in the key-value store. As
+	 * long as that entry exists, no other caller holds the lock. To write to the
+	 * key-value store only while you own the lock, use the key as a transaction
+	 * condition: {@code Transaction.when(lock.key()).isPresent()}.
+	 * @return a key that is unique to this acquisition and is never reused
 	 */
 	String key();
 
 	/**
-	 * Releases this lock. Close a lost lock, too: the next holder then gets it sooner.
+	 * Releases this lock. You should also close a lock that has been lost, because the
+	 * next caller can then acquire it sooner.
 	 * <p>
-	 * Waits for {@link #onLost} tasks on other threads and for the answer of the cluster,
-	 * together at most for the operation timeout. Without an answer, the release
-	 * continues in the background. On a thread that Reactor marks as non-blocking, it
-	 * does not wait. Never throws, and does nothing the second time.
+	 * This method waits for {@link #onLost} callbacks that are running on other threads,
+	 * and then for the cluster to confirm the release. The total wait is limited by the
+	 * operation timeout. If the cluster does not respond in time, the release is retried
+	 * in the background. On a thread that Reactor marks as non-blocking, this method does
+	 * not wait at all. It never throws an exception, and repeated calls have no effect.
 	 * <p>
-	 * Inside a transaction, this releases the lock before the commit. The first such call
-	 * logs a warning.
+	 * If you call this method inside a Spring transaction, the lock is released before
+	 * the transaction commits. The first such call logs a warning.
 	 */
 	@Override
 	void close();

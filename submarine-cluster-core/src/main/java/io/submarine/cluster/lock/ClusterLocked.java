@@ -7,47 +7,54 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Runs a method of a bean under a {@linkplain ClusterLock lock}: one caller at a time in
- * the whole cluster, in the order of their arrival.
- *
- * <pre class="code">
+ * Runs a bean method while holding a {@linkplain ClusterLock distributed lock}. Only one
+ * caller in the whole cluster runs the method at a time, and callers acquire the lock in
+ * the order in which they arrive. <pre class="code">
  * &#64;ClusterLocked(name = "orders", key = "#orderId")
  * &#64;Transactional
  * public void cancel(long orderId) { ... }
  * </pre>
- *
- * <b>Order.</b> From the outside: {@code @Async}, {@code @Retryable}, this lock,
- * {@code @Transactional}, {@code @Cacheable}. So the lock is released after the commit.
- * If the caller's transaction is open, the lock is released when that ends. That does not
- * hold for a reactive transaction of the caller, of which the first call warns.
  * <p>
- * <b>Reentrant.</b> While the method runs, and until the caller's transaction ends, its
- * thread may call other methods that are annotated with the same lock.
+ * <b>Advice order.</b> From outermost to innermost, the advice is applied in this order:
+ * {@code @Async}, {@code @Retryable}, this lock, {@code @Transactional},
+ * {@code @Cacheable}. The lock is therefore released after the method's transaction has
+ * committed. If the caller already has an active transaction, the lock is held until that
+ * transaction completes. A reactive transaction of the caller is an exception: the lock
+ * is released before the commit, and the first such call logs a warning.
  * <p>
- * <b>A lost lock</b> does not stop the method, but its transaction fails before the
- * commit. A reactive transaction is not checked. A process can pause after any check:
- * where a late write would do harm, fence it with {@link ClusterLock#current()}.
+ * <b>Reentrancy.</b> While the method is running, and until the caller's transaction
+ * completes, the same thread can call other methods that are annotated with the same
+ * lock.
  * <p>
- * <b>Asynchronous methods.</b> One that returns a {@code CompletionStage} waits for the
- * lock on the caller's thread, and holds it until the stage completes. Cancelling what
- * the caller gets releases nothing. One that returns a {@code Mono}, or suspends, is
- * called for each subscription, on another thread, as by {@link ClusterLocks#withLock}.
- * It is not reentrant, and once begun it runs to its end even if it is cancelled.
+ * <b>Losing the lock.</b> If the lock is lost, the method keeps running, but its
+ * transaction fails just before the commit. Reactive transactions are not checked.
+ * Because a process can pause after any check, use {@link ClusterLock#current()} to fence
+ * any write that could cause harm if it were delayed.
  * <p>
- * <b>A call fails</b> without running the method:
+ * <b>Asynchronous methods.</b> A method that returns a {@code CompletionStage} waits for
+ * the lock on the caller's thread and holds the lock until the stage completes. Canceling
+ * the returned stage does not release the lock. A method that returns a {@code Mono}, or
+ * a Kotlin suspending function, is invoked on a separate thread for each subscription, as
+ * with {@link ClusterLocks#withLock}. The lock is not reentrant for such a method. Once
+ * the method has started, it runs to completion even if the subscription is canceled.
+ * <p>
+ * <b>Failed calls.</b> In the following cases, a call throws an exception without running
+ * the method:
  * <ul>
- * <li>with {@link io.submarine.cluster.LockTimeoutException} after the
- * {@link #acquireTimeout()},</li>
- * <li>with another {@link io.submarine.cluster.NotAppliedException} as
- * {@link ClusterLocks#acquire} does, or if this thread has lost the lock that it enters
- * again,</li>
- * <li>with {@link IllegalArgumentException} if the {@link #key()} is not allowed.</li>
+ * <li>{@link io.submarine.cluster.LockTimeoutException} if the lock is not acquired
+ * within the {@link #acquireTimeout()}</li>
+ * <li>another {@link io.submarine.cluster.NotAppliedException} for the reasons that are
+ * listed for {@link ClusterLocks#acquire}, or if the thread tries to reenter a lock that
+ * it has lost</li>
+ * <li>{@link IllegalArgumentException} if the {@link #key()} expression does not evaluate
+ * to a supported value</li>
  * </ul>
- * <b>The start fails</b> for an attribute that is invalid, for a method that is private,
- * final or static, and for one that returns another reactive type, such as {@code Flux}.
- * A call on {@code this} passes no proxy and takes no lock; the start warns of those that
- * it finds. Without a cluster, as in a test slice, methods run without a lock, with one
- * warning.
+ * <b>Startup checks.</b> The application fails to start if an attribute is invalid, if
+ * the method is private, final or static, or if the method returns a reactive type other
+ * than {@code Mono}, such as {@code Flux}. A call on {@code this} bypasses the proxy and
+ * does not acquire the lock. At startup, the library logs a warning for each such call
+ * that it detects. If the application context has no cluster, as in a test slice,
+ * annotated methods run without a lock and a single warning is logged.
  */
 @Target(ElementType.METHOD)
 @Retention(RetentionPolicy.RUNTIME)
@@ -56,22 +63,24 @@ public @interface ClusterLocked {
 
 	/**
 	 * The name of the lock.
-	 * @return any text that is not empty; may have placeholders
+	 * @return a non-empty name, which may contain property placeholders
 	 */
 	String name();
 
 	/**
-	 * An expression (SpEL) on the arguments, as in {@code @Cacheable}. The lock is then
-	 * {@code <name>/<key>}. Its value must be text, a number, a {@code UUID} or an enum,
-	 * and not null: the text of other objects may differ between instances.
-	 * @return the expression; empty for one lock for all calls
+	 * A SpEL expression that derives a key from the method arguments, as in
+	 * {@code @Cacheable}. Each key has a separate lock, named {@code <name>/<key>}. The
+	 * expression must evaluate to a non-null string, number, {@code UUID} or enum
+	 * constant. Other types are rejected because their string representation can differ
+	 * between instances.
+	 * @return the expression, or an empty string to use the same lock for all calls
 	 */
 	String key() default "";
 
 	/**
-	 * How long a call waits for other holders.
-	 * @return a duration such as {@code 500ms} or {@code 2m}; {@code 0} does not wait;
-	 * may have placeholders
+	 * The maximum time that a call waits while other callers hold the lock.
+	 * @return a duration such as {@code 500ms} or {@code 2m}, or {@code 0} to fail
+	 * without waiting. The value may contain property placeholders.
 	 */
 	String acquireTimeout() default "10s";
 

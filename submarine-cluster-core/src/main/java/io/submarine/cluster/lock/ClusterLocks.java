@@ -9,99 +9,115 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Locks and leader elections that all processes of a cluster share.
- *
- * <pre class="code">
+ * Provides distributed locks and leader elections that are shared by all instances of a
+ * cluster. <pre class="code">
  * try (ClusterLock lock = locks.acquire("invoices")) {
  *     sendUnsentInvoices();
  * }
  * </pre>
- *
- * Processes get a lock in the order in which they asked for it, and so do the threads of
- * one process. A process with several waiting threads queues again for each of them.
  * <p>
- * <b>These locks are not reentrant.</b> A lock belongs to its {@link ClusterLock}, not to
- * a thread: a thread that asks for a lock that it holds waits for itself. The first such
- * call logs a warning. {@link ClusterLocked} is reentrant, and knows of transactions.
+ * Instances acquire a lock in the order in which they requested it, and so do the threads
+ * within one instance. An instance has only one position in each lock's queue, so an
+ * instance with several waiting threads rejoins the end of the queue for each thread.
  * <p>
- * A name is any text that is not empty. The locks {@code orders} and {@code orders/7} are
- * independent. A name that is no valid key, has more than 400 bytes of UTF-8 or has a
- * segment that begins with {@code !} is stored and shown as {@code !}, its beginning and
- * its SHA-256.
+ * <b>These locks are not reentrant.</b> A lock is owned by its {@link ClusterLock} object
+ * and not by a thread, so a thread that requests a lock that it already holds ends up
+ * waiting for itself. The first such call logs a warning. If you need a lock that is
+ * reentrant and aware of Spring transactions, use {@link ClusterLocked}.
  * <p>
- * Thread-safe. Tests can mock this interface.
+ * A lock name can be any non-empty string. Names are not hierarchical, so the locks
+ * {@code orders} and {@code orders/7} are independent. If a name is not a valid key, is
+ * longer than 400 bytes in UTF-8, or contains a segment that starts with {@code !}, it is
+ * stored and displayed in an encoded form. That form consists of {@code !}, the first
+ * characters of the name, and the name's SHA-256 hash.
+ * <p>
+ * Implementations are thread-safe. You can mock this interface in tests.
  */
 public interface ClusterLocks {
 
 	/**
-	 * Acquires a lock, and waits as long as others hold it. Once the call waits for
-	 * another holder, it also outlasts a loss of the quorum, and delays a graceful
-	 * shutdown that waits for this thread.
+	 * Acquires a lock, waiting for as long as other callers hold it. Once the call is
+	 * waiting for another holder, it keeps waiting even if the cluster loses its quorum.
+	 * A waiting call also delays a graceful shutdown if the shutdown waits for the
+	 * calling thread.
 	 * @param name the name of the lock
-	 * @return the lock, for the caller to close
-	 * @throws io.submarine.cluster.NotAppliedException if the name is empty, the store is
-	 * full, the cluster does not answer within the operation timeout, the application
-	 * begins to destroy its beans, or this thread is interrupted; its interrupt flag then
-	 * stays set. The lock was not acquired, and nothing needs to be released
-	 * @throws IllegalStateException on a thread that Reactor marks as non-blocking, such
-	 * as an event loop: use {@link #withLock}
+	 * @return the lock, which the caller must close
+	 * @throws io.submarine.cluster.NotAppliedException if the name is empty, the
+	 * key-value store is full, the cluster does not respond within the operation timeout,
+	 * the application starts destroying its beans, or the thread is interrupted (its
+	 * interrupt flag remains set). In all these cases the lock was not acquired and does
+	 * not need to be released.
+	 * @throws IllegalStateException if called on a thread that Reactor marks as
+	 * non-blocking, such as an event loop. Use {@link #withLock} on such threads.
 	 */
 	ClusterLock acquire(String name);
 
 	/**
-	 * Acquires a lock if it is free, or becomes free in time. However short the wait, the
-	 * cluster has the operation timeout to say whether the lock is free.
+	 * Acquires a lock if it is free or becomes free within the given time. Even if the
+	 * wait time is shorter than the operation timeout, the call can wait up to the
+	 * operation timeout for the cluster to report whether the lock is free.
 	 * @param name the name of the lock
-	 * @param wait how long to wait for other holders; zero or less to not wait
-	 * @return the lock, for the caller to close; null if others held it or were ahead in
-	 * the queue. {@code try} with resources accepts null
-	 * @throws io.submarine.cluster.NotAppliedException as for {@link #acquire}
-	 * @throws IllegalStateException as for {@link #acquire}
+	 * @param wait the maximum time to wait for other holders, or zero or a negative
+	 * duration to not wait
+	 * @return the lock, which the caller must close, or {@code null} if other callers
+	 * held the lock or were ahead in the queue. A try-with-resources statement accepts
+	 * {@code null}.
+	 * @throws io.submarine.cluster.NotAppliedException in the same cases as
+	 * {@link #acquire}
+	 * @throws IllegalStateException in the same cases as {@link #acquire}
 	 */
 	@Nullable ClusterLock tryAcquire(String name, Duration wait);
 
 	/**
-	 * Runs asynchronous work under a lock. Never blocks, and reports each failure through
-	 * the future. The lock is released when the stage of the work completes, or the work
-	 * throws.
+	 * Runs asynchronous work while holding a lock. This method never blocks, and it
+	 * reports all failures through the returned future. The lock is released when the
+	 * stage returned by {@code work} completes, or when {@code work} throws an exception.
 	 * <p>
-	 * Cancelling the future ends only the wait for the lock. Work that has begun keeps
-	 * the lock until its stage completes; its failure is then logged.
+	 * Canceling the returned future only stops the wait for the lock. If the work has
+	 * already started, it keeps the lock until its stage completes, and any failure of
+	 * the work is logged.
 	 * @param name the name of the lock
-	 * @param wait how long to wait for other holders, as for {@link #tryAcquire}
-	 * @param work is called at most once, on a thread of the library, and may block
-	 * @param <T> the result of the work
-	 * @return the outcome of the work, after the release, on a thread of the library. If
-	 * the work was not called, it fails with
-	 * {@link io.submarine.cluster.LockTimeoutException} after that time, or with another
-	 * {@link io.submarine.cluster.NotAppliedException} as {@link #acquire} does
+	 * @param wait the maximum time to wait for other holders, as for {@link #tryAcquire}
+	 * @param work the function to run while the lock is held. It is called at most once,
+	 * on a library thread, and may block.
+	 * @param <T> the result type of the work
+	 * @return a future that completes with the outcome of the work, on a library thread,
+	 * after the lock has been released. If the lock is not acquired, the work is not
+	 * called. The future then fails with
+	 * {@link io.submarine.cluster.LockTimeoutException} if the wait time has elapsed, or
+	 * with another {@link io.submarine.cluster.NotAppliedException} in the same cases as
+	 * {@link #acquire}.
 	 */
 	<T extends @Nullable Object> CompletableFuture<T> withLock(String name, Duration wait,
 			Function<ClusterLock, ? extends CompletionStage<T>> work);
 
 	/**
-	 * Asks who holds a lock or leads an election. This is one linearizable read: it
-	 * neither queues for the lock nor makes this process a candidate. The answer may be
-	 * outdated when it arrives, and names a process that has crashed until its lease
-	 * ends.
+	 * Returns which instance holds a lock or is the leader of an election. This method
+	 * performs a single linearizable read. It does not queue for the lock or make this
+	 * instance a candidate. The result can already be outdated when you receive it, and a
+	 * crashed instance is reported as the holder until its lease expires.
 	 * @param name the name of the lock or election
-	 * @return the id of that process as a member; empty if the lock is free
-	 * @throws io.submarine.cluster.ReadFailedException if the cluster does not answer
+	 * @return the member ID of the holder, or empty if the lock is free
+	 * @throws io.submarine.cluster.ReadFailedException if the cluster does not respond
 	 * within the operation timeout
 	 * @throws io.submarine.cluster.NotAppliedException if the name is empty
-	 * @throws IllegalStateException as for {@link #acquire}
+	 * @throws IllegalStateException in the same cases as {@link #acquire}
 	 */
 	Optional<String> holder(String name);
 
 	/**
-	 * Makes this process a candidate in an election, from the time when the application
-	 * has started until it stops. Returns at once. The leader is the candidate that holds
-	 * the lock of the same name, so do not use that name for another lock. To ask who
-	 * leads without becoming a candidate, use {@link #holder}.
+	 * Makes this instance a candidate in a leader election. The instance is a candidate
+	 * from the time the application has started until it shuts down. This method returns
+	 * immediately.
+	 * <p>
+	 * The election leader is the candidate that holds the lock with the election's name,
+	 * so do not use the same name for another lock. To find the election leader without
+	 * becoming a candidate, use {@link #holder}.
 	 * @param name the name of the election
-	 * @return the same object for the same name
-	 * @throws io.submarine.cluster.NotAppliedException if the name is empty, or begins
-	 * with {@code scheduled-tasks/}: only processes that have those jobs may lead there
+	 * @return the election. Calls with the same name return the same object.
+	 * @throws io.submarine.cluster.NotAppliedException if the name is empty or starts
+	 * with {@code scheduled-tasks/}. That prefix is reserved for the elections of
+	 * scheduled jobs, which only instances that can run those jobs may win.
 	 * @see LeadershipEvent
 	 */
 	LeaderElection election(String name);

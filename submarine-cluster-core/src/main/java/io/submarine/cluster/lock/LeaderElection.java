@@ -3,41 +3,50 @@ package io.submarine.cluster.lock;
 import java.util.Optional;
 
 /**
- * An election among the processes that have called {@link ClusterLocks#election}. The
- * candidate that has waited longest leads, until it stops, is drained or
- * {@linkplain ClusterLock loses its lock}. After a loss it is a candidate again. This is
- * independent of which server is the Raft leader.
+ * A leader election among the instances that have called {@link ClusterLocks#election}
+ * with the same name. The candidate that has waited longest becomes the election leader.
+ * It remains the leader until it shuts down, is drained, or {@linkplain ClusterLock loses
+ * its lock}. An instance that loses the lock automatically becomes a candidate again. The
+ * election leader is independent of the Raft leader.
  * <p>
- * Thread-safe. No method blocks, throws or sends a message.
+ * Implementations are thread-safe. No method blocks, throws an exception, or contacts the
+ * cluster.
  *
  * @see LeadershipEvent
  */
 public interface LeaderElection {
 
 	/**
-	 * Whether this process leads, with the guarantee of {@link ClusterLock#isHeld()}.
-	 * @return false also as soon as the application begins to stop
+	 * Returns whether this instance is the election leader, with the same guarantee as
+	 * {@link ClusterLock#isHeld()}.
+	 * @return {@code true} if this instance is the election leader. The result becomes
+	 * {@code false} as soon as the application starts shutting down.
 	 */
 	boolean isLeader();
 
 	/**
-	 * The {@linkplain ClusterLock#token() fencing token} of this leadership. Read it once
-	 * before a piece of work: each leadership has its own.
-	 * @return the token; 0 if this process does not lead
+	 * Returns the {@linkplain ClusterLock#token() fencing token} of this instance's
+	 * current leadership. The token changes each time the instance is elected, so read it
+	 * once before you start a unit of work and use that value throughout.
+	 * @return the token, or 0 if this instance is not the election leader
 	 */
 	long token();
 
 	/**
-	 * The {@linkplain ClusterLock#key() key that proves} this leadership, as a condition
-	 * of a transaction. Read it once before a piece of work: each leadership has its own.
-	 * @return the key; empty if this process does not lead
+	 * Returns the {@linkplain ClusterLock#key() key of the entry} that represents this
+	 * instance's current leadership. You can use the key as a condition in a key-value
+	 * store transaction. The key changes each time the instance is elected, so read it
+	 * once before you start a unit of work and use that value throughout.
+	 * @return the key, or empty if this instance is not the election leader
 	 */
 	Optional<String> key();
 
 	/**
-	 * The last leader that this process knows of, for example to forward requests to it.
-	 * @return its id as a member, which is that of this process only while it leads;
-	 * empty if no leader is known, or this process is not a candidate at present
+	 * Returns the most recent election leader that this instance knows of. For example,
+	 * you can use the result to forward requests to the leader.
+	 * @return the member ID of the election leader, or empty if no leader is known or
+	 * this instance is not currently a candidate. The ID of this instance is returned
+	 * only while this instance is the leader.
 	 */
 	Optional<String> leader();
 

@@ -17,7 +17,9 @@ import io.submarine.cluster.metadata.Transaction.KeyCondition;
 import org.springframework.core.ParameterizedTypeReference;
 
 /**
- * Reads the result of a transaction: the keys are in the command, the rest in the reply.
+ * A {@link TransactionResult} that combines the command that was sent with the server's
+ * reply. Both are needed because the keys and the written values are only in the command,
+ * whereas the outcome of each step is only in the reply.
  */
 final class AppliedTransaction implements TransactionResult {
 
@@ -52,7 +54,10 @@ final class AppliedTransaction implements TransactionResult {
 				return entry(step, type);
 			}
 		}
-		throw new IllegalArgumentException("no step of the transaction that was applied is about '%s'".formatted(key));
+		throw new IllegalArgumentException(
+				("The transaction result has no entry for key '%s' because none of the executed steps "
+						+ "refers to that key")
+					.formatted(key));
 	}
 
 	@Override
@@ -65,7 +70,10 @@ final class AppliedTransaction implements TransactionResult {
 		return found.hasEntry() ? Optional.of(this.codec.entry(found.getEntry(), type)) : Optional.empty();
 	}
 
-	/** The entry that a step has stored, for a caller that knows the value. */
+	/**
+	 * Returns the entry that the given put step stored. The caller supplies the value
+	 * that it wrote, so the value does not have to be deserialized.
+	 */
 	<T> MetadataEntry<T> stored(int step, T value) {
 		return MetadataCalls.stored(this.operations.get(step).getPut().getKey(), value, result(step).getPut());
 	}
@@ -85,7 +93,12 @@ final class AppliedTransaction implements TransactionResult {
 		return result(step).getDelete().getDeleted();
 	}
 
-	/** Expects the entries of the first conditions as results. */
+	/**
+	 * Creates the exception for a transaction whose conditions were not met, and
+	 * identifies the first unmet condition if possible. This requires the failure branch
+	 * of the command to consist of reads of the keys of the first conditions, in order,
+	 * as added by {@link MetadataCalls}.
+	 */
 	ConditionFailedException failure(String what, List<KeyCondition> conditions) {
 		int reported = this.operations.size();
 		for (int i = 0; i < reported; i++) {
@@ -93,14 +106,14 @@ final class AppliedTransaction implements TransactionResult {
 			Entry found = result(i).getGet().getEntry();
 			if (!condition.expected().holds(found)) {
 				return new ConditionFailedException(
-						"%s not applied: '%s' has %s, expected %s".formatted(what, condition.key(),
-								condition.expected().of(found), condition.expected()),
+						"%s was not applied because the condition on key '%s' was not met (expected %s, but found %s)"
+							.formatted(what, condition.key(), condition.expected(), condition.expected().of(found)),
 						condition.key(), found.getVersion(), (found.getVersion() != 0) ? (type) -> this.codec
 							.read(condition.key(), found.getValue(), ParameterizedTypeReference.forType(type)) : null);
 			}
 		}
 		return new ConditionFailedException(
-				"%s not applied: one of its %s conditions does not hold".formatted(what, conditions.size()),
+				"%s was not applied because one of its %s conditions was not met".formatted(what, conditions.size()),
 				conditions.get(reported).key(), -1, null);
 	}
 

@@ -9,44 +9,51 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.core.ParameterizedTypeReference;
 
 /**
- * The calls of {@link ClusterMetadataOperations} without blocking. Thread-safe.
+ * Non-blocking variants of the {@link ClusterMetadataOperations}, obtained from
+ * {@link ClusterMetadataOperations#async()}. Implementations are thread-safe.
  * <p>
- * A future completes within the operation timeout. If it fails, it has the exception of
- * the blocking method, without a wrapper. Dependent stages may block and call the
- * cluster. To cancel a future does not cancel the request.
+ * Each returned future completes within the operation timeout. If an operation fails, its
+ * future completes exceptionally with the exception that the blocking method would throw,
+ * without wrapping it in another exception. Dependent stages are allowed to block and to
+ * call the cluster. Canceling a future does not cancel the underlying request.
  */
 public interface AsyncClusterMetadataOperations {
 
 	/**
-	 * As {@link ClusterMetadataOperations#get}.
-	 * @param key the key
-	 * @param type the type of the value
-	 * @param options the required consistency
-	 * @param <T> the type of the value
-	 * @return the value; empty if there is no such key
+	 * Reads the value stored under the given key. This is the asynchronous variant of
+	 * {@link ClusterMetadataOperations#get}.
+	 * @param key the key of the entry
+	 * @param type the type to deserialize the value to
+	 * @param options options that control the consistency of the read
+	 * @param <T> the value type
+	 * @return a future that completes with the value, or with an empty {@code Optional}
+	 * if the key does not exist
 	 */
 	default <T> CompletableFuture<Optional<T>> get(String key, Class<T> type, ReadOptions... options) {
 		return get(key, ParameterizedTypeReference.<T>forType(type), options);
 	}
 
 	/**
-	 * As {@link #get(String, Class, ReadOptions...)}, for a generic type such as
-	 * {@code List<Note>}.
-	 * @param key the key
-	 * @param type the type of the value
-	 * @param options the required consistency
-	 * @param <T> the type of the value
-	 * @return the value; empty if there is no such key
+	 * Variant of {@link #get(String, Class, ReadOptions...)} that accepts a generic type,
+	 * such as {@code List<Note>}.
+	 * @param key the key of the entry
+	 * @param type the type to deserialize the value to
+	 * @param options options that control the consistency of the read
+	 * @param <T> the value type
+	 * @return a future that completes with the value, or with an empty {@code Optional}
+	 * if the key does not exist
 	 */
 	<T> CompletableFuture<Optional<T>> get(String key, ParameterizedTypeReference<T> type, ReadOptions... options);
 
 	/**
-	 * As {@link ClusterMetadataOperations#getEntry}.
-	 * @param key the key
-	 * @param type the type of the value
-	 * @param options the required consistency
-	 * @param <T> the type of the value
-	 * @return the entry; empty if there is no such key
+	 * Reads the entry stored under the given key. This is the asynchronous variant of
+	 * {@link ClusterMetadataOperations#getEntry}.
+	 * @param key the key of the entry
+	 * @param type the type to deserialize the value to
+	 * @param options options that control the consistency of the read
+	 * @param <T> the value type
+	 * @return a future that completes with the entry, or with an empty {@code Optional}
+	 * if the key does not exist
 	 */
 	default <T> CompletableFuture<Optional<MetadataEntry<T>>> getEntry(String key, Class<T> type,
 			ReadOptions... options) {
@@ -54,68 +61,81 @@ public interface AsyncClusterMetadataOperations {
 	}
 
 	/**
-	 * As {@link #getEntry(String, Class, ReadOptions...)}, for a generic type such as
-	 * {@code List<Note>}.
-	 * @param key the key
-	 * @param type the type of the value
-	 * @param options the required consistency
-	 * @param <T> the type of the value
-	 * @return the entry; empty if there is no such key
+	 * Variant of {@link #getEntry(String, Class, ReadOptions...)} that accepts a generic
+	 * type, such as {@code List<Note>}.
+	 * @param key the key of the entry
+	 * @param type the type to deserialize the value to
+	 * @param options options that control the consistency of the read
+	 * @param <T> the value type
+	 * @return a future that completes with the entry, or with an empty {@code Optional}
+	 * if the key does not exist
 	 */
 	<T> CompletableFuture<Optional<MetadataEntry<T>>> getEntry(String key, ParameterizedTypeReference<T> type,
 			ReadOptions... options);
 
 	/**
-	 * As {@link ClusterMetadataOperations#list}.
-	 * @param keyOrPrefix one key, or a prefix that ends with a slash
-	 * @param type the type of the values
-	 * @param options the required consistency, or a page
-	 * @param <T> the type of the values
-	 * @return the entries in the order of their keys
+	 * Reads the entries whose keys start with the given prefix. This is the asynchronous
+	 * variant of {@link ClusterMetadataOperations#list}.
+	 * @param keyOrPrefix a single key, or a prefix that ends with a slash
+	 * @param type the type to deserialize the values to
+	 * @param options options that control the consistency of the read or request a single
+	 * page
+	 * @param <T> the value type
+	 * @return a future that completes with the matching entries, sorted by key
 	 */
 	default <T> CompletableFuture<MetadataList<T>> list(String keyOrPrefix, Class<T> type, ReadOptions... options) {
 		return list(keyOrPrefix, ParameterizedTypeReference.<T>forType(type), options);
 	}
 
 	/**
-	 * As {@link #list(String, Class, ReadOptions...)}, for a generic type such as
-	 * {@code List<Note>}.
-	 * @param keyOrPrefix one key, or a prefix that ends with a slash
-	 * @param type the type of the values
-	 * @param options the required consistency, or a page
-	 * @param <T> the type of the values
-	 * @return the entries in the order of their keys
+	 * Variant of {@link #list(String, Class, ReadOptions...)} that accepts a generic
+	 * type, such as {@code List<Note>}.
+	 * @param keyOrPrefix a single key, or a prefix that ends with a slash
+	 * @param type the type to deserialize the values to
+	 * @param options options that control the consistency of the read or request a single
+	 * page
+	 * @param <T> the value type
+	 * @return a future that completes with the matching entries, sorted by key
 	 */
 	<T> CompletableFuture<MetadataList<T>> list(String keyOrPrefix, ParameterizedTypeReference<T> type,
 			ReadOptions... options);
 
 	/**
-	 * As {@link ClusterMetadataOperations#put}.
-	 * @param key the key
-	 * @param value the value
-	 * @param options the condition, and how long the entry lives
-	 * @param <T> the type of the value
-	 * @return the entry as committed
+	 * Stores a value under the given key. This is the asynchronous variant of
+	 * {@link ClusterMetadataOperations#put}.
+	 * @param key the key of the entry
+	 * @param value the value to store
+	 * @param options an optional condition, and an optional time to live or lease for the
+	 * entry
+	 * @param <T> the value type
+	 * @return a future that completes with the committed entry
 	 */
 	<T> CompletableFuture<MetadataEntry<T>> put(String key, T value, WriteOptions... options);
 
 	/**
-	 * As {@link ClusterMetadataOperations#putIfAbsent}.
-	 * @param key the key
-	 * @param value the value
-	 * @param options how long the entry lives
-	 * @return false if the key has an entry already
+	 * Stores a value only if the key does not exist yet. This is the asynchronous variant
+	 * of {@link ClusterMetadataOperations#putIfAbsent}.
+	 * @param key the key of the entry
+	 * @param value the value to store
+	 * @param options an optional time to live or lease for the entry; conditions are not
+	 * allowed
+	 * @return a future that completes with {@code true} if the entry was created, or with
+	 * {@code false} if the key already exists
 	 */
 	CompletableFuture<Boolean> putIfAbsent(String key, Object value, WriteOptions... options);
 
 	/**
-	 * As {@link ClusterMetadataOperations#update}.
-	 * @param key the key
-	 * @param type the type of the value
-	 * @param change returns the new value for the present one, which may be null
-	 * @param options how long the entry lives
-	 * @param <T> the type of the value
-	 * @return the entry as committed
+	 * Atomically replaces the value of an entry with a value computed from the current
+	 * one. This is the asynchronous variant of {@link ClusterMetadataOperations#update}.
+	 * @param key the key of the entry
+	 * @param type the type to deserialize the current value to
+	 * @param change a function that receives the current value, or {@code null} if the
+	 * entry does not exist, and returns the new value. The function may be called several
+	 * times and must not return {@code null}
+	 * @param options an optional time to live or lease; by default, the entry keeps its
+	 * expiration time and lease. Conditions are not allowed
+	 * @param <T> the value type
+	 * @return a future that completes with the committed entry
 	 */
 	default <T> CompletableFuture<MetadataEntry<T>> update(String key, Class<T> type, Function<@Nullable T, T> change,
 			WriteOptions... options) {
@@ -123,42 +143,52 @@ public interface AsyncClusterMetadataOperations {
 	}
 
 	/**
-	 * As {@link #update(String, Class, Function, WriteOptions...)}, for a generic type
-	 * such as {@code List<Note>}.
-	 * @param key the key
-	 * @param type the type of the value
-	 * @param change returns the new value for the present one, which may be null
-	 * @param options how long the entry lives
-	 * @param <T> the type of the value
-	 * @return the entry as committed
+	 * Variant of {@link #update(String, Class, Function, WriteOptions...)} that accepts a
+	 * generic type, such as {@code List<Note>}.
+	 * @param key the key of the entry
+	 * @param type the type to deserialize the current value to
+	 * @param change a function that receives the current value, or {@code null} if the
+	 * entry does not exist, and returns the new value. The function may be called several
+	 * times and must not return {@code null}
+	 * @param options an optional time to live or lease; by default, the entry keeps its
+	 * expiration time and lease. Conditions are not allowed
+	 * @param <T> the value type
+	 * @return a future that completes with the committed entry
 	 */
 	<T> CompletableFuture<MetadataEntry<T>> update(String key, ParameterizedTypeReference<T> type,
 			Function<@Nullable T, T> change, WriteOptions... options);
 
 	/**
-	 * As {@link ClusterMetadataOperations#delete}.
-	 * @param key the key
-	 * @param options the condition
-	 * @return false if there was no such entry
+	 * Deletes the entry with the given key. This is the asynchronous variant of
+	 * {@link ClusterMetadataOperations#delete}.
+	 * @param key the key of the entry
+	 * @param options an optional condition; a time to live or lease is not allowed
+	 * @return a future that completes with {@code true} if the entry was deleted, or with
+	 * {@code false} if the key did not exist
 	 */
 	CompletableFuture<Boolean> delete(String key, WriteOptions... options);
 
 	/**
-	 * As {@link ClusterMetadataOperations#commit}.
-	 * @param transaction the conditions and steps
-	 * @return the result of the steps
+	 * Commits a transaction. This is the asynchronous variant of
+	 * {@link ClusterMetadataOperations#commit}.
+	 * @param transaction the transaction to commit
+	 * @return a future that completes with the results of the executed steps
 	 */
 	CompletableFuture<TransactionResult> commit(Transaction transaction);
 
 	/**
-	 * As {@link ClusterMetadataOperations#watch}, but the listener is never called on the
-	 * calling thread.
-	 * @param keyOrPrefix the entries to watch
-	 * @param type the type of the values
-	 * @param listener receives the entries and changes
-	 * @param options where to begin, and the executor of the listener
-	 * @param <T> the type of the values
-	 * @return completes when the present entries are handled
+	 * Watches a key or a prefix for changes. This is the asynchronous variant of
+	 * {@link ClusterMetadataOperations#watch}. Unlike the blocking variant, it never
+	 * calls the listener on the calling thread.
+	 * @param keyOrPrefix the key or prefix to watch
+	 * @param type the type to deserialize the values to
+	 * @param listener the listener that receives the existing entries and subsequent
+	 * changes
+	 * @param options options that control where the watch starts and which executor calls
+	 * the listener
+	 * @param <T> the value type
+	 * @return a future that completes with the watch when the blocking variant would
+	 * return, which is normally after the listener has processed the existing entries
 	 */
 	default <T> CompletableFuture<Watch> watch(String keyOrPrefix, Class<T> type,
 			WatchListener<MetadataChange<T>> listener, WatchOptions... options) {
@@ -166,14 +196,17 @@ public interface AsyncClusterMetadataOperations {
 	}
 
 	/**
-	 * As {@link #watch(String, Class, WatchListener, WatchOptions...)}, for a generic
-	 * type such as {@code List<Note>}.
-	 * @param keyOrPrefix the entries to watch
-	 * @param type the type of the values
-	 * @param listener receives the entries and changes
-	 * @param options where to begin, and the executor of the listener
-	 * @param <T> the type of the values
-	 * @return completes when the present entries are handled
+	 * Variant of {@link #watch(String, Class, WatchListener, WatchOptions...)} that
+	 * accepts a generic type, such as {@code List<Note>}.
+	 * @param keyOrPrefix the key or prefix to watch
+	 * @param type the type to deserialize the values to
+	 * @param listener the listener that receives the existing entries and subsequent
+	 * changes
+	 * @param options options that control where the watch starts and which executor calls
+	 * the listener
+	 * @param <T> the value type
+	 * @return a future that completes with the watch when the blocking variant would
+	 * return, which is normally after the listener has processed the existing entries
 	 */
 	<T> CompletableFuture<Watch> watch(String keyOrPrefix, ParameterizedTypeReference<T> type,
 			WatchListener<MetadataChange<T>> listener, WatchOptions... options);

@@ -11,7 +11,10 @@ import org.jspecify.annotations.Nullable;
 
 import org.springframework.core.ParameterizedTypeReference;
 
-/** The asynchronous calls of the {@link ClusterMetadataTemplate}. */
+/**
+ * The {@link AsyncClusterMetadataOperations} implementation returned by
+ * {@link ClusterMetadataTemplate#async()}.
+ */
 final class AsyncTemplate implements AsyncClusterMetadataOperations {
 
 	private final MetadataCalls metadataCalls;
@@ -100,7 +103,8 @@ final class AsyncTemplate implements AsyncClusterMetadataOperations {
 				Watch watch = MetadataWatch.open(this.metadataCalls, keyOrPrefix, type, listener,
 						WatchOptions.of(options));
 				if (!opened.complete(watch)) {
-					// The caller has stopped waiting, and nobody else could close it.
+					// The caller canceled the future or let it time out, so it will
+					// never receive the watch. Close the watch here to avoid a leak.
 					watch.close();
 				}
 			}

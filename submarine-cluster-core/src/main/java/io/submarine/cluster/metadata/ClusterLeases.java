@@ -3,44 +3,52 @@ package io.submarine.cluster.metadata;
 import java.time.Duration;
 
 /**
- * Grants leases. When a lease ends, because it is revoked or not renewed in time, all
- * entries that are bound to it are deleted. Elections do not end leases: a new leader
- * gives each lease its full time again. The methods block and throw exceptions like the
- * writes of {@link ClusterMetadataOperations}. Thread-safe.
+ * Operations for granting, renewing and revoking leases. When a lease is revoked, or
+ * expires because it was not renewed in time, the cluster deletes all entries that are
+ * attached to it. A Raft leader election does not cause leases to expire, because the new
+ * leader resets every lease to its full time to live.
+ * <p>
+ * The methods block and throw the same exceptions as the writes of
+ * {@link ClusterMetadataOperations}. Implementations are thread-safe.
  */
 public interface ClusterLeases {
 
 	/**
-	 * Grants a lease that this process renews until it is closed.
-	 * @param ttl how long the lease outlives a crash of this process, from 300 ms to 365
-	 * days
-	 * @return the lease, for the caller to close
+	 * Grants a lease that this instance renews automatically until the lease is closed.
+	 * @param ttl the time to live, from 300 ms to 365 days. It determines how long the
+	 * lease can remain valid after this instance crashes
+	 * @return the lease, which the caller is responsible for closing
+	 * @throws IllegalArgumentException if the time to live is less than 300 ms
 	 */
 	ClusterLease hold(Duration ttl);
 
 	/**
-	 * Grants a lease that the caller must renew, for example a gateway that acts for
-	 * other processes.
-	 * @param ttl how long the lease lives after each renewal, from 1 ms to 365 days
-	 * @return the id of the lease
+	 * Grants a lease that the caller must renew by calling {@link #keepAlive}. This is
+	 * useful, for example, in a gateway that manages leases on behalf of other
+	 * applications.
+	 * @param ttl how long the lease remains valid after it is granted or renewed, from 1
+	 * ms to 365 days
+	 * @return the lease ID
 	 */
 	long grant(Duration ttl);
 
 	/**
-	 * Renews a lease for its full time to live. This does not write to disk.
-	 * @param leaseId the id of the lease
-	 * @return the time to live, which began during this call
-	 * @throws io.submarine.cluster.NotAppliedException with {@code LEASE_NOT_FOUND} if
-	 * the lease has ended
+	 * Renews a lease for its full time to live. Renewals are handled in memory and do not
+	 * cause a disk write.
+	 * @param leaseId the ID of the lease to renew
+	 * @return the time to live, measured from a point in time during this call
+	 * @throws io.submarine.cluster.NotAppliedException with the reason
+	 * {@code LEASE_NOT_FOUND} if the lease has expired or been revoked
 	 */
 	Duration keepAlive(long leaseId);
 
 	/**
-	 * Ends a lease and deletes the entries that are bound to it.
-	 * @param leaseId the id of the lease
-	 * @throws io.submarine.cluster.NotAppliedException with {@code LEASE_NOT_FOUND} if
-	 * the lease had already ended, with {@code INVALID_REQUEST} if it holds the session
-	 * or the locks of another process
+	 * Revokes a lease and deletes the entries that are attached to it.
+	 * @param leaseId the ID of the lease to revoke
+	 * @throws io.submarine.cluster.NotAppliedException with the reason
+	 * {@code LEASE_NOT_FOUND} if the lease has already expired or been revoked, or with
+	 * the reason {@code INVALID_REQUEST} if another instance uses the lease for its
+	 * session or its locks
 	 */
 	void revoke(long leaseId);
 

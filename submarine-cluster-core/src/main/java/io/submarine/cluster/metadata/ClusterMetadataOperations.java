@@ -11,145 +11,212 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.core.ParameterizedTypeReference;
 
 /**
- * Stores small values under keys, on every server of the cluster. Data survives as long
- * as the disks of a majority of the servers do. Thread-safe.
+ * Operations on the cluster's key-value store, which is intended for small values. Every
+ * server stores a copy of all entries, and the data is safe as long as the disks of a
+ * majority of the servers are intact. Implemented by {@link ClusterMetadataTemplate}.
+ * Implementations are thread-safe.
+ * <h2>Keys and values</h2>
  * <p>
- * <b>Keys</b> are segments joined by {@code /}, 1 to 512 bytes of UTF-8. Keys that begin
- * with {@code _cluster/} can be read and watched, but not written. <b>Values</b> are
- * stored as JSON by the {@link MetadataSerializer}, with at most 64 KiB each unless
- * configured. A {@code byte[]} is stored unchanged. A value that would not be read back
- * as it is, is refused: see {@link JsonMetadataSerializer}. Each method that takes a
- * class also takes a {@link ParameterizedTypeReference}, for types such as
- * {@code List<Note>}.
+ * A key consists of segments separated by {@code /} and must be 1 to 512 bytes long in
+ * UTF-8. Keys that start with {@code _cluster/} are reserved for the library. You can
+ * read and watch reserved keys, but you cannot write them.
  * <p>
- * <b>Reads</b> are linearizable unless an option says otherwise: a read sees every change
- * that was acknowledged anywhere before the read began. A key that does not exist gives
- * an empty result. A {@link io.submarine.cluster.ReadFailedException} means that no
- * answer came in time, or that the value is not of the requested type.
+ * Values are serialized by the {@link MetadataSerializer}, which uses JSON by default. A
+ * {@code byte[]} is stored unchanged. The size of a value is limited by
+ * {@code submarine.cluster.metadata.max-value-size} (64 KiB by default). The default
+ * {@link JsonMetadataSerializer} rejects a value that would change when it is serialized
+ * and deserialized again. To read generic types such as {@code List<Note>}, use the
+ * overloads that accept a {@link ParameterizedTypeReference} instead of a class.
+ * <h2>Reads</h2>
  * <p>
- * <b>Writes</b> return when a majority of the servers has the change on disk. The writes
- * of one thread are applied in order. A write is retried internally, but applied at most
- * once. A write that fails throws
+ * Reads are linearizable unless you relax this with {@link ReadOptions}. A linearizable
+ * read sees every write that was acknowledged to any instance before the read started. If
+ * a key does not exist, the result is empty. If no response arrives in time, or if the
+ * value cannot be deserialized to the requested type, the read throws a
+ * {@link io.submarine.cluster.ReadFailedException}.
+ * <h2>Writes</h2>
+ * <p>
+ * A write returns once a majority of the servers has stored the change on disk. Writes
+ * made by the same thread are applied in order. The library retries writes internally,
+ * but applies each write at most once. If a write fails, the type of the exception tells
+ * you whether the change was applied:
  * <ul>
- * <li>{@link io.submarine.cluster.ConditionFailedException}: not applied, because a
- * condition did not hold</li>
- * <li>{@link io.submarine.cluster.NotAppliedException}: not applied, for the reason that
- * it contains</li>
- * <li>{@link io.submarine.cluster.OutcomeUnknownException}: no answer came in time. The
- * write is applied once, now or later, or not at all; {@link #retry} finds out</li>
+ * <li>{@link io.submarine.cluster.ConditionFailedException}: the change was not applied
+ * because a condition was not met.</li>
+ * <li>{@link io.submarine.cluster.NotAppliedException}: the change was not applied, and
+ * the exception provides the reason.</li>
+ * <li>{@link io.submarine.cluster.OutcomeUnknownException}: no response arrived in time.
+ * The change may have been applied, may be applied later, or may never be applied, but it
+ * is not applied twice. You can call {@link #retry} to determine the outcome.</li>
  * </ul>
- * Each call blocks for at most the operation timeout, 5 seconds unless configured. An
- * interrupt ends the call, and the thread stays interrupted. {@link #async()} has the
- * same calls without blocking.
+ * <h2>Timeouts and interruption</h2>
+ * <p>
+ * Each call blocks for at most {@code submarine.cluster.operation-timeout} (5 seconds by
+ * default), unless you choose a different timeout with {@link #withTimeout}. If the
+ * calling thread is interrupted, the call fails and the thread's interrupt status remains
+ * set. For non-blocking variants of the operations, use {@link #async()}.
  */
 public interface ClusterMetadataOperations {
 
 	/**
-	 * Reads a value.
-	 * @param key the key
-	 * @param type the type of the value
-	 * @param options the required consistency
-	 * @param <T> the type of the value
-	 * @return the value; empty if there is no such key
+	 * Returns the value stored under the given key.
+	 * @param key the key of the entry
+	 * @param type the type to deserialize the value to
+	 * @param options options that control the consistency of the read
+	 * @param <T> the value type
+	 * @return the value, or an empty {@code Optional} if the key does not exist
+	 * @throws io.submarine.cluster.ReadFailedException if the read does not complete
+	 * within the timeout, or if the value cannot be deserialized to the given type
 	 */
 	default <T> Optional<T> get(String key, Class<T> type, ReadOptions... options) {
 		return get(key, ParameterizedTypeReference.<T>forType(type), options);
 	}
 
 	/**
-	 * As {@link #get(String, Class, ReadOptions...)}, for a generic type such as
-	 * {@code List<Note>}.
-	 * @param key the key
-	 * @param type the type of the value
-	 * @param options the required consistency
-	 * @param <T> the type of the value
-	 * @return the value; empty if there is no such key
+	 * Variant of {@link #get(String, Class, ReadOptions...)} that accepts a generic type,
+	 * such as {@code List<Note>}.
+	 * @param key the key of the entry
+	 * @param type the type to deserialize the value to
+	 * @param options options that control the consistency of the read
+	 * @param <T> the value type
+	 * @return the value, or an empty {@code Optional} if the key does not exist
+	 * @throws io.submarine.cluster.ReadFailedException if the read does not complete
+	 * within the timeout, or if the value cannot be deserialized to the given type
 	 */
 	<T> Optional<T> get(String key, ParameterizedTypeReference<T> type, ReadOptions... options);
 
 	/**
-	 * Reads an entry: a value with its version and revisions.
-	 * @param key the key
-	 * @param type the type of the value
-	 * @param options the required consistency
-	 * @param <T> the type of the value
-	 * @return the entry; empty if there is no such key
+	 * Returns the entry stored under the given key. In addition to the value, the entry
+	 * contains the version and the revisions, which you can use for conditional writes.
+	 * @param key the key of the entry
+	 * @param type the type to deserialize the value to
+	 * @param options options that control the consistency of the read
+	 * @param <T> the value type
+	 * @return the entry, or an empty {@code Optional} if the key does not exist
+	 * @throws io.submarine.cluster.ReadFailedException if the read does not complete
+	 * within the timeout, or if the value cannot be deserialized to the given type
 	 */
 	default <T> Optional<MetadataEntry<T>> getEntry(String key, Class<T> type, ReadOptions... options) {
 		return getEntry(key, ParameterizedTypeReference.<T>forType(type), options);
 	}
 
 	/**
-	 * As {@link #getEntry(String, Class, ReadOptions...)}, for a generic type such as
-	 * {@code List<Note>}.
-	 * @param key the key
-	 * @param type the type of the value
-	 * @param options the required consistency
-	 * @param <T> the type of the value
-	 * @return the entry; empty if there is no such key
+	 * Variant of {@link #getEntry(String, Class, ReadOptions...)} that accepts a generic
+	 * type, such as {@code List<Note>}.
+	 * @param key the key of the entry
+	 * @param type the type to deserialize the value to
+	 * @param options options that control the consistency of the read
+	 * @param <T> the value type
+	 * @return the entry, or an empty {@code Optional} if the key does not exist
+	 * @throws io.submarine.cluster.ReadFailedException if the read does not complete
+	 * within the timeout, or if the value cannot be deserialized to the given type
 	 */
 	<T> Optional<MetadataEntry<T>> getEntry(String key, ParameterizedTypeReference<T> type, ReadOptions... options);
 
 	/**
-	 * Reads all entries below a prefix, as they were at one revision. Their number is not
-	 * limited. An entry whose value is not of the requested type is logged, and is in
-	 * {@link MetadataList#unreadable()} instead of among the others.
-	 * @param keyOrPrefix {@code "notes/"} for all keys that begin with it, {@code ""} for
-	 * all keys but those under {@code _cluster/}, {@code "notes"} for that key only
-	 * @param type the type of the values
-	 * @param options the required consistency, or a page
-	 * @param <T> the type of the values
-	 * @return the entries in the order of their keys
+	 * Returns the entries whose keys start with the given prefix, as a consistent
+	 * snapshot at a single revision. The number of entries is not limited unless you
+	 * request a page with {@link ReadOptions#limit} or {@link ReadOptions#after}.
+	 * <p>
+	 * If a value under the prefix cannot be deserialized to the requested type, the other
+	 * entries are still returned. The affected entry is omitted from the list and
+	 * reported in {@link MetadataList#unreadable()}, and a warning is logged.
+	 * @param keyOrPrefix a prefix that ends with a slash, such as {@code "notes/"}, to
+	 * select all keys that start with it; an empty string to select all keys except those
+	 * under {@code _cluster/}; or a key, such as {@code "notes"}, to select only that key
+	 * @param type the type to deserialize the values to
+	 * @param options options that control the consistency of the read or request a single
+	 * page
+	 * @param <T> the value type
+	 * @return the matching entries, sorted by key
+	 * @throws io.submarine.cluster.ReadFailedException if the read does not complete
+	 * within the timeout, or if a single key was given and its value cannot be
+	 * deserialized to the given type
 	 */
 	default <T> MetadataList<T> list(String keyOrPrefix, Class<T> type, ReadOptions... options) {
 		return list(keyOrPrefix, ParameterizedTypeReference.<T>forType(type), options);
 	}
 
 	/**
-	 * As {@link #list(String, Class, ReadOptions...)}, for a generic type such as
-	 * {@code List<Note>}.
-	 * @param keyOrPrefix {@code "notes/"} for all keys that begin with it, {@code ""} for
-	 * all keys but those under {@code _cluster/}, {@code "notes"} for that key only
-	 * @param type the type of the values
-	 * @param options the required consistency, or a page
-	 * @param <T> the type of the values
-	 * @return the entries in the order of their keys
+	 * Variant of {@link #list(String, Class, ReadOptions...)} that accepts a generic
+	 * type, such as {@code List<Note>}.
+	 * @param keyOrPrefix a prefix that ends with a slash, such as {@code "notes/"}, to
+	 * select all keys that start with it; an empty string to select all keys except those
+	 * under {@code _cluster/}; or a key, such as {@code "notes"}, to select only that key
+	 * @param type the type to deserialize the values to
+	 * @param options options that control the consistency of the read or request a single
+	 * page
+	 * @param <T> the value type
+	 * @return the matching entries, sorted by key
+	 * @throws io.submarine.cluster.ReadFailedException if the read does not complete
+	 * within the timeout, or if a single key was given and its value cannot be
+	 * deserialized to the given type
 	 */
 	<T> MetadataList<T> list(String keyOrPrefix, ParameterizedTypeReference<T> type, ReadOptions... options);
 
 	/**
-	 * Stores a value. The entry loses its expiry and lease unless an option keeps them.
-	 * @param key the key
-	 * @param value the value
-	 * @param options the condition, and how long the entry lives
-	 * @param <T> the type of the value
-	 * @return the entry as committed
+	 * Stores a value under the given key, creating the entry or replacing its current
+	 * value.
+	 * <p>
+	 * If the existing entry has an expiration time or is attached to a lease, this method
+	 * removes both by default. To retain them, pass {@link WriteOptions#keepExpiry()} or
+	 * a condition on the entry's revision or version.
+	 * @param key the key of the entry
+	 * @param value the value to store
+	 * @param options an optional condition, and an optional time to live or lease for the
+	 * entry
+	 * @param <T> the value type
+	 * @return the committed entry
+	 * @throws io.submarine.cluster.ConditionFailedException if the given condition is not
+	 * met
+	 * @throws io.submarine.cluster.NotAppliedException if the change was not applied
+	 * @throws io.submarine.cluster.OutcomeUnknownException if the change may have been
+	 * applied
 	 */
 	<T> MetadataEntry<T> put(String key, T value, WriteOptions... options);
 
 	/**
-	 * Stores a value if the key has no entry.
-	 * @param key the key
-	 * @param value the value
-	 * @param options how long the entry lives
-	 * @return false if the key has an entry already. If an earlier call had an unknown
-	 * outcome, that call may have stored it
+	 * Stores a value under the given key only if the key does not exist yet.
+	 * <p>
+	 * If you call this method again after an
+	 * {@link io.submarine.cluster.OutcomeUnknownException}, a result of {@code false} can
+	 * mean that your own earlier call created the entry.
+	 * @param key the key of the entry
+	 * @param value the value to store
+	 * @param options an optional time to live or lease for the entry; conditions are not
+	 * allowed
+	 * @return {@code true} if the entry was created, or {@code false} if the key already
+	 * exists
+	 * @throws io.submarine.cluster.NotAppliedException if the change was not applied
+	 * @throws io.submarine.cluster.OutcomeUnknownException if the change may have been
+	 * applied
 	 */
 	boolean putIfAbsent(String key, Object value, WriteOptions... options);
 
 	/**
-	 * Computes a new value from the present one and stores it. Tries again if another
-	 * writer was faster. If the new value has the same bytes and no option is given,
-	 * nothing is written: the entry keeps its version, and no watch is called.
-	 * @param key the key
-	 * @param type the type of the value
-	 * @param change returns the new value for the present one, which is null if there is
-	 * no entry; may be called several times
-	 * @param options how long the entry lives; by default it keeps its expiry and lease
-	 * @param <T> the type of the value
-	 * @return the entry as committed
-	 * @throws io.submarine.cluster.ConditionFailedException if other writers were faster
-	 * in each attempt until the timeout
+	 * Atomically replaces the value of an entry with a value computed from the current
+	 * one. If another writer modifies the entry concurrently, the function is applied
+	 * again to the newer value, so the function should be free of side effects.
+	 * <p>
+	 * If the new value serializes to the same bytes as the current value and no option is
+	 * given, nothing is written. In that case, the entry keeps its version and watches
+	 * are not notified.
+	 * @param key the key of the entry
+	 * @param type the type to deserialize the current value to
+	 * @param change a function that receives the current value, or {@code null} if the
+	 * entry does not exist, and returns the new value. The function may be called several
+	 * times and must not return {@code null}
+	 * @param options an optional time to live or lease; by default, the entry keeps its
+	 * expiration time and lease. Conditions are not allowed
+	 * @param <T> the value type
+	 * @return the committed entry
+	 * @throws io.submarine.cluster.ConditionFailedException if concurrent writes
+	 * invalidated every attempt until the timeout expired
+	 * @throws io.submarine.cluster.ReadFailedException if the current value cannot be
+	 * read or deserialized, in which case nothing was changed
+	 * @throws io.submarine.cluster.NotAppliedException if the change was not applied
+	 * @throws io.submarine.cluster.OutcomeUnknownException if the change may have been
+	 * applied
 	 */
 	default <T> MetadataEntry<T> update(String key, Class<T> type, Function<@Nullable T, T> change,
 			WriteOptions... options) {
@@ -157,51 +224,80 @@ public interface ClusterMetadataOperations {
 	}
 
 	/**
-	 * As {@link #update(String, Class, Function, WriteOptions...)}, for a generic type
-	 * such as {@code List<Note>}.
-	 * @param key the key
-	 * @param type the type of the value
-	 * @param change returns the new value for the present one, which is null if there is
-	 * no entry; may be called several times
-	 * @param options how long the entry lives; by default it keeps its expiry and lease
-	 * @param <T> the type of the value
-	 * @return the entry as committed
+	 * Variant of {@link #update(String, Class, Function, WriteOptions...)} that accepts a
+	 * generic type, such as {@code List<Note>}.
+	 * @param key the key of the entry
+	 * @param type the type to deserialize the current value to
+	 * @param change a function that receives the current value, or {@code null} if the
+	 * entry does not exist, and returns the new value. The function may be called several
+	 * times and must not return {@code null}
+	 * @param options an optional time to live or lease; by default, the entry keeps its
+	 * expiration time and lease. Conditions are not allowed
+	 * @param <T> the value type
+	 * @return the committed entry
+	 * @throws io.submarine.cluster.ConditionFailedException if concurrent writes
+	 * invalidated every attempt until the timeout expired
+	 * @throws io.submarine.cluster.ReadFailedException if the current value cannot be
+	 * read or deserialized, in which case nothing was changed
+	 * @throws io.submarine.cluster.NotAppliedException if the change was not applied
+	 * @throws io.submarine.cluster.OutcomeUnknownException if the change may have been
+	 * applied
 	 */
 	<T> MetadataEntry<T> update(String key, ParameterizedTypeReference<T> type, Function<@Nullable T, T> change,
 			WriteOptions... options);
 
 	/**
-	 * Deletes an entry.
-	 * @param key the key
-	 * @param options the condition
-	 * @return false if there was no such entry
+	 * Deletes the entry with the given key.
+	 * @param key the key of the entry
+	 * @param options an optional condition; a time to live or lease is not allowed
+	 * @return {@code true} if the entry was deleted, or {@code false} if the key did not
+	 * exist
+	 * @throws io.submarine.cluster.ConditionFailedException if the given condition is not
+	 * met
+	 * @throws io.submarine.cluster.NotAppliedException if the change was not applied
+	 * @throws io.submarine.cluster.OutcomeUnknownException if the change may have been
+	 * applied
 	 */
 	boolean delete(String key, WriteOptions... options);
 
 	/**
-	 * Applies a transaction.
-	 * @param transaction the conditions and steps
-	 * @return the result of the steps
-	 * @throws io.submarine.cluster.ConditionFailedException if a condition does not hold
-	 * and the transaction has no otherwise-step
+	 * Commits a transaction, which evaluates its conditions and executes its steps
+	 * atomically.
+	 * <p>
+	 * If the transaction has at least one {@code otherwise} step, an unmet condition does
+	 * not cause an exception. Check {@link TransactionResult#succeeded()} in that case.
+	 * @param transaction the transaction to commit
+	 * @return the results of the executed steps
+	 * @throws io.submarine.cluster.ConditionFailedException if a condition is not met and
+	 * the transaction has no {@code otherwise} steps
+	 * @throws io.submarine.cluster.NotAppliedException if the change was not applied
+	 * @throws io.submarine.cluster.OutcomeUnknownException if the change may have been
+	 * applied
 	 */
 	TransactionResult commit(Transaction transaction);
 
 	/**
-	 * Calls a listener for each present entry, then for each change. So the listener can
-	 * keep a local copy up to date. An entry whose value is not of the requested type is
-	 * reported as absent, with {@link MetadataChange#unreadable()}.
+	 * Watches a key or a prefix for changes. By default, the listener first receives
+	 * every existing entry and then every subsequent change, which allows it to maintain
+	 * an up-to-date local copy. If a value cannot be deserialized to the requested type,
+	 * the entry is reported as absent and {@link MetadataChange#unreadable()} contains
+	 * the cause.
 	 * <p>
-	 * This method calls the listener for the present entries on the calling thread, and
-	 * returns when all are handled. Before the application has started, for example in a
-	 * constructor, it returns at once. Then the start of the application waits up to 10
-	 * seconds until the present entries are handled.
-	 * @param keyOrPrefix the entries to watch, as for {@link #list}
-	 * @param type the type of the values
-	 * @param listener receives the entries and changes
-	 * @param options where to begin, and the executor of the listener
-	 * @param <T> the type of the values
-	 * @return the watch, which ends when it is closed or the application stops
+	 * The existing entries are delivered on the calling thread, and this method returns
+	 * after the listener has processed all of them. If you call this method before the
+	 * application has started, for example in a bean's constructor, it returns
+	 * immediately instead. Application startup then waits up to 10 seconds for the
+	 * listener to process the existing entries.
+	 * @param keyOrPrefix the key or prefix to watch, interpreted in the same way as by
+	 * {@link #list}
+	 * @param type the type to deserialize the values to
+	 * @param listener the listener that receives the existing entries and subsequent
+	 * changes
+	 * @param options options that control where the watch starts and which executor calls
+	 * the listener
+	 * @param <T> the value type
+	 * @return the watch, which remains active until it is closed or the application shuts
+	 * down
 	 */
 	default <T> Watch watch(String keyOrPrefix, Class<T> type, WatchListener<MetadataChange<T>> listener,
 			WatchOptions... options) {
@@ -209,71 +305,96 @@ public interface ClusterMetadataOperations {
 	}
 
 	/**
-	 * As {@link #watch(String, Class, WatchListener, WatchOptions...)}, for a generic
-	 * type such as {@code List<Note>}.
-	 * @param keyOrPrefix the entries to watch, as for {@link #list}
-	 * @param type the type of the values
-	 * @param listener receives the entries and changes
-	 * @param options where to begin, and the executor of the listener
-	 * @param <T> the type of the values
-	 * @return the watch, which ends when it is closed or the application stops
+	 * Variant of {@link #watch(String, Class, WatchListener, WatchOptions...)} that
+	 * accepts a generic type, such as {@code List<Note>}.
+	 * @param keyOrPrefix the key or prefix to watch, interpreted in the same way as by
+	 * {@link #list}
+	 * @param type the type to deserialize the values to
+	 * @param listener the listener that receives the existing entries and subsequent
+	 * changes
+	 * @param options options that control where the watch starts and which executor calls
+	 * the listener
+	 * @param <T> the value type
+	 * @return the watch, which remains active until it is closed or the application shuts
+	 * down
 	 */
 	<T> Watch watch(String keyOrPrefix, ParameterizedTypeReference<T> type, WatchListener<MetadataChange<T>> listener,
 			WatchOptions... options);
 
 	/**
-	 * Stores a value in the background. Returns at once, even without a quorum, and
-	 * retries until the value is stored. If several values of one key are waiting, only
-	 * the newest is stored. Later writes of this process to the same key are applied
-	 * later.
-	 * @param key the key
-	 * @param value the value
-	 * @param options how long the entry lives
-	 * @return completes with the revision when the value is stored, or with that of the
-	 * newer value that has replaced it; fails as that one does, or with
-	 * {@code QUEUE_FULL} if too many replaced values wait for newer ones
-	 * @throws io.submarine.cluster.NotAppliedException with {@code QUEUE_FULL} if too
-	 * many changes are waiting
+	 * Submits a value to be stored in the background. This method adds the write to the
+	 * retry queue of this instance and returns without waiting for the cluster, even if
+	 * there is no quorum. The queue retries the write until the value is stored. If the
+	 * cluster rejects the write, for example because the key-value store is full, the
+	 * returned future fails.
+	 * <p>
+	 * If several submissions for the same key are waiting, only the newest value is
+	 * stored, and the older submissions are <em>superseded</em>. The future of a
+	 * superseded submission has the same outcome as the future of the newer submission.
+	 * However, if too many superseded submissions are waiting for their outcome, the
+	 * oldest ones fail with the reason {@code QUEUE_FULL}.
+	 * <p>
+	 * Writes that this instance later makes to the same key are applied after the
+	 * submission.
+	 * @param key the key of the entry
+	 * @param value the value to store
+	 * @param options an optional time to live or lease for the entry; conditions are not
+	 * allowed
+	 * @return a future that completes with the revision at which the value, or the newer
+	 * change that superseded it, was committed
+	 * @throws io.submarine.cluster.NotAppliedException with the reason {@code QUEUE_FULL}
+	 * if the retry queue is full
 	 */
 	CompletableFuture<Long> submit(String key, Object value, WriteOptions... options);
 
 	/**
-	 * Deletes an entry in the background, as {@link #submit} stores one.
-	 * @param key the key
-	 * @return completes with the revision when the entry is deleted, or as for
-	 * {@link #submit} when a newer change has replaced the deletion
-	 * @throws io.submarine.cluster.NotAppliedException with {@code QUEUE_FULL} if too
-	 * many changes are waiting
+	 * Submits the deletion of an entry to be applied in the background. The deletion is
+	 * queued, retried and superseded in the same way as a value passed to
+	 * {@link #submit}.
+	 * @param key the key of the entry
+	 * @return a future that completes with the revision at which the deletion, or the
+	 * newer change that superseded it, was committed
+	 * @throws io.submarine.cluster.NotAppliedException with the reason {@code QUEUE_FULL}
+	 * if the retry queue is full
 	 */
 	CompletableFuture<Long> submitDelete(String key);
 
 	/**
-	 * Repeats a write whose outcome was unknown, to find out its result. The write is
-	 * never applied twice.
-	 * @param request the id from the {@link io.submarine.cluster.OutcomeUnknownException}
-	 * @return whether the conditions of the write held, and its revision, but not its
-	 * entries
+	 * Retries a write that failed with an
+	 * {@link io.submarine.cluster.OutcomeUnknownException} in order to determine its
+	 * outcome. The write is never applied twice. If the original attempt was applied,
+	 * this method returns the result of that attempt.
+	 * @param request the request ID obtained from
+	 * {@link io.submarine.cluster.OutcomeUnknownException#request()}
+	 * @return a result that provides the revision of the write and indicates whether its
+	 * conditions were met. The result does not contain the affected entries
 	 * @throws io.submarine.cluster.NotAppliedException if the write was not applied and
 	 * never will be
+	 * @throws io.submarine.cluster.OutcomeUnknownException if the outcome is still
+	 * unknown
 	 */
 	TransactionResult retry(RequestId request);
 
 	/**
-	 * Leases, for entries that are deleted when a process ends.
-	 * @return the leases
+	 * Returns the operations for managing leases. You can use a lease to have entries
+	 * deleted automatically when the instance that created them stops or crashes.
+	 * @return the lease operations
 	 */
 	ClusterLeases leases();
 
 	/**
-	 * The same operations with another timeout.
-	 * @param timeout the maximum time of each call, from 1 ms to 1 hour
-	 * @return the operations
+	 * Returns a variant of these operations that uses the given timeout. This object is
+	 * not modified.
+	 * @param timeout the maximum duration of each call, from 1 ms to 1 hour
+	 * @return operations that use the given timeout
+	 * @throws IllegalArgumentException if the timeout is out of range
 	 */
 	ClusterMetadataOperations withTimeout(Duration timeout);
 
 	/**
-	 * The same operations without blocking.
-	 * @return the operations, which return futures
+	 * Returns non-blocking variants of these operations, which provide their results as
+	 * futures.
+	 * @return the asynchronous operations
 	 */
 	AsyncClusterMetadataOperations async();
 

@@ -15,14 +15,21 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.core.ParameterizedTypeReference;
 
 /**
- * Stores and reads the data of one cluster. It is a bean, and is returned by
- * {@code Cluster.metadata()}. Thread-safe. Nothing needs to be closed.
+ * The central class for reading, writing and watching entries in a cluster's key-value
+ * store. You can inject the template as a bean or obtain it from
+ * {@code Cluster.metadata()}. See {@link ClusterMetadataOperations} for its guarantees
+ * and exceptions.
+ * <p>
+ * This class is thread-safe and does not need to be closed.
  */
 public final class ClusterMetadataTemplate implements ClusterMetadataOperations {
 
 	private final MetadataCalls metadataCalls;
 
-	/** Called by {@code internal.metadata.MetadataTemplates}. */
+	/**
+	 * Creates a template. {@code internal.metadata.MetadataTemplates} calls this
+	 * constructor through reflection.
+	 */
 	ClusterMetadataTemplate(ClusterClient client, MetadataSerializer serializer, Duration timeout,
 			ObservationRegistry observations) {
 		this(new MetadataCalls(client, new ObservedClient(client, observations), new ValueCodec(serializer), timeout));

@@ -15,7 +15,12 @@ import io.submarine.cluster.internal.lease.LeaseKeeper.Policy;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A lease of the application. It is trusted for its whole time to live. */
+/**
+ * The {@link ClusterLease} implementation for leases that the application holds. A
+ * {@link LeaseKeeper} renews the lease three times per time to live. The lease is
+ * considered valid for its full time to live after the last confirmed request was sent,
+ * without a safety margin.
+ */
 final class HeldLease implements ClusterLease {
 
 	private static final Logger logger = LoggerFactory.getLogger(ClusterLease.class);
@@ -43,12 +48,15 @@ final class HeldLease implements ClusterLease {
 	static ReplyReader<?, ClusterLease> grant(MetadataCalls metadataCalls, Duration ttl, Loop loop) {
 		if (ttl.compareTo(MIN_TTL) < 0) {
 			throw new IllegalArgumentException(
-					"a time to live of %s is too short to be renewed: at least %s".formatted(ttl, MIN_TTL));
+					("The time to live of %s is too short for a lease that is renewed automatically. It must "
+							+ "be at least %s.")
+						.formatted(ttl, MIN_TTL));
 		}
 		Moment sentAt = loop.clock().now();
 		CompletableFuture<HeldLease> held = new CompletableFuture<>();
 		CompletableFuture<Long> granted = metadataCalls.grant(ttl).toFuture(metadataCalls.client.ownTasks());
-		// Read after the call, which may have started the client first.
+		// Compute the deadline only after the grant call, because that call may first
+		// have to start the client.
 		long deadline = loop.clock().nanoTime() + metadataCalls.timeout.toNanos();
 		var unused = granted.whenComplete((id, failure) -> {
 			if (failure != null) {
@@ -59,13 +67,17 @@ final class HeldLease implements ClusterLease {
 					.thenAccept((at) -> held.complete(new HeldLease(metadataCalls, id, ttl, loop, at)));
 			}
 		});
-		return ReplyReader.ofWrite("grant a lease of " + ttl, held, HeldLease::start);
+		return ReplyReader.ofWrite("The request to grant a lease of " + ttl, held, HeldLease::start);
 	}
 
 	/**
-	 * Renews a lease whose grant has waited, as for a start or an election. Its holder
-	 * would get it lost otherwise.
-	 * @return when the last confirmed request was sent
+	 * Renews a newly granted lease immediately if the grant took at least a third of the
+	 * time to live, for example because it waited for startup or for a Raft leader
+	 * election. The lease's validity is measured from the time the request was sent, so
+	 * without this renewal the caller could receive a lease that is already considered
+	 * lost.
+	 * @return a future with the time at which the last confirmed request (the grant or
+	 * the renewal) was sent
 	 */
 	private static CompletableFuture<Moment> confirm(MetadataCalls metadataCalls, long id, Duration ttl, Clock clock,
 			Moment sentAt, long deadline) {
@@ -73,8 +85,8 @@ final class HeldLease implements ClusterLease {
 		if (now.nanosSince(sentAt) < ttl.toNanos() / RENEWALS) {
 			return CompletableFuture.completedFuture(sentAt);
 		}
-		// Within the time limit of the grant, unless a pause of this process has used
-		// that up.
+		// Use the time that remains of the grant's timeout. If a process pause has
+		// consumed all of it, allow a full timeout again.
 		long left = deadline - now.nanos();
 		return metadataCalls.client.keepAlive(List.of(id), (left > 0) ? Duration.ofNanos(left) : metadataCalls.timeout)
 			.handle((ttls, failure) -> (failure == null && ttls.get(0) > 0) ? now : sentAt);
@@ -103,19 +115,20 @@ final class HeldLease implements ClusterLease {
 	private void lost(Loss loss) {
 		if (loss == Loss.STOPPED) {
 			this.metadataCalls.client.atStart("lease " + id(), () -> {
-				logger.warn("Lease {} is lost: it ended when the application context was stopped", id());
+				logger.warn("Lease {} is lost because the application context was stopped and then restarted. "
+						+ "Acquire a new lease and store its entries again if they are still needed.", id());
 				this.lost.complete(null);
 				return this.lost;
 			});
 			return;
 		}
 		if (loss == Loss.UNCONFIRMED) {
-			logger.warn(
-					"Lease {} is lost: the cluster has confirmed no renewal for {} ms. It is no longer renewed, and its entries are deleted when it ends",
-					id(), this.ttl.toMillis());
+			logger.warn("Lease {} is lost because the cluster has not confirmed a renewal for {} ms. The lease "
+					+ "is no longer renewed, and the entries attached to it will be deleted when it expires in "
+					+ "the cluster.", id(), this.ttl.toMillis());
 		}
 		else {
-			logger.info("Lease {} has ended, and its entries were deleted", id());
+			logger.info("Lease {} has expired or was revoked, and the entries attached to it were deleted", id());
 		}
 		this.lost.complete(null);
 	}
@@ -127,7 +140,7 @@ final class HeldLease implements ClusterLease {
 				task.run();
 			}
 			catch (Throwable ex) {
-				logger.error("The task for the end of lease {} failed", id(), ex);
+				logger.error("The onLost callback of lease {} threw an exception", id(), ex);
 			}
 		}, this.metadataCalls.client.callbacks());
 	}
@@ -141,7 +154,8 @@ final class HeldLease implements ClusterLease {
 			this.metadataCalls.revoke(id()).await();
 		}
 		catch (ClusterException ex) {
-			logger.info("{}. The lease is no longer renewed and ends within {}", ex.getMessage(), this.ttl);
+			logger.info("Could not revoke lease {} while closing it. The lease is no longer renewed and will expire "
+					+ "within {}. Cause: {}", id(), this.ttl, ex.getMessage());
 		}
 	}
 

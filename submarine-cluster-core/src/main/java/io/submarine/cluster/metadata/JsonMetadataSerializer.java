@@ -15,50 +15,58 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.type.LogicalType;
 
 /**
- * Stores values as JSON, with Jackson. Thread-safe.
+ * The default {@link MetadataSerializer}, which uses Jackson to store values as JSON.
+ * This class is thread-safe.
  * <p>
- * Each value is read back before it is stored, and compared with the original field by
- * field. A value that would come back differently is refused: for example one with a
- * field that has no getter, or with a subclass in a field that has no
- * {@code @JsonTypeInfo}. Fields that are {@code transient} or have {@code @JsonIgnore}
- * are not compared.
+ * To prevent silent data loss, the serializer deserializes each value again before it is
+ * stored and compares the result with the original, field by field. If they differ, the
+ * value is rejected. This happens, for example, if a field has no getter, or if a field
+ * holds a subclass of its declared type and {@code @JsonTypeInfo} is missing. Fields that
+ * are {@code transient} or annotated with {@code @JsonIgnore} are excluded from the
+ * comparison.
  */
 public final class JsonMetadataSerializer implements MetadataSerializer {
 
 	private final CheckedJson json;
 
-	/** Creates a serializer with the settings of {@link #mapperBuilder()}. */
+	/**
+	 * Creates a serializer that uses the default settings of {@link #mapperBuilder()}.
+	 */
 	public JsonMetadataSerializer() {
 		this(mapperBuilder().build());
 	}
 
 	/**
-	 * Creates a serializer with a certain mapper. If its settings change, stored values
-	 * must stay readable.
-	 * @param mapper the mapper, preferably built with {@link #mapperBuilder()}
+	 * Creates a serializer that uses the given mapper. If you change the mapper's
+	 * settings in a later release of your application, make sure that it can still read
+	 * the values that are already stored.
+	 * @param mapper the mapper to use, preferably created with {@link #mapperBuilder()}
 	 */
 	public JsonMetadataSerializer(JsonMapper mapper) {
 		this.json = new CheckedJson(mapper);
 	}
 
 	/**
-	 * Creates a builder with settings for JSON that is stored or sent to other versions
-	 * of the application, and so must stay readable for years. The settings of the web
-	 * layer do not affect it.
+	 * Creates a mapper builder that is preconfigured for long-lived JSON. Stored values
+	 * and events may be read years later and by other versions of the application, so
+	 * these settings are independent of the Jackson configuration of the web layer:
 	 * <ul>
-	 * <li>Unknown fields are ignored. Missing ones are read as {@code null}, {@code 0} or
-	 * {@code false}, so classes can gain and lose fields.</li>
-	 * <li>A number that does not fit its type, such as 1.9 as a {@code Long}, is not
-	 * read.</li>
-	 * <li>A field that has a getter needs no setter, even if it is final.</li>
-	 * <li>An enum constant is stored by its name, whatever its {@code toString()}
-	 * says.</li>
-	 * <li>Dates, times and durations are ISO 8601 text, and keep their offset and time
-	 * zone.</li>
-	 * <li>Of the Jackson modules on the class path, only the one for Kotlin is used:
-	 * others come with new dependencies and may rename fields.</li>
+	 * <li>Unknown properties are ignored, and missing properties are read as
+	 * {@code null}, {@code 0} or {@code false}. You can therefore add fields to a class
+	 * and remove fields from it.</li>
+	 * <li>A number that does not fit the target type, such as 1.9 for a {@code Long},
+	 * causes an error instead of being truncated.</li>
+	 * <li>A field that has a getter does not need a setter, even if the field is
+	 * final.</li>
+	 * <li>Enum constants are stored by name, regardless of their {@code toString()}
+	 * method.</li>
+	 * <li>Dates, times and durations are stored as ISO 8601 strings and retain their
+	 * offset and time zone.</li>
+	 * <li>Jackson modules on the class path are not registered, except for the Kotlin
+	 * module. Otherwise, adding a dependency could introduce a module that renames
+	 * properties.</li>
 	 * </ul>
-	 * @return a new builder, to which modules and mix-ins may be added
+	 * @return a new builder, to which you can add modules and mix-ins
 	 */
 	public static JsonMapper.Builder mapperBuilder() {
 		return JsonMapper.builder()

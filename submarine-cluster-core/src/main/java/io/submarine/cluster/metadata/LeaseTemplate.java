@@ -4,7 +4,10 @@ import java.time.Duration;
 
 import io.submarine.cluster.internal.client.ClusterClient;
 
-/** Waits for the answers of calls on leases. */
+/**
+ * The {@link ClusterLeases} implementation. Each method sends a request through
+ * {@link MetadataCalls} and blocks until the reply arrives.
+ */
 record LeaseTemplate(MetadataCalls metadataCalls) implements ClusterLeases {
 
 	@Override

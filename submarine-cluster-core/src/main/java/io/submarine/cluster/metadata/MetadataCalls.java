@@ -11,7 +11,7 @@ import io.submarine.cluster.NotAppliedException.Reason;
 import io.submarine.cluster.RequestId;
 import io.submarine.cluster.internal.client.ClusterClient;
 import io.submarine.cluster.internal.client.ReplyReader;
-import io.submarine.cluster.internal.client.TimeLimit;
+import io.submarine.cluster.internal.client.OperationTimeout;
 import io.submarine.cluster.internal.feed.PrefixReader;
 import io.submarine.cluster.internal.observation.ObservedClient;
 import io.submarine.cluster.internal.protocol.Command;
@@ -39,14 +39,17 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.core.ParameterizedTypeReference;
 
 /**
- * Checks and builds requests, and reads the replies, for the blocking and the
- * asynchronous template. Nothing here blocks.
+ * The logic shared by the blocking and the asynchronous template: validates arguments,
+ * builds and sends requests, and converts replies to results. The methods do not wait for
+ * replies. Most return a {@link ReplyReader}, which the caller either waits on or turns
+ * into a future.
  */
 final class MetadataCalls {
 
 	/**
-	 * The number of entries that a failed transaction reads to report its condition. That
-	 * many entries of the maximum size fit into one reply.
+	 * The maximum number of entries that a failed transaction reads in order to report
+	 * which condition was not met. This many entries of the maximum size fit into a
+	 * single reply.
 	 */
 	private static final int MAX_REPORTED = 7;
 
@@ -62,7 +65,7 @@ final class MetadataCalls {
 		this.client = client;
 		this.observed = observed;
 		this.codec = codec;
-		this.timeout = TimeLimit.check(timeout);
+		this.timeout = OperationTimeout.check(timeout);
 	}
 
 	MetadataCalls withTimeout(Duration newTimeout) {
@@ -78,8 +81,10 @@ final class MetadataCalls {
 	}
 
 	/**
-	 * Reads one entry from the server in this process. Returns null if the read is not
-	 * local or that server cannot answer: then the request must go through the client.
+	 * Reads an entry directly from the memory of the server embedded in this instance.
+	 * Returns {@code null} if the options do not allow a local read, or if there is no
+	 * embedded server that can serve the read. The caller must then send a regular
+	 * request through the client.
 	 */
 	<T> @Nullable MetadataList<T> localGet(String key, ParameterizedTypeReference<T> type, ReadOptions options) {
 		LocalServer server = this.client.localServer();
@@ -87,13 +92,16 @@ final class MetadataCalls {
 			return null;
 		}
 		checkRead("get", "key", key, key);
-		// The revision is read first: the entry may be newer, and then has its own
-		// revision. A watch that begins after this revision may repeat a deletion, which
-		// is harmless.
+		// Read the revision before the entry. If the entry is written in between, the
+		// result uses the entry's own, newer revision. If the entry is deleted in
+		// between, a watch that starts after the returned revision reports the deletion
+		// again, which is harmless.
 		long revision = server.localRevision();
 		Entry entry = server.localGet(key);
 		Duration staleness = Duration.ofMillis(server.stalenessMillis());
-		// The refusal is read last: a server that was stopped meanwhile finds no entry.
+		// Check last whether the server still allows local reads. A server that was
+		// stopped during the lookup finds no entry, which must not be reported as a
+		// missing key.
 		if (revision < options.minRevision || server.localReadRefusal() != null) {
 			return null;
 		}
@@ -106,7 +114,9 @@ final class MetadataCalls {
 		checkRead("get", "key", key, key);
 		if (options.isPage()) {
 			throw new IllegalArgumentException(
-					"limit and after apply to lists, but '%s' is a single key".formatted(key));
+					("ReadOptions.limit() and ReadOptions.after() can only be used to list a prefix that ends "
+							+ "with a slash, but '%s' is a single key")
+						.formatted(key));
 		}
 		String what = "get '" + key + "'";
 		Query query = options.query().setGet(Get.newBuilder().setKey(key)).build();
@@ -119,7 +129,10 @@ final class MetadataCalls {
 		});
 	}
 
-	/** Reads a single key if the name does not end with a slash. */
+	/**
+	 * Reads the entries under a prefix. An argument that is not empty and does not end
+	 * with a slash is treated as a single key.
+	 */
 	<T> ReplyReader<?, MetadataList<T>> list(String keyOrPrefix, ParameterizedTypeReference<T> type,
 			ReadOptions options) {
 		if (!isPrefix(keyOrPrefix)) {
@@ -133,7 +146,10 @@ final class MetadataCalls {
 		});
 	}
 
-	/** Reads the page that the options ask for, or else all entries. */
+	/**
+	 * Reads a single page of the entries under a prefix if the options request one, and
+	 * all entries under the prefix otherwise.
+	 */
 	CompletableFuture<QueryReply> readPrefix(String what, String prefix, ReadOptions options) {
 		Query query = options.query()
 			.setList(ListQuery.newBuilder().setPrefix(prefix).setLimit(options.limit).setAfter(options.after))
@@ -147,7 +163,11 @@ final class MetadataCalls {
 		return keyOrPrefix.isEmpty() || keyOrPrefix.endsWith("/");
 	}
 
-	/** Accepts everything that a key can begin with. */
+	/**
+	 * Validates a key or prefix. The empty prefix is always valid. For a prefix that ends
+	 * with a slash, a dummy character is appended so that the rules for keys can be
+	 * applied.
+	 */
 	static void checkPrefix(String operation, String prefix) {
 		if (!prefix.isEmpty()) {
 			checkRead(operation, "prefix", prefix, prefix.endsWith("/") ? prefix + "k" : prefix);
@@ -157,24 +177,27 @@ final class MetadataCalls {
 	private static void checkRead(String operation, String kind, String name, String key) {
 		String problem = Keys.problem(key);
 		if (problem != null) {
-			throw malformed("%s '%s' refused".formatted(operation, shortened(name)), kind, name, problem);
+			throw malformed("%s '%s' was rejected".formatted(operation, shortened(name)), kind, name, problem);
 		}
 	}
 
-	/** Rejects at once what every server would reject, in the same words. */
+	/**
+	 * Validates the key of a write. This rejects a key that every server would reject,
+	 * and gives the same reason, without a network round trip.
+	 */
 	static void checkWrite(String what, String key) {
 		String problem = Keys.problem(key);
 		if (problem == null && Keys.isReserved(key)) {
 			problem = "keys under '%s/' are reserved".formatted(Keys.RESERVED);
 		}
 		if (problem != null) {
-			throw malformed(what + " not applied", "key", key, problem);
+			throw malformed(what + " was not applied", "key", key, problem);
 		}
 	}
 
 	private static NotAppliedException malformed(String what, String kind, String name, String problem) {
 		return new NotAppliedException(Reason.INVALID_REQUEST,
-				"%s: %s '%s': %s".formatted(what, kind, shortened(name), problem), null);
+				"%s because the %s '%s' is invalid: %s".formatted(what, kind, shortened(name), problem), null);
 	}
 
 	private static String shortened(String key) {
@@ -209,7 +232,10 @@ final class MetadataCalls {
 
 	ReplyReader<?, Boolean> delete(String key, WriteOptions options) {
 		if (options.life != null) {
-			throw new IllegalArgumentException("delete takes no time to live: %s".formatted(options));
+			throw new IllegalArgumentException(
+					("A delete operation does not accept a time to live, a lease or keepExpiry(), but the "
+							+ "options are %s")
+						.formatted(options));
 		}
 		String what = what("delete", key);
 		if (options.condition != null) {
@@ -222,7 +248,9 @@ final class MetadataCalls {
 	}
 
 	ReplyReader<?, Long> enqueue(String key, Object value, WriteOptions options) {
-		// A submission must not replace the one whose expiry or lease it keeps.
+		// A submission with keepExpiry() depends on the expiration time or lease that an
+		// earlier queued submission sets. It must therefore not supersede that
+		// submission.
 		boolean replaceable = options.life == null || options.life.kind() != Life.Kind.KEEP;
 		return enqueue(what("put", key), new Step(Step.Kind.PUT, key, value, options.life), replaceable);
 	}
@@ -237,23 +265,25 @@ final class MetadataCalls {
 	}
 
 	/**
-	 * A condition that does not hold is a failure if there is nothing to do otherwise.
+	 * Commits a transaction. An unmet condition causes a {@code ConditionFailedException}
+	 * only if the transaction has no {@code otherwise} steps.
 	 */
 	ReplyReader<?, AppliedTransaction> commit(String what, Transaction transaction) {
 		return commit(what, transaction, transaction.otherwiseSteps.isEmpty());
 	}
 
 	/**
-	 * If a condition that does not hold is a failure, the reply has the entries of the
-	 * first conditions.
+	 * Commits a transaction. If {@code throwIfUnmet} is true, an unmet condition causes a
+	 * {@code ConditionFailedException}. To let the exception report what was found, the
+	 * failure branch then reads the keys of the first {@link #MAX_REPORTED} conditions.
 	 */
-	private ReplyReader<?, AppliedTransaction> commit(String what, Transaction transaction, boolean failing) {
+	private ReplyReader<?, AppliedTransaction> commit(String what, Transaction transaction, boolean throwIfUnmet) {
 		List<KeyCondition> conditions = List.copyOf(transaction.conditions);
 		var command = io.submarine.cluster.internal.protocol.Transaction.newBuilder();
 		conditions.forEach((condition) -> command.addCompare(compare(what, condition)));
 		transaction.thenSteps.forEach((step) -> command.addSuccess(operation(what, step)));
 		transaction.otherwiseSteps.forEach((step) -> command.addFailure(operation(what, step)));
-		if (failing) {
+		if (throwIfUnmet) {
 			conditions.stream()
 				.limit(MAX_REPORTED)
 				.forEach((condition) -> command
@@ -262,7 +292,7 @@ final class MetadataCalls {
 		var built = command.build();
 		return write(what, Command.newBuilder().setTransaction(built).build(), (reply) -> {
 			AppliedTransaction applied = new AppliedTransaction(built, reply, this.codec);
-			if (failing && !applied.succeeded()) {
+			if (throwIfUnmet && !applied.succeeded()) {
 				throw applied.failure(what, conditions);
 			}
 			return applied;
@@ -323,27 +353,29 @@ final class MetadataCalls {
 	}
 
 	ReplyReader<?, Long> grant(Duration ttl) {
-		// A time that exceeds a long in milliseconds also exceeds the limit of the
-		// cluster, whose message names that limit.
+		// Clamp the value instead of letting toMillis() overflow. Such a duration also
+		// exceeds the cluster's maximum, so the server rejects it with a message that
+		// states the limit.
 		long millis = (ttl.toSeconds() < Long.MAX_VALUE / 1_000) ? ttl.toMillis() : Long.MAX_VALUE;
-		return write("grant a lease of " + ttl,
+		return write("The request to grant a lease of " + ttl,
 				Command.newBuilder().setLeaseGrant(LeaseGrant.newBuilder().setTtlMillis(millis)).build(),
 				(reply) -> reply.getLease().getId());
 	}
 
 	ReplyReader<?, Duration> keepAlive(long leaseId) {
-		String what = "keep lease " + leaseId + " alive";
+		String what = "The request to renew lease " + leaseId;
 		return ReplyReader.ofWrite(what, this.client.keepAlive(List.of(leaseId), this.timeout), (ttls) -> {
 			if (ttls.get(0) == 0) {
 				throw new NotAppliedException(Reason.LEASE_NOT_FOUND,
-						what + " not applied: lease " + leaseId + " not found", null);
+						"Cannot renew lease " + leaseId + " because it has expired, was revoked, or never existed",
+						null);
 			}
 			return Duration.ofMillis(ttls.get(0));
 		});
 	}
 
 	ReplyReader<?, Long> revoke(long leaseId) {
-		return write("revoke lease " + leaseId,
+		return write("The request to revoke lease " + leaseId,
 				Command.newBuilder().setLeaseRevoke(LeaseRevoke.newBuilder().setLeaseId(leaseId)).build(),
 				Reply::getRevision);
 	}

@@ -1,17 +1,19 @@
 package io.submarine.cluster.metadata;
 
 /**
- * A stored value with its key and versions.
+ * An entry in the key-value store, consisting of a key, a value and versioning
+ * information. A <em>revision</em> is a cluster-wide number that increases with every
+ * change, whereas the <em>version</em> counts the writes to this entry only.
  *
- * @param key the key
- * @param value the value
- * @param createRevision the revision of the change that created the entry
- * @param modRevision the revision of the change that stored this value; comparable with
- * the revisions of watches and events
- * @param version the number of times that the entry was stored, from 1; starts again at 1
- * when the key is deleted and created again
- * @param leaseId the lease that the entry is bound to; 0 for none
- * @param <T> the type of the value
+ * @param key the key of the entry
+ * @param value the deserialized value
+ * @param createRevision the revision at which the entry was created
+ * @param modRevision the revision at which this value was written. It can be compared
+ * with the revisions reported by watches and events
+ * @param version the number of times that the entry has been written, starting at 1. The
+ * version restarts at 1 if the key is deleted and created again
+ * @param leaseId the ID of the lease that the entry is attached to, or 0 if there is none
+ * @param <T> the value type
  */
 public record MetadataEntry<T>(String key, T value, long createRevision, long modRevision, long version, long leaseId) {
 

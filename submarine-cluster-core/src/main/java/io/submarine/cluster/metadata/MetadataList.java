@@ -12,17 +12,21 @@ import java.util.stream.Stream;
 import io.submarine.cluster.ReadFailedException;
 
 /**
- * Entries in the order of their keys, all as they were at one revision.
+ * The result of a list operation: a consistent snapshot of entries at a single revision,
+ * sorted by key.
  *
- * @param entries the entries that could be read
- * @param unreadable the keys of the entries whose values are not of the requested type,
- * for example because a newer version of the application wrote them, each with the reason
- * @param more whether further entries follow; always false unless a page was requested
- * @param revision the revision at which the entries were read: a watch that begins after
- * it misses no change
- * @param staleness the time since the server that answered had contact to a leader,
- * including a sleep of its machine; zero unless the read was local
- * @param <T> the type of the values
+ * @param entries the entries whose values were deserialized successfully
+ * @param unreadable the keys whose values cannot be deserialized to the requested type,
+ * each mapped to the cause. This can happen, for example, if a newer version of the
+ * application wrote the values
+ * @param more whether more entries follow this page; always {@code false} unless a page
+ * was requested
+ * @param revision the revision at which the entries were read. A watch that starts after
+ * this revision does not miss any change
+ * @param staleness for a local read, the time since the responding server was last in
+ * contact with a Raft leader, including any time that its machine was suspended; zero for
+ * a linearizable read
+ * @param <T> the value type
  */
 public record MetadataList<T>(List<MetadataEntry<T>> entries, SortedMap<String, ReadFailedException> unreadable,
 		boolean more, long revision, Duration staleness) {
@@ -33,15 +37,18 @@ public record MetadataList<T>(List<MetadataEntry<T>> entries, SortedMap<String, 
 				: Collections.unmodifiableSortedMap(new TreeMap<>(unreadable));
 	}
 
-	/** Creates a list in which every entry could be read. */
+	/**
+	 * Creates a list that has no unreadable entries.
+	 */
 	public MetadataList(List<MetadataEntry<T>> entries, boolean more, long revision, Duration staleness) {
 		this(entries, Collections.emptySortedMap(), more, revision, staleness);
 	}
 
 	/**
-	 * The key {@linkplain ReadOptions#after after} which the next page begins.
-	 * @return the last key, whether or not its value could be read; empty if there is no
-	 * entry
+	 * Returns the last key of this list, taking unreadable entries into account. To
+	 * request the next page, pass this key to {@link ReadOptions#after}.
+	 * @return the last key, or an empty {@code Optional} if there are neither readable
+	 * nor unreadable entries
 	 */
 	public Optional<String> lastKey() {
 		return Stream.concat(this.entries.stream().map(MetadataEntry::key), this.unreadable.keySet().stream())
@@ -53,8 +60,8 @@ public record MetadataList<T>(List<MetadataEntry<T>> entries, SortedMap<String, 
 	}
 
 	/**
-	 * The values without their keys.
-	 * @return the values in the order of their keys
+	 * Returns only the values of the entries.
+	 * @return the values, sorted by the keys of their entries
 	 */
 	public List<T> values() {
 		return this.entries.stream().map(MetadataEntry::value).toList();

@@ -5,41 +5,50 @@ import java.lang.reflect.Type;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Converts values to the bytes that are stored, and back. One serializer handles all
- * types except {@code byte[]}, which is stored unchanged. An implementation must be
- * thread-safe, must never take a class name from stored bytes, and must read the bytes
- * that earlier versions of the application wrote.
+ * Strategy interface for converting values to and from the bytes that are stored in the
+ * key-value store. A single serializer handles all value types except {@code byte[]},
+ * which is stored unchanged. The default implementation is
+ * {@link JsonMetadataSerializer}.
+ * <p>
+ * Implementations must be thread-safe and must be able to read the bytes written by
+ * earlier versions of the application. They must never use a class name found in the
+ * stored bytes to decide which class to instantiate.
  */
 public interface MetadataSerializer {
 
 	/**
-	 * Writes a value.
-	 * @param value the value
-	 * @return the bytes; the serializer must not change them later
-	 * @throws RuntimeException if the value cannot be written, or could not be read back
-	 * whole; it becomes the cause of an {@code INVALID_REQUEST}
+	 * Serializes a value.
+	 * @param value the value to serialize
+	 * @return the serialized bytes. The array is used without being copied, so the
+	 * serializer must not modify it afterward
+	 * @throws RuntimeException if the value cannot be serialized, or could not be
+	 * deserialized again without losing data. The exception becomes the cause of a
+	 * {@link io.submarine.cluster.NotAppliedException} with the reason
+	 * {@code INVALID_REQUEST}
 	 */
 	byte[] serialize(Object value);
 
 	/**
-	 * Writes a value whose readers use a known type, as in an update. The default
-	 * implementation ignores the type.
-	 * @param value the value
-	 * @param type the type as which it is read
-	 * @return as for {@link #serialize(Object)}
-	 * @throws RuntimeException as for {@link #serialize(Object)}
+	 * Serializes a value that will be deserialized to a known type, as is the case for
+	 * {@link ClusterMetadataOperations#update}. The default implementation ignores the
+	 * type and calls {@link #serialize(Object)}.
+	 * @param value the value to serialize
+	 * @param type the type that the value will be deserialized to
+	 * @return the serialized bytes, which the serializer must not modify afterward
+	 * @throws RuntimeException under the same conditions as {@link #serialize(Object)}
 	 */
 	default byte[] serialize(Object value, Type type) {
 		return serialize(value);
 	}
 
 	/**
-	 * Reads a value.
+	 * Deserializes a stored value.
 	 * @param bytes a copy of the stored bytes
-	 * @param type the type of the value
-	 * @return a value of that type; {@code null} is reported as unreadable
-	 * @throws RuntimeException if the bytes are not a value of that type; it becomes the
-	 * cause of a {@link io.submarine.cluster.ReadFailedException}
+	 * @param type the type to deserialize the value to
+	 * @return a value of the given type. A {@code null} result is treated as a
+	 * deserialization failure
+	 * @throws RuntimeException if the bytes cannot be deserialized to the given type. The
+	 * exception becomes the cause of a {@link io.submarine.cluster.ReadFailedException}
 	 */
 	@Nullable Object deserialize(byte[] bytes, Type type);
 

@@ -30,8 +30,11 @@ import org.slf4j.LoggerFactory;
 import org.springframework.core.ParameterizedTypeReference;
 
 /**
- * A watch of entries. A watch that begins with the present entries remembers the revision
- * of each. So it can report only the differences after a gap or a restart of the client.
+ * The {@link Watch} implementation for entries of the key-value store.
+ * <p>
+ * A watch that starts with the existing entries tracks the last revision of each key.
+ * After a gap in the change feed or a restart of the client, the watch reloads the
+ * entries and uses those revisions to report only the differences.
  */
 final class MetadataWatch<T> extends FeedWatch implements Watch {
 
@@ -47,7 +50,11 @@ final class MetadataWatch<T> extends FeedWatch implements Watch {
 
 	private final WatchListener<MetadataChange<T>> listener;
 
-	/** The revision of each present entry; null if this watch reports only changes. */
+	/**
+	 * The last known modification revision of each existing entry, by key. This is
+	 * {@code null} if the watch reports only changes and does not load the existing
+	 * entries.
+	 */
 	private final @Nullable Map<String, Long> present;
 
 	private MetadataWatch(MetadataCalls metadataCalls, String keyOrPrefix, ParameterizedTypeReference<T> type,
@@ -77,7 +84,11 @@ final class MetadataWatch<T> extends FeedWatch implements Watch {
 			.thenApply((found) -> () -> reportDifferences(known, found));
 	}
 
-	/** The keys stay, so that those which the new data lacks are reported as deleted. */
+	/**
+	 * Resets the tracked revisions after the cluster's data was replaced, so that every
+	 * entry of the new data set is reported. The keys are retained so that keys that are
+	 * missing from the new data set are reported as deleted.
+	 */
 	@Override
 	protected void forgetPresent() {
 		if (this.present != null) {
@@ -92,7 +103,7 @@ final class MetadataWatch<T> extends FeedWatch implements Watch {
 		List<Entry> entries = found.getList()
 			.getEntriesList()
 			.stream()
-			// For a single key, the answer also has longer keys that begin with it.
+			// A single key is queried as a prefix, so filter out longer keys.
 			.filter((entry) -> isWatched(entry.getKey()))
 			.sorted(Comparator.comparingLong(Entry::getModRevision))
 			.toList();
@@ -140,7 +151,11 @@ final class MetadataWatch<T> extends FeedWatch implements Watch {
 		return MetadataCalls.isPrefix(this.keyOrPrefix) || this.keyOrPrefix.equals(key);
 	}
 
-	/** A value that cannot be read does not keep the other changes from the listener. */
+	/**
+	 * Adds the change for a written entry to the list. If the value cannot be
+	 * deserialized, the change is marked as unreadable and the listener's error handler
+	 * is called, so that the remaining changes are still delivered.
+	 */
 	private void addChange(List<MetadataChange<T>> changes, Entry entry) {
 		try {
 			changes.add(new MetadataChange<>(entry.getKey(),
@@ -153,17 +168,25 @@ final class MetadataWatch<T> extends FeedWatch implements Watch {
 		}
 	}
 
-	/** An error handler that throws must not cost the listener the other changes. */
+	/**
+	 * Calls the listener's error handler. An exception thrown by the handler is only
+	 * logged, because propagating it would prevent the remaining changes from being
+	 * delivered.
+	 */
 	private void report(Throwable error) {
 		try {
 			this.listener.onError(error);
 		}
 		catch (Throwable ex) {
-			logger.error("The error handler of {} failed on {}. The watch continues", this.what, error.toString(), ex);
+			logger.error("The onError method of the listener for {} threw an exception. The watch continues with "
+					+ "the next change. The error being handled was: {}", this.what, error.toString(), ex);
 		}
 	}
 
-	/** Returns false if the watch was closed before the listener had all changes. */
+	/**
+	 * Delivers the changes to the listener as one batch. Returns {@code false} if the
+	 * watch was closed before the listener received all of them.
+	 */
 	private boolean notify(List<MetadataChange<T>> changes) {
 		if (changes.isEmpty()) {
 			return true;
@@ -175,10 +198,10 @@ final class MetadataWatch<T> extends FeedWatch implements Watch {
 		catch (Throwable ex) {
 			report(ex);
 		}
-		if (!batch.cut) {
+		if (!batch.aborted) {
 			advance(changes.get(changes.size() - 1).revision());
 		}
-		return !batch.cut;
+		return !batch.aborted;
 	}
 
 	@Override
@@ -197,14 +220,16 @@ final class MetadataWatch<T> extends FeedWatch implements Watch {
 	}
 
 	/**
-	 * The changes of one command. If the listener takes them one by one, it may close the
-	 * watch at any of them and receives none after it.
+	 * The list of changes that is passed to {@link WatchListener#onBatch}, usually the
+	 * changes made by one command. The default listener iterates with {@link #forEach},
+	 * which stops as soon as the watch is closed. A listener that closes the watch in the
+	 * middle of a batch therefore receives no further changes.
 	 */
 	private final class Batch extends AbstractList<MetadataChange<T>> {
 
 		private final List<MetadataChange<T>> changes;
 
-		private boolean cut;
+		private boolean aborted;
 
 		Batch(List<MetadataChange<T>> changes) {
 			this.changes = changes;
@@ -220,12 +245,16 @@ final class MetadataWatch<T> extends FeedWatch implements Watch {
 			return this.changes.size();
 		}
 
-		/** A revision is handled when the last change that has it is handled. */
+		/**
+		 * Passes each change to the action until the watch is closed. Several changes can
+		 * share a revision, so the watch advances to a revision only after the last
+		 * change with that revision has been processed.
+		 */
 		@Override
 		public void forEach(Consumer<? super MetadataChange<T>> action) {
 			for (int i = 0; i < this.changes.size(); i++) {
 				if (isClosed()) {
-					this.cut = true;
+					this.aborted = true;
 					return;
 				}
 				MetadataChange<T> change = this.changes.get(i);

@@ -8,10 +8,13 @@ import io.submarine.cluster.internal.protocol.Query;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a read is answered. Without options, a read is linearizable: it sees every change
- * that was acknowledged anywhere before the read began. Options can be combined:
- * {@code list("notes/", Note.class, limit(10), after("notes/7"))}. Immutable, and equal
- * by content.
+ * Options that control the consistency and the pagination of a read. By default, a read
+ * is linearizable, which means that it sees every write that was acknowledged to any
+ * instance before the read started.
+ * <p>
+ * You can combine several options, for example
+ * {@code list("notes/", Note.class, limit(10), after("notes/7"))}. Options are immutable
+ * and are compared by value.
  */
 public final class ReadOptions {
 
@@ -36,8 +39,9 @@ public final class ReadOptions {
 	}
 
 	/**
-	 * Reads what one server has applied: fast, possibly old, and without a quorum. In the
-	 * process of a server, this is a look-up in memory.
+	 * Requests a local read, which returns the data that a single server has applied so
+	 * far. A local read is fast and does not require a quorum, but it may return stale
+	 * data. If this instance is a server, the read is an in-memory lookup.
 	 * @return the option
 	 */
 	public static ReadOptions local() {
@@ -45,47 +49,56 @@ public final class ReadOptions {
 	}
 
 	/**
-	 * Reads locally, but fails if the server has been without contact to a leader for too
-	 * long.
-	 * @param limit the maximum time since the last contact, positive
+	 * Requests a {@linkplain #local() local read} with bounded staleness. The read fails
+	 * with a {@link ReadFailedException} if the responding server has not been in contact
+	 * with a Raft leader for longer than the given limit.
+	 * @param limit the maximum time since the server's last contact with a Raft leader
 	 * @return the option
+	 * @throws IllegalArgumentException if the limit is not positive
 	 */
 	public static ReadOptions maxStaleness(Duration limit) {
 		if (limit.isNegative() || limit.isZero()) {
-			throw new IllegalArgumentException("a staleness of %s is not positive".formatted(limit));
+			throw new IllegalArgumentException("The maximum staleness must be positive, but is %s".formatted(limit));
 		}
 		return new ReadOptions(true, limit, 0, 0, "");
 	}
 
 	/**
-	 * Reads locally, but waits until the server has applied a revision. A reader that
-	 * knows the revision of a write sees that write.
-	 * @param revision the revision, not negative
+	 * Requests a {@linkplain #local() local read} that waits until the responding server
+	 * has applied the given revision. If you pass the revision of a write, the read is
+	 * guaranteed to see that write.
+	 * @param revision the minimum revision
 	 * @return the option
+	 * @throws IllegalArgumentException if the revision is negative
 	 */
 	public static ReadOptions notBefore(long revision) {
 		if (revision < 0) {
-			throw new IllegalArgumentException("revision %s is negative".formatted(revision));
+			throw new IllegalArgumentException("The revision must not be negative, but is %s".formatted(revision));
 		}
 		return new ReadOptions(true, null, revision, 0, "");
 	}
 
 	/**
-	 * Lists a page instead of all entries. A page ends earlier if it exceeds 1 MiB.
+	 * Limits a list operation to one page with at most the given number of entries. The
+	 * page contains fewer entries if its size would exceed 1 MiB. Use
+	 * {@link MetadataList#more()} to find out whether more entries follow.
 	 * @param entries the maximum number of entries, from 1 to 1,000
 	 * @return the option
+	 * @throws IllegalArgumentException if the number is out of range
 	 */
 	public static ReadOptions limit(int entries) {
 		if (entries < 1 || entries > 1_000) {
-			throw new IllegalArgumentException("a limit of %s entries is not between 1 and 1000".formatted(entries));
+			throw new IllegalArgumentException(
+					"The page limit must be between 1 and 1000 entries, but is %s".formatted(entries));
 		}
 		return new ReadOptions(false, null, 0, entries, "");
 	}
 
 	/**
-	 * Lists the page that follows a key. Two pages may have been read at different
-	 * revisions.
-	 * @param key the last key of the previous page; empty for the first page
+	 * Requests the page of a list operation that starts after the given key. Each page is
+	 * read separately, so different pages may reflect different revisions.
+	 * @param key the {@linkplain MetadataList#lastKey() last key} of the previous page,
+	 * or an empty string for the first page
 	 * @return the option
 	 */
 	public static ReadOptions after(String key) {
@@ -113,7 +126,9 @@ public final class ReadOptions {
 	void checkStaleness(String operation, String key, Duration staleness) {
 		if (this.maxStaleness != null && staleness.compareTo(this.maxStaleness) > 0) {
 			throw new ReadFailedException(
-					"%s '%s' failed: the last contact of the server with a leader was %s ms ago, the limit is %s"
+					("%s '%s' failed because the server's data may be too stale. The server was last in "
+							+ "contact with a Raft leader %s ms ago, which exceeds the requested maximum staleness of "
+							+ "%s.")
 						.formatted(operation, key, staleness.toMillis(), this.maxStaleness),
 					null);
 		}

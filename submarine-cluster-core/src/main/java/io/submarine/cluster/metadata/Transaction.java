@@ -7,20 +7,23 @@ import io.submarine.cluster.metadata.WriteOptions.Condition;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Conditions on entries, the steps to take if all conditions hold, and the steps to take
- * otherwise. A transaction is atomic: readers, watches and listeners see all of its
- * changes or none.
- *
+ * A builder for an atomic operation on several entries. A transaction consists of
+ * conditions, {@code then} steps that are executed if all conditions are met, and
+ * {@code otherwise} steps that are executed if any condition is not met. Readers, watches
+ * and event listeners see either all changes of a transaction or none of them. Each step
+ * sees the changes made by the preceding steps.
+ * <p>
+ * To execute a transaction, pass it to {@link ClusterMetadataOperations#commit}:
  * <pre class="code">
- * Transaction.when("notes/7").isPresent()
+ * metadata.commit(Transaction.when("notes/7").isPresent()
  *     .and("trash/7").isAbsent()
  *     .thenPut("trash/7", note)
  *     .thenDelete("notes/7")
- *     .thenPublish(new NoteTrashed("7"))
+ *     .thenPublish(new NoteTrashed("7")));
  * </pre>
- *
- * This is a builder: each method changes it and returns it. Each step sees the changes of
- * the steps before it. Not thread-safe. A transaction can be committed more than once.
+ * <p>
+ * The builder methods modify and return the same object, so this class is not
+ * thread-safe. You can commit the same transaction more than once.
  */
 public final class Transaction {
 
@@ -34,45 +37,48 @@ public final class Transaction {
 	}
 
 	/**
-	 * Creates an empty transaction without conditions.
-	 * @return the transaction
+	 * Creates an empty transaction that has no conditions.
+	 * @return the new transaction
 	 */
 	public static Transaction create() {
 		return new Transaction();
 	}
 
 	/**
-	 * Creates a transaction with a condition.
-	 * @param key the key of the entry
-	 * @return the conditions to choose from
+	 * Creates a transaction and starts its first condition.
+	 * @param key the key that the condition applies to
+	 * @return a builder for specifying the condition
 	 */
 	public static TransactionCondition when(String key) {
 		return new Transaction().and(key);
 	}
 
 	/**
-	 * Adds a condition.
-	 * @param key the key of the entry
-	 * @return the conditions to choose from
+	 * Starts an additional condition. All conditions must be met for the {@code then}
+	 * steps to be executed.
+	 * @param key the key that the condition applies to
+	 * @return a builder for specifying the condition
 	 */
 	public TransactionCondition and(String key) {
 		return new TransactionCondition(this, key);
 	}
 
 	/**
-	 * Stores a value if all conditions hold.
-	 * @param key the key
-	 * @param value the value
-	 * @param options how long the entry lives; conditions are not allowed here
+	 * Adds a step that stores a value if all conditions are met.
+	 * @param key the key of the entry
+	 * @param value the value to store
+	 * @param options an optional time to live or lease for the entry
 	 * @return this transaction
+	 * @throws IllegalArgumentException if the options contain a condition
 	 */
 	public Transaction thenPut(String key, Object value, WriteOptions... options) {
 		return then(Step.put(key, value, options));
 	}
 
 	/**
-	 * Deletes an entry if all conditions hold. Does nothing if there is no such entry.
-	 * @param key the key
+	 * Adds a step that deletes an entry if all conditions are met. The step has no effect
+	 * if the entry does not exist.
+	 * @param key the key of the entry
 	 * @return this transaction
 	 */
 	public Transaction thenDelete(String key) {
@@ -80,8 +86,9 @@ public final class Transaction {
 	}
 
 	/**
-	 * Reads an entry if all conditions hold. The result contains it.
-	 * @param key the key
+	 * Adds a step that reads an entry if all conditions are met. You can obtain the entry
+	 * from the {@link TransactionResult}.
+	 * @param key the key of the entry
 	 * @return this transaction
 	 */
 	public Transaction thenGet(String key) {
@@ -89,9 +96,10 @@ public final class Transaction {
 	}
 
 	/**
-	 * Publishes an event to all members if all conditions hold. A receiver that reads at
-	 * the revision of the event sees the changes of this transaction.
-	 * @param event the event, of a type with a
+	 * Adds a step that publishes an event to all members if all conditions are met. A
+	 * receiver that reads the key-value store at the event's revision sees the changes
+	 * made by this transaction.
+	 * @param event the event, whose class must be annotated with
 	 * {@link io.submarine.cluster.event.ClusterEventType}
 	 * @return this transaction
 	 */
@@ -100,10 +108,10 @@ public final class Transaction {
 	}
 
 	/**
-	 * Sends an event to one member if all conditions hold. If there is no such member,
-	 * the whole transaction is rejected.
-	 * @param memberId the member
-	 * @param event the event, of a type with a
+	 * Adds a step that sends an event to a single member if all conditions are met. If
+	 * the member does not exist, the entire transaction is rejected.
+	 * @param memberId the ID of the member that receives the event
+	 * @param event the event, whose class must be annotated with
 	 * {@link io.submarine.cluster.event.ClusterEventType}
 	 * @return this transaction
 	 */
@@ -112,20 +120,21 @@ public final class Transaction {
 	}
 
 	/**
-	 * Stores a value if a condition does not hold.
-	 * @param key the key
-	 * @param value the value
-	 * @param options how long the entry lives; conditions are not allowed here
+	 * Adds a step that stores a value if any condition is not met.
+	 * @param key the key of the entry
+	 * @param value the value to store
+	 * @param options an optional time to live or lease for the entry
 	 * @return this transaction
+	 * @throws IllegalArgumentException if the options contain a condition
 	 */
 	public Transaction otherwisePut(String key, Object value, WriteOptions... options) {
 		return otherwise(Step.put(key, value, options));
 	}
 
 	/**
-	 * Deletes an entry if a condition does not hold. Does nothing if there is no such
-	 * entry.
-	 * @param key the key
+	 * Adds a step that deletes an entry if any condition is not met. The step has no
+	 * effect if the entry does not exist.
+	 * @param key the key of the entry
 	 * @return this transaction
 	 */
 	public Transaction otherwiseDelete(String key) {
@@ -133,8 +142,9 @@ public final class Transaction {
 	}
 
 	/**
-	 * Reads an entry if a condition does not hold. The result contains it.
-	 * @param key the key
+	 * Adds a step that reads an entry if any condition is not met. You can obtain the
+	 * entry from the {@link TransactionResult}.
+	 * @param key the key of the entry
 	 * @return this transaction
 	 */
 	public Transaction otherwiseGet(String key) {
@@ -165,11 +175,15 @@ public final class Transaction {
 
 	}
 
-	/** The key of an event is the member that it is addressed to; empty for all. */
+	/**
+	 * A single step of a transaction. For a {@code PUBLISH} step, {@code key} holds the
+	 * ID of the receiving member, or an empty string if the event is sent to all members.
+	 */
 	record Step(Kind kind, String key, @Nullable Object value, WriteOptions.@Nullable Life life) {
 
 		static Step put(String key, Object value, WriteOptions... options) {
-			return new Step(Kind.PUT, key, value, WriteOptions.unconditional("a step of a transaction", options).life);
+			return new Step(Kind.PUT, key, value,
+					WriteOptions.unconditional("a transaction step or putIfAbsent", options).life);
 		}
 
 		static Step delete(String key) {

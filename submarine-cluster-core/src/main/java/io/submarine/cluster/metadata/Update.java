@@ -15,9 +15,10 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.core.ParameterizedTypeReference;
 
 /**
- * The attempts of one update. Each attempt stores the new value only if the entry is
- * unchanged since the value was computed from it. A failed attempt returns the present
- * entry, so that the next one needs no read.
+ * The state of the compare-and-swap loop for one {@code update} call. Each attempt stores
+ * the new value only if the entry has not changed since the value was computed from it. A
+ * failed attempt returns the current entry, so the next attempt does not need a separate
+ * read.
  */
 final class Update<T> {
 
@@ -52,28 +53,36 @@ final class Update<T> {
 		this.deadline = this.metadataCalls.nanoTime() + metadataCalls.timeout.toNanos();
 	}
 
-	/** Reads the present entry. */
+	/**
+	 * Reads the current entry, which is the input for the first attempt.
+	 */
 	ReplyReader<?, Step<T>> begin() {
 		return this.metadataCalls.get(this.key, ValueCodec.BYTES, ReadOptions.of())
 			.map((found) -> new Step<>(found.first().orElse(null), null));
 	}
 
-	/** Computes the new value from the present entry, and tries to store it. */
+	/**
+	 * Computes the new value from the given entry ({@code null} if the key does not
+	 * exist) and tries to store it with a conditional write.
+	 */
 	ReplyReader<?, Step<T>> attempt(@Nullable MetadataEntry<byte[]> found) {
 		if (this.tried && this.deadline - this.metadataCalls.nanoTime() <= 0) {
-			throw tooLate(found);
+			throw timedOut(found);
 		}
 		this.tried = true;
 		T present = (found != null) ? read(found, this.type) : null;
 		T value = this.change.apply(present);
 		if (value == null) {
 			throw new NotAppliedException(Reason.INVALID_REQUEST,
-					this.what + " not applied: the change returned no value", null);
+					this.what + " was not applied because the update function returned null. To remove the entry, use "
+							+ "delete instead.",
+					null);
 		}
 		byte[] encoded = this.metadataCalls.codec.write(this.what, value, this.type.getType()).toByteArray();
 		if (found != null && this.withoutOptions && Arrays.equals(encoded, found.value())) {
-			// The entry was read during this call, so the update takes effect at that
-			// moment.
+			// The value is unchanged, so skip the write. This is still linearizable,
+			// because the entry was read during this call and the update can be
+			// considered to have taken effect at that moment.
 			MetadataEntry<T> unchanged = new MetadataEntry<>(this.key, value, found.createRevision(),
 					found.modRevision(), found.version(), found.leaseId());
 			return ReplyReader.ofRead(this.what, CompletableFuture.completedFuture(unchanged),
@@ -93,15 +102,20 @@ final class Update<T> {
 		return this.metadataCalls.codec.read(this.key, UnsafeByteOperations.unsafeWrap(found.value()), as);
 	}
 
-	private ConditionFailedException tooLate(@Nullable MetadataEntry<byte[]> found) {
+	private ConditionFailedException timedOut(@Nullable MetadataEntry<byte[]> found) {
 		return new ConditionFailedException(
-				"%s not applied within %s: another writer changed the entry before each attempt".formatted(this.what,
-						this.metadataCalls.timeout),
+				("%s was not applied within %s because every attempt conflicted with a concurrent write "
+						+ "to the same entry")
+					.formatted(this.what, this.metadataCalls.timeout),
 				this.key, (found != null) ? found.version() : 0,
 				(found != null) ? (as) -> read(found, ParameterizedTypeReference.forType(as)) : null);
 	}
 
-	/** Either the entry stored, or the present entry for the next attempt. */
+	/**
+	 * The result of the initial read or of an attempt. If the update succeeded,
+	 * {@code stored} holds the committed entry. Otherwise, {@code found} holds the
+	 * current entry for the next attempt, or {@code null} if the key does not exist.
+	 */
 	record Step<T>(@Nullable MetadataEntry<byte[]> found, @Nullable MetadataEntry<T> stored) {
 
 	}

@@ -24,7 +24,11 @@ import org.springframework.core.ParameterizedTypeReference;
 import org.springframework.core.ResolvableType;
 import org.springframework.util.ClassUtils;
 
-/** Converts values to bytes and back, and reports the values that cannot be converted. */
+/**
+ * Serializes and deserializes values with the {@link MetadataSerializer}, and translates
+ * its failures to {@link NotAppliedException} for writes and {@link ReadFailedException}
+ * for reads.
+ */
 final class ValueCodec {
 
 	static final ParameterizedTypeReference<byte[]> BYTES = ParameterizedTypeReference.forType(byte[].class);
@@ -34,8 +38,9 @@ final class ValueCodec {
 	private static final int MAX_REPORTED = 1_000;
 
 	/**
-	 * The sets of unreadable values that were logged, so that a list that is polled logs
-	 * once.
+	 * Fingerprints of the sets of unreadable entries that have already been logged. They
+	 * prevent an application that polls a list from logging the same warning on every
+	 * call.
 	 */
 	private final Set<Long> reported = new HashSet<>();
 
@@ -52,20 +57,22 @@ final class ValueCodec {
 	ByteString write(String what, @Nullable Object value, @Nullable Type type) {
 		if (value == null) {
 			throw new NotAppliedException(Reason.INVALID_REQUEST,
-					what + " not applied: null is no value; delete the entry instead", null);
+					what + " was not applied because the value is null. To remove the entry, use delete instead.",
+					null);
 		}
 		if (value instanceof byte[] bytes) {
 			return ByteString.copyFrom(bytes);
 		}
 		try {
-			// The contract of the serializer forbids it to change this array.
+			// No defensive copy is needed, because the MetadataSerializer contract
+			// forbids modifying the returned array.
 			return UnsafeByteOperations
 				.unsafeWrap((type != null) ? this.serializer.serialize(value, type) : this.serializer.serialize(value));
 		}
 		catch (RuntimeException ex) {
 			throw new NotAppliedException(Reason.INVALID_REQUEST,
-					"%s not applied: a value of %s cannot be serialized: %s".formatted(what, value.getClass().getName(),
-							ex.getMessage()),
+					"%s was not applied because a value of type %s cannot be serialized. Cause: %s".formatted(what,
+							value.getClass().getName(), ex.getMessage()),
 					ex);
 		}
 	}
@@ -77,14 +84,14 @@ final class ValueCodec {
 		try {
 			Object value = (type == byte[].class) ? bytes : this.serializer.deserialize(bytes, type);
 			if (value == null) {
-				throw new IllegalArgumentException("it is null");
+				throw new IllegalArgumentException("The deserialized value is null");
 			}
 			Class<?> raw = (type instanceof Class<?> plain) ? plain : ResolvableType.forType(type).toClass();
 			return (T) ClassUtils.resolvePrimitiveIfNecessary(raw).cast(value);
 		}
 		catch (RuntimeException ex) {
-			throw new ReadFailedException("the value of '%s' (%s bytes) cannot be read as %s: %s".formatted(key,
-					bytes.length, type.getTypeName(), ex.getMessage()), ex);
+			throw new ReadFailedException("The value of key '%s' (%s bytes) cannot be deserialized to %s. Cause: %s"
+				.formatted(key, bytes.length, type.getTypeName(), ex.getMessage()), ex);
 		}
 	}
 
@@ -93,7 +100,10 @@ final class ValueCodec {
 				entry.getCreateRevision(), entry.getModRevision(), entry.getVersion(), entry.getLeaseId());
 	}
 
-	/** An entry that cannot be read does not hide the others. */
+	/**
+	 * Converts the reply to a list query. Entries that cannot be deserialized are
+	 * collected separately, so that one bad value does not make the entire list fail.
+	 */
 	<T> MetadataList<T> list(String what, QueryReply found, ParameterizedTypeReference<T> type) {
 		List<MetadataEntry<T>> entries = new ArrayList<>(found.getList().getEntriesCount());
 		SortedMap<String, ReadFailedException> unreadable = new TreeMap<>();
@@ -107,16 +117,18 @@ final class ValueCodec {
 				unreadable.put(entry.getKey(), ex);
 			}
 		}
-		if (!unreadable.isEmpty() && isNews(fingerprint)) {
-			logger.warn("{} leaves out {} of {} entries: see MetadataList.unreadable(). The first: {}", what,
-					unreadable.size(), found.getList().getEntriesCount(),
+		if (!unreadable.isEmpty() && isFirstOccurrence(fingerprint)) {
+			logger.warn(
+					"The result of {} omits {} of {} entries because their values cannot be deserialized. "
+							+ "MetadataList.unreadable() contains the affected keys. First failure: {}",
+					what, unreadable.size(), found.getList().getEntriesCount(),
 					unreadable.values().iterator().next().getMessage());
 		}
 		return new MetadataList<>(entries, unreadable, found.getList().getMore(), found.getRevision(),
 				Duration.ofMillis(found.getStalenessMillis()));
 	}
 
-	private synchronized boolean isNews(long fingerprint) {
+	private synchronized boolean isFirstOccurrence(long fingerprint) {
 		if (this.reported.size() == MAX_REPORTED) {
 			this.reported.clear();
 		}

@@ -1,23 +1,28 @@
 package io.submarine.cluster.metadata;
 
 /**
- * An open watch. If its server fails, it continues at another one without omitting or
- * repeating a change. It also continues if the data of the cluster is replaced: see
- * {@link WatchListener#onGap}. It ends when it is closed or the application stops.
- * Thread-safe.
+ * A handle to an active watch. The watch remains active until you close it or the
+ * application shuts down. Implementations are thread-safe.
+ * <p>
+ * If the server that delivers the changes fails, the watch resumes on another server
+ * without skipping or repeating a change. The watch also continues if the cluster's data
+ * is replaced, for example by a restore. See {@link WatchListener#onGap} for what the
+ * listener receives in that case.
  */
 public interface Watch extends AutoCloseable {
 
 	/**
-	 * The position of the listener. A new watch that begins {@link WatchOptions#after
-	 * after} this revision, in any process, continues here.
-	 * @return the revision of the last change that was handled
+	 * Returns the revision up to which the listener has processed changes. To resume from
+	 * this position later, on this or any other instance, pass the revision to
+	 * {@link WatchOptions#after} when you open a new watch.
+	 * @return the revision of the last processed change
 	 */
 	long revision();
 
 	/**
-	 * Ends the watch. Does not wait for a call of the listener that is in progress. If
-	 * the listener itself closes the watch, it is not called again.
+	 * Closes this watch. This method does not wait for a listener invocation that is in
+	 * progress. If the listener closes the watch itself, it is guaranteed not to be
+	 * called again.
 	 */
 	@Override
 	void close();

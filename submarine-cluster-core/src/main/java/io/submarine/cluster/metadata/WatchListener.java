@@ -7,28 +7,35 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Receives the changes or events of a watch in the order of their revisions, one call at
- * a time. It may block and call the cluster. Meanwhile, nothing further is fetched. All
- * watches share a few threads, unless they have {@link WatchOptions#executor their own
- * executor}. While all of these block, no other watch is called; a warning is logged
- * after 5 seconds.
+ * Callback interface for receiving the changes or events of a {@link Watch}. Items are
+ * delivered in revision order, and the listener is never called concurrently for the same
+ * watch.
+ * <p>
+ * A listener is allowed to block and to call the cluster. The watch does not fetch
+ * further items until the listener returns. By default, however, all watches share a
+ * small thread pool. If listeners block all of its threads, no other watch that uses the
+ * pool receives items, and a warning is logged after 5 seconds. To avoid this, give a
+ * listener that blocks a {@linkplain WatchOptions#executor dedicated executor}.
  *
- * @param <E> the type of the items: changes or events
+ * @param <E> the item type, which is either a change or an event
  */
 @FunctionalInterface
 public interface WatchListener<E> {
 
 	/**
-	 * Receives one item.
+	 * Called for each change or event.
 	 * @param item the change or event
 	 */
 	void onNext(E item);
 
 	/**
-	 * Receives the items of one transaction together. The default implementation calls
-	 * {@link #onNext} for each, and {@link #onError} for each that throws. If another
-	 * implementation throws, the whole batch counts as handled.
-	 * @param items the items, at least one
+	 * Called with all items of one transaction, so that you can process them together.
+	 * <p>
+	 * The default implementation calls {@link #onNext} for each item and passes any
+	 * exception to {@link #onError} before it continues with the next item. If you
+	 * override this method and it throws an exception, the entire batch is considered
+	 * processed and is not delivered again.
+	 * @param items the changes or events, never empty
 	 */
 	default void onBatch(List<E> items) {
 		items.forEach((item) -> {
@@ -42,29 +49,34 @@ public interface WatchListener<E> {
 	}
 
 	/**
-	 * Changes were missed, because this watch was disconnected for longer than the
-	 * cluster keeps them, or because the data of the cluster was replaced. Called before
-	 * the changes that follow the gap, and only for a watch that began with
-	 * {@link WatchOptions#fromNow()} or {@link WatchOptions#after}. Any other watch reads
-	 * the entries again and reports the differences; of replaced data, it reports every
-	 * entry. The default implementation logs a warning.
-	 * @param gap the revisions that were missed
+	 * Called when the watch has missed changes, before any change that follows the gap is
+	 * delivered. A gap occurs if the watch was disconnected for so long that the cluster
+	 * no longer retains the missed changes, or if the cluster's data was replaced. The
+	 * default implementation logs a warning.
+	 * <p>
+	 * This method is called only for watches opened with {@link WatchOptions#fromNow()}
+	 * or {@link WatchOptions#after}. A watch that started with the existing entries
+	 * recovers automatically by reloading the entries and delivering the differences. If
+	 * the data was replaced, such a watch delivers every entry again.
+	 * @param gap the range of revisions that were missed
 	 */
 	default void onGap(FeedGap gap) {
 		logger().warn(
-				"{} missed revisions {} to {}, which the cluster no longer keeps. Its data may be"
-						+ " outdated: override onGap to read again",
+				"Watch listener {} missed revisions {} to {}, which the cluster no longer retains. Data "
+						+ "that the listener maintains may be out of date. Override WatchListener.onGap() to "
+						+ "reload the data when this happens.",
 				getClass().getName(), gap.fromRevision(), gap.toRevision());
 	}
 
 	/**
-	 * This listener threw an exception, or a value is not of the watched type. The watch
-	 * continues with the next change, and does not repeat this one. The default
-	 * implementation logs the error.
-	 * @param error the exception
+	 * Called if this listener throws an exception, or if a value cannot be deserialized
+	 * to the watched type. The failed change is not delivered again, and the watch
+	 * continues with the next change. The default implementation logs the error.
+	 * @param error the exception that occurred
 	 */
 	default void onError(Throwable error) {
-		logger().error("{} failed. Its watch continues with the next change", getClass().getName(), error);
+		logger().error("Watch listener {} could not process a change. The change is not retried, and the watch "
+				+ "continues with the next change.", getClass().getName(), error);
 	}
 
 	private void report(Throwable error) {
@@ -72,8 +84,10 @@ public interface WatchListener<E> {
 			onError(error);
 		}
 		catch (Throwable ex) {
-			logger().error("The error handler of {} failed on {}. Its watch continues", getClass().getName(),
-					error.toString(), ex);
+			logger().error(
+					"The onError method of watch listener {} threw an exception. The watch continues with "
+							+ "the next change. The error being handled was: {}",
+					getClass().getName(), error.toString(), ex);
 		}
 	}
 

@@ -6,9 +6,12 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where a watch begins, and the executor of its listener. Without options, a watch begins
- * with the present entries, which suits a local copy. For side effects, such as a mail
- * for each new entry, use {@link #fromNow()}. Immutable, and equal by content.
+ * Options that control where a watch starts and which executor calls its listener.
+ * <p>
+ * By default, a watch first delivers the existing entries, which is suitable for
+ * maintaining a local copy. If the listener has side effects, such as sending an email
+ * for each new entry, use {@link #fromNow()} instead. Options are immutable and are
+ * compared by value.
  */
 public final class WatchOptions {
 
@@ -26,7 +29,8 @@ public final class WatchOptions {
 	}
 
 	/**
-	 * Begins with the first change after the watch is opened.
+	 * Starts the watch with the first change that occurs after the watch is opened.
+	 * Existing entries are not delivered.
 	 * @return the option
 	 */
 	public static WatchOptions fromNow() {
@@ -34,25 +38,32 @@ public final class WatchOptions {
 	}
 
 	/**
-	 * Begins with the first change after a revision: that of an earlier watch, or of a
-	 * read. A revision that the cluster has not reached is taken for one of replaced
-	 * data: the watch begins with a {@link io.submarine.cluster.FeedGap}.
-	 * @param revision the last known revision; 0 for all changes that the cluster still
-	 * keeps
+	 * Starts the watch with the first change after the given revision. The revision
+	 * typically comes from an earlier {@linkplain Watch#revision() watch} or
+	 * {@linkplain MetadataList#revision() read}.
+	 * <p>
+	 * If the revision is higher than the cluster's current revision, the watch assumes
+	 * that the cluster's data has been replaced since, and first reports a
+	 * {@link io.submarine.cluster.FeedGap}.
+	 * @param revision the last revision that the caller has seen, or 0 to receive all
+	 * changes that the cluster still retains
 	 * @return the option
+	 * @throws IllegalArgumentException if the revision is negative
 	 */
 	public static WatchOptions after(long revision) {
 		if (revision < 0) {
-			throw new IllegalArgumentException("revision %s is negative".formatted(revision));
+			throw new IllegalArgumentException("The revision must not be negative, but is %s".formatted(revision));
 		}
 		return new WatchOptions(revision, null);
 	}
 
 	/**
-	 * Calls the listener on an executor of the application instead of the few threads
-	 * that all listeners share. If the executor rejects a task, the watch ends with a
-	 * warning. It must not discard tasks silently.
-	 * @param executor runs the listener, one call at a time
+	 * Calls the listener on the given executor instead of the small thread pool that all
+	 * listeners share. The listener is still called for one item or batch at a time.
+	 * <p>
+	 * If the executor rejects a task, the watch is closed and a warning is logged. The
+	 * executor must not discard tasks silently.
+	 * @param executor the executor that calls the listener
 	 * @return the option
 	 */
 	public static WatchOptions executor(Executor executor) {
@@ -60,17 +71,21 @@ public final class WatchOptions {
 	}
 
 	/**
-	 * Combines options, for implementations of watches.
-	 * @param options the options
-	 * @return one object with all of the options
-	 * @throws IllegalArgumentException if more than one option says where to begin
+	 * Merges several options into one. This method is intended for code that implements
+	 * watches.
+	 * @param options the options to merge
+	 * @return a single object that contains all given options
+	 * @throws IllegalArgumentException if more than one option specifies where the watch
+	 * starts
 	 */
 	public static WatchOptions of(WatchOptions... options) {
 		long after = PRESENT;
 		Executor executor = null;
 		for (WatchOptions one : options) {
 			if (after != PRESENT && one.after != PRESENT) {
-				throw new IllegalArgumentException("fromNow() and after() cannot be combined");
+				throw new IllegalArgumentException(
+						"A watch can have only one starting position, but WatchOptions.fromNow() or "
+								+ "WatchOptions.after() was passed more than once");
 			}
 			after = (one.after != PRESENT) ? one.after : after;
 			executor = (one.executor != null) ? one.executor : executor;
@@ -83,17 +98,20 @@ public final class WatchOptions {
 	}
 
 	/**
-	 * Where to begin, for implementations of watches.
-	 * @return the last known revision; negative to begin now
+	 * Returns the revision after which the watch starts. This method is intended for code
+	 * that implements watches.
+	 * @return the revision passed to {@link #after}, or a negative number if the watch
+	 * starts at the cluster's current revision
 	 */
 	public long revision() {
 		return this.after;
 	}
 
 	/**
-	 * The executor of the listener, for implementations of watches.
-	 * @param otherwise the executor if the options have none
-	 * @return the executor
+	 * Returns the configured executor, or the given default if there is none. This method
+	 * is intended for code that implements watches.
+	 * @param otherwise the executor to return if these options do not specify one
+	 * @return the executor that calls the listener
 	 */
 	public Executor executorOr(Executor otherwise) {
 		return (this.executor != null) ? this.executor : otherwise;

@@ -8,11 +8,12 @@ import io.submarine.cluster.internal.protocol.Entry;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The condition of a change, and how long the entry lives. Without options, a change is
- * made unconditionally, and the entry lives until it is deleted. One condition and one
- * life time can be combined: {@code put(key, value, ifAbsent(), expireAfter(time))}.
- * Other combinations are rejected with an {@link IllegalArgumentException}. Immutable,
- * and equal by content.
+ * Options that make a write conditional or control the lifetime of the entry. By default,
+ * a write is unconditional, and the entry exists until it is deleted.
+ * <p>
+ * You can combine one condition with one lifetime option, for example
+ * {@code put(key, value, ifAbsent(), expireAfter(time))}. Any other combination causes an
+ * {@link IllegalArgumentException}. Options are immutable and are compared by value.
  */
 public final class WriteOptions {
 
@@ -30,7 +31,7 @@ public final class WriteOptions {
 	}
 
 	/**
-	 * Changes the key only if it has no entry.
+	 * Applies the write only if the key does not exist.
 	 * @return the option
 	 */
 	public static WriteOptions ifAbsent() {
@@ -38,9 +39,10 @@ public final class WriteOptions {
 	}
 
 	/**
-	 * Changes the entry only if it was not changed since it was read. The entry keeps its
-	 * expiry and lease unless another option sets them.
-	 * @param entry the entry as read
+	 * Applies the write only if the entry has not been modified or deleted since it was
+	 * read. The entry keeps its expiration time and lease unless you also pass a lifetime
+	 * option.
+	 * @param entry the entry that was read earlier
 	 * @return the option
 	 */
 	public static WriteOptions ifUnchanged(MetadataEntry<?> entry) {
@@ -48,49 +50,59 @@ public final class WriteOptions {
 	}
 
 	/**
-	 * Changes the entry only if its last change has a certain revision. The entry keeps
-	 * its expiry and lease unless another option sets them.
-	 * @param modRevision the revision, from 1
+	 * Applies the write only if the entry was last modified at the given revision. The
+	 * entry keeps its expiration time and lease unless you also pass a lifetime option.
+	 * @param modRevision the expected {@linkplain MetadataEntry#modRevision()
+	 * modification revision}
 	 * @return the option
+	 * @throws IllegalArgumentException if the revision is not positive
 	 */
 	public static WriteOptions ifRevision(long modRevision) {
 		return new WriteOptions(new Condition(Condition.Subject.REVISION, positive("revision", modRevision)), null);
 	}
 
 	/**
-	 * Changes the entry only if it has a certain version. The entry keeps its expiry and
-	 * lease unless another option sets them.
+	 * Applies the write only if the entry has the given version. The entry keeps its
+	 * expiration time and lease unless you also pass a lifetime option.
 	 * <p>
-	 * Versions start again at 1 when a key is deleted and created again. To detect that,
-	 * use {@link #ifRevision}.
-	 * @param version the version, from 1
+	 * The version restarts at 1 if a key is deleted and created again. If you need to
+	 * detect that case, use {@link #ifRevision} instead.
+	 * @param version the expected {@linkplain MetadataEntry#version() version}
 	 * @return the option
+	 * @throws IllegalArgumentException if the version is not positive
 	 */
 	public static WriteOptions ifVersion(long version) {
 		return new WriteOptions(new Condition(Condition.Subject.VERSION, positive("version", version)), null);
 	}
 
 	/**
-	 * Deletes the entry after a time, counted from this write. Elections and restarts of
-	 * servers do not change that time. The deletion is up to one second late, or more
-	 * while tens of thousands of entries expire together. Without a quorum, the entry is
-	 * deleted as soon as there is one again.
+	 * Sets a time to live, after which the cluster deletes the entry. The time is
+	 * measured from this write, and neither Raft leader elections nor server restarts
+	 * change when the entry expires.
 	 * <p>
-	 * The time is measured by monotonic clocks. Only a leader that has applied no new
-	 * change since its start uses its wall clock, to find out how long all servers were
+	 * The deletion can be up to one second late, or later if tens of thousands of entries
+	 * expire at the same time. If the cluster has no quorum when the entry expires, the
+	 * entry is deleted as soon as the quorum is restored.
+	 * <p>
+	 * Servers measure the time with monotonic clocks. The system clock is used only if a
+	 * server becomes the Raft leader before it has applied any new change since its
+	 * startup. That server uses its system clock to estimate how long all servers were
 	 * down.
-	 * @param time how long the entry lives, from 1 ms to 10 years
+	 * @param time the time to live, from 1 ms to 10 years
 	 * @return the option
+	 * @throws IllegalArgumentException if the time is out of range
 	 */
 	public static WriteOptions expireAfter(Duration time) {
 		if (time.compareTo(Duration.ofMillis(1)) < 0 || time.compareTo(Duration.ofDays(3_653)) > 0) {
-			throw new IllegalArgumentException("a time of %s is not between 1 ms and 10 years".formatted(time));
+			throw new IllegalArgumentException(
+					"The time to live must be between 1 ms and 10 years, but is %s".formatted(time));
 		}
 		return new WriteOptions(null, new Life(Life.Kind.EXPIRE, time.toMillis()));
 	}
 
 	/**
-	 * Keeps the expiry and the lease that the entry has.
+	 * Retains the expiration time and the lease of the existing entry, which an
+	 * unconditional write would otherwise remove.
 	 * @return the option
 	 */
 	public static WriteOptions keepExpiry() {
@@ -98,17 +110,20 @@ public final class WriteOptions {
 	}
 
 	/**
-	 * Binds the entry to a lease. The entry is deleted when the lease ends.
-	 * @param leaseId the lease
+	 * Attaches the entry to a lease. The cluster deletes the entry when the lease expires
+	 * or is revoked.
+	 * @param leaseId the ID of the lease, as returned by {@link ClusterLease#id()} or
+	 * {@link ClusterLeases#grant}
 	 * @return the option
+	 * @throws IllegalArgumentException if the ID is not positive
 	 */
 	public static WriteOptions lease(long leaseId) {
-		return new WriteOptions(null, new Life(Life.Kind.LEASE, positive("lease", leaseId)));
+		return new WriteOptions(null, new Life(Life.Kind.LEASE, positive("lease ID", leaseId)));
 	}
 
 	private static long positive(String what, long number) {
 		if (number < 1) {
-			throw new IllegalArgumentException("%s %s is not positive".formatted(what, number));
+			throw new IllegalArgumentException("The %s must be positive, but is %s".formatted(what, number));
 		}
 		return number;
 	}
@@ -117,7 +132,9 @@ public final class WriteOptions {
 		WriteOptions all = NONE;
 		for (WriteOptions one : options) {
 			if ((all.condition != null && one.condition != null) || (all.life != null && one.life != null)) {
-				throw new IllegalArgumentException("%s and %s cannot be combined".formatted(all, one));
+				throw new IllegalArgumentException(
+						"%s and %s cannot be combined. A write accepts at most one condition and one lifetime option."
+							.formatted(all, one));
 			}
 			all = new WriteOptions((one.condition != null) ? one.condition : all.condition,
 					(one.life != null) ? one.life : all.life);
@@ -125,16 +142,24 @@ public final class WriteOptions {
 		return all;
 	}
 
-	/** For methods that have their own condition, or none. */
+	/**
+	 * Merges the options and rejects any condition. Used by operations that define their
+	 * own condition or do not support one.
+	 */
 	static WriteOptions unconditional(String method, WriteOptions... options) {
 		WriteOptions all = of(options);
 		if (all.condition != null) {
-			throw new IllegalArgumentException("%s takes no condition: %s".formatted(method, all));
+			throw new IllegalArgumentException(
+					"A condition is not allowed in the options for %s, but the options are %s".formatted(method, all));
 		}
 		return all;
 	}
 
-	/** A change of an entry that was read keeps its expiry and lease. */
+	/**
+	 * Returns the effective lifetime option. If none was given and the write is
+	 * conditional on the revision or version of an existing entry, the entry keeps its
+	 * expiration time and lease.
+	 */
 	@Nullable Life life() {
 		return (this.life == null && this.condition != null && this.condition.number() != 0) ? KEEP.life : this.life;
 	}
@@ -156,15 +181,24 @@ public final class WriteOptions {
 				(this.life != null) ? this.life : "until deleted");
 	}
 
-	/** What the present entry must have. Version 0 means that there is no entry. */
+	/**
+	 * The state that the current entry must have for a conditional write to be applied.
+	 * Version 0 means that the key must not exist.
+	 */
 	record Condition(Subject subject, long number) {
 
-		/** An absent entry is the default message, whose numbers are 0. */
+		/**
+		 * Returns whether the given entry meets this condition. A missing entry is
+		 * represented by the default protobuf message, whose version and revisions are 0.
+		 */
 		boolean holds(Entry present) {
 			return (this.subject == Subject.PRESENT) ? present.getVersion() != 0 : of(present).number == this.number;
 		}
 
-		/** The same attribute of the present entry. */
+		/**
+		 * Returns the actual state of the given entry in the form of a condition: its
+		 * revision if this condition checks the revision, and its version otherwise.
+		 */
 		Condition of(Entry present) {
 			return (this.subject == Subject.REVISION) ? new Condition(Subject.REVISION, present.getModRevision())
 					: new Condition(Subject.VERSION, present.getVersion());
@@ -186,7 +220,11 @@ public final class WriteOptions {
 
 	}
 
-	/** What ends the entry: a time in milliseconds or a lease. */
+	/**
+	 * The lifetime option of a write. The {@code number} is the time to live in
+	 * milliseconds for {@code EXPIRE} and the lease ID for {@code LEASE}. It is unused
+	 * for {@code KEEP}.
+	 */
 	record Life(Kind kind, long number) {
 
 		enum Kind {

@@ -12,28 +12,36 @@ import tools.jackson.databind.annotation.JsonNaming;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * The data of an interpreter or another client. The JSON fields are in upper case, as in
- * {@code INTP_TSERVER_HOST}. The process registers the first ones, which are stored under
- * {@code _cluster/interpreters/<group id>}. {@link #find} adds those from {@code cpuUsed}
- * on.
+ * The member record of an interpreter or any other client, combined with its latest
+ * resource usage. In JSON, the property names are in upper snake case, for example
+ * {@code INTP_TSERVER_HOST}.
+ * <p>
+ * The client registers the components up to and including {@code attributes}, which are
+ * stored under the key {@code _cluster/interpreters/<group id>}. The remaining
+ * components, starting with {@code cpuUsed}, are added by {@link #find}.
  *
- * @param intpTserverHost the host of the process
- * @param intpTserverPort the port of the process; {@code null} if it has none
- * @param intpStartTime when the process was started, by its own clock
- * @param intpProcessName the name of the process
- * @param intpServer the server of its {@link InterpreterStart}; {@code null} if it was
- * started by hand
- * @param intpStartId the id of that start; {@code null} if it was started by hand
- * @param intpFencing the token of that start; {@code null} if it was started by hand
- * @param nodeName the name of the machine
- * @param cpuCapacity the number of processors that it may use
- * @param memoryCapacity the memory that it may use, in bytes
- * @param attributes further attributes
- * @param cpuUsed the average number of processors in use
- * @param memoryUsed the average memory in use, in bytes
- * @param heartbeat when the last heartbeat was received, by the clock of the leader;
- * until there is a report, when it registered, by its own clock
- * @param status whether its heartbeats arrive
+ * @param intpTserverHost the host at which the client can be reached
+ * @param intpTserverPort the port at which the client can be reached, or {@code null} if
+ * it has none
+ * @param intpStartTime the time at which the client's process was started, according to
+ * the client's clock
+ * @param intpProcessName the name of the client's process
+ * @param intpServer the server that the process was launched on by an
+ * {@link InterpreterStart}, or {@code null} if the process was started manually
+ * @param intpStartId the ID of that start attempt, or {@code null} if the process was
+ * started manually
+ * @param intpFencing the fencing token of that start attempt, or {@code null} if the
+ * process was started manually
+ * @param nodeName the name of the machine that the client runs on
+ * @param cpuCapacity the number of CPU cores available to the client
+ * @param memoryCapacity the amount of memory available to the client, in bytes
+ * @param attributes additional custom attributes
+ * @param cpuUsed the average number of CPU cores in use
+ * @param memoryUsed the average amount of memory in use, in bytes
+ * @param heartbeat the time at which the last heartbeat was received, according to the
+ * Raft leader's clock. Until the first report is available, this is the time of
+ * registration, according to the client's clock
+ * @param status whether the client's heartbeats are arriving on time
  */
 @JsonNaming(UpperSnakeCaseStrategy.class)
 public record InterpreterMeta(@Nullable String intpTserverHost, @Nullable Integer intpTserverPort,
@@ -43,17 +51,19 @@ public record InterpreterMeta(@Nullable String intpTserverHost, @Nullable Intege
 		@Nullable Double cpuUsed, @Nullable Long memoryUsed, @Nullable Instant heartbeat,
 		ClusterMember.@Nullable State status) {
 
-	@SuppressWarnings("ConstantValue") // records of other versions may not have them
+	@SuppressWarnings("ConstantValue") // Other versions may omit the attributes.
 	public InterpreterMeta {
 		attributes = (attributes != null) ? Map.copyOf(attributes) : Map.of();
 	}
 
 	/**
-	 * Finds an interpreter or another client. Does not wait for new reports: to get them,
-	 * call {@link ClusterDirectory#reports()} first.
-	 * @param directory the directory of its cluster
-	 * @param id the group id
-	 * @return its data with the last report; empty if there is no such client
+	 * Finds an interpreter or another client by its ID. This method does not wait for new
+	 * usage reports. If you need current values, call {@link ClusterDirectory#reports()}
+	 * first.
+	 * @param directory the directory of the cluster that the client belongs to
+	 * @param id the member ID of the client, which is the group ID for an interpreter
+	 * @return the client's record combined with its most recent report, or an empty
+	 * {@code Optional} if no such client is registered
 	 */
 	public static Optional<InterpreterMeta> find(ClusterDirectory directory, String id) {
 		return directory.details(ClusterMember.Kind.CLIENT, id)

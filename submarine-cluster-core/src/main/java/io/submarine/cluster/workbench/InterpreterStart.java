@@ -3,21 +3,23 @@ package io.submarine.cluster.workbench;
 import java.util.List;
 
 /**
- * One attempt to start the process of an interpreter group, under the group's lock.
+ * A single attempt to start the process of an interpreter group. The attempt lasts as
+ * long as the {@link InterpreterStarter} holds the group's lock for it.
  *
- * @param groupId the group
- * @param server the server where the process is to run
- * @param id the {@linkplain io.submarine.cluster.lock.ClusterLock#key() key} of the lock,
- * which no other attempt has
- * @param token the fencing token of the lock. Other systems can use it to reject requests
- * of an earlier process
+ * @param groupId the ID of the interpreter group
+ * @param server the member ID of the server on which the process should run
+ * @param id the unique ID of this attempt, which is the
+ * {@linkplain io.submarine.cluster.lock.ClusterLock#key() key} of the acquired lock
+ * @param token the fencing token of the acquired lock. Other systems can use the token to
+ * reject requests from a process that an earlier attempt started
  */
 public record InterpreterStart(String groupId, String server, String id, long token) {
 
 	/**
-	 * Returns the arguments that connect the process with this attempt. If the attempt
-	 * has ended when the process registers, the process does not join, and ends.
-	 * @return command line arguments for a Spring Boot application
+	 * Returns the command-line arguments that associate the launched process with this
+	 * attempt. If the attempt is already over when the process tries to register, the
+	 * process exits instead of joining the cluster.
+	 * @return command-line arguments for a Spring Boot application
 	 */
 	public List<String> arguments() {
 		return List.of("--submarine.interpreter.group-id=" + this.groupId,

@@ -1,8 +1,9 @@
 package io.submarine.cluster.workbench;
 
 /**
- * The kinds of changes of notes: the operations of the notebook protocol. A newer server
- * may send a kind that an older receiver does not know.
+ * The kinds of changes that a {@link NoteEvent} can announce. They correspond to the
+ * operations of the notebook protocol. A server that runs a newer version may send a type
+ * that an older receiver does not know.
  */
 public enum NoteEventType {
 
@@ -24,13 +25,17 @@ public enum NoteEventType {
 	/** A note was renamed or moved to another folder. */
 	RENAME_NOTE,
 
-	/** A note was created as a copy of another one. */
+	/**
+	 * A note was created as a copy of another note.
+	 */
 	CLONE_NOTE,
 
 	/** A note was imported. */
 	IMPORT_NOTE,
 
-	/** A note was changed; any part of it may differ. */
+	/**
+	 * A note was updated. Any part of the note may have changed.
+	 */
 	NOTE_UPDATE,
 
 	/** A folder and its notes were renamed. */
@@ -63,13 +68,19 @@ public enum NoteEventType {
 	/** The output of all paragraphs of a note was cleared. */
 	PARAGRAPH_CLEAR_ALL_OUTPUT,
 
-	/** A run of a paragraph was requested. */
+	/**
+	 * The execution of a paragraph was requested.
+	 */
 	RUN_PARAGRAPH,
 
-	/** The run of a paragraph has a new status or more output. */
+	/**
+	 * A running paragraph has changed its status or produced more output.
+	 */
 	PARAGRAPH_UPDATE_OUTPUT,
 
-	/** The cancellation of a run was requested. */
+	/**
+	 * The cancellation of a running paragraph was requested.
+	 */
 	CANCEL_PARAGRAPH,
 
 	/** A note was reset to an earlier revision. */

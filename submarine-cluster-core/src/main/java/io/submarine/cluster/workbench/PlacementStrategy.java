@@ -4,23 +4,26 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * Chooses the server for a new process. A bean of this type replaces
- * {@link #leastProcesses()}. Thread-safe.
+ * Strategy interface for selecting the server on which a new interpreter process is
+ * started. The default strategy is {@link #leastProcesses()}. To replace it, define a
+ * bean of this type. Implementations must be thread-safe.
  */
 @FunctionalInterface
 public interface PlacementStrategy {
 
 	/**
-	 * Ranks the servers. If the start at the first one fails, the second one is tried,
-	 * and so on.
-	 * @param servers the servers whose heartbeats arrive, in the order of their ids
-	 * @return the servers that may get the process, the best one first
+	 * Ranks the servers by preference. The servers are tried in the returned order until
+	 * the process starts successfully.
+	 * @param servers the servers whose heartbeats are arriving on time, sorted by member
+	 * ID
+	 * @return the servers that are eligible to run the process, with the most preferred
+	 * server first
 	 */
 	List<ServerLoad> rank(List<ServerLoad> servers);
 
 	/**
-	 * Prefers the server with the fewest interpreters, including those that are being
-	 * started.
+	 * Returns a strategy that prefers the server with the fewest interpreters, including
+	 * interpreters that are still starting. Ties are broken by member ID.
 	 * @return the strategy
 	 */
 	static PlacementStrategy leastProcesses() {

@@ -1,16 +1,19 @@
 package io.submarine.cluster.workbench;
 
-/** Starts interpreter processes. Implemented by the application. */
+/**
+ * Callback interface that the application implements to launch interpreter processes for
+ * an {@link InterpreterStarter}.
+ */
 @FunctionalInterface
 public interface ProcessLauncher {
 
 	/**
-	 * Starts a process on the {@link InterpreterStart#server() server} of an attempt with
-	 * its {@link InterpreterStart#arguments() arguments}. Need not wait until the process
-	 * is ready.
-	 * @param start the attempt
-	 * @throws Exception if the process cannot be started there; then another server is
-	 * tried
+	 * Launches a process on the {@linkplain InterpreterStart#server() selected server}
+	 * and passes it the {@linkplain InterpreterStart#arguments() arguments} of the start
+	 * attempt. This method does not need to wait until the process is ready.
+	 * @param start the start attempt
+	 * @throws Exception if the process cannot be launched on that server, in which case
+	 * the next server is tried
 	 */
 	void launch(InterpreterStart start) throws Exception;
 

@@ -5,18 +5,22 @@ import io.submarine.cluster.discovery.MemberReport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The load of a server, for a {@link PlacementStrategy}.
+ * The current load of a server, which a {@link PlacementStrategy} uses to rank the
+ * servers.
  *
- * @param server the server
- * @param running the number of interpreters that were started for it
- * @param starting the number of interpreters that are being started for it
- * @param report the last report on the server; {@code null} if there is no report yet
+ * @param server the member record of the server
+ * @param running the number of registered interpreters that were started on the server
+ * @param starting the number of interpreters that are currently being started on the
+ * server
+ * @param report the server's most recent usage report, or {@code null} if none is
+ * available yet
  */
 public record ServerLoad(ClusterMember server, int running, int starting, @Nullable MemberReport report) {
 
 	/**
-	 * The number of interpreters, including those that are being started.
-	 * @return the number
+	 * Returns the total number of interpreters on the server, including those that are
+	 * still starting.
+	 * @return the sum of the running and the starting interpreters
 	 */
 	public int processes() {
 		return this.running + this.starting;

@@ -15,30 +15,37 @@ import tools.jackson.databind.annotation.JsonNaming;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * The data of a server. The JSON fields are in upper case, as in
- * {@code SUBMARINE_SERVER_HOST}. The server registers the first ones, which are stored
- * under {@code _cluster/servers/<host:port>}. {@link #find} adds those from
- * {@code cpuUsed} on.
+ * The member record of a server, combined with its latest resource usage and its
+ * interpreters. In JSON, the property names are in upper snake case, for example
+ * {@code SUBMARINE_SERVER_HOST}.
+ * <p>
+ * The server registers the components up to and including {@code attributes}, which are
+ * stored under the key {@code _cluster/servers/<host:port>}. The remaining components,
+ * starting with {@code cpuUsed}, are added by {@link #find}.
  *
- * @param submarineServerHost the host of its address in the submarine cluster;
- * {@code null} if it is no server there
- * @param submarineServerPort the port of that address
- * @param workbenchServerHost the host of its address in the workbench cluster;
- * {@code null} if it is no server there
- * @param workbenchServerPort the port of that address
- * @param webServerPort the port of its web server; {@code null} without one
- * @param nodeName the name of the machine
- * @param serverStartTime when the process was started, by its own clock
- * @param cpuCapacity the number of processors that it may use
- * @param memoryCapacity the memory that it may use, in bytes
- * @param attributes further attributes
- * @param cpuUsed the average number of processors in use
- * @param memoryUsed the average memory in use, in bytes
- * @param heartbeat when the last heartbeat was received, by the clock of the leader;
- * until there is a report, when it registered, by its own clock
- * @param status whether its heartbeats arrive
- * @param intpProcessCount the number of interpreters that were started for it
- * @param intpProcessList the ids of these interpreters
+ * @param submarineServerHost the host of the server's address in the submarine cluster,
+ * or {@code null} if the instance is not a server in that cluster
+ * @param submarineServerPort the port of the server's address in the submarine cluster
+ * @param workbenchServerHost the host of the server's address in the workbench cluster,
+ * or {@code null} if the instance is not a server in that cluster
+ * @param workbenchServerPort the port of the server's address in the workbench cluster
+ * @param webServerPort the port of the instance's web server, or {@code null} if it has
+ * no web server
+ * @param nodeName the name of the machine that the server runs on
+ * @param serverStartTime the time at which the server's process was started, according to
+ * the server's clock
+ * @param cpuCapacity the number of CPU cores available to the server
+ * @param memoryCapacity the amount of memory available to the server, in bytes
+ * @param attributes additional custom attributes
+ * @param cpuUsed the average number of CPU cores in use
+ * @param memoryUsed the average amount of memory in use, in bytes
+ * @param heartbeat the time at which the last heartbeat was received, according to the
+ * Raft leader's clock. Until the first report is available, this is the time of
+ * registration, according to the server's clock
+ * @param status whether the server's heartbeats are arriving on time
+ * @param intpProcessCount the number of registered interpreters that were started on this
+ * server
+ * @param intpProcessList the member IDs of those interpreters
  */
 @JsonNaming(UpperSnakeCaseStrategy.class)
 public record ServerMeta(@Nullable String submarineServerHost, @Nullable Integer submarineServerPort,
@@ -48,18 +55,20 @@ public record ServerMeta(@Nullable String submarineServerHost, @Nullable Integer
 		@Nullable Long memoryUsed, @Nullable Instant heartbeat, ClusterMember.@Nullable State status,
 		@Nullable Integer intpProcessCount, List<String> intpProcessList) {
 
-	@SuppressWarnings("ConstantValue") // records of other versions may not have them
+	@SuppressWarnings("ConstantValue") // Other versions may omit the collections.
 	public ServerMeta {
 		attributes = (attributes != null) ? Map.copyOf(attributes) : Map.of();
 		intpProcessList = (intpProcessList != null) ? List.copyOf(intpProcessList) : List.of();
 	}
 
 	/**
-	 * Finds a server. Does not wait for new reports: to get them, call
-	 * {@link ClusterDirectory#reports()} first.
-	 * @param directory the directory of its cluster
-	 * @param id the address, {@code host:port}
-	 * @return its data with the last report; empty if there is no such server
+	 * Finds a server by its ID. This method does not wait for new usage reports. If you
+	 * need current values, call {@link ClusterDirectory#reports()} first.
+	 * @param directory the directory of the cluster that the server belongs to
+	 * @param id the member ID of the server, which is its address in the form
+	 * {@code host:port}
+	 * @return the server's record combined with its most recent report, or an empty
+	 * {@code Optional} if no such server is registered
 	 */
 	public static Optional<ServerMeta> find(ClusterDirectory directory, String id) {
 		return directory.details(ClusterMember.Kind.SERVER, id).map((details) -> {

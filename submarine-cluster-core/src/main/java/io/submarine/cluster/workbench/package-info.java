@@ -1,8 +1,9 @@
 /**
- * Functions that are specific to Submarine: events about shared notes
- * ({@link io.submarine.cluster.workbench.NoteEvent}), and the start of one interpreter
- * process for each group ({@link io.submarine.cluster.workbench.InterpreterStarter}).
- * Types here are thread-safe or immutable.
+ * Features that are specific to Submarine.
+ * {@link io.submarine.cluster.workbench.NoteEvent} announces changes to shared notes, and
+ * {@link io.submarine.cluster.workbench.InterpreterStarter} starts a single interpreter
+ * process for each interpreter group. All types in this package are thread-safe or
+ * immutable.
  */
 @NullMarked
 package io.submarine.cluster.workbench;

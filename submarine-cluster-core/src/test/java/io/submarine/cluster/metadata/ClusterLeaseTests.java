@@ -12,7 +12,7 @@ import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.NotAppliedException.Reason;
 import io.submarine.cluster.internal.client.ReplyReader;
 import io.submarine.cluster.internal.client.StateMachineClient;
-import io.submarine.cluster.internal.client.TimeLimit;
+import io.submarine.cluster.internal.client.OperationTimeout;
 import io.submarine.cluster.internal.observation.ObservedClient;
 import io.submarine.cluster.internal.protocol.Get;
 import io.submarine.cluster.internal.protocol.Query;
@@ -38,7 +38,7 @@ class ClusterLeaseTests {
 
 	private final MetadataCalls metadataCalls = new MetadataCalls(this.client,
 			new ObservedClient(this.client, ObservationRegistry.NOOP), new ValueCodec(new JsonMetadataSerializer()),
-			TimeLimit.DEFAULT);
+			OperationTimeout.DEFAULT);
 
 	private final SettableClock clock = new SettableClock();
 
@@ -79,7 +79,7 @@ class ClusterLeaseTests {
 		assertThat(lease.isHeld()).isTrue();
 		this.clock.pass(Duration.ofNanos(1));
 		await().until(() -> this.lost.size() == 1);
-		assertThat(output).contains("is lost: the cluster has confirmed no renewal for 9000 ms");
+		assertThat(output).contains("is lost because the cluster has not confirmed a renewal for 9000 ms");
 		this.client.fallSilent(false);
 		this.clock.pass(TTL);
 		assertThat(lease.isHeld()).isFalse();
@@ -153,8 +153,7 @@ class ClusterLeaseTests {
 		assertThat(this.lost).isEmpty();
 		this.client.runStartTasks().join();
 		await().until(() -> this.lost.size() == 1);
-		assertThat(output)
-			.contains("Lease " + lease.id() + " is lost: it ended when the application context was stopped");
+		assertThat(output).contains("Lease " + lease.id() + " is lost because the application context was stopped");
 	}
 
 	@Test
@@ -175,7 +174,8 @@ class ClusterLeaseTests {
 		assertThat(lease.isHeld()).isFalse();
 		this.clock.pass(TTL);
 		assertThat(this.client.keepAlives()).isZero();
-		assertThat(output).contains("no leader. The lease is no longer renewed and ends within PT9S");
+		assertThat(output).contains(
+				"The lease is no longer renewed and will expire within PT9S. Cause: revoke lease not applied: no leader");
 	}
 
 	@Test

@@ -83,7 +83,8 @@ abstract class ClusterMetadataOperationsContract {
 		metadata().put("claim/2", "first");
 		assertThatExceptionOfType(ConditionFailedException.class)
 			.isThrownBy(() -> metadata().put("claim/2", "second", WriteOptions.ifAbsent()))
-			.withMessage("put 'claim/2' not applied: 'claim/2' has version 1, expected no entry")
+			.withMessage("put 'claim/2' was not applied because the condition on key 'claim/2' was not met "
+					+ "(expected no entry, but found version 1)")
 			.satisfies((ex) -> {
 				assertThat(ex.key()).isEqualTo("claim/2");
 				assertThat(ex.foundVersion()).isEqualTo(1);
@@ -91,7 +92,8 @@ abstract class ClusterMetadataOperationsContract {
 			});
 		assertThatExceptionOfType(ConditionFailedException.class)
 			.isThrownBy(() -> metadata().put("claim/3", "second", WriteOptions.ifVersion(4)))
-			.withMessage("put 'claim/3' not applied: 'claim/3' has no entry, expected version 4")
+			.withMessage("put 'claim/3' was not applied because the condition on key 'claim/3' was not met "
+					+ "(expected version 4, but found no entry)")
 			.satisfies((ex) -> assertThat(ex.foundValue(String.class)).isEmpty());
 	}
 
@@ -192,7 +194,8 @@ abstract class ClusterMetadataOperationsContract {
 		metadata().put("tx/b", "2");
 		Transaction transaction = Transaction.when("tx/a").isPresent().and("tx/b").isAbsent().thenDelete("tx/a");
 		assertThatExceptionOfType(ConditionFailedException.class).isThrownBy(() -> metadata().commit(transaction))
-			.withMessage("transaction not applied: 'tx/b' has version 1, expected no entry")
+			.withMessage("transaction was not applied because the condition on key 'tx/b' was not met "
+					+ "(expected no entry, but found version 1)")
 			.satisfies((ex) -> {
 				assertThat(ex.key()).isEqualTo("tx/b");
 				assertThat(ex.foundValue(String.class)).contains("2");
@@ -217,8 +220,8 @@ abstract class ClusterMetadataOperationsContract {
 	@Test
 	void reservedKeysAreReadNotWritten() {
 		assertThatNotApplied(Reason.INVALID_REQUEST).isThrownBy(() -> metadata().put("_cluster/servers/x", "x"))
-			.withMessage(
-					"put '_cluster/servers/x' not applied: key '_cluster/servers/x': keys under '_cluster/' are reserved");
+			.withMessage("put '_cluster/servers/x' was not applied because the key '_cluster/servers/x' is invalid: "
+					+ "keys under '_cluster/' are reserved");
 		assertThatNotApplied(Reason.INVALID_REQUEST)
 			.isThrownBy(() -> metadata().commit(Transaction.create().thenDelete("_cluster/servers/x")));
 		assertThat(metadata().getEntry("_cluster/servers/x", String.class)).isEmpty();

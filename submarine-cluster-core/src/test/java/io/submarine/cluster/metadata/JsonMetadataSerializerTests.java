@@ -14,7 +14,7 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import io.submarine.cluster.NotAppliedException.Reason;
 import io.submarine.cluster.ReadFailedException;
 import io.submarine.cluster.internal.client.StateMachineClient;
-import io.submarine.cluster.internal.client.TimeLimit;
+import io.submarine.cluster.internal.client.OperationTimeout;
 import io.submarine.cluster.internal.metadata.MetadataTemplates;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -74,7 +74,7 @@ class JsonMetadataSerializerTests {
 			.propertyNamingStrategy(PropertyNamingStrategies.UPPER_CAMEL_CASE)
 			.build();
 		ClusterMetadataTemplate other = MetadataTemplates.of(this.client, new JsonMetadataSerializer(mapper),
-				TimeLimit.DEFAULT);
+				OperationTimeout.DEFAULT);
 		other.put("a", new Note("x", 2));
 		assertThat(this.metadata.get("a", Map.class)).contains(Map.of("Name", "x", "Paragraphs", 2));
 		assertThat(other.get("a", Note.class)).contains(new Note("x", 2));
@@ -126,14 +126,15 @@ class JsonMetadataSerializerTests {
 		List<Object> endless = new ArrayList<>();
 		endless.add(endless);
 		assertThatNotApplied(Reason.INVALID_REQUEST).isThrownBy(() -> this.metadata.put("a", endless))
-			.withMessageStartingWith("put 'a' not applied: a value of java.util.ArrayList cannot be serialized: ");
+			.withMessageStartingWith(
+					"put 'a' was not applied because a value of type java.util.ArrayList cannot be serialized. Cause: ");
 		assertThat(this.client.timeouts()).isEmpty();
 	}
 
 	@Test
 	void nothingIsNoValue() {
 		assertThatNotApplied(Reason.INVALID_REQUEST).isThrownBy(() -> this.metadata.put("a", null))
-			.withMessageContaining("null is no value");
+			.withMessageContaining("because the value is null");
 		assertThatNotApplied(Reason.INVALID_REQUEST)
 			.isThrownBy(() -> this.metadata.commit(Transaction.create().thenPut("a", null)));
 	}

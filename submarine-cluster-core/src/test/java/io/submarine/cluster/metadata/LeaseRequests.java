@@ -5,7 +5,7 @@ import java.util.concurrent.CompletableFuture;
 
 import io.micrometer.observation.ObservationRegistry;
 import io.submarine.cluster.internal.client.ClusterClient;
-import io.submarine.cluster.internal.client.TimeLimit;
+import io.submarine.cluster.internal.client.OperationTimeout;
 import io.submarine.cluster.internal.observation.ObservedClient;
 
 /** Requests for leases that block no thread, for the simulation. */
@@ -18,7 +18,7 @@ public final class LeaseRequests {
 
 	public static CompletableFuture<ClusterLease> hold(ClusterClient client, Duration ttl) {
 		MetadataCalls metadataCalls = new MetadataCalls(client, new ObservedClient(client, ObservationRegistry.NOOP),
-				CODEC, TimeLimit.DEFAULT);
+				CODEC, OperationTimeout.DEFAULT);
 		return HeldLease.grant(metadataCalls, ttl, client.scheduler().newLoop("a lease", client.ownTasks()))
 			.toFuture(client.callbacks());
 	}

@@ -68,7 +68,7 @@ class ListTests {
 		this.client.silenceScans();
 		assertThatExceptionOfType(ReadFailedException.class)
 			.isThrownBy(() -> this.metadata.withTimeout(Duration.ofMillis(50)).list("a/", Integer.class))
-			.withMessage("list 'a/' failed: not all entries arrived within its time limit");
+			.withMessage("list 'a/' failed: the timeout expired before all entries were received");
 		await().untilAsserted(() -> assertThat(this.client.scansCancelled()).isOne());
 	}
 
@@ -91,7 +91,7 @@ class ListTests {
 				ReadOptions.limit(1));
 		assertThat(page.entries()).isEmpty();
 		assertThat(page.lastKey()).contains("a/1500");
-		assertThat(output).containsOnlyOnce("the value of 'a/1500'");
+		assertThat(output).containsOnlyOnce("The value of key 'a/1500'");
 	}
 
 	@Test

@@ -81,7 +81,7 @@ class LocalReadTests {
 	void malformedKeyIsRefusedHereToo() {
 		assertThatNotApplied(Reason.INVALID_REQUEST)
 			.isThrownBy(() -> this.metadata.get("a//b", Integer.class, ReadOptions.local()))
-			.withMessageStartingWith("get 'a//b' refused: key 'a//b': ");
+			.withMessageStartingWith("get 'a//b' was rejected because the key 'a//b' is invalid: ");
 	}
 
 }

@@ -103,7 +103,8 @@ class TransactionTests {
 		TransactionResult result = this.metadata.commit(Transaction.create().thenGet("a").thenGet("none"));
 		assertThat(result.entry("none", Integer.class)).isEmpty();
 		assertThatIllegalArgumentException().isThrownBy(() -> result.entry("b", Integer.class))
-			.withMessage("no step of the transaction that was applied is about 'b'");
+			.withMessage("The transaction result has no entry for key 'b' because none of the executed steps "
+					+ "refers to that key");
 		assertThatExceptionOfType(ReadFailedException.class).isThrownBy(() -> result.entry("a", Note.class));
 	}
 
@@ -115,7 +116,7 @@ class TransactionTests {
 		}
 		transaction.and("none").isPresent();
 		assertThatExceptionOfType(ConditionFailedException.class).isThrownBy(() -> this.metadata.commit(transaction))
-			.withMessage("transaction not applied: one of its 11 conditions does not hold")
+			.withMessage("transaction was not applied because one of its 11 conditions was not met")
 			.satisfies((ex) -> assertThat(ex.foundVersion()).isEqualTo(-1));
 	}
 
@@ -155,7 +156,8 @@ class TransactionTests {
 		assertThatNotApplied(Reason.MEMBER_NOT_FOUND)
 			.isThrownBy(
 					() -> this.metadata.commit(Transaction.create().thenPut("moved", 2).thenSend("nobody", "moved")))
-			.withMessage("transaction not applied: operation 2: 'nobody' is no member");
+			.withMessage(
+					"transaction was not applied: operation 2: the target 'nobody' is not a member of the cluster.");
 		assertThat(this.metadata.get("moved", Integer.class)).contains(1);
 	}
 

@@ -130,7 +130,8 @@ class UpdateTests {
 	void changeThatGivesNoValueIsRefused() {
 		assertThatNotApplied(Reason.INVALID_REQUEST)
 			.isThrownBy(() -> this.metadata.update("a", Integer.class, (present) -> null))
-			.withMessage("update 'a' not applied: the change returned no value");
+			.withMessage("update 'a' was not applied because the update function returned null. "
+					+ "To remove the entry, use delete instead.");
 	}
 
 	@Test

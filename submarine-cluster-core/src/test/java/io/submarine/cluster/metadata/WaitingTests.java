@@ -36,7 +36,8 @@ class WaitingTests {
 		this.client.fallSilent(true);
 		Thread.currentThread().interrupt();
 		assertThatExceptionOfType(OutcomeUnknownException.class).isThrownBy(() -> this.metadata.put("a", 1))
-			.withMessage("put 'a' may be applied: interrupted while waiting for the answer")
+			.withMessage("put 'a' may have been applied or may still be applied later: "
+					+ "the thread was interrupted while waiting for the response")
 			.withCauseInstanceOf(InterruptedException.class);
 		assertThat(Thread.interrupted()).isTrue();
 	}
@@ -46,7 +47,7 @@ class WaitingTests {
 		this.client.fallSilent(true);
 		Thread.currentThread().interrupt();
 		assertThatExceptionOfType(ReadFailedException.class).isThrownBy(() -> this.metadata.get("a", Integer.class))
-			.withMessage("get 'a' failed: interrupted while waiting for the answer");
+			.withMessage("get 'a' failed: the thread was interrupted while waiting for the response");
 		assertThat(Thread.interrupted()).isTrue();
 	}
 

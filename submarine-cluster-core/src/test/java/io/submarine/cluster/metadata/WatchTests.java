@@ -176,7 +176,7 @@ class WatchTests {
 			assertThat(watch.revision()).isGreaterThan(ending.revision());
 		}
 		assertThat(asked).hasValue(1);
-		assertThat(output).contains("has rejected a task, so this watch ends");
+		assertThat(output).contains("rejected a task. The watch is closed");
 	}
 
 	@Test
@@ -350,7 +350,8 @@ class WatchTests {
 			await().until(() -> seen.size() == 2);
 			assertThat(watch.revision()).isPositive();
 		}
-		assertThat(output).contains("Its watch continues with the next change").contains("not ready for the first");
+		assertThat(output).contains("not retried, and the watch continues with the next change")
+			.contains("not ready for the first");
 	}
 
 	@Test
@@ -439,7 +440,7 @@ class WatchTests {
 	void malformedPrefixIsRefused() {
 		assertThatNotApplied(Reason.INVALID_REQUEST)
 			.isThrownBy(() -> this.metadata.watch("a//b", Integer.class, new Recorder()))
-			.withMessageStartingWith("watch 'a//b' refused: prefix 'a//b':");
+			.withMessageStartingWith("watch 'a//b' was rejected because the prefix 'a//b' is invalid:");
 	}
 
 	/** Keeps what it receives. */

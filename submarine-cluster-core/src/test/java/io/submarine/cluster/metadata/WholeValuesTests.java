@@ -84,20 +84,20 @@ class WholeValuesTests {
 	static Stream<Arguments> damaged() {
 		Hidden hidden = new Hidden();
 		hidden.offset = 7;
-		return Stream.of(arguments(hidden, "'offset' of Hidden would not be read back"),
+		return Stream.of(arguments(hidden, "'offset' of Hidden would have a different value"),
 				arguments(List.of(new Hidden(), hidden), "'[1].offset'"),
 				arguments(Map.of("a", new Box<>(hidden)), "'[*].content.offset'"),
-				arguments(new Anything(new Item("a")), "would be read back as a java.util.LinkedHashMap"),
-				arguments(new Anything(Instant.EPOCH), "would be read back as a java.lang.String"),
-				arguments(new Anything(7L), "would be read back as a java.lang.Integer"),
+				arguments(new Anything(new Item("a")), "would be deserialized as a java.util.LinkedHashMap"),
+				arguments(new Anything(Instant.EPOCH), "would be deserialized as a java.lang.String"),
+				arguments(new Anything(7L), "would be deserialized as a java.lang.Integer"),
 				arguments(new Kennel(new Dog()), "@JsonTypeInfo"),
-				arguments(List.of(new Circle(1)), "only as a field of a class"),
-				arguments(Map.of(new Item("a"), 1), "has a key of"),
-				arguments(List.of(new Pet(), new Dog()), "no type could read both"),
-				arguments(new Page(), "fields of its own"),
+				arguments(List.of(new Circle(1)), "only if it is a field of a class"),
+				arguments(Map.of(new Item("a"), 1), "has a map key of type"),
+				arguments(List.of(new Pet(), new Dog()), "cannot be deserialized to a single type"),
+				arguments(new Page(), "declares additional fields"),
 				arguments(new Anything(new BigDecimal("12345678901234567.89")), "java.lang.Double"),
-				arguments(Timestamp.from(Instant.ofEpochSecond(1, 1)), "only the milliseconds"),
-				arguments(new NoCreator(1, 2), "could not be read back"));
+				arguments(Timestamp.from(Instant.ofEpochSecond(1, 1)), "only milliseconds"),
+				arguments(new NoCreator(1, 2), "could not be deserialized"));
 	}
 
 	@ParameterizedTest

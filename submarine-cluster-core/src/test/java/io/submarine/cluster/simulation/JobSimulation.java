@@ -46,7 +46,7 @@ final class JobSimulation implements AutoCloseable {
 	private static final Duration LIMIT = Duration.ofSeconds(5);
 
 	private static final Pattern REPORT = Pattern.compile(
-			"Job '(.*)' (?:has missed|skips|was interrupted in) its (?:time |run for |\\d+ times from )(\\S+Z)(?: to (\\S+Z))?");
+			"Job '(.*)' (?:has missed|skips|was interrupted during) its (?:run scheduled for |\\d+ runs scheduled from )(\\S+Z)(?: to (\\S+Z))?");
 
 	final SimulatedScheduler time;
 

@@ -71,7 +71,7 @@ class JobTimesTests {
 		assertThat(planned()).isEmpty();
 		assertThat(this.simulation.warnings()).singleElement()
 			.asString()
-			.contains("has missed its time " + ONE, "submarine.cluster.jobs.max-delay");
+			.contains("has missed its run scheduled for " + ONE, "submarine.cluster.jobs.max-delay");
 		assertThat(this.simulation.record("job").missed()).isOne();
 	}
 
@@ -86,7 +86,7 @@ class JobTimesTests {
 		assertThat(planned().get(before)).isEqualTo(back);
 		assertThat(this.simulation.warnings()).singleElement()
 			.asString()
-			.contains("10000 or more times", "to " + back.minusSeconds(1));
+			.contains("10000 or more runs", "to " + back.minusSeconds(1));
 	}
 
 	@Test
@@ -121,7 +121,8 @@ class JobTimesTests {
 		assertThat(this.simulation.trace).filteredOn((event) -> event.contains("skips"))
 			.singleElement()
 			.asString()
-			.endsWith("2 times from 2030-01-01T00:02:00Z to 2030-01-01T00:03:00Z: it was still running");
+			.endsWith(
+					"2 runs scheduled from 2030-01-01T00:02:00Z to 2030-01-01T00:03:00Z because the previous run was still in progress");
 		assertThat(this.simulation.warnings()).isEmpty();
 		assertThat(this.simulation.record("job").missed()).isZero();
 	}
@@ -175,8 +176,8 @@ class JobTimesTests {
 		assertThat(this.simulation.warnings()).isEmpty();
 		this.simulation.advance(ofMinutes(3));
 		assertThat(this.simulation.warnings()).satisfiesExactly(
-				(first) -> assertThat(first).contains("'job' has been due for 900 s", "no free thread"),
-				(second) -> assertThat(second).contains("'hangs' has been due", "has not ended"));
+				(first) -> assertThat(first).contains("'job' is overdue by 900 s", "no free thread"),
+				(second) -> assertThat(second).contains("'hangs' is overdue", "has not finished"));
 	}
 
 	@Test
@@ -241,7 +242,8 @@ class JobTimesTests {
 		start(new Task("job", JobSimulation.every(ofMinutes(7))), new Task("added", JobSimulation.every(ofHours(1))));
 		this.simulation.jumpTo(ONE);
 		this.simulation.advance(ofMinutes(1));
-		assertThat(this.simulation.warnings()).anyMatch((warning) -> warning.contains("It runs by both"));
+		assertThat(this.simulation.warnings())
+			.anyMatch((warning) -> warning.contains("The job runs on both schedules"));
 	}
 
 	@Test

@@ -3,30 +3,34 @@ package io.submarine.sample.interpreter.runner;
 import java.util.function.Consumer;
 
 /**
- * Runs code of one language in a separate process, and keeps its definitions for the next
- * run. The first run starts the process, which ends with this JVM in any case. Only one
- * run at a time; the other methods may be called on any thread.
+ * Runs code of one language in a child process, which keeps variables and definitions
+ * from one run to the next. The first run starts the process. The process always exits
+ * when this JVM exits, even after a crash.
+ * <p>
+ * Only one call to {@link #run} may be in progress at a time. The other methods can be
+ * called from any thread.
  */
 public interface CodeRunner extends AutoCloseable {
 
 	/**
-	 * Runs code. Blocks until it has ended.
-	 * @param code the code
-	 * @param output receives the output of the code, then the error or the value of the
-	 * last expression; on any thread
-	 * @return whether it ended without an error
+	 * Runs the given code and blocks until it has finished.
+	 * @param code the code to run
+	 * @param output receives everything that the code prints, followed by either the
+	 * error or the value of the last expression. It may be called from any thread
+	 * @return {@code true} if the code finished without an error
 	 */
 	boolean run(String code, Consumer<String> output);
 
 	/**
-	 * Interrupts the running code and keeps its definitions. Does nothing if no code is
-	 * running. May miss code that is just starting: repeat it until the run has ended.
+	 * Interrupts the running code without discarding variables and definitions. Does
+	 * nothing if no code is running. An interrupt can be missed if the code is just
+	 * starting, so callers should repeat the call until the run has ended.
 	 */
 	void interrupt();
 
 	/**
-	 * Ends the process and the running code at once. Definitions are lost. The next run
-	 * starts a new process.
+	 * Terminates the child process immediately, including any running code. All variables
+	 * and definitions are lost. The next run starts a new process.
 	 */
 	@Override
 	void close();

@@ -17,7 +17,10 @@ import jdk.jshell.SourceCodeAnalysis.Completeness;
 import jdk.jshell.SourceCodeAnalysis.CompletionInfo;
 import org.jspecify.annotations.Nullable;
 
-/** Runs Java snippet by snippet, until one fails. */
+/**
+ * Splits Java code into JShell snippets and evaluates them in order, stopping at the
+ * first snippet that fails.
+ */
 final class JavaCode {
 
 	private final JShell shell;

@@ -11,19 +11,25 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs Java with JShell in a separate JVM. If the code exits, fills the memory or never
- * ends, this process is not affected.
+ * Runs Java code with JShell in a child JVM. The interpreter process is therefore not
+ * affected if the code calls {@code System.exit}, runs out of memory or never finishes.
  */
 public final class JavaRunner implements CodeRunner {
 
-	/** The maximum time that a JVM may take to start on a busy machine. */
+	/**
+	 * The JShell execution engine. Its timeout is 60 seconds, because a JVM can be slow
+	 * to start on a busy machine.
+	 */
 	private static final String ENGINE = "jdi:hostname(127.0.0.1),timeout(60000)";
 
 	private static final List<String> IMPORTS = List.of("java.io.*", "java.math.*", "java.net.*", "java.nio.file.*",
 			"java.time.*", "java.util.*", "java.util.concurrent.*", "java.util.function.*", "java.util.regex.*",
 			"java.util.stream.*");
 
-	/** Without this, an endless loop would continue after this process is killed. */
+	/**
+	 * A snippet that halts the child JVM when this process exits. Without it, an infinite
+	 * loop in a paragraph would keep running after this process was killed.
+	 */
 	private static final String END_WITH_PARENT = """
 			{
 				ProcessHandle parent = ProcessHandle.current().parent().orElseThrow();
@@ -49,20 +55,24 @@ public final class JavaRunner implements CodeRunner {
 	private volatile @Nullable JShell shell;
 
 	/**
-	 * Creates a runner without a process.
-	 * @param options options of the JVM that runs the code
+	 * Creates a runner. The child JVM is not started until it is needed.
+	 * @param options the options for the child JVM
 	 */
 	public JavaRunner(List<String> options) {
 		this.options = List.copyOf(options);
 	}
 
-	/** Starts the process before the first run. A failure is reported by that run. */
+	/**
+	 * Starts the child JVM in advance, so that the first run does not have to wait for
+	 * it. A failure is only logged. The first run then tries again and reports the error
+	 * in its output.
+	 */
 	public void prepare() {
 		try {
 			open();
 		}
 		catch (IllegalStateException ex) {
-			log.warn("Java cannot be run here", ex);
+			log.warn("Failed to start the JShell process. Java paragraphs cannot run until it can be started.", ex);
 		}
 	}
 
@@ -74,19 +84,21 @@ public final class JavaRunner implements CodeRunner {
 			opened = open();
 		}
 		catch (IllegalStateException ex) {
-			printed.accept("The Java process cannot be started on this machine: %s\n".formatted(ex.getMessage()));
+			printed
+				.accept("The Java process cannot be started on this machine. Cause: %s\n".formatted(ex.getMessage()));
 			return false;
 		}
 		this.output = printed;
 		try {
 			boolean fine = new JavaCode(opened, printed).run(code, () -> this.interrupted);
-			opened.eval(""); // throws if the code was the last
+			opened.eval(""); // throws if the last snippet closed the shell
 			return fine;
 		}
 		catch (IllegalStateException ex) {
-			// The shell is closed, by the code or by close().
+			// The shell has been closed, either because the code terminated the child
+			// JVM or because close() was called.
 			close();
-			printed.accept("The Java process ended: all definitions are lost\n");
+			printed.accept("The Java process has exited, so all variables and definitions are lost.\n");
 			return false;
 		}
 		finally {

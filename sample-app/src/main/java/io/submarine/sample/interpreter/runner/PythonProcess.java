@@ -14,8 +14,10 @@ import java.util.function.Consumer;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * A Python process. It receives code on its standard input, as one line of JSON for each
- * run. The output of a run ends with a line that begins with a zero and a secret mark.
+ * A child process that runs {@code python-session.py}. The code for each run is written
+ * to the process's standard input as one line of JSON. The process signals the end of a
+ * run by printing a line that starts with a NUL character and a random marker, which
+ * ordinary output will not contain.
  */
 final class PythonProcess {
 
@@ -68,7 +70,7 @@ final class PythonProcess {
 				int count = this.printed.read(buffer);
 				if (count < 0) {
 					pass(text, text.length(), output);
-					throw new EOFException("the process ended");
+					throw new EOFException("The Python process exited before the run finished");
 				}
 				text.append(buffer, 0, count);
 			}
@@ -87,7 +89,7 @@ final class PythonProcess {
 			send(Map.of("interrupt", true));
 		}
 		catch (IOException ex) {
-			// It has ended, which is more than was asked for.
+			// The process has already exited, so there is nothing to interrupt.
 		}
 	}
 

@@ -5,7 +5,9 @@ import java.util.function.Consumer;
 
 import org.jspecify.annotations.Nullable;
 
-/** Runs Python. */
+/**
+ * Runs Python code in a child process.
+ */
 public final class PythonRunner implements CodeRunner {
 
 	private final String command;
@@ -13,8 +15,9 @@ public final class PythonRunner implements CodeRunner {
 	private volatile @Nullable PythonProcess process;
 
 	/**
-	 * Creates a runner without a process.
-	 * @param command the program, found as a shell finds it: {@code python3}
+	 * Creates a runner. The child process is not started until the first run.
+	 * @param command the Python executable, such as {@code python3}, which is looked up
+	 * on the {@code PATH}
 	 */
 	public PythonRunner(String command) {
 		this.command = command;
@@ -27,7 +30,7 @@ public final class PythonRunner implements CodeRunner {
 			running = open();
 		}
 		catch (IOException ex) {
-			output.accept("Python cannot be started on this machine: %s\n".formatted(ex.getMessage()));
+			output.accept("Python cannot be started on this machine. Cause: %s\n".formatted(ex.getMessage()));
 			return false;
 		}
 		try {
@@ -35,7 +38,7 @@ public final class PythonRunner implements CodeRunner {
 		}
 		catch (IOException ex) {
 			close();
-			output.accept("The Python process ended: all definitions are lost\n");
+			output.accept("The Python process has exited, so all variables and definitions are lost.\n");
 			return false;
 		}
 	}

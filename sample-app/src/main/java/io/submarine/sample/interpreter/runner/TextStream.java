@@ -9,7 +9,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 import java.util.function.Consumer;
 
-/** Decodes UTF-8 that arrives in any pieces. Used by one thread at a time. */
+/**
+ * An output stream that decodes UTF-8 and passes the text to a consumer. It handles
+ * characters whose bytes are split across several writes. This class is not thread-safe.
+ */
 final class TextStream extends OutputStream {
 
 	private static final int SIZE = 8192;

@@ -1,6 +1,8 @@
 /**
- * Runs code in separate processes, which keep its definitions. Start at
- * {@link io.submarine.sample.interpreter.runner.CodeRunner}. Independent of clusters.
+ * Runs Java and Python code in child processes, which keep variables and definitions from
+ * one run to the next. Start reading at
+ * {@link io.submarine.sample.interpreter.runner.CodeRunner}. This package does not use
+ * the cluster.
  */
 @NullMarked
 package io.submarine.sample.interpreter.runner;

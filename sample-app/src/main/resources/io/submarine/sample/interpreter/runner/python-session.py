@@ -1,4 +1,8 @@
-"""Runs code that comes as lines of JSON on standard input, one after the other, in one scope."""
+"""Runs Python paragraphs for an interpreter.
+
+Each line on standard input is a JSON command that either runs code or interrupts the running code.
+Paragraphs run one at a time and share one global scope.
+"""
 import ast
 import json
 import linecache
@@ -11,7 +15,8 @@ import traceback
 
 NAME = "<paragraph>"
 
-# What runs here must not read, nor pass on to its children, what is meant for us.
+# Move the command stream to a private file descriptor and replace standard input with the null device, so that
+# neither the paragraph's code nor its child processes can consume the commands.
 orders = os.fdopen(os.dup(0), encoding="utf-8")
 os.dup2(os.open(os.devnull, os.O_RDONLY), 0)
 mark = json.loads(orders.readline())["mark"]
@@ -33,7 +38,7 @@ def read_orders():
             codes.put(order["run"])
         else:
             os.kill(os.getpid(), signal.SIGINT)
-    os._exit(0)  # the process that sends the orders has ended
+    os._exit(0)  # end of input means that the parent interpreter has exited
 
 
 def execute(code, scope):
@@ -50,7 +55,7 @@ def execute(code, scope):
 def attempt(code, scope):
     global running
     try:
-        sys.stdin = open(os.devnull)  # exit() closes it
+        sys.stdin = open(os.devnull)  # reopen stdin, because a call to exit() in an earlier paragraph closes it
         running = True
         execute(code, scope)
         return "ok"

@@ -21,8 +21,9 @@ import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.context.annotation.Bean;
 
 /**
- * Auto-configuration for {@link ClusterHealthIndicator}. A process in two clusters has
- * one contributor {@code submarineCluster} with an indicator for each.
+ * Auto-configuration for {@link ClusterHealthIndicator}. If the instance belongs to two
+ * clusters, the {@code submarineCluster} health contributor is a composite with one
+ * indicator for each cluster.
  */
 @AutoConfiguration(after = ClusterAutoConfiguration.class)
 @ConditionalOnClass({ HealthIndicator.class, ConditionalOnEnabledHealthIndicator.class })

@@ -16,7 +16,8 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean
 import org.springframework.context.annotation.Bean;
 
 /**
- * Auto-configuration for the meters of the clusters.
+ * Auto-configuration for the Micrometer metrics of the clusters that this instance
+ * belongs to.
  */
 @AutoConfiguration(after = ClusterAutoConfiguration.class,
 		afterName = "org.springframework.boot.micrometer.metrics.autoconfigure.CompositeMeterRegistryAutoConfiguration")

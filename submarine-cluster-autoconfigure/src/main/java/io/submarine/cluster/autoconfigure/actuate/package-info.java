@@ -1,6 +1,7 @@
 /**
- * Auto-configuration of what operators see: the endpoint {@code cluster}, health, info
- * and meters.
+ * Auto-configuration for the Actuator integration, which consists of the {@code cluster}
+ * and {@code clusterbackup} endpoints, the health indicator, the info contributor and the
+ * metrics.
  */
 @NullMarked
 package io.submarine.cluster.autoconfigure.actuate;

@@ -35,8 +35,9 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 import org.springframework.util.ClassUtils;
 
 /**
- * Connects the cache managers of this process with those of the others: sends the
- * evictions of the listed caches, and applies those that it receives. Thread-safe.
+ * Propagates cache evictions between this instance and the other instances. Publishes the
+ * local evictions of the caches that are listed in {@code submarine.cluster.caches}, and
+ * applies the evictions that other instances publish. Thread-safe.
  */
 final class CacheEvictions implements BeanPostProcessor, SmartInitializingSingleton, DisposableBean,
 		WatchListener<ClusterEvent<Eviction.Batch>> {
@@ -47,24 +48,39 @@ final class CacheEvictions implements BeanPostProcessor, SmartInitializingSingle
 			"org.springframework.transaction.support.TransactionSynchronizationManager",
 			CacheEvictions.class.getClassLoader());
 
-	/** One manager may use the caches of another. They must not send an eviction back. */
+	/**
+	 * Set while the current thread performs an eviction that must not be published. A
+	 * cache manager can delegate to the caches of another, proxied manager, which would
+	 * otherwise send a received eviction back to the cluster.
+	 */
 	private static final ThreadLocal<Boolean> localOnly = new ThreadLocal<>();
 
 	private final String sender = UUID.randomUUID().toString();
 
 	private final Set<String> names;
 
-	/** Empty for a mock of the cluster, which has no events. */
+	/**
+	 * Supplies the event publisher. The result is empty if the cluster is a mock, which
+	 * does not support events.
+	 */
 	private final Supplier<Optional<ClusterEventPublisher>> events;
 
 	private final List<CacheManager> managers = new CopyOnWriteArrayList<>();
 
 	private final EvictionQueue outbox = new EvictionQueue();
 
-	/** One for each cache: an eviction waits while a value is loaded for its key. */
+	/**
+	 * The queues of received evictions, by cache name. Each cache has a separate queue,
+	 * because an eviction can block while a value is being loaded for the same key and
+	 * must not delay other caches.
+	 */
 	private final Map<String, EvictionQueue> inboxes;
 
-	/** Counts the changes, made here or received, by the hash codes of their keys. */
+	/**
+	 * Counters of local and received changes, indexed by a hash of the cache name and the
+	 * key. A load compares the counters before and after loading to detect a concurrent
+	 * change.
+	 */
 	private final AtomicLongArray changes = new AtomicLongArray(1024);
 
 	private final Set<String> warned = ConcurrentHashMap.newKeySet();
@@ -75,7 +91,11 @@ final class CacheEvictions implements BeanPostProcessor, SmartInitializingSingle
 		this.inboxes = names.stream().collect(Collectors.toMap((name) -> name, (name) -> new EvictionQueue()));
 	}
 
-	/** Returns a subclass, because applications inject managers by their classes. */
+	/**
+	 * Wraps each {@link CacheManager} bean in a proxy that returns a {@link SharedCache}
+	 * for the listed caches. The proxy is a subclass where possible, because applications
+	 * may inject a cache manager by its concrete class.
+	 */
 	@Override
 	public Object postProcessAfterInitialization(Object bean, String beanName) {
 		if (!(bean instanceof CacheManager manager)) {
@@ -98,9 +118,9 @@ final class CacheEvictions implements BeanPostProcessor, SmartInitializingSingle
 	@Override
 	public void afterSingletonsInstantiated() {
 		if (this.managers.isEmpty()) {
-			logger.warn(
-					"submarine.cluster.caches lists {}, but there is no CacheManager bean yet. Only the caches of such beans are evicted on other instances",
-					this.names);
+			logger.warn("submarine.cluster.caches lists the caches {}, but no CacheManager bean has been created "
+					+ "yet. Evictions are propagated to other instances only for caches that are obtained from "
+					+ "a CacheManager bean.", this.names);
 		}
 		this.events.get().ifPresent(this::connect);
 	}
@@ -108,7 +128,9 @@ final class CacheEvictions implements BeanPostProcessor, SmartInitializingSingle
 	private void connect(ClusterEventPublisher events) {
 		this.inboxes.forEach(
 				(name, inbox) -> inbox.start("cluster-cache-" + name, (evictions) -> evictions.forEach(this::apply)));
-		// From the beginning: caches may be filled before the cluster answers.
+		// Subscribe from the first revision. The caches may be populated before the
+		// cluster responds, and evictions that are published in the meantime must not be
+		// missed.
 		events.subscribe(Eviction.Batch.class, this, WatchOptions.after(0));
 		this.outbox.start("cluster-cache-evictions",
 				(evictions) -> events.publish(new Eviction.Batch(this.sender, evictions)));
@@ -123,10 +145,9 @@ final class CacheEvictions implements BeanPostProcessor, SmartInitializingSingle
 	void send(String cache, Object key) {
 		Eviction eviction = Eviction.of(cache, key);
 		if (eviction.key() == null && this.warned.add(cache)) {
-			logger.warn(
-					"A change of a key of {} clears all of cache '{}' on the other instances."
-							+ " To evict single entries, use short keys made of String, Long, Integer, Boolean or UUID",
-					key.getClass(), cache);
+			logger.warn("A cache key of {} cannot be sent to other instances, so changing its entry clears the "
+					+ "entire cache '{}' on those instances. To evict individual entries, use short keys that "
+					+ "consist of String, Long, Integer, Boolean or UUID values.", key.getClass(), cache);
 		}
 		send(eviction);
 	}
@@ -134,13 +155,15 @@ final class CacheEvictions implements BeanPostProcessor, SmartInitializingSingle
 	void send(Eviction eviction) {
 		if (!isLocalOnly()) {
 			this.outbox.add(eviction);
-			// Until the commit, other instances can load the old value again.
+			// Send the eviction again after the transaction, because other instances can
+			// reload the old value until the transaction commits.
 			afterTransaction((committed) -> this.outbox.add(eviction));
 		}
 	}
 
 	/**
-	 * The task learns whether it was committed. Does nothing outside of a transaction.
+	 * Runs a task after the current Spring transaction completes, and passes it whether
+	 * the transaction was committed. Does nothing if no transaction is active.
 	 */
 	static void afterTransaction(Consumer<Boolean> task) {
 		if (TRANSACTIONS) {
@@ -149,13 +172,17 @@ final class CacheEvictions implements BeanPostProcessor, SmartInitializingSingle
 	}
 
 	/**
-	 * Makes the loads in flight drop their values; those of all keys if the key is null.
+	 * Records a change to a key, so that loads of that key that are in progress discard
+	 * their values. A null key affects all keys of the cache.
 	 */
 	void changed(String cache, @Nullable Object key) {
 		this.changes.incrementAndGet(slot(cache, key));
 	}
 
-	/** A number that changes with each change of the key. */
+	/**
+	 * Returns a version number that increases whenever the key is changed or the cache is
+	 * cleared. Hash collisions can also increase it when other keys change.
+	 */
 	long version(String cache, Object key) {
 		return this.changes.get(slot(cache, key)) + this.changes.get(slot(cache, null));
 	}
@@ -182,7 +209,8 @@ final class CacheEvictions implements BeanPostProcessor, SmartInitializingSingle
 
 	@Override
 	public void onError(Throwable error) {
-		logger.warn("An eviction of another instance cannot be read, so the caches {} are cleared", this.names, error);
+		logger.warn("Cannot read an eviction event from another instance. The caches {} are cleared to avoid "
+				+ "serving stale values.", this.names, error);
 		clearAll();
 	}
 
@@ -203,14 +231,15 @@ final class CacheEvictions implements BeanPostProcessor, SmartInitializingSingle
 				evict(manager, eviction.cache(), key);
 			}
 			catch (RuntimeException ex) {
-				logger.error("Cache '{}' of {} may serve old values: an eviction of another instance failed",
-						eviction.cache(), manager, ex);
+				logger.error("Cache '{}' of {} may serve stale values because an eviction received from another "
+						+ "instance could not be applied", eviction.cache(), manager, ex);
 			}
 		}
 	}
 
 	private static void evict(CacheManager manager, String name, @Nullable Object key) {
-		// Asking for an unknown cache would create it.
+		// Check the name first, because getCache may create a cache that does not exist
+		// yet.
 		Cache cache = manager.getCacheNames().contains(name) ? manager.getCache(name) : null;
 		if (cache != null) {
 			locally((key != null) ? () -> cache.evictIfPresent(key) : cache::invalidate);
@@ -231,7 +260,10 @@ final class CacheEvictions implements BeanPostProcessor, SmartInitializingSingle
 		}
 	}
 
-	/** A class of its own, because its library is optional. */
+	/**
+	 * Runs a task after a transaction completes. This code is in a separate class because
+	 * spring-tx is an optional dependency.
+	 */
 	private record AfterTransaction(Consumer<Boolean> task) implements TransactionSynchronization {
 
 		static void register(Consumer<Boolean> task) {

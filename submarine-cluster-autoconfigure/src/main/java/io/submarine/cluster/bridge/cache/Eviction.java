@@ -13,11 +13,14 @@ import org.springframework.beans.DirectFieldAccessor;
 import org.springframework.cache.interceptor.SimpleKey;
 
 /**
- * What other instances remove from a cache. A key is sent only if they can create an
- * equal one without a class name from the network. Any other key clears the cache.
+ * Tells other instances what to remove from a cache. A key is sent only if it has a
+ * supported type, so that receivers can reconstruct an equal key without loading a class
+ * named by the sender. For any other key, or a key that is too long, the entire cache is
+ * cleared.
  *
  * @param cache the name of the cache
- * @param key the parts of the key, as in {@code long:7}; null for all entries
+ * @param key the parts of the key, each with a type prefix as in {@code long:7}, or null
+ * to clear all entries
  * @param composite whether the parts form a {@link SimpleKey}
  */
 record Eviction(String cache, @Nullable List<String> key, boolean composite) {
@@ -48,7 +51,9 @@ record Eviction(String cache, @Nullable List<String> key, boolean composite) {
 	}
 
 	/**
-	 * Spring has no method for them. Without its field, the key is of an unknown type.
+	 * Reads the parts of a {@link SimpleKey} from its private field, because Spring
+	 * provides no accessor. If the field is missing, returns the key itself, which is
+	 * then treated as an unsupported key type.
 	 */
 	private static Object[] partsOf(Object simpleKey) {
 		DirectFieldAccessor fields = new DirectFieldAccessor(simpleKey);
@@ -56,12 +61,17 @@ record Eviction(String cache, @Nullable List<String> key, boolean composite) {
 				? parts : new Object[] { simpleKey };
 	}
 
-	/** Roughly the number of characters in an event. */
+	/**
+	 * Returns the approximate number of characters that this eviction occupies in an
+	 * event.
+	 */
 	int length() {
 		return toString().length();
 	}
 
-	/** The key as a cache has it; null for all entries. */
+	/**
+	 * Reconstructs the cache key. Returns null if the eviction applies to all entries.
+	 */
 	@Nullable Object toKey() {
 		if (this.key == null) {
 			return null;
@@ -78,7 +88,11 @@ record Eviction(String cache, @Nullable List<String> key, boolean composite) {
 	private record KeyType(String prefix, Class<?> type, Function<String, Object> parser) {
 	}
 
-	/** The event. The sender differs from start to start, unlike the id of a member. */
+	/**
+	 * The cluster event that carries a batch of evictions. The sender is a random ID that
+	 * lets an instance ignore its own batches. Unlike a member ID, the sender ID changes
+	 * with every application restart.
+	 */
 	@ClusterEventType("cluster.cache-evictions")
 	record Batch(String sender, List<Eviction> evictions) {
 	}

@@ -22,8 +22,9 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * Passes evictions on in their order on a thread of its own, and repeats that until it
- * succeeds. When too many wait, it clears their caches instead. Thread-safe.
+ * Passes evictions to a consumer in order, on a dedicated thread, and retries each batch
+ * until it succeeds. If too many evictions are pending, they are replaced by evictions
+ * that clear the affected caches entirely. Thread-safe.
  */
 final class EvictionQueue {
 
@@ -31,7 +32,10 @@ final class EvictionQueue {
 
 	private static final int MAX_WAITING = 10_000;
 
-	/** In characters; far below the default limit of an event. */
+	/**
+	 * The approximate maximum size of a batch, in characters. It is well below the
+	 * default size limit for events.
+	 */
 	private static final int BATCH_LENGTH = 8_000;
 
 	private static final Duration MAX_BACK_OFF = Duration.ofMillis(200);
@@ -70,12 +74,16 @@ final class EvictionQueue {
 			}
 		}
 		catch (InterruptedException ex) {
-			logger.warn("This process stops before {} is done. Other instances serve the old values of evictions"
-					+ " that were not published until these expire or are evicted again", name);
+			logger.warn("This instance is shutting down before {} has processed all pending cache evictions. If "
+					+ "any evictions were not published, other instances serve stale values until those "
+					+ "entries expire or are evicted again.", name);
 		}
 	}
 
-	/** Waits for evictions. The list is empty only after the stop. */
+	/**
+	 * Waits for pending evictions and returns the next batch. Returns an empty list only
+	 * when the queue has been stopped and drained.
+	 */
 	private synchronized List<Eviction> take() throws InterruptedException {
 		while (this.waiting.isEmpty() && !this.stopping) {
 			wait();
@@ -100,19 +108,24 @@ final class EvictionQueue {
 			}
 			catch (RuntimeException ex) {
 				logger.atLevel(level)
-					.log("Other instances serve old values until evictions can be published: {}", ex.getMessage());
+					.log("Failed to publish cache evictions. Other instances may serve stale values until a retry "
+							+ "succeeds. Cause: {}", ex.getMessage());
 				if (ex instanceof NotAppliedException rejected && (rejected.reason() == Reason.LIMIT_EXCEEDED
 						|| rejected.reason() == Reason.INVALID_REQUEST)) {
 					next = wholeCaches(batch);
 				}
-				// Without a quorum an attempt fails at once. Later evictions must wait
-				// anyway.
+				// Back off, because an attempt fails immediately while the cluster has
+				// no quorum. Blocking this thread does no harm, since later evictions
+				// could not be published either.
 				TimeUnit.NANOSECONDS.sleep(backOff.pause(Clock.SYSTEM.nanoTime()));
 			}
 		}
 	}
 
-	/** Passes on what waits, within a time limit. */
+	/**
+	 * Stops the queue, waiting up to {@code STOP_LIMIT} for the pending evictions to be
+	 * processed.
+	 */
 	void stop() {
 		Pool publishing;
 		synchronized (this) {

@@ -11,12 +11,15 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.cache.Cache;
 
 /**
- * A local cache that has other instances evict what is evicted or updated in it.
+ * Decorates a local cache so that evicting or updating an entry also evicts that entry on
+ * the other instances.
  * <p>
- * A load must evict nothing, or two instances would take an entry from each other for
- * ever. But {@code @Cacheable} and {@code @CachePut} both call {@link #put}. Spring asks
- * the manager for the cache anew for each annotation and call, and gets a new object of
- * this class. So a put is a load if the only call before it was a miss of the same key.
+ * Loading a value after a cache miss must not cause an eviction, or two instances would
+ * keep evicting each other's entry forever. However, both {@code @Cacheable} (a load) and
+ * {@code @CachePut} (an update) call {@link #put}. To distinguish them, this class relies
+ * on Spring requesting the cache from the manager for every annotation and every
+ * invocation, which returns a new {@code SharedCache} each time. A put is treated as a
+ * load if the only previous call on the same object was a cache miss for the same key.
  */
 final class SharedCache implements Cache {
 
@@ -108,11 +111,15 @@ final class SharedCache implements Cache {
 		return new Load(key, this.evictions.version(getName(), key));
 	}
 
-	/** A value may be outdated if its key changed while it was loaded. */
+	/**
+	 * Evicts a newly loaded value if its key was changed during the load, because the
+	 * value may be stale.
+	 */
 	private void endLoad(@Nullable Load load) {
 		if (load != null) {
 			evictIfChanged(load);
-			// A cache that knows of transactions stores the value only at the commit.
+			// Check again after the transaction, because a transaction-aware cache does
+			// not store the value until the commit.
 			CacheEvictions.afterTransaction((committed) -> evictIfChanged(load));
 		}
 	}
@@ -154,9 +161,11 @@ final class SharedCache implements Cache {
 	}
 
 	/**
-	 * Loads in flight in this process have the old value, and so have those that other
-	 * threads begin before the commit. A value that was put is right only if its
-	 * transaction is committed, and no load has replaced it.
+	 * Prevents concurrent loads on this instance from caching a stale value when a key is
+	 * changed. Loads that are in progress may have read the old value, and so may loads
+	 * that other threads start before the current transaction commits. After the
+	 * transaction, the local entry is therefore evicted, unless the transaction committed
+	 * and the cache still holds the value that was put.
 	 */
 	private void beforeChange(@Nullable Object key, BooleanSupplier current) {
 		if (CacheEvictions.isLocalOnly()) {

@@ -25,7 +25,10 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.core.env.Environment;
 import org.springframework.core.type.AnnotatedTypeMetadata;
 
-/** Auto-configuration for the caches in {@code submarine.cluster.caches}. */
+/**
+ * Auto-configuration that propagates evictions between instances for the caches listed in
+ * {@code submarine.cluster.caches}.
+ */
 @AutoConfiguration(afterName = "io.submarine.cluster.autoconfigure.ClusterAutoConfiguration")
 @ConditionalOnBean(Cluster.class)
 @Conditional(SharedCacheAutoConfiguration.CachesAreListed.class)
@@ -64,7 +67,11 @@ final class SharedCacheAutoConfiguration {
 
 	}
 
-	/** Boot chooses meters by the class of a cache, which a shared one hides. */
+	/**
+	 * Provides cache metrics for a {@link SharedCache} by delegating to the provider for
+	 * the underlying cache. Spring Boot selects the provider by the cache's class, which
+	 * the decorator hides.
+	 */
 	record SharedCacheMeters(
 			ObjectProvider<CacheMeterBinderProvider<?>> providers) implements CacheMeterBinderProvider<SharedCache> {
 

@@ -1,10 +1,12 @@
 /**
- * Keeps local Spring caches from serving what another instance has changed. For the
- * caches in {@code submarine.cluster.caches}, each {@code CacheManager} bean returns a
- * {@code SharedCache}. That reports changes to {@code CacheEvictions}, which publishes
- * them as events and applies those of others. Values never leave a process.
+ * Prevents local Spring caches from serving values that another instance has changed.
+ * Each {@code CacheManager} bean is proxied to return a {@code SharedCache} for the
+ * caches listed in {@code submarine.cluster.caches}. A {@code SharedCache} reports
+ * changes to {@code CacheEvictions}, which publishes them as cluster events and applies
+ * the evictions from other instances. Cached values are never sent to other instances.
  * <p>
- * No call of a cache waits for the cluster, or fails because of it.
+ * Evictions are published and applied on background threads, so a cache operation never
+ * waits for the cluster and never fails because of the cluster.
  */
 @NullMarked
 package io.submarine.cluster.bridge.cache;

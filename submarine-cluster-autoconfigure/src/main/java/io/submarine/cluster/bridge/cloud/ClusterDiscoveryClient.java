@@ -19,8 +19,9 @@ import org.springframework.context.event.EventListener;
 import org.springframework.core.Ordered;
 
 /**
- * Finds members by the name of their application. An instance is a member that has a web
- * server, is ready, and is not suspect.
+ * A Spring Cloud {@link DiscoveryClient} that looks up cluster members by application
+ * name. A member is returned as a service instance if it has a web server, is ready to
+ * accept traffic, and is not suspected of having failed.
  */
 final class ClusterDiscoveryClient implements DiscoveryClient {
 
@@ -37,8 +38,9 @@ final class ClusterDiscoveryClient implements DiscoveryClient {
 	}
 
 	/**
-	 * Spring Cloud takes the first answer that is not empty, so other registries keep
-	 * theirs.
+	 * Returns the lowest precedence. Spring Cloud uses the first discovery client that
+	 * returns a non-empty result, so other service registries take priority over the
+	 * cluster.
 	 */
 	@Override
 	public int getOrder() {
@@ -66,7 +68,8 @@ final class ClusterDiscoveryClient implements DiscoveryClient {
 			String service = member.attribute(ServiceRegistration.SERVICE);
 			if (service != null && member.state() == ClusterMember.State.UP
 					&& !"false".equals(member.attribute(ServiceRegistration.READY))) {
-				// A host that URI rejects, such as one with '_', cannot be called.
+				// Skip a member whose host name java.net.URI cannot parse, such as a
+				// name that contains '_', because callers could not reach that member.
 				member.uri()
 					.filter((uri) -> uri.getHost() != null)
 					.ifPresent((uri) -> instances.add(new Instance(member, service, uri)));
@@ -75,7 +78,10 @@ final class ClusterDiscoveryClient implements DiscoveryClient {
 		return instances;
 	}
 
-	/** Gateways and other users of the instances read them again on this event. */
+	/**
+	 * Publishes a {@link HeartbeatEvent} whenever a member changes. Gateways and other
+	 * Spring Cloud components respond to that event by reloading the service instances.
+	 */
 	@EventListener
 	void changed(MemberEvent event) {
 		if (event.member().cluster().equals(this.cluster.name())) {
@@ -83,7 +89,9 @@ final class ClusterDiscoveryClient implements DiscoveryClient {
 		}
 	}
 
-	/** An instance that is a member. */
+	/**
+	 * A service instance that represents a cluster member.
+	 */
 	static final class Instance extends DefaultServiceInstance {
 
 		Instance(ClusterMember member, String service, URI uri) {

@@ -10,8 +10,9 @@ import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.discovery.ReactiveDiscoveryClient;
 
 /**
- * For {@code WebClient} and gateways. The first look-up may block, so none runs on the
- * caller's thread.
+ * The reactive variant of {@link ClusterDiscoveryClient}, for use by {@code WebClient}
+ * and gateways. Because the first lookup can block, all lookups run on Reactor's bounded
+ * elastic scheduler instead of the caller's thread.
  */
 record ReactiveClusterDiscoveryClient(ClusterDiscoveryClient blocking) implements ReactiveDiscoveryClient {
 

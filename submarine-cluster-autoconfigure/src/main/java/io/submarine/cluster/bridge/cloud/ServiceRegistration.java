@@ -16,9 +16,10 @@ import org.springframework.core.env.Environment;
 import org.springframework.util.StringUtils;
 
 /**
- * Offers this process as an instance of its application while it accepts traffic. At a
- * stop, it keeps the web server open until callers have learned that the process has
- * left.
+ * Advertises this instance for service discovery under its application name while it
+ * accepts traffic. During shutdown, this class keeps the web server running for a
+ * configurable delay, so that callers have time to learn that the instance has left the
+ * cluster.
  */
 final class ServiceRegistration implements ClusterMemberCustomizer, SmartLifecycle {
 
@@ -32,7 +33,10 @@ final class ServiceRegistration implements ClusterMemberCustomizer, SmartLifecyc
 
 	private final Duration shutdownDelay;
 
-	/** The ids of the first two members that were seen. */
+	/**
+	 * The IDs of the first two members that were observed. Two IDs are enough to tell
+	 * whether the cluster has had more than one member.
+	 */
 	private final Set<String> members = ConcurrentHashMap.newKeySet();
 
 	private volatile boolean ready;
@@ -77,7 +81,10 @@ final class ServiceRegistration implements ClusterMemberCustomizer, SmartLifecyc
 		}
 	}
 
-	/** Under the names that Spring Boot Admin reads. */
+	/**
+	 * Adds the Actuator port and base path to the member attributes, using the attribute
+	 * names that Spring Boot Admin expects.
+	 */
 	private void addManagement(Map<String, String> attributes) {
 		int port = this.environment.getProperty("local.management.port", Integer.class, webPort());
 		String root;
@@ -110,7 +117,8 @@ final class ServiceRegistration implements ClusterMemberCustomizer, SmartLifecyc
 	@Override
 	public void stop(Runnable stopped) {
 		stop();
-		// A cluster of one process, as in a test, has no callers.
+		// Skip the delay if this instance was never advertised or is the only member, as
+		// in a test, because it then has no callers.
 		if (this.offered && this.members.size() > 1) {
 			Scheduler.SYSTEM.schedule(stopped, this.shutdownDelay, Runnable::run);
 		}
@@ -124,14 +132,18 @@ final class ServiceRegistration implements ClusterMemberCustomizer, SmartLifecyc
 		return this.running;
 	}
 
-	/** A member stays registered while Spring pauses an idle test context. */
+	/**
+	 * Returns {@code false} so that the instance stays registered when Spring pauses an
+	 * idle test context.
+	 */
 	@Override
 	public boolean isPauseable() {
 		return false;
 	}
 
 	/**
-	 * After this process has left the cluster, before the web server refuses requests.
+	 * Returns a phase that stops this bean after the instance has left the cluster, but
+	 * before the web server starts rejecting requests.
 	 */
 	@Override
 	public int getPhase() {

@@ -10,10 +10,12 @@ import org.springframework.cache.Cache;
 import org.springframework.cloud.loadbalancer.cache.LoadBalancerCacheManager;
 
 /**
- * Keeps members out of the cache of Spring Cloud LoadBalancer, which would offer a
- * stopped one for 35 s. The directory is a local copy already. To evict at each change
- * would not do: a look-up that began before the change can fill the cache after it.
- * Instances of other registries are cached as usual.
+ * Prevents Spring Cloud LoadBalancer from caching service instances that are cluster
+ * members. That cache would keep routing requests to a stopped instance for up to 35
+ * seconds, and it is unnecessary because the cluster directory is already a local copy.
+ * Evicting the cache on every membership change would not be sufficient, because a lookup
+ * that started before the change could repopulate the cache afterward. Service instances
+ * from other registries are cached as usual.
  */
 final class UncachedInstances implements BeanPostProcessor {
 

@@ -1,7 +1,7 @@
 /**
- * A thread-safe {@code DiscoveryClient} for Spring Cloud, if that library is present. It
- * reads the {@link io.submarine.cluster.discovery.ClusterDirectory}, and fails as that
- * does.
+ * Provides a thread-safe {@code DiscoveryClient} when Spring Cloud is on the classpath.
+ * The client reads the {@link io.submarine.cluster.discovery.ClusterDirectory} and
+ * propagates any exceptions that the directory throws.
  */
 @NullMarked
 package io.submarine.cluster.bridge.cloud;

@@ -19,14 +19,18 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.integration.support.locks.LockRegistry;
 
 /**
- * Reentrant locks that belong to threads. A thread first takes a local lock, so the
- * threads of this process exclude each other even if the lock of the cluster is lost.
+ * A Spring Integration {@link LockRegistry} whose locks are reentrant and owned by
+ * threads. A thread acquires a local lock before it acquires the cluster lock, so the
+ * threads of this instance still exclude each other if the cluster lock is lost.
  */
 final class ClusterLockRegistry implements LockRegistry<Lock> {
 
 	private final ClusterLocks locks;
 
-	/** Only the locks that threads hold or wait for, by name. */
+	/**
+	 * The locks that threads currently hold or are waiting for, by name. Unused locks are
+	 * removed.
+	 */
 	private final Map<String, InUse> inUse = new ConcurrentHashMap<>();
 
 	ClusterLockRegistry(ClusterLocks locks) {
@@ -42,10 +46,16 @@ final class ClusterLockRegistry implements LockRegistry<Lock> {
 
 		private final ReentrantLock local = new ReentrantLock(true);
 
-		/** Calls that hold it or wait for it. Changed only inside the map's methods. */
+		/**
+		 * The number of lock calls that hold or are waiting for this lock. Modified only
+		 * inside {@code compute} on the {@code inUse} map.
+		 */
 		private int users;
 
-		/** Guarded by the local lock. */
+		/**
+		 * The cluster lock, or null if it has not been acquired. Guarded by the local
+		 * lock.
+		 */
 		private @Nullable ClusterLock held;
 
 	}
@@ -118,9 +128,11 @@ final class ClusterLockRegistry implements LockRegistry<Lock> {
 				lock.held = acquire(wait);
 			}
 			else if (!lock.held.isHeld()) {
-				// After "false", a LockRegistryLeaderInitiator would never unlock.
+				// Throw instead of returning false, because a
+				// LockRegistryLeaderInitiator would never unlock the lost lock after a
+				// false result.
 				throw new NotAppliedException(Reason.LEASE_NOT_FOUND,
-						"lock '%s' not acquired again: this thread has lost it, and must unlock it first"
+						"Cannot reenter lock '%s' because this thread has lost it. Unlock it before acquiring it again."
 							.formatted(this.name),
 						null);
 			}
@@ -143,7 +155,8 @@ final class ClusterLockRegistry implements LockRegistry<Lock> {
 		public void unlock() {
 			InUse lock = ClusterLockRegistry.this.inUse.get(this.name);
 			if (lock == null || !lock.local.isHeldByCurrentThread()) {
-				throw new IllegalMonitorStateException("this thread does not hold lock '%s'".formatted(this.name));
+				throw new IllegalMonitorStateException(
+						"Cannot unlock lock '%s' because the current thread does not hold it".formatted(this.name));
 			}
 			if (lock.local.getHoldCount() == 1 && lock.held != null) {
 				lock.held.close();
@@ -163,7 +176,9 @@ final class ClusterLockRegistry implements LockRegistry<Lock> {
 
 		@Override
 		public Condition newCondition() {
-			throw new UnsupportedOperationException("locks of a cluster have no conditions: watch an entry instead");
+			throw new UnsupportedOperationException(
+					"Cluster locks do not support conditions. To wait for a change, watch an entry in the "
+							+ "key-value store instead.");
 		}
 
 	}

@@ -1,6 +1,7 @@
 /**
- * A thread-safe {@code LockRegistry} for Spring Integration, if that library is present.
- * Its locks fail as those of {@link io.submarine.cluster.lock.ClusterLocks} do.
+ * Provides a thread-safe {@code LockRegistry} when Spring Integration is on the
+ * classpath. Its locks report cluster failures with the same exceptions as
+ * {@link io.submarine.cluster.lock.ClusterLocks}.
  */
 @NullMarked
 package io.submarine.cluster.bridge.integration;

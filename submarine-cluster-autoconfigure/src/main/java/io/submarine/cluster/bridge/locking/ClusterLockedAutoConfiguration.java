@@ -25,8 +25,10 @@ import org.springframework.core.Ordered;
 import org.springframework.core.type.AnnotationMetadata;
 
 /**
- * Auto-configuration for {@link ClusterLocked}. It follows that of transactions, because
- * advisors of the same order apply in the order of their definitions.
+ * Auto-configuration for {@link ClusterLocked}. It runs after the transaction
+ * auto-configuration because advisors with the same order are applied in the order of
+ * their bean definitions, and {@link CommitCheck} must run inside the transaction
+ * advisor.
  */
 @AutoConfiguration(afterName = { "io.submarine.cluster.autoconfigure.ClusterAutoConfiguration",
 		"org.springframework.boot.transaction.autoconfigure.TransactionAutoConfiguration" })

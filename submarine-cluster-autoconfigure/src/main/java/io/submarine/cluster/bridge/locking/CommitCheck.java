@@ -12,13 +12,16 @@ import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
- * Fails the transaction of a locked method if the lock is lost. It is an interceptor of
- * its own, inside that of transactions: the one that locks does not see the commit. Needs
- * Spring's transactions.
+ * Prevents the transaction of a {@code @ClusterLocked} method from committing if the lock
+ * has been lost. This is a separate interceptor that runs inside the transaction
+ * interceptor, because {@link LockInterceptor} runs outside the transaction and cannot
+ * intercept the commit. Requires spring-tx on the classpath.
  */
 final class CommitCheck implements MethodInterceptor {
 
-	/** Runs a task when the open transaction has been committed or rolled back. */
+	/**
+	 * Runs a task after the current transaction has been committed or rolled back.
+	 */
 	static void afterCompletion(Runnable task) {
 		TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
 
@@ -45,7 +48,8 @@ final class CommitCheck implements MethodInterceptor {
 			public void beforeCommit(boolean readOnly) {
 				if (!lock.isHeld()) {
 					throw new NotAppliedException(Reason.LEASE_NOT_FOUND,
-							"transaction not committed: its %s, is lost, and another caller may hold it"
+							("The transaction was not committed because %s has been lost. Another caller may now hold "
+									+ "the lock.")
 								.formatted(lock),
 							null);
 				}

@@ -30,7 +30,10 @@ import org.springframework.beans.factory.config.ConfigurableBeanFactory;
 import org.springframework.core.MethodClassKey;
 import org.springframework.util.function.SingletonSupplier;
 
-/** Runs a method under its lock. Thread-safe. */
+/**
+ * Acquires the lock for a {@link ClusterLocked} method, invokes the method, and releases
+ * the lock. Thread-safe.
+ */
 final class LockInterceptor implements MethodInterceptor {
 
 	private static final Logger logger = LoggerFactory.getLogger(ClusterLocked.class);
@@ -39,15 +42,25 @@ final class LockInterceptor implements MethodInterceptor {
 
 	private final ConfigurableBeanFactory beans;
 
-	/** Looked up late, because advisors are created before other beans. */
+	/**
+	 * Looks up the {@link ClusterLocks} bean lazily, because advisors are created before
+	 * ordinary beans.
+	 */
 	private final Supplier<ClusterLocks> locks;
 
 	private final Map<MethodClassKey, LockedMethod> methods = new ConcurrentHashMap<>();
 
-	/** No thread-local, because a transaction may time out on another thread. */
+	/**
+	 * The locks that are currently held, by thread and lock name. This is not a
+	 * thread-local because a transaction that times out can complete on a different
+	 * thread.
+	 */
 	private final Map<Owner, Hold> holds = new ConcurrentHashMap<>();
 
-	/** The thread that completes a stage may be one that must not wait for a release. */
+	/**
+	 * Releases the locks of methods that returned a {@code CompletionStage}. Releasing a
+	 * lock blocks, and the thread that completes the stage may not be allowed to block.
+	 */
 	private final Executor releases = Scheduler.SYSTEM.newPool("cluster-unlock", MAX_RELEASING_THREADS);
 
 	LockInterceptor(ConfigurableBeanFactory beans) {
@@ -85,7 +98,7 @@ final class LockInterceptor implements MethodInterceptor {
 		Hold hold = this.holds.get(owner);
 		if (hold != null && !hold.lock.isHeld()) {
 			throw new NotAppliedException(Reason.LEASE_NOT_FOUND,
-					"lock '%.400s' not acquired again: this thread has lost it".formatted(name), null);
+					"Cannot reenter lock '%.400s' because this thread has lost it".formatted(name), null);
 		}
 		if (hold == null) {
 			ClusterLock lock = this.locks.get().tryAcquire(name, method.timeout);
@@ -103,7 +116,7 @@ final class LockInterceptor implements MethodInterceptor {
 			return this.locks.get().holder(name).orElse(null);
 		}
 		catch (ClusterException ex) {
-			logger.debug("The holder of lock '{}' is not known", name, ex);
+			logger.debug("Cannot determine the holder of lock '{}'", name, ex);
 			return null;
 		}
 	}
@@ -128,8 +141,8 @@ final class LockInterceptor implements MethodInterceptor {
 			return copy;
 		}
 		if (result instanceof Future<?>) {
-			method.warnOnce("it has returned a Future that is not done, and its lock is released now."
-					+ " Return a CompletableFuture to hold the lock until its end");
+			method.warnOnce("The method returned a Future that has not completed, but its lock is released now. To "
+					+ "hold the lock until the work has finished, return a CompletableFuture.");
 		}
 		return result;
 	}
@@ -137,17 +150,27 @@ final class LockInterceptor implements MethodInterceptor {
 	private record Owner(Thread thread, String lock) {
 	}
 
-	/** A lock, and what still needs it. */
+	/**
+	 * An acquired lock with reference counts. The lock is released when no method call,
+	 * transaction or pending stage needs it anymore.
+	 */
 	private final class Hold {
 
 		private final Owner owner;
 
 		private final ClusterLock lock;
 
-		/** Methods and transactions of the owner that have not ended. */
+		/**
+		 * The number of the owner thread's method calls and transactions that are still
+		 * active. The thread can reenter the lock while this number is positive.
+		 */
 		private final AtomicInteger entries = new AtomicInteger();
 
-		/** The entries, and the stages that they have returned. */
+		/**
+		 * The number of active method calls and transactions, plus the number of returned
+		 * stages that have not completed. The lock is closed when this number reaches
+		 * zero.
+		 */
 		private final AtomicInteger uses = new AtomicInteger();
 
 		Hold(Owner owner, ClusterLock lock) {

@@ -22,7 +22,10 @@ import org.springframework.expression.spel.standard.SpelExpression;
 import org.springframework.expression.spel.standard.SpelExpressionParser;
 import org.springframework.expression.spel.support.StandardEvaluationContext;
 
-/** The expression that tells the locks of one method apart. Thread-safe. */
+/**
+ * Evaluates the {@code key} expression of a {@code @ClusterLocked} method, which selects
+ * a separate lock for each key value. Thread-safe.
+ */
 final class LockKey {
 
 	private static final ParameterNameDiscoverer NAMES = new DefaultParameterNameDiscoverer();
@@ -33,7 +36,10 @@ final class LockKey {
 
 	private final SpelExpression expression;
 
-	/** Has the caches of accessors and resolvers, which all calls share. */
+	/**
+	 * Holds the property accessors and resolvers, so that all evaluations share their
+	 * caches.
+	 */
 	private final StandardEvaluationContext shared = new StandardEvaluationContext();
 
 	LockKey(String text, Method method, BeanFactory beans) {
@@ -42,20 +48,26 @@ final class LockKey {
 			this.expression = new SpelExpressionParser().parseRaw(text);
 		}
 		catch (ExpressionException | IllegalStateException ex) {
-			throw new IllegalArgumentException("key '%s' does not parse: %s".formatted(text, ex.getMessage()), ex);
+			throw new IllegalArgumentException(
+					"The key '%s' is not a valid SpEL expression. Cause: %s".formatted(text, ex.getMessage()), ex);
 		}
 		this.shared.setBeanResolver(new BeanFactoryResolver(beans));
 		SpelNode root = this.expression.getAST();
 		if (((root instanceof CompoundExpression) ? root.getChild(0) : root) instanceof PropertyOrFieldReference first
 				&& !OF_THE_ROOT.contains(first.getName())) {
 			throw new IllegalArgumentException(
-					"key '%s' is an expression: write #%s for a parameter, or put a constant into the name"
+					("The key '%s' is evaluated as a SpEL expression and refers to an unknown property. Write "
+							+ "#%s to refer to a method parameter, or put constant text in the 'name' attribute.")
 						.formatted(text, first.getName()));
 		}
 		checkVariables(root);
 	}
 
-	/** An unknown variable is null, and {@code 'a-' + #typo} one lock for all calls. */
+	/**
+	 * Rejects references to unknown variables. SpEL evaluates an unknown variable to
+	 * null, so an expression such as {@code 'a-' + #typo} would silently use the same
+	 * lock for all calls.
+	 */
 	private void checkVariables(SpelNode node) {
 		if (node instanceof VariableReference) {
 			String[] parameters = NAMES.getParameterNames(this.method);
@@ -66,8 +78,9 @@ final class LockKey {
 			String variable = node.toStringAST().substring(1);
 			if (!known.contains(variable) && !variable.equals("root") && !variable.equals("this")) {
 				throw new IllegalArgumentException(
-						"key '%s' uses #%s, but there are only %s%s".formatted(this.expression.getExpressionString(),
-								variable, known, (parameters != null) ? "" : ". For names, compile with -parameters"));
+						"The key '%s' uses the unknown variable #%s. The available variables are %s.%s"
+							.formatted(this.expression.getExpressionString(), variable, known, (parameters != null) ? ""
+									: " To refer to parameters by name, compile with -parameters."));
 			}
 		}
 		for (int i = 0; i < node.getChildCount(); i++) {
@@ -86,11 +99,16 @@ final class LockKey {
 		if (key instanceof CharSequence || key instanceof Number || key instanceof UUID) {
 			return key.toString();
 		}
-		throw new IllegalArgumentException("key '%s' is %s, but must be text, a number, a UUID or an enum"
-			.formatted(this.expression.getExpressionString(), (key != null) ? "a " + key.getClass().getName() : null));
+		throw new IllegalArgumentException(
+				"The key '%s' evaluated to %s, but it must be a string, a number, a UUID or an enum constant."
+					.formatted(this.expression.getExpressionString(),
+							(key != null) ? "a " + key.getClass().getName() : null));
 	}
 
-	/** {@code #root}, with the properties that it has in {@code @Cacheable}. */
+	/**
+	 * The {@code #root} object of a key expression. Its properties have the same names as
+	 * in {@code @Cacheable} expressions.
+	 */
 	static final class Root {
 
 		private final Method method;

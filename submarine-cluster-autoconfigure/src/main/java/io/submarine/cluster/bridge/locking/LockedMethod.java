@@ -23,7 +23,9 @@ import org.springframework.format.annotation.DurationFormat;
 import org.springframework.format.datetime.standard.DurationFormatterUtils;
 import org.springframework.util.ClassUtils;
 
-/** A method with a valid {@link ClusterLocked}. Thread-safe. */
+/**
+ * The parsed and validated {@link ClusterLocked} settings of one method. Thread-safe.
+ */
 final class LockedMethod {
 
 	private static final Logger logger = LoggerFactory.getLogger(ClusterLocked.class);
@@ -32,7 +34,10 @@ final class LockedMethod {
 
 	final Duration timeout;
 
-	/** Whether a proxy sees its result as a {@code Mono}. */
+	/**
+	 * Whether an interceptor receives the method's result as a {@code Mono}. This is also
+	 * the case for Kotlin suspending functions.
+	 */
 	final boolean reactive;
 
 	private final AtomicBoolean warned = new AtomicBoolean();
@@ -54,8 +59,9 @@ final class LockedMethod {
 	}
 
 	/**
-	 * Reads the annotation of a method.
-	 * @throws IllegalStateException if the method cannot be locked as it says
+	 * Parses and validates the {@link ClusterLocked} annotation of a method.
+	 * @throws IllegalStateException if the annotation is invalid or the method cannot be
+	 * locked
 	 */
 	static LockedMethod of(Method method, Class<?> type, ConfigurableBeanFactory beans) {
 		try {
@@ -74,27 +80,33 @@ final class LockedMethod {
 
 	private static void checkModifiers(Method method, Class<?> type) {
 		int forbidden = method.getModifiers() & (Modifier.PRIVATE | Modifier.FINAL | Modifier.STATIC);
-		String kotlin = KotlinDetector.isKotlinType(type) ? ", or use Kotlin's compiler plugin for Spring" : "";
+		String kotlin = KotlinDetector.isKotlinType(type) ? ", or use the kotlin-spring compiler plugin" : "";
 		if (forbidden != 0) {
 			throw new IllegalArgumentException(
-					"it is %s, so no proxy can lock it. Change that%s".formatted(Modifier.toString(forbidden), kotlin));
+					("The method is %s, so a proxy cannot intercept it to acquire the lock. Change the "
+							+ "method's modifiers%s.")
+						.formatted(Modifier.toString(forbidden), kotlin));
 		}
 		if ((method.getModifiers() & (Modifier.PUBLIC | Modifier.PROTECTED)) == 0
 				&& !method.getDeclaringClass().getPackageName().equals(type.getPackageName())) {
 			throw new IllegalArgumentException(
-					"it is package-private, and %s inherits it from another package, so no proxy can lock it. Make it protected or public"
+					("The method is package-private and %s inherits it from another package, so a proxy "
+							+ "cannot intercept it to acquire the lock. Make the method protected or public.")
 						.formatted(type.getName()));
 		}
 		if (Modifier.isFinal(type.getModifiers()) && !Proxy.isProxyClass(type)) {
 			throw new IllegalArgumentException(
-					"its class is final or a record, so no proxy can lock it. Change that" + kotlin);
+					"The bean's class is final or a record, so a proxy cannot intercept the method to "
+							+ "acquire the lock. Use a non-final class" + kotlin + ".");
 		}
 	}
 
 	private static void checkResult(Method method) {
 		boolean suspends = KotlinDetector.isSuspendingFunction(method);
 		if (suspends && !isPresent("kotlinx.coroutines.reactor.MonoKt")) {
-			throw new IllegalArgumentException("it suspends, which needs the library kotlinx-coroutines-reactor");
+			throw new IllegalArgumentException(
+					"The method is a suspending function, which requires kotlinx-coroutines-reactor. Add "
+							+ "that dependency.");
 		}
 		Class<?> result = new MethodParameter(method, -1).getParameterType();
 		boolean stage = CompletionStage.class.isAssignableFrom(result);
@@ -102,9 +114,11 @@ final class LockedMethod {
 				&& (stage ? result.isAssignableFrom(CompletableFuture.class) : result.getName().equals(MONO));
 		if (!supported && (stage || (isPresent("org.reactivestreams.Publisher")
 				&& ReactiveAdapterRegistry.getSharedInstance().getAdapter(result) != null))) {
-			throw new IllegalArgumentException(("it returns a %s, whose work would outlast the lock."
-					+ " Return a value, a CompletableFuture or a Mono, as by collectList()")
-				.formatted(result.getSimpleName()));
+			throw new IllegalArgumentException(
+					("The method returns a %s, whose work would continue after the lock has been released. "
+							+ "Return a plain value, a CompletableFuture or a Mono instead, for example by calling "
+							+ "collectList().")
+						.formatted(result.getSimpleName()));
 		}
 	}
 
@@ -115,18 +129,25 @@ final class LockedMethod {
 	private static String resolve(String attribute, String text, ConfigurableBeanFactory beans) {
 		String resolved = beans.resolveEmbeddedValue(text);
 		if (resolved == null || resolved.isBlank() || resolved.contains("${")) {
-			throw new IllegalArgumentException("%s '%s' has no value".formatted(attribute, text));
+			throw new IllegalArgumentException(
+					"The %s attribute '%s' is blank or contains an unresolved placeholder.".formatted(attribute, text));
 		}
 		if (resolved.startsWith("#") || resolved.contains("#{")) {
 			throw new IllegalArgumentException(
-					"%s '%s' looks like an expression, but only key is one".formatted(attribute, text));
+					("The %s attribute '%s' looks like a SpEL expression, but only the key attribute supports "
+							+ "expressions.")
+						.formatted(attribute, text));
 		}
 		return resolved;
 	}
 
-	/** A number without a unit is refused: some mean seconds, others milliseconds. */
+	/**
+	 * Parses the {@code acquireTimeout} attribute. A nonzero number without a unit is
+	 * rejected because it is ambiguous: some users would mean seconds, and others
+	 * milliseconds.
+	 */
 	private static Duration parseTimeout(String text) {
-		String problem = "acquireTimeout '%s' must be 0, or a positive duration with a unit, such as 500ms or 10s"
+		String problem = "The acquireTimeout '%s' must be 0 or a positive duration with a unit, such as 500ms or 10s."
 			.formatted(text);
 		Duration parsed;
 		try {
@@ -141,16 +162,20 @@ final class LockedMethod {
 		return parsed;
 	}
 
-	/** Logs a mistake that only a call shows. */
+	/**
+	 * Logs a warning about a usage error that can be detected only when the method is
+	 * called. At most one warning is logged for each method.
+	 */
 	void warnOnce(String problem) {
 		if (this.warned.compareAndSet(false, true)) {
-			logger.warn("{}. This is logged once", problem(this.method, problem));
+			logger.warn("{} This warning is logged only once.", problem(this.method, problem));
 		}
 	}
 
 	/**
-	 * The name of the lock for a call.
-	 * @throws IllegalArgumentException if the key is not allowed
+	 * Returns the name of the lock for a call with the given arguments.
+	 * @throws IllegalArgumentException if the key expression fails or does not evaluate
+	 * to a supported value
 	 */
 	String lockName(@Nullable Object target, @Nullable Object[] arguments) {
 		if (this.key == null) {

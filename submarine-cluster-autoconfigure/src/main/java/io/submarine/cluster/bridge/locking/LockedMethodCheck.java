@@ -30,12 +30,15 @@ import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils.MethodFilter;
 
 /**
- * Fails the start, or warns, if a {@link ClusterLocked} method would run without its
- * lock. Public only for the set-up of tests. Thread-safe.
+ * Detects {@link ClusterLocked} methods that would run without their lock, and either
+ * fails the application startup or logs a warning. This class is public only so that the
+ * test support can refer to it. Thread-safe.
  */
 public final class LockedMethodCheck implements BeanPostProcessor, BeanFactoryAware, SmartInitializingSingleton {
 
-	/** The name of this bean. */
+	/**
+	 * The name under which this post-processor is registered as a bean.
+	 */
 	public static final String BEAN = "submarine.lockedMethodCheck";
 
 	static final String ADVISOR = "submarine.clusterLockedAdvisor";
@@ -77,18 +80,22 @@ public final class LockedMethodCheck implements BeanPostProcessor, BeanFactoryAw
 		methods.forEach((method) -> LockedMethod.of(method, type, beans()));
 		SelfCalls.find(type, methods)
 			.forEach((call) -> logger.warn(LockedMethod.problem(call.callee(),
-					"%s calls it on 'this', which passes no proxy and takes no lock. Move one of them to another bean"
+					("%s calls this method on 'this', which bypasses the proxy and does not acquire the lock. "
+							+ "Move one of the two methods to a different bean.")
 						.formatted(call.caller()))));
 		if (!beans().containsBeanDefinition(ADVISOR) && this.warned.compareAndSet(false, true)) {
-			logger.warn(
-					"@ClusterLocked methods, such as {}, run without a lock, because this application context has no"
-							+ " cluster: submarine.cluster.enabled is false, or it is a test slice",
+			logger.warn("@ClusterLocked methods, such as {}, run without a lock because this application context "
+					+ "has no cluster. Either submarine.cluster.enabled is false, or the context is a test " + "slice.",
 					ClassUtils.getQualifiedMethodName(methods.iterator().next()));
 		}
 		return methods;
 	}
 
-	/** Only now it is known what each bean was wrapped in. */
+	/**
+	 * Checks that each bean with locked methods has a proxy that can intercept those
+	 * methods. This check cannot run earlier, because the proxies are known only after
+	 * all singletons have been created.
+	 */
 	@Override
 	public void afterSingletonsInstantiated() {
 		if (!beans().containsBeanDefinition(ADVISOR)) {
@@ -111,16 +118,20 @@ public final class LockedMethodCheck implements BeanPostProcessor, BeanFactoryAw
 				.noneMatch((offered) -> method
 					.equals(AopUtils.getMostSpecificMethod(offered, AopProxyUtils.ultimateTargetClass(bean))))) {
 				throw new IllegalStateException(LockedMethod.problem(method,
-						"the proxy of bean '%s' has only its interfaces, which lack this method. Add it to one, or set spring.aop.proxy-target-class=true"
+						("Bean '%s' has an interface-based proxy, and none of its interfaces declares this "
+								+ "method. Add the method to an interface, or set spring.aop.proxy-target-class=true.")
 							.formatted(name)));
 			}
 			return;
 		}
-		// A mock has no proxy either, and needs none.
+		// Fail only if a post-processor caused the bean to be created early. A mock has
+		// no proxy either, but does not need one.
 		String early = postProcessorThatNeeds(name, new HashSet<>());
 		if (early != null) {
 			throw new IllegalStateException(LockedMethod.problem(method,
-					"bean '%s' has no proxy, because it was created early for the post-processor '%s'. Inject it there with @Lazy or an ObjectProvider"
+					("Bean '%s' has no proxy to acquire the lock, because it was created early as a "
+							+ "dependency of the post-processor '%s'. Inject the bean with @Lazy or through an "
+							+ "ObjectProvider to defer its creation.")
 						.formatted(name, early)));
 		}
 	}

@@ -10,7 +10,10 @@ import org.springframework.aop.interceptor.ExposeInvocationInterceptor;
 import org.springframework.transaction.reactive.TransactionContext;
 import org.springframework.util.ClassUtils;
 
-/** Locks a method that returns a {@code Mono} or suspends. Needs Reactor. */
+/**
+ * Applies the lock to a method that returns a {@code Mono} or is a Kotlin suspending
+ * function. Requires Reactor on the classpath.
+ */
 final class LockedMono {
 
 	private static final boolean TRANSACTIONS = ClassUtils
@@ -19,12 +22,17 @@ final class LockedMono {
 	private LockedMono() {
 	}
 
-	/** Calls the method under the lock, since it may work before it returns. */
+	/**
+	 * Returns a {@code Mono} that acquires the lock and then invokes the method, once for
+	 * each subscription. The invocation itself happens under the lock, because the method
+	 * may perform work before it returns its {@code Mono}.
+	 */
 	static Object of(ClusterLocks locks, String name, LockedMethod method, MethodInvocation invocation) {
 		return Mono.deferContextual((context) -> {
 			if (TRANSACTIONS && Transactions.isOpen(context)) {
-				method.warnOnce("it is called inside a reactive transaction, and its lock is released before the"
-						+ " commit. Move the annotation to the method that begins the transaction");
+				method
+					.warnOnce("The method was called inside a reactive transaction, so its lock is released before the "
+							+ "transaction commits. Move the annotation to the method that starts the transaction.");
 			}
 			return Mono.fromFuture(locks.withLock(name, method.timeout,
 					(lock) -> proceed((ProxyMethodInvocation) invocation).contextWrite(context).toFuture()));
@@ -33,7 +41,8 @@ final class LockedMono {
 
 	private static Mono<Object> proceed(ProxyMethodInvocation invocation) {
 		try {
-			// Aspects further inside look for the invocation on this thread.
+			// Expose the invocation on this thread, because inner aspects look it up in
+			// a thread-local.
 			Object result = ExposeInvocationInterceptor.INSTANCE.invoke(invocation.invocableClone());
 			return (result instanceof Mono<?> mono) ? mono.cast(Object.class) : Mono.justOrEmpty(result);
 		}
@@ -42,7 +51,10 @@ final class LockedMono {
 		}
 	}
 
-	/** Needs Spring's transactions. */
+	/**
+	 * Detects reactive transactions. This code is in a separate class because spring-tx
+	 * is an optional dependency.
+	 */
 	private static final class Transactions {
 
 		static boolean isOpen(ContextView context) {

@@ -26,9 +26,10 @@ import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.util.ClassUtils;
 
 /**
- * Reads a class file for calls of locked methods on {@code this}. It follows no values: a
- * method that gets hold of another object of its class, which may be the proxy, is not
- * reported.
+ * Scans a class file for calls to {@link ClusterLocked} methods on {@code this}, which
+ * bypass the proxy. The scan performs no data flow analysis. To avoid false warnings, it
+ * does not report a method that obtains another object of the same class, because that
+ * object may be the proxy.
  */
 final class SelfCalls extends ClassVisitor {
 
@@ -36,7 +37,9 @@ final class SelfCalls extends ClassVisitor {
 
 	private final String owner;
 
-	/** By name and descriptor. */
+	/**
+	 * The locked methods, keyed by method name and JVM descriptor.
+	 */
 	private final Map<String, Method> locked = new HashMap<>();
 
 	private final Set<Call> found = new LinkedHashSet<>();
@@ -55,7 +58,7 @@ final class SelfCalls extends ClassVisitor {
 			}
 		}
 		catch (IOException | IllegalArgumentException ex) {
-			logger.debug("{} cannot be searched for calls on 'this'", type, ex);
+			logger.debug("Cannot scan {} for calls to @ClusterLocked methods on 'this'", type, ex);
 		}
 		return calls.found;
 	}
@@ -63,7 +66,8 @@ final class SelfCalls extends ClassVisitor {
 	@Override
 	public @Nullable MethodVisitor visitMethod(int access, String name, String descriptor, String signature,
 			String[] exceptions) {
-		// Compilers pass calls on through bridges, and Kotlin through static methods.
+		// Skip bridge methods and static methods, because compilers generate them to
+		// forward calls (static methods in the case of Kotlin).
 		if ((access & (Opcodes.ACC_BRIDGE | Opcodes.ACC_STATIC)) != 0 || mentionsOwner(descriptor)) {
 			return null;
 		}
@@ -108,7 +112,7 @@ final class SelfCalls extends ClassVisitor {
 		@Override
 		public void visitInvokeDynamicInsn(String method, String descriptor, Handle bootstrap, Object... arguments) {
 			for (Object argument : arguments) {
-				// A reference that is bound to an object, as in this::method.
+				// Detect a bound method reference, such as this::method.
 				if (argument instanceof Handle handle && mentionsOwner(descriptor)) {
 					visitMethodInsn(Opcodes.INVOKEVIRTUAL, handle.getOwner(), handle.getName(),
 							handle.getDesc().startsWith("(") ? handle.getDesc() : "()V", false);
@@ -135,7 +139,11 @@ final class SelfCalls extends ClassVisitor {
 			}
 		}
 
-		/** Then the call would only enter the lock again, unless the arguments differ. */
+		/**
+		 * Returns whether the calling method is annotated with the same lock name and key
+		 * as the callee. In that case the call would only reenter the lock, unless the
+		 * arguments produce a different key, so it is not reported.
+		 */
 		private boolean holdsLockOf(Method callee) {
 			return SelfCalls.this.locked.values()
 				.stream()

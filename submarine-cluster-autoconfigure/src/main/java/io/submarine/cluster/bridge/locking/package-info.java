@@ -1,8 +1,10 @@
 /**
- * Implements {@link io.submarine.cluster.lock.ClusterLocked} with Spring's proxies.
- * {@code LockedMethod} reads and checks the annotation, {@code LockInterceptor} takes the
- * lock on the caller's thread, and {@code CommitCheck} fails a transaction whose lock is
- * lost. {@code LockedMethodCheck} finds mistakes at the start, also without a cluster.
+ * Implements {@link io.submarine.cluster.lock.ClusterLocked} with Spring AOP proxies.
+ * Start reading at {@code LockInterceptor}, which acquires the lock on the caller's
+ * thread. {@code LockedMethod} parses and validates the annotation, and
+ * {@code CommitCheck} prevents a transaction from committing after its lock has been
+ * lost. {@code LockedMethodCheck} detects configuration errors at startup, even if the
+ * application context has no cluster.
  */
 @NullMarked
 package io.submarine.cluster.bridge.locking;

@@ -28,8 +28,10 @@ import org.springframework.scheduling.Trigger;
 import org.springframework.scheduling.support.SimpleTriggerContext;
 
 /**
- * Makes jobs of the tasks with the qualifier {@code clusterScheduler}, and passes all
- * others on. Thread-safe; it never calls {@link ScheduledJobs} with its own lock held.
+ * A {@link TaskScheduler} decorator that turns tasks with the qualifier
+ * {@code clusterScheduler} into cluster jobs, and passes all other tasks to the
+ * application's scheduler. Thread-safe. To avoid deadlocks, this class never calls
+ * {@link ScheduledJobs} while holding its own monitor.
  */
 final class ClusterScheduler implements TaskScheduler {
 
@@ -101,12 +103,16 @@ final class ClusterScheduler implements TaskScheduler {
 	private static Duration positive(Runnable task, Duration interval) {
 		if (interval.isZero() || interval.isNegative()) {
 			throw new IllegalArgumentException(
-					"Job %s has the rate or delay %s, but it must be positive".formatted(task, interval));
+					"The fixed rate or fixed delay of job %s must be positive, but is %s".formatted(task, interval));
 		}
 		return interval;
 	}
 
-	/** A trigger hides its zone, but says what follows a run that ended at some time. */
+	/**
+	 * Creates a cron schedule from a trigger. A trigger does not expose its time zone, so
+	 * the schedule is computed by asking the trigger for the execution that follows a run
+	 * that completed at a given time.
+	 */
 	private Schedule cron(Runnable task, Trigger trigger) {
 		Function<Instant, @Nullable Instant> after = (time) -> {
 			SimpleTriggerContext context = new SimpleTriggerContext(getClock());
@@ -114,9 +120,10 @@ final class ClusterScheduler implements TaskScheduler {
 			return trigger.nextExecution(context);
 		};
 		if (after.apply(getClock().instant()) == null) {
-			logger.warn("Job {} never runs: no date matches '{}'", task, trigger);
+			logger.warn("Job {} will never run because no future date matches its schedule '{}'", task, trigger);
 		}
-		// With the example, another zone is another schedule.
+		// Include a sample execution time in the description, so that a change of time
+		// zone is detected as a change of schedule.
 		return new Schedule.Cron(trigger + ", such as " + after.apply(EXAMPLE), after);
 	}
 
@@ -138,7 +145,10 @@ final class ClusterScheduler implements TaskScheduler {
 		return added;
 	}
 
-	/** Gives the cluster those tasks that have names now. */
+	/**
+	 * Registers as cluster jobs all tasks that are not active yet and have a name in the
+	 * given map.
+	 */
 	synchronized void activate(Map<Runnable, String> names) {
 		List<Job> added = new ArrayList<>();
 		Jobs jobs = null;
@@ -146,7 +156,9 @@ final class ClusterScheduler implements TaskScheduler {
 			String name = names.get(task.work);
 			if (task.job == null && name != null && task.node != null) {
 				jobs = task.node.jobs();
-				// In a task without the qualifier, which Spring would take for a bean.
+				// Wrap the work in a task without a qualifier. Spring would otherwise
+				// treat the qualifier as the name of a scheduler bean and try to look it
+				// up.
 				Job job = new Job(task.node.applicationName() + "/" + name, task.schedule, getClock(), (attempt) -> {
 					var unused = this.target.schedule(() -> attempt.run(task.work), getClock().instant());
 				});
@@ -163,12 +175,19 @@ final class ClusterScheduler implements TaskScheduler {
 
 	private synchronized void warnIfTaken(String name) {
 		if (this.tasks.stream().map((task) -> task.job).anyMatch((job) -> job != null && job.name().equals(name))) {
-			logger.warn("Job '{}' belongs to several objects of one bean, and each of its times runs on only one of"
-					+ " them. Make it a method of a singleton", name);
+			logger.warn(
+					"Job '{}' is defined by several objects of the same bean, but each scheduled run "
+							+ "executes on only one of those objects. Move the @Scheduled method to a singleton bean.",
+					name);
 		}
 	}
 
-	/** The thread of a scheduler does that for a plain task, but starts only with one. */
+	/**
+	 * Schedules an empty periodic task so that the scheduler starts a thread, which keeps
+	 * the JVM alive as it would for an ordinary scheduled task. The scheduler starts no
+	 * thread until it receives a task, and jobs are submitted to it only when they are
+	 * due.
+	 */
 	private synchronized void keepJvmAlive() {
 		if (this.keepAlive == null) {
 			this.keepAlive = this.target.scheduleAtFixedRate(() -> {
@@ -176,7 +195,10 @@ final class ClusterScheduler implements TaskScheduler {
 		}
 	}
 
-	/** Leaves all jobs to other instances, until they are activated again. */
+	/**
+	 * Withdraws all jobs from this instance until {@link #activate} is called again, so
+	 * that other instances run them.
+	 */
 	synchronized void deactivate() {
 		deactivate(this.tasks);
 	}
@@ -189,7 +211,10 @@ final class ClusterScheduler implements TaskScheduler {
 		}
 	}
 
-	/** Removes all jobs at once: each single removal would begin another election. */
+	/**
+	 * Removes all jobs in a single step, because removing them one at a time would start
+	 * a new election after each removal.
+	 */
 	synchronized void close() {
 		remove(List.copyOf(this.tasks));
 	}
@@ -205,7 +230,10 @@ final class ClusterScheduler implements TaskScheduler {
 		}
 	}
 
-	/** A task through all leaderships. It is done only when it is cancelled. */
+	/**
+	 * The future that Spring receives for a job. It remains valid across leadership
+	 * changes and completes only when it is canceled.
+	 */
 	private final class ClusterTask extends CompletableFuture<Void> implements ScheduledFuture<Void> {
 
 		private final Runnable work;
@@ -222,7 +250,9 @@ final class ClusterScheduler implements TaskScheduler {
 			this.node = node;
 		}
 
-		/** A run that has begun goes on. */
+		/**
+		 * Removes the job from this instance. A run that has already started continues.
+		 */
 		@Override
 		public boolean cancel(boolean interrupt) {
 			remove(List.of(this));

@@ -6,8 +6,9 @@ import org.springframework.boot.autoconfigure.condition.SearchStrategy;
 import org.springframework.context.annotation.Bean;
 
 /**
- * Auto-configuration for jobs. It also applies without a cluster, where Spring would fail
- * to find the scheduler that they name.
+ * Auto-configuration for scheduled jobs. It applies even if the application has no
+ * cluster, because Spring would otherwise fail to find the {@code clusterScheduler} that
+ * {@code @Scheduled} methods refer to.
  */
 @AutoConfiguration
 final class ClusterSchedulingAutoConfiguration {

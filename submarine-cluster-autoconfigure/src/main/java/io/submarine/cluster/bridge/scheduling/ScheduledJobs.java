@@ -54,12 +54,15 @@ import org.springframework.util.ReflectionUtils.MethodFilter;
 import org.springframework.util.StringUtils;
 
 /**
- * Finds the jobs of an application context, and puts a {@link ClusterScheduler} in front
- * of its scheduler. That is not a bean, because Boot would then create no scheduler.
+ * Finds and names the jobs of an application context, and wraps the application's task
+ * scheduler in a {@link ClusterScheduler}. The {@code ClusterScheduler} is not a bean,
+ * because Spring Boot would then not auto-configure a task scheduler.
  * <p>
- * A scheduler sees neither the bean nor the method of a task. This post-processor runs
- * after Spring's, since both are of the kind that runs last and this one has no order. So
- * it can name the tasks that Spring has just made of a bean. Thread-safe.
+ * A scheduler cannot tell which bean and method a task belongs to, so this post-processor
+ * assigns the names. It runs after Spring's {@code ScheduledAnnotationBeanPostProcessor}:
+ * both implement {@code MergedBeanDefinitionPostProcessor}, which Spring runs last, and
+ * this class has no order. This class can therefore name the tasks that Spring has just
+ * created for a bean. Thread-safe.
  */
 final class ScheduledJobs implements MergedBeanDefinitionPostProcessor, SchedulingConfigurer, ApplicationContextAware,
 		ApplicationListener<ApplicationContextEvent> {
@@ -77,17 +80,24 @@ final class ScheduledJobs implements MergedBeanDefinitionPostProcessor, Scheduli
 
 	// The fields below are guarded by "this".
 
-	/** The names of tasks, without that of the application. */
+	/**
+	 * The job name of each task, without the application name prefix.
+	 */
 	private final Map<Runnable, String> names = new HashMap<>();
 
-	/** Beans with jobs whose tasks may be scheduled, but are not named yet. */
+	/**
+	 * The names of beans with jobs that are still being initialized. Spring may already
+	 * have scheduled their tasks, but the tasks have not been named yet.
+	 */
 	private final Set<String> initializing = new HashSet<>();
 
 	private @Nullable ScheduledTaskRegistrar registrar;
 
 	private @Nullable ClusterScheduler scheduler;
 
-	/** Whether the context is refreshed, and not paused. */
+	/**
+	 * Whether the application context has been refreshed and is not paused.
+	 */
 	private boolean running;
 
 	private boolean warned;
@@ -103,7 +113,8 @@ final class ScheduledJobs implements MergedBeanDefinitionPostProcessor, Scheduli
 
 	@Override
 	public void postProcessMergedBeanDefinition(RootBeanDefinition definition, Class<?> type, String name) {
-		// Only the order of this kind of post-processor is needed.
+		// Nothing to do. This interface is implemented only to make this post-processor
+		// run late.
 	}
 
 	@Override
@@ -125,8 +136,9 @@ final class ScheduledJobs implements MergedBeanDefinitionPostProcessor, Scheduli
 		Map<String, ScheduledAnnotationBeanPostProcessor> processors = context()
 			.getBeansOfType(ScheduledAnnotationBeanPostProcessor.class, false, false);
 		if (processors.isEmpty()) {
-			warnOnce("Jobs, such as %s.%s, do not run, because the application has no @EnableScheduling".formatted(name,
-					found.iterator().next().getName()));
+			warnOnce(("Scheduled jobs, such as %s.%s, will not run because scheduling is not enabled. Add "
+					+ "@EnableScheduling to a configuration class.")
+				.formatted(name, found.iterator().next().getName()));
 		}
 		name(name, found,
 				processors.values().stream().flatMap((processor) -> processor.getScheduledTasks().stream()).toList());
@@ -172,13 +184,15 @@ final class ScheduledJobs implements MergedBeanDefinitionPostProcessor, Scheduli
 				|| Future.class.isAssignableFrom(method.getReturnType());
 		boolean reactive = KotlinDetector.isSuspendingFunction(method)
 				|| (REACTIVE && ReactiveAdapterRegistry.getSharedInstance().getAdapter(method.getReturnType()) != null);
-		// Spring waits for a reactive method only if it has a fixed delay.
+		// Spring waits for a reactive method to complete only if the method is scheduled
+		// with a fixed delay.
 		boolean awaited = jobSchedules(method).stream()
 			.allMatch((scheduled) -> scheduled.fixedDelay() > 0 || StringUtils.hasText(scheduled.fixedDelayString()));
 		if ((async || (reactive && !awaited)) && !AnnotatedElementUtils.hasAnnotation(method, ClusterLocked.class)) {
 			logger.warn(
-					"Job {} is {}, so its run ends before its work, which can overlap that of the next run on any"
-							+ " instance. Let the method wait for its work, or add @ClusterLocked",
+					"Job {} is {}, so a run is considered finished while its work is still in progress. That "
+							+ "work can overlap with the next run on any instance. Make the method wait for its work "
+							+ "to complete, or add @ClusterLocked.",
 					ClassUtils.getQualifiedMethodName(method, type),
 					async ? "asynchronous" : "reactive and has no fixed delay");
 		}
@@ -187,7 +201,8 @@ final class ScheduledJobs implements MergedBeanDefinitionPostProcessor, Scheduli
 	private synchronized void name(String bean, Set<Method> found, List<ScheduledTask> all) {
 		List<Runnable> tasks = all.stream().map((scheduled) -> scheduled.getTask().getRunnable()).toList();
 		this.names.keySet().retainAll(Set.copyOf(tasks));
-		// For this object only: a bean that is refreshed has the same jobs as before.
+		// Number the jobs separately for each bean object, so that a bean that is
+		// re-created by a refresh gets the same job names as before.
 		Map<String, Iterator<String>> unused = new HashMap<>();
 		found.forEach((method) -> unused.put(method.getName(), jobNames(method).iterator()));
 		for (Runnable task : tasks) {
@@ -204,8 +219,9 @@ final class ScheduledJobs implements MergedBeanDefinitionPostProcessor, Scheduli
 	}
 
 	/**
-	 * One for each task that Spring makes of a method. A disabled schedule keeps its
-	 * number, because it may be enabled on other instances.
+	 * Returns one job name for each task that Spring creates for the method. A disabled
+	 * schedule gets no name but still uses up its number, because it may be enabled on
+	 * other instances and the names must match on all instances.
 	 */
 	private List<String> jobNames(Method method) {
 		List<Scheduled> schedules = jobSchedules(method);
@@ -216,15 +232,19 @@ final class ScheduledJobs implements MergedBeanDefinitionPostProcessor, Scheduli
 	}
 
 	/**
-	 * Refuses a task that will never get a name.
-	 * @throws ClusterStartException if it is not made of a bean's method
+	 * Rejects a task that will never be assigned a job name.
+	 * @throws ClusterStartException if the task was not created from a bean's
+	 * {@code @Scheduled} method
 	 */
 	synchronized void checkNamed(Runnable task) {
 		if (!this.names.containsKey(task) && this.initializing.isEmpty()) {
 			throw new ClusterStartException(
-					"The task %s names the scheduler '%s', but is no @Scheduled method of a bean, or its bean was created early for a post-processor. So it has no name that is the same on all instances"
+					("The task %s uses the scheduler '%s', but it is not a @Scheduled method of a bean, or "
+							+ "its bean was created early as a dependency of a post-processor. The task cannot run as "
+							+ "a job because it has no name that is the same on all instances.")
 						.formatted(task, QUALIFIER),
-					"Make it a @Scheduled method of an ordinary bean. For tasks that are made at run time, let one such method run those that are due.");
+					"Declare the task as a @Scheduled method of an ordinary bean. If you create tasks at "
+							+ "runtime, use one @Scheduled method that runs whichever tasks are due.");
 		}
 	}
 
@@ -235,21 +255,29 @@ final class ScheduledJobs implements MergedBeanDefinitionPostProcessor, Scheduli
 		tasks.setTaskScheduler(this.scheduler);
 	}
 
-	/** Null if there is no cluster, or the application has replaced it by a mock. */
+	/**
+	 * Returns the cluster that runs the jobs, or null if there is no cluster or the
+	 * application has replaced it with a mock.
+	 */
 	@Nullable ClusterNode node() {
 		Cluster cluster = context().getBeanProvider(Cluster.class).getIfUnique();
 		return (cluster != null) ? ClusterNode.find(context().getBeanProvider(ClusterNode.class), cluster).orElse(null)
 				: null;
 	}
 
-	/** Where jobs run without a cluster; null for nowhere. */
+	/**
+	 * Returns the scheduler that runs jobs when there is no cluster, which is the
+	 * application's bean named {@code clusterScheduler}. Returns null if there is no such
+	 * bean, in which case the jobs do not run.
+	 */
 	@Nullable TaskScheduler fallback(Runnable task) {
 		if (context().containsBean(QUALIFIER)) {
 			return context().getBean(QUALIFIER, TaskScheduler.class);
 		}
-		warnOnce(("Jobs, such as %s, do not run, because this application context has no cluster:"
-				+ " submarine.cluster.enabled is false, or it is a test slice or has a mock. To run them on this"
-				+ " instance all the same, define a TaskScheduler bean named '%s'")
+		warnOnce(("Scheduled jobs, such as %s, will not run because this application context has no "
+				+ "cluster. Either submarine.cluster.enabled is false, the context is a test slice, or the "
+				+ "cluster is mocked. To run the jobs on this instance anyway, define a TaskScheduler bean "
+				+ "named '%s'.")
 			.formatted(task, QUALIFIER));
 		return null;
 	}
@@ -261,7 +289,11 @@ final class ScheduledJobs implements MergedBeanDefinitionPostProcessor, Scheduli
 		}
 	}
 
-	/** Spring's post-processor has scheduled the tasks when this gets the event. */
+	/**
+	 * Activates, pauses or removes the jobs as the application context changes state. By
+	 * the time this listener receives the refresh event, Spring's post-processor has
+	 * already scheduled the tasks.
+	 */
 	@Override
 	public synchronized void onApplicationEvent(ApplicationContextEvent event) {
 		if (!event.getApplicationContext().equals(context())) {
@@ -272,7 +304,8 @@ final class ScheduledJobs implements MergedBeanDefinitionPostProcessor, Scheduli
 			activate();
 		}
 		else if (event instanceof ContextPausedEvent && this.scheduler != null) {
-			// The cluster stays active, but the scheduler runs nothing.
+			// While the context is paused, the instance stays in the cluster but its
+			// scheduler runs no tasks, so leave the jobs to other instances.
 			this.running = false;
 			this.scheduler.deactivate();
 		}
@@ -288,9 +321,11 @@ final class ScheduledJobs implements MergedBeanDefinitionPostProcessor, Scheduli
 		TaskScheduler present = this.registrar.getScheduler();
 		if (!this.scheduler.equals(present)) {
 			throw new ClusterStartException(
-					"The jobs %s would run on every instance, because the scheduler of the application was replaced by %s after the cluster had set its own"
+					("The jobs %s would run on every instance, because the application's task scheduler was "
+							+ "replaced by %s after the cluster scheduler had been installed.")
 						.formatted(new TreeSet<>(this.names.values()), present),
-					"Make that scheduler a bean named 'taskScheduler', or set it in a SchedulingConfigurer that has an @Order.");
+					"Declare your scheduler as a bean named 'taskScheduler', or set it in a "
+							+ "SchedulingConfigurer that is annotated with @Order.");
 		}
 		this.scheduler.activate(this.names);
 	}

@@ -6,13 +6,16 @@ import org.springframework.beans.factory.support.BeanDefinitionRegistryPostProce
 import org.springframework.beans.factory.support.RootBeanDefinition;
 
 /**
- * Defines {@link ScheduledJobs} after the beans of all configurations. Spring calls
- * configurers in that order, so it wraps the scheduler that any of them has set. Public
- * only for the set-up of tests.
+ * Registers the {@link ScheduledJobs} bean definition after the bean definitions of all
+ * configuration classes. Spring calls {@code SchedulingConfigurer} beans in definition
+ * order, so {@code ScheduledJobs} runs last and wraps the scheduler that any other
+ * configurer has set. This class is public only so that the test support can refer to it.
  */
 public final class ScheduledJobsRegistrar implements BeanDefinitionRegistryPostProcessor {
 
-	/** The name of this bean. */
+	/**
+	 * The name under which this registrar is registered as a bean.
+	 */
 	public static final String BEAN = "submarine.scheduledJobsRegistrar";
 
 	private static final String JOBS = "submarine.scheduledJobs";

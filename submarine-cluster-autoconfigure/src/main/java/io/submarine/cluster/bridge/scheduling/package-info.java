@@ -1,8 +1,12 @@
 /**
- * Makes the methods with {@code @Scheduled(scheduler = "clusterScheduler")} jobs of the
- * cluster ({@code internal.job}). They run on the threads of the application's own
- * scheduler; without a quorum they run nowhere. {@code ScheduledJobs} finds and names the
- * methods and checks the set-up. {@code ClusterScheduler} gets their tasks from Spring.
+ * Turns methods that are annotated with
+ * {@code @Scheduled(scheduler = "clusterScheduler")} into cluster jobs, which the
+ * {@code internal.job} package implements. Start reading at {@code ScheduledJobs}, which
+ * finds and names the methods and validates the configuration. {@code ClusterScheduler}
+ * receives the corresponding tasks from Spring.
+ * <p>
+ * Jobs run on the threads of the application's own task scheduler. While the cluster has
+ * no quorum, jobs do not start on any instance.
  */
 @NullMarked
 package io.submarine.cluster.bridge.scheduling;

@@ -26,19 +26,28 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Holds a lock of the cluster while a task runs. {@code lockAtMostFor} does not end it,
- * because the lock ends with its process; a task that runs longer is logged. The end of
- * {@code lockAtLeastFor} is stored before the task begins, in an entry with the name of
- * the lock, so that it also holds after a crash.
+ * A ShedLock provider that holds a cluster lock while a task runs.
+ * <p>
+ * The lock is not released when {@code lockAtMostFor} elapses, because the cluster
+ * already releases the locks of an instance that terminates. If a task runs longer than
+ * {@code lockAtMostFor}, a warning is logged. The time at which {@code lockAtLeastFor}
+ * expires is stored before the task starts, in a key-value entry named after the lock, so
+ * that the minimum lock time is honored even after a crash.
  */
 final class ClusterLockProvider implements ExtensibleLockProvider {
 
 	private static final Logger logger = LoggerFactory.getLogger(ClusterLockProvider.class);
 
-	/** An entry stays so much longer, for instances whose clocks are behind. */
+	/**
+	 * How long the {@code lockAtLeastFor} entry is retained after that time has elapsed,
+	 * so that instances whose clocks are behind still see the entry.
+	 */
 	private static final Duration CLOCK_MARGIN = Duration.ofHours(1);
 
-	/** More does not fit into the nanoseconds of a timer. */
+	/**
+	 * The upper limit for the delay of the {@code lockAtMostFor} warning. A much longer
+	 * delay would overflow the timer's nanosecond value.
+	 */
 	private static final Duration MAX_DELAY = Duration.ofDays(36_500);
 
 	private final ClusterLocks locks;
@@ -65,8 +74,8 @@ final class ClusterLockProvider implements ExtensibleLockProvider {
 			return locked;
 		}
 		catch (ClusterException ex) {
-			throw new LockException("Task '%s' does not run: %s".formatted(configuration.getName(), ex.getMessage()),
-					ex);
+			throw new LockException("Task '%s' will not run because its lock could not be acquired. Cause: %s"
+				.formatted(configuration.getName(), ex.getMessage()), ex);
 		}
 		finally {
 			if (lock != null && locked.isEmpty()) {
@@ -101,10 +110,10 @@ final class ClusterLockProvider implements ExtensibleLockProvider {
 			this.lock = lock;
 			this.warning = Scheduler.SYSTEM.schedule(() -> {
 				if (lock.isHeld()) {
-					logger.warn(
-							"Task '{}' runs longer than its lockAtMostFor of {}. It keeps its lock, and no other instance"
-									+ " runs it, until it returns or this process ends",
-							configuration.getName(), configuration.getLockAtMostFor());
+					logger
+						.warn("Task '{}' has been running for longer than its lockAtMostFor of {}. The task keeps its "
+								+ "lock, so no other instance runs it until the task returns or this instance terminates.",
+								configuration.getName(), configuration.getLockAtMostFor());
 				}
 			}, Collections.min(List.of(configuration.getLockAtMostFor(), MAX_DELAY)), Runnable::run);
 		}
@@ -129,8 +138,8 @@ final class ClusterLockProvider implements ExtensibleLockProvider {
 				return Optional.empty();
 			}
 			catch (ClusterException ex) {
-				throw new LockException(
-						"Lock '%s' may not be extended: %s".formatted(extended.getName(), ex.getMessage()), ex);
+				throw new LockException("Lock '%s' might not have been extended. Cause: %s"
+					.formatted(extended.getName(), ex.getMessage()), ex);
 			}
 		}
 

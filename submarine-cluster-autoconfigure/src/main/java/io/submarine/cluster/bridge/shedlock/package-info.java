@@ -1,6 +1,7 @@
 /**
- * A thread-safe {@code LockProvider} for ShedLock, if that library is present. A failure
- * of the cluster is a {@code LockException}, and the task does not run.
+ * Provides a thread-safe {@code LockProvider} when ShedLock is on the classpath. If a
+ * cluster operation fails, the provider throws a {@code LockException} and the task does
+ * not run.
  */
 @NullMarked
 package io.submarine.cluster.bridge.shedlock;

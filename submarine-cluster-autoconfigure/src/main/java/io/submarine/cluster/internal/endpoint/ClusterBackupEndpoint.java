@@ -17,10 +17,10 @@ import org.springframework.boot.actuate.endpoint.web.annotation.WebEndpoint;
 import org.springframework.core.io.InputStreamResource;
 
 /**
- * {@link WebEndpoint @WebEndpoint} that downloads a {@link ClusterServer#backup backup}.
- * A backup has all values, so the endpoint is disabled unless
- * {@code management.endpoint.clusterbackup.access=read-only}. The backup is made while it
- * is sent, and needs no temporary file.
+ * {@link WebEndpoint @WebEndpoint} for downloading a {@link ClusterServer#backup backup}.
+ * A backup contains all stored values, so the endpoint is disabled unless you set
+ * {@code management.endpoint.clusterbackup.access=read-only}. The backup is streamed as
+ * it is created, without a temporary file.
  */
 @WebEndpoint(id = "clusterbackup", defaultAccess = Access.NONE)
 public class ClusterBackupEndpoint {
@@ -34,17 +34,18 @@ public class ClusterBackupEndpoint {
 	/**
 	 * Downloads a backup.
 	 * @param cluster the name of the cluster
-	 * @param consistency {@code linearizable} by default; {@code local} needs no quorum,
-	 * but may lack acknowledged changes
-	 * @return the backup; 400, 404, 409 or 503 with the reason
+	 * @param consistency {@code linearizable} (the default) or {@code local}. A local
+	 * backup does not need a quorum, but may be missing acknowledged writes.
+	 * @return the backup, or problem details with status 400, 404, 409 or 503
 	 */
 	@ReadOperation(produces = "application/octet-stream")
 	public WebEndpointResponse<Object> backup(@Selector String cluster, @Nullable String consistency) {
-		return ClusterEndpointWebExtension.answer(() -> {
+		return ClusterEndpointWebExtension.respond(() -> {
 			boolean local = "local".equalsIgnoreCase(consistency);
 			if (!local && consistency != null && !"linearizable".equalsIgnoreCase(consistency)) {
 				throw new EndpointProblemException(400,
-						"consistency is '%s', must be 'linearizable' or 'local'".formatted(consistency));
+						"The parameter 'consistency' is '%s', but must be 'linearizable' or 'local'."
+							.formatted(consistency));
 			}
 			MonitoredServer server = ClusterEndpoint.server(ClusterEndpoint.cluster(this.clusters, cluster));
 			return new InputStreamResource(server.openBackup(local));

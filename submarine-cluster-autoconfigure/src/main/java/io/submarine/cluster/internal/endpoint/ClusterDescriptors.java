@@ -29,7 +29,9 @@ import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.actuate.endpoint.OperationResponseBody;
 
-/** The JSON that {@link ClusterEndpoint} returns. */
+/**
+ * The response bodies of {@link ClusterEndpoint}, which are serialized as JSON.
+ */
 final class ClusterDescriptors {
 
 	private ClusterDescriptors() {
@@ -64,7 +66,10 @@ final class ClusterDescriptors {
 
 	}
 
-	/** How many voters there are, answer, and make a majority. Unknown to a client. */
+	/**
+	 * The number of voters, how many of them are reachable, and how many are needed for a
+	 * majority. This information is not available on a client.
+	 */
 	record Quorum(int voters, int reachable, int needed) {
 
 		static @Nullable Quorum of(ClusterView view, VotersView servers) {
@@ -72,7 +77,9 @@ final class ClusterDescriptors {
 			if (voting.isEmpty()) {
 				return null;
 			}
-			// A server with a new disk is shown without a vote, but its old one counts.
+			// A server that has lost its data is listed as a non-voter, but its previous
+			// identity is still in the Raft configuration and counts toward the quorum
+			// size.
 			int voters = Math.max(voting.size(), view.peers().size());
 			return new Quorum(voters, (int) voting.stream().filter(VotersView.Server::reachable).count(),
 					voters / 2 + 1);
@@ -106,7 +113,10 @@ final class ClusterDescriptors {
 
 	}
 
-	/** A client knows only the addresses of the servers. */
+	/**
+	 * Describes a server or standby. A client does not know the state of the servers, so
+	 * it only fills in {@code address}, {@code self} and {@code leader}.
+	 */
 	record Peer(String address, boolean self, boolean leader, @Nullable Integer id, @Nullable Boolean voter,
 			@Nullable Boolean reachable, @Nullable Long lag, @Nullable Boolean standby, @Nullable String zone) {
 
@@ -122,8 +132,9 @@ final class ClusterDescriptors {
 	}
 
 	/**
-	 * A page of members, with {@code next} as for leases. The list is current while the
-	 * cluster is available.
+	 * A page of members. {@code next} is the {@code after} parameter for the next page,
+	 * or {@code null} on the last page. {@code current} is true while the cluster is
+	 * available. Otherwise, the list may be stale.
 	 */
 	record Members(long revision, boolean current, Duration staleness, int total, int suspect, List<Member> members,
 			@Nullable String next) implements OperationResponseBody {
@@ -160,7 +171,10 @@ final class ClusterDescriptors {
 
 	}
 
-	/** A page of leases; {@code next} is the parameter {@code after} of the next page. */
+	/**
+	 * A page of leases. {@code next} is the {@code after} parameter for the next page, or
+	 * {@code null} on the last page.
+	 */
 	record Leases(long revision, int total, List<ReplicaView.Lease> leases,
 			@Nullable Long next) implements OperationResponseBody {
 
@@ -173,19 +187,29 @@ final class ClusterDescriptors {
 
 	}
 
-	/** A page of entries, with {@code next} as for leases. */
+	/**
+	 * A page of key-value entries. {@code next} is the {@code after} parameter for the
+	 * next page, or {@code null} on the last page.
+	 */
 	record EntryPage(long revision, List<ReplicaView.StoredEntry> entries,
 			@Nullable String next) implements OperationResponseBody {
 
 	}
 
-	/** A page of what a prefix contains directly, with {@code next} as for leases. */
+	/**
+	 * A page of the direct children of a key prefix. Keys that contain a further '/' are
+	 * grouped into {@code folders}. {@code next} is the {@code after} parameter for the
+	 * next page, or {@code null} on the last page.
+	 */
 	record Tree(long revision, List<String> folders, List<ReplicaView.StoredEntry> entries,
 			@Nullable String next) implements OperationResponseBody {
 
 	}
 
-	/** A page of the jobs of all processes, with {@code next} as for leases. */
+	/**
+	 * A page of the jobs of all instances. {@code next} is the {@code after} parameter
+	 * for the next page, or {@code null} on the last page.
+	 */
 	record Jobs(int total, List<Job> jobs, @Nullable String next) implements OperationResponseBody {
 
 		static Jobs of(Cluster cluster, Selection selection) {
@@ -211,7 +235,10 @@ final class ClusterDescriptors {
 
 	}
 
-	/** A page of the locks of all processes, with {@code next} as for leases. */
+	/**
+	 * A page of the locks held by any instance. {@code next} is the {@code after}
+	 * parameter for the next page, or {@code null} on the last page.
+	 */
 	record Locks(int total, List<Lock> locks, @Nullable String next) implements OperationResponseBody {
 		static Locks of(TicketLocks locks, Selection selection) {
 			List<Lock> all = locks.tickets(selection.prefix(), true)
@@ -225,7 +252,10 @@ final class ClusterDescriptors {
 		}
 	}
 
-	/** The waiters are processes, in the order in which they will get the lock. */
+	/**
+	 * Describes a held lock. {@code waiters} lists the waiting instances in the order in
+	 * which they will acquire the lock.
+	 */
 	record Lock(String name, @Nullable String purpose, String holder, String since, long token, int waiting,
 			List<String> waiters) {
 		static Lock of(List<Ticket> queue) {
@@ -262,7 +292,10 @@ final class ClusterDescriptors {
 
 	}
 
-	/** The outcome is {@code UNKNOWN} if the operation may still take effect. */
+	/**
+	 * The body of an error response. {@code outcome} is {@code UNKNOWN} if the operation
+	 * may have taken effect or may still do so, and {@code NOT_APPLIED} otherwise.
+	 */
 	record Problem(int status, String detail, String outcome) implements OperationResponseBody {
 
 	}

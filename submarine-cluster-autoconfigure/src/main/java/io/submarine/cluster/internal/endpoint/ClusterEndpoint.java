@@ -36,9 +36,11 @@ import org.springframework.boot.actuate.endpoint.annotation.Selector;
 import org.springframework.boot.actuate.endpoint.annotation.WriteOperation;
 
 /**
- * {@link Endpoint @Endpoint} that shows and operates the clusters of this process. Read
- * operations also work without a quorum. They show no values unless {@link ShowEntries}
- * allows it. Write operations are disabled unless
+ * {@link Endpoint @Endpoint} for inspecting and administering the clusters that this
+ * instance belongs to.
+ * <p>
+ * Read operations also work without a quorum. They do not expose stored values unless
+ * {@link ShowEntries} allows it. Write operations are disabled unless you set
  * {@code management.endpoint.cluster.access=unrestricted}.
  */
 @Endpoint(id = "cluster", defaultAccess = Access.READ_ONLY)
@@ -62,8 +64,8 @@ public class ClusterEndpoint {
 	}
 
 	/**
-	 * Shows the status of all clusters.
-	 * @return the status of each cluster by its name
+	 * Returns the status of all clusters.
+	 * @return the status of each cluster, keyed by cluster name
 	 */
 	@ReadOperation
 	public OperationResponseBody clusters() {
@@ -73,9 +75,9 @@ public class ClusterEndpoint {
 	}
 
 	/**
-	 * Shows the status of a cluster.
+	 * Returns the status of one cluster.
 	 * @param cluster the name of the cluster
-	 * @return its status
+	 * @return the status of the cluster
 	 */
 	@ReadOperation
 	public OperationResponseBody status(@Selector String cluster) {
@@ -83,17 +85,19 @@ public class ClusterEndpoint {
 	}
 
 	/**
-	 * Shows one part of what this process knows about a cluster.
+	 * Returns one part of this instance's local view of a cluster, such as the members or
+	 * the locks.
 	 * @param cluster the name of the cluster
-	 * @param part status, peers, members, jobs, locks, entries, tree, leases, queue,
-	 * changes or limits
-	 * @param limit the maximum number of items, from 1 to 1,000; by default all members,
-	 * and 100 of everything else
-	 * @param after only items with a later name, or leases with a larger id
-	 * @param prefix only members, jobs, locks or entries whose names begin with it
-	 * @param search only members, jobs, locks or entries that contain this text, in any
-	 * case
-	 * @return the part
+	 * @param part one of status, peers, members, jobs, locks, entries, tree, leases,
+	 * queue, changes or limits
+	 * @param limit the maximum number of items, from 1 to 1,000. The default is unlimited
+	 * for members and 100 for all other parts.
+	 * @param after the name or lease ID after which the page starts
+	 * @param prefix a prefix that the names of the returned members, jobs, locks or
+	 * entries must start with
+	 * @param search a text that the returned members, jobs, locks or entries must
+	 * contain, ignoring case
+	 * @return the requested part
 	 */
 	@ReadOperation
 	public OperationResponseBody look(@Selector String cluster, @Selector String part, @Nullable Integer limit,
@@ -120,7 +124,8 @@ public class ClusterEndpoint {
 			case "changes" -> ClusterDescriptors.Changes.of(data(shown), selection.limit());
 			case "limits" -> new ClusterDescriptors.Limits(replica(shown).limits());
 			default -> throw new EndpointProblemException(404,
-					"there is no part '%s', only status, peers, members, jobs, locks, entries, tree, leases, queue, changes and limits"
+					("Unknown part '%s'. The available parts are status, peers, members, jobs, locks, "
+							+ "entries, tree, leases, queue, changes and limits.")
 						.formatted(part));
 		};
 	}
@@ -133,12 +138,16 @@ public class ClusterEndpoint {
 		return this.showEntries;
 	}
 
-	/** Behind a load balancer, a request may reach another process than the one meant. */
+	/**
+	 * Rejects a request that names a different instance in its {@code self} parameter. A
+	 * load balancer may route a request to an instance other than the intended one.
+	 */
 	void checkSelf(String cluster, @Nullable String expected) {
 		String self = cluster(this.clusters, cluster).cluster().view().self();
 		if (expected != null && !expected.equals(self)) {
 			throw new EndpointProblemException(409,
-					"the request is for %s, but has reached %s: send it to that process, not to a load balancer"
+					("The request is intended for instance %s, but was received by %s. Send the request "
+							+ "directly to the intended instance instead of through a load balancer.")
 						.formatted(expected, self));
 		}
 	}
@@ -146,18 +155,20 @@ public class ClusterEndpoint {
 	private void checkEntriesAreShown() {
 		if (this.showEntries == ShowEntries.NONE) {
 			throw new EndpointProblemException(403,
-					"entries are not shown: set management.endpoint.cluster.show-entries to 'keys' or 'values'");
+					"Access to the entries of the key-value store is disabled. To enable it, set "
+							+ "management.endpoint.cluster.show-entries to 'keys' or 'values'.");
 		}
 	}
 
 	private static ReplicaView data(ClusterParts cluster) {
 		ReplicaView replica = replica(cluster);
 		ClusterView view = server(cluster).view();
-		// Such a server may hold nothing, which must not look like an empty cluster.
+		// A standby or a server that is still starting may have no data. Reject the
+		// request, because an empty response would suggest that the cluster is empty.
 		if (view.status() == ClusterStatus.STARTING || view.role() == ClusterRole.CLIENT) {
 			throw new EndpointProblemException(503,
-					"this server lacks the data of the cluster, send the request to another one"
-							+ ((view.detail() != null) ? ": " + view.detail() : ""));
+					"This instance does not currently hold the cluster's data. Send the request to another server."
+							+ ((view.detail() != null) ? " Reason: " + view.detail() : ""));
 		}
 		return replica;
 	}
@@ -167,7 +178,8 @@ public class ClusterEndpoint {
 			return Long.parseLong(text);
 		}
 		catch (NumberFormatException ex) {
-			throw new EndpointProblemException(400, "after is '%s', must be the id of a lease".formatted(text), ex);
+			throw new EndpointProblemException(400,
+					"The parameter 'after' is '%s', but must be a numeric lease ID.".formatted(text), ex);
 		}
 	}
 
@@ -175,7 +187,8 @@ public class ClusterEndpoint {
 		ClusterParts cluster = clusters.get(name);
 		if (cluster == null) {
 			throw new EndpointProblemException(404,
-					"this process is not in a cluster '%s', but in %s".formatted(name, clusters.keySet()));
+					"This instance does not belong to a cluster named '%s'. The available clusters are %s."
+						.formatted(name, clusters.keySet()));
 		}
 		return cluster;
 	}
@@ -196,7 +209,8 @@ public class ClusterEndpoint {
 		TicketLocks locks = parts.locks();
 		if (locks == null) {
 			throw new EndpointProblemException(409,
-					"the locks of cluster '%s' cannot be listed: the application has replaced that cluster"
+					("The locks of cluster '%s' cannot be listed because the application has replaced the "
+							+ "auto-configured Cluster bean.")
 						.formatted(parts.cluster().name()));
 		}
 		return locks;
@@ -204,33 +218,37 @@ public class ClusterEndpoint {
 
 	private static EndpointProblemException noServer(Cluster cluster) {
 		return new EndpointProblemException(409,
-				"this process is not a server of cluster '%s': send the request to a server".formatted(cluster.name()));
+				"This instance is not a server of cluster '%s'. Send the request to a server."
+					.formatted(cluster.name()));
 	}
 
 	private static int limit(@Nullable Integer limit) {
 		int wanted = (limit != null) ? limit : DEFAULT_LIMIT;
 		if (wanted < 1 || wanted > MAX_LIMIT) {
-			throw new EndpointProblemException(400, "limit is %s, must be from 1 to %s".formatted(wanted, MAX_LIMIT));
+			throw new EndpointProblemException(400,
+					"The parameter 'limit' is %s, but must be between 1 and %s.".formatted(wanted, MAX_LIMIT));
 		}
 		return wanted;
 	}
 
 	/**
-	 * Operates a cluster. Blocks until the operation is done.
+	 * Performs an administrative operation on a cluster, and blocks until the operation
+	 * has completed.
 	 * @param cluster the name of the cluster
 	 * @param operation {@code transfer-leadership}, {@code snapshot}, {@code expel},
 	 * {@code drain}, {@code undrain}, {@code recover}, {@code put} or {@code delete}
-	 * @param server the next leader for {@code transfer-leadership}; by default the most
-	 * up-to-date server
-	 * @param member the id of the member for {@code expel}
-	 * @param lost the addresses of the lost servers for {@code recover}, separated by
-	 * commas
-	 * @param key the key of the entry for {@code put} and {@code delete}
-	 * @param modRevision the {@code modRevision} that the entry must have; 0 to put a new
-	 * one
-	 * @param value the JSON for {@code put}
-	 * @param valueBase64 any bytes for {@code put}, instead of JSON
-	 * @return what was done
+	 * @param server for {@code transfer-leadership}, the address of the new Raft leader
+	 * (by default, the most up-to-date server)
+	 * @param member for {@code expel}, the ID of the member to remove
+	 * @param lost for {@code recover}, the comma-separated addresses of the permanently
+	 * lost servers
+	 * @param key for {@code put} and {@code delete}, the key of the entry
+	 * @param modRevision for {@code put} and {@code delete}, the expected
+	 * {@code modRevision} of the entry, or 0 to create a new entry
+	 * @param value for {@code put}, the new value as JSON
+	 * @param valueBase64 for {@code put}, the new value as Base64-encoded bytes, as an
+	 * alternative to {@code value}
+	 * @return a description of the result
 	 */
 	@WriteOperation
 	public OperationResponseBody operate(@Selector String cluster, @Selector String operation, @Nullable String server,
@@ -253,7 +271,8 @@ public class ClusterEndpoint {
 				yield Entries.delete(operated.cluster(), key, modRevision);
 			}
 			default -> throw new EndpointProblemException(404,
-					"there is no operation '%s', only transfer-leadership, snapshot, expel, drain, undrain, recover, put and delete"
+					("Unknown operation '%s'. The available operations are transfer-leadership, snapshot, "
+							+ "expel, drain, undrain, recover, put and delete.")
 						.formatted(operation));
 		};
 		return new ClusterDescriptors.Done(cluster, operation, outcome);
@@ -263,12 +282,13 @@ public class ClusterEndpoint {
 		ServerAddress address = (successor != null) ? peer(server, successor) : null;
 		ClusterView view = server.view();
 		if (view.role() != ClusterRole.LEADER) {
-			throw new EndpointProblemException(409, "this server is not the leader, send the request to the leader: %s"
-				.formatted((view.leader() != null) ? view.leader().toString() : "none is known"));
+			throw new EndpointProblemException(409,
+					"This server is not the Raft leader. Send the request to the leader (%s)."
+						.formatted((view.leader() != null) ? view.leader().toString() : "currently unknown"));
 		}
-		await("leadership was not transferred", (address != null) ? server.transferLeadership(address, TRANSFER_TIMEOUT)
+		await("Leadership was not transferred", (address != null) ? server.transferLeadership(address, TRANSFER_TIMEOUT)
 				: server.transferLeadership(TRANSFER_TIMEOUT), TRANSFER_TIMEOUT.multipliedBy(2));
-		return "this server is no longer the leader";
+		return "This server is no longer the Raft leader.";
 	}
 
 	private static ServerAddress address(String text) {
@@ -283,29 +303,36 @@ public class ClusterEndpoint {
 	private static ServerAddress peer(ClusterServer server, String text) {
 		ServerAddress address = address(text);
 		if (!server.view().peers().contains(address)) {
-			throw new EndpointProblemException(404, "%s is not a server of cluster '%s', its servers are %s"
+			throw new EndpointProblemException(404, "%s is not a server of cluster '%s'. The servers are %s."
 				.formatted(address, server.cluster(), server.view().peers()));
 		}
 		if (address.equals(server.address())) {
-			throw new EndpointProblemException(400, "%s is this server itself".formatted(address));
+			throw new EndpointProblemException(400,
+					("Cannot transfer leadership to %s because that is the server that received the request. "
+							+ "Specify a different server.")
+						.formatted(address));
 		}
 		return address;
 	}
 
 	private static String takeSnapshot(ClusterServer server) {
-		await("no snapshot was written", server.takeSnapshot(), SNAPSHOT_TIMEOUT);
-		return "a snapshot is on disk";
+		await("No snapshot was written", server.takeSnapshot(), SNAPSHOT_TIMEOUT);
+		return "An up-to-date snapshot is on disk.";
 	}
 
-	/** Revokes the lease of the member's registration. */
+	/**
+	 * Removes a member from the cluster directory by revoking the lease of its
+	 * registration.
+	 */
 	private static String expel(Cluster cluster, @Nullable String id) {
 		if (id == null || id.isBlank()) {
-			throw new EndpointProblemException(400, "the parameter 'member' with the id of the member is missing");
+			throw new EndpointProblemException(400,
+					"The parameter 'member' is missing. Set it to the ID of the member to expel.");
 		}
 		ClusterMember member = cluster.members()
 			.find(id)
 			.orElseThrow(() -> new EndpointProblemException(404,
-					"there is no member '%s' of cluster '%s'".formatted(id, cluster.name())));
+					"No member with the ID '%s' is registered in cluster '%s'.".formatted(id, cluster.name())));
 		try {
 			cluster.metadata().leases().revoke(member.incarnation());
 		}
@@ -314,9 +341,11 @@ public class ClusterEndpoint {
 				throw ex;
 			}
 			throw new EndpointProblemException(404,
-					"'%s', incarnation %s, has already left".formatted(id, member.incarnation()), ex);
+					"Member '%s' (incarnation %s) has already left the cluster.".formatted(id, member.incarnation()),
+					ex);
 		}
-		return "'%s', incarnation %s, was removed; a running process registers again with a new incarnation"
+		return ("Member '%s' (incarnation %s) was removed. If the instance is still running, it "
+				+ "registers again with a new incarnation.")
 			.formatted(id, member.incarnation());
 	}
 
@@ -325,36 +354,45 @@ public class ClusterEndpoint {
 			cluster.drain(TRANSFER_TIMEOUT);
 		}
 		catch (IllegalStateException ex) {
-			throw new EndpointProblemException(409, "not drained: " + ex.getMessage(), ex);
+			throw new EndpointProblemException(409, "This instance could not be drained. Cause: " + ex.getMessage(),
+					ex);
 		}
 		return (cluster.view().role() == ClusterRole.LEADER)
-				? "this process has left the directory; it leads until another server can take over"
-				: "this process has left the directory, and is not the leader";
+				? "This instance is drained and has left the cluster directory. It remains the Raft leader "
+						+ "until another server can take over."
+				: "This instance is drained and has left the cluster directory. It is not the Raft leader.";
 	}
 
 	private static String undrain(Cluster cluster) {
 		cluster.undrain();
-		return "this process is in service";
+		return "This instance is in service.";
 	}
 
-	/** The list is a text, because Actuator accepts no JSON array as a parameter. */
+	/**
+	 * Recovers the cluster after a majority of its servers has been permanently lost. The
+	 * lost servers are passed as a comma-separated string because Actuator does not
+	 * accept a JSON array as a parameter.
+	 */
 	private static String recover(MonitoredServer server, @Nullable String lost) {
 		if (lost == null) {
 			throw new EndpointProblemException(400,
-					"the parameter 'lost' is missing: name the lost servers, as in '10.0.0.2:6060,10.0.0.3:6060'");
+					"The parameter 'lost' is missing. Set it to the addresses of the permanently lost "
+							+ "servers, such as '10.0.0.2:6060,10.0.0.3:6060'.");
 		}
-		// Under a DNS name, the lost servers may have left already.
+		// An empty list is allowed because, with DNS discovery, the lost servers may
+		// already have been removed from DNS.
 		List<ServerAddress> addresses = lost.isBlank() ? List.of()
 				: Arrays.stream(lost.split(",", -1)).map((text) -> address(text.strip())).toList();
 		try {
 			return server.recover(addresses);
 		}
 		catch (IllegalStateException ex) {
-			throw new EndpointProblemException(409, "not recovered: " + ex.getMessage(), ex);
+			throw new EndpointProblemException(409, "The recovery request was rejected: " + ex.getMessage(), ex);
 		}
 		catch (UncheckedIOException ex) {
 			throw new OutcomeUnknownException(
-					"the recovery did not finish: %s. Check the disk, restart this server, and read its health"
+					("The recovery did not finish because of an I/O error. Check the disk, restart this "
+							+ "server, and then check its health endpoint. Cause: %s")
 						.formatted(ex.getMessage()),
 					null, ex);
 		}
@@ -366,29 +404,41 @@ public class ClusterEndpoint {
 		}
 		catch (ExecutionException ex) {
 			Throwable cause = (ex.getCause() != null) ? ex.getCause() : ex;
-			throw new EndpointProblemException(409, failure + ": " + cause.getMessage(), cause);
+			throw new EndpointProblemException(409, failure + ". Cause: " + cause.getMessage(), cause);
 		}
 		catch (TimeoutException ex) {
-			throw new OutcomeUnknownException("%s within %s, but this may still happen".formatted(failure, timeout),
+			throw new OutcomeUnknownException(
+					"%s within %s seconds. The operation may still complete.".formatted(failure, timeout.toSeconds()),
 					null, ex);
 		}
 		catch (InterruptedException ex) {
 			Thread.currentThread().interrupt();
-			throw new OutcomeUnknownException(failure + " before this call was interrupted, but this may still happen",
-					null, ex);
+			throw new OutcomeUnknownException(
+					failure + " before the request was interrupted. The operation may still complete.", null, ex);
 		}
 	}
 
-	/** What the parts {@code entries} and {@code tree} show. */
+	/**
+	 * Controls how much of the key-value store the {@code entries} and {@code tree} parts
+	 * of the endpoint expose.
+	 */
 	public enum ShowEntries {
 
-		/** Nothing: these parts, {@code put} and {@code delete} are rejected. */
+		/**
+		 * Expose nothing. Requests for {@code entries} and {@code tree} are rejected, as
+		 * are the {@code put} and {@code delete} operations.
+		 */
 		NONE,
 
-		/** Keys, versions and sizes. */
+		/**
+		 * Expose the keys, versions and sizes of the entries, but not their values.
+		 */
 		KEYS,
 
-		/** Also the values, without masking any. */
+		/**
+		 * Expose the values in addition to the keys, versions and sizes. Sensitive values
+		 * are not masked.
+		 */
 		VALUES
 
 	}

@@ -16,8 +16,8 @@ import org.springframework.util.MimeTypeUtils;
 
 /**
  * {@link EndpointWebExtension @EndpointWebExtension} for the {@link ClusterEndpoint}. It
- * serves the console, and answers a failed request with its HTTP status and with problem
- * details.
+ * serves the web console, and converts failures into responses with a matching HTTP
+ * status and a problem details body.
  */
 @EndpointWebExtension(endpoint = ClusterEndpoint.class)
 public class ClusterEndpointWebExtension {
@@ -30,9 +30,10 @@ public class ClusterEndpointWebExtension {
 
 	/**
 	 * Creates the extension.
-	 * @param endpoint the endpoint
+	 * @param endpoint the endpoint to delegate to
 	 * @param writable whether the console offers the write operations
-	 * @param csrfToken see {@link CsrfTokens#of}
+	 * @param csrfToken supplies the CSRF token of the current request (see
+	 * {@link CsrfTokens#of})
 	 */
 	public ClusterEndpointWebExtension(ClusterEndpoint endpoint, boolean writable, Supplier<Object> csrfToken) {
 		this.endpoint = endpoint;
@@ -40,8 +41,8 @@ public class ClusterEndpointWebExtension {
 	}
 
 	/**
-	 * Answers callers that prefer HTML to JSON, as browsers do.
-	 * @return the page of the console
+	 * Serves the console to clients that prefer HTML over JSON, such as browsers.
+	 * @return the HTML page of the console
 	 */
 	@ReadOperation(produces = MimeTypeUtils.TEXT_HTML_VALUE)
 	public WebEndpointResponse<Object> page() {
@@ -49,67 +50,73 @@ public class ClusterEndpointWebExtension {
 	}
 
 	/**
-	 * See {@link ClusterEndpoint#clusters}.
-	 * @param console the name of what the console asks for instead
-	 * @return the status of each cluster by its name
+	 * Returns the result of {@link ClusterEndpoint#clusters}, or a resource of the
+	 * console if the {@code console} parameter is present.
+	 * @param console the name of a console resource, such as {@code console.js} or
+	 * {@code settings}
+	 * @return the status of each cluster keyed by cluster name, or the console resource
 	 */
 	@ReadOperation
 	public WebEndpointResponse<Object> clusters(@Nullable String console) {
-		return (console != null) ? this.console.get(console) : answer(this.endpoint::clusters);
+		return (console != null) ? this.console.get(console) : respond(this.endpoint::clusters);
 	}
 
 	/**
-	 * See {@link ClusterEndpoint#status}.
+	 * Returns the result of {@link ClusterEndpoint#status} as an HTTP response.
 	 * @param cluster the name of the cluster
-	 * @return its status; 404 if there is no such cluster
+	 * @return the status of the cluster, or problem details with status 404 if there is
+	 * no such cluster
 	 */
 	@ReadOperation
 	public WebEndpointResponse<Object> status(@Selector String cluster) {
-		return answer(() -> this.endpoint.status(cluster));
+		return respond(() -> this.endpoint.status(cluster));
 	}
 
 	/**
-	 * See {@link ClusterEndpoint#look}.
+	 * Returns the result of {@link ClusterEndpoint#look} as an HTTP response.
 	 * @param cluster the name of the cluster
-	 * @param part the part to show
+	 * @param part the part to return
 	 * @param limit the maximum number of items
-	 * @param after only items with a later name, or leases with a larger id
-	 * @param prefix only items whose names begin with it
-	 * @param search only items that contain this text
-	 * @return the part; 400, 403, 404, 409 or 503 with the reason
+	 * @param after the name or lease ID after which the page starts
+	 * @param prefix a prefix that the names of the returned items must start with
+	 * @param search a text that the returned items must contain
+	 * @return the requested part, or problem details with status 400, 403, 404, 409 or
+	 * 503
 	 */
 	@ReadOperation
 	public WebEndpointResponse<Object> look(@Selector String cluster, @Selector String part, @Nullable Integer limit,
 			@Nullable String after, @Nullable String prefix, @Nullable String search) {
-		return answer(() -> this.endpoint.look(cluster, part, limit, after, prefix, search));
+		return respond(() -> this.endpoint.look(cluster, part, limit, after, prefix, search));
 	}
 
 	/**
-	 * See {@link ClusterEndpoint#operate}.
+	 * Calls {@link ClusterEndpoint#operate} and returns the result as an HTTP response.
 	 * @param cluster the name of the cluster
-	 * @param operation the operation
-	 * @param server the next leader
-	 * @param member the id of the member
-	 * @param lost the lost servers
+	 * @param operation the name of the operation
+	 * @param server the address of the new Raft leader
+	 * @param member the ID of the member to expel
+	 * @param lost the comma-separated addresses of the permanently lost servers
 	 * @param key the key of the entry
-	 * @param modRevision the revision that the entry must have
+	 * @param modRevision the expected {@code modRevision} of the entry
 	 * @param value the new value as JSON
-	 * @param valueBase64 the new value as bytes
-	 * @param self the process that the request is for; by default any
-	 * @return what was done; 400, 403, 404, 409 or 503 with the reason
+	 * @param valueBase64 the new value as Base64-encoded bytes
+	 * @param self the instance for which the request is intended. If this parameter is
+	 * set, any other instance rejects the request.
+	 * @return a description of the result, or problem details with status 400, 403, 404,
+	 * 409 or 503
 	 */
 	@WriteOperation
 	public WebEndpointResponse<Object> operate(@Selector String cluster, @Selector String operation,
 			@Nullable String server, @Nullable String member, @Nullable String lost, @Nullable String key,
 			@Nullable Long modRevision, @Nullable String value, @Nullable String valueBase64, @Nullable String self) {
-		return answer(() -> {
+		return respond(() -> {
 			this.endpoint.checkSelf(cluster, self);
 			return this.endpoint.operate(cluster, operation, server, member, lost, key, modRevision, value,
 					valueBase64);
 		});
 	}
 
-	static WebEndpointResponse<Object> answer(Supplier<Object> operation) {
+	static WebEndpointResponse<Object> respond(Supplier<Object> operation) {
 		try {
 			return new WebEndpointResponse<>(operation.get());
 		}

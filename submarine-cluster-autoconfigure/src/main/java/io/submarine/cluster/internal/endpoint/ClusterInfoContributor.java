@@ -14,8 +14,9 @@ import org.springframework.boot.actuate.info.Info;
 import org.springframework.boot.actuate.info.InfoContributor;
 
 /**
- * {@link InfoContributor} for the clusters of this process and its role in them.
- * {@link ClusterEndpoint} and health show their state.
+ * {@link InfoContributor} that lists the clusters of this instance and whether the
+ * instance is a server or a client in each. The current state of a cluster is reported by
+ * {@link ClusterEndpoint} and the health indicator instead.
  */
 public class ClusterInfoContributor implements InfoContributor {
 

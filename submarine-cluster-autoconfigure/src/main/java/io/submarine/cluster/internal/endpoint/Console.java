@@ -13,9 +13,10 @@ import org.springframework.util.MimeType;
 import org.springframework.util.MimeTypeUtils;
 
 /**
- * Serves the console: its files, and what it needs besides the parts of the endpoint. All
- * have the path of the endpoint, and differ only in the query. So the page finds them
- * under any context path, path mapping or proxy, and they share its access rules.
+ * Serves the static files, settings and CSRF token of the web console. All of these
+ * resources use the path of the {@code cluster} endpoint and are selected by a query
+ * parameter. As a result, the page can load them under any context path, path mapping or
+ * proxy, and the endpoint's access rules also apply to them.
  */
 final class Console {
 
@@ -40,7 +41,8 @@ final class Console {
 		return switch (name) {
 			case "settings" -> new WebEndpointResponse<>(
 					new Settings(this.endpoint.clusterNames(), this.writable, this.endpoint.showEntries().name()));
-			// Not among the settings, because making a token may start a session.
+			// The token is requested separately from the settings because generating a
+			// token may create an HTTP session.
 			case "csrf" -> new WebEndpointResponse<>(this.writable ? this.csrfToken.get() : CsrfTokens.NONE,
 					MimeTypeUtils.APPLICATION_JSON);
 			default -> file(name);
@@ -51,7 +53,7 @@ final class Console {
 		String type = FILES.get(name);
 		if (type == null) {
 			return ClusterEndpointWebExtension
-				.problem(new EndpointProblemException(404, "the console has no file '%s'".formatted(name)));
+				.problem(new EndpointProblemException(404, "The console has no file named '%s'.".formatted(name)));
 		}
 		try {
 			return new WebEndpointResponse<>(new ClassPathResource(name, Console.class).getContentAsByteArray(),

@@ -13,22 +13,25 @@ import org.springframework.web.context.request.RequestContextHolder;
 import org.springframework.web.server.ServerWebExchange;
 
 /**
- * Finds the CSRF token that Spring Security has for the present request. Actuator gives
- * an operation no access to the request.
+ * Looks up Spring Security's CSRF token for the current request. This helper is needed
+ * because Actuator does not pass the request to an endpoint operation.
  */
 public final class CsrfTokens {
 
-	/** The answer if requests need no token. */
+	/**
+	 * The empty response body that is returned if requests do not need a CSRF token.
+	 */
 	static final Map<String, String> NONE = Map.of();
 
 	private CsrfTokens() {
 	}
 
 	/**
-	 * Chooses the source of tokens for an application.
-	 * @param reactive whether it uses WebFlux
-	 * @param classLoader its class loader
-	 * @return supplies the body of a response with {@code header} and {@code token}
+	 * Returns the token supplier that matches the application's web stack.
+	 * @param reactive whether the application uses WebFlux
+	 * @param classLoader the class loader used to detect Spring Security
+	 * @return a supplier of a response body that contains the {@code header} name and the
+	 * {@code token}, or is empty if there is no token
 	 */
 	public static Supplier<Object> of(boolean reactive, @Nullable ClassLoader classLoader) {
 		if (!ClassUtils.isPresent("org.springframework.security.web.csrf.CsrfToken", classLoader)) {
@@ -54,8 +57,9 @@ public final class CsrfTokens {
 	}
 
 	/**
-	 * The body is a {@link Mono}, which WebFlux subscribes to with the context into which
-	 * Spring Security has put the exchange.
+	 * Supplies the token in a WebFlux application. The response body is a {@link Mono}
+	 * because the token can only be read when WebFlux subscribes. At that point, the
+	 * Reactor context contains the exchange that Spring Security has stored there.
 	 */
 	private static final class Reactive implements Supplier<Object> {
 

@@ -2,7 +2,10 @@ package io.submarine.cluster.internal.endpoint;
 
 import org.jspecify.annotations.Nullable;
 
-/** A request that had no effect, with the HTTP status of the answer. */
+/**
+ * Thrown if an endpoint request is rejected without having any effect. The exception
+ * carries the HTTP status for the response.
+ */
 final class EndpointProblemException extends RuntimeException {
 
 	private static final long serialVersionUID = 1L;

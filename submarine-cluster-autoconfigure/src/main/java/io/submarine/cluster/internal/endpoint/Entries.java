@@ -20,20 +20,29 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Lists, searches and corrects entries for operators. */
+/**
+ * Implements the endpoint operations that list, search, write and delete entries of the
+ * key-value store.
+ */
 final class Entries {
 
 	private static final Logger logger = LoggerFactory.getLogger(ClusterEndpoint.class);
 
 	private static final int SCAN_PAGE = 1000;
 
-	/** Appended to a prefix, it sorts after every key that has the prefix. */
+	/**
+	 * A suffix for skipping a key prefix. A prefix followed by this suffix sorts after
+	 * every key that starts with the prefix.
+	 */
 	private static final String END = String.valueOf(Character.MAX_VALUE).repeat(Keys.MAX_BYTES);
 
 	private Entries() {
 	}
 
-	/** A search leaves out the values, which a page would have to limit by size. */
+	/**
+	 * Returns a page of entries. Search results never include values, because the search
+	 * would then also have to limit the page by its size in bytes.
+	 */
 	static ClusterDescriptors.EntryPage list(ReplicaView replica, Selection selection, boolean values) {
 		ReplicaView.Page page = selection.search().isEmpty()
 				? replica.entries(selection.prefix(), selection.after(), selection.limit(), values)
@@ -59,10 +68,15 @@ final class Entries {
 		return new ReplicaView.Page(found, null);
 	}
 
-	/** Costs one look-up for each folder and entry, however large the folders are. */
+	/**
+	 * Returns a page of the direct children of a key prefix, treating '/' as a path
+	 * separator. The method skips over the contents of each subtree, so it needs only one
+	 * lookup per returned item, regardless of how many keys a subtree contains.
+	 */
 	static ClusterDescriptors.Tree tree(ReplicaView replica, Selection selection) {
 		if (!selection.search().isEmpty()) {
-			throw new EndpointProblemException(400, "the part 'tree' has no search: use the part 'entries'");
+			throw new EndpointProblemException(400,
+					"The part 'tree' does not support the parameter 'search'. Use the part 'entries' to search.");
 		}
 		List<String> folders = new ArrayList<>();
 		List<StoredEntry> entries = new ArrayList<>();
@@ -89,8 +103,9 @@ final class Entries {
 	}
 
 	/**
-	 * The condition is the revision, not the version, which starts again when a key is
-	 * deleted and created anew.
+	 * Writes an entry if its current {@code modRevision} matches the expected value. We
+	 * compare the revision instead of the version because the version is reset when a key
+	 * is deleted and recreated, so a version check could miss a concurrent change.
 	 */
 	static String put(Cluster cluster, @Nullable String key, @Nullable Long modRevision, @Nullable String value,
 			@Nullable String valueBase64) {
@@ -100,8 +115,9 @@ final class Entries {
 		try {
 			MetadataEntry<byte[]> entry = cluster.metadata()
 				.put(name, bytes, (expected == 0) ? WriteOptions.ifAbsent() : WriteOptions.ifRevision(expected));
-			logger.info("An operator has put '{}' in {} at revision {}", name, cluster.name(), entry.modRevision());
-			return "'%s' is stored as version %s".formatted(name, entry.version());
+			logger.info("An operator wrote the entry '{}' in cluster {} at revision {} through the Actuator endpoint",
+					name, cluster.name(), entry.modRevision());
+			return "The entry '%s' was stored as version %s.".formatted(name, entry.version());
 		}
 		catch (NotAppliedException ex) {
 			throw problem(ex, name, expected);
@@ -113,8 +129,9 @@ final class Entries {
 		long expected = modRevision(modRevision, 1);
 		try {
 			cluster.metadata().delete(name, WriteOptions.ifRevision(expected));
-			logger.info("An operator has deleted '{}' in {}", name, cluster.name());
-			return "'%s' is deleted".formatted(name);
+			logger.info("An operator deleted the entry '{}' in cluster {} through the Actuator endpoint", name,
+					cluster.name());
+			return "The entry '%s' was deleted.".formatted(name);
 		}
 		catch (NotAppliedException ex) {
 			throw problem(ex, name, expected);
@@ -123,7 +140,7 @@ final class Entries {
 
 	private static String key(@Nullable String key) {
 		if (key == null) {
-			throw new EndpointProblemException(400, "the parameter 'key' is missing");
+			throw new EndpointProblemException(400, "The parameter 'key' is missing.");
 		}
 		return key;
 	}
@@ -131,7 +148,8 @@ final class Entries {
 	private static long modRevision(@Nullable Long modRevision, long minimum) {
 		if (modRevision == null || modRevision < minimum) {
 			throw new EndpointProblemException(400,
-					"the parameter 'modRevision' is %s, must be that of the entry as shown, or 0 to put a new entry"
+					("The parameter 'modRevision' is %s. Set it to the current modRevision of the entry, or "
+							+ "to 0 to create a new entry with 'put'.")
 						.formatted((modRevision != null) ? modRevision : "missing"));
 		}
 		return modRevision;
@@ -142,39 +160,49 @@ final class Entries {
 			return json(value);
 		}
 		if (value != null || valueBase64 == null) {
-			throw new EndpointProblemException(400, "send either 'value' with JSON as text, or 'valueBase64'");
+			throw new EndpointProblemException(400,
+					"Specify exactly one of the parameters 'value' (JSON text) and 'valueBase64' "
+							+ "(Base64-encoded bytes).");
 		}
 		try {
 			return Base64.getDecoder().decode(valueBase64);
 		}
 		catch (IllegalArgumentException ex) {
-			throw new EndpointProblemException(400, "the value is not Base64: " + ex.getMessage(), ex);
+			throw new EndpointProblemException(400,
+					"The parameter 'valueBase64' is not valid Base64. Cause: " + ex.getMessage(), ex);
 		}
 	}
 
-	/** Stores the text as it is: parsing and writing it would round its numbers. */
+	/**
+	 * Validates the JSON and returns the original text as UTF-8. The text is not
+	 * reserialized because that could round its numbers.
+	 */
 	private static byte[] json(String value) {
 		if (!StandardCharsets.UTF_8.newEncoder().canEncode(value)) {
-			throw new EndpointProblemException(400, "the value is not valid Unicode: it has half a surrogate pair");
+			throw new EndpointProblemException(400,
+					"The value is not valid Unicode because it contains an unpaired surrogate.");
 		}
 		try {
 			JsonNode json = JsonMapper.shared().readTree(value);
 			if (json.isMissingNode() || json.isNull()) {
-				throw new EndpointProblemException(400, "the value is empty or null: delete the entry instead");
+				throw new EndpointProblemException(400,
+						"The value must not be empty or null. To remove the value, delete the entry instead.");
 			}
 			return value.getBytes(StandardCharsets.UTF_8);
 		}
 		catch (JacksonException ex) {
 			throw new EndpointProblemException(400,
-					"the value is not JSON (a text needs quotes): " + ex.getOriginalMessage(), ex);
+					"The value is not valid JSON. Note that a string must be enclosed in double quotes. Cause: "
+							+ ex.getOriginalMessage(),
+					ex);
 		}
 	}
 
 	private static RuntimeException problem(NotAppliedException ex, String key, long expected) {
 		if (ex instanceof ConditionFailedException failed) {
-			String found = (failed.foundVersion() == 0) ? "was deleted in the meantime" : "%s, and has version %s"
-				.formatted((expected == 0) ? "exists already" : "was changed in the meantime", failed.foundVersion());
-			return new EndpointProblemException(409, "'%s' %s".formatted(key, found), ex);
+			String found = (failed.foundVersion() == 0) ? "was deleted in the meantime" : "%s and now has version %s"
+				.formatted((expected == 0) ? "already exists" : "was changed in the meantime", failed.foundVersion());
+			return new EndpointProblemException(409, "The entry '%s' %s.".formatted(key, found), ex);
 		}
 		return switch (ex.reason()) {
 			case INVALID_REQUEST, LIMIT_EXCEEDED ->

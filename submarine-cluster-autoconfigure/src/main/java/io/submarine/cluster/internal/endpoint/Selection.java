@@ -9,7 +9,10 @@ import java.util.stream.Stream;
 
 import org.jspecify.annotations.Nullable;
 
-/** Which items of a list a request asks for. Empty texts select all. */
+/**
+ * The filter and paging parameters of a request for a list. An empty {@code prefix},
+ * {@code search} or {@code after} does not restrict the result.
+ */
 record Selection(String prefix, String search, String after, int limit) {
 
 	static Selection of(@Nullable String prefix, @Nullable String search, @Nullable String after, int limit) {
@@ -22,7 +25,10 @@ record Selection(String prefix, String search, String after, int limit) {
 		return new Selection(this.prefix, this.search, this.after, Integer.MAX_VALUE);
 	}
 
-	/** The prefix applies to the name, the search also to the other texts. */
+	/**
+	 * Returns whether an item matches the filter. The name must start with the prefix,
+	 * and the search text must occur in the name or in one of the other fields.
+	 */
 	boolean matches(String name, String... others) {
 		return name.startsWith(this.prefix) && (isFound(name) || Stream.of(others).anyMatch(this::isFound));
 	}
@@ -31,7 +37,9 @@ record Selection(String prefix, String search, String after, int limit) {
 		return text.toLowerCase(Locale.ROOT).contains(this.search);
 	}
 
-	/** Cuts the page out of all matching items, in the order of their names. */
+	/**
+	 * Sorts the matching items by name and returns the requested page.
+	 */
 	<T> Page<T> page(List<T> all, Function<T, String> name) {
 		List<T> rest = all.stream()
 			.filter((item) -> name.apply(item).compareTo(this.after) > 0)
@@ -42,7 +50,10 @@ record Selection(String prefix, String search, String after, int limit) {
 				: new Page<>(rest, null);
 	}
 
-	/** {@code next} is the parameter {@code after} of the next page, if there is one. */
+	/**
+	 * A page of items. {@code next} is the {@code after} parameter for the next page, or
+	 * {@code null} on the last page.
+	 */
 	record Page<T>(List<T> items, @Nullable String next) {
 
 	}

@@ -1,12 +1,15 @@
 /**
- * The Actuator endpoints {@code cluster} and {@code clusterbackup}, and the details of
- * the endpoint {@code info}. Start at
- * {@link io.submarine.cluster.internal.endpoint.ClusterEndpoint}. Needs Actuator on the
- * class path. Read operations never wait, except for a backup; write operations block
- * until they are done.
+ * The {@code cluster} and {@code clusterbackup} Actuator endpoints, and the cluster's
+ * contribution to the {@code info} endpoint. This package requires Actuator on the class
+ * path. Start reading at {@link io.submarine.cluster.internal.endpoint.ClusterEndpoint}.
  * <p>
- * The console is the script {@code console.js} among the resources of this package. It
- * has no build step and no library, and calls the same operations as any other caller.
+ * Read operations use local state and never wait for the cluster, except when creating a
+ * backup. Write operations block until they have completed. Over HTTP, a failure is
+ * returned as problem details that state whether the operation may have taken effect.
+ * <p>
+ * The web console is implemented in {@code console.js}, which is a resource in this
+ * package. The script needs no build step or third-party library, and calls the same
+ * endpoint operations as any other HTTP client.
  */
 @NullMarked
 package io.submarine.cluster.internal.endpoint;

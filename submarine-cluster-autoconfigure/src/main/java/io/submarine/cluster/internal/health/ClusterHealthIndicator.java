@@ -21,12 +21,13 @@ import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.boot.health.contributor.Status;
 
 /**
- * {@link HealthIndicator} for a cluster as this process sees it: up while reads and
- * writes work, out of service while the cluster starts or is read-only, down while it is
- * unavailable. Sends no message, so it answers at once in every state.
+ * {@link HealthIndicator} that reports the state of a cluster as seen by this instance.
+ * The status is {@code UP} while reads and writes work, {@code OUT_OF_SERVICE} while the
+ * cluster is starting or read-only, and {@code DOWN} while it is unavailable or stopped.
+ * The check makes no network calls, so it always returns immediately.
  * <p>
- * Use it for readiness, never for liveness: the restart of a process does not restore a
- * quorum.
+ * You can use this indicator in a readiness probe. Never use it in a liveness probe,
+ * because restarting an instance does not restore a lost quorum.
  */
 public class ClusterHealthIndicator extends AbstractHealthIndicator {
 
@@ -64,7 +65,8 @@ public class ClusterHealthIndicator extends AbstractHealthIndicator {
 			String zone = voters.criticalZone();
 			if (zone != null) {
 				builder.withDetail("warning",
-						"most voters are in the zone %s, whose loss would stop writes: spread the instances"
+						("Losing the zone %s would stop all writes, because the servers in other zones do not "
+								+ "form a quorum. Spread the instances across more zones.")
 							.formatted(zone));
 			}
 			String failure = server.failure();

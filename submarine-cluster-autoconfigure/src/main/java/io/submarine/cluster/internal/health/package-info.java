@@ -1,7 +1,7 @@
 /**
- * The health of a cluster: see
- * {@link io.submarine.cluster.internal.health.ClusterHealthIndicator}. Needs Spring
- * Boot's health module on the class path.
+ * Reports the health of a cluster through
+ * {@link io.submarine.cluster.internal.health.ClusterHealthIndicator}. This package
+ * requires Spring Boot's health module on the class path.
  */
 @NullMarked
 package io.submarine.cluster.internal.health;

@@ -25,11 +25,13 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.context.event.EventListener;
 
 /**
- * The meters of the clusters of this process, of its servers and of its event listeners.
- * {@code docs/metrics.md} lists them. Their number does not depend on what is stored.
+ * {@link MeterBinder} for the metrics of this instance's clusters, servers and event
+ * listeners. The meters are listed in {@code docs/metrics.md}. The number of meters does
+ * not depend on the stored data.
  * <p>
- * Bind it to one registry, which may be a composite: each server and each listener
- * reports to the last registry only.
+ * Bind this object to only one registry, which can be a composite registry. If it is
+ * bound several times, servers and listeners report only to the registry that was bound
+ * last.
  */
 public final class ClusterMetrics implements MeterBinder {
 
@@ -37,21 +39,26 @@ public final class ClusterMetrics implements MeterBinder {
 
 	private final @Nullable ClusterEventListeners listeners;
 
-	/** The last known leader of each cluster. */
+	/**
+	 * The last known Raft leader of each cluster, keyed by cluster name.
+	 */
 	private final Map<String, ServerAddress> leaders = new ConcurrentHashMap<>();
 
 	private final Map<String, Integer> leaderChanges = new ConcurrentHashMap<>();
 
-	/** Listeners that are registered later have meters, too. */
+	/**
+	 * Creates the binder. It also creates meters for event listeners that are registered
+	 * after it has been bound.
+	 */
 	public ClusterMetrics(Collection<ClusterParts> clusters, @Nullable ClusterEventListeners listeners) {
 		this.clusters = List.copyOf(clusters);
 		this.listeners = listeners;
 	}
 
 	/**
-	 * Counts a change from one leader to another. An election that the same server wins
-	 * again does not count.
-	 * @param event the change
+	 * Counts a change of the Raft leader. The reelection of the same server is not
+	 * counted.
+	 * @param event the leader change
 	 */
 	@EventListener
 	public void leaderChanged(LeaderChangedEvent event) {
@@ -78,10 +85,12 @@ public final class ClusterMetrics implements MeterBinder {
 			}
 			Jobs jobs = parts.jobs();
 			if (jobs != null) {
-				// No tag "job", which Prometheus sets for what it scrapes.
+				// The tag is called "name" because Prometheus uses the label "job" to
+				// identify the scrape target.
 				jobs.observe((job, cause, missed) -> meters.with("name", job)
 					.with("cause", cause.name().toLowerCase(Locale.ROOT))
-					.count("jobs.missed", "Times of a job that had no complete run", missed::getAsLong));
+					.count("jobs.missed", "Number of scheduled runs of a job that did not start or were interrupted",
+							missed::getAsLong));
 			}
 			MonitoredServer server = parts.server();
 			if (server != null) {
@@ -97,28 +106,35 @@ public final class ClusterMetrics implements MeterBinder {
 	private void bindView(Cluster cluster, Meters meters) {
 		for (ClusterStatus status : ClusterStatus.values()) {
 			meters.with("status", status.name())
-				.gauge("status", "1 for the status that this process sees, 0 for the others",
+				.gauge("status", "Whether this instance currently sees the cluster in the tagged status (1) or not (0)",
 						() -> (cluster.status() == status) ? 1 : 0);
 		}
-		meters.gauge("leading", "1 if this process is the leader, else 0",
+		meters.gauge("leading", "Whether this instance is the Raft leader (1) or not (0)",
 				() -> (cluster.view().role() == ClusterRole.LEADER) ? 1 : 0);
-		meters.gauge("leader.known", "1 if this process knows a leader, else 0",
+		meters.gauge("leader.known", "Whether this instance knows a Raft leader (1) or not (0)",
 				() -> (cluster.view().leader() != null) ? 1 : 0);
-		meters.count("leader.changes", "Changes from one leader to another",
+		meters.count("leader.changes", "Number of times that Raft leadership moved to a different server",
 				() -> this.leaderChanges.getOrDefault(cluster.name(), 0));
-		meters.time("leader.contact", "Time since the last contact with a leader", () -> cluster.view().staleness());
-		meters.gauge("term", "Raft term", () -> cluster.view().term());
-		meters.gauge("revision", "Newest revision that this process knows", () -> cluster.view().revision());
-		meters.gauge("peers", "Voting servers", () -> cluster.view().peers().size());
+		meters.time("leader.contact", "Time since this instance last had contact with a Raft leader",
+				() -> cluster.view().staleness());
+		meters.gauge("term", "Current Raft term", () -> cluster.view().term());
+		meters.gauge("revision", "Latest cluster revision known to this instance", () -> cluster.view().revision());
+		meters.gauge("peers", "Number of voting servers in the cluster", () -> cluster.view().peers().size());
 	}
 
 	private static void bindRetryQueue(Cluster cluster, Meters meters) {
-		meters.gauge("retry.depth", "Submissions that are not committed yet", () -> cluster.retryQueue().depth());
-		meters.bytes().gauge("retry.size", "Size of these submissions", () -> cluster.retryQueue().bytes());
-		meters.time("retry.age", "Age of the oldest submission", () -> cluster.retryQueue().oldestAge());
-		meters.count("retry.rejected", "Submissions rejected because the queue was full",
+		meters.gauge("retry.depth", "Number of submitted changes in the retry queue that are not committed yet",
+				() -> cluster.retryQueue().depth());
+		meters.bytes()
+			.gauge("retry.size", "Total size of the submitted changes in the retry queue",
+					() -> cluster.retryQueue().bytes());
+		meters.time("retry.age", "Age of the oldest submitted change in the retry queue",
+				() -> cluster.retryQueue().oldestAge());
+		meters.count("retry.rejected",
+				"Number of submitted changes that were rejected because the retry queue was full",
 				() -> cluster.retryQueue().rejected());
-		meters.count("retry.retried", "Attempts that failed and were repeated", () -> cluster.retryQueue().retried());
+		meters.count("retry.retried", "Number of failed attempts to commit a submitted change that were retried",
+				() -> cluster.retryQueue().retried());
 	}
 
 }

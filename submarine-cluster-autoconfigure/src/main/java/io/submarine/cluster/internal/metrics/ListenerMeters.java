@@ -29,19 +29,25 @@ final class ListenerMeters implements ListenerObserver {
 	ListenerMeters(Meters meters, LongSupplier lag) {
 		this.delivered = attempts(meters, "DELIVERED");
 		this.failed = attempts(meters, "FAILED");
-		this.retries = meters.counter("listener.retries", "Repeated attempts");
+		this.retries = meters.counter("listener.retries",
+				"Number of times that the event listener was retried after a failure");
 		this.deadLetters = meters.counter("listener.dead.letters",
-				"Events published as dead letters after the last attempt");
-		this.gaps = meters.counter("listener.gaps", "Gaps: changes missed that the cluster no longer keeps");
+				"Number of events that were published as dead letters because the listener failed on "
+						+ "every attempt");
+		this.gaps = meters.counter("listener.gaps",
+				"Number of times that the event listener missed changes because the change feed no "
+						+ "longer retained them");
 		for (SkipReason reason : SkipReason.values()) {
-			this.skipped.put(reason,
-					meters.with("reason", reason.name()).counter("listener.skipped", "Events not handled, by reason"));
+			this.skipped.put(reason, meters.with("reason", reason.name())
+				.counter("listener.skipped", "Number of events that the listener skipped, by reason"));
 		}
-		meters.gauge("listener.lag", "Revisions that the listener is behind", lag::getAsLong);
+		meters.gauge("listener.lag", "Number of revisions by which the event listener lags behind the cluster",
+				lag::getAsLong);
 	}
 
 	private static Timer attempts(Meters meters, String outcome) {
-		return meters.with("outcome", outcome).timer("listener.attempts", "Calls of the listener, by outcome");
+		return meters.with("outcome", outcome)
+			.timer("listener.attempts", "Duration of event listener invocations, by outcome");
 	}
 
 	@Override

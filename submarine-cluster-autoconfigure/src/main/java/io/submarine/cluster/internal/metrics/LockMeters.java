@@ -10,7 +10,10 @@ import io.submarine.cluster.internal.lock.TicketLocks;
 import io.submarine.cluster.internal.lock.TicketLocks.Outcome;
 import io.submarine.cluster.lock.LeaderElection;
 
-/** The meters of locks and elections. Names of locks are no tags: there may be many. */
+/**
+ * The meters for locks and leader elections. Lock names are not used as tags because an
+ * application can use an unbounded number of them.
+ */
 final class LockMeters implements TicketLocks.Observer {
 
 	private final Meters meters;
@@ -19,11 +22,11 @@ final class LockMeters implements TicketLocks.Observer {
 
 	LockMeters(TicketLocks locks, Meters meters) {
 		this.meters = meters;
-		meters.gauge("locks.held", "Locks that this process holds", locks::heldCount);
-		meters.count("locks.lost", "Locks that this process lost before it closed them", locks::lostCount);
+		meters.gauge("locks.held", "Number of locks that this instance currently holds", locks::heldCount);
+		meters.count("locks.lost", "Number of locks that this instance lost before it released them", locks::lostCount);
 		for (Outcome outcome : Outcome.values()) {
-			this.waits.put(outcome,
-					meters.with("outcome", outcome.name()).timer("locks.wait", "Calls for a lock, by outcome"));
+			this.waits.put(outcome, meters.with("outcome", outcome.name())
+				.timer("locks.wait", "Time spent trying to acquire a lock, by outcome"));
 		}
 	}
 
@@ -35,11 +38,14 @@ final class LockMeters implements TicketLocks.Observer {
 	@Override
 	public void electionAdded(String name, LeaderElection election) {
 		this.meters.with("election", name)
-			.gauge("election.leading", "1 if this process leads the election, else 0",
+			.gauge("election.leading", "Whether this instance is the leader of the tagged election (1) or not (0)",
 					() -> election.isLeader() ? 1 : 0);
 	}
 
-	/** It would otherwise look like an election without a leader. */
+	/**
+	 * Removes the gauge of an election that this instance has left. A remaining gauge
+	 * would report 0 and could be mistaken for an election without a leader.
+	 */
 	@Override
 	public void electionRemoved(String name) {
 		this.meters.with("election", name).remove("election.leading");

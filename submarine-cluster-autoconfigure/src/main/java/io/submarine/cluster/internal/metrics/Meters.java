@@ -44,7 +44,10 @@ record Meters(MeterRegistry registry, Tags tags, @Nullable String unit) {
 		this.registry.find(PREFIX + name).tags(this.tags).meters().forEach(this.registry::remove);
 	}
 
-	/** No duration is shown as NaN. */
+	/**
+	 * Registers a time gauge. The gauge reports NaN while the supplier returns
+	 * {@code null}.
+	 */
 	void time(String name, String description, Supplier<@Nullable Duration> value) {
 		TimeGauge.builder(PREFIX + name, () -> {
 			Duration duration = value.get();
@@ -52,9 +55,13 @@ record Meters(MeterRegistry registry, Tags tags, @Nullable String unit) {
 		}, TimeUnit.NANOSECONDS).tags(this.tags).description(description).register(this.registry);
 	}
 
-	/** A counter whose value is counted elsewhere. */
+	/**
+	 * Registers a counter that reads its value from a count maintained by another
+	 * component.
+	 */
 	void count(String name, String description, DoubleSupplier value) {
-		// The meter refers to its object weakly: only the function keeps the supplier.
+		// Micrometer holds only a weak reference to the state object. The lambda
+		// captures the supplier so that it is not garbage collected.
 		FunctionCounter.builder(PREFIX + name, value, (same) -> value.getAsDouble())
 			.tags(this.tags)
 			.baseUnit(this.unit)
@@ -77,7 +84,10 @@ record Meters(MeterRegistry registry, Tags tags, @Nullable String unit) {
 		return Timer.builder(PREFIX + name).tags(this.tags).description(description).register(this.registry);
 	}
 
-	/** The expected values limit it to some dozen buckets. */
+	/**
+	 * Registers a timer that publishes a percentile histogram. The minimum and maximum
+	 * expected values limit the histogram to a few dozen buckets.
+	 */
 	Timer histogram(String name, String description) {
 		return Timer.builder(PREFIX + name)
 			.tags(this.tags)

@@ -21,8 +21,9 @@ import io.submarine.cluster.internal.stats.ServerStats.ConnectionRefusal;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The meters of a server. Counters and timers are updated as its observer, gauges read
- * its statistics.
+ * The meters of a server. The server updates the counters and timers through the
+ * {@link ServerObserver} callbacks. The gauges read their values from the server's
+ * statistics.
  */
 final class ServerMeters implements ServerObserver {
 
@@ -34,9 +35,9 @@ final class ServerMeters implements ServerObserver {
 
 	private final Map<ChangeOutcome, Timer> changes = new EnumMap<>(ChangeOutcome.class);
 
-	private final Map<Consistency, Timer> answeredReads = new EnumMap<>(Consistency.class);
+	private final Map<Consistency, Timer> servedReads = new EnumMap<>(Consistency.class);
 
-	private final Map<Consistency, Timer> refusedReads = new EnumMap<>(Consistency.class);
+	private final Map<Consistency, Timer> rejectedReads = new EnumMap<>(Consistency.class);
 
 	private final DistributionSummary batches;
 
@@ -60,29 +61,38 @@ final class ServerMeters implements ServerObserver {
 		this.server = server;
 		this.clock = clock;
 		for (ChangeOutcome outcome : ChangeOutcome.values()) {
-			this.changes.put(outcome,
-					meters.with("outcome", outcome.name()).histogram("proposals", "Time to answer a change"));
+			this.changes.put(outcome, meters.with("outcome", outcome.name())
+				.histogram("proposals", "Time that this server took to respond to a write, by outcome"));
 		}
 		for (Consistency consistency : Consistency.values()) {
 			Meters reads = meters.with("consistency", consistency.name());
-			this.answeredReads.put(consistency,
-					reads.with("outcome", "ANSWERED").histogram("reads", "Time to answer a read"));
-			this.refusedReads.put(consistency,
-					reads.with("outcome", "REFUSED").histogram("reads", "Time to answer a read"));
+			this.servedReads.put(consistency, reads.with("outcome", "ANSWERED")
+				.histogram("reads", "Time that this server took to respond to a read, by consistency and outcome"));
+			this.rejectedReads.put(consistency, reads.with("outcome", "REFUSED")
+				.histogram("reads", "Time that this server took to respond to a read, by consistency and outcome"));
 		}
-		this.batches = meters.summary("batch", "On the leader: changes per log entry");
-		this.logWrites = meters.histogram("log.fsync", "Time to write and fsync log entries");
-		this.snapshots = meters.timer("snapshot", "Time to write a snapshot");
-		this.heartbeats = meters.counter("heartbeats", "Heartbeats received by this server as leader");
-		this.expiredLeases = meters.counter("leases.expired", "Leases that expired while this server was the leader");
-		this.events = meters.counter("events.published", "Events applied by this server as leader");
-		meters.gauge("server.failed", "1 from a failure of this server until it has started again and caught up",
+		this.batches = meters.summary("batch",
+				"Number of writes batched into each Raft log entry (recorded on the Raft leader only)");
+		this.logWrites = meters.histogram("log.fsync", "Time taken to write and fsync Raft log entries");
+		this.snapshots = meters.timer("snapshot", "Time taken to write a snapshot");
+		this.heartbeats = meters.counter("heartbeats",
+				"Number of heartbeats that this server received while it was the Raft leader");
+		this.expiredLeases = meters.counter("leases.expired",
+				"Number of leases that expired while this server was the Raft leader");
+		this.events = meters.counter("events.published",
+				"Number of published events that this server applied while it was the Raft leader");
+		meters.gauge("server.failed",
+				"Whether this server has failed and has not yet restarted and caught up (1) or not (0)",
 				() -> (server.failure() != null) ? 1 : 0);
-		meters.count("server.restarts", "Restarts of this server within its process, after a failure",
+		meters.count("server.restarts",
+				"Number of times that this server restarted within the running application after a failure",
 				server::restarts);
 		meters.count("server.data.discarded",
-				"Times that this instance has given up its data for that of another cluster", server::dataDiscarded);
-		String compared = "Comparisons of the state of this server with that of the others";
+				"Number of times that this instance discarded its local data to join a cluster with "
+						+ "different data",
+				server::dataDiscarded);
+		String compared = "Number of consistency checks that compared the state of this server with the other "
+				+ "servers, by outcome";
 		this.equalStates = meters.with("outcome", "EQUAL").counter("state.comparisons", compared);
 		this.differentStates = meters.with("outcome", "DIFFERENT").counter("state.comparisons", compared);
 		bindLog(meters);
@@ -93,20 +103,26 @@ final class ServerMeters implements ServerObserver {
 	}
 
 	private void bindLog(Meters meters) {
-		meters.gauge("index.last", "Newest Raft log index on the disk of this server", () -> stats().lastIndex());
-		meters.gauge("index.committed", "Newest index known to be on a majority", () -> stats().committedIndex());
-		meters.gauge("index.applied", "Newest index applied by this server", () -> stats().appliedIndex());
-		meters.gauge("index.lag", "Committed log entries that are not applied yet", () -> {
+		meters.gauge("index.last", "Index of the last Raft log entry on the disk of this server",
+				() -> stats().lastIndex());
+		meters.gauge("index.committed", "Index of the last Raft log entry that this server knows to be committed",
+				() -> stats().committedIndex());
+		meters.gauge("index.applied", "Index of the last Raft log entry that this server has applied",
+				() -> stats().appliedIndex());
+		meters.gauge("index.lag", "Number of committed Raft log entries that this server has not applied yet", () -> {
 			ServerStats stats = stats();
 			return Math.max(0, stats.committedIndex() - stats.appliedIndex());
 		});
-		meters.gauge("peers.reachable", "On the leader: servers it can reach, including itself; 0 on others",
+		meters.gauge("peers.reachable",
+				"Number of servers that the Raft leader can reach, including itself (0 on other servers)",
 				() -> stats().reachablePeers());
 		for (ServerAddress peer : this.server.view().peers()) {
 			if (!peer.equals(this.server.address())) {
 				meters.with("peer", peer.toString())
 					.gauge("replication.lag",
-							"On the leader: log entries that the peer has not acknowledged; NaN on others", () -> {
+							"Number of Raft log entries that the tagged peer has not acknowledged to the leader (NaN "
+									+ "on servers other than the leader)",
+							() -> {
 								Long lag = stats().replicationLag().get(peer);
 								return (lag != null) ? lag : Double.NaN;
 							});
@@ -115,29 +131,40 @@ final class ServerMeters implements ServerObserver {
 	}
 
 	private void bindWork(Meters meters) {
-		meters.gauge("queue.depth", "On the leader: pending changes", () -> stats().writes().waiting());
-		meters.bytes().gauge("queue.size", "On the leader: size of pending changes", () -> stats().writes().bytes());
-		meters.gauge("feed.readers", "Readers of the feed from this server", () -> stats().feed().readers());
-		meters.gauge("feed.lag", "Revisions that the slowest reader is behind", () -> stats().feed().lag());
+		meters.gauge("queue.depth", "Number of pending writes on the Raft leader", () -> stats().writes().waiting());
+		meters.bytes()
+			.gauge("queue.size", "Total size of the pending writes on the Raft leader", () -> stats().writes().bytes());
+		meters.gauge("feed.readers", "Number of readers that consume the change feed from this server",
+				() -> stats().feed().readers());
+		meters.gauge("feed.lag",
+				"Number of revisions by which the slowest reader of the change feed lags behind this server",
+				() -> stats().feed().lag());
 	}
 
 	private void bindStore(Meters meters) {
-		meters.with("state", "up").gauge("members", "Members by state", () -> stats().members().up());
-		meters.with("state", "suspect").gauge("members", "Members by state", () -> stats().members().suspect());
-		meters.gauge("store.entries", "Entries", () -> stats().store().entries());
-		meters.bytes().gauge("store.size", "Memory used by stored data", () -> stats().store().bytes());
-		meters.bytes().gauge("store.limit", "Maximum memory for stored data", () -> stats().store().maxBytes());
-		meters.gauge("leases", "Leases, including sessions", () -> stats().store().leases());
-		meters.gauge("leases.limit", "Maximum number of leases", () -> stats().store().maxLeases());
-		meters.gauge("sessions", "Sessions of clients", () -> stats().store().sessions());
+		meters.with("state", "up")
+			.gauge("members", "Number of registered members, by state", () -> stats().members().up());
+		meters.with("state", "suspect")
+			.gauge("members", "Number of registered members, by state", () -> stats().members().suspect());
+		meters.gauge("store.entries", "Number of entries in the key-value store", () -> stats().store().entries());
+		meters.bytes()
+			.gauge("store.size", "Memory used by the data in the key-value store", () -> stats().store().bytes());
+		meters.bytes()
+			.gauge("store.limit", "Maximum memory that the key-value store is allowed to use",
+					() -> stats().store().maxBytes());
+		meters.gauge("leases", "Number of active leases, including client sessions", () -> stats().store().leases());
+		meters.gauge("leases.limit", "Maximum number of leases that the cluster allows",
+				() -> stats().store().maxLeases());
+		meters.gauge("sessions", "Number of open client sessions", () -> stats().store().sessions());
 	}
 
 	private void bindDisk(Meters meters) {
 		meters.bytes()
-			.gauge("disk.free", "Free space on the disk of the data directory", () -> stats().disk().freeBytes());
+			.gauge("disk.free", "Free space on the disk that holds the data directory",
+					() -> stats().disk().freeBytes());
 		meters.bytes().gauge("log.size", "Size of the Raft log on disk", () -> stats().disk().logBytes());
-		meters.bytes().gauge("snapshot.size", "Size of the newest snapshot", () -> stats().disk().snapshotBytes());
-		meters.time("snapshot.age", "Age of the newest snapshot; NaN without one", () -> {
+		meters.bytes().gauge("snapshot.size", "Size of the latest snapshot", () -> stats().disk().snapshotBytes());
+		meters.time("snapshot.age", "Age of the latest snapshot (NaN if there is no snapshot)", () -> {
 			Instant written = stats().disk().snapshotAt();
 			Duration age = (written != null) ? Duration.between(written, Clock.SYSTEM.instant()) : null;
 			return (age != null && age.isNegative()) ? Duration.ZERO : age;
@@ -145,18 +172,25 @@ final class ServerMeters implements ServerObserver {
 	}
 
 	private void bindPort(Meters meters) {
-		meters.gauge("connections", "Open connections to the cluster port", () -> stats().port().connections());
+		meters.gauge("connections", "Number of open connections to the cluster port",
+				() -> stats().port().connections());
 		for (ConnectionRefusal refusal : ConnectionRefusal.values()) {
 			meters.with("reason", refusal.name().toLowerCase(Locale.ROOT).replace('_', '-'))
-				.count("connections.refused", "Connections refused or closed, by reason",
+				.count("connections.refused",
+						"Number of connections to the cluster port that this server rejected or closed, by reason",
 						() -> stats().port().refused().getOrDefault(refusal, 0L));
 		}
 		meters.bytes()
-			.count("received", "Bytes received over accepted connections", () -> stats().port().receivedBytes());
-		meters.bytes().count("sent", "Bytes sent over accepted connections", () -> stats().port().sentBytes());
+			.count("received", "Bytes received over inbound connections to the cluster port",
+					() -> stats().port().receivedBytes());
+		meters.bytes()
+			.count("sent", "Bytes sent over inbound connections to the cluster port", () -> stats().port().sentBytes());
 	}
 
-	/** All gauges of one scrape share the statistics, so that they are consistent. */
+	/**
+	 * Returns the server's statistics, cached for 500 ms so that all gauges in one scrape
+	 * report consistent values.
+	 */
 	private ServerStats stats() {
 		long now = this.clock.getAsLong();
 		TimedStats recent = this.latest;
@@ -174,7 +208,7 @@ final class ServerMeters implements ServerObserver {
 
 	@Override
 	public void read(Consistency consistency, boolean answered, long nanos) {
-		record(answered ? this.answeredReads : this.refusedReads, consistency, nanos);
+		record(answered ? this.servedReads : this.rejectedReads, consistency, nanos);
 	}
 
 	private static <K> void record(Map<K, Timer> timers, K key, long nanos) {

@@ -1,9 +1,10 @@
 /**
- * Micrometer meters with names that begin with {@code submarine.cluster}. Start at
- * {@link io.submarine.cluster.internal.metrics.ClusterMetrics}. Needs Micrometer on the
- * class path.
+ * Micrometer meters whose names start with {@code submarine.cluster}. This package
+ * requires Micrometer on the class path. Start reading at
+ * {@link io.submarine.cluster.internal.metrics.ClusterMetrics}.
  * <p>
- * Thread-safe. Reading a meter does not block, and works in every state of the cluster.
+ * All classes are thread-safe. Reading a meter never blocks and works in every cluster
+ * state, including when there is no quorum.
  */
 @NullMarked
 package io.submarine.cluster.internal.metrics;

@@ -1,11 +1,11 @@
 /**
- * The console of the Actuator endpoint "cluster", as the element <cluster-console>.
+ * The web console for the "cluster" Actuator endpoint, implemented as the custom element <cluster-console>.
  *
- * A panel polls one part of the endpoint, describes what it wants to show with h(), and lets show() change the page to match.
- * Everything that the cluster sends is untrusted: it becomes a text node or the value of an attribute, never markup.
+ * Each panel polls one part of the endpoint, builds the desired DOM with h(), and calls show() to update the page to match.
+ * All data from the cluster is untrusted. It is only ever inserted as a text node or an attribute value, never as markup.
  */
 
-/** This script has the address of the endpoint, whatever is in front of it. */
+/** The URL of the endpoint. It is derived from this script's own URL, so it is correct behind any proxy or context path. */
 const ENDPOINT = ((url) => url.origin + url.pathname.replace(/\/$/, ''))(new URL(import.meta.url));
 
 const POLL_MILLIS = 2000;
@@ -18,7 +18,7 @@ const RESERVED = '_cluster/';
 
 // Elements
 
-/** Makes an element. Functions are listeners, all other properties are attributes. */
+/** Creates an element. Properties whose values are functions become event handlers, and all other properties become attributes. */
 function h(tag, properties, ...children) {
 	const element = document.createElement(tag);
 	for (const [name, value] of Object.entries(properties)) {
@@ -35,7 +35,10 @@ function h(tag, properties, ...children) {
 
 const isPresent = (value) => value !== undefined && value !== null && value !== false;
 
-/** Gives a parent these children, and changes only what differs: focus, selection and scroll position survive a refresh. */
+/**
+ * Updates the children of a parent to match the given nodes. Only the differences are applied, so that focus, selection and scroll
+ * position survive a refresh.
+ */
 function show(parent, ...children) {
 	const identity = (node) => `${node.nodeName} ${node.dataset?.key ?? ''}`;
 	const unused = Map.groupBy(parent.childNodes, identity);
@@ -55,7 +58,7 @@ function update(present, wanted) {
 		}
 		return present;
 	}
-	// The user decides whether details are open.
+	// Keep the "open" attribute, so that a refresh does not collapse a <details> element that the user has expanded.
 	present.getAttributeNames().filter((name) => name !== 'open' && !wanted.hasAttribute(name)).forEach((name) => present.removeAttribute(name));
 	for (const { name, value } of wanted.attributes) {
 		if (present.getAttribute(name) !== value) {
@@ -69,13 +72,13 @@ function update(present, wanted) {
 
 const spelledOut = (character) => `⟨U+${character.codePointAt(0).toString(16).toUpperCase().padStart(4, '0')}⟩`;
 
-/** Spells out invisible characters, with which one key could pass for another. */
+/** Replaces invisible characters with their code points. Otherwise, two different keys could look identical. */
 const visible = (value) => String(value).replace(/(?![\n\t])[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu, spelledOut);
 
-/** In a name, only a single plain space between other characters can be recognized. */
+/** Like visible(), but also replaces leading, trailing, repeated and non-ASCII spaces, which are hard to recognize in a name. */
 const visibleName = (value) => visible(value).replace(/(?! )\p{Zs}|^ | $|(?<= ) /gu, spelledOut);
 
-/** Long names break after their slashes and dots. */
+/** Renders a name, and allows a long name to wrap after slashes and dots. */
 const text = (value) => h('bdi', {}, visibleName(value).split(/(?<=[/.])(?=[a-z])/i).map((part, index) => [index > 0 && h('wbr', {}), part]));
 const badge = (label, tone = 'plain') => h('span', { class: `badge ${tone}` }, label);
 const note = (...content) => h('p', { class: 'note' }, content);
@@ -95,16 +98,16 @@ function table(columns, rows, key) {
 			shown.map(({ title, kind, cell }) => h('td', { class: kind, 'data-label': title }, cell(row)))))));
 }
 
-// Numbers, times and texts
+// Formatting of numbers, times and text
 
 const number = (value) => value.toLocaleString('en');
 const count = (value, noun) => `${number(value)} ${noun}${value === 1 ? '' : 's'}`;
 const capitalized = (word) => word.charAt(0).toUpperCase() + word.slice(1).toLowerCase();
 
-/** Leaves the first word alone if it is an address or a name. */
+/** Formats a message as a sentence. The first word is capitalized only if it is a plain word rather than an address or identifier. */
 const sentence = (message) => visible(message).replace(/^[a-z](?=[a-z]*[ ,])/, (letter) => letter.toUpperCase()).replace(/\.?$/, '.');
 
-/** Several sizes share the unit of the last. */
+/** Formats one or more byte counts, all in the unit that suits the last value. */
 function bytes(...sizes) {
 	const power = Math.min(4, Math.floor(Math.log2(Math.max(1, sizes.at(-1))) / 10));
 	const digits = power && sizes.at(-1) / 1024 ** power < 100 ? 1 : 0;
@@ -121,7 +124,7 @@ function isoMillis(iso) {
 	return (hours * 3600 + minutes * 60 + Number(seconds)) * 1000;
 }
 
-/** How far the clock of the process is ahead of that of the browser. */
+/** The number of milliseconds by which the instance's clock is ahead of the browser's clock. */
 let clockOffset = 0;
 
 const age = (instant) => Date.now() + clockOffset - Date.parse(instant);
@@ -132,7 +135,7 @@ function time(instant, label) {
 	return Number.isNaN(millis) ? '–' : h('time', { datetime: instant, title: new Date(instant).toString() }, label ?? relative);
 }
 
-/** Changes only the white space of valid JSON. Parsing and writing it would round long numbers. */
+/** Indents or compacts valid JSON by changing only its whitespace. Parsing and serializing the JSON would round large numbers. */
 function layOutJson(json, indented) {
 	let depth = 0;
 	const line = () => (indented ? `\n${'  '.repeat(Math.min(depth, 20))}` : '');
@@ -161,7 +164,10 @@ const base64 = (value) => btoa(Array.from(new TextEncoder().encode(value), (byte
 
 // Requests
 
-/** A failed request. The kind is "problem" (the endpoint's own answer), "login", "forbidden" or "unanswered". */
+/**
+ * A failed request. The kind is "problem" (an error response from the endpoint itself), "login" (the user must sign in), "forbidden"
+ * (HTTP 403) or "unanswered" (no response, or an unexpected response).
+ */
 class Failure extends Error {
 
 	constructor(kind, message, outcomeUnknown = false) {
@@ -178,17 +184,18 @@ async function request(path, parameters = {}, { timeout = READ_TIMEOUT_MILLIS, h
 	try {
 		response = await fetch(ENDPOINT + path + (query && `?${query}`), {
 			...options, cache: 'no-store', redirect: 'manual', signal: AbortSignal.timeout(timeout),
-			// Spring Security then opens no password dialog, and does not return to this request after a login.
+			// X-Requested-With prevents Spring Security from triggering the browser's password dialog and from redirecting to this
+			// request after a login.
 			headers: { Accept: 'application/json', 'X-Requested-With': 'XMLHttpRequest', ...headers },
 		});
 		body = await response.text();
 	}
 	catch (error) {
-		throw new Failure('unanswered', error.name === 'TimeoutError' ? `this process has not answered within ${duration(timeout)}` : 'this process cannot be reached', true);
+		throw new Failure('unanswered', error.name === 'TimeoutError' ? `This instance did not respond within ${duration(timeout)}.` : 'This instance cannot be reached.', true);
 	}
 	const answer = isJson(body) ? JSON.parse(body) : null;
 	if (response.ok && answer) {
-		// The header has whole seconds, and is not current on every server.
+		// Ignore small offsets, because the Date header has a resolution of one second and some web servers cache its value.
 		const offset = Date.parse(response.headers.get('Date')) - Date.now();
 		clockOffset = Math.abs(offset) > 5000 ? offset : 0;
 		return answer;
@@ -197,15 +204,15 @@ async function request(path, parameters = {}, { timeout = READ_TIMEOUT_MILLIS, h
 		throw new Failure('problem', answer.detail, answer.outcome === 'UNKNOWN');
 	}
 	if (response.type === 'opaqueredirect' || response.status === 401 || response.ok) {
-		throw new Failure('login', 'your session has ended: reload the page to sign in', response.ok);
+		throw new Failure('login', 'Your session has expired. Reload the page to sign in again.', response.ok);
 	}
 	if (response.status === 403) {
-		throw new Failure('forbidden', 'you are not allowed to do this (HTTP 403)');
+		throw new Failure('forbidden', 'You are not allowed to perform this request (HTTP 403).');
 	}
-	throw new Failure('unanswered', `the answer was HTTP ${response.status}${answer?.detail ? `: ${answer.detail}` : ''}`, response.status >= 500);
+	throw new Failure('unanswered', `The request failed with HTTP status ${response.status}${answer?.detail ? `: ${answer.detail}` : ''}`, response.status >= 500);
 }
 
-/** Asks for the CSRF token each time: it changes with the session. */
+/** Sends a write operation. The CSRF token is fetched before each operation, because the token changes with the HTTP session. */
 async function post(path, parameters) {
 	const { header, token } = await request('', { console: 'csrf' }).catch((error) => {
 		throw new Failure(error.kind, error.message);
@@ -215,13 +222,13 @@ async function post(path, parameters) {
 		headers: { 'Content-Type': 'application/json', ...(header && { [header]: value }) },
 	});
 	return send(token).catch((error) => {
-		// With csrf.spa(), Spring Security accepts only the unmasked token of its cookie.
+		// With csrf.spa(), Spring Security accepts only the unmasked token from its cookie, so retry with that token.
 		const cookie = /(?:^|; )XSRF-TOKEN=([^;]+)/.exec(document.cookie)?.[1];
 		return error.kind === 'forbidden' && header && cookie ? send(cookie) : Promise.reject(error);
 	});
 }
 
-/** Loads and draws again and again, one request at a time, until its element leaves the page. */
+/** Repeatedly loads and renders data, one request at a time, until the element is removed from the page. */
 class Poller {
 
 	#round = 0;
@@ -233,7 +240,7 @@ class Poller {
 		queueMicrotask(() => this.refresh());
 	}
 
-	/** Also discards the answer to an earlier request, which may be for another page or search. */
+	/** Reloads the data now. The response to any earlier request is discarded, because it may belong to a different page or search. */
 	async refresh() {
 		clearTimeout(this.#timer);
 		if (!this.element.isConnected) {
@@ -244,7 +251,7 @@ class Poller {
 		const started = performance.now();
 		const [data, error] = await this.load().then((loaded) => [loaded], (failure) => [undefined, failure]);
 		if (round === this.#round && this.element.isConnected) {
-			// What is expensive for the process is asked for less often.
+			// Poll less often if the request was slow, to limit the load on the instance.
 			const pause = error ? POLL_MILLIS : Math.min(Math.max(POLL_MILLIS, 5 * (performance.now() - started)), 5 * POLL_MILLIS);
 			this.#timer = setTimeout(() => this.app.isLive && this.refresh(), pause);
 			this.draw(data, error);
@@ -253,7 +260,10 @@ class Poller {
 
 }
 
-/** A poller that keeps its last content beside an error. A failure of the whole connection is shown once, by the verdict. */
+/**
+ * Creates a poller that renders into an element. If a request fails, the last content stays visible below the error, unless the
+ * endpoint itself reported the error. If the instance cannot be reached at all, only the status banner shows the error.
+ */
 function panel(app, element, load, render) {
 	let last;
 	show(element, note('Loading…'));
@@ -263,7 +273,7 @@ function panel(app, element, load, render) {
 	});
 }
 
-/** The position in a list whose pages name the item after which the next one begins. */
+/** Tracks the current page of a list with cursor-based pagination, where each page names the item after which the next page starts. */
 class Pages {
 
 	#starts = [];
@@ -276,7 +286,10 @@ class Pages {
 		this.#starts = [];
 	}
 
-	/** The buttons stay focusable at the ends of the list, so that the keyboard does not lose its place. */
+	/**
+	 * Renders the paging buttons. They use aria-disabled instead of disabled, so that keyboard focus is not lost on the first or
+	 * last page.
+	 */
 	controls(next, refresh) {
 		const starts = this.#starts;
 		const turn = (label, target) => button(label, () => {
@@ -305,9 +318,9 @@ function searchBox(app, label, onSearch) {
 	return input;
 }
 
-// The verdict
+// Status banner
 
-/** The state of the cluster in one word, and the sentences that explain it. */
+/** Returns the content of the status banner, which consists of a color tone, a short title, and sentences that explain the status. */
 function verdict(status) {
 	const { quorum, reason, waitingFor, serverFailure } = status;
 	const available = status.status === 'AVAILABLE';
@@ -318,20 +331,20 @@ function verdict(status) {
 				: !available ? ['bad', status.status === 'READ_ONLY' ? 'Read-only' : 'Unavailable']
 					: serverFailure || quorum?.reachable < quorum?.voters ? ['warn', 'Degraded']
 						: waitingFor ? ['warn', 'Waiting'] : ['good', quorum ? 'Healthy' : 'Available'];
-	const voters = !quorum ? 'This process does not see which servers answer. Open the console of a server for that.'
-		: quorum.voters === 1 ? 'A single server tolerates no failure.'
-			: `${quorum.reachable} of ${quorum.voters} voters ${quorum.reachable === 1 ? 'answers' : 'answer'}${!available ? `, and ${quorum.needed} are needed.`
-				: spare > 0 ? `. The cluster tolerates ${count(spare, 'failure')}.` : '. The cluster tolerates no further failure.'}`;
+	const voters = !quorum ? 'This instance cannot tell which servers are reachable. To see that, open the console on a server.'
+		: quorum.voters === 1 ? 'The cluster has only one server, so it cannot tolerate a server failure.'
+			: `${quorum.reachable} of ${quorum.voters} servers ${quorum.reachable === 1 ? 'is' : 'are'} reachable${!available ? `. A quorum requires ${quorum.needed}.`
+				: spare > 0 ? `. The cluster can tolerate ${count(spare, 'server failure')}.` : '. If one of the reachable servers fails, the cluster loses its quorum.'}`;
 	return { tone, title, lines: [voters, reason && sentence(reason),
 		waitingFor && !reason?.includes(waitingFor) && [h('b', {}, 'Waiting: '), sentence(waitingFor)],
 		serverFailure && [h('b', {}, 'This server has failed: '), sentence(serverFailure)],
-		!available && status.status !== 'STARTING' && 'What follows is what this process knows, and may be out of date.'] };
+		!available && status.status !== 'STARTING' && 'The information below is the last state known to this instance and may be out of date.'] };
 }
 
 function figures(status) {
 	const { server } = status;
 	const staleness = isoMillis(status.staleness);
-	// A server that has not caught up would show an empty store.
+	// Hide the entry count until the server has caught up, because the store would wrongly appear to be empty.
 	const hasData = server && status.status !== 'STARTING' && status.role !== 'CLIENT';
 	return facts({
 		Leader: [status.leader ? text(status.leader) : 'None', h('small', {}, `term ${status.term}`)],
@@ -367,7 +380,7 @@ function lastRun({ lastRun: run }) {
 
 function waiters({ waiters: all }) {
 	const first = all.slice(0, PAGE_SIZE).map((waiter) => h('small', {}, text(waiter)));
-	return all.length > 2 ? h('details', {}, h('summary', {}, `${number(all.length)} processes`), first, all.length > PAGE_SIZE && h('small', {}, '…'))
+	return all.length > 2 ? h('details', {}, h('summary', {}, `${number(all.length)} waiters`), first, all.length > PAGE_SIZE && h('small', {}, '…'))
 		: all.length ? all.map((waiter) => h('div', {}, text(waiter))) : 'None';
 }
 
@@ -378,47 +391,49 @@ function changed(app, { kind, about, details }) {
 	return kind === 'PUT' && app.settings.showEntries !== 'NONE' ? h('a', { href: app.link({ view: 'entries', key: about }) }, text(about)) : text(about);
 }
 
-/** The lists that the overview shows the beginning of, and a view of their own shows in full. */
+/** Defines the lists. The overview shows the first few rows of each list, and each list also has a view that shows all rows. */
 const LISTS = {
 	members: {
-		title: 'Members', empty: 'No process is registered.', key: ({ id }) => id,
+		title: 'Members', empty: 'No members are registered.', key: ({ id }) => id,
 		remark: (app, { suspect }) => suspect > 0 && h('a', { class: 'badge warn', href: app.link({ view: 'members', search: 'suspect' }) }, `${number(suspect)} suspect`),
 		columns: (app) => [
 			{ title: 'Member', kind: 'wide', cell: ({ id, state, kind, host, port, startedAt, heartbeat, incarnation, attributes }) => h('details', {},
 				h('summary', {}, text(id), kind === 'SERVER' ? null : badge(capitalized(kind)), state !== 'UP' && badge(capitalized(state), 'warn'),
-					// A member stays up until its heartbeats are overdue, which would contradict the list of servers above.
+					// A member remains UP until its heartbeats are overdue. Without this badge, the row would contradict the
+					// "Servers" table above.
 					app.route.view === 'overview' && app.unreachable.includes(id) && badge('Unreachable', 'bad')),
 				[['Host', text(port ? `${host}:${port}` : host)], ['Started', time(startedAt)], ['Heartbeat', heartbeat ? time(heartbeat) : 'none yet'], ['Incarnation', incarnation],
 					...Object.entries(attributes).sort().map(([name, value]) => [text(name), text(value)])].map(([name, value]) => h('small', {}, name, ': ', value))) },
-			{ title: 'Up for', cell: ({ startedAt }) => time(startedAt, duration(Math.max(0, age(startedAt)))) },
-			gauge('Processors', 'CPU_USED', 'CPU_CAPACITY', (used, all) => `${used.toFixed(1)} / ${all}`),
+			{ title: 'Uptime', cell: ({ startedAt }) => time(startedAt, duration(Math.max(0, age(startedAt)))) },
+			gauge('CPU cores', 'CPU_USED', 'CPU_CAPACITY', (used, all) => `${used.toFixed(1)} / ${all}`),
 			gauge('Memory', 'MEMORY_USED', 'MEMORY_CAPACITY', bytes),
 			gauge('Heap', 'HEAP_USED_BYTES', 'HEAP_MAX_BYTES', bytes),
 			app.writable && { title: 'Actions', kind: 'actions', cell: ({ id }) => button('Expel', () => expel(app, id), { 'aria-label': `Expel ${visible(id)}` }) },
 		],
 	},
 	jobs: {
-		title: 'Jobs', empty: 'No job yet. @Scheduled(scheduler = "clusterScheduler") makes one.', key: ({ name }) => name,
+		title: 'Jobs', empty: 'No jobs yet. To create a job, annotate a method with @Scheduled(scheduler = "clusterScheduler").', key: ({ name }) => name,
 		columns: () => [
-			// The example after a cron expression only tells time zones apart.
+			// Remove the example time that follows a cron expression. It only serves to distinguish schedules in different time
+			// zones.
 			{ title: 'Job', kind: 'wide', cell: ({ name, schedule }) => [text(name), h('small', { title: schedule }, text(schedule.replace(/, such as \S+$/, '')))] },
 			{ title: 'Last run', kind: 'wide', cell: lastRun },
 			{ title: 'Next run', cell: ({ nextRun, lastRun: run }) => (nextRun ? [age(nextRun) > 60_000 && run?.outcome !== 'RUNNING' && badge('Overdue', 'warn'),
 				time(nextRun), h('small', {}, new Date(nextRun).toLocaleString())] : '–') },
-			{ title: 'Missed', cell: ({ missed }) => (missed ? badge(number(missed), 'warn') : 0) },
+			{ title: 'Missed runs', cell: ({ missed }) => (missed ? badge(number(missed), 'warn') : 0) },
 		],
 	},
 	locks: {
-		title: 'Locks', empty: 'No lock is held, and there is no election.', key: ({ name }) => name,
+		title: 'Locks', empty: 'No locks are held, and no leader elections are active.', key: ({ name }) => name,
 		columns: () => [
 			{ title: 'Lock', kind: 'wide', cell: ({ name, purpose }) => [text(name), purpose && badge(visible(purpose).slice(0, 20))] },
-			{ title: 'Holder', cell: ({ holder, since }) => [text(holder), h('small', {}, 'asked ', time(since))] },
+			{ title: 'Holder', cell: ({ holder, since }) => [text(holder), h('small', {}, 'requested ', time(since))] },
 			{ title: 'Waiters', cell: waiters },
 			{ title: 'Fencing token', cell: ({ token }) => token },
 		],
 	},
 	changes: {
-		title: 'Changes', empty: 'Nothing has changed yet.', key: ({ revision }) => revision,
+		title: 'Changes', empty: 'No changes yet.', key: ({ revision }) => revision,
 		load: async (app, { limit, search }) => {
 			const { changes } = await app.read('changes', { limit: search ? 1000 : limit });
 			const found = ({ kind, about, details }) => [kind, about, ...Object.values(details)].join(' ').toLowerCase().includes(search.toLowerCase());
@@ -429,7 +444,7 @@ const LISTS = {
 			{ title: 'Change', kind: 'wide', cell: (change) => h('div', { class: 'change' }, badge(capitalized(change.kind), CHANGE_TONES[change.kind]), changed(app, change)) },
 			{ title: 'Details', kind: 'wide', cell: ({ details }) => h('small', {},
 				text(Object.entries(details).filter(([name]) => name !== 'type').sort().map((detail) => detail.join(' ')).join(', '))) },
-			{ title: 'When', cell: (change) => time(change.time) },
+			{ title: 'Time', cell: (change) => time(change.time) },
 			{ title: 'Revision', cell: ({ revision }) => number(revision) },
 		],
 	},
@@ -448,7 +463,7 @@ function listSection(app, name, preview) {
 		const rows = answer[name];
 		show(remarks, answer.total > 0 && badge(number(answer.total)), list.remark?.(app, answer),
 			preview && (answer.next || (list.load && rows.length === PREVIEW_SIZE)) && h('a', { href: app.link({ view: name }), 'data-key': 'all' }, `More ${name}`));
-		return [rows.length ? table(list.columns(app), rows, list.key) : note(answer.wanted.search || answer.wanted.after ? 'Nothing was found.' : list.empty),
+		return [rows.length ? table(list.columns(app), rows, list.key) : note(answer.wanted.search || answer.wanted.after ? 'No results found.' : list.empty),
 			!preview && pages.controls(answer.next, () => poller.refresh())];
 	});
 	return h('section', { 'aria-label': list.title }, h('div', { class: 'row' }, h('h2', {}, list.title), remarks,
@@ -461,7 +476,7 @@ function listSection(app, name, preview) {
 function serversSection(app) {
 	const actions = h('span', { class: 'row rest' });
 	const body = h('div', { class: 'card' });
-	const role = ({ leader, standby, voter }) => (leader ? badge('Leader', 'accent') : standby ? 'Standby' : voter ? 'Voter' : voter === false ? 'No vote' : 'Server');
+	const role = ({ leader, standby, voter }) => (leader ? badge('Leader', 'accent') : standby ? 'Standby' : voter ? 'Voter' : voter === false ? 'Non-voter' : 'Server');
 	panel(app, body, () => app.read('peers'), ({ peers }) => {
 		const { status } = app;
 		app.unreachable = peers.filter(({ reachable }) => reachable === false).map(({ address }) => address);
@@ -472,11 +487,11 @@ function serversSection(app) {
 			status.server && button('Snapshot', () => snapshot(app)),
 			status.drained ? button('Undrain', () => undrain(app), { 'data-key': 'drain' }) : button('Drain', () => drain(app), { 'data-key': 'drain' })]);
 		return table([
-			{ title: 'Server', kind: 'wide', cell: ({ address, self, zone }) => [text(address), self && badge('This process'), zone && h('small', {}, 'zone ', text(zone))] },
+			{ title: 'Server', kind: 'wide', cell: ({ address, self, zone }) => [text(address), self && badge('This instance'), zone && h('small', {}, 'zone ', text(zone))] },
 			{ title: 'Role', cell: role },
 			{ title: 'State', cell: ({ reachable }) => (reachable ? badge('Reachable', 'good') : reachable === false ? badge('Unreachable', 'bad') : 'Unknown') },
 			{ title: 'Log entries behind', cell: ({ lag, reachable }) => (reachable && isPresent(lag) ? number(lag) : '–') },
-			{ title: 'Disk id', cell: ({ id }) => id ?? '–' },
+			{ title: 'Disk ID', cell: ({ id }) => id ?? '–' },
 			app.writable && { title: 'Actions', kind: 'actions', cell: ({ address, self, voter, reachable }) => leads && !self && voter && reachable
 				&& button('Make leader', () => transferLeadership(app, address), { 'aria-label': `Make leader: ${visible(address)}` }) },
 		], peers.toSorted((a, b) => Boolean(a.standby) - Boolean(b.standby)), ({ address }) => address);
@@ -488,10 +503,13 @@ function serversSection(app) {
 
 const showEntriesHint = (setting) => h('code', {}, `management.endpoint.cluster.show-entries=${setting}`);
 
-/** The folders that a key is in, from the outermost. */
+/** Returns the key prefixes that end with a slash, shortest first. The tree shows these prefixes as folders. */
 const foldersOf = (key) => [...key.matchAll(/\//g)].map(({ index }) => key.slice(0, index + 1));
 
-/** A value as it is shown and edited. A text area would change the line ends of a text with carriage returns. */
+/**
+ * Returns the format and content with which a value is displayed and edited. Text that contains carriage returns is shown as Base64,
+ * because a <textarea> would change its line endings.
+ */
 function representation({ value, valueBase64 }) {
 	if (!isPresent(value)) {
 		return isPresent(valueBase64) ? { format: 'Base64', content: valueBase64 } : null;
@@ -504,7 +522,7 @@ function entriesSection(app) {
 	const head = h('div', { class: 'row' }, h('h2', {}, 'Entries'));
 	if (app.settings.showEntries === 'NONE') {
 		return h('section', { 'aria-label': 'Entries' }, head, h('div', { class: 'card' },
-			note('Entries are not shown. ', showEntriesHint('keys'), ' shows their keys, and ', showEntriesHint('values'), ' their values, too.')));
+			note('Entries are hidden. Set ', showEntriesHint('keys'), ' to show their keys, or ', showEntriesHint('values'), ' to show their keys and values.')));
 	}
 	const tree = h('div', { class: 'card tree', onkeydown: moveInTree });
 	const detail = h('div', { class: 'card entry', role: 'region', 'aria-label': 'Entry', tabindex: -1 });
@@ -515,7 +533,8 @@ function entriesSection(app) {
 
 	const loadFolder = async (prefix) => {
 		const page = await app.read('tree', { prefix, after: open.get(prefix)?.after, limit: PAGE_SIZE });
-		// The endpoint lists the library's own entries only on request.
+		// The endpoint omits the library's internal entries unless their prefix is requested, so add their folder to the last page
+		// of the root.
 		const folders = prefix || page.next ? page.folders : [...page.folders, RESERVED];
 		return { ...page, prefix, folders: await Promise.all(folders.map((folder) => (open.has(folder) ? loadFolder(folder) : { prefix: folder }))) };
 	};
@@ -531,7 +550,7 @@ function entriesSection(app) {
 	const branch = ({ prefix, folders, entries, next }) => [h('ul', {},
 		folders.map((folder) => h('li', { 'data-key': folder.prefix },
 			h('button', { type: 'button', class: 'node', 'aria-expanded': String(Boolean(folder.entries)), onclick: () => toggle(folder.prefix) },
-				text(folder.prefix.slice(prefix.length)), folder.prefix === RESERVED && h('small', {}, 'of the library')),
+				text(folder.prefix.slice(prefix.length)), folder.prefix === RESERVED && h('small', {}, 'internal')),
 			folder.entries && branch(folder))),
 		entries.map((entry) => leaf(entry, prefix))), open.get(prefix)?.controls(next, () => treePoller.refresh())];
 	const matches = ({ entries, next }) => [entries.length ? h('ul', {}, entries.map((entry) => leaf(entry, ''))) : note('No key contains this text.'),
@@ -548,8 +567,8 @@ function entriesSection(app) {
 		return { key, entry: first?.key === key ? first : undefined };
 	};
 	const entryPoller = panel(app, detail, loadEntry, ({ key, entry }) => (entry ? entryDetail(app, entry)
-		: note(key ? ['There is no entry ', text(key), '.'] : 'Select an entry.')));
-	// On a phone, the entry is below the tree.
+		: note(key ? ['No entry exists with the key ', text(key), '.'] : 'Select an entry.')));
+	// Scroll the selected entry into view, because it is displayed below the tree on narrow screens.
 	app.onKeyChange = () => {
 		reveal();
 		Promise.all([treePoller.refresh(), entryPoller.refresh()]).then(() => detail.scrollIntoView({ block: 'nearest' }));
@@ -568,9 +587,9 @@ function entryDetail(app, entry) {
 	const value = representation(entry);
 	const reserved = entry.key.startsWith(RESERVED);
 	return [h('h2', {}, text(entry.key)),
-		facts({ Version: number(entry.version), 'Changed at revision': number(entry.modRevision), Size: bytes(entry.bytes), Format: value?.format, Lease: entry.leaseId }),
-		value ? h('pre', { tabindex: 0 }, visible(value.content)) : note('Values are not shown. ', showEntriesHint('values'), ' shows them.'),
-		app.writable && (reserved ? note('Only the library changes this entry.')
+		facts({ Version: number(entry.version), 'Modified at revision': number(entry.modRevision), Size: bytes(entry.bytes), Format: value?.format, Lease: entry.leaseId }),
+		value ? h('pre', { tabindex: 0 }, visible(value.content)) : note('Values are hidden. Set ', showEntriesHint('values'), ' to show them.'),
+		app.writable && (reserved ? note('This entry is managed by the library and cannot be edited or deleted.')
 			: h('div', { class: 'row' }, button(value ? 'Edit' : 'Replace', () => put(app, entry)), button('Delete', () => remove(app, entry))))];
 }
 
@@ -595,7 +614,10 @@ function moveInTree(event) {
 
 // Operations
 
-/** Asks, then runs an operation. After a failure the dialog stays open, with what the user has typed. */
+/**
+ * Shows a confirmation dialog and runs the operation if the user confirms. If the operation fails, the dialog stays open and keeps
+ * the user's input.
+ */
 function confirmOperation(app, { operation, title, content, action, dangerous, parameters = () => ({}), done }) {
 	const failure = h('div', { role: 'alert' });
 	const cancel = button('Cancel', () => dialog.close());
@@ -616,8 +638,8 @@ function confirmOperation(app, { operation, title, content, action, dangerous, p
 			done?.();
 		}
 		catch (error) {
-			show(failure, h('p', { class: 'problem' }, h('b', {}, error.outcomeUnknown ? 'This may or may not have been done. ' : 'Not done. '), sentence(error.message)));
-			// A browser lets the user close a dialog at any time.
+			show(failure, h('p', { class: 'problem' }, h('b', {}, error.outcomeUnknown ? 'The operation may or may not have been applied. ' : 'The operation failed. '), sentence(error.message)));
+			// The user may have closed the dialog while the request was in flight. Reopen it to show the error.
 			if (!dialog.open) {
 				app.append(dialog);
 				dialog.showModal();
@@ -634,44 +656,50 @@ function confirmOperation(app, { operation, title, content, action, dangerous, p
 	dialog.showModal();
 }
 
-/** For operations on one process, which a load balancer must not send to another. */
+/**
+ * Confirms an operation that targets the current instance. The request includes the "self" parameter, so that the endpoint rejects
+ * the request if a load balancer routes it to a different instance.
+ */
 function confirmOnThisProcess(app, operation, action, title, explanation, parameters = {}) {
 	const { self } = app.status;
 	confirmOperation(app, { operation, action, title: title(text(self)), content: h('p', {}, explanation), parameters: () => ({ self, ...parameters }) });
 }
 
 const snapshot = (app) => confirmOnThisProcess(app, 'snapshot', 'Write snapshot', (self) => ['Write a snapshot on ', self, '?'],
-	'The server writes its state to disk, and truncates its log. Reads and writes continue.');
+	'The server writes a snapshot of its state to disk and truncates its Raft log. Reads and writes continue in the meantime.');
 
 const drain = (app) => confirmOnThisProcess(app, 'drain', 'Drain', (self) => ['Drain ', self, '?'],
-	'The process leaves the directory and its elections, and hands over the leadership. A server still votes.');
+	'The instance deregisters from the member directory and withdraws from its leader elections. If it is the Raft leader, it transfers leadership to another server. A drained server continues to vote and to store data.');
 
 const undrain = (app) => confirmOnThisProcess(app, 'undrain', 'Undrain', (self) => ['Put ', self, ' back into service?'],
-	'The process registers again, and takes part in its elections.');
+	'The instance registers as a member again and rejoins its leader elections.');
 
-const transferLeadership = (app, server) => confirmOnThisProcess(app, 'transfer-leadership', 'Make leader', () => ['Make ', text(server), ' the leader?'],
-	'Writes wait for a moment while the leader changes.', { server });
+const transferLeadership = (app, server) => confirmOnThisProcess(app, 'transfer-leadership', 'Make leader', () => ['Make ', text(server), ' the Raft leader?'],
+	'Writes are delayed briefly while leadership is transferred.', { server });
 
 const expel = (app, member) => confirmOperation(app, {
 	operation: 'expel', action: 'Expel', dangerous: true, title: ['Expel ', text(member), '?'], parameters: () => ({ member }),
-	content: h('p', {}, 'The member is removed from the directory. If its process is alive, it registers again.'),
+	content: h('p', {}, 'The member is removed from the member directory. If the instance is still running, it registers again automatically.'),
 });
 
 function recover(app, lostServers) {
 	const { self } = app.status;
-	// May be empty: under a DNS name, the lost servers may have left already.
+	// The list may be empty. With DNS discovery, the lost servers may already have been removed from DNS.
 	const lost = h('input', { value: lostServers.map(({ address }) => address).join(','), spellcheck: 'false' });
 	confirmOperation(app, {
-		operation: 'recover', action: 'Recover', dangerous: true, title: ['Continue the cluster with the data of ', text(self), ' alone?'],
+		operation: 'recover', action: 'Recover', dangerous: true, title: ['Recover the cluster using only the data on ', text(self), '?'],
 		parameters: () => ({ self, lost: lost.value }),
-		content: [h('p', {}, 'This is only for servers whose disks are lost for good. If they still have their data, start them: nothing else is needed.'),
-			h('p', {}, h('b', {}, 'Acknowledged writes that have not reached this server are lost. '), 'If the other servers are only cut off, there will be two clusters.'),
-			field('The lost servers', lost),
+		content: [h('p', {}, 'Use recovery only if the disks of the other servers are permanently lost. If those servers still have their data, restart them instead. No recovery is needed in that case.'),
+			h('p', {}, h('b', {}, 'Acknowledged writes that were not replicated to this server will be lost. '), 'If the other servers are still running but unreachable, recovery results in two independent clusters (split brain).'),
+			field('Addresses of the lost servers (comma-separated)', lost),
 			field('Type “recover” to confirm', h('input', { pattern: 'recover', required: true, autofocus: true, autocomplete: 'off', autocapitalize: 'off' }))],
 	});
 }
 
-/** The condition is the entry as it was when the dialog opened, whatever the page behind it shows by now. */
+/**
+ * Opens the dialog that creates or edits an entry. The write is conditional on the revision that the entry had when the dialog was
+ * opened, even if the page behind the dialog has been refreshed since.
+ */
 function put(app, entry) {
 	const isNew = !entry.key;
 	const present = representation(entry);
@@ -681,22 +709,22 @@ function put(app, entry) {
 	const encoded = () => (format.value === 'JSON' ? { value: isJson(value.value) ? layOutJson(value.value, false) : value.value }
 		: { valueBase64: format.value === 'Text' ? base64(value.value) : value.value.replace(/\s/g, '') });
 	confirmOperation(app, {
-		operation: 'put', action: 'Save', title: isNew ? 'Create an entry?' : ['Change ', text(entry.key), '?'],
+		operation: 'put', action: 'Save', title: isNew ? 'Create an entry?' : ['Update ', text(entry.key), '?'],
 		parameters: () => ({ key: entry.key ?? key.value, modRevision: String(entry.modRevision), ...encoded() }),
 		done: () => isNew && location.assign(app.link({ view: 'entries', key: key.value })),
 		content: [isNew && field('Key', key), field('Value', value), field('Format', format),
-			h('small', {}, isNew ? 'It is saved only if the key has no entry.' : `It is saved only if the entry is still at version ${entry.version}, and keeps its expiry and lease.`,
-				' All instances see the value at once, so it must fit the type that they read.')],
+			h('small', {}, isNew ? 'The entry is created only if the key does not exist yet.' : `The value is saved only if the entry is still at version ${entry.version}. The entry keeps its expiry time and lease.`,
+				' All instances see the new value immediately, so it must match the type that your application expects.')],
 	});
 }
 
 const remove = (app, { key, version, modRevision }) => confirmOperation(app, {
 	operation: 'delete', action: 'Delete', dangerous: true, title: ['Delete ', text(key), '?'],
 	parameters: () => ({ key, modRevision: String(modRevision) }),
-	content: h('p', {}, `It is deleted only if it is still at version ${version}. This cannot be undone.`),
+	content: h('p', {}, `The entry is deleted only if it is still at version ${version}. This cannot be undone.`),
 });
 
-// The console
+// The <cluster-console> element
 
 const VIEWS = {
 	overview: (app) => [serversSection(app), ...Object.keys(LISTS).map((name) => listSection(app, name, true))],
@@ -704,10 +732,13 @@ const VIEWS = {
 	entries: (app) => [entriesSection(app)],
 };
 
-/** A page of another origin could put the console under a button of its own. */
+/** Returns whether a page from another origin embeds the console. Write operations are hidden in that case to prevent clickjacking. */
 const isInForeignFrame = (frame = window) => frame !== top && (!frame.frameElement || isInForeignFrame(frame.parent));
 
-/** Keeps a fragment for this tab, and returns the one kept before. A login returns to the address without its fragment. */
+/**
+ * Stores a URL fragment in this tab's session storage and returns the previously stored fragment. This restores the current view
+ * after a login, because the login redirect drops the fragment.
+ */
 function swapKeptFragment(fragment) {
 	try {
 		const kept = sessionStorage.getItem(ENDPOINT);
@@ -715,7 +746,7 @@ function swapKeptFragment(fragment) {
 		return kept;
 	}
 	catch {
-		// The browser allows this page no storage.
+		// The browser does not allow this page to use session storage.
 		return null;
 	}
 }
@@ -727,13 +758,13 @@ class ClusterConsole extends HTMLElement {
 	/** The addresses of the servers that the overview shows as unreachable. */
 	unreachable = [];
 
-	/** The view, cluster, search and key in the fragment of the address. */
+	/** The current view, cluster, search text and key, as stored in the URL fragment. */
 	route = {};
 
 	settings;
 	status;
 
-	/** Why the last request for the status failed. */
+	/** The error from the last status request, or undefined if that request succeeded. */
 	failure;
 
 	onKeyChange;
@@ -745,7 +776,7 @@ class ClusterConsole extends HTMLElement {
 	#verdict = h('div', { class: 'verdict', role: 'status' });
 	#figures = h('div', {});
 	#summary = h('div', { class: 'card summary plain' }, this.#verdict, this.#figures);
-	#tabs = h('nav', { 'aria-label': 'Views of the cluster' });
+	#tabs = h('nav', { 'aria-label': 'Cluster views' });
 	#view = h('div', { class: 'view' });
 	#result = h('div', { class: 'result', role: 'status' });
 
@@ -782,7 +813,7 @@ class ClusterConsole extends HTMLElement {
 		return `#${new URLSearchParams(Object.entries({ cluster: this.route.cluster, ...route }).filter(([, value]) => value))}`;
 	}
 
-	/** Changes the address without a step in the history. */
+	/** Updates the route in the URL without adding an entry to the browser history. */
 	remember(changes) {
 		history.replaceState(null, '', this.link(Object.assign(this.route, changes)));
 	}
@@ -795,7 +826,10 @@ class ClusterConsole extends HTMLElement {
 		show(this.#result, h('div', { class: 'card row' }, h('p', {}, message), button('Close', () => show(this.#result))));
 	}
 
-	/** A process that was away may have restarted with other settings. */
+	/**
+	 * Loads the cluster status. After a failure, the settings are reloaded too, because the instance may have restarted with
+	 * different settings.
+	 */
 	async #loadStatus() {
 		const options = { timeout: STATUS_TIMEOUT_MILLIS };
 		const settings = !this.settings || this.failure ? await request('', { console: 'settings' }, options) : this.settings;
@@ -863,15 +897,15 @@ class ClusterConsole extends HTMLElement {
 
 	#draw() {
 		const { status, settings, failure } = this;
-		const asOf = this.#answeredAt && `What follows is from ${this.#answeredAt.toLocaleTimeString()}.`;
+		const asOf = this.#answeredAt && `The information below was last updated at ${this.#answeredAt.toLocaleTimeString()}.`;
 		const { tone, title, lines } = !failure ? verdict(status)
-			: failure.kind === 'login' ? { tone: 'warn', title: 'Signed out', lines: [['Your session has ended. ', button('Sign in', () => location.reload())], asOf] }
-				: { tone: 'bad', title: failure.kind === 'forbidden' ? 'Not allowed' : 'No answer',
-					lines: [sentence(failure.message), failure.kind === 'unanswered' && 'The cluster may work without it: open the console of another instance.', asOf] };
+			: failure.kind === 'login' ? { tone: 'warn', title: 'Signed out', lines: [['Your session has expired. ', button('Sign in', () => location.reload())], asOf] }
+				: { tone: 'bad', title: failure.kind === 'forbidden' ? 'Access denied' : 'No response',
+					lines: [sentence(failure.message), failure.kind === 'unanswered' && 'The cluster may still be working without this instance. To check, open the console on another instance.', asOf] };
 		this.classList.toggle('disconnected', Boolean(failure));
 		this.#summary.className = `card summary ${this.#paused ? 'plain' : tone}`;
-		show(this.#verdict, h('strong', {}, title), [...lines, this.#paused && !failure && `Paused. ${asOf}`,
-			this.#selfChanges > 1 && 'Several processes answer at this address, so the parts of this page may differ. Open one of them directly.']
+		show(this.#verdict, h('strong', {}, title), [...lines, this.#paused && !failure && `Updates are paused. ${asOf}`,
+			this.#selfChanges > 1 && 'Several instances respond at this URL, so the sections of this page may be inconsistent. Open the console directly on one instance instead of through a load balancer.']
 			.filter(Boolean).map((line) => h('p', {}, line)));
 		if (document.documentElement.classList.contains('cluster-console-page')) {
 			document.title = `${title} – ${this.cluster ?? 'Cluster'}`;

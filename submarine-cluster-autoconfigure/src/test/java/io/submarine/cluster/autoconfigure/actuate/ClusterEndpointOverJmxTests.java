@@ -79,10 +79,10 @@ class ClusterEndpointOverJmxTests {
 			String[] types = { STRING, STRING, STRING, STRING, STRING, STRING, Long.class.getName(), STRING, STRING };
 			Map<?, ?> done = map(beans.invoke(name, "operate",
 					new Object[] { "submarine-server", "snapshot", null, null, null, null, null, null, null }, types));
-			assertThat(done.get("outcome")).isEqualTo("a snapshot is on disk");
+			assertThat(done.get("outcome")).isEqualTo("An up-to-date snapshot is on disk.");
 			assertThatThrownBy(() -> beans.invoke(name, "operate",
 					new Object[] { "submarine-server", "expel", null, "nobody", null, null, null, null, null }, types))
-				.hasMessageContaining("there is no member 'nobody'");
+				.hasMessageContaining("No member with the ID 'nobody'");
 		});
 	}
 

@@ -104,7 +104,7 @@ class ClusterLockedTests {
 	@Test
 	void keyWhoseTextMayDifferIsRefused() {
 		assertThatIllegalArgumentException().isThrownBy(() -> this.orders.locked(null, () -> 1))
-			.withMessageContainingAll("Orders.locked", "key '#id' is null");
+			.withMessageContainingAll("Orders.locked", "key '#id' evaluated to null");
 		assertThatIllegalArgumentException().isThrownBy(() -> this.orders.locked(new Object(), () -> 1))
 			.withMessageContaining("a java.lang.Object");
 	}
@@ -113,7 +113,7 @@ class ClusterLockedTests {
 	void callFailsAfterItsTimeoutAndNamesTheHolder() {
 		this.instances.start().getBean(ClusterLocks.class).acquire("orders/7");
 		assertThatExceptionOfType(LockTimeoutException.class).isThrownBy(() -> this.orders.locked(7, () -> 1))
-			.withMessage("lock 'orders/7' not acquired within 0 ms: it is held by client-1");
+			.withMessage("Could not acquire lock 'orders/7' within 0 ms because it is held by client-1");
 	}
 
 	@Test
@@ -175,7 +175,7 @@ class ClusterLockedTests {
 		new TransactionTemplate(this.transactions)
 			.executeWithoutResult((status) -> this.locks.acquire("orders/7").close());
 		assertThat(this.transactions.ends).containsExactly("commit");
-		assertThat(output).contains("Lock 'orders/7' is closed inside a transaction");
+		assertThat(output).contains("Lock 'orders/7' was closed inside a transaction");
 	}
 
 	@Test
@@ -212,13 +212,13 @@ class ClusterLockedTests {
 			.contextWrite(TransactionContextManager.getOrCreateContext())
 			.contextWrite(TransactionContextManager.getOrCreateContextHolder())
 			.block(LONG);
-		assertThat(output).contains("Orders.reactive: it is called inside a reactive transaction");
+		assertThat(output).contains("Orders.reactive: The method was called inside a reactive transaction");
 	}
 
 	@Test
 	void futureThatCannotBeFollowedIsWarnedOf(CapturedOutput output) {
 		Future<Integer> unused = this.orders.locked(7, () -> new FutureTask<>(() -> 1));
-		assertThat(output).contains("Orders.locked: it has returned a Future that is not done");
+		assertThat(output).contains("Orders.locked: The method returned a Future that has not completed");
 	}
 
 	@Test

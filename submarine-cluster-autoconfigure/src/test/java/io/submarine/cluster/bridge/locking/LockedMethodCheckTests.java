@@ -40,17 +40,20 @@ class LockedMethodCheckTests {
 			() -> mock(ClusterLocks.class));
 
 	static Stream<Arguments> mistakes() {
-		return Stream.of(arguments(Private.class, "it is private"), arguments(Static.class, "it is static"),
-				arguments(Final.class, "it is final"), arguments(InRecord.class, "its class is final or a record"),
-				arguments(ReturnsFlux.class, "it returns a Flux"),
-				arguments(BrokenKey.class, "key '#id +' does not parse"),
-				arguments(MisspeltKey.class, "uses #idd, but there are only [id, p0, a0]"),
-				arguments(KeyWithoutHash.class, "write #id for a parameter"),
-				arguments(ExpressionAsName.class, "name '#id' looks like an expression"),
-				arguments(MissingProperty.class, "name '${missing}' has no value"),
+		return Stream.of(arguments(Private.class, "The method is private"),
+				arguments(Static.class, "The method is static"), arguments(Final.class, "The method is final"),
+				arguments(InRecord.class, "The bean's class is final or a record"),
+				arguments(ReturnsFlux.class, "The method returns a Flux"),
+				arguments(BrokenKey.class, "key '#id +' is not a valid SpEL expression"),
+				arguments(MisspeltKey.class,
+						"uses the unknown variable #idd. The available variables are [id, p0, a0]"),
+				arguments(KeyWithoutHash.class, "Write #id to refer to a method parameter"),
+				arguments(ExpressionAsName.class, "name attribute '#id' looks like a SpEL expression"),
+				arguments(MissingProperty.class,
+						"name attribute '${missing}' is blank or contains an unresolved placeholder"),
 				arguments(NoUnit.class, "acquireTimeout '10' must be"),
 				arguments(NoDuration.class, "acquireTimeout 'soon' must be"),
-				arguments(NotInItsInterface.class, "has only its interfaces"));
+				arguments(NotInItsInterface.class, "none of its interfaces declares this method"));
 	}
 
 	@ParameterizedTest
@@ -85,7 +88,7 @@ class LockedMethodCheckTests {
 	void childContextIsCheckedToo() {
 		this.runner.run((parent) -> this.withoutCluster.withParent(parent)
 			.withBean(Private.class)
-			.run((child) -> assertThat(child).getFailure().hasMessageContaining("it is private")));
+			.run((child) -> assertThat(child).getFailure().hasMessageContaining("The method is private")));
 	}
 
 	@Test
@@ -97,7 +100,7 @@ class LockedMethodCheckTests {
 	@Test
 	void callsOnThisAreWarnedOf(CapturedOutput output) {
 		this.runner.withBean(CallsItself.class).run((context) -> assertThat(context).hasNotFailed());
-		assertThat(output.getAll().lines().filter((line) -> line.contains("calls it on 'this'")))
+		assertThat(output.getAll().lines().filter((line) -> line.contains("calls this method on 'this'")))
 			.map((line) -> line.replaceAll(".*CallsItself.work: (\\w+) calls.*", "$1"))
 			.containsExactlyInAnyOrder("direct", "inLambda", "byReference", "underAnotherLock", "underAnotherKey");
 	}

@@ -249,13 +249,13 @@ class ClusterSchedulingTests {
 	void withoutAClusterJobsDoNotRunAndOneWarningSaysSo(CapturedOutput output) {
 		Tasks tasks = this.instances.start(Tasks.class, "submarine.cluster.enabled=false").getBean(Tasks.class);
 		await().during(Duration.ofMillis(200)).until(() -> tasks.ran.keySet().equals(Set.of("plain")));
-		assertThat(output.getAll()).containsOnlyOnce("do not run, because this application context has no cluster");
+		assertThat(output.getAll()).containsOnlyOnce("will not run because this application context has no cluster");
 	}
 
 	@Test
 	void jobsWithoutEnableSchedulingAreWarnedOf(CapturedOutput output) {
 		this.instances.start(Report.class, "submarine.cluster.enabled=false");
-		assertThat(output).contains("has no @EnableScheduling");
+		assertThat(output).contains("Add @EnableScheduling");
 	}
 
 	@Test
@@ -298,7 +298,7 @@ class ClusterSchedulingTests {
 			.containsExactly("shop/report.send", "shop/report.send#2"));
 		assertThat(output).doesNotContain("several objects");
 		context.getBean("report");
-		assertThat(output).contains("Job 'shop/report.send' belongs to several objects");
+		assertThat(output).contains("Job 'shop/report.send' is defined by several objects");
 	}
 
 	@Test
@@ -366,14 +366,15 @@ class ClusterSchedulingTests {
 			.withConfiguration(AutoConfigurations.of(ClusterSchedulingAutoConfiguration.class))
 			.withBean(SchedulingConfigurer.class, () -> configurer)
 			.withUserConfiguration(NoClusterTasks.class)
-			.run((context) -> assertThat(context).getFailure().hasMessageContainingAll("hashCode", "no @Scheduled"));
+			.run((context) -> assertThat(context).getFailure().hasMessageContainingAll("hashCode", "not a @Scheduled"));
 	}
 
 	@Test
 	void jobsThatCannotWorkAsMeantAreWarnedOf(CapturedOutput output) {
 		this.instances.start(Doubtful.class, "submarine.cluster.enabled=false");
 		assertThat(output)
-			.contains("Doubtful.async is asynchronous", "Doubtful.reactive is reactive", "Doubtful.never never runs")
+			.contains("Doubtful.async is asynchronous", "Doubtful.reactive is reactive",
+					"Doubtful.never will never run")
 			.doesNotContain("Doubtful.locked is", "Doubtful.awaited is");
 	}
 

@@ -62,7 +62,8 @@ class ClusterLockProviderTests {
 		SimpleLock lock = provider().lock(task(Duration.ofMillis(1), Duration.ZERO)).orElseThrow();
 		LockProvider other = provider();
 		assertThat(other.lock(task(HOUR, Duration.ZERO))).isEmpty();
-		await().until(() -> output.toString().contains("Task 'task' runs longer than its lockAtMostFor of PT0.001S"));
+		await().until(() -> output.toString()
+			.contains("Task 'task' has been running for longer than its lockAtMostFor of PT0.001S"));
 		lock.unlock();
 		assertThat(other.lock(task(HOUR, Duration.ZERO))).isPresent();
 	}
@@ -94,7 +95,7 @@ class ClusterLockProviderTests {
 		context.stop();
 		assertThatExceptionOfType(LockException.class)
 			.isThrownBy(() -> context.getBean(LockProvider.class).lock(task(HOUR, HOUR)))
-			.withMessageStartingWith("Task 'task' does not run: ");
+			.withMessageStartingWith("Task 'task' will not run because its lock could not be acquired. Cause: ");
 	}
 
 	@Test

@@ -130,8 +130,8 @@ class ClusterEndpointTests {
 		assertShown("peers",
 				"""
 						{"peers":[{"address":"a:1","self":true,"leader":false},{"address":"b:2","self":false,"leader":false}]}""");
-		assertProblem(look("leases"), 409, "this process is not a server of cluster 'submarine-server'");
-		assertProblem(operate("snapshot", null), 409, "this process is not a server of cluster 'submarine-server'");
+		assertProblem(look("leases"), 409, "This instance is not a server of cluster 'submarine-server'");
+		assertProblem(operate("snapshot", null), 409, "This instance is not a server of cluster 'submarine-server'");
 	}
 
 	@Test
@@ -149,14 +149,14 @@ class ClusterEndpointTests {
 	@Test
 	void serverWithoutAVoteShowsNoEntries() {
 		given(this.server.view()).willReturn(view(ClusterRole.CLIENT, null));
-		assertProblem(look("entries"), 503, "send the request to another one");
-		assertProblem(look("tree"), 503, "send the request to another one");
-		assertProblem(look("changes"), 503, "send the request to another one");
+		assertProblem(look("entries"), 503, "Send the request to another server");
+		assertProblem(look("tree"), 503, "Send the request to another server");
+		assertProblem(look("changes"), 503, "Send the request to another server");
 	}
 
 	@Test
 	void recoveryNeedsValidAddressesAndReportsItsOutcome() {
-		assertProblem(operate("recover", null), 400, "the parameter 'lost'");
+		assertProblem(operate("recover", null), 400, "The parameter 'lost'");
 		assertProblem(operate("recover", "b:2,c:x"), 400, "c:x");
 		verify(this.server, never()).recover(any());
 		given(this.server.recover(List.of(PEER, new ServerAddress("c", 3)))).willReturn("start them empty")
@@ -200,7 +200,7 @@ class ClusterEndpointTests {
 	@Test
 	void operationForAnotherProcessIsRefused() {
 		assertProblem(this.web.operate(NAME, "drain", null, null, null, null, null, null, null, "b:2"), 409,
-				"the request is for b:2, but has reached a:1");
+				"The request is intended for instance b:2, but was received by a:1");
 		verify(this.cluster, never()).drain(any());
 	}
 
@@ -252,14 +252,15 @@ class ClusterEndpointTests {
 
 	@Test
 	void wrongRequestIsAProblem() {
-		assertProblem(this.web.status("other"), 404, "this process is not in a cluster 'other'");
-		assertProblem(look("nothing"), 404, "there is no part 'nothing'");
-		assertProblem(this.web.look(NAME, "changes", 0, null, null, null), 400, "from 1 to 1000");
-		assertProblem(operate("dance", null), 404, "there is no operation 'dance'");
+		assertProblem(this.web.status("other"), 404, "This instance does not belong to a cluster named 'other'");
+		assertProblem(look("nothing"), 404, "Unknown part 'nothing'");
+		assertProblem(this.web.look(NAME, "changes", 0, null, null, null), 400, "between 1 and 1000");
+		assertProblem(operate("dance", null), 404, "Unknown operation 'dance'");
 		assertProblem(operate("transfer-leadership", "a:b"), 400, "a:b");
 		assertProblem(operate("transfer-leadership", "c:3"), 404, "c:3 is not a server of cluster 'submarine-server'");
-		assertProblem(operate("transfer-leadership", "a:1"), 400, "a:1 is this server itself");
-		assertProblem(operate("expel", null), 400, "the parameter 'member'");
+		assertProblem(operate("transfer-leadership", "a:1"), 400,
+				"a:1 because that is the server that received the request");
+		assertProblem(operate("expel", null), 400, "The parameter 'member'");
 		given(this.server.view()).willReturn(view(ClusterRole.FOLLOWER, PEER));
 		assertProblem(operate("transfer-leadership", null), 409, "b:2");
 	}
@@ -286,10 +287,10 @@ class ClusterEndpointTests {
 		given(this.server.transferLeadership(any(Duration.class))).willReturn(CompletableFuture.completedFuture(null));
 		given(this.server.transferLeadership(any(), any())).willReturn(CompletableFuture.completedFuture(null));
 		given(this.server.takeSnapshot()).willReturn(CompletableFuture.completedFuture(null));
-		assertDone("transfer-leadership", null, "this server is no longer the leader");
-		assertDone("transfer-leadership", "b:2", "this server is no longer the leader");
+		assertDone("transfer-leadership", null, "This server is no longer the Raft leader.");
+		assertDone("transfer-leadership", "b:2", "This server is no longer the Raft leader.");
 		verify(this.server).transferLeadership(PEER, Duration.ofSeconds(5));
-		assertDone("snapshot", null, "a snapshot is on disk");
+		assertDone("snapshot", null, "An up-to-date snapshot is on disk.");
 		given(this.server.takeSnapshot())
 			.willReturn(CompletableFuture.failedFuture(new IllegalStateException("disk full")));
 		assertProblem(operate("snapshot", null), 409, "disk full");
@@ -316,25 +317,27 @@ class ClusterEndpointTests {
 		ClusterLeases leases = mock(ClusterLeases.class);
 		given(this.cluster.metadata()).willReturn(metadata);
 		given(metadata.leases()).willReturn(leases);
-		assertProblem(operate("expel", "nobody"), 404, "no member 'nobody'");
+		assertProblem(operate("expel", "nobody"), 404, "No member with the ID 'nobody'");
 		assertDone("expel", "m",
-				"'m', incarnation 9, was removed; a running process registers again with a new incarnation");
+				"Member 'm' (incarnation 9) was removed. If the instance is still running, it registers again with a new incarnation.");
 		verify(leases).revoke(9);
 		willThrow(new NotAppliedException(Reason.LEASE_NOT_FOUND, "gone", null)).given(leases).revoke(anyLong());
-		assertProblem(operate("expel", "m"), 404, "'m', incarnation 9");
+		assertProblem(operate("expel", "m"), 404, "'m' (incarnation 9)");
 		willThrow(new NotAppliedException(Reason.NO_QUORUM, "no quorum", null)).given(leases).revoke(anyLong());
 		assertProblem(operate("expel", "m"), 503, "no quorum");
 	}
 
 	@Test
 	void processIsDrained() {
-		assertDone("drain", null, "this process has left the directory; it leads until another server can take over");
+		assertDone("drain", null,
+				"This instance is drained and has left the cluster directory. It remains the Raft leader until another server can take over.");
 		given(this.cluster.view()).willReturn(view(ClusterRole.FOLLOWER, PEER));
-		assertDone("drain", null, "this process has left the directory, and is not the leader");
-		assertDone("undrain", null, "this process is in service");
+		assertDone("drain", null,
+				"This instance is drained and has left the cluster directory. It is not the Raft leader.");
+		assertDone("undrain", null, "This instance is in service.");
 		verify(this.cluster).undrain();
 		willThrow(new IllegalStateException("no server")).given(this.cluster).drain(any());
-		assertProblem(operate("drain", null), 409, "not drained: no server");
+		assertProblem(operate("drain", null), 409, "could not be drained. Cause: no server");
 	}
 
 }

@@ -105,7 +105,7 @@ class EntriesTests {
 		ClusterDescriptors.EntryPage last = search(first.next());
 		assertThat(last.entries()).extracting("key").containsExactly("s/3000/Needle");
 		assertThat(last.next()).isNull();
-		assertProblem(this.web.look(NAME, "tree", null, null, null, "x"), 400, "use the part 'entries'");
+		assertProblem(this.web.look(NAME, "tree", null, null, null, "x"), 400, "Use the part 'entries'");
 	}
 
 	private ClusterDescriptors.EntryPage search(String after) {
@@ -140,26 +140,26 @@ class EntriesTests {
 		assertProblem(put("again", shown, "2", null), 409, "'again' was deleted in the meantime");
 		assertProblem(delete("again", shown), 409, "'again' was deleted in the meantime");
 		metadata.put("again", 3);
-		assertProblem(put("again", shown, "2", null), 409, "'again' was changed in the meantime, and has version 1");
+		assertProblem(put("again", shown, "2", null), 409, "'again' was changed in the meantime and now has version 1");
 		assertProblem(delete("again", shown), 409, "'again' was changed in the meantime");
-		assertProblem(put("again", 0L, "2", null), 409, "'again' exists already");
+		assertProblem(put("again", 0L, "2", null), 409, "'again' already exists");
 		assertThat(metadata.get("again", Integer.class)).contains(3);
 	}
 
 	@ParameterizedTest
 	@CsvSource(delimiter = '|', textBlock = """
 			           | 0  | 1    |      | 'key' is missing
-			a//b       | 0  | 1    |      | no empty segment
+			a//b       | 0  | 1    |      | contain '//'
 			_cluster/x | 0  | 1    |      | _cluster
 			wrong      |    | 1    |      | 'modRevision' is missing
 			wrong      | -1 | 1    |      | 'modRevision' is -1
-			wrong      | 0  |      |      | either 'value'
-			wrong      | 0  | 1    | MQ== | either 'value'
-			wrong      | 0  | word |      | not JSON
-			wrong      | 0  | 1 2  |      | not JSON
+			wrong      | 0  |      |      | exactly one of the parameters
+			wrong      | 0  | 1    | MQ== | exactly one of the parameters
+			wrong      | 0  | word |      | not valid JSON
+			wrong      | 0  | 1 2  |      | not valid JSON
 			wrong      | 0  | null |      | delete the entry instead
 			wrong      | 0  | ""   |      | delete the entry instead
-			wrong      | 0  |      | ?    | not Base64
+			wrong      | 0  |      | ?    | not valid Base64
 			""", quoteCharacter = '"')
 	void wrongPutIsRefused(String key, Long modRevision, String value, String base64, String reason) {
 		assertProblem(put(key, modRevision, value, base64), 400, reason);
@@ -168,7 +168,7 @@ class EntriesTests {
 
 	@Test
 	void valueThatCannotBeStoredWholeIsRefused() {
-		assertProblem(put("wrong", 0L, "\"\ud800\"", null), 400, "half a surrogate pair");
+		assertProblem(put("wrong", 0L, "\"\ud800\"", null), 400, "unpaired surrogate");
 		assertProblem(put("wrong", 0L, "\"" + "x".repeat(100_000) + "\"", null), 400, "max-value-size");
 	}
 

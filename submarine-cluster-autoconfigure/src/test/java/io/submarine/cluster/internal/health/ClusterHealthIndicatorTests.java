@@ -93,7 +93,7 @@ class ClusterHealthIndicatorTests {
 		this.parts = new ClusterParts(this.cluster, server, null, null, null);
 		Map<String, Object> details = health(ClusterStatus.AVAILABLE, ServerAddress.parse("a:1"), null).getDetails();
 		assertThat(details).containsEntry("failuresTolerated", 1);
-		assertThat(details.get("warning")).asString().contains("most voters are in the zone east");
+		assertThat(details.get("warning")).asString().contains("Losing the zone east would stop all writes");
 		assertThat(details.get("servers")).asString().containsOnlyOnce("standby=true");
 	}
 

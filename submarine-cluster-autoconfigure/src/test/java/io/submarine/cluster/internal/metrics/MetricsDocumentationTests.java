@@ -54,7 +54,7 @@ class MetricsDocumentationTests {
 	void tablesListTheMetersOfAServer() throws IOException {
 		bind(Optional.of(this.server));
 		bindListener();
-		Map<String, String> documented = documented("Every process");
+		Map<String, String> documented = documented("All instances");
 		documented.putAll(documented("Event listeners"));
 		documented.putAll(documented("Servers"));
 		assertThat(registered()).isEqualTo(documented);
@@ -63,9 +63,9 @@ class MetricsDocumentationTests {
 	@Test
 	void tablesListTheMetersOfAClient() throws IOException {
 		bind(Optional.empty());
-		assertThat(registered()).isEqualTo(documented("Every process"));
+		assertThat(registered()).isEqualTo(documented("All instances"));
 		bindListener();
-		Map<String, String> documented = documented("Every process");
+		Map<String, String> documented = documented("All instances");
 		documented.putAll(documented("Event listeners"));
 		assertThat(registered()).isEqualTo(documented);
 	}

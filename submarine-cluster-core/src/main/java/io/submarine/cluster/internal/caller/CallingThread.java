@@ -10,7 +10,10 @@ import reactor.core.scheduler.Schedulers;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.util.ClassUtils;
 
-/** Facts about the present thread. */
+/**
+ * Provides information about the current thread: whether it may block, whether it is in a
+ * Spring transaction, and which cluster lock it is running under.
+ */
 public final class CallingThread {
 
 	private static final boolean REACTOR = isPresent("reactor.core.scheduler.Schedulers");
@@ -18,7 +21,11 @@ public final class CallingThread {
 	private static final boolean TRANSACTIONS = isPresent(
 			"org.springframework.transaction.support.TransactionSynchronizationManager");
 
-	/** The type of locks is in the API, which uses this package. */
+	/**
+	 * The lock under which the current thread runs. Declared as {@code AutoCloseable} to
+	 * avoid a package cycle: the lock type belongs to the public API, which depends on
+	 * this package.
+	 */
 	private static final ThreadLocal<@Nullable AutoCloseable> LOCK = new ThreadLocal<>();
 
 	private static final Set<AutoCloseable> HANDED_OVER = Collections
@@ -31,18 +38,29 @@ public final class CallingThread {
 		return ClassUtils.isPresent(type, CallingThread.class.getClassLoader());
 	}
 
-	/** Whether Reactor forbids it to block, as on an event loop. */
+	/**
+	 * Returns whether Reactor marks the current thread as non-blocking, as it does for
+	 * event loop threads.
+	 */
 	public static boolean isNonBlocking() {
 		return REACTOR && Schedulers.isInNonBlockingThread();
 	}
 
-	/** In {@code afterCompletion}, only the actual transaction still counts as active. */
+	/**
+	 * Returns whether the current thread is in a Spring transaction that has not
+	 * completed yet. Both flags are checked because Spring still reports the actual
+	 * transaction as active during {@code afterCompletion}, when synchronization is no
+	 * longer active.
+	 */
 	public static boolean isInTransaction() {
 		return TRANSACTIONS && TransactionSynchronizationManager.isSynchronizationActive()
 				&& TransactionSynchronizationManager.isActualTransactionActive();
 	}
 
-	/** Notes that this thread has acquired a lock which another one will close. */
+	/**
+	 * Records that a lock acquired by the current thread will be closed by another
+	 * thread.
+	 */
 	public static void handOver(AutoCloseable lock) {
 		HANDED_OVER.add(lock);
 	}
@@ -51,12 +69,18 @@ public final class CallingThread {
 		return HANDED_OVER.contains(lock);
 	}
 
-	/** The lock of the innermost job or locked method. */
+	/**
+	 * Returns the lock of the innermost job or locked method that is running on the
+	 * current thread, or {@code null} if there is none.
+	 */
 	public static @Nullable AutoCloseable lock() {
 		return LOCK.get();
 	}
 
-	/** Sets the {@link #lock()}. Returns the one before, which the caller sets again. */
+	/**
+	 * Sets the lock that {@link #lock()} returns on the current thread. Returns the
+	 * previous lock, which the caller must restore afterward.
+	 */
 	public static @Nullable AutoCloseable setLock(@Nullable AutoCloseable lock) {
 		AutoCloseable before = LOCK.get();
 		if (lock != null) {

@@ -8,9 +8,11 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.util.ClassUtils;
 
 /**
- * Warns if the auto-configuration is missing. The core contains the annotations, so such
- * an application compiles and starts, but its locked methods run without a lock. Startup
- * does not fail, because an application may need only the types of the API.
+ * Logs a warning at startup if the auto-configuration module is missing from the class
+ * path. The annotations are part of the core module, so an application that depends only
+ * on the core compiles and starts, but its {@code @ClusterLocked} methods run without a
+ * lock. The check does not fail startup, because an application may need only the API
+ * types.
  */
 final class MissingStarterCheck implements ApplicationContextInitializer<ConfigurableApplicationContext> {
 

@@ -1,7 +1,8 @@
 /**
- * Detects a Spring Boot application that depends on the core instead of the starter.
- * {@code SpringApplication} finds the check in {@code META-INF/spring.factories} and runs
- * it once during startup. The check only logs a warning.
+ * Detects a Spring Boot application that depends on the core module instead of the
+ * starter. {@code SpringApplication} loads {@code MissingStarterCheck} from
+ * {@code META-INF/spring.factories} and runs it once during startup. The check only logs
+ * a warning and never fails startup.
  */
 @NullMarked
 package io.submarine.cluster.internal.classpath;

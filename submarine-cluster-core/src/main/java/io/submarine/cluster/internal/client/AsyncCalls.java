@@ -8,8 +8,9 @@ import java.util.function.Supplier;
 import io.submarine.cluster.ClusterException;
 
 /**
- * Gives users futures that complete on threads for user code, and that fail with the
- * failure itself, not with a wrapper of it.
+ * Creates the futures that the asynchronous API returns to application code. These
+ * futures complete on the callback executor instead of an engine thread, and they fail
+ * with the original exception instead of a wrapper such as {@code CompletionException}.
  */
 public final class AsyncCalls {
 
@@ -19,7 +20,10 @@ public final class AsyncCalls {
 		this.callbacks = callbacks;
 	}
 
-	/** Makes a request. If it fails before it is sent, the future fails. */
+	/**
+	 * Starts a request. If the request throws a {@link ClusterException} before it is
+	 * sent, returns a failed future instead of throwing.
+	 */
 	public <R> CompletableFuture<R> start(Supplier<CompletableFuture<R>> request) {
 		try {
 			return request.get();
@@ -33,7 +37,10 @@ public final class AsyncCalls {
 		return call.toFuture(this.callbacks);
 	}
 
-	/** Makes another request from the result of the first. */
+	/**
+	 * Starts a second request with the result of the first one, and returns a future for
+	 * the result of the second request.
+	 */
 	public <R, S> CompletableFuture<S> chain(ReplyReader<?, R> call, Function<R, CompletableFuture<S>> next) {
 		CompletableFuture<S> result = new CompletableFuture<>();
 		var unused = chain(call.map((answer) -> forward(next.apply(answer), result)))

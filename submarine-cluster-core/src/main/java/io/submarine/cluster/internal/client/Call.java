@@ -7,17 +7,18 @@ import io.submarine.cluster.internal.protocol.LinkException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A request in flight: its time limit and its one outcome. It may be sent several times.
- * The kind of request decides what follows a failed attempt:
+ * Base class for a request in flight. A call has a deadline and completes exactly once,
+ * although it may be sent several times. What happens after a failed attempt depends on
+ * the type of request:
  * <ul>
- * <li>a write is sent to the leader again, in its order and under its number
- * ({@link WriteDispatcher});
- * <li>a read is sent to another server ({@link Reads});
- * <li>a renewal of leases travels with the next message ({@link KeepAlives});
- * <li>a question of the engine itself is not repeated ({@link EngineCall}).
+ * <li>A write is resent to the leader, in its original order and with the same request
+ * number ({@link WriteDispatcher}).
+ * <li>A read is retried on another server ({@link Reads}).
+ * <li>A lease renewal is included in the next keep-alive message ({@link KeepAlives}).
+ * <li>An internal request of the client engine is not retried ({@link EngineCall}).
  * </ul>
  *
- * @param <T> the answer
+ * @param <T> the type of the response
  */
 abstract class Call<T> {
 
@@ -31,7 +32,10 @@ abstract class Call<T> {
 
 	final CompletableFuture<T> result = new CompletableFuture<>();
 
-	/** Why the latest attempt has no answer. */
+	/**
+	 * The connection failure that prevented the latest attempt from getting a response,
+	 * if any.
+	 */
 	volatile @Nullable LinkException failure;
 
 	Call(ClientThread thread, Duration limit) {
@@ -41,38 +45,55 @@ abstract class Call<T> {
 		this.deadline = this.begin + limit.toNanos();
 	}
 
-	/** The remaining time, at least 1, as requests carry it. */
+	/**
+	 * Returns the time until the deadline in milliseconds, for the timeout field of a
+	 * request. The result is at least 1.
+	 */
 	final int remainingMillis() {
 		return (int) Math.max(1, Math.min(Integer.MAX_VALUE, (this.deadline - this.thread.nanoTime()) / 1_000_000));
 	}
 
-	/** Returns false if it had an outcome already. */
+	/**
+	 * Completes the call with a response. Returns {@code false} if the call was already
+	 * completed.
+	 */
 	final boolean complete(T answer) {
 		boolean first = this.result.complete(answer);
 		this.thread.remove(this);
 		return first;
 	}
 
-	/** Returns false if it had an outcome already. */
+	/**
+	 * Completes the call with an exception. Returns {@code false} if the call was already
+	 * completed.
+	 */
 	final boolean fail(RuntimeException why) {
 		boolean first = this.result.completeExceptionally(why);
 		this.thread.remove(this);
 		return first;
 	}
 
-	/** Its time is up. Called on the client's thread. */
+	/**
+	 * Called on the client thread when the call's deadline has passed.
+	 */
 	abstract void expired();
 
-	/** The client stops. */
+	/**
+	 * Called when the client stops while this call is still pending.
+	 */
 	abstract void stopped();
 
-	/** It has no outcome yet. Called on the client's thread, every few milliseconds. */
+	/**
+	 * Called on the client thread every few milliseconds while the call is pending, so
+	 * that subclasses can react to a slow response.
+	 */
 	void waits(long now) {
 	}
 
 	/**
-	 * Not the identity's, which differs from run to run: calls are swept in the order of
-	 * their hash codes, and a simulation must replay that order.
+	 * Returns a hash code based on the call's start time. Timeout checks visit the calls
+	 * in hash order, and deterministic simulation tests must be able to reproduce that
+	 * order. The identity hash code would differ between test runs.
 	 */
 	@Override
 	public final int hashCode() {

@@ -8,75 +8,86 @@ import io.submarine.cluster.internal.client.retry.RetryQueueSettings;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Settings of a client.
+ * The settings of a cluster client.
  *
- * @param cluster the cluster's name
- * @param memberName the name of this process in its view of the cluster
- * @param servers the servers to ask first; their answers name the present ones
- * @param name the DNS name of the instances; {@code null} with a fixed server list. It
- * uses no server with another name, and looks this one up unless its process is an
- * instance
+ * @param cluster the name of the cluster
+ * @param memberName the name under which this instance appears in its own view of the
+ * cluster
+ * @param servers the seed servers to contact first; the client learns the current servers
+ * from their responses
+ * @param name the DNS name used for DNS discovery, or {@code null} if a server list is
+ * configured. The client does not use servers that are configured with a different name.
+ * It resolves the name itself only if this instance has no local server
  * @param operationTimeout how long a scan waits for its first page
- * @param sessionTtl how long the cluster keeps the session of a client that does not
- * renew it
- * @param maxPending the maximum number of writes in flight, and of unanswered request
- * numbers; not more than the cluster allows a session
- * @param statusInterval how often the servers in use are asked for their status, unless
- * it comes with the replies to heartbeats
- * @param maxBackOff the maximum pause between two attempts
- * @param callbackThreads how many watches are called at the same time
- * @param retryQueue settings of the retry queue
- * @param readsWithoutQuorum whether local reads are allowed while the quorum is lost
+ * @param sessionTtl how long the cluster keeps the client's session if the client stops
+ * renewing it
+ * @param maxPending the maximum number of writes in flight, which is also the size of the
+ * window of unanswered request numbers; must not exceed the cluster's limit per session
+ * @param statusInterval how often the client polls the status of the servers that it
+ * uses, unless the status already arrives with heartbeat replies
+ * @param maxBackOff the maximum delay between two attempts
+ * @param callbackThreads the number of watch listeners that can run concurrently
+ * @param retryQueue the settings of the retry queue
+ * @param readsWithoutQuorum whether local reads are allowed while the cluster has no
+ * quorum
  */
 public record ClientSettings(String cluster, String memberName, List<ServerAddress> servers,
 		@Nullable ServerAddress name, Duration operationTimeout, Duration sessionTtl, int maxPending,
 		Duration statusInterval, Duration maxBackOff, int callbackThreads, RetryQueueSettings retryQueue,
 		boolean readsWithoutQuorum) {
 
-	/** The default status interval. */
+	/**
+	 * The default interval between status requests.
+	 */
 	public static final Duration STATUS_INTERVAL = Duration.ofSeconds(4);
 
-	/** The default maximum pause between two attempts. */
+	/**
+	 * The default maximum delay between two attempts.
+	 */
 	public static final Duration MAX_BACK_OFF = Duration.ofSeconds(1);
 
-	/** The property that sets {@link #maxPending()}, for messages. */
+	/**
+	 * The name of the property that sets {@link #maxPending()}, for use in error
+	 * messages.
+	 */
 	static final String MAX_PENDING_PROPERTY = "submarine.cluster.client.max-pending";
 
 	/**
-	 * Checks the values.
-	 * @throws IllegalArgumentException if a value is out of range
+	 * Validates the settings.
+	 * @throws IllegalArgumentException if there are no servers or a value is out of range
 	 */
 	public ClientSettings {
 		servers = List.copyOf(servers);
 		if (servers.isEmpty()) {
-			throw new IllegalArgumentException("client of cluster %s: no server addresses".formatted(cluster));
+			throw new IllegalArgumentException(
+					"No server addresses are configured for cluster '%s'".formatted(cluster));
 		}
-		requirePositive("operation timeout", operationTimeout);
+		requirePositive("submarine.cluster.operation-timeout", operationTimeout);
 		requirePositive("sessionTimeout", sessionTtl);
-		requirePositive("status interval", statusInterval);
-		requirePositive("maximum back-off", maxBackOff);
-		requireBetween("pending changes", maxPending, 1, 65_536);
-		requireBetween("callback threads", callbackThreads, 1, 1_024);
+		requirePositive("statusInterval", statusInterval);
+		requirePositive("maxBackOff", maxBackOff);
+		requireBetween(MAX_PENDING_PROPERTY, maxPending, 1, 65_536);
+		requireBetween("watchThreads", callbackThreads, 1, 1_024);
 	}
 
 	private static void requirePositive(String what, Duration value) {
 		if (value.isNegative() || value.isZero()) {
-			throw new IllegalArgumentException("client: %s is %s, must be positive".formatted(what, value));
+			throw new IllegalArgumentException("'%s' must be positive, but is %s".formatted(what, value));
 		}
 	}
 
 	private static void requireBetween(String what, int value, int min, int max) {
 		if (value < min || value > max) {
 			throw new IllegalArgumentException(
-					"client: %s is %s, must be between %s and %s".formatted(what, value, min, max));
+					"'%s' must be between %s and %s, but is %s".formatted(what, min, max, value));
 		}
 	}
 
 	/**
-	 * Default settings.
-	 * @param cluster the cluster's name
-	 * @param memberName the name of this process
-	 * @param servers the servers to ask first
+	 * Creates settings with default values for all timeouts and limits.
+	 * @param cluster the name of the cluster
+	 * @param memberName the name of this instance
+	 * @param servers the seed servers to contact first
 	 * @return the settings
 	 */
 	public static ClientSettings of(String cluster, String memberName, List<ServerAddress> servers) {

@@ -8,11 +8,13 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import io.submarine.cluster.internal.concurrent.Loop;
 
 /**
- * The thread of a client's engine: retries, time limits, the search for servers. State
- * that is confined to it needs no lock. A call is handled here only after a failure.
+ * The client thread: a single-threaded event loop that runs retries, timeouts and server
+ * discovery for one cluster client. State that is accessed only from this thread needs no
+ * locking. A call is processed on this thread only after something has failed.
  * <p>
- * One sweep every 10 ms ends the calls in flight whose time is up. It pauses while there
- * are none. So a call costs an insertion and a removal, and no timer of its own.
+ * Timeouts are enforced by a sweep that checks all pending calls every 10 ms and is
+ * suspended while no calls are pending. Each call therefore costs only one insertion into
+ * a set and one removal, instead of a timer of its own.
  */
 final class ClientThread {
 
@@ -34,7 +36,10 @@ final class ClientThread {
 		return this.loop.clock().nanoTime();
 	}
 
-	/** Runs a task soon; never after {@link #close}. */
+	/**
+	 * Runs a task on the client thread as soon as possible. After {@link #close}, tasks
+	 * are discarded.
+	 */
 	void execute(Runnable task) {
 		schedule(task, 0);
 	}
@@ -60,7 +65,10 @@ final class ClientThread {
 		this.calls.remove(call);
 	}
 
-	/** Ends every call, and each that is added from now on. */
+	/**
+	 * Fails all pending calls because the client is stopping. Calls that are added later
+	 * fail immediately.
+	 */
 	void stopCalls() {
 		this.callsStopped = true;
 		this.calls.forEach(Call::stopped);
@@ -86,7 +94,8 @@ final class ClientThread {
 		}
 		finally {
 			this.sweeping.set(false);
-			// A call that was added before the line above has not scheduled a sweep.
+			// A call that was added before the flag was cleared did not schedule a
+			// sweep, so check for such calls here.
 			if (!this.calls.isEmpty()) {
 				sweepLater();
 			}
@@ -94,7 +103,8 @@ final class ClientThread {
 	}
 
 	/**
-	 * Drops tasks that have not begun and waits for the others, but not for its caller.
+	 * Stops the client thread. Discards tasks that have not started, and waits up to the
+	 * given timeout for a running task to finish, unless that task is the caller.
 	 */
 	void close(Duration limit) {
 		this.loop.close(limit);

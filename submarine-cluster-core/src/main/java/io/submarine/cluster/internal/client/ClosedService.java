@@ -11,7 +11,10 @@ import io.submarine.cluster.internal.protocol.ScanRequest;
 import io.submarine.cluster.internal.protocol.StreamCall;
 import io.submarine.cluster.internal.protocol.StreamReceiver;
 
-/** Fails all calls: the client or the connection is closed. */
+/**
+ * A {@link ClusterService} that fails every call as not sent. It is used in place of a
+ * client or connection that has been closed.
+ */
 record ClosedService(String reason) implements ClusterService {
 
 	@Override

@@ -28,223 +28,259 @@ import io.submarine.cluster.internal.protocol.StreamReceiver;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The client of one cluster. It finds the servers, follows the leader, and holds the
- * session that makes retries safe. Every process has one for each of its clusters, server
- * or not. The API packages are made of its calls.
+ * The low-level client for one cluster. It discovers the servers, tracks the Raft leader,
+ * and maintains the session that makes it safe to retry writes. Every instance, including
+ * a server, has one such client for each cluster that it uses. The public API is
+ * implemented on top of this interface.
  * <p>
- * Thread-safe. No method blocks, except {@link #stop}, {@link #enqueue} with a journal,
- * and the first call of a client that was not started.
+ * Implementations are thread-safe. No method blocks, except for {@link #stop},
+ * {@link #enqueue} when a journal is configured, and the first call on a client that has
+ * not been started yet.
  * <p>
- * Futures complete on threads of the engine. Never hand one to a user, and run user code
- * only on {@link #callbacks()}. Every future completes within its time limit. It fails
- * only with a {@link io.submarine.cluster.ClusterException}, which says whether a write
+ * The returned futures complete on engine threads, which must not be blocked. Never
+ * return these futures to application code, and run application code only on
+ * {@link #callbacks()}. Every future completes within its timeout. A future can fail only
+ * with a {@link io.submarine.cluster.ClusterException}, which indicates whether a write
  * may have been applied.
  */
 public interface ClusterClient extends AutoCloseable {
 
 	/**
-	 * The name of the cluster.
-	 * @return the name
+	 * Returns the name of the cluster.
+	 * @return the cluster name
 	 */
 	String cluster();
 
 	/**
-	 * How this process sees its cluster now. Sends no message and works in every state.
-	 * @return a view of this moment
+	 * Returns this instance's current view of the cluster. This method sends no request
+	 * and can be called in any lifecycle state.
+	 * @return a point-in-time view
 	 */
 	ClusterView view();
 
 	/**
-	 * The writes of {@link #enqueue} that are not committed yet.
-	 * @return a view of this moment
+	 * Returns statistics about the writes that were passed to {@link #enqueue} and are
+	 * not committed yet.
+	 * @return a point-in-time view of the retry queue
 	 */
 	RetryQueueView retryQueue();
 
 	/**
-	 * Starts to look for servers, and returns at once. Calls wait within their time
-	 * limits until a server is found. The first call starts the client if needed, and
-	 * before it the server in this process. After a stop, only this method starts the
-	 * client again.
+	 * Starts server discovery and returns immediately. Calls wait, up to their timeout,
+	 * until a server has been found.
+	 * <p>
+	 * If the client has never been started, the first call starts it implicitly, after
+	 * starting the local server if there is one. Once the client has been stopped, only
+	 * this method restarts it.
 	 */
 	void start();
 
-	/** Starts this client as its first call would. That may block or throw. */
+	/**
+	 * Starts the client implicitly, in the same way as its first call would. Does nothing
+	 * if the client is running or was stopped. This method may block or throw an
+	 * exception.
+	 */
 	void startIfNew();
 
 	/**
-	 * Waits, within the drain timeout, until the retry queue is empty. Then ends the
-	 * session, all watches and all pending calls, and closes every connection.
+	 * Stops the client. First waits, up to the drain timeout, for the retry queue to
+	 * become empty. Then closes the session, ends all watches, fails all pending calls
+	 * and closes all connections.
 	 */
 	void stop();
 
 	/**
-	 * Whether the client was started and not stopped.
-	 * @return true also while no server can be reached
+	 * Returns whether the client has been started and not stopped since.
+	 * @return {@code true} if the client is running, even if no server is currently
+	 * reachable
 	 */
 	boolean isRunning();
 
 	/**
-	 * Whether the client was stopped, and not started again.
-	 * @return false also before its first start
+	 * Returns whether the client has been stopped and not restarted since.
+	 * @return {@code true} if the client was stopped; {@code false} if it is running or
+	 * has never been started
 	 */
 	boolean isStopped();
 
-	/** The same as {@link #stop()}. */
+	/**
+	 * Equivalent to {@link #stop()}.
+	 */
 	@Override
 	default void close() {
 		stop();
 	}
 
 	/**
-	 * Sends a write. It is sent again under the same request number until its outcome is
-	 * known or the time is up, and is applied at most once. The writes of one thread are
-	 * applied in their order. If a queue is full, here or at the leader, the write fails
-	 * at once.
-	 * @param what the operation and its object for messages, as in {@code put 'notes/7'}
-	 * @param command the write; the client sets its session, number and acknowledgement
-	 * @param timeout how long to try
-	 * @return the reply; a reply with a failure fails the future
+	 * Sends a write to the leader. The write is retried with the same request number
+	 * until its outcome is known or the timeout expires, and is applied at most once.
+	 * Writes from the same thread are applied in the order in which they were submitted.
+	 * If the queue on this client or on the leader is full, the write fails immediately.
+	 * @param what a description of the operation for error messages, such as
+	 * {@code put 'notes/7'}
+	 * @param command the command to send; the client fills in the session, the request
+	 * number and the acknowledgment
+	 * @param timeout how long to keep retrying
+	 * @return a future with the reply; the future fails if the reply contains a failure
 	 */
 	CompletableFuture<Reply> write(String what, Command command, Duration timeout);
 
 	/**
-	 * Enqueues a write that no caller waits for. It is committed as soon as possible,
-	 * after those that were enqueued before it. A later {@link #write} to the same key is
-	 * applied later.
-	 * @param what the operation and its object, for messages
-	 * @param change a put or a deletion, without a condition
-	 * @param replaceable whether a later one to the same key makes it superfluous
-	 * @return the revision of the change once it is committed, or of the newer one that
-	 * has replaced it
-	 * @throws io.submarine.cluster.NotAppliedException if the retry queue is full or this
-	 * client does not run
+	 * Adds a write to the retry queue, to be committed in the background. Queued writes
+	 * are committed as soon as possible, in the order in which they were enqueued. A
+	 * subsequent {@link #write} to the same key is applied after the queued write.
+	 * @param what a description of the operation for error messages
+	 * @param change an unconditional put or delete
+	 * @param replaceable whether a newer queued write to the same key may replace this
+	 * write
+	 * @return a future with the revision at which the write, or the newer write that
+	 * replaced it, was committed
+	 * @throws io.submarine.cluster.NotAppliedException if the retry queue is full or the
+	 * client is not running
 	 */
 	CompletableFuture<Long> enqueue(String what, Operation change, boolean replaceable);
 
 	/**
-	 * Asks again for a write whose outcome was reported as unknown. If it was applied,
-	 * the reply is the first result; if not, it is applied now.
-	 * @param request the id in the {@link io.submarine.cluster.OutcomeUnknownException}
-	 * @param timeout how long to try
-	 * @return as of {@link #write}. The outcome stays unknown if the session has ended,
-	 * or about {@code max-pending} later writes were made
+	 * Retries a write whose outcome was reported as unknown. If the write was already
+	 * applied, the reply contains the original result. Otherwise, the write is applied
+	 * now.
+	 * @param request the request ID from the
+	 * {@link io.submarine.cluster.OutcomeUnknownException}
+	 * @param timeout how long to keep retrying
+	 * @return a future with the reply, as for {@link #write}. The outcome remains unknown
+	 * if the session has ended, or if roughly
+	 * {@code submarine.cluster.client.max-pending} writes have been made since the
+	 * original write
 	 */
 	CompletableFuture<Reply> resubmit(RequestId request, Duration timeout);
 
 	/**
-	 * Reads. The query is sent again, also to other servers, until it is answered or the
-	 * time is up.
-	 * @param what the operation and its object, for messages
-	 * @param query what to read, and how new it must be
-	 * @param timeout how long to try
-	 * @return the answer; an answer with a failure fails the future
+	 * Sends a query. The query is retried, also on other servers, until a server responds
+	 * or the timeout expires.
+	 * @param what a description of the operation for error messages
+	 * @param query the data to read and the required consistency
+	 * @param timeout how long to keep retrying
+	 * @return a future with the reply; the future fails if the reply contains a failure
 	 */
 	CompletableFuture<QueryReply> query(String what, Query query, Duration timeout);
 
 	/**
-	 * As {@link #query}, but also a local query goes to the leader first, which has each
-	 * write before the followers do.
-	 * @param what the operation and its object, for messages
-	 * @param query what to read, and how new it must be
-	 * @param timeout how long to try
-	 * @return the answer of any server
+	 * Sends a query like {@link #query}, but tries the leader first even if the query has
+	 * local consistency. The leader applies each write before the followers do.
+	 * @param what a description of the operation for error messages
+	 * @param query the data to read and the required consistency
+	 * @param timeout how long to keep retrying
+	 * @return a future with the reply, which may still come from a follower
 	 */
 	default CompletableFuture<QueryReply> queryLeader(String what, Query query, Duration timeout) {
 		return query(what, query, timeout);
 	}
 
 	/**
-	 * Renews leases. Many calls travel in one message.
-	 * @param leaseIds the leases
-	 * @param timeout how long to try
-	 * @return the time to live of each lease in milliseconds, in order; 0 if it has ended
+	 * Renews the given leases. Concurrent calls are batched into one message.
+	 * @param leaseIds the IDs of the leases to renew
+	 * @param timeout how long to keep retrying
+	 * @return a future with the time to live of each lease in milliseconds, in the order
+	 * of the IDs; 0 means that the lease has expired or was revoked
 	 */
 	CompletableFuture<List<Long>> keepAlive(List<Long> leaseIds, Duration timeout);
 
 	/**
-	 * The leases that this client revokes when it stops, while writes are still possible.
-	 * @return those of the present run; while there is none, it accepts no lease
+	 * Returns the registry of leases that the client revokes during shutdown, while it
+	 * can still send writes.
+	 * @return the registry of the running client, or a registry that rejects every lease
+	 * if the client is not running
 	 */
 	HeldLeases heldLeases();
 
 	/**
-	 * Sends a member's heartbeat, which renews its lease. Many travel in one message.
-	 * @param heartbeat the heartbeat
-	 * @param timeout how long to try
-	 * @return what the leader knows of the member
+	 * Sends a member's heartbeat, which renews the member's lease. Concurrent heartbeats
+	 * are batched into one message.
+	 * @param heartbeat the heartbeat to send
+	 * @param timeout how long to keep retrying
+	 * @return a future with the state of the member's lease and record, as known to the
+	 * leader
 	 */
 	CompletableFuture<HeartbeatReply> heartbeat(Heartbeat heartbeat, Duration timeout);
 
 	/**
-	 * Reads all entries under a prefix at one revision.
-	 * @param request what to read
-	 * @param receiver gets the pages that are asked for; {@code onFailure} if the server
-	 * is lost after the first page
-	 * @return asks for pages
+	 * Opens a stream that returns all entries under a key prefix, read at a single
+	 * revision.
+	 * @param request the prefix and the read options
+	 * @param receiver receives the requested pages; its {@code onFailure} method is
+	 * called if the connection to the server is lost after the first page
+	 * @return a handle for requesting pages
 	 */
 	StreamCall scan(ScanRequest request, StreamReceiver<ScanPage> receiver);
 
 	/**
-	 * Reads the feed, and continues at another server when one is lost. No item is
-	 * missing or repeated.
-	 * @param request where to begin and what to leave out
-	 * @param receiver gets the chunks that are asked for; {@code onFailure} only when
-	 * this client stops
-	 * @return asks for chunks
+	 * Opens a stream that reads the change feed. If the connection to a server is lost,
+	 * the stream resumes on another server without skipping or duplicating items.
+	 * @param request the start revision and the filter that selects the items
+	 * @param receiver receives the requested chunks; its {@code onFailure} method is
+	 * called only when this client stops
+	 * @return a handle for requesting chunks
 	 */
 	StreamCall feed(FeedRequest request, StreamReceiver<FeedChunk> receiver);
 
 	/**
-	 * Runs a task when the application starts this client, if it has not yet. (Calls may
-	 * have started the client before, while the application creates its beans.)
-	 * @param what names the task, for messages
-	 * @param task must not block; the application's start waits for its result
-	 * @return false if the application has started this client: the task does not run
+	 * Registers a task to run when the application starts this client explicitly. The
+	 * client may already be running before that, because a call made during bean creation
+	 * starts it implicitly.
+	 * @param what a description of the task for messages
+	 * @param task the task, which must not block; application startup waits for the
+	 * future that it returns
+	 * @return {@code false} if the application has already started this client, in which
+	 * case the task is not run
 	 */
 	boolean atStart(String what, Supplier<CompletableFuture<?>> task);
 
 	/**
-	 * Sets how transactions encode their events.
-	 * @param encoder the encoder of this process's publisher of events
+	 * Sets the encoder for events that are published as part of a transaction.
+	 * @param encoder the encoder of this instance's event publisher
 	 */
 	void encodeEventsWith(EventEncoder encoder);
 
 	/**
-	 * How transactions encode their events.
+	 * Returns the encoder for events that are published as part of a transaction.
 	 * @return the encoder
 	 */
 	EventEncoder eventEncoder();
 
 	/**
-	 * The server in this process, whose state can be read directly.
-	 * @return null in a process without a server, and while other servers are used
-	 * because it has no vote or is starting
+	 * Returns the server that runs in this process, whose state can be read directly.
+	 * @return the local server, or {@code null} if this instance has no server, or if the
+	 * client is using other servers because the local server is still starting or is not
+	 * a voter
 	 */
 	@Nullable LocalServer localServer();
 
 	/**
-	 * The time and the threads of this client, and of all parts that use it.
+	 * Returns the scheduler that provides the clock and the threads for this client and
+	 * for all components that use it.
 	 * @return the scheduler
 	 */
 	Scheduler scheduler();
 
 	/**
-	 * Runs user code: functions that are chained to futures, and listeners of leases,
-	 * members and the status. A task that blocks delays no other.
-	 * @return an executor that rejects no task
+	 * Returns the executor for application code, such as functions chained to futures and
+	 * listeners for leases, members and the cluster status. A task that blocks does not
+	 * delay other tasks.
+	 * @return an executor that never rejects a task
 	 */
 	Executor callbacks();
 
 	/**
-	 * Runs the listeners of watches. There may be thousands of watches, so they share a
-	 * few threads. Nothing else may depend on these threads.
-	 * @return an executor whose tasks may block, and then delay other watches
+	 * Returns the executor for watch listeners. There can be thousands of watches, so
+	 * they share a small number of threads. Nothing other than watches may depend on
+	 * these threads, because listeners can block all of them.
+	 * @return an executor on which a blocking task is allowed but delays other watches
 	 */
 	Executor watchers();
 
 	/**
-	 * Runs short tasks of the library itself.
-	 * @return an executor for tasks without user code
+	 * Returns the executor for short internal tasks of the library.
+	 * @return an executor that must not be used to run application code
 	 */
 	Executor ownTasks();
 

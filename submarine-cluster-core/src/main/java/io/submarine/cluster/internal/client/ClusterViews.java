@@ -22,9 +22,10 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * How this process sees its cluster, and who is notified of changes. A server in this
- * process knows it best, unless it has the role of a client. A client concludes it from
- * what other servers say.
+ * Computes this instance's view of the cluster and notifies listeners when the view
+ * changes. If the instance has a local server, that server's view is used, unless the
+ * server currently has the client role. Otherwise, the view is derived from the status
+ * that remote servers report.
  */
 final class ClusterViews {
 
@@ -53,14 +54,18 @@ final class ClusterViews {
 	}
 
 	/**
-	 * Adds a listener for changes of status, role, leader or term. It gets the view
-	 * before and the view after each of them, in order. What it throws is logged.
+	 * Adds a listener for changes to the status, role, leader or term. The listener
+	 * receives the previous and the new view for each change, in the order of the
+	 * changes. Exceptions thrown by the listener are logged.
 	 */
 	void addListener(BiConsumer<ClusterView, ClusterView> listener) {
 		this.listeners.add(listener);
 	}
 
-	/** Notifies the listeners if the view has changed, and returns it. */
+	/**
+	 * Computes the current view, notifies the listeners if it has changed, and returns
+	 * it.
+	 */
 	ClusterView update(@Nullable Router router) {
 		ClusterView now = now(router);
 		update(now);
@@ -72,11 +77,12 @@ final class ClusterViews {
 		if (before.status() != now.status() || before.role() != now.role() || before.term() != now.term()
 				|| !Objects.equals(before.leader(), now.leader())) {
 			this.last = now;
-			// A server in this process logs its status itself.
+			// Log only in the client role, because a local server logs its own status
+			// changes.
 			if (before.status() != now.status() && now.role() == ClusterRole.CLIENT) {
 				boolean impaired = now.status() == ClusterStatus.READ_ONLY || now.status() == ClusterStatus.UNAVAILABLE;
 				logger.atLevel(impaired ? Level.WARN : Level.INFO)
-					.log("Client of cluster {}: the cluster is {}{}", now.cluster(), now.status(),
+					.log("The status of cluster '{}', as seen by this client, is now {}{}", now.cluster(), now.status(),
 							(now.detail() != null) ? ": " + now.detail() : "");
 			}
 			if (!this.listeners.isEmpty()) {
@@ -90,12 +96,14 @@ final class ClusterViews {
 			listener.accept(before, now);
 		}
 		catch (RuntimeException ex) {
-			logger.error("A listener failed on the change from {} to {}", before.status(), now.status(), ex);
+			logger.error("A cluster status listener threw an exception while handling the change from {} to {}",
+					before.status(), now.status(), ex);
 		}
 	}
 
 	/**
-	 * Notes a revision of the cluster. Costs one volatile read unless it is the newest.
+	 * Records a revision seen in a reply, keeping the highest one. Unless the revision is
+	 * a new maximum, this costs only one volatile read.
 	 */
 	void sawRevision(long seen) {
 		if (seen > this.revision.get()) {
@@ -107,7 +115,10 @@ final class ClusterViews {
 		this.revision.set(0);
 	}
 
-	/** The present view; without a router, that of a client that does not run. */
+	/**
+	 * Returns the current view of the cluster. A {@code null} router means that the
+	 * client is not running.
+	 */
 	ClusterView now(@Nullable Router router) {
 		ClusterView own = (this.local != null) ? this.local.view() : null;
 		if (own != null && own.role() != ClusterRole.CLIENT) {
@@ -115,7 +126,8 @@ final class ClusterViews {
 		}
 		if (own != null && router != null
 				&& own.peers().stream().map(ServerAddress::toString).allMatch(own.self()::equals)) {
-			// There is no other server that could still answer.
+			// The local server is the only server, so there is no other server to fall
+			// back to.
 			return view(ClusterStatus.UNAVAILABLE, null, router, own.detail());
 		}
 		ClusterView view = asClient(router);
@@ -124,7 +136,8 @@ final class ClusterViews {
 		}
 		return new ClusterView(view.cluster(), view.self(), view.role(), view.status(), view.leader(), view.term(),
 				view.revision(), 0, view.peers(), view.staleness(),
-				"%s; the server of this process takes no part: %s".formatted(view.detail(), own.detail()));
+				"%s; in addition, this instance's own server is not participating in the cluster: %s"
+					.formatted(view.detail(), own.detail()));
 	}
 
 	private ClusterView asClient(@Nullable Router router) {
@@ -137,50 +150,55 @@ final class ClusterViews {
 			return view(ClusterStatus.UNAVAILABLE, answer, router, rejection);
 		}
 		if (answer == null) {
-			return view(ClusterStatus.STARTING, null, router, noServer(router, "no server has answered yet"));
+			return view(ClusterStatus.STARTING, null, router, noServer(router, "no server has responded yet"));
 		}
-		if (router.used() == null && age(answer).compareTo(this.settings.statusInterval().multipliedBy(2)) > 0) {
-			return view(ClusterStatus.UNAVAILABLE, answer, router, noServer(router, "no server answers"));
+		if (router.readServer() == null && age(answer).compareTo(this.settings.statusInterval().multipliedBy(2)) > 0) {
+			return view(ClusterStatus.UNAVAILABLE, answer, router, noServer(router, "no server is responding"));
 		}
 		ServerAddress unreachable = router.unreachableLeader();
 		if (unreachable != null) {
 			return view(ClusterStatus.READ_ONLY, answer, router,
-					("this process cannot reach the leader %s, although server %s does:"
-							+ " check the name of the leader in the DNS, and the network and firewalls on the way there")
+					("this instance cannot reach the Raft leader %s, although server %s can; check that the "
+							+ "leader's host name resolves correctly and that the network and firewalls allow "
+							+ "connections to the leader")
 						.formatted(unreachable, answer.reply().getSelf()));
 		}
 		ServerRoute leader = router.leader();
-		if (leader != null && leader != router.used()
+		if (leader != null && leader != router.readServer()
 				&& !(leader.isDisconnected() && answer.reply().getLeader().isEmpty())) {
 			return view(ClusterStatus.AVAILABLE, answer, router, null);
 		}
-		return asReported(answer, router, leader != null && leader == router.used());
+		return asReported(answer, router, leader != null && leader == router.readServer());
 	}
 
 	private static String noServer(Router router, String otherwise) {
-		String passedOver = router.passedOver();
-		return (passedOver != null) ? "no server can be used: " + passedOver : otherwise;
+		String skipReason = router.skipReason();
+		return (skipReason != null) ? "no usable server was found: " + skipReason : otherwise;
 	}
 
 	private ClusterView stopped() {
-		return view(ClusterStatus.STOPPED, null, null, "this client is not running");
+		return view(ClusterStatus.STOPPED, null, null, "the cluster client is not running");
 	}
 
-	/** The view of the server in use, which leads or knows no leader. */
-	private ClusterView asReported(ReportedStatus answer, Router router, boolean leads) {
+	/**
+	 * Builds the view from the status that the current read server reported. Used when
+	 * that server is the leader or when no usable leader is known.
+	 */
+	private ClusterView asReported(ReportedStatus answer, Router router, boolean isLeader) {
 		String server = answer.reply().getSelf();
 		ClusterStatus status = ClusterStatus.valueOf(answer.reply().getStatus());
 		return switch (status) {
 			case AVAILABLE -> view(status, answer, router, null);
-			case STARTING, STOPPED ->
-				view(ClusterStatus.STARTING, answer, router, "server %s is starting or stopping".formatted(server));
+			case STARTING, STOPPED -> view(ClusterStatus.STARTING, answer, router,
+					"server %s is starting or shutting down".formatted(server));
 			case UNAVAILABLE -> view(status, answer, router, "server %s is not available".formatted(server));
-			case READ_ONLY ->
-				view((leads || this.settings.readsWithoutQuorum()) ? status : ClusterStatus.UNAVAILABLE, answer, router,
-						leads ? "the leader %s accepts no changes".formatted(server)
-								: ("server %s has no leader: half or more of the servers are down, overloaded"
-										+ " or unreachable; start them, or check the network")
-									.formatted(server));
+			case READ_ONLY -> view(
+					(isLeader || this.settings.readsWithoutQuorum()) ? status : ClusterStatus.UNAVAILABLE, answer,
+					router,
+					isLeader ? "the Raft leader %s is not accepting writes".formatted(server)
+							: ("server %s has no Raft leader because at least half of the servers are down, overloaded "
+									+ "or unreachable; start the missing servers or check the network")
+								.formatted(server));
 		};
 	}
 

@@ -14,12 +14,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Chooses the data set that a client works with. Each bootstrap, restore or recovery
- * makes a new one, and servers with old and new data may run side by side.
+ * Selects the data set that the client works with. Every bootstrap, restore or recovery
+ * creates a data set with a new ID, so servers with old and new data may be running at
+ * the same time.
  * <p>
- * The first choice is the data set of the server in this process, or of most servers. It
- * stands until a recovery replaces it, or only servers with other data have answered for
- * three seconds. Confined to the client's thread, but for {@link #chosen}.
+ * Initially, the client selects the data set of the local server, or else the data set
+ * that most servers report. It keeps that selection until a recovery replaces the data
+ * set, or until only servers with a different data set have responded for three seconds.
+ * <p>
+ * Must be used only on the client thread, except for {@link #chosen}.
  */
 final class DataSetChoice {
 
@@ -29,17 +32,25 @@ final class DataSetChoice {
 
 	private final String cluster;
 
-	/** The length of the server list; 0 with a DNS name. */
+	/**
+	 * The number of servers in the configured server list, or 0 with DNS discovery.
+	 */
 	private final int listed;
 
 	private volatile long chosen;
 
 	private final Set<Long> replaced = new HashSet<>();
 
-	/** The data set of each server that serves, by its last answer. */
+	/**
+	 * The data set ID that each serving server reported in its latest status response, by
+	 * server address.
+	 */
 	private final Map<String, Long> reported = new HashMap<>();
 
-	/** When other data was first reported after the last answer with the chosen data. */
+	/**
+	 * The time at which a server first reported a different data set, or {@code null} if
+	 * the selected data set has been confirmed since then.
+	 */
 	private @Nullable Long doubtedSince;
 
 	private boolean conflictLogged;
@@ -49,22 +60,28 @@ final class DataSetChoice {
 		this.listed = listed;
 	}
 
-	/** 0 before the first choice. */
+	/**
+	 * Returns the ID of the selected data set, or 0 if none has been selected yet.
+	 */
 	long chosen() {
 		return this.chosen;
 	}
 
-	/** Whether a server with this data set may be used. One without data has 0. */
+	/**
+	 * Returns whether the client may use a server that reports the given data set ID. A
+	 * server that has no data yet reports 0, which is always allowed.
+	 */
 	boolean allows(long dataSet) {
 		return dataSet == 0 || (dataSet == this.chosen && !this.replaced.contains(dataSet));
 	}
 
 	/**
-	 * Takes the status of a server that has a vote or expects one.
-	 * @param serves whether the server has started
-	 * @param local whether it runs in this process
-	 * @param isLeaderlessSince whether all servers were asked after a moment, and none
-	 * knows a leader of the chosen data set
+	 * Updates the selection with the status of a server that is a voter or expects to
+	 * become one.
+	 * @param serves whether the server has finished starting and is serving requests
+	 * @param local whether the server runs in this process
+	 * @param isLeaderlessSince tests whether all servers have been queried since a given
+	 * time and none of them knows a leader for the selected data set
 	 */
 	void answered(StatusReply reply, boolean serves, boolean local, LongPredicate isLeaderlessSince, long now) {
 		long dataSet = reply.getDataSet();
@@ -81,7 +98,8 @@ final class DataSetChoice {
 			return;
 		}
 		if (dataSet == this.chosen) {
-			// A server that a restore has left behind never finishes its start.
+			// A server that still has the data from before a restore never finishes
+			// starting. Ignore such a server if a majority reports a different data set.
 			if (serves || this.reported.size() - count(this.chosen) <= half) {
 				this.doubtedSince = null;
 			}
@@ -95,16 +113,22 @@ final class DataSetChoice {
 				chooseFirst(dataSet, half, local, allAsked, now - since >= WAIT_NANOS);
 			}
 			else if (this.replaced.contains(this.chosen) || (allAsked && now - since >= WAIT_NANOS)) {
-				logger.warn(
-						"Cluster {}: the data was replaced. This process continues with data set {} of server {} instead of {}. Its leases are lost, and its watches and listeners get a gap",
-						this.cluster, dataSet, reply.getSelf(), this.chosen);
+				logger.warn("The data of cluster '{}' has been replaced, for example by a restore, a recovery or a "
+						+ "new bootstrap. This instance now uses data set {}, reported by server {}, instead of "
+						+ "data set {}. All leases of this instance are lost, and its watches and listeners will "
+						+ "be notified of a gap in the change feed.", this.cluster, dataSet, reply.getSelf(),
+						this.chosen);
 				this.reported.clear();
 				choose(dataSet);
 			}
 		}
 	}
 
-	/** The servers that were counted may have stopped since, so the wait is limited. */
+	/**
+	 * Makes the initial selection once enough servers have responded. The wait is
+	 * bounded, because servers that were counted earlier may have stopped in the
+	 * meantime.
+	 */
 	private void chooseFirst(long dataSet, int half, boolean local, boolean allAsked, boolean late) {
 		int count = count(dataSet);
 		boolean most = this.reported.values().stream().allMatch((other) -> count(other) <= count);
@@ -128,7 +152,10 @@ final class DataSetChoice {
 		if (!this.conflictLogged && count(this.chosen) < this.reported.size()) {
 			this.conflictLogged = true;
 			logger.error(
-					"Cluster {}: the servers have different data sets, {}. This process uses {}. Correct the list of servers, or stop those with the wrong data and move their directories away",
+					"The servers of cluster '{}' do not share the same data, because they report different "
+							+ "data set IDs: {}. This instance uses data set {} and ignores servers with other data. "
+							+ "Correct the server addresses in submarine.server.addr, or stop the servers that have "
+							+ "the wrong data and rename their data directories.",
 					this.cluster, this.reported, this.chosen);
 		}
 	}

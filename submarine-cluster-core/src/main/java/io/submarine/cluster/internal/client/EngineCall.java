@@ -8,8 +8,9 @@ import io.submarine.cluster.internal.protocol.LinkException;
 import io.submarine.cluster.internal.protocol.ReplyReceiver;
 
 /**
- * A question of the engine itself to one server. It is sent once, and has one outcome on
- * the client's thread. That no answer came in time is an outcome, too.
+ * An internal request from the client engine to one server. The request is sent once and
+ * is not retried. Exactly one outcome is delivered on the client thread: a response, a
+ * connection failure or a timeout.
  */
 abstract class EngineCall extends Call<CallReply> implements ReplyReceiver {
 
@@ -28,8 +29,9 @@ abstract class EngineCall extends Call<CallReply> implements ReplyReceiver {
 	abstract void answered(CallReply reply);
 
 	/**
-	 * No answer came.
-	 * @param silent whether nothing at all was received within the limit
+	 * Called on the client thread if no response was received.
+	 * @param silent {@code true} if the request timed out, {@code false} if the
+	 * connection reported a failure
 	 */
 	abstract void failed(LinkException failure, boolean silent);
 
@@ -49,8 +51,8 @@ abstract class EngineCall extends Call<CallReply> implements ReplyReceiver {
 
 	@Override
 	final void expired() {
-		end(new LinkException("%s did not answer within %s ms".formatted(this.server, this.limit.toMillis()), true,
-				null), true);
+		end(new LinkException("server %s did not respond within %s ms".formatted(this.server, this.limit.toMillis()),
+				true, null), true);
 	}
 
 	private void end(LinkException failure, boolean silent) {
@@ -59,7 +61,10 @@ abstract class EngineCall extends Call<CallReply> implements ReplyReceiver {
 		}
 	}
 
-	/** The client's thread, which waits for the outcome, stops as well. */
+	/**
+	 * Cancels the call without invoking a callback, because the client thread that would
+	 * handle the outcome is stopping too.
+	 */
 	@Override
 	final void stopped() {
 		this.result.cancel(false);

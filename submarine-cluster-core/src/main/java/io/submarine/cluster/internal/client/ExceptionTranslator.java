@@ -14,15 +14,20 @@ import io.submarine.cluster.internal.protocol.FailureText;
 import io.submarine.cluster.internal.protocol.Refusal;
 import org.jspecify.annotations.Nullable;
 
-/** Turns the answers of servers into the exceptions that users see. */
+/**
+ * Translates failures and rejections reported by servers into the exceptions of the
+ * public API.
+ */
 final class ExceptionTranslator {
 
 	private ExceptionTranslator() {
 	}
 
-	/** The state machine rejected a command. */
+	/**
+	 * Creates the exception for a command that the state machine rejected.
+	 */
 	static ClusterException ofCommand(String what, Failure failure, @Nullable RequestId id) {
-		String message = "%s not applied: %s".formatted(what, FailureText.of(failure));
+		String message = "%s was not applied: %s.".formatted(what, FailureText.of(failure));
 		return switch (failure.getCode()) {
 			case CONDITION_FAILED -> conditionFailed(message, failure);
 			case TOO_LARGE -> new NotAppliedException(Reason.LIMIT_EXCEEDED, message, null);
@@ -31,19 +36,22 @@ final class ExceptionTranslator {
 			case TARGET_NOT_FOUND -> new NotAppliedException(Reason.MEMBER_NOT_FOUND, message, null);
 			case WINDOW_FULL -> new NotAppliedException(Reason.QUEUE_FULL, message, null);
 			case INTERNAL -> new NotAppliedException(Reason.APPLY_FAILED, message, null);
-			case SESSION_NOT_FOUND, RESULT_FORGOTTEN -> new OutcomeUnknownException(
-					"%s may have been applied: %s".formatted(what, FailureText.of(failure)), id, null);
+			case SESSION_NOT_FOUND, RESULT_FORGOTTEN ->
+				new OutcomeUnknownException("%s may have been applied, but its outcome cannot be determined: %s."
+					.formatted(what, FailureText.of(failure)), id, null);
 			case UNSPECIFIED, INVALID, RESERVED_KEY, NOT_OWNER, UNSUPPORTED, UNRECOGNIZED ->
 				new NotAppliedException(Reason.INVALID_REQUEST, message, null);
 		};
 	}
 
-	/** The state machine rejected a query. */
+	/**
+	 * Creates the exception for a query that the state machine rejected.
+	 */
 	static ClusterException ofQuery(String what, Failure failure) {
 		return switch (failure.getCode()) {
 			case INVALID, RESERVED_KEY, UNSUPPORTED -> new NotAppliedException(Reason.INVALID_REQUEST,
-					"%s rejected: %s".formatted(what, FailureText.of(failure)), null);
-			default -> new ReadFailedException("%s failed: %s".formatted(what, FailureText.of(failure)), null);
+					"%s was rejected: %s.".formatted(what, FailureText.of(failure)), null);
+			default -> new ReadFailedException("%s failed: %s.".formatted(what, FailureText.of(failure)), null);
 		};
 	}
 
@@ -53,20 +61,26 @@ final class ExceptionTranslator {
 				(value != null) ? (type) -> value : null);
 	}
 
-	/** The leader rejected a write, and no attempt is in doubt. */
+	/**
+	 * Creates the exception for a write that the leader rejected. Use this method only if
+	 * no earlier attempt may have been applied.
+	 */
 	static ClusterException ofRefusal(String what, Refusal refusal) {
-		return rejected("%s not applied: %s".formatted(what, describe(refusal)), refusal, null);
+		return rejected("%s was not applied: %s".formatted(what, describe(refusal)), refusal, null);
 	}
 
-	/** No leader accepted a write within its time limit, and no attempt is in doubt. */
+	/**
+	 * Creates the exception for a write that no leader accepted before the timeout. Use
+	 * this method only if no attempt may have been applied.
+	 */
 	static ClusterException notAccepted(String what, String limit, @Nullable Refusal refusal,
 			@Nullable Throwable cause) {
-		String message = "%s not applied within %s: ".formatted(what, limit);
+		String message = "%s timed out after %s and was not applied: ".formatted(what, limit);
 		if (refusal != null) {
 			return rejected(message + describe(refusal), refusal, cause);
 		}
 		return new NotAppliedException(Reason.NO_QUORUM,
-				message + ((cause != null) ? cause.getMessage() : "no leader was found"), cause);
+				message + ((cause != null) ? cause.getMessage() : "no Raft leader was found"), cause);
 	}
 
 	private static ClusterException rejected(String message, Refusal refusal, @Nullable Throwable cause) {
@@ -78,15 +92,21 @@ final class ExceptionTranslator {
 		};
 	}
 
-	/** A write was not sent, because there is no quorum. */
+	/**
+	 * Creates the exception for a write that is given up without having been applied
+	 * because the cluster has no quorum.
+	 */
 	static NotAppliedException noQuorum(String what, String loss) {
-		return new NotAppliedException(Reason.NO_QUORUM, "%s not applied: %s".formatted(what, loss), null);
+		return new NotAppliedException(Reason.NO_QUORUM, "%s was not applied: %s".formatted(what, loss), null);
 	}
 
-	/** A leader may have received the write, and its outcome is not known. */
+	/**
+	 * Creates the exception for a write whose outcome is unknown because a leader may
+	 * have received it.
+	 */
 	static OutcomeUnknownException unknown(String what, String why, @Nullable RequestId id, @Nullable Throwable cause) {
-		return new OutcomeUnknownException("%s may be applied, now or later: %s%s".formatted(what, why,
-				(id != null) ? " (request %s)".formatted(id) : ""), id, cause);
+		return new OutcomeUnknownException("%s may have been applied or may still be applied later: %s%s"
+			.formatted(what, why, (id != null) ? " (request %s)".formatted(id) : ""), id, cause);
 	}
 
 	static String describe(Refusal refusal) {
@@ -94,7 +114,10 @@ final class ExceptionTranslator {
 				: "%s: %s".formatted(refusal.getCode(), refusal.getMessage());
 	}
 
-	/** In the largest unit that is exact, as {@code 250 ms} or {@code 5 s}. */
+	/**
+	 * Formats a duration in seconds if it is a whole number of seconds ({@code 5 s}), and
+	 * in milliseconds otherwise ({@code 250 ms}).
+	 */
 	static String describe(Duration duration) {
 		return (duration.toMillis() % 1_000 == 0) ? duration.toSeconds() + " s" : duration.toMillis() + " ms";
 	}

@@ -11,8 +11,9 @@ import io.submarine.cluster.internal.protocol.Connector;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Looks up the instances under a DNS name, while a client lacks a leader or a server.
- * Each instance names the voters, so a few are enough. Confined to the client's thread.
+ * With DNS discovery, resolves the DNS name while the client has no leader or no read
+ * server. Only a small sample of the listed instances is contacted, because every
+ * instance reports the current voters. Must be used only on the client thread.
  */
 final class InstanceSearch {
 
@@ -36,7 +37,10 @@ final class InstanceSearch {
 
 	private long lookedUpAt;
 
-	/** Does nothing without a name. */
+	/**
+	 * Creates a search for the given DNS name. If the name is {@code null}, the search
+	 * does nothing.
+	 */
 	InstanceSearch(@Nullable ServerAddress name, ClientThread thread, ServerRoutes routes, Connector connector,
 			RandomGenerator random) {
 		this.name = name;
@@ -47,7 +51,9 @@ final class InstanceSearch {
 		this.lookedUpAt = thread.nanoTime() - PAUSE;
 	}
 
-	/** Begins a look-up, unless the last one is recent. */
+	/**
+	 * Starts a DNS lookup, unless one is in progress or finished less than a second ago.
+	 */
 	void lookUp(Consumer<ServerAddress> onNew) {
 		if (this.name != null && !this.lookingUp && this.thread.nanoTime() - this.lookedUpAt >= PAUSE) {
 			this.lookingUp = true;
@@ -55,7 +61,10 @@ final class InstanceSearch {
 		}
 	}
 
-	/** An empty answer changes nothing: the DNS may be down. */
+	/**
+	 * Selects a new sample of instances from a lookup result. An empty result leaves the
+	 * current sample unchanged, because it may only mean that DNS is unavailable.
+	 */
 	private void take(List<ServerAddress> found, Consumer<ServerAddress> onNew) {
 		this.lookingUp = false;
 		this.lookedUpAt = this.thread.nanoTime();
@@ -64,7 +73,8 @@ final class InstanceSearch {
 		}
 		List<ServerAddress> before = this.sample;
 		List<ServerAddress> next = new ArrayList<>(found);
-		// One that answers is kept, so that a search does not open connections to all.
+		// Keep the instances that respond. If every lookup chose a new sample, the
+		// search would eventually open connections to all instances.
 		List<ServerAddress> kept = before.stream()
 			.filter((instance) -> found.contains(instance) && this.routes.isReached(instance))
 			.limit(SAMPLE - 1)

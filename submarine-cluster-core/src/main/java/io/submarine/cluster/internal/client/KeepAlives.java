@@ -21,17 +21,25 @@ import io.submarine.cluster.internal.protocol.Refusal;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Renews leases and carries the heartbeats of members to the server in use, which
- * forwards them to the leader. While one message is in flight, further requests wait for
- * the next. Confined to the client's thread, but for {@link #renew} and
+ * Sends lease renewals and member heartbeats to the current read server, which forwards
+ * them to the leader. Only one message is in flight at a time, and requests that arrive
+ * in the meantime are batched into the next message.
+ * <p>
+ * Must be used only on the client thread, except for {@link #renew} and
  * {@link #heartbeat}.
  */
 final class KeepAlives {
 
-	/** The server may wait for a leader for half of this time. */
+	/**
+	 * The timeout for one keep-alive message. The server may spend up to half of this
+	 * time waiting for a leader.
+	 */
 	private static final Duration ANSWER_LIMIT = Duration.ofSeconds(2);
 
-	/** A lease lives many times as long. */
+	/**
+	 * The minimum delay before a failed message is retried. The delay is harmless,
+	 * because a lease's time to live is many times longer.
+	 */
 	private static final long MIN_PAUSE = Duration.ofMillis(100).toNanos();
 
 	private final ClientThread thread;
@@ -59,9 +67,11 @@ final class KeepAlives {
 	}
 
 	/**
-	 * Renews one lease with the next message, or alone after a while. Until then, neither
-	 * its time limit nor a stop of the client completes the result.
-	 * @return the remaining time to live in milliseconds; 0 if the lease has ended
+	 * Renews one lease by adding it to the next keep-alive message. If no message is sent
+	 * within the given wait time, the renewal is sent on its own. During that wait,
+	 * neither the timeout nor a client shutdown completes the returned future.
+	 * @return a future with the remaining time to live in milliseconds, or 0 if the lease
+	 * has expired or was revoked
 	 */
 	CompletableFuture<Long> renewWithOthers(long lease, Duration limit, Duration wait) {
 		return add(KeepAlive.newBuilder().addLeaseIds(lease), limit, wait).thenApply((reply) -> reply.getTtlMillis(0));
@@ -84,7 +94,8 @@ final class KeepAlives {
 				send();
 			}
 			else {
-				// To watch its time limit before would wake the thread every 10 ms.
+				// Start tracking the timeout only after the wait. Tracking it earlier
+				// would wake up the client thread every 10 ms.
 				this.thread.schedule(() -> {
 					this.thread.add(renewal);
 					send();
@@ -94,9 +105,12 @@ final class KeepAlives {
 		return renewal.result;
 	}
 
-	/** Sends what waits, if there is a server and no message is in flight. */
+	/**
+	 * Sends the queued renewals, provided that a read server is available and no other
+	 * message is in flight.
+	 */
 	void send() {
-		ServerRoute server = this.router.used();
+		ServerRoute server = this.router.readServer();
 		this.waiting.removeIf((renewal) -> renewal.result.isDone());
 		if (this.inFlight || server == null || this.waiting.isEmpty()) {
 			return;
@@ -107,7 +121,9 @@ final class KeepAlives {
 		new PackedCall(server, packed).send(CallRequest.newBuilder().setKeepAlive(packed.message()));
 	}
 
-	/** All renewals and heartbeats of one message. */
+	/**
+	 * One keep-alive message, which contains a batch of lease renewals and heartbeats.
+	 */
 	private final class PackedCall extends EngineCall {
 
 		private final KeepAliveBatch<Renewal> packed;
@@ -161,15 +177,23 @@ final class KeepAlives {
 
 	}
 
-	/** The leases of one caller, and the heartbeats of members that hold some of them. */
+	/**
+	 * One caller's request: the leases to renew and the heartbeats of any members that
+	 * hold those leases.
+	 */
 	private static final class Renewal extends Call<KeepAliveReply> {
 
 		private final KeepAlive request;
 
-		/** Whether an earlier attempt may have renewed them. */
+		/**
+		 * Whether an earlier, failed attempt may have renewed the leases.
+		 */
 		private boolean inDoubt;
 
-		/** The same, or an attempt is in flight. */
+		/**
+		 * Whether the leases may have been renewed, either by an earlier attempt or by
+		 * the attempt that is in flight.
+		 */
 		private volatile boolean maybeRenewed;
 
 		Renewal(ClientThread thread, KeepAlive request, Duration limit) {
@@ -179,20 +203,20 @@ final class KeepAlives {
 
 		@Override
 		void expired() {
-			fail("no leader answered within " + ExceptionTranslator.describe(this.limit), Reason.NO_QUORUM);
+			fail("no Raft leader responded within " + ExceptionTranslator.describe(this.limit), Reason.NO_QUORUM);
 		}
 
 		@Override
 		void stopped() {
-			fail("this client is stopped", Reason.SERVER_UNAVAILABLE);
+			fail("the cluster client was stopped", Reason.SERVER_UNAVAILABLE);
 		}
 
 		private void fail(String why, Reason reason) {
 			List<Long> leases = this.request.getLeaseIdsList();
 			fail(this.maybeRenewed
-					? new OutcomeUnknownException("leases %s may be renewed: %s".formatted(leases, why), null,
-							this.failure)
-					: new NotAppliedException(reason, "leases %s not renewed: %s".formatted(leases, why),
+					? new OutcomeUnknownException(
+							"Leases %s may or may not have been renewed: %s".formatted(leases, why), null, this.failure)
+					: new NotAppliedException(reason, "Leases %s were not renewed: %s".formatted(leases, why),
 							this.failure));
 		}
 

@@ -8,25 +8,34 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Concludes from the answers of servers which one leads. While writes wait for a leader,
- * only a server that says so of itself is taken for it. Confined to the client's thread,
- * but for the methods that only read.
+ * Determines the Raft leader from the status responses of the servers. While writes are
+ * waiting for a leader, a server is accepted as the leader only if it reports that role
+ * itself. Otherwise, a hint from the current read server is sufficient.
+ * <p>
+ * Must be used only on the client thread, except for the read-only methods.
  */
 final class LeaderSearch {
 
 	private static final Logger logger = LoggerFactory.getLogger(LeaderSearch.class);
 
-	/** No leader stays in office for so long after the election of another one. */
+	/**
+	 * How long a leader with an older term is ignored. A deposed leader steps down well
+	 * within this time, so a leader that persists longer is not merely stale.
+	 */
 	private static final long OLDER_TERM_LIMIT = Duration.ofSeconds(10).toNanos();
 
-	/** The followers of a leader that has died have noticed it by then. */
+	/**
+	 * How long followers may keep naming a leader that this client cannot reach before
+	 * the leader is reported as unreachable. If the leader had crashed, its followers
+	 * would have noticed within this time.
+	 */
 	private static final long UNREACHABLE_LIMIT = Duration.ofSeconds(3).toNanos();
 
 	private final String cluster;
 
 	private final ServerRoutes routes;
 
-	private final StatusQuestions questions;
+	private final StatusRequests statusRequests;
 
 	private final Router.Listener listener;
 
@@ -34,16 +43,22 @@ final class LeaderSearch {
 
 	private volatile long term;
 
-	/** The leader by the word of the server in use, while it does not answer here. */
+	/**
+	 * The leader that the current read server reports but that does not respond to this
+	 * client, or {@code null} if there is no such leader.
+	 */
 	private volatile @Nullable Lost lost;
 
-	/** Since when only leaders of an older term are found. */
+	/**
+	 * The time since which the client has found only leaders whose term is older than the
+	 * highest known term.
+	 */
 	private @Nullable Long olderTermSince;
 
-	LeaderSearch(String cluster, ServerRoutes routes, StatusQuestions questions, Router.Listener listener) {
+	LeaderSearch(String cluster, ServerRoutes routes, StatusRequests statusRequests, Router.Listener listener) {
 		this.cluster = cluster;
 		this.routes = routes;
-		this.questions = questions;
+		this.statusRequests = statusRequests;
 		this.listener = listener;
 	}
 
@@ -55,14 +70,20 @@ final class LeaderSearch {
 		return this.term;
 	}
 
-	/** The leader that the server in use still names long after it was lost here. */
+	/**
+	 * Returns the address of the leader if the current read server still reports that
+	 * leader well after this client lost contact with it. Returns {@code null} otherwise.
+	 */
 	@Nullable ServerAddress unreachable(ReportedStatus ofUsed) {
 		Lost named = this.lost;
 		return (named != null && this.leader == null && ofUsed.receivedAt() - named.since > UNREACHABLE_LIMIT)
 				? named.server : null;
 	}
 
-	/** Takes the status of a server with the chosen data set. */
+	/**
+	 * Updates the known leader from the status response of a server that has the selected
+	 * data set.
+	 */
 	void answered(ServerRoute route, ReportedStatus status, boolean used, int hints) {
 		Lost named = this.lost;
 		if (used && named != null
@@ -73,15 +94,15 @@ final class LeaderSearch {
 			follow(route, status);
 			return;
 		}
-		doesNotLead(route);
+		markNotLeader(route);
 		if (!route.serves() || (this.leader != null && status.term() <= this.term)) {
 			return;
 		}
-		// While no write waits for a leader, the word of the server in use is enough: a
-		// later write finds out. So an election does not bring all clients to the new
-		// leader.
+		// If no write is waiting for a leader, trust the read server's hint without
+		// contacting the leader. A later write will reveal a wrong hint. This prevents
+		// all clients from connecting to the new leader after an election.
 		if (!used || !status.knowsLeader() || this.listener.needsLeader() || this.lost != null) {
-			this.questions.askHinted(status.leader(), route, hints);
+			this.statusRequests.askHinted(status.leader(), route, hints);
 			return;
 		}
 		ServerRoute hinted = this.routes.to(ServerAddress.parse(status.leader()));
@@ -99,12 +120,16 @@ final class LeaderSearch {
 		this.olderTermSince = null;
 		this.lost = null;
 		this.term = newTerm;
-		logger.info("Cluster %s: requests go to the leader %s, term %s".formatted(this.cluster, route, newTerm));
+		logger.info("Found the Raft leader of cluster '%s' at %s in term %s".formatted(this.cluster, route, newTerm));
 		this.leader = route;
 		this.listener.leaderFound(route);
 	}
 
-	/** An older copy of the data directories has the same data set, but a lower term. */
+	/**
+	 * Returns whether the cluster's term has permanently gone backward, so that a leader
+	 * with an older term has to be accepted. This happens when the data directories are
+	 * replaced with older copies, which have the same data set ID but a lower term.
+	 */
 	private boolean hasTermGoneBack(ServerRoute olderLeader, long now) {
 		if (this.leader != null || this.olderTermSince == null) {
 			this.olderTermSince = (this.leader != null) ? null : now;
@@ -113,31 +138,39 @@ final class LeaderSearch {
 		if (now - this.olderTermSince < OLDER_TERM_LIMIT) {
 			return false;
 		}
-		logger.warn(
-				"Cluster {}: {} leads in a term before {}. If older copies of the data directories were put back, restart this process: its watches and leases cannot be trusted",
-				this.cluster, olderLeader, this.term);
+		logger.warn("The Raft term of cluster '{}' has gone backward. Server {} is the leader in a term "
+				+ "lower than {}, which this instance has already seen. If the data directories were "
+				+ "replaced with older copies, restart this instance, because its watches and leases are "
+				+ "no longer reliable.", this.cluster, olderLeader, this.term);
 		return true;
 	}
 
-	void doesNotLead(ServerRoute route) {
+	void markNotLeader(ServerRoute route) {
 		if (route == this.leader) {
 			this.leader = null;
 		}
 	}
 
-	/** A server does not answer. */
+	/**
+	 * Handles a server that does not respond. If that server was the known leader, the
+	 * leader becomes unknown.
+	 */
 	void lose(ServerRoute route, @Nullable ReportedStatus ofUsed, long now) {
 		if (this.lost == null && ofUsed != null && ofUsed.knowsLeader()) {
 			ServerAddress named = ServerAddress.parse(ofUsed.leader());
 			this.lost = route.isTo(named) ? new Lost(named, ofUsed.term(), now) : null;
 		}
 		if (route == this.leader) {
-			logger.info("Cluster %s: lost the leader %s, looking for a new one".formatted(this.cluster, route));
+			logger.info("Lost contact with the Raft leader of cluster '%s' at %s. Searching for the current leader."
+				.formatted(this.cluster, route));
 			this.leader = null;
 		}
 	}
 
-	/** Another data set has leaders and terms of its own. */
+	/**
+	 * Forgets the leader and the term after a switch to another data set, whose terms are
+	 * unrelated to those of the previous data set.
+	 */
 	void reset() {
 		this.leader = null;
 		this.term = 0;

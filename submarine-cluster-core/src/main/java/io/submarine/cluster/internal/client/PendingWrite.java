@@ -14,20 +14,28 @@ import io.submarine.cluster.internal.protocol.ReplyReceiver;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A write without an outcome. All but the final fields is guarded by the lock of
- * {@link WriteQueue}.
+ * A write whose outcome is not known yet. All mutable fields are guarded by the monitor
+ * of the {@link WriteQueue}.
  */
 final class PendingWrite extends Call<Reply> {
 
 	enum State {
 
-		/** To be sent when there is a leader, a session and room in the window. */
+		/**
+		 * The write is queued and will be sent once there is a leader, a session and a
+		 * free request number in the window.
+		 */
 		WAITING,
 
-		/** Sent, and not answered. */
+		/**
+		 * The write has been sent and is awaiting a response.
+		 */
 		SENT,
 
-		/** Reported as unknown. Its number is kept, so that it can be asked for again. */
+		/**
+		 * The outcome was reported to the caller as unknown. The write keeps its request
+		 * number so that the caller can resubmit it.
+		 */
 		ABANDONED,
 
 		DONE
@@ -40,20 +48,31 @@ final class PendingWrite extends Call<Reply> {
 
 	final Command command;
 
-	/** The position in the order of submission. */
+	/**
+	 * The position of this write in submission order.
+	 */
 	long order;
 
 	State state = State.WAITING;
 
-	/** The window of the session in which the write has a number; null without one. */
+	/**
+	 * The window of the session in which this write was assigned its request number, or
+	 * {@code null} if it has no number yet.
+	 */
 	@Nullable Window window;
 
 	long number;
 
-	/** The latest attempt, for which the answer is awaited in the state SENT. */
+	/**
+	 * The latest attempt. In the {@code SENT} state, this is the attempt that is awaiting
+	 * a response.
+	 */
 	@Nullable Attempt attempt;
 
-	/** The number of attempts in doubt: each may have been applied, or may still be. */
+	/**
+	 * The number of attempts that are in doubt, which means that they may have been
+	 * applied or may still be applied.
+	 */
 	int doubts;
 
 	@Nullable Refusal refusal;
@@ -65,7 +84,10 @@ final class PendingWrite extends Call<Reply> {
 		this.command = command;
 	}
 
-	/** The attempt whose answer is awaited. */
+	/**
+	 * Returns the attempt that is awaiting a response, or {@code null} if the write is
+	 * not in the {@code SENT} state.
+	 */
 	@Nullable Attempt inFlight() {
 		return (this.state == State.SENT) ? this.attempt : null;
 	}
@@ -98,7 +120,10 @@ final class PendingWrite extends Call<Reply> {
 		this.dispatcher.waits(this, now);
 	}
 
-	/** One sending of a write to one leader in its term, under one number. */
+	/**
+	 * A single transmission of a write, with a specific request number, to the leader of
+	 * a specific term.
+	 */
 	static final class Attempt implements ReplyReceiver {
 
 		final PendingWrite write;
@@ -117,7 +142,10 @@ final class PendingWrite extends Call<Reply> {
 
 		final long sentAt;
 
-		/** Whether it was answered. Guarded by the lock of {@link WriteQueue}. */
+		/**
+		 * Whether the outcome of this attempt is known, so that it is no longer in doubt.
+		 * Guarded by the monitor of the {@link WriteQueue}.
+		 */
 		boolean settled;
 
 		Attempt(PendingWrite write, Window window, ServerRoute leader, long term, long flow) {

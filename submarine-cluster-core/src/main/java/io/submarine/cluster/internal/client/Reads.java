@@ -24,13 +24,17 @@ import io.submarine.cluster.internal.protocol.ReplyReceiver;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends queries to servers until each is answered. A linearizable query goes to the
- * leader, which answers it fastest, unless the server in this process is used. A query
- * that fails, or waits for long, is sent to another server.
+ * Sends queries to servers and retries them until they get a response or time out. A
+ * linearizable query is sent to the leader, which can respond fastest, unless the client
+ * is using the local server. A query that fails or gets no timely response is retried on
+ * another server.
  */
 final class Reads {
 
-	/** A later attempt gets twice the time of the one before. */
+	/**
+	 * How long the first attempt waits for a response before the query is retried. The
+	 * wait doubles with each further attempt.
+	 */
 	private static final long FIRST_TIMEOUT_NANOS = Duration.ofMillis(500).toNanos();
 
 	private final boolean localWithoutQuorum;
@@ -65,10 +69,12 @@ final class Reads {
 	}
 
 	/**
-	 * The quorum is lost, or there again. Reads that need it wait until all servers were
-	 * asked after they began, and fail if the quorum is still lost then.
-	 * @param loss what is known of the loss; null if there is a quorum
-	 * @param isKnownSince whether all servers were asked after a moment
+	 * Updates whether the cluster has a quorum. While it has none, reads that need a
+	 * quorum are held back. Such a read fails once all servers have been queried since
+	 * the read started and there is still no quorum.
+	 * @param loss a description of the quorum loss, or {@code null} if there is a quorum
+	 * @param isKnownSince tests whether all servers have been queried since a given time
+	 * without finding a leader
 	 */
 	void quorumChanged(@Nullable String loss, LongPredicate isKnownSince) {
 		boolean before = this.quorumLost;
@@ -81,7 +87,10 @@ final class Reads {
 		}
 	}
 
-	/** All servers reject this client. */
+	/**
+	 * Fails waiting reads because all servers reject this client. A read fails only if
+	 * all servers have been queried since it started.
+	 */
 	void rejected(String rejection, LongPredicate isKnownSince) {
 		failWaiting((read) -> isKnownSince.test(read.begin), rejection);
 	}
@@ -106,7 +115,11 @@ final class Reads {
 		}
 	}
 
-	/** Every second attempt goes to another server. */
+	/**
+	 * Selects the server for the next attempt, or returns {@code null} if the read has to
+	 * wait. Attempts alternate between the preferred server and the next server in
+	 * round-robin order.
+	 */
 	private @Nullable ServerRoute server(PendingQuery read) {
 		if (this.quorumLost && needsQuorum(read.query)) {
 			return null;
@@ -114,7 +127,7 @@ final class Reads {
 		if (read.attempts % 2 != 0) {
 			return this.router.other();
 		}
-		ServerRoute used = this.router.used();
+		ServerRoute used = this.router.readServer();
 		boolean preferLeader = read.leaderFirst
 				|| (read.query.getConsistency() != Query.Consistency.LOCAL && (used == null || !used.isLocal()));
 		ServerRoute leader = preferLeader ? this.router.leader() : null;
@@ -131,7 +144,9 @@ final class Reads {
 		}
 	}
 
-	/** Sends the reads that wait. */
+	/**
+	 * Tries again to send all waiting reads.
+	 */
 	void retry() {
 		for (int left = this.waiting.size(); left > 0; left--) {
 			PendingQuery read = this.waiting.poll();
@@ -141,7 +156,9 @@ final class Reads {
 		}
 	}
 
-	/** A query without an answer. */
+	/**
+	 * A query that has not received a response yet.
+	 */
 	private final class PendingQuery extends Call<QueryReply> {
 
 		private final String what;
@@ -150,7 +167,10 @@ final class Reads {
 
 		private final boolean leaderFirst;
 
-		/** Null while the query waits for the next attempt. */
+		/**
+		 * The attempt in flight, or {@code null} while the query is waiting for its next
+		 * attempt.
+		 */
 		private final AtomicReference<@Nullable Attempt> latest = new AtomicReference<>();
 
 		private volatile int attempts;
@@ -179,7 +199,10 @@ final class Reads {
 			}
 		}
 
-		/** Waits for another attempt, unless there is one already. */
+		/**
+		 * Queues the query for a retry, unless the given attempt has already been
+		 * superseded.
+		 */
 		private void retry(Attempt attempt, @Nullable String why, @Nullable LinkException lost) {
 			if (!this.latest.compareAndSet(attempt, null)) {
 				return;
@@ -197,17 +220,18 @@ final class Reads {
 
 		@Override
 		void expired() {
-			fail("not answered within " + ExceptionTranslator.describe(this.limit));
+			fail("no server returned a result within " + ExceptionTranslator.describe(this.limit));
 		}
 
 		@Override
 		void stopped() {
-			fail("this client is stopped");
+			fail("the cluster client was stopped");
 		}
 
 		void fail(String why) {
 			String last = this.problem;
-			fail(new ReadFailedException("%s failed, %s%s".formatted(this.what, why, (last != null) ? ": " + last : ""),
+			fail(new ReadFailedException(
+					"%s failed: %s%s".formatted(this.what, why, (last != null) ? "; last error: " + last : ""),
 					this.failure));
 		}
 
@@ -224,7 +248,7 @@ final class Reads {
 			}
 			else if (refusal.getCode() == Refusal.Code.INVALID) {
 				fail(new NotAppliedException(Reason.INVALID_REQUEST,
-						"%s rejected: %s".formatted(this.what, refusal.getMessage()), null));
+						"%s was rejected: %s".formatted(this.what, refusal.getMessage()), null));
 			}
 			else {
 				retry(attempt, "%s: %s".formatted(attempt.server, ExceptionTranslator.describe(refusal)), null);
@@ -233,7 +257,10 @@ final class Reads {
 
 	}
 
-	/** One sending to one server. Any may bring the answer, only the latest may fail. */
+	/**
+	 * A single transmission of a query to one server. A response to any attempt completes
+	 * the query, but only a failure of the latest attempt triggers a retry.
+	 */
 	private record Attempt(PendingQuery read, ServerRoute server, int number, long sentAt) implements ReplyReceiver {
 
 		@Override

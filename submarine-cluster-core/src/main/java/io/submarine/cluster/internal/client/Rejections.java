@@ -11,14 +11,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Notices that all servers reject this client, as for a wrong secret, and logs why none
- * has answered yet. Confined to the client's thread, but for {@link #reason}.
+ * Detects that all servers reject this client, for example because of a wrong secret.
+ * Also logs connection failures until the first server has responded. Must be used only
+ * on the client thread, except for {@link #reason}.
  */
 final class Rejections {
 
 	private static final Logger logger = LoggerFactory.getLogger(Rejections.class);
 
-	/** Servers that all start at the same time may not know their clusters yet. */
+	/**
+	 * How long all servers must keep rejecting the client before this is reported.
+	 * Servers that start at the same time may briefly reject it because they have not
+	 * registered their clusters yet.
+	 */
 	private static final long DELAY = Duration.ofSeconds(1).toNanos();
 
 	private static final int MAX_LOGGED_FAILURES = 16;
@@ -41,8 +46,9 @@ final class Rejections {
 	}
 
 	/**
-	 * Why no server can be used, and waiting does not help: all have rejected this client
-	 * for a while. A server that cannot be reached may be starting with other settings.
+	 * Returns the reason if all servers have been rejecting this client for some time, so
+	 * that waiting will not help. Returns {@code null} otherwise. An unreachable server
+	 * does not count as rejecting, because it may be restarting with different settings.
 	 */
 	@Nullable String reason() {
 		return this.reason;
@@ -59,11 +65,12 @@ final class Rejections {
 		}
 		this.rejecting.add(route.identity());
 		if (isRejectedByAll() && now - this.rejectedByAllSince > DELAY) {
-			this.reason = ("all servers reject this process: %s. Compare submarine.cluster.security.*, the environment and the name"
-					+ " of the cluster with the settings of the servers")
+			this.reason = ("all servers reject connections from this instance; check that "
+					+ "submarine.cluster.security.*, submarine.cluster.environment and the cluster name match "
+					+ "the settings of the servers; last error: %s")
 				.formatted(failure.getMessage());
 		}
-		// The next question connects anew.
+		// Drop the route so that the next status request opens a new connection.
 		this.routes.drop(route);
 	}
 
@@ -72,12 +79,15 @@ final class Rejections {
 	}
 
 	/**
-	 * A wrong name or port would otherwise look like a cluster that has not started yet.
+	 * Logs each distinct connection failure once, as long as no server has responded.
+	 * Without this, a wrong host name or port would look the same as a cluster that has
+	 * not started yet.
 	 */
 	void logBeforeFirstAnswer(LinkException failure) {
 		if (this.routes.local() == null && this.loggedFailures.size() < MAX_LOGGED_FAILURES
 				&& this.loggedFailures.add(String.valueOf(failure.getMessage()))) {
-			logger.info("Cluster {}: no server has answered yet: {}", this.cluster, failure.getMessage());
+			logger.info("No server of cluster '{}' has responded yet. This instance will keep trying. Cause: {}",
+					this.cluster, failure.getMessage());
 		}
 	}
 

@@ -13,13 +13,13 @@ import io.submarine.cluster.ReadFailedException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the reply to a request when it comes. A blocking caller waits for it with
- * {@link #await}; an asynchronous one gets a future. The function that reads the reply
- * may run user code. So it runs on the caller's thread or on one for user code, never on
- * the engine's.
+ * Converts the reply to a request into a result once the reply arrives. A blocking caller
+ * uses {@link #await}, and an asynchronous caller uses {@link #toFuture}. The conversion
+ * may run application code, so it runs on the calling thread or on the callback executor,
+ * never on an engine thread.
  *
- * @param <P> the reply
- * @param <R> the result that is read from it
+ * @param <P> the type of the reply
+ * @param <R> the type of the result that the reply is converted to
  */
 public final class ReplyReader<P, R> {
 
@@ -40,12 +40,12 @@ public final class ReplyReader<P, R> {
 	}
 
 	/**
-	 * For a write.
-	 * @param what the operation and its object, for messages
-	 * @param reply completes on a thread of the engine
-	 * @param reader reads the reply
-	 * @param <P> the reply
-	 * @param <R> the result
+	 * Creates a reader for the reply to a write.
+	 * @param what a description of the operation for error messages
+	 * @param reply the pending reply, which completes on an engine thread
+	 * @param reader the function that converts the reply to the result
+	 * @param <P> the type of the reply
+	 * @param <R> the type of the result
 	 * @return the reader
 	 */
 	public static <P, R> ReplyReader<P, R> ofWrite(String what, CompletableFuture<P> reply,
@@ -54,12 +54,12 @@ public final class ReplyReader<P, R> {
 	}
 
 	/**
-	 * For a read.
-	 * @param what the operation and its object, for messages
-	 * @param reply completes on a thread of the engine
-	 * @param reader reads the reply
-	 * @param <P> the reply
-	 * @param <R> the result
+	 * Creates a reader for the reply to a read.
+	 * @param what a description of the operation for error messages
+	 * @param reply the pending reply, which completes on an engine thread
+	 * @param reader the function that converts the reply to the result
+	 * @param <P> the type of the reply
+	 * @param <R> the type of the result
 	 * @return the reader
 	 */
 	public static <P, R> ReplyReader<P, R> ofRead(String what, CompletableFuture<P> reply,
@@ -68,20 +68,20 @@ public final class ReplyReader<P, R> {
 	}
 
 	/**
-	 * Converts the result.
-	 * @param next the conversion
-	 * @param <S> the new result
-	 * @return a reader of the same reply
+	 * Returns a reader that applies a further conversion to the result.
+	 * @param next the conversion to apply
+	 * @param <S> the type of the converted result
+	 * @return a new reader for the same reply
 	 */
 	public <S> ReplyReader<P, S> map(Function<? super R, ? extends S> next) {
 		return new ReplyReader<>(this.what, this.write, this.reply, this.reader.andThen(next));
 	}
 
 	/**
-	 * Waits for the reply and reads it on this thread.
+	 * Blocks until the reply arrives, and converts it on the calling thread.
 	 * @return the result
-	 * @throws ClusterException the failure of the request; if this thread is interrupted,
-	 * the outcome of a write is unknown
+	 * @throws ClusterException if the request fails or the calling thread is interrupted.
+	 * After an interrupt, the outcome of a write is unknown
 	 */
 	public R await() {
 		try {
@@ -97,9 +97,10 @@ public final class ReplyReader<P, R> {
 	}
 
 	/**
-	 * Reads the reply on another thread.
-	 * @param executor runs the reader and what follows; must not reject tasks
-	 * @return the result, or the failure of the request or of its reader
+	 * Converts the reply asynchronously on the given executor.
+	 * @param executor runs the conversion and any dependent stages; must not reject tasks
+	 * @return a future that completes with the result, or fails with the exception from
+	 * the request or the conversion
 	 */
 	public CompletableFuture<R> toFuture(Executor executor) {
 		CompletableFuture<R> result = new CompletableFuture<>();
@@ -121,13 +122,15 @@ public final class ReplyReader<P, R> {
 
 	private ClusterException interrupted(InterruptedException ex) {
 		return this.write
-				? new OutcomeUnknownException(this.what + " may be applied: interrupted while waiting for the answer",
-						null, ex)
-				: new ReadFailedException(this.what + " failed: interrupted while waiting for the answer", ex);
+				? new OutcomeUnknownException(this.what
+						+ " may have been applied or may still be applied later: the thread was interrupted while "
+						+ "waiting for the response", null, ex)
+				: new ReadFailedException(
+						this.what + " failed: the thread was interrupted while waiting for the response", ex);
 	}
 
-	// The failure was created on a thread of the engine. Its stack trace is to show the
-	// caller as well.
+	// The exception was created on an engine thread. Append the caller's stack frames so
+	// that the stack trace also shows where the request was made.
 	private static RuntimeException withCaller(@Nullable Throwable failure) {
 		if (!(failure instanceof RuntimeException exception)) {
 			return new IllegalStateException(failure);

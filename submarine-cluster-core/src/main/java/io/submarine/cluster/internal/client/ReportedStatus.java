@@ -5,15 +5,19 @@ import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.internal.protocol.StatusReply;
 
 /**
- * What a server has reported of itself. Role and status come as text, because a later
- * version may have further ones.
+ * The status that a server has reported about itself. The role and the status are
+ * transmitted as strings, because a newer release may add values.
  *
- * @param reply the answer
- * @param receivedAt on the monotonic clock
+ * @param reply the server's status response
+ * @param receivedAt the time at which the response was received, in nanoseconds on the
+ * monotonic clock
  */
 record ReportedStatus(StatusReply reply, long receivedAt) {
 
-	/** Whether it has no vote, and only tells where the others are. */
+	/**
+	 * Returns whether the instance has the client role. Such an instance is not a voter
+	 * and can only refer this client to the servers.
+	 */
 	boolean isClient() {
 		return is(ClusterRole.CLIENT);
 	}
@@ -22,12 +26,18 @@ record ReportedStatus(StatusReply reply, long receivedAt) {
 		return is(ClusterRole.LEADER);
 	}
 
-	/** Whether it has a vote, has started and does not stop. */
+	/**
+	 * Returns whether the server is serving requests: it is a voter, has finished
+	 * starting and is not shutting down.
+	 */
 	boolean serves() {
 		return !isClient() && !is(ClusterStatus.STARTING) && !is(ClusterStatus.STOPPED);
 	}
 
-	/** Whether it does not keep up, or cannot relay to the leader. */
+	/**
+	 * Returns whether the server reports itself as unavailable or read-only, for example
+	 * because it is lagging behind or cannot forward requests to the leader.
+	 */
 	boolean isDegraded() {
 		return is(ClusterStatus.UNAVAILABLE) || is(ClusterStatus.READ_ONLY);
 	}
@@ -36,7 +46,10 @@ record ReportedStatus(StatusReply reply, long receivedAt) {
 		return !leader().isEmpty();
 	}
 
-	/** The address of the leader that it knows, or empty. */
+	/**
+	 * Returns the address of the leader known to the server, or an empty string if the
+	 * server knows no leader.
+	 */
 	String leader() {
 		return this.reply.getLeader();
 	}

@@ -7,11 +7,12 @@ import io.submarine.cluster.internal.protocol.StreamReceiver;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One stream for its reader, made of any number of streams from servers. The next one
- * opens only after the last has ended. So the receiver is called by one at a time, and
- * each server is asked only for the parts that are still missing.
+ * Presents a sequence of server streams to the receiver as a single stream, so that the
+ * stream survives a change of server. A new server stream is opened only after the
+ * previous one has ended. As a result, the receiver is never called concurrently, and
+ * each server is asked only for the parts that are still outstanding.
  *
- * @param <T> a part of the stream
+ * @param <T> the type of a stream part
  */
 abstract class ResumedStream<T> implements StreamCall {
 
@@ -19,23 +20,36 @@ abstract class ResumedStream<T> implements StreamCall {
 
 	private final StreamReceiver<T> receiver;
 
-	/** The number of parts that were asked for and have not come. */
+	/**
+	 * The number of parts that the receiver has requested but not yet received.
+	 */
 	private int demand;
 
 	private @Nullable ServerStream current;
 
 	private @Nullable StreamCall call;
 
-	/** Whether the receiver is being called. */
+	/**
+	 * Whether a call to the receiver is in progress.
+	 */
 	private boolean delivering;
 
-	/** Nothing more is delivered, except {@code ending}. */
+	/**
+	 * Whether the stream has ended. After that, the receiver gets no further calls except
+	 * for the one in {@code ending}.
+	 */
 	private boolean over;
 
-	/** Reports the end to the receiver when its present call returns. */
+	/**
+	 * The final notification for the receiver. It is deferred until any receiver call in
+	 * progress has returned.
+	 */
 	private @Nullable Runnable ending;
 
-	/** Streams in a row that brought no part. */
+	/**
+	 * The number of consecutive server streams that have failed since a part was last
+	 * received.
+	 */
 	private int failures;
 
 	private @Nullable LinkException lastFailure;
@@ -45,19 +59,28 @@ abstract class ResumedStream<T> implements StreamCall {
 		this.receiver = receiver;
 	}
 
-	/** Opens a stream at a server, from the present position. */
+	/**
+	 * Opens a stream on the given server, starting at the current position.
+	 */
 	abstract StreamCall open(ClusterService server, long dataSet, StreamReceiver<T> to);
 
 	/**
-	 * Advances the position over a part. Called under the lock.
-	 * @return the part as the reader is to see it
+	 * Advances the current position past a received part. Called with this object's
+	 * monitor held.
+	 * @return the part to deliver to the receiver, which may be a filtered copy
 	 */
 	abstract T advance(T part);
 
-	/** Whether the stream is complete when a server ends it. */
+	/**
+	 * Returns whether the stream is complete when the server ends its stream normally. If
+	 * not, the end of a server stream is treated as a failure.
+	 */
 	abstract boolean endsWithServer();
 
-	/** Whether another server can continue the stream. Called under the lock. */
+	/**
+	 * Returns whether the stream can be resumed on another server. Called with this
+	 * object's monitor held.
+	 */
 	abstract boolean mayResume();
 
 	@Override
@@ -77,7 +100,9 @@ abstract class ResumedStream<T> implements StreamCall {
 		end(null);
 	}
 
-	/** Why the last server's stream ended. */
+	/**
+	 * Returns the failure that ended the most recent server stream, if any.
+	 */
 	final synchronized @Nullable LinkException lastFailure() {
 		return this.lastFailure;
 	}
@@ -110,8 +135,10 @@ abstract class ResumedStream<T> implements StreamCall {
 	}
 
 	/**
-	 * Ends the stream from any other server than this one, if it can be continued.
-	 * @return false if that has to wait, because the receiver is being called
+	 * Prepares a switch to the given server by canceling a stream that is open on a
+	 * different server. A stream that cannot be resumed is left open.
+	 * @return {@code false} if the caller must try again later because a call to the
+	 * receiver is in progress
 	 */
 	final boolean leaveFor(ServerRoute server) {
 		StreamCall open;
@@ -132,7 +159,10 @@ abstract class ResumedStream<T> implements StreamCall {
 		return true;
 	}
 
-	/** Opens a stream at a server, if none is open. */
+	/**
+	 * Opens a stream on the given server, unless a server stream is already open or this
+	 * stream has ended.
+	 */
 	final void resume(ServerRoute server, long dataSet) {
 		ServerStream opened = new ServerStream(server);
 		synchronized (this) {
@@ -160,7 +190,9 @@ abstract class ResumedStream<T> implements StreamCall {
 		}
 	}
 
-	/** A stream from one server. */
+	/**
+	 * Receives the stream from one particular server.
+	 */
 	private final class ServerStream implements StreamReceiver<T> {
 
 		private final ServerRoute server;
@@ -208,7 +240,8 @@ abstract class ResumedStream<T> implements StreamCall {
 				end(ResumedStream.this.receiver::onEnd);
 			}
 			else {
-				onFailure(new LinkException("%s ended the stream".formatted(this.server), true, null));
+				onFailure(new LinkException("server %s closed the stream unexpectedly".formatted(this.server), true,
+						null));
 			}
 		}
 

@@ -38,18 +38,24 @@ import io.submarine.cluster.internal.protocol.StreamReceiver;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The client of a cluster: one connection to the server in use, one to the leader if that
- * is another server, and none to a server in the same process. It closes the connections
- * that it opens; the connector belongs to its creator.
+ * The default {@link ClusterClient} implementation. It normally keeps one connection to
+ * the read server, and a second one to the leader if the leader is a different server. A
+ * server in the same process is called directly, without a connection.
+ * <p>
+ * The client closes the connections that it opens. It does not close the
+ * {@link Connector}, which is owned by the code that created it.
  */
 public final class RoutedClusterClient implements ClusterClient {
 
-	/** How many tasks may block at a time before another one has to wait. */
+	/**
+	 * The maximum number of callback threads. Further callbacks are queued only if this
+	 * many callbacks are running or blocked at the same time.
+	 */
 	private static final int MAX_CALLBACKS = 256;
 
 	private static final Duration THREAD_LIMIT = Duration.ofSeconds(1);
 
-	private static final String NOT_RUNNING = "this client is not running";
+	private static final String NOT_RUNNING = "the cluster client is not running";
 
 	private static final ClusterService STOPPED = new ClosedService(NOT_RUNNING);
 
@@ -81,24 +87,29 @@ public final class RoutedClusterClient implements ClusterClient {
 	private volatile EventEncoder eventEncoder = EventEncoder.NONE;
 
 	/**
-	 * Guards itself and {@code started}. Not guarded by this client, because a stop holds
-	 * that lock while it waits for watches, which call {@link #atStart}.
+	 * The tasks registered with {@link #atStart}. The map's own monitor guards both the
+	 * map and {@code started}. Using the client's monitor would risk a deadlock, because
+	 * {@link #stop} holds it while waiting for watch threads, which may call
+	 * {@link #atStart}.
 	 */
 	private final Map<String, Supplier<CompletableFuture<?>>> startTasks = new LinkedHashMap<>();
 
 	private boolean started;
 
 	/**
-	 * Creates a client that is not started.
-	 * @param settings where servers are, and the limits
-	 * @param connector opens connections
-	 * @param local the server in this process, if there is one
+	 * Creates a client without starting it.
+	 * @param settings the server addresses, timeouts and limits
+	 * @param connector the connector that opens connections to remote servers
+	 * @param local the server in this process, or {@code null} if there is none
 	 */
 	public RoutedClusterClient(ClientSettings settings, Connector connector, @Nullable LocalServer local) {
 		this(settings, connector, local, Scheduler.SYSTEM);
 	}
 
-	/** Creates a client that is not started, with the time and threads of a scheduler. */
+	/**
+	 * Creates a client that uses the clock and the threads of the given scheduler,
+	 * without starting the client.
+	 */
 	public RoutedClusterClient(ClientSettings settings, Connector connector, @Nullable LocalServer local,
 			Scheduler scheduler) {
 		this.settings = settings;
@@ -125,18 +136,18 @@ public final class RoutedClusterClient implements ClusterClient {
 	}
 
 	/**
-	 * Adds a listener for changes of the status, the leader or the term.
-	 * @param listener gets the view before and the view after a change, in order, on a
-	 * thread for user code
+	 * Adds a listener for changes to the status, role, leader or term.
+	 * @param listener receives the previous and the new view for each change, in order,
+	 * on the callback executor
 	 */
 	public void addListener(BiConsumer<ClusterView, ClusterView> listener) {
 		this.views.addListener(listener);
 	}
 
 	/**
-	 * The configured servers that do not answer now. Complete during a search for the
-	 * leader, which asks all servers.
-	 * @return their addresses
+	 * Returns the configured servers that are not currently known to be reachable. The
+	 * result is accurate during a leader search, because the search queries all servers.
+	 * @return the addresses of those servers
 	 */
 	public List<ServerAddress> unreached() {
 		RunningClient running = this.run;
@@ -147,15 +158,19 @@ public final class RoutedClusterClient implements ClusterClient {
 	}
 
 	/**
-	 * Whether all servers reject this client, so that waiting does not help.
-	 * @return true once that has lasted for a while
+	 * Returns whether all servers reject this client, in which case waiting will not
+	 * help.
+	 * @return {@code true} if all servers have been rejecting the client for some time
 	 */
 	public boolean isRefused() {
 		RunningClient running = this.run;
 		return running != null && running.router.rejection() != null;
 	}
 
-	/** The present run. The first call begins it; after a stop there is none. */
+	/**
+	 * Returns the running client, starting it implicitly if this is the first call.
+	 * Returns {@code null} if the client has been stopped.
+	 */
 	private @Nullable RunningClient begun() {
 		RunningClient running = this.run;
 		if (running == null && !this.stopped) {
@@ -166,8 +181,9 @@ public final class RoutedClusterClient implements ClusterClient {
 	}
 
 	/**
-	 * Sets what a call does that has started this client, before its time limit begins.
-	 * @param task may wait
+	 * Sets a task that runs when a call has started this client implicitly. The task runs
+	 * on the calling thread, before the call's timeout starts.
+	 * @param task the task to run, which may block
 	 */
 	public void afterStartByCall(Runnable task) {
 		this.afterStartByCall = task;
@@ -200,8 +216,9 @@ public final class RoutedClusterClient implements ClusterClient {
 	}
 
 	/**
-	 * Starts the client and runs the tasks of {@link #atStart}.
-	 * @return the results that the application's start should wait for, by name
+	 * Starts the client and runs the tasks registered with {@link #atStart}.
+	 * @return the futures that application startup should wait for, keyed by task
+	 * description
 	 */
 	public Map<String, CompletableFuture<?>> startAndOpen() {
 		run();
@@ -306,18 +323,18 @@ public final class RoutedClusterClient implements ClusterClient {
 	public CompletableFuture<List<Long>> keepAlive(List<Long> leaseIds, Duration timeout) {
 		RunningClient running = begun();
 		return (running != null) ? running.keepAlives.renew(leaseIds, timeout)
-				: CompletableFuture.failedFuture(notApplied("renewal of leases " + leaseIds));
+				: CompletableFuture.failedFuture(notApplied("The renewal of leases " + leaseIds));
 	}
 
 	@Override
 	public CompletableFuture<HeartbeatReply> heartbeat(Heartbeat heartbeat, Duration timeout) {
 		RunningClient running = begun();
 		return (running != null) ? running.keepAlives.heartbeat(heartbeat, timeout)
-				: CompletableFuture.failedFuture(notApplied("heartbeat of " + heartbeat.getKey()));
+				: CompletableFuture.failedFuture(notApplied("The heartbeat for " + heartbeat.getKey()));
 	}
 
 	private static NotAppliedException notApplied(String what) {
-		return new NotAppliedException(Reason.SERVER_UNAVAILABLE, "%s not applied: %s".formatted(what, NOT_RUNNING),
+		return new NotAppliedException(Reason.SERVER_UNAVAILABLE, "%s was not applied: %s".formatted(what, NOT_RUNNING),
 				null);
 	}
 

@@ -12,20 +12,25 @@ import io.submarine.cluster.internal.protocol.StatusReply;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells calls where to go, with one volatile read. It decides when servers are asked for
- * their status ({@link StatusQuestions}), and passes the answers to the
- * {@link ServerChoice}, the {@link LeaderSearch} and the {@link Rejections}, on the
- * client's thread.
+ * Tracks the two servers to which calls are routed: the leader for writes, and the
+ * <em>read server</em> for reads, streams and keep-alives. Looking up either of them
+ * costs one volatile read. The router decides when to request the status of servers
+ * ({@link StatusRequests}), and passes the responses to {@link ServerChoice},
+ * {@link LeaderSearch} and {@link Rejections} on the client thread.
  * <p>
- * Each answer has the server's role, its term and the leader it knows. While the leader
- * or a server for reads is missing, one server after the other is asked, and at once also
- * the leader that an answer names.
+ * Each status response contains the server's role, its term and the leader that it knows.
+ * While the leader or the read server is unknown, the router queries the servers in
+ * round-robin order. If a response names a leader, that leader is queried immediately as
+ * well.
  */
-final class Router implements StatusQuestions.Listener {
+final class Router implements StatusRequests.Listener {
 
 	private static final long VERIFY_PAUSE = Duration.ofMillis(250).toNanos();
 
-	/** How often the server in this process is asked while it does not serve. */
+	/**
+	 * The interval at which the local server's status is polled while that server is not
+	 * serving requests.
+	 */
 	private static final long LOCAL_PAUSE = Duration.ofMillis(100).toNanos();
 
 	private final ClientThread thread;
@@ -34,7 +39,7 @@ final class Router implements StatusQuestions.Listener {
 
 	private final DataSetChoice dataSets;
 
-	private final StatusQuestions questions;
+	private final StatusRequests statusRequests;
 
 	private final ServerChoice servers;
 
@@ -56,7 +61,9 @@ final class Router implements StatusQuestions.Listener {
 
 	private volatile long verifiedAt;
 
-	/** When the server in use last sent its status with another answer. */
+	/**
+	 * The time at which the read server last included its status in a keep-alive reply.
+	 */
 	private long statusAt;
 
 	Router(ClientSettings settings, ClientThread thread, ServerRoutes routes, InstanceSearch instances,
@@ -66,9 +73,9 @@ final class Router implements StatusQuestions.Listener {
 		this.thread = thread;
 		this.routes = routes;
 		this.dataSets = dataSets;
-		this.questions = new StatusQuestions(thread, routes, this);
-		this.servers = new ServerChoice(routes, dataSets, this.questions, listener::serverFound);
-		this.leaders = new LeaderSearch(settings.cluster(), routes, this.questions, listener);
+		this.statusRequests = new StatusRequests(thread, routes, this);
+		this.servers = new ServerChoice(routes, dataSets, this.statusRequests, listener::serverFound);
+		this.leaders = new LeaderSearch(settings.cluster(), routes, this.statusRequests, listener);
 		this.rejections = new Rejections(settings.cluster(), routes);
 		this.rounds = new SearchRounds(thread, backOff, this::searchRound);
 		this.listener = listener;
@@ -85,85 +92,117 @@ final class Router implements StatusQuestions.Listener {
 		this.thread.schedule(this::poll, this.statusInterval);
 	}
 
-	/** The server for reads and streams: that in this process, if it serves. */
-	@Nullable ServerRoute used() {
-		return this.servers.used();
+	/**
+	 * Returns the read server, which handles reads and streams, or {@code null} if there
+	 * is none. The local server is preferred whenever it is serving requests.
+	 */
+	@Nullable ServerRoute readServer() {
+		return this.servers.readServer();
 	}
 
 	@Nullable ServerRoute leader() {
 		return this.leaders.leader();
 	}
 
-	/** The next server in turn, for the second attempt of a read. */
+	/**
+	 * Returns the next server in round-robin order, for retrying a read.
+	 */
 	ServerRoute other() {
-		// A request without a data set would be answered by a server of any cluster.
+		// Until a data set is selected, use only the local server. A request without a
+		// data set ID would be accepted even by a server of a different cluster.
 		ServerRoute local = this.routes.local();
 		return (local != null && dataSet() == 0) ? local : this.routes.next();
 	}
 
-	/** The data set that requests name; 0 for any. */
+	/**
+	 * Returns the data set ID to send with requests, or 0 if none has been selected and
+	 * any data set is acceptable.
+	 */
 	long dataSet() {
 		return this.dataSets.chosen();
 	}
 
-	/** The highest term of a leader that was found in this data set. */
+	/**
+	 * Returns the highest leader term that has been seen in the current data set.
+	 */
 	long term() {
 		return this.leaders.term();
 	}
 
-	/** What the server in use last reported about the cluster. */
+	/**
+	 * Returns the latest status reported by the read server, or {@code null} if there is
+	 * none yet.
+	 */
 	@Nullable ReportedStatus lastStatus() {
 		return this.servers.lastStatus();
 	}
 
 	/**
-	 * Whether the server in this process does not serve, and other servers are used
-	 * instead.
+	 * Returns whether the client bypasses the local server because that server is not
+	 * serving requests.
 	 */
 	boolean bypassesLocal() {
 		ServerRoute local = this.routes.local();
-		return local != null && !local.serves() && used() != local;
-	}
-
-	/** Why a server that answered was last not used; null once another one is. */
-	@Nullable String passedOver() {
-		return this.servers.passedOver();
+		return local != null && !local.serves() && readServer() != local;
 	}
 
 	/**
-	 * The leader, if only other servers reach it. Writes are not relayed, so they fail.
+	 * Returns the reason why a responding server was most recently rejected as the read
+	 * server. The reason is reset to {@code null} when a read server is selected.
+	 */
+	@Nullable String skipReason() {
+		return this.servers.skipReason();
+	}
+
+	/**
+	 * Returns the address of the leader if other servers can reach the leader but this
+	 * client cannot, and {@code null} otherwise. Writes fail in this situation, because
+	 * followers do not forward them.
 	 */
 	@Nullable ServerAddress unreachableLeader() {
 		ReportedStatus last = lastStatus();
-		return (last != null && used() != null) ? this.leaders.unreachable(last) : null;
+		return (last != null && readServer() != null) ? this.leaders.unreachable(last) : null;
 	}
 
-	/** See {@link Rejections#reason}. */
+	/**
+	 * Returns the reason if all servers reject this client, and {@code null} otherwise.
+	 * See {@link Rejections#reason}.
+	 */
 	@Nullable String rejection() {
 		return this.rejections.reason();
 	}
 
-	/** See {@link StatusQuestions#leaderlessSince}. */
+	/**
+	 * Returns a predicate that tests whether every server has been queried since a given
+	 * time without reporting a leader. See {@link StatusRequests#leaderlessSince}.
+	 */
 	LongPredicate leaderlessSince() {
-		return this.questions.leaderlessSince();
+		return this.statusRequests.leaderlessSince();
 	}
 
 	/**
-	 * A call failed. If it was not sent, the connection may be broken or just full: the
-	 * next question to the server shows which.
+	 * Handles a call that failed with a connection error. If the request was sent, the
+	 * server is treated as lost. If it was not sent, the connection may be either broken
+	 * or just congested, so a status request is sent to find out which.
 	 */
 	void failed(ServerRoute route, LinkException failure) {
-		if (route == leader() || route == used()) {
-			this.thread.execute(failure.sent() ? () -> lose(route) : () -> this.questions.ask(route));
+		if (route == leader() || route == readServer()) {
+			this.thread.execute(failure.sent() ? () -> lose(route) : () -> this.statusRequests.ask(route));
 		}
 	}
 
-	/** The server in use does not serve streams: another one is looked for. */
+	/**
+	 * Stops using a server on which streams keep failing, and starts looking for another
+	 * server.
+	 */
 	void abandon(ServerRoute route) {
 		this.thread.execute(() -> lose(route));
 	}
 
-	/** The server that was taken for the leader rejected a write. */
+	/**
+	 * Handles a write that was rejected by the presumed leader, by checking which server
+	 * is the leader now.
+	 */
 	void rejected(ServerRoute route, Refusal refusal) {
 		if (refusal.getCode() != Refusal.Code.NOT_LEADER) {
 			verify();
@@ -171,14 +210,17 @@ final class Router implements StatusQuestions.Listener {
 		}
 		this.thread.execute(() -> {
 			if (route == leader()) {
-				this.leaders.doesNotLead(route);
+				this.leaders.markNotLeader(route);
 				searchIfIncomplete();
-				this.questions.askHinted(refusal.getLeader(), route, StatusQuestions.MAX_HINTS);
+				this.statusRequests.askHinted(refusal.getLeader(), route, StatusRequests.MAX_HINTS);
 			}
 		});
 	}
 
-	/** Checks the servers in use: an answer is late, or the leader cannot do its work. */
+	/**
+	 * Re-checks the status of the read server and the leader, for example because a
+	 * response is overdue or the leader rejected a request. Calls are rate-limited.
+	 */
 	void verify() {
 		if (this.thread.nanoTime() - this.verifiedAt >= VERIFY_PAUSE) {
 			this.verifiedAt = this.thread.nanoTime();
@@ -186,26 +228,31 @@ final class Router implements StatusQuestions.Listener {
 		}
 	}
 
-	/** Asks every server for its status, because what is known may be out of date. */
+	/**
+	 * Requests the status of every server, because the information that the router has
+	 * may be outdated.
+	 */
 	void refresh() {
-		this.thread.execute(this.questions::askAllAgain);
+		this.thread.execute(this.statusRequests::askAllAgain);
 	}
 
-	/** A write waits for a leader. */
+	/**
+	 * Speeds up the search for a leader because a write is waiting.
+	 */
 	void hurry() {
 		this.thread.execute(this.rounds::hurry);
 	}
 
 	private void poll() {
 		this.thread.schedule(this::poll, this.statusInterval);
-		this.routes.closeIdle(used(), leader(), this.thread.nanoTime());
-		this.questions.ask(this.routes.local());
+		this.routes.closeIdle(readServer(), leader(), this.thread.nanoTime());
+		this.statusRequests.ask(this.routes.local());
 		if (this.thread.nanoTime() - this.statusAt >= this.statusInterval) {
-			this.questions.ask(used());
+			this.statusRequests.ask(readServer());
 		}
 		ServerRoute leader = leader();
 		if (leader != null && !leader.isDisconnected()) {
-			this.questions.ask(leader);
+			this.statusRequests.ask(leader);
 		}
 		this.listener.statusChanged();
 	}
@@ -215,7 +262,7 @@ final class Router implements StatusQuestions.Listener {
 	}
 
 	private boolean isSearchNeeded() {
-		return used() == null || this.listener.needsLeader();
+		return readServer() == null || this.listener.needsLeader();
 	}
 
 	private void searchIfIncomplete() {
@@ -223,11 +270,11 @@ final class Router implements StatusQuestions.Listener {
 			this.rounds.begin(isSearchNeeded());
 		}
 		ServerRoute local = this.routes.local();
-		if (local != null && (used() != local || !local.serves()) && !this.askLocalPlanned) {
+		if (local != null && (readServer() != local || !local.serves()) && !this.askLocalPlanned) {
 			this.askLocalPlanned = true;
 			this.thread.schedule(() -> {
 				this.askLocalPlanned = false;
-				this.questions.ask(local);
+				this.statusRequests.ask(local);
 			}, LOCAL_PAUSE);
 		}
 	}
@@ -238,60 +285,68 @@ final class Router implements StatusQuestions.Listener {
 			return;
 		}
 		this.rounds.planNext(isSearchNeeded());
-		this.instances.lookUp((instance) -> this.questions.ask(this.routes.to(instance)));
+		this.instances.lookUp((instance) -> this.statusRequests.ask(this.routes.to(instance)));
 		askUsedAndNext();
 	}
 
 	private void askUsedAndNext() {
-		this.questions.ask(used());
-		this.questions.ask(leader());
-		this.questions.ask(this.routes.next());
+		this.statusRequests.ask(readServer());
+		this.statusRequests.ask(leader());
+		this.statusRequests.ask(this.routes.next());
 	}
 
-	/** A server has sent its status with the answer to another call. */
+	/**
+	 * Processes a status that a server has included in the reply to another call.
+	 */
 	void statusReceived(ServerRoute route, StatusReply reply) {
-		if (route == used()) {
+		if (route == readServer()) {
 			this.statusAt = this.thread.nanoTime();
 			ReportedStatus status = new ReportedStatus(reply, this.statusAt);
 			chooseDataSet(route, status);
-			consider(route, status, StatusQuestions.MAX_HINTS);
+			consider(route, status, StatusRequests.MAX_HINTS);
 		}
 	}
 
 	@Override
-	public void answered(StatusQuestions.Question question, @Nullable ReportedStatus status) {
-		ServerRoute route = question.server;
+	public void answered(StatusRequests.StatusRequest request, @Nullable ReportedStatus status) {
+		ServerRoute route = request.server;
 		String foreign = (status != null) ? otherName(status.reply()) : null;
 		if (foreign != null) {
-			question.end(false);
+			request.end(false);
 			unanswered(route, LinkException.refused(foreign, null), false);
 			return;
 		}
 		this.rejections.notRejectedBy(route);
 		if (status == null) {
-			question.end(false);
+			request.end(false);
 			lose(route);
 			return;
 		}
 		route.identify(ServerAddress.parse(status.reply().getSelf()));
 		chooseDataSet(route, status);
-		question.end(status.knowsLeader() && !status.isClient() && this.dataSets.allows(status.dataSet()));
-		consider(route, status, question.hints);
+		request.end(status.knowsLeader() && !status.isClient() && this.dataSets.allows(status.dataSet()));
+		consider(route, status, request.hints);
 	}
 
-	/** The address of an instance may have passed to one of another application. */
+	/**
+	 * With DNS discovery, checks that the server is configured with the same DNS name as
+	 * this instance. The check is needed because an IP address may have been reassigned
+	 * to an instance of a different application. Returns a description of the mismatch,
+	 * or {@code null} if there is none.
+	 */
 	private @Nullable String otherName(StatusReply reply) {
 		return (this.name == null || this.name.toString().equals(reply.getName())) ? null
-				: "the server %s has %s in submarine.server.addr, but this process has dns:%s".formatted(
+				: "server %s has submarine.server.addr set to %s, but this instance has it set to dns:%s".formatted(
 						reply.getSelf(), reply.getName().isEmpty() ? "a server list" : "dns:" + reply.getName(),
 						this.name);
 	}
 
 	private void chooseDataSet(ServerRoute route, ReportedStatus status) {
 		if (this.servers.chooseDataSet(route, status)) {
-			this.servers.leave(used());
+			this.servers.leave(readServer());
 			this.leaders.reset();
-			// The answers of the other servers would be about the old data.
+			// Close the other connections, because responses that are still in flight on
+			// them would refer to the old data set.
 			this.routes.dropAllBut(route);
 			this.listener.dataReplaced();
 		}
@@ -307,26 +362,33 @@ final class Router implements StatusQuestions.Listener {
 			this.routes.add(peers);
 		}
 		if (this.servers.answered(route, status, leader())) {
-			this.leaders.answered(route, status, route == used(), hints);
+			this.leaders.answered(route, status, route == readServer(), hints);
 			if (!route.serves() || !status.isLeader()) {
 				this.servers.leaveIfIsolated(route, status, leader());
 			}
 		}
 		else {
-			this.leaders.doesNotLead(route);
+			this.leaders.markNotLeader(route);
 		}
 		if (!route.serves() && !isComplete()) {
-			this.questions.ask(leader(), 0);
-			this.questions.askHinted(status.leader(), route, hints);
+			this.statusRequests.ask(leader(), 0);
+			this.statusRequests.askHinted(status.leader(), route, hints);
 		}
 		searchIfIncomplete();
 		this.listener.statusChanged();
 	}
 
 	/**
-	 * A silent server that has answered other calls is only slow. A connection that never
-	 * brought an answer is still being made by the transport. Any other is broken, and
-	 * the calls that wait on it fail now.
+	 * Handles a status request that failed or timed out. What a timeout means depends on
+	 * the history of the connection:
+	 * <ul>
+	 * <li>If the server has replied to other calls in the meantime, it is only slow and
+	 * remains in use.
+	 * <li>If the server has never responded, the transport is still connecting, so the
+	 * connection is kept.
+	 * <li>Otherwise, the connection is considered broken and is closed, which immediately
+	 * fails the calls that are pending on it.
+	 * </ul>
 	 */
 	@Override
 	public void unanswered(ServerRoute route, LinkException failure, boolean silent) {
@@ -339,7 +401,7 @@ final class Router implements StatusQuestions.Listener {
 				this.rejections.logBeforeFirstAnswer(failure);
 			}
 		}
-		if (silent && route.hasRepliedSinceQuestion()) {
+		if (silent && route.hasRepliedSinceStatusRequest()) {
 			return;
 		}
 		if (silent && route.hasEverAnswered()) {
@@ -356,22 +418,36 @@ final class Router implements StatusQuestions.Listener {
 		this.listener.statusChanged();
 	}
 
-	/** Called on the client's thread. */
+	/**
+	 * Callback for routing changes. All methods are called on the client thread.
+	 */
 	interface Listener {
 
-		/** Another server leads, or the same one in another term. */
+		/**
+		 * Called when a new leader has been found, or when the same leader has been
+		 * re-elected in a new term.
+		 */
 		void leaderFound(ServerRoute leader);
 
-		/** There is a server for reads and streams. */
+		/**
+		 * Called when a server has been selected for reads and streams.
+		 */
 		void serverFound();
 
-		/** Another data set is used from now on. */
+		/**
+		 * Called when the client has switched to a different data set.
+		 */
 		void dataReplaced();
 
-		/** A server has answered, or has not in time. */
+		/**
+		 * Called when the view of the cluster may have changed, because a server has
+		 * reported its status or has failed to respond in time.
+		 */
 		void statusChanged();
 
-		/** Whether a write waits for a leader. */
+		/**
+		 * Returns whether a write is waiting for a leader.
+		 */
 		boolean needsLeader();
 
 	}

@@ -28,18 +28,25 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The parts of a client from one start to the next stop. */
+/**
+ * Creates and holds the components of a running cluster client. A new object is created
+ * each time the client starts, and is discarded when the client stops.
+ */
 final class RunningClient implements Router.Listener {
 
 	private static final Logger logger = LoggerFactory.getLogger(RunningClient.class);
 
-	/** How long the stop waits for the leader to revoke leases and close the session. */
+	/**
+	 * How long shutdown waits for the leader to revoke the client's leases and close its
+	 * session.
+	 */
 	private static final Duration CLOSE_LIMIT = Duration.ofSeconds(1);
 
 	private static final Duration THREAD_LIMIT = Duration.ofSeconds(1);
 
 	/**
-	 * After this time without a leader, and if no server knows one, there is no quorum.
+	 * The quorum is considered lost if the client has had no leader for this long and no
+	 * server knows a leader either.
 	 */
 	private static final long MAX_SEARCH = Duration.ofSeconds(1).toNanos();
 
@@ -53,7 +60,10 @@ final class RunningClient implements Router.Listener {
 
 	private final ClusterViews views;
 
-	/** Whether there is a leader, and since when. Confined to the client's thread. */
+	/**
+	 * Whether a leader is known. The {@code since} field holds the time at which this
+	 * last changed. Both fields are accessed only on the client thread.
+	 */
 	private boolean led;
 
 	private long since;
@@ -121,7 +131,11 @@ final class RunningClient implements Router.Listener {
 		this.streams.serverFound();
 	}
 
-	/** The session and the member learn it from their next call, and feeds from a gap. */
+	/**
+	 * Resets the known revision and marks the held leases as lost. The session and the
+	 * member registration detect the new data set on their next call, and change feeds
+	 * detect it through a gap.
+	 */
 	@Override
 	public void dataReplaced() {
 		this.views.forgetRevision();
@@ -134,8 +148,9 @@ final class RunningClient implements Router.Listener {
 	}
 
 	/**
-	 * Notifies listeners of the view, then fails the calls that wait in vain. So a caller
-	 * whose write fails finds the loss of the quorum in every view.
+	 * Updates the cluster view, and then fails the waiting calls that cannot succeed
+	 * because the quorum is lost or all servers reject this client. The view is updated
+	 * first so that a caller whose write fails always sees the quorum loss in the view.
 	 */
 	@Override
 	public void statusChanged() {
@@ -149,7 +164,7 @@ final class RunningClient implements Router.Listener {
 		boolean degraded = now.status() == ClusterStatus.READ_ONLY || now.status() == ClusterStatus.UNAVAILABLE;
 		boolean lost = rejection != null || (degraded && !this.led && this.thread.nanoTime() - this.since > MAX_SEARCH
 				&& isKnownSince.test(this.since));
-		String loss = lost ? Objects.requireNonNullElse(now.detail(), "the quorum is lost") : null;
+		String loss = lost ? Objects.requireNonNullElse(now.detail(), "the cluster has lost its quorum") : null;
 		boolean before = this.quorumLost;
 		this.quorumLost = lost;
 		this.reads.quorumChanged(loss, isKnownSince);
@@ -167,8 +182,9 @@ final class RunningClient implements Router.Listener {
 	}
 
 	/**
-	 * Follows each new call. If the quorum was lost, it may be there again: the call
-	 * fails only after the servers were asked once more.
+	 * Must be invoked after each new call is submitted; returns its argument. If the
+	 * quorum is believed to be lost, all servers are queried again, so that the call does
+	 * not fail on outdated information when the quorum has been restored.
 	 */
 	<T> T called(T call) {
 		if (this.quorumLost) {
@@ -178,8 +194,9 @@ final class RunningClient implements Router.Listener {
 	}
 
 	/**
-	 * Ends everything. Takes a few seconds at most, whatever the servers do, after the
-	 * drain timeout of the retry queue.
+	 * Drains the retry queue and shuts down all components. After the drain timeout of
+	 * the retry queue, this takes at most a few seconds, even if the servers do not
+	 * respond.
 	 */
 	void stop() {
 		this.retryQueue.drain();
@@ -195,7 +212,10 @@ final class RunningClient implements Router.Listener {
 		this.retryQueue.closeJournal();
 	}
 
-	/** What cannot be ended now ends by itself, when its time to live is over. */
+	/**
+	 * Revokes the held leases and closes the session on a best-effort basis. Any lease or
+	 * session that cannot be ended now expires when its time to live elapses.
+	 */
 	private void revokeLeasesAndCloseSession() {
 		List<Long> held = this.leases.stop();
 		if ((held.isEmpty() && !this.queue.hasSession()) || this.router.leader() == null) {
@@ -206,16 +226,18 @@ final class RunningClient implements Router.Listener {
 			for (int from = 0; from < held.size(); from += this.maxPending) {
 				CompletableFuture<?>[] revoked = held.subList(from, Math.min(held.size(), from + this.maxPending))
 					.stream()
-					.map((lease) -> submit("revoke lease " + lease,
+					.map((lease) -> submit("The request to revoke lease " + lease,
 							Command.newBuilder().setLeaseRevoke(LeaseRevoke.newBuilder().setLeaseId(lease))))
 					.toArray(CompletableFuture[]::new);
 				CompletableFuture.allOf(revoked).get(deadline - this.thread.nanoTime(), TimeUnit.NANOSECONDS);
 			}
-			submit("close session", Command.newBuilder().setSessionClose(SessionClose.getDefaultInstance()))
+			submit("The request to close the session",
+					Command.newBuilder().setSessionClose(SessionClose.getDefaultInstance()))
 				.get(deadline - this.thread.nanoTime(), TimeUnit.NANOSECONDS);
 		}
 		catch (ExecutionException | TimeoutException ex) {
-			logger.debug("The session or a lease was not ended, and ends with its time to live", ex);
+			logger.debug("Failed to close the session or to revoke a lease during shutdown. The session and any "
+					+ "remaining leases will expire when their time to live elapses.", ex);
 		}
 		catch (InterruptedException ex) {
 			Thread.currentThread().interrupt();

@@ -5,10 +5,10 @@ import java.time.Duration;
 import io.submarine.cluster.internal.concurrent.BackOff;
 
 /**
- * Times the rounds of a search for servers. While calls wait for the result, rounds
- * follow each other quickly at first and then ever more slowly. Otherwise they are slow
- * from the start: thousands of idle clients that look for a leader would keep it from its
- * work. Confined to the client's thread.
+ * Schedules the rounds of the search for a leader and a read server. While calls are
+ * waiting for the result, rounds start with a short delay that increases gradually. If no
+ * call is waiting, the delay is long from the start, because thousands of idle clients
+ * searching at once would overload the leader. Must be used only on the client thread.
  */
 final class SearchRounds {
 
@@ -32,7 +32,10 @@ final class SearchRounds {
 		this.round = round;
 	}
 
-	/** Does nothing if a search is active. */
+	/**
+	 * Starts a search, unless one is already in progress. {@code needed} indicates
+	 * whether calls are waiting for the result.
+	 */
 	void begin(boolean needed) {
 		if (!this.active) {
 			this.active = true;
@@ -46,7 +49,10 @@ final class SearchRounds {
 		plan(needed ? pause : SLOW + pause);
 	}
 
-	/** A call waits for the result now. */
+	/**
+	 * Runs the next round of a slow search immediately, because a call is now waiting for
+	 * the result.
+	 */
 	void hurry() {
 		if (this.active && this.slow) {
 			this.slow = false;
@@ -54,7 +60,9 @@ final class SearchRounds {
 		}
 	}
 
-	/** Replaces the round that was planned before. */
+	/**
+	 * Schedules the next round, replacing any round that was scheduled earlier.
+	 */
 	private void plan(long pause) {
 		int number = ++this.planned;
 		this.thread.schedule(() -> {

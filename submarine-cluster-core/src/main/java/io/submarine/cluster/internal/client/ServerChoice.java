@@ -3,68 +3,82 @@ package io.submarine.cluster.internal.client;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses the server for reads and streams. The server in this process is used whenever
- * it serves. A server that starts or stops is used only until another one answers. One
- * that is degraded or cut off is left for the leader. Servers with other data than that
- * of the {@link DataSetChoice} are not used at all. Confined to the client's thread, but
- * for the methods that only read.
+ * Selects the read server, which handles reads and streams, according to these rules:
+ * <ul>
+ * <li>The local server is used whenever it is serving requests.
+ * <li>A server that is starting or stopping is used only until a serving server responds.
+ * <li>If the read server is degraded or partitioned from the other servers, the client
+ * switches to the leader.
+ * <li>A server whose data set differs from the one selected by {@link DataSetChoice} is
+ * never used.
+ * </ul>
+ * Must be used only on the client thread, except for the read-only methods.
  */
 final class ServerChoice {
 
-	/** After so many answers without a leader, while there is one, a server is left. */
+	/**
+	 * The client stops using a read server that reports no leader in this many
+	 * consecutive responses while the client knows a leader.
+	 */
 	private static final int MAX_ANSWERS_WITHOUT_LEADER = 2;
 
 	private final ServerRoutes routes;
 
 	private final DataSetChoice dataSets;
 
-	private final StatusQuestions questions;
+	private final StatusRequests statusRequests;
 
 	private final Runnable onFound;
 
-	private volatile @Nullable ServerRoute used;
+	private volatile @Nullable ServerRoute readServer;
 
 	private volatile @Nullable ReportedStatus lastStatus;
 
-	private volatile @Nullable String passedOver;
+	private volatile @Nullable String skipReason;
 
-	/** Whether all servers were asked for the first choice of a data set. */
+	/**
+	 * Whether all servers have already been queried for the initial selection of a data
+	 * set.
+	 */
 	private boolean surveyed;
 
 	/**
-	 * The data set that the server in this process has or joins, unless it is a client.
-	 * No other is used: a listed server may belong to another cluster.
+	 * The ID of the data set that the local server has or is joining, or {@code null} if
+	 * there is no local server or it has the client role. If set, no other data set is
+	 * used, because a configured address may point to a server of a different cluster.
 	 */
 	private @Nullable Long localDataSet;
 
-	ServerChoice(ServerRoutes routes, DataSetChoice dataSets, StatusQuestions questions, Runnable onFound) {
+	ServerChoice(ServerRoutes routes, DataSetChoice dataSets, StatusRequests statusRequests, Runnable onFound) {
 		this.routes = routes;
 		this.dataSets = dataSets;
-		this.questions = questions;
+		this.statusRequests = statusRequests;
 		this.onFound = onFound;
-		this.used = routes.local();
+		this.readServer = routes.local();
 	}
 
-	@Nullable ServerRoute used() {
-		return this.used;
+	@Nullable ServerRoute readServer() {
+		return this.readServer;
 	}
 
 	@Nullable ReportedStatus lastStatus() {
 		return this.lastStatus;
 	}
 
-	@Nullable String passedOver() {
-		return this.passedOver;
+	@Nullable String skipReason() {
+		return this.skipReason;
 	}
 
 	boolean isServed() {
-		ServerRoute present = this.used;
+		ServerRoute present = this.readServer;
 		return present != null && present.serves();
 	}
 
 	/**
-	 * Lets a status count for the choice of the data set.
-	 * @return whether another data set has replaced the one that was used so far
+	 * Passes a server's status to the {@link DataSetChoice}, unless that server must be
+	 * ignored.
+	 * @return whether the client has switched from a previously selected data set to a
+	 * different one
 	 */
 	boolean chooseDataSet(ServerRoute route, ReportedStatus status) {
 		if (route.isLocal()) {
@@ -75,41 +89,43 @@ final class ServerChoice {
 		}
 		long before = this.dataSets.chosen();
 		this.dataSets.answered(status.reply(), status.serves(), route.isLocal(),
-				(moment) -> this.questions.leaderlessSince().test(moment), status.receivedAt());
+				(moment) -> this.statusRequests.leaderlessSince().test(moment), status.receivedAt());
 		long chosen = this.dataSets.chosen();
 		if (chosen == 0 && status.dataSet() != 0 && status.serves() && !this.surveyed) {
 			this.surveyed = true;
-			this.routes.servers().forEach((server) -> this.questions.ask(this.routes.to(server)));
+			this.routes.servers().forEach((server) -> this.statusRequests.ask(this.routes.to(server)));
 		}
 		if (chosen != before) {
-			this.questions.forgetAnswers();
+			this.statusRequests.forgetAnswers();
 		}
 		return chosen != before && before != 0;
 	}
 
 	/**
-	 * Decides whether a server that has answered is used.
-	 * @return false if it is of no use to this client, not even as the leader
+	 * Decides whether to use a server that has reported its status as the read server.
+	 * @return {@code false} if this client cannot use the server at all, neither for
+	 * reads nor as the leader
 	 */
 	boolean answered(ServerRoute route, ReportedStatus status, @Nullable ServerRoute leader) {
 		String objection = objection(status);
 		if (objection != null) {
 			leave(route);
-			if (this.used == null && !route.isLocal()) {
-				this.passedOver = "server %s %s".formatted(route, objection);
+			if (this.readServer == null && !route.isLocal()) {
+				this.skipReason = "server %s %s".formatted(route, objection);
 			}
 			return false;
 		}
 		if (leader != null && leader != route && status.isDegraded() && (route.isLocal() || status.knowsLeader())) {
-			if (this.used == route || this.used == null) {
+			if (this.readServer == route || this.readServer == null) {
 				use(leader);
-				this.questions.ask(leader, 0);
+				this.statusRequests.ask(leader, 0);
 			}
 		}
-		else if (this.used == null || (this.used != route && route.serves() && (route.isLocal() || !isServed()))) {
+		else if (this.readServer == null
+				|| (this.readServer != route && route.serves() && (route.isLocal() || !isServed()))) {
 			use(route);
 		}
-		if (route == this.used) {
+		if (route == this.readServer) {
 			this.lastStatus = status;
 		}
 		return true;
@@ -117,42 +133,50 @@ final class ServerChoice {
 
 	private @Nullable String objection(ReportedStatus status) {
 		if (status.isClient()) {
-			return "has no vote";
+			return "is not a voter";
 		}
 		if (this.dataSets.allows(status.dataSet())) {
 			return null;
 		}
 		if (this.dataSets.chosen() != 0) {
-			return "has other data than this process has used so far";
+			return "has a different data set than the one this instance has been using";
 		}
-		return status.serves() ? "has answered, but the others are still being asked" : null;
+		return status.serves()
+				? "has responded, but this instance is still checking whether the other servers have the same data"
+				: null;
 	}
 
 	private void use(ServerRoute route) {
-		this.used = route;
-		this.passedOver = null;
+		this.readServer = route;
+		this.skipReason = null;
 		this.onFound.run();
 	}
 
-	/** A server in use that is cut off from the others is left for another one. */
+	/**
+	 * Stops using the read server if it appears to be partitioned from the other servers,
+	 * which is the case if it repeatedly reports no leader although this client knows
+	 * one.
+	 */
 	void leaveIfIsolated(ServerRoute route, ReportedStatus status, @Nullable ServerRoute leader) {
-		boolean isolated = !status.knowsLeader() && leader != null && route == this.used && !route.isLocal();
+		boolean isolated = !status.knowsLeader() && leader != null && route == this.readServer && !route.isLocal();
 		if (route.countAnswersWithoutLeader(isolated) < MAX_ANSWERS_WITHOUT_LEADER) {
 			return;
 		}
 		if (leader != null && leader.isDisconnected()) {
-			this.questions.ask(leader);
+			this.statusRequests.ask(leader);
 		}
 		else {
-			this.used = null;
+			this.readServer = null;
 			this.routes.drop(route);
 		}
 	}
 
-	/** Ends the use of a server, if it is in use. */
+	/**
+	 * Stops using the given server if it is the current read server.
+	 */
 	void leave(@Nullable ServerRoute route) {
-		if (route == this.used) {
-			this.used = null;
+		if (route == this.readServer) {
+			this.readServer = null;
 		}
 	}
 

@@ -13,9 +13,9 @@ import io.submarine.cluster.internal.protocol.ReplyReceiver;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Leads calls to one server: over a connection, or directly if the server is in this
- * process. The connection opens with the first call. It may be closed while it is idle;
- * the next call opens it again.
+ * Sends calls to one server, either over a network connection or directly if the server
+ * runs in this process. The connection is opened lazily by the first call. An idle
+ * connection may be closed, in which case the next call reopens it.
  */
 final class ServerRoute {
 
@@ -35,32 +35,52 @@ final class ServerRoute {
 
 	private final AtomicLong lastId = new AtomicLong();
 
-	/** The server's own name for itself. The configuration may have another one. */
+	/**
+	 * The address that the server reports for itself, which may differ from the
+	 * configured address.
+	 */
 	private volatile ServerAddress identity;
 
-	/** Whether a reply came since the last question for the status. */
+	/**
+	 * Whether the server has replied to any call since the last status request was sent.
+	 */
 	private volatile boolean replied;
 
-	/** Whether a call other than that question was made since {@link #noteUse}. */
+	/**
+	 * Whether a call other than a status request has been made since the last call to
+	 * {@link #noteUse}.
+	 */
 	private volatile boolean called;
 
-	/** Whether the server has answered that question, and has not failed since. */
+	/**
+	 * Whether the server has responded to a status request and has not failed since.
+	 */
 	private volatile boolean reached;
 
-	/** False if its last answer showed that the server is of no use to this client. */
+	/**
+	 * Whether the server can handle this client's requests. Set to {@code false} if its
+	 * latest status shows that it is not serving or has a different data set.
+	 */
 	private volatile boolean serves = true;
 
-	// The rest is confined to the client's thread.
+	// The fields below are accessed only on the client thread.
 
-	/** Whether a question for the status is in flight. */
+	/**
+	 * Whether a status request is in flight.
+	 */
 	private boolean asked;
 
 	private @Nullable Long askedAt;
 
-	/** Whether the server has ever answered that question. */
+	/**
+	 * Whether the server has ever responded to a status request.
+	 */
 	private boolean answered;
 
-	/** Answers in a row without a leader, while there is one. */
+	/**
+	 * The number of consecutive status responses in which the server reported no leader
+	 * although this client knew one.
+	 */
 	private int answersWithoutLeader;
 
 	long lastUsed;
@@ -106,7 +126,10 @@ final class ServerRoute {
 				receiver);
 	}
 
-	/** The server, connected by now. After {@link #close}, its calls fail. */
+	/**
+	 * Returns the service for calling the server, opening a connection if necessary.
+	 * After {@link #close}, all calls to a remote server fail.
+	 */
 	ClusterService service() {
 		if (this.local != null) {
 			return this.local;
@@ -127,12 +150,16 @@ final class ServerRoute {
 		return present;
 	}
 
-	/** Whether a call would have to connect first. */
+	/**
+	 * Returns whether the next call would have to open a connection first.
+	 */
 	boolean isDisconnected() {
 		return this.local == null && this.connection == null;
 	}
 
-	/** Closes the connection until the next call. */
+	/**
+	 * Closes the current connection. The next call opens a new one.
+	 */
 	synchronized void disconnect() {
 		Connection last = this.connection;
 		this.connection = null;
@@ -141,7 +168,9 @@ final class ServerRoute {
 		}
 	}
 
-	/** Ends all calls in flight on this route, and rejects further ones. */
+	/**
+	 * Closes the route permanently. Calls in flight fail, and further calls are rejected.
+	 */
 	synchronized void close() {
 		this.closed = true;
 		disconnect();
@@ -160,14 +189,16 @@ final class ServerRoute {
 		}
 	}
 
-	/** The question for the status is about to be sent. */
-	void noteQuestion(long now) {
+	/**
+	 * Records that a status request is about to be sent.
+	 */
+	void noteStatusRequest(long now) {
 		this.asked = true;
 		this.askedAt = now;
 		this.replied = false;
 	}
 
-	void noteQuestionEnded() {
+	void noteStatusRequestEnded() {
 		this.asked = false;
 	}
 
@@ -185,7 +216,9 @@ final class ServerRoute {
 		this.reached = false;
 	}
 
-	/** The server is of no use until its next answer. */
+	/**
+	 * Marks the server as unusable until its next status response.
+	 */
 	void bypass() {
 		this.serves = false;
 	}
@@ -202,7 +235,10 @@ final class ServerRoute {
 		return this.answered;
 	}
 
-	/** Returns how many there were in a row. */
+	/**
+	 * Increments the count of consecutive responses without a leader if {@code another}
+	 * is {@code true}, and resets the count otherwise. Returns the new count.
+	 */
 	int countAnswersWithoutLeader(boolean another) {
 		this.answersWithoutLeader = another ? this.answersWithoutLeader + 1 : 0;
 		return this.answersWithoutLeader;
@@ -213,7 +249,7 @@ final class ServerRoute {
 		return last != null && last - moment >= 0;
 	}
 
-	boolean hasRepliedSinceQuestion() {
+	boolean hasRepliedSinceStatusRequest() {
 		return this.replied;
 	}
 

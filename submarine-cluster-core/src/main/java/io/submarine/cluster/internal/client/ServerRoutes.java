@@ -14,19 +14,25 @@ import io.submarine.cluster.internal.protocol.LocalServer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The routes of one client, at most one for each server, and the order in which servers
- * are tried.
+ * Manages a client's routes, at most one per server, and the order in which servers are
+ * tried.
  * <p>
- * Idle connections are closed, except that to the server in use: thousands of idle
- * clients would be a burden to the leader. During a search they are kept, so that it
- * costs one connection per server and not one per attempt. Confined to the client's
- * thread, but for {@link #isReached}.
+ * Idle connections are closed, except for the connection to the read server, because
+ * connections from thousands of idle clients would burden the leader. Connections stay
+ * open during a search, so that the search needs one connection per server instead of one
+ * per attempt.
+ * <p>
+ * Must be used only on the client thread, except for {@link #isReached}.
  */
 final class ServerRoutes {
 
 	private static final long MAX_IDLE = Duration.ofSeconds(10).toNanos();
 
-	/** Without a leader, instances may go on naming further ones. */
+	/**
+	 * The maximum number of server addresses collected from status responses. While there
+	 * is no leader, instances may keep reporting new addresses, and the list would
+	 * otherwise grow without bound.
+	 */
 	private static final int MAX_PEERS = 32;
 
 	private final Clock clock;
@@ -37,12 +43,18 @@ final class ServerRoutes {
 
 	private final @Nullable ServerRoute local;
 
-	/** With a DNS name: some of the instances that it had last. */
+	/**
+	 * The configured server addresses. With DNS discovery, this is a sample of the
+	 * instances from the latest DNS lookup.
+	 */
 	private List<ServerAddress> configured;
 
 	private final List<ServerRoute> open = new CopyOnWriteArrayList<>();
 
-	/** The servers of the cluster by the names that they have for each other. */
+	/**
+	 * The server addresses learned from status responses. These are the addresses that
+	 * the servers use to reach each other.
+	 */
 	private List<ServerAddress> peers = List.of();
 
 	private int position;
@@ -53,7 +65,8 @@ final class ServerRoutes {
 		this.dataSet = dataSet;
 		this.connector = connector;
 		this.local = (local != null) ? ServerRoute.within(local, dataSet) : null;
-		// A server on a free port is listed before that port is known.
+		// A local server that binds to a random free port is configured with port 0, so
+		// substitute its actual address.
 		this.configured = configured.stream()
 			.map((server) -> (local != null && server.port() == 0) ? local.address() : server)
 			.toList();
@@ -64,7 +77,9 @@ final class ServerRoutes {
 		return this.local;
 	}
 
-	/** The route to a server, created if there is none. */
+	/**
+	 * Returns the route to the given server, creating the route if necessary.
+	 */
 	ServerRoute to(ServerAddress server) {
 		ServerRoute found = find(server);
 		if (found == null) {
@@ -91,25 +106,35 @@ final class ServerRoutes {
 		return Stream.concat(Stream.ofNullable(this.local), this.open.stream());
 	}
 
-	/** Whether a server has answered, and has not failed since. Thread-safe. */
+	/**
+	 * Returns whether the given server has responded to a status request and has not
+	 * failed since. This method is thread-safe.
+	 */
 	boolean isReached(ServerAddress server) {
 		return all().anyMatch((route) -> route.isReached() && route.isTo(server));
 	}
 
-	/** The next server in turn. */
+	/**
+	 * Returns the route to the next server in round-robin order.
+	 */
 	ServerRoute next() {
 		List<ServerAddress> servers = servers();
 		this.position = (this.position + 1) % servers.size();
 		return to(servers.get(this.position));
 	}
 
-	/** Adds the servers that a server names whose knowledge may be out of date. */
+	/**
+	 * Adds the addresses reported by a server whose information may be outdated. Known
+	 * addresses are kept, up to a maximum, because they may be more recent.
+	 */
 	void add(List<ServerAddress> named) {
 		List<ServerAddress> all = Stream.concat(this.peers.stream(), named.stream()).distinct().toList();
 		this.peers = all.subList(Math.max(0, all.size() - Math.max(MAX_PEERS, named.size())), all.size());
 	}
 
-	/** Replaces the configured addresses. */
+	/**
+	 * Replaces the configured addresses with the instances from a new DNS lookup.
+	 */
 	void configure(List<ServerAddress> instances) {
 		this.configured = instances;
 	}
@@ -121,9 +146,11 @@ final class ServerRoutes {
 	}
 
 	/**
-	 * All servers. The configured addresses come last, because the names that servers
-	 * have for each other may not be reachable from here. An address that is known to
-	 * lead to a server with another name is left out.
+	 * Returns the addresses of all known servers: first the addresses that the servers
+	 * have reported, then the configured addresses. The configured addresses are included
+	 * as a fallback, because the addresses that servers use among themselves may not be
+	 * reachable from this instance. A configured address is omitted if it is known to be
+	 * an alias of a server that is already in the list.
 	 */
 	List<ServerAddress> servers() {
 		List<ServerAddress> all = new ArrayList<>(this.peers);
@@ -136,7 +163,10 @@ final class ServerRoutes {
 		return all;
 	}
 
-	/** Closes idle connections. The next write opens that to the leader again. */
+	/**
+	 * Closes idle connections, except for the connection to the read server. The route to
+	 * the leader is kept, and the next write reopens its connection.
+	 */
 	void closeIdle(@Nullable ServerRoute used, @Nullable ServerRoute leader, long now) {
 		for (ServerRoute route : this.open) {
 			route.noteUse(now);
@@ -152,7 +182,9 @@ final class ServerRoutes {
 		}
 	}
 
-	/** Closes a route: the calls in flight on it fail now. */
+	/**
+	 * Closes and removes a route. Calls in flight on that route fail immediately.
+	 */
 	void drop(ServerRoute route) {
 		if (this.open.remove(route)) {
 			route.close();
@@ -160,8 +192,8 @@ final class ServerRoutes {
 	}
 
 	/**
-	 * The server in this process cannot be dropped: it is bypassed until it answers
-	 * again.
+	 * Drops all routes except the given one. The route to the local server cannot be
+	 * dropped, so that server is bypassed until its next status response.
 	 */
 	void dropAllBut(ServerRoute kept) {
 		all().filter((route) -> route != kept).forEach((route) -> {

@@ -17,9 +17,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Opens a session when a write needs one, and renews it. If the answer to an opening is
- * lost, another session is opened; the first one ends by itself. Confined to the client's
- * thread, but for {@link #ended}.
+ * Opens a session when a write needs one, and keeps renewing the session. If the response
+ * to an open request is lost, another session is opened, and the unused first session
+ * expires. Must be used only on the client thread, except for {@link #ended}.
  */
 final class SessionKeeper {
 
@@ -27,7 +27,10 @@ final class SessionKeeper {
 
 	private static final Duration OPEN_LIMIT = Duration.ofSeconds(2);
 
-	/** Proves that a command comes from the client that has opened a session. Never 0. */
+	/**
+	 * A random token that proves that a command comes from the client that opened the
+	 * session. Never 0, which stands for no owner.
+	 */
 	private final long owner = new SecureRandom().nextLong() | 1;
 
 	private final String cluster;
@@ -56,7 +59,10 @@ final class SessionKeeper {
 		return this.owner;
 	}
 
-	/** Does nothing if a session is being opened at this leader. */
+	/**
+	 * Asks the given leader to open a session, unless such a request to the same leader
+	 * is already in flight.
+	 */
 	void open(ServerRoute leader, WriteDispatcher writes) {
 		if (this.opening == null || this.opening.server != leader) {
 			this.opening = new Opening(leader, writes);
@@ -68,7 +74,9 @@ final class SessionKeeper {
 		}
 	}
 
-	/** Stops renewing a session. Thread-safe. */
+	/**
+	 * Stops renewing the given session because it has ended. This method is thread-safe.
+	 */
 	void ended(long id) {
 		LeaseKeeper present = this.session;
 		if (present != null && present.id() == id) {
@@ -82,7 +90,8 @@ final class SessionKeeper {
 			earlier.close();
 		}
 		Duration period = this.ttl.dividedBy(3);
-		// Nothing relies on a session's existence: a write finds out that it has ended.
+		// Keep renewing even if renewals are not confirmed in time. Nothing relies on
+		// the session still existing, and the next write detects an expired session.
 		LeaseKeeper keeper = new LeaseKeeper(id, this.thread.loop.clock().now(), new Policy(period, this.ttl, false),
 				this.thread.loop, (left) -> this.keepAlives.renewWithOthers(id, period, period.dividedBy(2)),
 				(loss) -> this.thread.execute(() -> writes.sessionEnded(id)));
@@ -107,7 +116,7 @@ final class SessionKeeper {
 			Reply reply = answer.getCommand();
 			if (reply.hasLease()) {
 				long id = reply.getLease().getId();
-				logger.debug("Cluster {}: opened session {}", SessionKeeper.this.cluster, id);
+				logger.debug("The client of cluster '{}' opened session {}", SessionKeeper.this.cluster, id);
 				keep(id, this.writes);
 				this.writes.sessionOpened(id);
 			}
@@ -128,7 +137,11 @@ final class SessionKeeper {
 			}
 		}
 
-		/** Whether another leader was asked meanwhile. If not, this opening ends. */
+		/**
+		 * Returns whether this request has been superseded by a request to another
+		 * leader. If it has not, this method marks the request as finished so that a new
+		 * one can be sent.
+		 */
 		private boolean isReplaced() {
 			boolean replaced = !equals(SessionKeeper.this.opening);
 			if (!replaced) {

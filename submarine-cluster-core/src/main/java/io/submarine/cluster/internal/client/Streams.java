@@ -18,8 +18,9 @@ import io.submarine.cluster.internal.protocol.StreamCall;
 import io.submarine.cluster.internal.protocol.StreamReceiver;
 
 /**
- * The feeds and scans of a client. They run at the server in use, and move with it: a
- * local read is to find the changes that a feed has brought.
+ * Manages the client's change feed and scan streams. Streams run on the current read
+ * server and follow it when the client switches servers. This ensures that a local read
+ * sees the changes that a change feed has already delivered.
  */
 final class Streams {
 
@@ -27,7 +28,10 @@ final class Streams {
 
 	private static final long MAX_PAUSE = Duration.ofSeconds(1).toNanos();
 
-	/** After so many streams in a row that brought nothing, another server is used. */
+	/**
+	 * The client switches to another server after a stream has failed this many
+	 * consecutive times without delivering anything.
+	 */
 	private static final int MAX_FAILURES = 3;
 
 	private final ClientThread thread;
@@ -55,10 +59,9 @@ final class Streams {
 		this.thread.schedule(() -> {
 			if (scan.mayResume()) {
 				LinkException last = scan.lastFailure();
-				scan.fail(new LinkException(
-						"no server began to answer within %s%s".formatted(ExceptionTranslator.describe(this.scanLimit),
-								(last != null) ? ": " + last.getMessage() : ""),
-						false, last));
+				scan.fail(new LinkException("no server returned the first page of results within %s%s".formatted(
+						ExceptionTranslator.describe(this.scanLimit),
+						(last != null) ? "; last error: " + last.getMessage() : ""), false, last));
 			}
 		}, this.scanLimit.toNanos());
 		return begin(scan);
@@ -75,9 +78,12 @@ final class Streams {
 		return stream;
 	}
 
-	/** Waits for {@link #serverFound} if there is no server. */
+	/**
+	 * Opens or moves the stream to the current read server. If there is no read server,
+	 * the stream waits until {@link #serverFound} is called.
+	 */
 	private void resume(ResumedStream<?> stream) {
-		ServerRoute server = this.router.used();
+		ServerRoute server = this.router.readServer();
 		if (server == null) {
 			return;
 		}
@@ -101,7 +107,10 @@ final class Streams {
 		this.thread.schedule(() -> resume(stream), pause);
 	}
 
-	/** All servers reject this client: scans end, as they do when their time is up. */
+	/**
+	 * Fails the scans that are still waiting for their first page, as a timeout would,
+	 * because all servers reject this client.
+	 */
 	void rejected(String rejection, LongPredicate isKnownSince) {
 		for (ResumedStream<?> stream : List.copyOf(this.open)) {
 			if (stream instanceof Scan scan && scan.mayResume() && isKnownSince.test(scan.begin)) {
@@ -120,12 +129,14 @@ final class Streams {
 	}
 
 	private static LinkException clientStopped() {
-		return new LinkException("this client is stopped", false, null);
+		return new LinkException("the cluster client was stopped", false, null);
 	}
 
 	/**
-	 * A feed. Each server's stream begins after the last {@code read_to} of the one
-	 * before. The first chunk fixes the position of a feed that begins "from now on".
+	 * A change feed stream. After a switch of servers, the new stream starts just after
+	 * the last {@code read_to} revision of the previous stream. If the feed was opened at
+	 * the current revision instead of an explicit one, the first chunk determines its
+	 * position.
 	 */
 	private static final class Feed extends ResumedStream<FeedChunk> {
 
@@ -145,7 +156,10 @@ final class Streams {
 			return server.feed(from.toBuilder().setDataSet(dataSet).build(), to);
 		}
 
-		/** A server that is behind may repeat items: they are left out. */
+		/**
+		 * Advances the position and filters out items that have already been delivered. A
+		 * lagging server may send such items again.
+		 */
 		@Override
 		FeedChunk advance(FeedChunk chunk) {
 			long next = chunk.getGap().getReplaced() ? 1 : this.request.getFromRevision();
@@ -172,8 +186,9 @@ final class Streams {
 	}
 
 	/**
-	 * A scan. Another server would answer at another revision, so a scan begins again
-	 * only while no page has come.
+	 * A scan stream. A scan can be restarted on another server only until its first page
+	 * has arrived, because the other server would read the remaining pages at a different
+	 * revision.
 	 */
 	private static final class Scan extends ResumedStream<ScanPage> {
 

@@ -6,12 +6,15 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The request numbers of one session. The cluster keeps the result of each number until
- * all lower ones are answered, so the distance from the lowest unanswered number to the
- * highest is limited. A write whose outcome was reported as unknown keeps its number, so
- * that it can be asked for again, until the room is needed.
+ * The sliding window of request numbers for one session. The cluster stores the result of
+ * each request until that request and all earlier ones have been answered, so the
+ * distance between the lowest unanswered number and the highest number in use is limited.
  * <p>
- * Guarded by the lock of {@link WriteQueue}.
+ * A write whose outcome was reported as unknown keeps its number so that the caller can
+ * resubmit it. The number is released when the window is full and a new write needs the
+ * slot.
+ * <p>
+ * Guarded by the monitor of the {@link WriteQueue}.
  */
 final class Window {
 
@@ -34,12 +37,18 @@ final class Window {
 		return this.session;
 	}
 
-	/** All lower numbers are answered. */
+	/**
+	 * Returns the lower bound of the window. All lower request numbers are finished and
+	 * will never be sent again.
+	 */
 	long low() {
 		return this.low;
 	}
 
-	/** The position of the newest numbered write in the order of submission. */
+	/**
+	 * Returns the position, in submission order, of the write that was most recently
+	 * assigned a request number.
+	 */
 	long newestOrder() {
 		return this.newestOrder;
 	}
@@ -55,7 +64,10 @@ final class Window {
 		return true;
 	}
 
-	/** Gives a write the next number. There must be room. */
+	/**
+	 * Assigns the next request number to a write. The caller must check {@link #hasRoom}
+	 * first.
+	 */
 	void add(PendingWrite write) {
 		write.window = this;
 		write.number = this.next++;
@@ -63,12 +75,18 @@ final class Window {
 		replace(write);
 	}
 
-	/** Puts a write in the place of the one with the same number. */
+	/**
+	 * Stores a write in the slot for its request number, replacing any write that held
+	 * the number.
+	 */
 	void replace(PendingWrite write) {
 		this.slots[index(write.number)] = write;
 	}
 
-	/** Frees the number of a write, unless another write has it by now. */
+	/**
+	 * Releases the request number of a write, unless another write has taken over that
+	 * number in the meantime.
+	 */
 	void remove(PendingWrite write) {
 		if (!write.equals(at(write.number))) {
 			return;
@@ -83,7 +101,10 @@ final class Window {
 		return (number >= this.low && number < this.next) ? this.slots[index(number)] : null;
 	}
 
-	/** The writes from a number on, in the order of their numbers. */
+	/**
+	 * Returns the writes whose request number is at least the given number, in ascending
+	 * order.
+	 */
 	List<PendingWrite> from(long number) {
 		List<PendingWrite> found = new ArrayList<>();
 		for (long i = Math.max(number, this.low); i < this.next; i++) {

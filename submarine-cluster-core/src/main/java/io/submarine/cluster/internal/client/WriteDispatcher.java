@@ -24,19 +24,26 @@ import io.submarine.cluster.internal.protocol.Reply;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends writes to the leader until each has an outcome. A write whose answer is lost is
- * sent again under the same number, so that it is applied once. When its time is up, the
- * caller learns whether the write may have been applied.
+ * Sends writes to the leader and retries them until each write has an outcome. If a
+ * response is lost, the write is resent with the same request number, so that it is
+ * applied only once. If the write times out, the exception tells the caller whether the
+ * write may have been applied.
  * <p>
- * Without failures, a write is handled on its caller's thread and on the one that brings
- * the answer. Everything else runs on the client's thread.
+ * In the normal case, a write is handled only by the calling thread and by the thread
+ * that delivers the response. Retries and all other work run on the client thread.
  */
 final class WriteDispatcher {
 
-	/** When an answer takes longer, the client checks whether the leader still leads. */
+	/**
+	 * If a response takes longer than this, the client checks whether the server is still
+	 * the leader.
+	 */
 	private static final long SLOW_ANSWER_NANOS = Duration.ofMillis(500).toNanos();
 
-	/** How often in a row waiting writes are sent without a pause. */
+	/**
+	 * The maximum number of consecutive times that waiting writes are resent without a
+	 * back-off delay.
+	 */
 	private static final int MAX_IMMEDIATE_RETRIES = 3;
 
 	private final WriteQueue queue;
@@ -85,13 +92,17 @@ final class WriteDispatcher {
 		return write.result;
 	}
 
-	/** Asks again for a write whose outcome was reported as unknown. */
+	/**
+	 * Retries a write whose outcome was reported as unknown, using its original request
+	 * number.
+	 */
 	CompletableFuture<Reply> resubmit(RequestId id, Duration limit) {
 		PendingWrite write = this.queue.revive(id,
 				(found) -> new PendingWrite(this, this.thread, found.what, found.command, limit));
 		if (write == null) {
 			return CompletableFuture.failedFuture(new OutcomeUnknownException(
-					"request %s is no longer known: its session has ended, or later changes have replaced it"
+					("Request %s can no longer be resubmitted because its session has ended or newer writes "
+							+ "have displaced it from the client's request window. Its outcome remains unknown.")
 						.formatted(id),
 					null, null));
 		}
@@ -101,8 +112,9 @@ final class WriteDispatcher {
 	}
 
 	/**
-	 * Sends the next write, if there is one. {@link WriteQueue} explains why the lock is
-	 * held for a remote server only.
+	 * Sends the next attempt, if there is one, and returns whether an attempt was sent.
+	 * The queue's monitor is held while sending to a remote server but not while calling
+	 * the local server. See {@link WriteQueue} for the reason.
 	 */
 	private boolean send(Supplier<@Nullable Attempt> next) {
 		Attempt attempt;
@@ -119,10 +131,11 @@ final class WriteDispatcher {
 	}
 
 	/**
-	 * Fails writes that were not sent: the quorum is lost.
-	 * @param loss what is known of the loss
-	 * @param isKnownSince whether all servers were asked after a moment; a later write
-	 * waits on
+	 * Fails the waiting writes that have definitely not been applied, because the cluster
+	 * has lost its quorum.
+	 * @param loss a description of the quorum loss
+	 * @param isKnownSince tests whether all servers have been queried since a given time;
+	 * a write that started after the servers were queried keeps waiting
 	 */
 	void quorumLost(String loss, LongPredicate isKnownSince) {
 		this.queue.rejectWaiting((write) -> isKnownSince.test(write.begin))
@@ -146,13 +159,18 @@ final class WriteDispatcher {
 		}
 	}
 
-	/** The cluster opens no session: writes that were not sent fail. */
+	/**
+	 * Handles the cluster's rejection of a new session by failing the waiting writes that
+	 * have definitely not been applied.
+	 */
 	void sessionRejected(Failure failure) {
 		this.queue.rejectWaiting((waiting) -> true)
 			.forEach((write) -> write.fail(ExceptionTranslator.ofCommand(write.what, failure, null)));
 	}
 
-	/** No session could be opened: tries again later. */
+	/**
+	 * Schedules another attempt to open a session after a temporary failure.
+	 */
 	void sessionDelayed() {
 		flushAfter(pause());
 	}
@@ -179,7 +197,10 @@ final class WriteDispatcher {
 		}
 	}
 
-	/** Sends the writes that wait, or starts to find what they wait for. */
+	/**
+	 * Sends the waiting writes. If there is no leader or no session yet, speeds up the
+	 * leader search or opens a session instead.
+	 */
 	private void flush() {
 		if (!this.queue.isWaiting()) {
 			return;
@@ -200,8 +221,9 @@ final class WriteDispatcher {
 			sent = send(() -> this.queue.next(leader, this.router.term(), lost));
 		}
 		while (sent);
-		lost.forEach((write) -> fail(write, "its session ended before it was answered",
-				() -> ExceptionTranslator.noQuorum(write.what, "its session ended before a leader accepted it")));
+		lost.forEach((write) -> fail(write, "the client's session ended before a response was received",
+				() -> ExceptionTranslator.noQuorum(write.what,
+						"the client's session ended before a Raft leader accepted the write")));
 	}
 
 	void answered(Attempt attempt, Reply reply) {
@@ -225,12 +247,13 @@ final class WriteDispatcher {
 			write.complete(reply);
 		}
 		else if (code == Failure.Code.WINDOW_FULL && write.maybeApplied()) {
-			write.fail(unknown(write, "the session's window is full"));
+			write.fail(
+					unknown(write, "a retry was rejected because the session stores too many unacknowledged results"));
 		}
 		else {
 			write.fail(ExceptionTranslator.ofCommand(write.what, reply.getFailure(), write.id()));
 		}
-		if (this.queue.isCrowded()) {
+		if (this.queue.isWindowFull()) {
 			flushAfter(0);
 		}
 	}
@@ -239,17 +262,20 @@ final class WriteDispatcher {
 		PendingWrite write = attempt.write;
 		switch (refusal.getCode()) {
 			case QUEUE_FULL, INVALID -> {
-				// The leader works: a much later retry must not count the time since then
-				// as an outage.
+				// The leader is responding, so reset the back-off. Otherwise, a much
+				// later retry would treat all the time since the last failure as one
+				// long outage.
 				this.backOff.succeeded();
-				// Not sent again: the caller decides whether to add to the load.
+				// Do not retry the write. If the leader is overloaded, the caller
+				// decides whether to add more load.
 				if (this.queue.reject(attempt)) {
-					fail(write, "then rejected: " + refusal.getMessage(),
+					fail(write, "a retry was rejected: " + refusal.getMessage(),
 							() -> ExceptionTranslator.ofRefusal(write.what, refusal));
 				}
 			}
 			case NOT_LEADER, NO_QUORUM, UNAVAILABLE -> retry(attempt, refusal, false);
-			// A code of a later version does not say that the write was not applied.
+			// Any other code, including an unknown code from a newer release, does not
+			// guarantee that the write was not applied.
 			default -> retry(attempt, refusal, true);
 		}
 	}
@@ -277,15 +303,16 @@ final class WriteDispatcher {
 	void expired(PendingWrite write) {
 		if (this.queue.abandon(write)) {
 			String limit = ExceptionTranslator.describe(write.limit);
-			fail(write, "not answered within " + limit,
+			fail(write, "no result was received within " + limit,
 					() -> ExceptionTranslator.notAccepted(write.what, limit, write.refusal, write.failure));
 		}
 	}
 
 	void stopped(PendingWrite write) {
 		if (this.queue.abandon(write)) {
-			fail(write, "this client was stopped", () -> new NotAppliedException(Reason.SERVER_UNAVAILABLE,
-					"%s not applied: this client was stopped".formatted(write.what), write.failure));
+			fail(write, "the cluster client was stopped before a response was received",
+					() -> new NotAppliedException(Reason.SERVER_UNAVAILABLE,
+							"%s was not applied: the cluster client was stopped".formatted(write.what), write.failure));
 		}
 	}
 
@@ -296,10 +323,13 @@ final class WriteDispatcher {
 	private static ClusterException unknown(PendingWrite write, String why) {
 		Attempt last = write.attempt;
 		return ExceptionTranslator.unknown(write.what,
-				"sent to %s, %s".formatted((last != null) ? last.leader : "no server", why), write.id(), write.failure);
+				"the write was sent to %s, but %s".formatted((last != null) ? last.leader : "no server", why),
+				write.id(), write.failure);
 	}
 
-	/** Rejects further writes. Those in flight go on. */
+	/**
+	 * Rejects further writes. Writes that are already in flight continue.
+	 */
 	void close() {
 		this.queue.close();
 	}

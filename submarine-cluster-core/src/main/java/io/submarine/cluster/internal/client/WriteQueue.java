@@ -18,21 +18,24 @@ import io.submarine.cluster.internal.protocol.Refusal;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All writes without an outcome, and which of them wait. Part of the write protocol,
- * which {@link io.submarine.cluster.internal.protocol} explains.
+ * Tracks all writes that have no outcome yet, and keeps the writes that are waiting to be
+ * sent in order. This class implements the client side of the write protocol described in
+ * {@link io.submarine.cluster.internal.protocol}.
  * <p>
- * While no write waits, and leader and session are known, callers send their writes
- * themselves. As soon as one must wait, all later ones wait behind it, until the client's
- * thread has sent them in the order of their submission.
+ * As long as no write is waiting and both the leader and the session are known, callers
+ * send their writes directly on their own threads. As soon as one write has to wait, all
+ * later writes queue behind it until the client thread has sent them in submission order.
  * <p>
- * Guarded by its own lock. A write is handed to a connection while the lock is held, and
- * the lock is needed to note a failure. So no write slips past the failure of an earlier
- * one of the same thread. The lock order is this lock, then those of a connection, which
- * calls receivers without holding any. A server in this process is called without the
- * lock: it applies in order what it does not reject.
+ * All state is guarded by this object's monitor. A write is passed to a connection while
+ * the monitor is held, and recording a failure requires the same monitor. A write
+ * therefore cannot overtake an earlier, failed write from the same thread. The lock order
+ * is this monitor first, then the connection's locks; a connection holds none of its
+ * locks when it calls a receiver. The local server is called without holding the monitor,
+ * because it applies all writes that it accepts in order.
  * <p>
- * When a leader rejects a write for a time, it also rejects the later ones of the same
- * flow. All of them wait and are sent again, in their order and in a new flow.
+ * When the leader rejects a write for a temporary reason, it also rejects all later
+ * writes of the same flow. These writes are queued again and are resent in their original
+ * order in a new flow.
  */
 final class WriteQueue {
 
@@ -44,18 +47,27 @@ final class WriteQueue {
 
 	private @Nullable Window window;
 
-	/** The leader to which callers send their writes; null while these must wait. */
+	/**
+	 * The leader to which callers send their writes directly, or {@code null} while new
+	 * writes have to be queued.
+	 */
 	private @Nullable ServerRoute target;
 
 	private long targetTerm;
 
 	private long flow = 1;
 
-	/** Whether an attempt has failed since the client's thread began to send. */
+	/**
+	 * Whether an attempt has failed since the client thread started sending the waiting
+	 * writes.
+	 */
 	private boolean interrupted;
 
-	/** Whether writes wait for room in the window, which an answer makes. */
-	private volatile boolean crowded;
+	/**
+	 * Whether writes are waiting because the window is full. If so, each response
+	 * triggers another attempt to send them, because it may have freed a slot.
+	 */
+	private volatile boolean windowFull;
 
 	private boolean closed;
 
@@ -75,22 +87,26 @@ final class WriteQueue {
 	}
 
 	/**
-	 * Adds a write.
-	 * @return the attempt to send now; null if the write has to wait
+	 * Adds a new write to the queue.
+	 * @return the attempt that the caller must send now, or {@code null} if the write has
+	 * to wait
 	 * @throws ClusterException if the queue is closed or full
 	 */
 	synchronized @Nullable Attempt admit(PendingWrite write) {
 		if (this.closed) {
 			throw new NotAppliedException(Reason.SERVER_UNAVAILABLE,
-					"%s not applied: this client is stopped".formatted(write.what), null);
+					"%s was not applied: the cluster client was stopped".formatted(write.what), null);
 		}
 		if (this.pending >= this.size) {
-			throw new NotAppliedException(Reason.QUEUE_FULL, "%s not applied: %s changes are in flight, limit %s (%s)"
-				.formatted(write.what, this.pending, this.size, ClientSettings.MAX_PENDING_PROPERTY), null);
+			throw new NotAppliedException(Reason.QUEUE_FULL,
+					"%s was not applied: this instance already has %s writes in flight, and the limit is %s (%s)"
+						.formatted(write.what, this.pending, this.size, ClientSettings.MAX_PENDING_PROPERTY),
+					null);
 		}
 		if (this.pending > 0 && this.pendingBytes + write.command.getSerializedSize() > this.maxBytes) {
 			throw new NotAppliedException(Reason.QUEUE_FULL,
-					"%s not applied: changes of %s bytes are in flight, limit %s (a quarter of the heap, -Xmx)"
+					("%s was not applied: this instance already has %s bytes of writes in flight, and this "
+							+ "write would exceed the limit of %s bytes (a quarter of the maximum heap size, -Xmx)")
 						.formatted(write.what, this.pendingBytes, this.maxBytes),
 					null);
 		}
@@ -102,7 +118,7 @@ final class WriteQueue {
 				this.window.add(write);
 				return attempt(write, this.window, this.target, this.targetTerm);
 			}
-			this.crowded = true;
+			this.windowFull = true;
 		}
 		this.target = null;
 		this.waiting.add(write);
@@ -129,7 +145,10 @@ final class WriteQueue {
 		this.window = new Window(session, this.size);
 	}
 
-	/** Returns false if the session is not the present one. */
+	/**
+	 * Discards the window of a session that has ended. Returns {@code false} and does
+	 * nothing if the given session is not the current one.
+	 */
 	synchronized boolean endSession(long session) {
 		if (this.window == null || this.window.session() != session) {
 			return false;
@@ -139,24 +158,30 @@ final class WriteQueue {
 		return true;
 	}
 
-	/** The client's thread begins to send the writes that wait. */
+	/**
+	 * Resets the failure and window-full flags. The client thread calls this method
+	 * before it starts sending the waiting writes.
+	 */
 	synchronized void begin() {
 		this.interrupted = false;
-		this.crowded = false;
+		this.windowFull = false;
 	}
 
-	boolean isCrowded() {
-		return this.crowded;
+	boolean isWindowFull() {
+		return this.windowFull;
 	}
 
 	/**
-	 * Takes the next write that waits and can be sent. When none waits, callers may send
-	 * again. After a failed attempt none is taken: it would be sent in vain, and out of
-	 * order.
+	 * Removes the next waiting write and returns an attempt for it, or returns
+	 * {@code null} if nothing can be sent. Once no write is waiting, callers may send
+	 * directly again. After an attempt has failed, no further write is returned, because
+	 * sending it would be futile and out of order.
 	 * <p>
-	 * Some writes end with their session, and are added to {@code lost}. If one is in
-	 * doubt, its outcome cannot be learned any more. If one was rejected after newer ones
-	 * were sent in the next session, it would be applied after them.
+	 * Two kinds of writes from an earlier session cannot be resent, and are added to
+	 * {@code lost} instead. The first is a write that is in doubt, because its outcome
+	 * can no longer be determined. The second is a write that was rejected after newer
+	 * writes had already been sent in the new session, because it would be applied after
+	 * those writes.
 	 */
 	synchronized @Nullable Attempt next(ServerRoute leader, long term, List<PendingWrite> lost) {
 		Window present = this.window;
@@ -172,7 +197,7 @@ final class WriteQueue {
 					continue;
 				}
 				if (!present.hasRoom()) {
-					this.crowded = true;
+					this.windowFull = true;
 					return null;
 				}
 				present.add(write);
@@ -186,9 +211,9 @@ final class WriteQueue {
 	}
 
 	/**
-	 * Writes that another leader, or this one in another term, has not answered are sent
-	 * again before any new one. They may have been rejected, and that answer may still be
-	 * on its way.
+	 * Requeues the unanswered writes that were sent to a different leader or in a
+	 * different term, so that they are resent before any new write. The previous leader
+	 * may have rejected them, and that response may still be in transit.
 	 */
 	synchronized void leaderFound(ServerRoute leader, long term) {
 		this.target = null;
@@ -209,9 +234,9 @@ final class WriteQueue {
 	}
 
 	/**
-	 * Has a write wait whose attempt failed.
-	 * @return false if the failure does not matter: another attempt was made, or the
-	 * write has its outcome
+	 * Requeues a write for a retry after one of its attempts has failed.
+	 * @return {@code false} if the failure can be ignored, because the attempt has been
+	 * superseded or the write already has an outcome
 	 */
 	synchronized boolean retry(Attempt attempt, boolean maybeApplied, @Nullable Refusal refusal,
 			@Nullable LinkException failure) {
@@ -240,8 +265,9 @@ final class WriteQueue {
 	}
 
 	/**
-	 * The leader rejects the later writes of the flow, too. They stay in doubt until
-	 * their own answers are here.
+	 * Starts a new flow and requeues the later writes of the rejected flow, because the
+	 * leader will reject those too. Each of these writes remains in doubt until its own
+	 * response arrives.
 	 */
 	private void endFlow(Attempt rejected, Refusal refusal) {
 		this.flow = Math.max(this.flow, rejected.flow + 1);
@@ -255,9 +281,10 @@ final class WriteQueue {
 	}
 
 	/**
-	 * Ends a write that was rejected for good. Its outcome is unknown if an earlier
-	 * attempt may have been applied.
-	 * @return false if the rejection does not matter
+	 * Finishes a write that the leader rejected and that must not be retried. The write's
+	 * outcome is unknown if an earlier attempt may have been applied.
+	 * @return {@code false} if the rejection can be ignored, because the attempt has been
+	 * superseded or the write already has an outcome
 	 */
 	synchronized boolean reject(Attempt attempt) {
 		settle(attempt);
@@ -265,14 +292,17 @@ final class WriteQueue {
 			return false;
 		}
 		if (this.pending == 0) {
-			// The leader may have ended the flow, and no write is left that a new one
-			// could overtake.
+			// The leader may have ended this flow. Starting a new flow is safe, because
+			// there is no pending write that a new write could overtake.
 			this.flow = Math.max(this.flow, attempt.flow + 1);
 		}
 		return true;
 	}
 
-	/** Ends the writes that wait and were certainly not applied. */
+	/**
+	 * Removes and returns the waiting writes that match the predicate and have definitely
+	 * not been applied.
+	 */
 	synchronized List<PendingWrite> rejectWaiting(Predicate<PendingWrite> which) {
 		List<PendingWrite> rejected = this.waiting.stream()
 			.filter((write) -> !write.maybeApplied() && which.test(write))
@@ -282,15 +312,18 @@ final class WriteQueue {
 	}
 
 	/**
-	 * Ends the write that was answered: the one that has the number now. The answer to an
-	 * earlier attempt is as good as that to the latest, and the answer to an abandoned
-	 * write is also that to the write which has replaced it.
-	 * @return the write; null if no caller waits for it any more
+	 * Finishes the write that currently holds the request number of the answered attempt.
+	 * A result for an earlier attempt is as valid as a result for the latest one.
+	 * Likewise, a result for an abandoned write also completes the resubmitted write that
+	 * replaced it.
+	 * @return the finished write, or {@code null} if no caller is waiting for the result
+	 * anymore
 	 */
 	synchronized @Nullable PendingWrite finish(Attempt attempt) {
 		settle(attempt);
 		PendingWrite write = attempt.window.at(attempt.number);
-		// A write that was not applied may have a number of the next session by now.
+		// A write that was not applied may have been assigned a new request number in
+		// the next session in the meantime.
 		if (write == null || write.window != attempt.window) {
 			return null;
 		}
@@ -304,9 +337,9 @@ final class WriteQueue {
 	}
 
 	/**
-	 * Ends a write without an answer. If it may have been applied it keeps its number, so
-	 * that it can be asked for again.
-	 * @return false if it has ended before
+	 * Gives up on a write that has no result. If the write may have been applied, it
+	 * keeps its request number so that the caller can resubmit it.
+	 * @return {@code false} if the write was already finished or abandoned
 	 */
 	synchronized boolean abandon(PendingWrite write) {
 		if (write.state == State.DONE || write.isAbandoned()) {
@@ -335,8 +368,11 @@ final class WriteQueue {
 	}
 
 	/**
-	 * Replaces an abandoned write by a new one under the same number.
-	 * @return the write that has the number now; null if the number is no longer known
+	 * Replaces an abandoned write with a copy that has the same request number, and
+	 * queues the copy for sending. If the write with that number is still pending, it is
+	 * returned unchanged.
+	 * @return the write that now holds the request number, or {@code null} if the number
+	 * is no longer known
 	 */
 	synchronized @Nullable PendingWrite revive(RequestId id, UnaryOperator<PendingWrite> copy) {
 		Window present = this.window;

@@ -1,56 +1,55 @@
 /**
- * The client of a cluster: every process has one for each of its clusters, whether it
- * runs a server or not. The API packages use it through
- * {@link io.submarine.cluster.internal.client.ClusterClient}.
- *
- * <h2>How does a call find the leader?</h2>
- *
- * It asks {@code Router.leader()}, which is one volatile read. The {@code Router} has
- * found the leader before: it asks the known servers for their status, one after the
- * other ({@code StatusQuestions}). Each answer has the server's role and the leader that
- * it knows, which is asked next. From the answers, {@code LeaderSearch} concludes who
- * leads, {@code ServerChoice} which server is used for reads, and {@code Rejections} that
- * none will accept this client. There is one {@code ServerRoute} for each server, over a
- * connection or within the process. While no leader is known, calls wait. The router
- * looks for a new leader when a server answers that it does not lead, when a connection
- * breaks, and when an answer is late.
- *
- * <h2>What happens to a write whose answer is lost?</h2>
- *
- * It is sent again, to the same leader or the next, with the same session and number. The
- * cluster keeps the result of each number, so the write is applied once, and the caller
- * gets the first result. If no answer comes in time, the caller gets an
- * {@link io.submarine.cluster.OutcomeUnknownException}, and may ask again with the
- * {@link io.submarine.cluster.RequestId} in it. {@code WriteDispatcher} sends writes,
- * {@code WriteQueue} keeps their order, {@code Window} their numbers, and
- * {@code SessionKeeper} the session. {@link io.submarine.cluster.internal.protocol}
- * explains the whole protocol.
- *
- * <h2>What if the data of the cluster is replaced?</h2>
- *
- * Each request names the data set that {@code DataSetChoice} has chosen, and servers with
- * other data refuse it. When the choice changes, the client forgets terms and revisions.
- * The new data knows none of its leases, nor its session. So a write that was sent and
- * not answered ends as unknown, and all others are sent in a new session.
- *
- * <h2>The other parts</h2>
+ * The low-level cluster client. Every instance has one client for each cluster that it
+ * uses, whether or not the instance runs a server. The public API uses this package
+ * through {@link io.submarine.cluster.internal.client.ClusterClient}, which is the best
+ * place to start reading.
+ * <h2>Finding the leader</h2> A call gets the leader from {@code Router.leader()}, which
+ * costs one volatile read. The {@code Router} discovers the leader in the background by
+ * sending status requests to the known servers in turn ({@code StatusRequests}). Each
+ * response contains the server's role and the leader that the server knows, which is
+ * queried next. From these responses, {@code LeaderSearch} determines the leader,
+ * {@code ServerChoice} selects the <em>read server</em> that handles reads, streams and
+ * keep-alives, and {@code Rejections} detects that all servers reject this client.
+ * <p>
+ * Each server is represented by a {@code ServerRoute}, which uses either a network
+ * connection or direct calls within the process. Calls that need the leader wait while no
+ * leader is known. The router searches for a new leader when a server responds that it is
+ * not the leader, when a connection breaks, and when a response is overdue.
+ * <h2>Lost responses</h2> If the response to a write is lost, the client resends the
+ * write to the current leader with the same session and request number. The cluster
+ * stores the result for each request number, so the write is applied only once and the
+ * caller receives the original result. If no response arrives before the timeout, the
+ * caller gets an {@link io.submarine.cluster.OutcomeUnknownException} and can resubmit
+ * the write with the {@link io.submarine.cluster.RequestId} from that exception.
+ * <p>
+ * {@code WriteDispatcher} sends the writes, {@code WriteQueue} keeps them in order,
+ * {@code Window} assigns their request numbers, and {@code SessionKeeper} maintains the
+ * session. The complete protocol is described in
+ * {@link io.submarine.cluster.internal.protocol}.
+ * <h2>Switching to another data set</h2> A data set is the data of one bootstrapped,
+ * restored or recovered cluster. Each request carries the ID of the data set that
+ * {@code DataSetChoice} has selected, and servers with a different data set reject the
+ * request. When the selection changes, the client discards the terms and revisions that
+ * it has seen. The client's leases and session do not exist in the new data set. Writes
+ * that were sent but not answered therefore fail with an unknown outcome, and all other
+ * writes are sent in a new session.
+ * <h2>Other components</h2>
  * <ul>
- * <li>{@code RoutedClusterClient} starts and stops. {@code RunningClient} holds the parts
- * from a start to the next stop.</li>
- * <li>{@code Reads} sends a query to one server after the other. {@code KeepAlives}
- * renews leases and carries heartbeats. {@code Streams} continues feeds and scans on
- * another server.</li>
- * <li>A {@code Call} is a request in flight, of any kind. {@code ClientThread} ends it
- * when its time is up.</li>
- * <li>The package {@code retry} holds the queue of writes that no caller waits for.</li>
+ * <li>{@code RoutedClusterClient} implements the lifecycle. {@code RunningClient} holds
+ * the components that exist while the client is running.</li>
+ * <li>{@code Reads} sends queries and retries them on other servers. {@code KeepAlives}
+ * sends lease renewals and heartbeats. {@code Streams} resumes change feeds and scans on
+ * another server after a failure.</li>
+ * <li>{@code Call} is the base class for all requests in flight. {@code ClientThread}
+ * fails a call when it times out.</li>
+ * <li>The {@code retry} package contains the retry queue, which commits writes in the
+ * background.</li>
  * </ul>
- *
- * <h2>Threads</h2>
- *
- * Answers arrive on the engine's threads, where nothing may block and no user code runs.
- * A caller that waits blocks its own thread only. Functions that users chain to a future
- * run on {@code callbacks()}, where a task that blocks delays no other. Watches, of which
- * there may be thousands, take turns on {@code watchers()}.
+ * <h2>Threading</h2> Responses arrive on engine threads, which must never block or run
+ * application code. A blocking call blocks only the calling thread. Functions that the
+ * application chains to a future run on {@code callbacks()}, where a blocking task does
+ * not delay other tasks. Watches, of which there can be thousands, share the few threads
+ * of {@code watchers()}.
  */
 @NullMarked
 package io.submarine.cluster.internal.client;

@@ -4,9 +4,10 @@ import java.time.Duration;
 import java.util.random.RandomGenerator;
 
 /**
- * The pause before the next attempt: 5 to 20 ms at first, then a fortieth of the time
- * that has passed without success, up to a maximum. So a short outage costs little time,
- * a long one causes little load, and clients do not retry in step.
+ * Computes the delay before a retry. The delay is 5 to 20 ms at first and then grows by
+ * one fortieth of the time since the first failure, plus random jitter, up to a maximum.
+ * As a result, callers recover quickly from a short outage, cause little load during a
+ * long outage, and do not all retry at the same time.
  */
 public final class BackOff {
 
@@ -17,8 +18,9 @@ public final class BackOff {
 	private static final int SHARE = 40;
 
 	/**
-	 * After so long without a failure, the caller had stopped trying, and a new outage
-	 * begins.
+	 * If no failure occurs for this long in addition to the maximum delay, the caller is
+	 * assumed to have stopped retrying. The next failure is then treated as the start of
+	 * a new outage.
 	 */
 	private static final long IDLE = Duration.ofSeconds(10).toNanos();
 
@@ -33,9 +35,10 @@ public final class BackOff {
 	private long last;
 
 	/**
-	 * Creates a back-off with a maximum pause.
-	 * @param max the maximum pause
-	 * @param random spreads the pauses of many clients
+	 * Creates a back-off with the given maximum delay.
+	 * @param max the maximum delay
+	 * @param random the source of the jitter that spreads the retries of many clients
+	 * over time
 	 */
 	public BackOff(Duration max, RandomGenerator random) {
 		this.max = max.toNanos();
@@ -43,9 +46,9 @@ public final class BackOff {
 	}
 
 	/**
-	 * The next pause.
-	 * @param now the monotonic clock
-	 * @return nanoseconds
+	 * Records a failure and returns the delay before the next attempt.
+	 * @param now the current time of the monotonic clock, in nanoseconds
+	 * @return the delay in nanoseconds
 	 */
 	public synchronized long pause(long now) {
 		if (!this.failing || now - this.last > this.max + IDLE) {
@@ -58,7 +61,10 @@ public final class BackOff {
 		return Math.min(this.max, grown + this.random.nextLong(spread + 1));
 	}
 
-	/** Notes a success. Costs one volatile read if no attempt had failed. */
+	/**
+	 * Records a success, which resets the delay. If no attempt has failed, this method
+	 * performs only one volatile read.
+	 */
 	public void succeeded() {
 		if (this.failing) {
 			this.failing = false;

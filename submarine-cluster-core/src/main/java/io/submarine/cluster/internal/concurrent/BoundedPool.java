@@ -9,21 +9,26 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A limited number of threads, which start on demand and end when they are idle. Unlike a
- * {@link Pool}, it lets its owner limit the queue and decide about rejected tasks.
+ * A thread pool with a limited number of threads, which are started on demand and exit
+ * when idle. Unlike a {@link Pool}, it allows its owner to limit the queue size and to
+ * handle rejected tasks.
  */
 public class BoundedPool extends ThreadPoolExecutor {
 
-	/** Creates a pool with an unlimited queue, for an owner that never shuts it down. */
+	/**
+	 * Creates a pool with an unbounded queue. This constructor is intended for pools that
+	 * are never shut down.
+	 */
 	public BoundedPool(String name, int threads, Duration idle) {
 		this(new DaemonThreads(name), threads, idle, Integer.MAX_VALUE, new AbortPolicy());
 	}
 
 	/**
-	 * Creates a pool with a limited queue.
-	 * @param onRejected receives a task if the queue is full or the pool is shut down
+	 * Creates a pool with a bounded queue.
+	 * @param onRejected the handler for tasks that are submitted while the queue is full
+	 * or after the pool has been shut down
 	 */
-	@SuppressWarnings("this-escape") // The setter calls no method of a subclass.
+	@SuppressWarnings("this-escape") // The setter does not call subclass methods.
 	public BoundedPool(ThreadFactory factory, int threads, Duration idle, int queue,
 			RejectedExecutionHandler onRejected) {
 		super(threads, threads, idle.toNanos(), TimeUnit.NANOSECONDS, new LinkedBlockingQueue<>(queue), factory,
@@ -32,8 +37,9 @@ public class BoundedPool extends ThreadPoolExecutor {
 	}
 
 	/**
-	 * Creates a pool without a queue. A task takes an idle thread, or starts one. It is
-	 * dropped if all are busy, or the pool is shut down.
+	 * Creates a pool without a queue. Each task runs on an idle thread or on a new
+	 * thread. A task is silently discarded if the maximum number of threads are busy or
+	 * the pool has been shut down.
 	 */
 	public static ThreadPoolExecutor withoutQueue(String name, int threads, Duration idle) {
 		return new ThreadPoolExecutor(0, threads, idle.toNanos(), TimeUnit.NANOSECONDS, new SynchronousQueue<>(),

@@ -2,10 +2,15 @@ package io.submarine.cluster.internal.concurrent;
 
 import java.time.Instant;
 
-/** The two clocks of a process. Thread-safe. */
+/**
+ * Provides access to the monotonic clock and the wall clock. Implementations must be
+ * thread-safe.
+ */
 public interface Clock {
 
-	/** The clocks of this machine. */
+	/**
+	 * The clock that reads the real system time.
+	 */
 	Clock SYSTEM = new Clock() {
 
 		@Override
@@ -20,18 +25,28 @@ public interface Clock {
 
 	};
 
-	/** The monotonic clock. Only the difference of two readings has a meaning. */
+	/**
+	 * Returns the time of the monotonic clock in nanoseconds. Only the difference between
+	 * two readings is meaningful.
+	 */
 	long nanoTime();
 
-	/** The wall clock, which may be hours wrong and may jump. */
+	/**
+	 * Returns the wall clock time in milliseconds since the epoch. The wall clock may be
+	 * off by hours and may jump forward or backward.
+	 */
 	long wallMillis();
 
-	/** The wall clock, for display. */
+	/**
+	 * Returns the wall clock time as an {@link Instant}, for display purposes.
+	 */
 	default Instant instant() {
 		return Instant.ofEpochMilli(wallMillis());
 	}
 
-	/** Reads both clocks. */
+	/**
+	 * Returns the current readings of both the monotonic clock and the wall clock.
+	 */
 	default Moment now() {
 		return new Moment(nanoTime(), wallMillis());
 	}

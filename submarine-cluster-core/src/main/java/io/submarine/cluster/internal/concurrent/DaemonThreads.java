@@ -9,7 +9,11 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 import org.jspecify.annotations.Nullable;
 
-/** Creates numbered daemon threads of one name. */
+/**
+ * A thread factory that creates daemon threads whose names consist of a common prefix and
+ * a sequence number. This class also provides utilities for starting threads and waiting
+ * for them.
+ */
 public final class DaemonThreads implements ThreadFactory {
 
 	private final String name;
@@ -17,13 +21,18 @@ public final class DaemonThreads implements ThreadFactory {
 	private final AtomicInteger count = new AtomicInteger();
 
 	/**
-	 * Weak, because a factory may outlive an application that is restarted in its JVM.
+	 * The context class loader for new threads. The reference is weak to avoid a class
+	 * loader leak, because a factory can outlive an application that is restarted within
+	 * the same JVM.
 	 */
 	private final WeakReference<ClassLoader> loader;
 
 	private volatile @Nullable Thread newest;
 
-	/** Creates one whose threads have the context class loader of the caller. */
+	/**
+	 * Creates a factory whose threads use the context class loader of the thread that
+	 * calls this constructor.
+	 */
 	public DaemonThreads(String name) {
 		this(name, new WeakReference<>(Thread.currentThread().getContextClassLoader()));
 	}
@@ -33,7 +42,10 @@ public final class DaemonThreads implements ThreadFactory {
 		this.loader = loader;
 	}
 
-	/** A factory like this one, for the next executor. */
+	/**
+	 * Returns a new factory with the same name prefix and class loader, for an executor
+	 * that replaces the current one.
+	 */
 	DaemonThreads successor() {
 		return new DaemonThreads(this.name, this.loader);
 	}
@@ -45,7 +57,10 @@ public final class DaemonThreads implements ThreadFactory {
 		return thread;
 	}
 
-	/** Creates a single daemon thread with exactly this name, and does not start it. */
+	/**
+	 * Creates an unstarted daemon thread with the given name, without appending a
+	 * sequence number.
+	 */
 	public static Thread create(String name, Runnable task) {
 		Thread thread = new Thread(task, name);
 		thread.setDaemon(true);
@@ -53,8 +68,9 @@ public final class DaemonThreads implements ThreadFactory {
 	}
 
 	/**
-	 * Waits for the end of a thread, also if the caller is interrupted.
-	 * @return whether it has ended
+	 * Waits for a thread to exit or for the timeout to elapse. If the calling thread is
+	 * interrupted, it continues to wait, and its interrupt status is restored afterward.
+	 * @return whether the thread has exited
 	 */
 	public static boolean join(Thread thread, Duration limit) {
 		long deadline = Clock.SYSTEM.nanoTime() + limit.toNanos();
@@ -74,8 +90,9 @@ public final class DaemonThreads implements ThreadFactory {
 	}
 
 	/**
-	 * Runs a task that ends the application. Its thread belongs to no part, so it
-	 * outlives them all, and the JVM waits for it.
+	 * Starts a non-daemon thread for a task that shuts down the application. No component
+	 * owns the thread, so it keeps running while the components are closed, and the JVM
+	 * waits for it to finish.
 	 */
 	public static void startNonDaemon(String name, Runnable task) {
 		Thread thread = new Thread(task, name);
@@ -84,9 +101,9 @@ public final class DaemonThreads implements ThreadFactory {
 	}
 
 	/**
-	 * Waits for an executor that was shut down. Interrupts what does not end in time.
-	 * Does not wait on one of the executor's own threads, which would wait for its own
-	 * end.
+	 * Waits for an executor that has been shut down to terminate, and interrupts its
+	 * tasks if they do not finish within the timeout. Returns immediately when called on
+	 * one of the executor's own threads, which would otherwise wait for itself.
 	 */
 	public static void join(ThreadPoolExecutor executor, Duration limit) {
 		if (Thread.currentThread() instanceof OwnedThread thread && thread.owner == executor.getThreadFactory()) {
@@ -97,7 +114,8 @@ public final class DaemonThreads implements ThreadFactory {
 				executor.shutdownNow();
 			}
 			else if (executor.getThreadFactory() instanceof DaemonThreads threads) {
-				// An executor is terminated a moment before its thread has ended.
+				// An executor reports termination shortly before its last thread has
+				// exited, so also wait for the thread.
 				Thread last = threads.newest;
 				if (last != null) {
 					join(last, limit);
@@ -115,7 +133,8 @@ public final class DaemonThreads implements ThreadFactory {
 		private final DaemonThreads owner;
 
 		OwnedThread(DaemonThreads owner, Runnable task) {
-			// It inherits nothing from the caller that happens to need it first.
+			// Do not inherit thread-local values or the class loader from whichever
+			// thread happens to trigger the creation of this thread.
 			super(null, task, owner.name + "-" + owner.count.incrementAndGet(), 0, false);
 			setContextClassLoader(owner.loader.get());
 			setDaemon(true);

@@ -13,10 +13,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Threads for tasks that may block, up to a limit. While tasks wait, one more thread than
- * those that run a task is started. So a task that blocks delays no other until the limit
- * is reached, and short tasks share a few threads. Idle threads end. A warning shows when
- * all threads block while tasks wait.
+ * A {@link Pool} that grows on demand up to a maximum number of threads. While tasks are
+ * queued, the pool keeps at least one more thread active than the number of threads that
+ * are running tasks. A blocking task therefore does not delay other tasks until the
+ * maximum is reached, while short tasks share a small number of threads.
+ * <p>
+ * Idle threads exit. The pool logs a warning if all threads are blocked while tasks are
+ * queued.
  */
 final class ElasticPool implements Pool {
 
@@ -56,7 +59,11 @@ final class ElasticPool implements Pool {
 		stopping.end(limit).forEach(this::execute);
 	}
 
-	/** The threads until the next stop. Guarded by itself. */
+	/**
+	 * The threads and the task queue that are in use until the next call of
+	 * {@link ElasticPool#stop}, which replaces them. All mutable state is guarded by this
+	 * object's monitor.
+	 */
 	private final class Threads {
 
 		private final DaemonThreads factory;
@@ -65,22 +72,35 @@ final class ElasticPool implements Pool {
 
 		private final Queue<Runnable> waiting = new ArrayDeque<>();
 
-		/** Threads that run a task or look for one. */
+		/**
+		 * The number of threads that are running a task or are about to poll the queue.
+		 */
 		private int active;
 
-		/** Threads that run a task. */
+		/**
+		 * The number of threads that are running a task.
+		 */
 		private int busy;
 
-		/** The number of tasks that have begun. */
+		/**
+		 * The total number of tasks that have been started, which is used to detect a
+		 * lack of progress.
+		 */
 		private long begun;
 
-		/** The thread that has begun the last one. */
+		/**
+		 * The thread that most recently started a task. Its stack trace is included in
+		 * the warning about blocked threads.
+		 */
 		private @Nullable Thread latest;
 
 		/** Whether {@link #checkProgress} is scheduled. */
 		private boolean checking;
 
-		/** Until no task waits, so that one backlog causes one warning. */
+		/**
+		 * Whether the warning about blocked threads has been logged. The flag is reset
+		 * when the queue becomes empty, so that each backlog causes only one warning.
+		 */
 		private boolean warned;
 
 		Threads(DaemonThreads factory) {
@@ -95,8 +115,9 @@ final class ElasticPool implements Pool {
 		}
 
 		private void wake() {
-			// One thread that looks for a task is enough while tasks are short. The more
-			// threads run one, the more of them block: then several start at a time.
+			// One spare thread is enough as long as tasks are short. A large number of
+			// busy threads suggests that tasks are blocking, so several threads are then
+			// started at a time.
 			int wanted = Math.min(this.busy + Math.min(this.waiting.size(), 1 + this.busy / 4), ElasticPool.this.limit);
 			while (this.active < wanted && !this.pool.isShutdown()) {
 				this.pool.execute(this::work);
@@ -122,13 +143,14 @@ final class ElasticPool implements Pool {
 				}
 				this.warned = true;
 			}
-			Throwable place = new Throwable("where " + blocked.getName() + " is blocked");
+			Throwable place = new Throwable("Stack trace of blocked thread " + blocked.getName());
 			place.setStackTrace(blocked.getStackTrace());
-			logger
-				.warn("All {} threads of {} have been blocked for {} s, and {} other calls wait for them. Move work that"
-						+ " blocks to an executor of the application: for a watch with WatchOptions.executor, for a future with"
-						+ " thenApplyAsync", ElasticPool.this.limit, ElasticPool.this.name, BLOCKED.toSeconds(), tasks,
-						place);
+			logger.warn(
+					"All {} threads of the pool '{}' have been blocked for {} s, which delays {} queued "
+							+ "callbacks. Move blocking work to an executor of your application. For a watch, use "
+							+ "WatchOptions.executor. For a CompletableFuture, pass an executor to a method such as "
+							+ "thenApplyAsync.",
+					ElasticPool.this.limit, ElasticPool.this.name, BLOCKED.toSeconds(), tasks, place);
 		}
 
 		private void work() {
@@ -137,9 +159,11 @@ final class ElasticPool implements Pool {
 					task.run();
 				}
 				catch (Throwable ex) {
-					logger.error("A task of {} failed", ElasticPool.this.name, ex);
+					logger.error("A task in the thread pool '{}' threw an unexpected exception", ElasticPool.this.name,
+							ex);
 				}
-				// An interrupt was meant for this task, not for the next.
+				// Clear the interrupt status, so that an interrupt that was meant for
+				// this task does not affect the next task.
 				Thread.interrupted();
 				synchronized (this) {
 					this.busy--;

@@ -4,33 +4,46 @@ import java.time.Duration;
 import java.util.concurrent.Executor;
 
 /**
- * Runs tasks one at a time, in the order in which they are due. State that is confined to
- * a loop needs no lock. A task that fails is reported, and later tasks still run. A loop
- * sleeps while nothing is due. Thread-safe.
+ * An event loop that runs tasks one at a time, in the order in which they become due.
+ * State that is accessed only by the tasks of one loop needs no locking. If a task throws
+ * an exception, the failure is reported and later tasks still run. A loop sleeps while no
+ * task is due. Implementations must be thread-safe.
  */
 public interface Loop extends Executor {
 
-	/** The clock by which tasks become due. */
+	/**
+	 * Returns the clock that determines when scheduled tasks are due.
+	 */
 	Clock clock();
 
-	/** Runs a task soon. It is dropped if the loop is closed. */
+	/**
+	 * Runs a task as soon as possible. The task is discarded if the loop is closed.
+	 */
 	@Override
 	default void execute(Runnable task) {
 		schedule(task, 0);
 	}
 
 	/**
-	 * Runs a task once, after a delay.
-	 * @return {@link Task#DROPPED} if the loop is closed
+	 * Schedules a task to run once after a delay, which is given in nanoseconds.
+	 * @return a handle for canceling the task, or {@link Task#DROPPED} if the loop is
+	 * closed
 	 */
 	Task schedule(Runnable task, long delayNanos);
 
-	/** As {@link #schedule(Runnable, long)}. */
+	/**
+	 * Variant of {@link #schedule(Runnable, long)} that takes the delay as a
+	 * {@link Duration}.
+	 */
 	default Task schedule(Runnable task, Duration delay) {
 		return schedule(task, delay.toNanos());
 	}
 
-	/** Runs a task now, and again this long after each end, also if it has failed. */
+	/**
+	 * Runs a task as soon as possible and then repeatedly, with a fixed delay between the
+	 * end of one execution and the start of the next. The task is repeated even if it
+	 * throws an exception.
+	 */
 	default void repeat(Runnable task, long delayNanos) {
 		execute(new Runnable() {
 			@Override
@@ -46,20 +59,28 @@ public interface Loop extends Executor {
 	}
 
 	/**
-	 * Drops the tasks that have not begun, interrupts the present one, and waits for its
-	 * end, unless that task is the caller.
+	 * Closes the loop. Discards the tasks that have not started, interrupts the running
+	 * task, and waits up to the given timeout for that task to finish. Does not wait when
+	 * called from the running task itself.
 	 */
 	void close(Duration limit);
 
-	/** A task that was scheduled. */
+	/**
+	 * A handle for canceling a scheduled task.
+	 */
 	@FunctionalInterface
 	interface Task {
 
-		/** A task that will not run. */
+		/**
+		 * The handle of a task that was discarded and will never run.
+		 */
 		Task DROPPED = () -> {
 		};
 
-		/** Drops the task, which then takes no memory. One that is due may still run. */
+		/**
+		 * Cancels the task and releases the memory that it holds. A task that is already
+		 * due may still run.
+		 */
 		void cancel();
 
 	}

@@ -3,23 +3,33 @@ package io.submarine.cluster.internal.concurrent;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A reading of both clocks, for deadlines that other processes rely on. The monotonic
- * clock stands still while a machine sleeps, and the wall clock can be set back. So the
- * time between two moments is the longer of the two. A wall clock that is set forward
- * makes it too long, which is the safe side.
+ * A combined reading of the monotonic clock and the wall clock, used for deadlines that
+ * other instances rely on.
+ * <p>
+ * Either clock alone can underestimate the elapsed time: the monotonic clock stops while
+ * the machine is suspended, and the wall clock can be set back. The time between two
+ * moments is therefore the larger of the two differences. If the wall clock is set
+ * forward, the elapsed time is overestimated, which is safe because a deadline then
+ * expires early rather than late.
  *
- * @param nanos of the monotonic clock
- * @param wallMillis of the wall clock
+ * @param nanos the time of the monotonic clock, in nanoseconds
+ * @param wallMillis the wall clock time, in milliseconds since the epoch
  */
 public record Moment(long nanos, long wallMillis) {
 
-	/** The time that may have passed since an earlier moment. */
+	/**
+	 * Returns the nanoseconds that may have elapsed since an earlier moment, according to
+	 * whichever clock has advanced more.
+	 */
 	public long nanosSince(Moment earlier) {
 		return Math.max(this.nanos - earlier.nanos,
 				TimeUnit.MILLISECONDS.toNanos(this.wallMillis - earlier.wallMillis));
 	}
 
-	/** Whether this was read after another moment. */
+	/**
+	 * Returns whether this moment is later than the given moment according to the
+	 * monotonic clock.
+	 */
 	public boolean isAfter(Moment other) {
 		return this.nanos - other.nanos > 0;
 	}

@@ -3,7 +3,10 @@ package io.submarine.cluster.internal.concurrent;
 import java.time.Duration;
 import java.util.concurrent.Executor;
 
-/** A loop whose tasks take turns on the threads of a pool. */
+/**
+ * A {@link Loop} that has no dedicated thread and runs its tasks one at a time on the
+ * threads of a shared pool.
+ */
 final class PoolLoop implements Loop {
 
 	private final String name;

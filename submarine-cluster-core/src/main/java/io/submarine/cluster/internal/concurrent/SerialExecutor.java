@@ -6,9 +6,12 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 
 /**
- * Runs tasks on another executor one at a time, in their order. After each task the
- * thread is free for others, so that thousands of watches share a few threads. (Guava's
- * sequential executor keeps the thread until no task is left.) Tasks must not throw.
+ * Runs tasks on another executor one at a time, in submission order. Tasks must not throw
+ * exceptions.
+ * <p>
+ * The thread is returned to the underlying executor after each task, so that thousands of
+ * watches can share a few threads fairly. In contrast, Guava's sequential executor
+ * occupies a thread until its queue is empty.
  */
 public final class SerialExecutor implements Executor {
 
@@ -23,10 +26,10 @@ public final class SerialExecutor implements Executor {
 	}
 
 	/**
-	 * Runs a task after all earlier ones.
-	 * @param task the task
-	 * @throws RejectedExecutionException if the executor rejects it; waiting tasks are
-	 * dropped then
+	 * Runs a task after all previously submitted tasks have finished.
+	 * @param task the task to run
+	 * @throws RejectedExecutionException if the underlying executor rejects the task, in
+	 * which case all queued tasks are discarded
 	 */
 	@Override
 	public void execute(Runnable task) {

@@ -9,12 +9,17 @@ import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The scheduler of a real process. */
+/**
+ * The production {@link Scheduler}, which uses the system clocks and real threads.
+ */
 final class SystemScheduler implements Scheduler {
 
 	private static final Logger logger = LoggerFactory.getLogger(SystemScheduler.class);
 
-	/** Shared by all clients, and never closed: its thread ends when it is idle. */
+	/**
+	 * The timer for delayed tasks, which is shared by all clients in the JVM. It is never
+	 * closed, but its thread exits when idle.
+	 */
 	private final Loop timer = new ThreadLoop("cluster-timer").endingWhenIdle();
 
 	@Override
@@ -44,7 +49,7 @@ final class SystemScheduler implements Scheduler {
 				executor.execute(task);
 			}
 			catch (RejectedExecutionException ex) {
-				logger.debug("A delayed task was dropped, because its executor is closed", ex);
+				logger.debug("Discarded a delayed task because its executor has been shut down", ex);
 			}
 		}, delay);
 	}

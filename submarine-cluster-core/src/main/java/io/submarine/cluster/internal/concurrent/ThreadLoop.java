@@ -10,7 +10,10 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A loop on a daemon thread, which starts with the first task. */
+/**
+ * A {@link Loop} that runs on a dedicated daemon thread. The thread is started when the
+ * first task is submitted.
+ */
 public final class ThreadLoop implements Loop {
 
 	private static final Logger logger = LoggerFactory.getLogger(ThreadLoop.class);
@@ -28,8 +31,9 @@ public final class ThreadLoop implements Loop {
 	}
 
 	/**
-	 * Creates a loop whose owner must know of errors.
-	 * @param errors receives each {@link Error} of a task; exceptions are only logged
+	 * Creates a loop that reports fatal errors to its owner.
+	 * @param errors the handler for each {@link Error} that a task throws; exceptions are
+	 * only logged
 	 */
 	public ThreadLoop(String name, Consumer<Throwable> errors) {
 		this.name = name;
@@ -53,7 +57,8 @@ public final class ThreadLoop implements Loop {
 	public Task schedule(Runnable task, long delayNanos) {
 		try {
 			Future<?> scheduled = this.executor.schedule(() -> run(task), delayNanos, TimeUnit.NANOSECONDS);
-			// An executor that is being closed cancels the task without an exception.
+			// If the executor is shut down concurrently, it cancels the task instead of
+			// throwing an exception.
 			return scheduled.isCancelled() ? Task.DROPPED : () -> scheduled.cancel(false);
 		}
 		catch (RejectedExecutionException ex) {
@@ -74,7 +79,8 @@ public final class ThreadLoop implements Loop {
 	}
 
 	static void log(String name, Throwable failure) {
-		logger.error("A task of {} failed; later tasks still run", name, failure);
+		logger.error("A task on the event loop '{}' threw an unexpected exception. The loop continues with "
+				+ "its other tasks.", name, failure);
 	}
 
 	@Override

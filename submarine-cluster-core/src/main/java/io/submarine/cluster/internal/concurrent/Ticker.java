@@ -7,9 +7,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the periodic checks of a server together: often while something waits, seldom
- * while the server is idle. A check that nobody has asked for is late by at most the
- * maximum delay. Thread-safe.
+ * Runs all periodic checks of a server together in a single task, called a tick. Ticks
+ * are frequent while a check has pending work, and infrequent while the server is idle.
+ * Even if no tick is requested, the delay between two ticks never exceeds the configured
+ * maximum. This class is thread-safe.
  */
 public final class Ticker {
 
@@ -23,23 +24,29 @@ public final class Ticker {
 
 	private volatile List<LongSupplier> checks = List.of();
 
-	/** Whether {@link #tickSoon} was called since the last tick began. */
+	/**
+	 * Whether {@link #tickSoon} has been called since the last tick started.
+	 */
 	private volatile boolean requested;
 
 	/**
-	 * Whether the next tick has more than the minimum delay. Guarded by this, as below.
+	 * Whether the next tick is scheduled with more than the minimum delay. This field and
+	 * the following fields are guarded by {@code this}.
 	 */
 	private boolean resting;
 
 	private long endedNanos;
 
-	/** The number of the next tick. A scheduled tick with another number is obsolete. */
+	/**
+	 * The sequence number of the next tick. A scheduled tick with a different number has
+	 * been superseded and does nothing.
+	 */
 	private long next;
 
 	/**
-	 * Creates one that is not started.
-	 * @param minNanos the minimum delay between two ticks
-	 * @param maxNanos the maximum delay
+	 * Creates a ticker without starting it.
+	 * @param minNanos the minimum delay between two ticks, in nanoseconds
+	 * @param maxNanos the maximum delay between two ticks, in nanoseconds
 	 */
 	public Ticker(Loop loop, long minNanos, long maxNanos) {
 		this.loop = loop;
@@ -48,14 +55,19 @@ public final class Ticker {
 	}
 
 	/**
-	 * Begins to tick. Each check returns the nanoseconds until it needs the next tick.
+	 * Starts running the given checks. Each check returns the number of nanoseconds after
+	 * which it needs to run again.
 	 */
 	public synchronized void start(List<LongSupplier> all) {
 		this.checks = all;
 		schedule(0);
 	}
 
-	/** Has the next tick follow the last one with the minimum delay, or now. */
+	/**
+	 * Requests the next tick as early as possible. The tick runs once the minimum delay
+	 * has elapsed since the previous tick, or immediately if that delay has already
+	 * elapsed.
+	 */
 	public void tickSoon() {
 		if (this.requested) {
 			return;
@@ -98,7 +110,8 @@ public final class Ticker {
 			return check.getAsLong();
 		}
 		catch (RuntimeException ex) {
-			logger.error("A periodic check failed, and will run again", ex);
+			logger.error("A periodic check of the server threw an unexpected exception. The check will be retried.",
+					ex);
 			return 0;
 		}
 	}

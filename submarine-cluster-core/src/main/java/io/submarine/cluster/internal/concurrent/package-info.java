@@ -1,13 +1,18 @@
 /**
- * Time and threads. No other package reads a clock of the machine or creates a thread.
+ * Abstractions for time and threads. The other packages use these abstractions instead of
+ * reading a system clock or creating threads directly.
  * <p>
- * A part with state is a plain object that is confined to a
- * {@link io.submarine.cluster.internal.concurrent.Loop}, and reads the loop's
- * {@link io.submarine.cluster.internal.concurrent.Clock}. Code that may block, such as
- * the user's, runs on a {@link io.submarine.cluster.internal.concurrent.Pool}. A
- * {@link io.submarine.cluster.internal.concurrent.Scheduler} creates both. The
- * simulations replace it by one that has no threads and whose clock they move, so that a
- * seed replays a whole run.
+ * A stateful component is a plain object that is confined to a
+ * {@link io.submarine.cluster.internal.concurrent.Loop} and reads the time from the
+ * loop's {@link io.submarine.cluster.internal.concurrent.Clock}. Code that may block,
+ * such as application callbacks, runs on a
+ * {@link io.submarine.cluster.internal.concurrent.Pool}. On both, a task that throws an
+ * exception is logged and does not affect later tasks.
+ * <p>
+ * Start reading at {@link io.submarine.cluster.internal.concurrent.Scheduler}, which
+ * creates loops and pools. Simulation tests replace the scheduler with one that uses no
+ * threads and a virtual clock, so that a whole simulation can be reproduced from its
+ * random seed.
  */
 @NullMarked
 package io.submarine.cluster.internal.concurrent;

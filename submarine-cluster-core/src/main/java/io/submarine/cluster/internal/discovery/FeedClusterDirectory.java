@@ -37,9 +37,10 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * A table of members that follows the feed while it is started. After a stop, it keeps
- * the members known last. The public methods that {@link ClusterDirectory} does not have
- * are for the library itself.
+ * {@link ClusterDirectory} implementation that serves lookups from a local table of
+ * members. While the directory is running, it updates the table from the change feed.
+ * After it has been stopped, it keeps the last known members. Public methods that are not
+ * declared by {@link ClusterDirectory} are for internal use by the library.
  */
 public final class FeedClusterDirectory implements ClusterDirectory {
 
@@ -47,7 +48,7 @@ public final class FeedClusterDirectory implements ClusterDirectory {
 
 	private static final Duration MAX_WAIT = Duration.ofHours(1);
 
-	private static final Duration REPORTS_LIMIT = Duration.ofSeconds(2);
+	private static final Duration REPORTS_TIMEOUT = Duration.ofSeconds(2);
 
 	private static final TypeReference<Map<String, Object>> FIELDS = new TypeReference<>() {
 	};
@@ -66,16 +67,22 @@ public final class FeedClusterDirectory implements ClusterDirectory {
 
 	private final AtomicBoolean following = new AtomicBoolean();
 
-	/** Once it was started or stopped, look-ups do not start it. */
+	/**
+	 * Whether {@link #start} or {@link #stop} has ever been called. Once this is set,
+	 * lookups no longer start the directory implicitly.
+	 */
 	private volatile boolean begun;
 
 	private final Lock lock = new ReentrantLock();
 
-	/** The table has changed, or the directory was stopped. */
+	/**
+	 * Signaled when the members have changed or the directory has been stopped.
+	 */
 	private final Condition changed = this.lock.newCondition();
 
-	// This and the next two are written with the lock held, so that the listener receives
-	// each change once.
+	// The next three fields are written while holding the lock. The table and the event
+	// queue are thus updated atomically, so the listener receives each change exactly
+	// once.
 	private volatile MemberTable table;
 
 	private @Nullable MemberEventQueue events;
@@ -91,11 +98,12 @@ public final class FeedClusterDirectory implements ClusterDirectory {
 	private volatile Map<String, MemberReader.Reported> reports = Map.of();
 
 	/**
-	 * Creates a directory that is not started.
-	 * @param client the client
-	 * @param self returns the id of this process; null if it is not registered
-	 * @param reportPeriod the minimum time between two reads of the reports
-	 * @param timeout the time limit of one read
+	 * Creates a directory without starting it.
+	 * @param client the client that reads the members
+	 * @param self supplies the member ID of this instance, or {@code null} if this
+	 * instance does not register
+	 * @param reportPeriod the minimum time between two reads of the member reports
+	 * @param timeout the timeout for a single read
 	 */
 	public FeedClusterDirectory(ClusterClient client, Supplier<@Nullable String> self, Duration reportPeriod,
 			Duration timeout) {
@@ -109,8 +117,8 @@ public final class FeedClusterDirectory implements ClusterDirectory {
 	}
 
 	/**
-	 * Begins to read the members. Returns at once. The first look-up does the same. Does
-	 * nothing if the directory is started.
+	 * Starts reading the members in the background and returns immediately. The first
+	 * lookup also starts the directory. Does nothing if the directory is already running.
 	 */
 	public void start() {
 		this.begun = true;
@@ -119,7 +127,10 @@ public final class FeedClusterDirectory implements ClusterDirectory {
 		}
 	}
 
-	/** Stops reading. Keeps the present members, and ends all calls that wait. */
+	/**
+	 * Stops updating the members, but keeps the last known members for lookups. Threads
+	 * that are blocked in {@code await} fail with a {@link ReadFailedException}.
+	 */
 	public void stop() {
 		this.begun = true;
 		this.following.set(false);
@@ -135,9 +146,11 @@ public final class FeedClusterDirectory implements ClusterDirectory {
 	}
 
 	/**
-	 * Passes the present members and then each change to a listener: one event at a time,
-	 * in the order of revisions, on a thread that may block.
-	 * @param listener replaces the previous listener; null for none
+	 * Sets the listener for member events. The listener first receives events for the
+	 * current members and then an event for each change. Events are delivered one at a
+	 * time, in revision order, on a thread that the listener may block.
+	 * @param listener the listener that replaces the previous listener, or {@code null}
+	 * to remove it
 	 */
 	public void listen(@Nullable Consumer<MemberEvent> listener) {
 		MemberEventQueue next = null;
@@ -160,24 +173,24 @@ public final class FeedClusterDirectory implements ClusterDirectory {
 	}
 
 	/**
-	 * The cluster of this directory.
-	 * @return the name of the cluster
+	 * Returns the name of the cluster that this directory belongs to.
+	 * @return the cluster name
 	 */
 	public String cluster() {
 		return this.client.cluster();
 	}
 
 	/**
-	 * The revision of the present members.
-	 * @return the revision; 0 before they were read
+	 * Returns the revision up to which the local table of members is up to date.
+	 * @return the revision, or 0 if the members have not been read yet
 	 */
 	public long revision() {
 		return Math.max(this.reader.readTo(), this.table.revision());
 	}
 
 	/**
-	 * This process as a member.
-	 * @return the member; empty while this process is not registered
+	 * Returns the member that represents this instance.
+	 * @return the member, or an empty {@code Optional} if this instance is not registered
 	 */
 	public Optional<ClusterMember> self() {
 		String id = this.self.get();
@@ -221,18 +234,22 @@ public final class FeedClusterDirectory implements ClusterDirectory {
 	}
 
 	/**
-	 * Waits for a certain registration of a member.
-	 * @param id the id of the member
-	 * @param wanted accepts the registration; may read this directory
-	 * @param wait how long to wait
-	 * @return as {@link #await(String, Duration)}
+	 * Waits until the member with the given ID is registered and matches the given
+	 * predicate.
+	 * @param id the ID of the member
+	 * @param wanted the predicate that the member must match, which may perform lookups
+	 * in this directory
+	 * @param wait the maximum time to wait
+	 * @return the member, or an empty {@code Optional} if no matching member appeared in
+	 * time, as for {@link #await(String, Duration)}
 	 */
 	public Optional<ClusterMember> await(String id, Predicate<ClusterMember> wanted, Duration wait) {
 		if (wait.compareTo(Duration.ofMillis(1)) < 0 || wait.compareTo(MAX_WAIT) > 0) {
-			throw new IllegalArgumentException("time limit %s is not between 1 ms and %s".formatted(wait, MAX_WAIT));
+			throw new IllegalArgumentException(
+					"The timeout must be between 1 ms and %s, but is %s".formatted(MAX_WAIT, wait));
 		}
 		startUnlessStopped();
-		String what = "wait for member '%s' failed".formatted(id);
+		String what = "Could not determine whether member '%s' has joined".formatted(id);
 		this.lock.lock();
 		try {
 			int before = this.stops;
@@ -244,7 +261,8 @@ public final class FeedClusterDirectory implements ClusterDirectory {
 				}
 				if (this.stops != before) {
 					throw new ReadFailedException(
-							"%s: the directory of cluster %s is stopped".formatted(what, cluster()), null);
+							"%s because the member directory of cluster %s is stopped".formatted(what, cluster()),
+							null);
 				}
 				if (left <= 0) {
 					break;
@@ -254,7 +272,7 @@ public final class FeedClusterDirectory implements ClusterDirectory {
 		}
 		catch (InterruptedException ex) {
 			Thread.currentThread().interrupt();
-			throw new ReadFailedException(what + ": interrupted", ex);
+			throw new ReadFailedException(what + " because the waiting thread was interrupted", ex);
 		}
 		finally {
 			this.lock.unlock();
@@ -263,18 +281,24 @@ public final class FeedClusterDirectory implements ClusterDirectory {
 		return Optional.empty();
 	}
 
-	/** A member may have joined if no changes arrive. */
+	/**
+	 * Throws an exception if the local table may be out of date. If this instance is not
+	 * receiving changes, a member may have joined without appearing in the table, so an
+	 * empty result would be misleading.
+	 */
 	private void checkCurrent(String what) {
 		ClusterView view = this.client.view();
 		if (this.loaded.getCount() > 0) {
 			throw new ReadFailedException(
-					"%s: the members could not be read, because the cluster is %s to this process. The member may have joined"
+					("%s. The members could not be read because the cluster status on this instance is %s. "
+							+ "The member may have joined.")
 						.formatted(what, view.status()),
 					null);
 		}
 		if (view.status() != ClusterStatus.AVAILABLE) {
 			throw new ReadFailedException(
-					"%s: the known members may be outdated, because the cluster is %s to this process, and the last contact with a leader was %s ms ago. The member may have joined"
+					("%s. The known members may be outdated because the cluster status on this instance is %s "
+							+ "and the last contact with a Raft leader was %s ms ago. The member may have joined.")
 						.formatted(what, view.status(), view.staleness().toMillis()),
 					null);
 		}
@@ -284,10 +308,11 @@ public final class FeedClusterDirectory implements ClusterDirectory {
 	public Map<String, MemberReport> reports() {
 		MemberTable members = table();
 		try {
-			readReports().get(REPORTS_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
+			readReports().get(REPORTS_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
 		}
 		catch (ExecutionException | TimeoutException ex) {
-			logger.debug("The reports of the members of cluster {} were not updated", cluster(), ex);
+			logger.debug("Could not refresh the member reports of cluster {}. The previous reports are used instead.",
+					cluster(), ex);
 		}
 		catch (InterruptedException ex) {
 			Thread.currentThread().interrupt();
@@ -302,7 +327,10 @@ public final class FeedClusterDirectory implements ClusterDirectory {
 		return found;
 	}
 
-	/** Reports are not part of the feed. They are read only on request. */
+	/**
+	 * Refreshes the member reports, at most once per report period. Reports are not part
+	 * of the change feed, so they are read on demand.
+	 */
 	private CompletableFuture<Void> readReports() {
 		synchronized (this.reportsLock) {
 			long now = this.client.scheduler().clock().nanoTime();
@@ -319,7 +347,10 @@ public final class FeedClusterDirectory implements ClusterDirectory {
 		return (reported != null && reported.lease() == member.member().incarnation()) ? reported.report() : null;
 	}
 
-	/** Returns the members when they have been read. */
+	/**
+	 * Returns the table of members. If the members have not been loaded yet, blocks until
+	 * they are loaded or the timeout expires.
+	 */
 	private MemberTable table() {
 		if (this.loaded.getCount() > 0) {
 			startUnlessStopped();
@@ -342,16 +373,22 @@ public final class FeedClusterDirectory implements ClusterDirectory {
 		}
 		catch (InterruptedException ex) {
 			Thread.currentThread().interrupt();
-			throw new ReadFailedException("look-up in the directory of cluster %s was interrupted".formatted(cluster()),
+			throw new ReadFailedException(
+					"The thread was interrupted while waiting for the member directory of cluster %s to load"
+						.formatted(cluster()),
 					ex);
 		}
 		throw new ReadFailedException(
-				"the members of cluster %s could not be read within %s: the cluster is %s to this process"
+				("The members of cluster %s could not be read within %s. The cluster status on this "
+						+ "instance is %s.")
 					.formatted(cluster(), this.timeout, this.client.view().status()),
 				null);
 	}
 
-	/** Called by the reader, one call at a time. */
+	/**
+	 * Applies the results of the {@link MemberReader} to the table and notifies the
+	 * listener. The reader makes one call at a time.
+	 */
 	private final class Updates implements MemberReader.Receiver {
 
 		@Override

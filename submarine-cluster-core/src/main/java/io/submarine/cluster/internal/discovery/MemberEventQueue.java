@@ -12,13 +12,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The events that a listener has not received yet. If too many are waiting, the listener
- * receives the differences between the members that it knows and the present ones
- * instead. A new listener knows no members.
+ * A bounded queue of the member events that a listener has not received yet. If the queue
+ * overflows, the pending events are discarded. The listener then receives events that
+ * describe the difference between the members that it last saw and the current members. A
+ * new listener is treated as having seen no members, so it first receives events for all
+ * current members.
  */
 final class MemberEventQueue {
 
-	/** The maximum number of waiting events. */
+	/**
+	 * The maximum number of pending events.
+	 */
 	static final int LIMIT = 4_096;
 
 	private static final Logger logger = LoggerFactory.getLogger(ClusterDirectory.class);
@@ -27,27 +31,30 @@ final class MemberEventQueue {
 
 	private final Executor executor;
 
-	// This and the fields below are guarded by "this".
+	// All remaining fields are guarded by "this".
 	private List<MemberEvent> waiting = new ArrayList<>();
 
 	private boolean behind = true;
 
 	private MemberTable known;
 
-	private MemberTable present;
+	private MemberTable current;
 
 	private boolean closed;
 
-	MemberEventQueue(Consumer<MemberEvent> listener, Executor executor, MemberTable present) {
+	MemberEventQueue(Consumer<MemberEvent> listener, Executor executor, MemberTable current) {
 		this.listener = listener;
 		this.executor = new SerialExecutor(executor);
-		this.known = MemberTable.empty(present.cluster());
-		this.present = present;
+		this.known = MemberTable.empty(current.cluster());
+		this.current = current;
 	}
 
-	/** Adds events and the members after them. */
+	/**
+	 * Adds events to the queue and records the table of members that results from those
+	 * events.
+	 */
 	synchronized void add(MemberTable after, List<MemberEvent> events) {
-		this.present = after;
+		this.current = after;
 		if (!this.behind && this.waiting.size() + events.size() > LIMIT) {
 			this.behind = true;
 			this.waiting = new ArrayList<>();
@@ -58,7 +65,8 @@ final class MemberEventQueue {
 	}
 
 	/**
-	 * Calls the listener with all waiting events. Must not be called with a lock held.
+	 * Schedules the delivery of all pending events to the listener. The caller must not
+	 * hold a lock.
 	 */
 	void deliver() {
 		this.executor.execute(() -> take().forEach(this::deliver));
@@ -77,9 +85,9 @@ final class MemberEventQueue {
 		this.waiting = new ArrayList<>();
 		if (this.behind) {
 			this.behind = false;
-			MemberTable.difference(this.known, this.present, events::add);
+			MemberTable.difference(this.known, this.current, events::add);
 		}
-		this.known = this.present;
+		this.known = this.current;
 		return events;
 	}
 
@@ -91,7 +99,8 @@ final class MemberEventQueue {
 			this.listener.accept(event);
 		}
 		catch (Throwable ex) {
-			logger.error("A listener failed to handle {}. It continues with the next event", event, ex);
+			logger.error("A member event listener failed to handle {}. Delivery continues with the next event.", event,
+					ex);
 		}
 	}
 

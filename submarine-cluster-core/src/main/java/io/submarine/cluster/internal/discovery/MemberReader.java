@@ -36,9 +36,10 @@ import org.slf4j.LoggerFactory;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Reads all members from the server that this process uses, even without a quorum, then
- * follows the feed. After a gap, it reads all members again. A read that fails is
- * repeated until the reader is stopped.
+ * Loads all members and then follows the change feed to keep them up to date. The members
+ * are read from the local state of the server that this instance is connected to, so the
+ * read does not require a quorum. After a gap in the change feed, all members are
+ * reloaded. A failed read is retried until the reader is stopped.
  */
 final class MemberReader {
 
@@ -56,14 +57,18 @@ final class MemberReader {
 
 	private final Receiver receiver;
 
-	/** The data set of the receiver's members. Guarded by "this". */
+	/**
+	 * The ID of the data set that the receiver's current members were read from. Guarded
+	 * by "this".
+	 */
 	private long dataSet;
 
 	private volatile @Nullable FeedFollower follower;
 
 	/**
-	 * Never passes members older than the given revision to the receiver, unless the data
-	 * was replaced.
+	 * Creates a reader. The reader never passes the receiver members that are older than
+	 * the revision returned by the {@code revision} supplier, unless the data of the
+	 * cluster has been replaced.
 	 */
 	MemberReader(ClusterClient client, Duration timeout, LongSupplier revision, Receiver receiver) {
 		this.client = client;
@@ -89,14 +94,22 @@ final class MemberReader {
 		}
 	}
 
-	/** The revision up to which the receiver has all changes; 0 while nothing is read. */
+	/**
+	 * Returns the revision up to which the receiver has received all changes, or 0 if
+	 * there is currently no subscription to the change feed.
+	 */
 	long readTo() {
 		FeedFollower present = this.follower;
 		FeedCursor cursor = (present != null) ? present.cursor() : null;
 		return (cursor != null) ? cursor.nextRevision() - 1 : 0;
 	}
 
-	/** Waits for a revision only in the data set that has it. */
+	/**
+	 * Reads members that are at least as recent as the given position. The first read has
+	 * no minimum revision, because the server may hold a different data set that might
+	 * never reach that revision. Only if the server holds the same data set but lags
+	 * behind does a second read wait for the revision.
+	 */
 	private CompletableFuture<Members> readNotBefore(FeedCursor known) {
 		long minRevision = known.nextRevision() - 1;
 		return read(0)
@@ -104,7 +117,9 @@ final class MemberReader {
 					? read(minRevision) : CompletableFuture.completedFuture(members));
 	}
 
-	/** Reads all members once. */
+	/**
+	 * Reads all members once, after the server has applied at least the given revision.
+	 */
 	CompletableFuture<Members> read(long minRevision) {
 		Query query = Query.newBuilder()
 			.setConsistency(Query.Consistency.LOCAL)
@@ -131,7 +146,10 @@ final class MemberReader {
 		return new Members(reply.getDataSet(), new MemberTable(cluster, members, reply.getRevision()), reports);
 	}
 
-	/** Receives the members and changes, one call at a time. */
+	/**
+	 * Callback that receives the full set of members and the subsequent changes. The
+	 * methods are called one at a time.
+	 */
 	interface Receiver {
 
 		void onMembers(Members members);
@@ -140,12 +158,18 @@ final class MemberReader {
 
 	}
 
-	/** All members, and the reports on them by the keys of their entries. */
+	/**
+	 * The result of reading all members. The reports are keyed by the key of each
+	 * member's entry.
+	 */
 	record Members(long dataSet, MemberTable table, Map<String, Reported> reports) {
 
 	}
 
-	/** The report on one incarnation, which the lease identifies. */
+	/**
+	 * A member report, together with the ID of the lease that identifies the incarnation
+	 * (one registration of the member) that the report describes.
+	 */
 	record Reported(long lease, MemberReport report) {
 
 		private static Reported of(MemberStatus status) {
@@ -164,13 +188,19 @@ final class MemberReader {
 
 	}
 
-	/** From a start to the next stop, after which the receiver is not called. */
+	/**
+	 * Follows the change feed from one {@code start()} call until the next {@code stop()}
+	 * call. Once stopped, it no longer calls the receiver.
+	 */
 	private final class Run implements FeedFollower.Reader {
 
-		private final FeedFollower follower = new FeedFollower(MemberReader.this.client, "the directory",
+		private final FeedFollower follower = new FeedFollower(MemberReader.this.client, "the member directory",
 				MemberReader.this.client.ownTasks(), this);
 
-		/** The members to be read are not older than this. */
+		/**
+		 * The position that the next full read of the members must have reached, so that
+		 * the directory never goes back to an older revision.
+		 */
 		private volatile FeedCursor notBefore = known();
 
 		private boolean failing;
@@ -196,10 +226,10 @@ final class MemberReader {
 
 		@Override
 		public void onReadFailed(Throwable failure) {
-			// Otherwise the log already contains the status of the cluster and its
-			// reason.
+			// Log only the first failure, and only if the cluster is available. If it is
+			// not available, its status and the reason have already been logged.
 			if (!this.failing && MemberReader.this.client.view().status() == ClusterStatus.AVAILABLE) {
-				logger.info("The members of cluster {} cannot be read yet, trying again: {}",
+				logger.info("The members of cluster {} could not be read. The read will be retried. Cause: {}",
 						MemberReader.this.client.cluster(), failure.getMessage());
 			}
 			this.failing = true;
@@ -216,7 +246,9 @@ final class MemberReader {
 
 		@Override
 		public void onGap(FeedGap gap) {
-			logger.info("Changes {} to {} of cluster {} are no longer kept: reading its members again",
+			logger.info(
+					"The member directory missed revisions {} to {} of cluster {} because the change feed no "
+							+ "longer retains them. All members will be reloaded.",
 					gap.fromRevision(), gap.toRevision(), MemberReader.this.client.cluster());
 			readAgain(FeedCursor.after(gap.toRevision()).in(known().dataSet()));
 		}
@@ -228,8 +260,8 @@ final class MemberReader {
 
 		@Override
 		public void onError(Throwable error, FeedCursor cursor) {
-			logger.error("The directory of cluster {} failed at {}: reading its members again",
-					MemberReader.this.client.cluster(), cursor, error);
+			logger.error("The member directory of cluster {} failed to process a change at {}. All members will "
+					+ "be reloaded.", MemberReader.this.client.cluster(), cursor, error);
 			readAgain(known());
 		}
 

@@ -22,8 +22,9 @@ import org.pcollections.TreePMap;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * All members at one revision, by the keys of their entries. Immutable: changes from the
- * feed create a new table and events.
+ * An immutable snapshot of all members at one revision, keyed by the key of each member's
+ * entry. Applying changes from the change feed produces a new table and the corresponding
+ * member events.
  */
 record MemberTable(String cluster, TreePMap<String, Known> members, long revision) {
 
@@ -40,7 +41,10 @@ record MemberTable(String cluster, TreePMap<String, Known> members, long revisio
 		return this.members.get(((kind == ClusterMember.Kind.SERVER) ? MemberKeys.SERVERS : MemberKeys.CLIENTS) + id);
 	}
 
-	/** Applies later changes in the order of their revisions, and reports the events. */
+	/**
+	 * Returns the table that results from applying the given changes, which must be in
+	 * revision order. Passes the resulting member events to {@code events}.
+	 */
 	MemberTable after(List<FeedItem> items, Consumer<MemberEvent> events) {
 		TreePMap<String, Known> next = this.members;
 		long newest = this.revision;
@@ -85,7 +89,11 @@ record MemberTable(String cluster, TreePMap<String, Known> members, long revisio
 		return present.minus(deleted.key());
 	}
 
-	/** All other member changes follow from the changes of their entries. */
+	/**
+	 * Applies a {@code SUSPECT} or {@code RECOVERED} change. Other kinds of member
+	 * changes are ignored, because their events are derived from the put or deletion of
+	 * the member's entry.
+	 */
 	private static TreePMap<String, Known> reported(TreePMap<String, Known> present, MemberChanged changed,
 			Consumer<MemberEvent> events) {
 		boolean suspect = changed.kind() == MemberChange.Kind.SUSPECT;
@@ -100,7 +108,10 @@ record MemberTable(String cluster, TreePMap<String, Known> members, long revisio
 		return present.plus(changed.key(), after);
 	}
 
-	/** Reports the differences between two tables, at the revision of the second one. */
+	/**
+	 * Emits the member events that describe the differences between two tables. All
+	 * events carry the revision of the {@code after} table.
+	 */
 	static void difference(MemberTable before, MemberTable after, Consumer<MemberEvent> events) {
 		for (Known old : before.members.values()) {
 			if (!after.members.containsKey(old.key())) {
@@ -128,7 +139,10 @@ record MemberTable(String cluster, TreePMap<String, Known> members, long revisio
 		return sameRecord ? List.of(newState) : List.of(MemberEvent.Kind.CHANGED, newState);
 	}
 
-	/** A member and its record, which is never changed. */
+	/**
+	 * A member together with its JSON record. The JSON object is shared and must never be
+	 * modified.
+	 */
 	record Known(String key, ClusterMember member, ObjectNode record) {
 
 		static Known of(String cluster, String key, ByteString json, long lease, Instant registeredAt, State state) {

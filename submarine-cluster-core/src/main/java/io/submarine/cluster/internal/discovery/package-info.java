@@ -1,7 +1,11 @@
 /**
- * The copy of the members in this process. {@code FeedClusterDirectory} answers from a
- * {@code MemberTable}, which {@code MemberReader} keeps up to date from the feed.
- * Thread-safe. A read that fails is repeated.
+ * Maintains this instance's local copy of the cluster members. Start reading at
+ * {@code FeedClusterDirectory}, which serves lookups from an immutable
+ * {@code MemberTable}. {@code MemberReader} loads the members and keeps the table up to
+ * date from the change feed.
+ * <p>
+ * The classes in this package are thread-safe. Failed reads are retried in the
+ * background.
  */
 @NullMarked
 package io.submarine.cluster.internal.discovery;

@@ -25,8 +25,9 @@ import org.springframework.core.annotation.MergedAnnotations;
 import org.springframework.core.annotation.MergedAnnotations.SearchStrategy;
 
 /**
- * Writes events as JSON and reads them. Only the registered name of an event's type
- * decides which class is instantiated: class names in the JSON are ignored. Thread-safe.
+ * Serializes events to JSON and deserializes them. The class to instantiate is determined
+ * only by the event's registered type name. Class names in the JSON are never used, so a
+ * sender cannot cause arbitrary classes to be instantiated. Thread-safe.
  */
 final class ClusterEventCodec {
 
@@ -34,32 +35,40 @@ final class ClusterEventCodec {
 
 	private static final Pattern NAME = Pattern.compile("[a-z0-9]+([.-][a-z0-9]+)*");
 
-	/** The allow-list: classes by the names of their types. */
+	/**
+	 * The allowlist of classes that may be deserialized, by event type name.
+	 */
 	private final Map<String, Class<?>> types = new ConcurrentSkipListMap<>();
 
-	/** The names of types by the classes of payloads, subclasses included. */
+	/**
+	 * The event type name for each payload class, including subclasses of annotated
+	 * classes.
+	 */
 	private final Map<Class<?>, String> names = new ConcurrentHashMap<>();
 
 	private final CheckedJson json;
 
 	/**
-	 * Uses a copy of the mapper, which ignores unknown properties: a newer member may
-	 * send them.
+	 * Creates a codec that uses a copy of the given mapper. The copy ignores unknown
+	 * properties, because an instance that runs a newer version of the application may
+	 * send additional properties.
 	 */
 	ClusterEventCodec(Collection<Class<?>> types, JsonMapper mapper) {
 		types.forEach(this::register);
 		this.json = new CheckedJson(mapper.rebuild()
 			.disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
 			.deactivateDefaultTyping()
-			// Allows no class, even if a payload asks for class names in its JSON.
+			// This validator rejects all classes, even if a payload type is configured
+			// to use class names as JSON type IDs.
 			.polymorphicTypeValidator(BasicPolymorphicTypeValidator.builder().build())
 			.build());
 	}
 
 	/**
-	 * Adds the type of a class to the allow-list, because code of the application names
-	 * the class. Returns the name of the type; {@code null} if neither the class nor a
-	 * supertype is annotated.
+	 * Adds the event type of the given class to the allowlist. The class is trusted
+	 * because application code refers to it. Returns the event type name, or {@code null}
+	 * if neither the class nor any of its supertypes is annotated with
+	 * {@link ClusterEventType}.
 	 */
 	@Nullable String register(Class<?> payload) {
 		String known = this.names.get(payload);
@@ -74,13 +83,16 @@ final class ClusterEventCodec {
 		String name = annotation.getString(MergedAnnotation.VALUE);
 		if (name.length() > MAX_NAME || !NAME.matcher(name).matches()) {
 			throw new IllegalArgumentException(
-					"event type '%s' of %s: a name is words of lower-case letters and digits, joined by '.' or '-', of at most %s characters"
+					("The event type name '%s' of %s is invalid. A name must consist of words of lowercase "
+							+ "letters and digits, separated by '.' or '-', and can have at most %s characters.")
 						.formatted(name, type.getName(), MAX_NAME));
 		}
 		Class<?> other = this.types.putIfAbsent(name, type);
 		if (other != null && other != type) {
-			throw new IllegalArgumentException("event type '%s' is the name of both %s and %s: rename one of them"
-				.formatted(name, other.getName(), type.getName()));
+			throw new IllegalArgumentException(
+					("The event type name '%s' is used by both %s and %s. Change the name in one of the "
+							+ "@ClusterEventType annotations.")
+						.formatted(name, other.getName(), type.getName()));
 		}
 		this.names.put(payload, name);
 		return name;
@@ -91,7 +103,8 @@ final class ClusterEventCodec {
 	}
 
 	/**
-	 * The class of a type's payloads; {@code null} if the type is not registered here.
+	 * Returns the payload class of an event type, or {@code null} if the type is not
+	 * registered on this instance.
 	 */
 	@Nullable Class<?> payloadOf(String type) {
 		return this.types.get(type);
@@ -102,20 +115,21 @@ final class ClusterEventCodec {
 			String type = register(payload.getClass());
 			if (type == null) {
 				throw new IllegalArgumentException(
-						"%s has no @ClusterEventType".formatted(payload.getClass().getName()));
+						"%s is not annotated with @ClusterEventType".formatted(payload.getClass().getName()));
 			}
 			return new EventMessage(id, type, origin,
 					this.json.write(payload, Objects.requireNonNull(this.types.get(type))));
 		}
 		catch (RuntimeException ex) {
-			throw new NotAppliedException(Reason.INVALID_REQUEST, "event not published: " + ex.getMessage(), ex);
+			throw new NotAppliedException(Reason.INVALID_REQUEST,
+					"The event was not published. Cause: " + ex.getMessage(), ex);
 		}
 	}
 
 	ClusterEvent<?> read(EventPublished event) {
 		Class<?> type = this.types.get(event.type());
 		if (type == null) {
-			throw unreadable(event, "its type is not registered here", null);
+			throw unreadable(event, "the event type is not registered on this instance", null);
 		}
 		Object payload;
 		try {
@@ -125,17 +139,19 @@ final class ClusterEventCodec {
 			throw unreadable(event, "%s: %s".formatted(type.getName(), ex.getMessage()), ex);
 		}
 		if (payload == null) {
-			throw unreadable(event, "it is null", null);
+			throw unreadable(event, "the payload is null", null);
 		}
 		return withPayload(event, payload);
 	}
 
 	private static UnreadableEventException unreadable(EventPublished event, String reason, @Nullable Throwable cause) {
-		return new UnreadableEventException("the payload of event %s of type '%s' from '%s' cannot be read: %s"
+		return new UnreadableEventException("Cannot read the payload of event %s of type '%s' from '%s': %s"
 			.formatted(event.id(), event.type(), event.origin(), reason), cause);
 	}
 
-	/** Returns the event with its JSON as payload. */
+	/**
+	 * Returns the event with its raw JSON bytes as the payload.
+	 */
 	static ClusterEvent<byte[]> readRaw(EventPublished event) {
 		return withPayload(event, event.payload());
 	}
@@ -145,7 +161,10 @@ final class ClusterEventCodec {
 				event.target().isEmpty() ? null : event.target(), event.revision(), event.time(), payload);
 	}
 
-	/** The payload cannot be read as its type. Another attempt would fail, too. */
+	/**
+	 * Thrown when an event's payload cannot be deserialized to the class of its event
+	 * type. Delivery is not retried, because another attempt would fail in the same way.
+	 */
 	static final class UnreadableEventException extends RuntimeException {
 
 		private static final long serialVersionUID = 1L;

@@ -42,9 +42,10 @@ import org.springframework.core.annotation.AnnotationUtils;
 import org.springframework.util.ClassUtils;
 
 /**
- * All listeners of a process: creates one for each {@link ClusterEventListener} method,
- * starts them with the application, and stops them. A method that could never be called
- * fails the start. Thread-safe.
+ * Manages all cluster event listeners of this instance. Creates a listener for each
+ * {@link ClusterEventListener} method, and starts and stops the listeners with the
+ * application context. Startup fails if a listener method could never be called.
+ * Thread-safe.
  */
 public final class ClusterEventListeners implements ClusterEventListenerRegistry, BeanPostProcessor, BeanFactoryAware,
 		ApplicationEventPublisherAware, SmartInitializingSingleton, SmartLifecycle {
@@ -55,7 +56,10 @@ public final class ClusterEventListeners implements ClusterEventListenerRegistry
 
 	private final Map<String, ListenerContainer> listeners = new ConcurrentSkipListMap<>();
 
-	/** The classes of beans before any proxy hides them. Not needed after the start. */
+	/**
+	 * The class of each bean by bean name, recorded before the bean is wrapped in a
+	 * proxy. Set to null once all singletons have been instantiated.
+	 */
 	private volatile @Nullable Map<String, Class<?>> types = new ConcurrentHashMap<>();
 
 	private @Nullable ConfigurableListableBeanFactory beanFactory;
@@ -68,17 +72,19 @@ public final class ClusterEventListeners implements ClusterEventListenerRegistry
 	private volatile boolean running;
 
 	/**
-	 * Creates a registry without listeners.
-	 * @param phase the phase in which listeners start: after the client of the cluster
+	 * Creates an empty registry.
+	 * @param phase the lifecycle phase in which the listeners start, which must be later
+	 * than the phase of the cluster client
 	 */
 	public ClusterEventListeners(int phase) {
 		this.phase = phase;
 	}
 
 	/**
-	 * Whether a class has listener methods. Beans of such a class must not be lazy.
-	 * @param type the class of a bean
-	 * @return true if a method is annotated
+	 * Returns whether a class has listener methods. Beans of such a class must be
+	 * excluded from lazy initialization.
+	 * @param type the bean class
+	 * @return {@code true} if any method is annotated with {@link ClusterEventListener}
 	 */
 	public static boolean isListener(Class<?> type) {
 		return !methods(ClassUtils.getUserClass(type)).isEmpty();
@@ -94,8 +100,9 @@ public final class ClusterEventListeners implements ClusterEventListenerRegistry
 							method) -> AnnotatedElementUtils.findMergedAnnotation(method, ClusterEventListener.class));
 		}
 		catch (IllegalStateException ex) {
-			// A method names a class that is absent. Such a bean is never created.
-			logger.debug("The methods of {} cannot be searched for listeners", type, ex);
+			// A method signature refers to a class that is not on the classpath. Such a
+			// bean is never created, so it can be ignored.
+			logger.debug("Cannot inspect {} for @ClusterEventListener methods", type, ex);
 			return Map.of();
 		}
 	}
@@ -128,7 +135,8 @@ public final class ClusterEventListeners implements ClusterEventListenerRegistry
 		for (String name : beans.getBeanNamesForType(Object.class, true, false)) {
 			Class<?> type = known.get(name);
 			type = (type != null && !FactoryBean.class.isAssignableFrom(type)) ? type : beans.getType(name, false);
-			// The target of a scoped proxy is a bean with its own name.
+			// Skip scoped proxies. The target of a scoped proxy is a separate bean,
+			// which this loop visits under its own name.
 			if (type != null && !ScopedObject.class.isAssignableFrom(type) && isListener(type)) {
 				checkScope(name, beans);
 				found.addAll(methods(name, ClassUtils.getUserClass(type), beans));
@@ -152,14 +160,18 @@ public final class ClusterEventListeners implements ClusterEventListenerRegistry
 	}
 
 	private ConfigurableListableBeanFactory beans() {
-		return Objects.requireNonNull(this.beanFactory, "no bean factory");
+		return Objects.requireNonNull(this.beanFactory, "The bean factory has not been set");
 	}
 
 	private List<EventSource> clusters() {
 		return beans().getBeanProvider(EventSource.class).stream().toList();
 	}
 
-	/** Events arrive on a thread without a request or session, as this one. */
+	/**
+	 * Fails if the bean's scope is not active on the current thread. Like the current
+	 * thread, the threads that deliver events have no web request or session, so they
+	 * would not be able to obtain the bean either.
+	 */
 	private static void checkScope(String name, ConfigurableListableBeanFactory beans) {
 		if (!beans.isSingleton(name) && !beans.isPrototype(name)) {
 			try {
@@ -167,7 +179,9 @@ public final class ClusterEventListeners implements ClusterEventListenerRegistry
 			}
 			catch (ScopeNotActiveException ex) {
 				throw new IllegalStateException(
-						"listener methods of bean '%s' would never be called: its scope '%s' is not active where cluster events arrive. Move them to a singleton"
+						("The @ClusterEventListener methods of bean '%s' would never be called because its scope "
+								+ "'%s' is not active on the threads that deliver cluster events. Move the methods to a "
+								+ "singleton bean.")
 							.formatted(name, beans.getMergedBeanDefinition(name).getScope()),
 						ex);
 			}
@@ -184,7 +198,9 @@ public final class ClusterEventListeners implements ClusterEventListenerRegistry
 		List<ListenerMethod> listeners = all.stream().filter((method) -> !method.isGapMethod()).toList();
 		if (listeners.isEmpty()) {
 			throw new IllegalStateException(
-					"listener method %s would never be called: it receives the gaps of the other listener methods of its bean, and there are none. Move it to the bean whose events it is about"
+					("Listener method %s would never be called. A FeedGap method is notified when other "
+							+ "listener methods of the same bean miss events, but this bean has no other listener "
+							+ "methods. Move the method to the bean that handles the events.")
 						.formatted(gapMethods.get(0).method()));
 		}
 		listeners.forEach((method) -> method.callAfterGap(gapMethods));
@@ -202,16 +218,20 @@ public final class ClusterEventListeners implements ClusterEventListenerRegistry
 		Optional<EventSource> source = clusters().stream().filter((cluster) -> cluster.name().equals(name)).findFirst();
 		if (source.isEmpty() && !selected.isEmpty()) {
 			throw new IllegalArgumentException(
-					"a listener selects cluster '%s', but this process does not belong to it".formatted(name));
+					("Listener '%s' is configured for cluster '%s', but this instance does not belong to that "
+							+ "cluster. Check the 'cluster' attribute of @ClusterEventListener.")
+						.formatted(id, name));
 		}
-		// Otherwise the application has replaced the first cluster, as by a mock.
+		// If there is no source, the application has replaced the primary Cluster bean,
+		// for example with a mock, and the listener is not created.
 		source.ifPresent((cluster) -> add(new ListenerContainer(id, cluster.events(), target, options)));
 	}
 
 	private synchronized void add(ListenerContainer listener) {
 		if (this.listeners.putIfAbsent(listener.id(), listener) != null) {
 			throw new IllegalArgumentException(
-					"there are two listeners with the id '%s': give one another id, or methods an @Order to share one"
+					("Two listeners have the same ID '%s'. Give one of them a different ID, or annotate both "
+							+ "methods with @Order so that they share one listener.")
 						.formatted(listener.id()));
 		}
 		observe(listener);
@@ -221,13 +241,15 @@ public final class ClusterEventListeners implements ClusterEventListenerRegistry
 	}
 
 	/**
-	 * Adds a function as a listener. It starts with the others, or at once if they are
-	 * running. Its position is not stored: in each process it receives only events that
-	 * are published after its start.
-	 * @param events the events of one cluster
-	 * @param id the id of the listener
-	 * @param type the class of the payloads to receive, subclasses included
-	 * @param function called like a {@link ClusterEventListener} method
+	 * Registers a function as a listener. The listener starts together with the other
+	 * listeners, or immediately if they are already running. Its position is not saved to
+	 * disk, so after each application restart it receives only the events that are
+	 * published after it has started.
+	 * @param events the event template of the cluster to listen to
+	 * @param id the ID of the listener
+	 * @param type the payload class to receive, including its subclasses
+	 * @param function the function, which is called in the same way as a
+	 * {@link ClusterEventListener} method
 	 * @param <T> the type of the payloads
 	 * @return the listener
 	 */
@@ -243,22 +265,23 @@ public final class ClusterEventListeners implements ClusterEventListenerRegistry
 	public Lifecycle get(String id) {
 		ListenerContainer found = this.listeners.get(id);
 		if (found == null) {
-			throw new IllegalArgumentException("there is no listener with the id '%s', only %s".formatted(id, ids()));
+			throw new IllegalArgumentException(
+					"No listener has the ID '%s'. The available IDs are %s.".formatted(id, ids()));
 		}
 		return found;
 	}
 
 	/**
-	 * The ids of all listeners.
-	 * @return the ids, sorted
+	 * Returns the IDs of all listeners.
+	 * @return the IDs in sorted order
 	 */
 	public Set<String> ids() {
 		return this.listeners.keySet();
 	}
 
 	/**
-	 * Sets the observers of all listeners, also of those that are added later.
-	 * @param factory creates the observers
+	 * Attaches an observer to every listener, including listeners that are added later.
+	 * @param factory the factory that creates the observers
 	 */
 	public synchronized void observe(ObserverFactory factory) {
 		this.observers = factory;
@@ -270,10 +293,12 @@ public final class ClusterEventListeners implements ClusterEventListenerRegistry
 	}
 
 	/**
-	 * Waits for the running listeners of a cluster to find their positions. From then on,
-	 * they receive all events that are published.
+	 * Returns a future that completes when all running listeners of a cluster have
+	 * determined their starting positions in the change feed. The listeners receive every
+	 * event that is published after that point.
 	 * @param cluster the name of the cluster
-	 * @return completes when all have found it; cancelled if a listener is stopped first
+	 * @return the future, which fails with a cancellation if a listener is stopped before
+	 * it has determined its position
 	 */
 	public CompletableFuture<Void> positioned(String cluster) {
 		return CompletableFuture.allOf(this.listeners.values()
@@ -289,7 +314,10 @@ public final class ClusterEventListeners implements ClusterEventListenerRegistry
 		this.listeners.values().stream().filter(ListenerContainer::isAutoStartup).forEach(ListenerContainer::start);
 	}
 
-	/** Stops all listeners at the same time, then waits for each. */
+	/**
+	 * Signals all listeners to stop and then waits for each of them, so that they shut
+	 * down concurrently.
+	 */
 	@Override
 	public void stop() {
 		this.running = false;
@@ -301,7 +329,11 @@ public final class ClusterEventListeners implements ClusterEventListenerRegistry
 		return this.running;
 	}
 
-	/** Spring pauses idle test contexts. A member must stay active. */
+	/**
+	 * Returns {@code false} so that the listeners keep running when Spring pauses an idle
+	 * test context. The instance must remain an active member of the cluster during the
+	 * pause.
+	 */
 	@Override
 	public boolean isPauseable() {
 		return false;
@@ -313,79 +345,102 @@ public final class ClusterEventListeners implements ClusterEventListenerRegistry
 	}
 
 	/**
-	 * Counts what a listener does. Called on the listener's thread: an implementation
-	 * must be quick, must not block and must not throw.
+	 * Callback interface for recording the metrics of one listener. The methods are
+	 * called on the listener's thread, so they must return quickly and must not block or
+	 * throw exceptions.
 	 */
 	public interface ListenerObserver {
 
-		/** Counts nothing. */
+		/**
+		 * An observer that records nothing.
+		 */
 		ListenerObserver NONE = new ListenerObserver() {
 		};
 
 		/**
-		 * An event was handled.
-		 * @param nanos how long the successful attempt took
+		 * Called when the listener has handled an event successfully.
+		 * @param nanos the duration of the successful attempt, in nanoseconds
 		 */
 		default void delivered(long nanos) {
 		}
 
 		/**
-		 * An attempt failed.
-		 * @param nanos how long it took
+		 * Called when a call to the listener has failed.
+		 * @param nanos the duration of the failed attempt, in nanoseconds
 		 */
 		default void failed(long nanos) {
 		}
 
-		/** A failed attempt is repeated. */
+		/**
+		 * Called when a failed call to the listener is about to be retried.
+		 */
 		default void retried() {
 		}
 
-		/** An event was abandoned and published as a {@link DeadLetter}. */
+		/**
+		 * Called when the listener has given up on an event and a {@link DeadLetter} has
+		 * been published for it.
+		 */
 		default void deadLettered() {
 		}
 
 		/**
-		 * An event was not handled.
-		 * @param reason why
+		 * Called when an event was skipped instead of being handled.
+		 * @param reason why the event was skipped
 		 */
 		default void skipped(SkipReason reason) {
 		}
 
 		/**
-		 * Changes were missed that the cluster no longer keeps.
-		 * @param revisions how many
+		 * Called when the listener has missed changes that the cluster no longer retains.
+		 * @param revisions the number of missed revisions
 		 */
 		default void gap(long revisions) {
 		}
 
 	}
 
-	/** Why a listener did not handle an event. */
+	/**
+	 * The reason why a listener skipped an event.
+	 */
 	public enum SkipReason {
 
-		/** This process published it, and the listener ignores such events. */
+		/**
+		 * This instance published the event, and the listener is configured to ignore the
+		 * instance's own events.
+		 */
 		OWN,
 
-		/** The condition of the listener was not met. */
+		/**
+		 * The event did not satisfy the listener's condition.
+		 */
 		CONDITION,
 
-		/** The type of the event is not registered in this process. */
+		/**
+		 * The event type is not registered on this instance.
+		 */
 		UNKNOWN_TYPE,
 
-		/** The event was abandoned, and no {@link DeadLetter} could be published. */
+		/**
+		 * The listener failed to handle the event, and no {@link DeadLetter} could be
+		 * published for it.
+		 */
 		FAILED
 
 	}
 
-	/** Creates the observer of each listener. */
+	/**
+	 * Creates a {@link ListenerObserver} for each listener.
+	 */
 	@FunctionalInterface
 	public interface ObserverFactory {
 
 		/**
-		 * Creates the observer of one listener.
-		 * @param cluster the cluster whose events the listener receives
-		 * @param listener the id of the listener
-		 * @param lag the number of revisions that the listener is behind
+		 * Creates the observer for one listener.
+		 * @param cluster the name of the cluster from which the listener receives events
+		 * @param listener the ID of the listener
+		 * @param lag supplies the number of revisions by which the listener is behind the
+		 * cluster
 		 * @return the observer
 		 */
 		ListenerObserver create(String cluster, String listener, LongSupplier lag);
@@ -395,7 +450,8 @@ public final class ClusterEventListeners implements ClusterEventListenerRegistry
 	private record FunctionTarget<T>(List<Class<?>> payloads,
 			Consumer<ClusterEvent<T>> function) implements ListenerTarget {
 
-		// It only receives events whose payload is a T.
+		// The cast is safe because this target receives only events whose payload is a
+		// T.
 		@Override
 		@SuppressWarnings("unchecked")
 		public void handle(ClusterEvent<?> event) {

@@ -16,7 +16,7 @@ import io.submarine.cluster.event.PublishedEvent;
 import io.submarine.cluster.internal.client.AsyncCalls;
 import io.submarine.cluster.internal.client.ClusterClient;
 import io.submarine.cluster.internal.client.ReplyReader;
-import io.submarine.cluster.internal.client.TimeLimit;
+import io.submarine.cluster.internal.client.OperationTimeout;
 import io.submarine.cluster.internal.feed.EventMessage;
 import io.submarine.cluster.internal.feed.FeedFilter;
 import io.submarine.cluster.internal.observation.ObservedClient;
@@ -31,9 +31,10 @@ import tools.jackson.databind.json.JsonMapper;
 import org.springframework.util.backoff.BackOff;
 
 /**
- * The events of one cluster in this process: publishes them, and reads them for the
- * {@link ClusterEventListeners}, which find it through the beans of type
- * {@link io.submarine.cluster.Cluster}. Thread-safe. Nothing needs to be closed.
+ * Publishes events to one cluster, and provides the client, codec and settings that
+ * listeners need to receive that cluster's events. {@link ClusterEventListeners} finds
+ * the template through the {@link io.submarine.cluster.Cluster} beans. This class is
+ * thread-safe and does not need to be closed.
  */
 public final class ClusterEventTemplate implements ClusterEventPublisher {
 
@@ -43,7 +44,10 @@ public final class ClusterEventTemplate implements ClusterEventPublisher {
 
 	final Settings settings;
 
-	/** Where listeners store their positions; {@code null} to keep them in memory. */
+	/**
+	 * The directory in which listeners save their positions, or {@code null} to keep the
+	 * positions only in memory.
+	 */
 	final @Nullable Path directory;
 
 	private final ObservedClient observed;
@@ -53,18 +57,19 @@ public final class ClusterEventTemplate implements ClusterEventPublisher {
 	private final ClusterMember.Kind memberKind;
 
 	/**
-	 * Creates a template that publishes as the given member.
-	 * @param client a client of the cluster
-	 * @param types classes with {@link ClusterEventType}; others are added when a
-	 * listener or a publisher names them
-	 * @param mapper writes and reads the events
-	 * @param memberId the id of this process as a member: the origin of its events
-	 * @param memberKind the kind of member that this process is
-	 * @param directory where listeners store their positions; {@code null} to keep them
-	 * in memory
-	 * @param settings how listeners are called
-	 * @throws IllegalArgumentException if the name of a type is malformed, or is given to
-	 * two classes
+	 * Creates a template that publishes events under the given member ID.
+	 * @param client the cluster client
+	 * @param types the classes annotated with {@link ClusterEventType} to register
+	 * initially. Other classes are registered when a listener or a publisher uses them.
+	 * @param mapper the mapper that serializes and deserializes events
+	 * @param memberId supplies the member ID of this instance, which becomes the origin
+	 * of its events
+	 * @param memberKind the member kind of this instance
+	 * @param directory the directory in which listeners save their positions, or
+	 * {@code null} to keep the positions only in memory
+	 * @param settings the settings for publishing events and calling listeners
+	 * @throws IllegalArgumentException if an event type name is invalid or is used by two
+	 * classes
 	 */
 	public ClusterEventTemplate(ClusterClient client, Collection<Class<?>> types, JsonMapper mapper,
 			Supplier<String> memberId, ClusterMember.Kind memberKind, @Nullable Path directory, Settings settings) {
@@ -105,7 +110,8 @@ public final class ClusterEventTemplate implements ClusterEventPublisher {
 
 	private static String target(String memberId) {
 		if (memberId.isEmpty()) {
-			throw new IllegalArgumentException("the id of the member is empty: use publish to reach all members");
+			throw new IllegalArgumentException(
+					"'memberId' must not be empty. To send an event to all instances, use publish instead.");
 		}
 		return memberId;
 	}
@@ -124,7 +130,10 @@ public final class ClusterEventTemplate implements ClusterEventPublisher {
 		return this.codec.write(UUID.randomUUID().toString(), memberId(), event).withTarget(target);
 	}
 
-	/** An event that is published again after a failure keeps its id. */
+	/**
+	 * Publishes an event that has already been encoded. A caller that retries with the
+	 * same message after a failure therefore reuses the same event ID.
+	 */
 	PublishedEvent publish(EventMessage message) {
 		return write(message).await();
 	}
@@ -144,29 +153,35 @@ public final class ClusterEventTemplate implements ClusterEventPublisher {
 		return this.memberId.get();
 	}
 
-	/** Selects the events that are addressed to this member or to all. */
+	/**
+	 * Returns a change feed filter that selects the events addressed to this instance or
+	 * to all instances.
+	 */
 	FeedFilter filter() {
 		return FeedFilter.nothing().withEventsFor(memberId(), this.memberKind.name());
 	}
 
 	/**
-	 * How events are published and listeners called.
+	 * Settings for publishing events and calling listeners.
 	 *
-	 * @param retries the pauses between the attempts to handle an event; when it stops,
-	 * the event is abandoned
-	 * @param shutdownLimit the time that a call in progress has to return after a stop;
-	 * then it is interrupted
-	 * @param virtualThreads whether listeners use virtual threads, which need JDK 21
-	 * @param timeout the time limit of a call to the cluster, from 1 ms to 1 hour
-	 * @param observations where calls are observed
+	 * @param retries the delays between attempts to handle an event. When the back-off is
+	 * exhausted, the listener gives up on the event.
+	 * @param shutdownLimit how long a stopping listener waits for a call in progress
+	 * before interrupting it
+	 * @param virtualThreads whether listeners run on virtual threads, which require JDK
+	 * 21 or later
+	 * @param timeout the timeout for each request to the cluster, between 1 ms and 1 hour
+	 * @param observations the registry that records observations of publish and listener
+	 * calls
 	 */
 	public record Settings(BackOff retries, Duration shutdownLimit, boolean virtualThreads, Duration timeout,
 			ObservationRegistry observations) {
 
 		public Settings {
-			TimeLimit.check(timeout);
+			OperationTimeout.check(timeout);
 			if (shutdownLimit.isNegative()) {
-				throw new IllegalArgumentException("shutdown limit is %s, at least 0".formatted(shutdownLimit));
+				throw new IllegalArgumentException(
+						"The listener shutdown timeout must not be negative, but is %s".formatted(shutdownLimit));
 			}
 		}
 

@@ -21,8 +21,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Publishes the events that a listener could not handle, before it continues with the
- * next one.
+ * Publishes a {@link DeadLetter} for each event that a listener failed to handle. The
+ * listener does not continue with the next event until this step has finished.
  */
 final class DeadLetters {
 
@@ -48,12 +48,14 @@ final class DeadLetters {
 	}
 
 	/**
-	 * Publishes a dead letter, however long that takes: without a quorum, no further
-	 * events are waiting for this listener. Returns false if the listener stops first.
+	 * Publishes a dead letter, retrying transient failures indefinitely. Blocking the
+	 * listener is acceptable because no new events can be published while the cluster has
+	 * no quorum. Returns false if the listener is stopped before the dead letter has been
+	 * published or dropped.
 	 */
 	boolean publish(EventPublished event, int attempts, Throwable error, StopSignal stop) {
 		if (event.type().equals(DeadLetter.TYPE)) {
-			return drop(event, "a dead letter that fails does not cause another one", null);
+			return drop(event, "the event is itself a dead letter", null);
 		}
 		String text = error.toString();
 		text = text.substring(0, Math.min(text.length(), MAX_ERROR));
@@ -61,7 +63,8 @@ final class DeadLetters {
 		EventMessage message = null;
 		while (!stop.isGiven()) {
 			try {
-				// Encoded once, so that each attempt publishes the same id.
+				// Encode the dead letter only once, so that every attempt uses the same
+				// event ID.
 				message = (message != null) ? message : this.events.encode(letter(event, attempts, text, payload), "");
 				this.events.publish(message);
 				this.observer.get().deadLettered();
@@ -74,12 +77,12 @@ final class DeadLetters {
 					message = null;
 				}
 				else if (ex instanceof OutcomeUnknownException || (reason != null && TEMPORARY.contains(reason))) {
-					logger.warn("The dead letter of {} cannot be published yet, next attempt in {} ms: {}", event,
+					logger.warn("Failed to publish a dead letter for {}. Retrying in {} ms. Cause: {}", event,
 							PAUSE_MILLIS, ex.getMessage());
 					stop.pause(PAUSE_MILLIS);
 				}
 				else {
-					return drop(event, "it cannot be published", ex);
+					return drop(event, "the dead letter could not be published", ex);
 				}
 			}
 		}
@@ -87,12 +90,16 @@ final class DeadLetters {
 	}
 
 	private boolean drop(EventPublished event, String reason, @Nullable Throwable cause) {
-		logger.error("Listener '{}' continues without a dead letter of {}: {}", this.listener, event, reason, cause);
+		logger.error("Listener '{}' failed to handle {} and skips that event without a dead letter, because {}",
+				this.listener, event, reason, cause);
 		this.observer.get().skipped(SkipReason.FAILED);
 		return true;
 	}
 
-	/** Leaves out the headers with the payload: either may exceed the limit. */
+	/**
+	 * Creates the dead letter. If the payload is omitted, the headers are omitted as
+	 * well, because either of them may have exceeded the size limit.
+	 */
 	private DeadLetter letter(EventPublished event, int attempts, String error, @Nullable String payload) {
 		return new DeadLetter(this.listener, this.events.memberId(), event.id(), event.type(), event.origin(),
 				event.revision(), event.time(), (payload != null) ? event.headers() : Map.of(), attempts, error,

@@ -23,15 +23,19 @@ import org.slf4j.LoggerFactory;
 import org.springframework.util.backoff.BackOffExecution;
 
 /**
- * Calls one listener with one event at a time: selects the events, repeats failed calls,
- * and publishes a dead letter after the last attempt. Nothing that a listener throws ends
- * its thread. Not thread-safe.
+ * Delivers events to one listener, one event at a time. Filters the events, retries
+ * failed calls, and publishes a dead letter after the last failed attempt. Everything
+ * that the listener throws is caught, so a failure never terminates the listener's
+ * thread. Not thread-safe.
  */
 final class EventDelivery {
 
 	private static final Logger logger = LoggerFactory.getLogger(ClusterEventListener.class);
 
-	/** The number of unregistered types that are logged, once each. */
+	/**
+	 * The maximum number of unregistered event types for which a warning is logged. Each
+	 * type is logged only once.
+	 */
 	private static final int MAX_LOGGED_TYPES = 100;
 
 	private final String listener;
@@ -60,18 +64,27 @@ final class EventDelivery {
 		this.deadLetters = new DeadLetters(listener, events, observer);
 	}
 
-	/** Returns false if the listener stops before the event is handled or abandoned. */
+	/**
+	 * Delivers an event to the listener. Returns false if the listener is stopped before
+	 * the event has been handled or given up on.
+	 */
 	boolean deliver(EventPublished event, StopSignal stop) {
-		// The dead letter belongs to the trace of its event.
+		// Publish the dead letter in the scope of the last call's observation, so that
+		// it is part of the original event's trace.
 		return !isWanted(event) || attempt(event, () -> handle(event), stop, (attempts, error) -> this.lastCall
 			.scoped(() -> this.deadLetters.publish(event, attempts, error, stop)));
 	}
 
-	/** Returns false if the listener stops before it is notified of the gap. */
+	/**
+	 * Notifies the listener of a gap in the change feed. Returns false if the listener is
+	 * stopped before it has been notified.
+	 */
 	boolean deliver(FeedGap gap, StopSignal stop) {
 		this.observer.get().gap(gap.toRevision() - gap.fromRevision() + 1);
-		logger.warn("Listener '{}' has missed revisions {} to {}, which the cluster no longer keeps", this.listener,
-				gap.fromRevision(), gap.toRevision());
+		logger.warn(
+				"Listener '{}' has missed revisions {} to {} because the cluster no longer retains them. "
+						+ "Any events in that range will not be delivered.",
+				this.listener, gap.fromRevision(), gap.toRevision());
 		return attempt(gap, () -> {
 			this.target.onGap(gap);
 			return false;
@@ -83,7 +96,9 @@ final class EventDelivery {
 			Class<?> payload = this.events.codec.payloadOf(event.type());
 			if (payload == null) {
 				if (this.unregistered.size() < MAX_LOGGED_TYPES && this.unregistered.add(event.type())) {
-					logger.warn("Listener '{}' ignores events of type '{}', which is not registered here: {}",
+					logger.warn(
+							"Listener '{}' ignores events of type '{}' because no @ClusterEventType class with that "
+									+ "name is registered on this instance. First ignored event: {}",
 							this.listener, event.type(), event);
 				}
 				return skip(SkipReason.UNKNOWN_TYPE);
@@ -100,7 +115,10 @@ final class EventDelivery {
 		return false;
 	}
 
-	/** Returns false if the condition of the listener is not met. */
+	/**
+	 * Deserializes the event and calls the listener. Returns false if the event does not
+	 * satisfy the listener's condition.
+	 */
 	private boolean handle(EventPublished event) throws Exception {
 		Observation observation = observation(event);
 		this.lastCall = observation;
@@ -143,20 +161,20 @@ final class EventDelivery {
 			}
 			catch (Throwable ex) {
 				if (stop.isGiven()) {
-					logger.info("Listener '{}' was stopped while it handled {}, which is repeated after the next start",
-							this.listener, what, ex);
+					logger.info("Listener '{}' was stopped while it was handling {}. Delivery will be retried when the "
+							+ "listener is next started.", this.listener, what, ex);
 					return false;
 				}
 				clearInterrupt(stop);
 				this.observer.get().failed(clock.nanoTime() - begin);
 				long pause = (ex instanceof UnreadableEventException) ? BackOffExecution.STOP : pauses.nextBackOff();
 				if (pause == BackOffExecution.STOP) {
-					logger.error("Listener '{}' failed to handle {}. It was the last attempt, number {}", this.listener,
+					logger.error("Listener '{}' failed to handle {} on attempt {} and will not retry", this.listener,
 							what, attempt, ex);
 					return lastFailure.handle(attempt, ex);
 				}
-				logger.warn("Listener '{}' failed to handle {} in attempt {}, next attempt in {} ms: {}", this.listener,
-						what, attempt, pause, ex.toString());
+				logger.warn("Listener '{}' failed to handle {} on attempt {}. Retrying in {} ms. Cause: {}",
+						this.listener, what, attempt, pause, ex.toString());
 				this.observer.get().retried();
 				if (!stop.pause(pause)) {
 					return false;
@@ -165,22 +183,32 @@ final class EventDelivery {
 		}
 	}
 
-	/** A listener that interrupts its own thread must not end the pauses after it. */
+	/**
+	 * Clears the thread's interrupt flag unless the listener is being stopped. Otherwise
+	 * a listener method that interrupts its own thread would abort the subsequent waits
+	 * between retries.
+	 */
 	private static void clearInterrupt(StopSignal stop) {
 		if (!stop.isGiven() && Thread.interrupted()) {
-			logger.debug("A listener left its thread interrupted");
+			logger.debug("Cleared the interrupt flag that a listener method left set on its thread");
 		}
 	}
 
 	@FunctionalInterface
 	private interface LastFailure {
 
-		/** Returns false if the listener stops before this is done. */
+		/**
+		 * Handles the failure of the last attempt. Returns false if the listener is
+		 * stopped before the handling has finished.
+		 */
 		boolean handle(int attempts, Throwable error);
 
 	}
 
-	/** Ends the calls of a listener, and the pauses between them. */
+	/**
+	 * Signals that a listener is being stopped. The signal prevents further calls to the
+	 * listener and ends any wait between retries.
+	 */
 	static final class StopSignal {
 
 		private final CountDownLatch given = new CountDownLatch(1);
@@ -193,7 +221,10 @@ final class EventDelivery {
 			return this.given.getCount() == 0;
 		}
 
-		/** Waits before the next attempt. Returns false if there must be none. */
+		/**
+		 * Waits before the next attempt. Returns false if the listener is stopped or the
+		 * thread is interrupted, in which case the caller must not retry.
+		 */
 		boolean pause(long millis) {
 			try {
 				return !this.given.await(millis, TimeUnit.MILLISECONDS);

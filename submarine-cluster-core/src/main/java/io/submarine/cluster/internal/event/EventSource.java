@@ -3,8 +3,9 @@ package io.submarine.cluster.internal.event;
 import io.submarine.cluster.Cluster;
 
 /**
- * A cluster whose events listeners can receive. {@link ClusterEventListeners} uses the
- * beans of this type, which a mock of a {@link Cluster} is not.
+ * A cluster from which listeners can receive events. {@link ClusterEventListeners} looks
+ * up beans of this type instead of {@link Cluster}, so that a mocked {@code Cluster} bean
+ * is ignored.
  */
 public interface EventSource extends Cluster {
 

@@ -17,7 +17,10 @@ import io.submarine.cluster.metadata.Watch;
 import io.submarine.cluster.metadata.WatchListener;
 import io.submarine.cluster.metadata.WatchOptions;
 
-/** Reads the feed for {@link ClusterEventPublisher#subscribe}. */
+/**
+ * Implements {@link ClusterEventPublisher#subscribe} by reading events from the change
+ * feed.
+ */
 final class EventWatch<T> extends FeedWatch implements Watch {
 
 	private final ClusterEventTemplate events;
@@ -38,7 +41,7 @@ final class EventWatch<T> extends FeedWatch implements Watch {
 	static <T> EventWatch<T> open(ClusterEventTemplate events, Class<T> type, WatchListener<ClusterEvent<T>> listener,
 			WatchOptions options) {
 		if (type != byte[].class && events.codec.register(type) == null) {
-			throw new IllegalArgumentException("%s has no @ClusterEventType".formatted(type.getName()));
+			throw new IllegalArgumentException("%s is not annotated with @ClusterEventType".formatted(type.getName()));
 		}
 		EventWatch<T> watch = new EventWatch<>(events, type, listener, options);
 		watch.open();
@@ -62,11 +65,16 @@ final class EventWatch<T> extends FeedWatch implements Watch {
 		if (!found.isEmpty()) {
 			this.listener.onBatch(found);
 		}
-		// Last, so that an error handler that throws costs no other event.
+		// Report errors last, so that an error handler that throws cannot prevent the
+		// delivery of the readable events.
 		unreadable.forEach(this.listener::onError);
 	}
 
-	/** The JSON of all events includes those that are addressed to other members. */
+	/**
+	 * Converts an event for the subscriber, or returns empty if its type or recipient
+	 * does not match. A subscriber to raw JSON receives all events, including those that
+	 * are addressed to other instances.
+	 */
 	@SuppressWarnings("unchecked")
 	private Optional<ClusterEvent<T>> read(EventPublished event) {
 		if (this.type == byte[].class) {

@@ -12,8 +12,9 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.context.Lifecycle;
 
 /**
- * One listener. It can be started and stopped any number of times, and continues at its
- * position. A slow or failing listener delays neither the others nor the cluster.
+ * Manages the lifecycle of one listener. The listener can be started and stopped any
+ * number of times, and always resumes from its previous position. A slow or failing
+ * listener does not delay other listeners or the cluster.
  */
 final class ListenerContainer implements Lifecycle {
 
@@ -36,14 +37,17 @@ final class ListenerContainer implements Lifecycle {
 	ListenerContainer(String id, ClusterEventTemplate events, ListenerTarget target, Options options) {
 		if (!isId(id)) {
 			throw new IllegalArgumentException(
-					"listener id '%s': an id is 1 to 100 letters, digits, '.', '_' and '-', and begins with a letter or digit"
+					("The listener ID '%s' is invalid. An ID must consist of 1 to 100 letters, digits, '.', "
+							+ "'_' or '-', and must start with a letter or digit.")
 						.formatted(id));
 		}
 		ClusterEventCodec codec = events.codec;
 		target.payloads().forEach(codec::register);
 		if (!target.isRaw() && codec.types().stream().map(codec::payloadOf).noneMatch(target::takes)) {
 			throw new IllegalArgumentException(
-					"listener '%s' would never be called: it receives %s, but the registered types are %s. Is the class annotated with @ClusterEventType?"
+					("Listener '%s' would never be called because it accepts %s, which matches none of the "
+							+ "registered event types %s. Check that the payload class is annotated with "
+							+ "@ClusterEventType.")
 						.formatted(id,
 								target.payloads().stream().map(Class::getName).collect(Collectors.joining(" or ")),
 								codec.types()));
@@ -76,7 +80,10 @@ final class ListenerContainer implements Lifecycle {
 		this.observer = newObserver;
 	}
 
-	/** The number of revisions that it is behind; 0 while it is idle. */
+	/**
+	 * Returns the number of revisions by which the listener is behind the cluster, or 0
+	 * if the listener is idle or its position is not yet known.
+	 */
 	long lag() {
 		ListenerRun present = this.run.get();
 		long next = this.position.next();
@@ -94,7 +101,10 @@ final class ListenerContainer implements Lifecycle {
 		return this.run.get() != null;
 	}
 
-	/** Returns at once. The listener waits for its cluster in the background. */
+	/**
+	 * Starts the listener and returns immediately. If the cluster is not yet available,
+	 * the listener waits for it in the background.
+	 */
 	@Override
 	public void start() {
 		ListenerRun next = new ListenerRun(this.id, this.events, this.position, this.delivery, this::ended);
@@ -103,7 +113,9 @@ final class ListenerContainer implements Lifecycle {
 		}
 		else if (isStopping()) {
 			throw new IllegalStateException(
-					"listener '%s' is stopping: start it when it has stopped".formatted(this.id));
+					("Cannot start listener '%s' because it is still stopping. Wait until it has stopped, and "
+							+ "then start it again.")
+						.formatted(this.id));
 		}
 	}
 
@@ -122,8 +134,9 @@ final class ListenerContainer implements Lifecycle {
 	}
 
 	/**
-	 * Begins to stop, without waiting. Returns the second half, which waits for the call
-	 * in progress, unless the listener itself stops the container.
+	 * Signals the listener to stop, without waiting. Returns a task that completes the
+	 * shutdown by waiting for the call in progress. That task does not wait if it runs on
+	 * the listener's own thread, because the listener would then wait for itself.
 	 */
 	Runnable beginStop() {
 		ListenerRun ending = this.run.get();
@@ -143,7 +156,14 @@ final class ListenerContainer implements Lifecycle {
 		};
 	}
 
-	/** The position of a saved listener survives a restart of the process. */
+	/**
+	 * The options of a listener.
+	 *
+	 * @param ownEvents whether the listener receives events that this instance published
+	 * @param autoStartup whether the listener starts with the application
+	 * @param saved whether the listener's position is saved so that it survives an
+	 * application restart
+	 */
 	record Options(boolean ownEvents, boolean autoStartup, boolean saved) {
 
 	}

@@ -13,9 +13,10 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Chooses the ids of listeners: that of the annotation, or the names of bean and method.
- * If these are no valid or unique id, a hash of the signature is added, which is the same
- * in each process.
+ * Assigns listener IDs. An ID that is set in the annotation takes precedence. Otherwise
+ * the ID is derived from the bean name and the method name. If the derived ID is invalid
+ * or not unique, a hash of the method signature is appended. The hash is the same on
+ * every instance and across restarts.
  */
 final class ListenerIds {
 
@@ -23,7 +24,10 @@ final class ListenerIds {
 
 	private static final int MAX_NAME = 100 - 1 - 2 * HASH_BYTES;
 
-	/** In lower case, because an id is also a file name. */
+	/**
+	 * The IDs that more than one method would use. IDs are compared in lowercase because
+	 * they are also used as file names, and a file system may be case-insensitive.
+	 */
 	private final Set<String> ambiguous = new HashSet<>();
 
 	ListenerIds(List<ListenerMethod> methods) {
@@ -43,7 +47,8 @@ final class ListenerIds {
 			return given;
 		}
 		String name = name(listener);
-		// Methods with an order share one listener.
+		// Methods with an @Order share one listener, so their ID does not have to be
+		// unique.
 		boolean own = listener.order() != null || !this.ambiguous.contains(lower(name));
 		if (own && ListenerContainer.isId(name)) {
 			return name;

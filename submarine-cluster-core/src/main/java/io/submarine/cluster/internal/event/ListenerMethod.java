@@ -33,8 +33,9 @@ import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
 /**
- * An annotated method of a bean. The bean is looked up for each call, because its scope
- * may have another instance by then. Thread-safe.
+ * Invokes a bean method that is annotated with {@link ClusterEventListener}. The bean is
+ * looked up for every call, because a scoped bean may have been replaced by a new object
+ * since the previous call. Thread-safe.
  */
 final class ListenerMethod implements ListenerTarget {
 
@@ -52,17 +53,25 @@ final class ListenerMethod implements ListenerTarget {
 
 	private final boolean suspending;
 
-	/** Without the continuation of a suspending function. */
+	/**
+	 * The method's parameter types, excluding the continuation parameter of a Kotlin
+	 * suspending function.
+	 */
 	private final Class<?>[] parameters;
 
 	private final List<Class<?>> payloads;
 
 	private final @Nullable Expression condition;
 
-	/** The methods of the same bean that receive gaps. */
+	/**
+	 * The listener methods of the same bean that take a {@link FeedGap}.
+	 */
 	private List<ListenerMethod> gapMethods = List.of();
 
-	/** Fails if the annotation or the parameters are invalid. */
+	/**
+	 * Creates a listener method, and throws an exception if the annotation or the
+	 * method's parameters are invalid.
+	 */
 	ListenerMethod(ConfigurableListableBeanFactory beans, ApplicationEventPublisher results, String bean, Class<?> type,
 			Method method, ClusterEventListener annotation) {
 		this.beans = beans;
@@ -97,13 +106,17 @@ final class ListenerMethod implements ListenerTarget {
 		}
 		if (!valid) {
 			throw new IllegalStateException(
-					"listener method %s takes a payload, the ClusterEvent around one, or both; or a FeedGap alone"
+					("Listener method %s has unsupported parameters. It must take a payload, a ClusterEvent "
+							+ "that wraps the payload, or both. Alternatively, it can take a FeedGap as its only "
+							+ "parameter.")
 						.formatted(this.method));
 		}
 		for (Class<?> named : this.annotation.value()) {
 			if (!found.isAssignableFrom(named)) {
-				throw new IllegalArgumentException("listener method %s cannot take a %s as %s".formatted(this.method,
-						named.getName(), found.getName()));
+				throw new IllegalArgumentException(
+						("Listener method %s lists the payload class %s in its annotation, but that class is not "
+								+ "assignable to the method's payload type %s")
+							.formatted(this.method, named.getName(), found.getName()));
 			}
 		}
 		return (this.annotation.value().length > 0) ? List.of(this.annotation.value()) : List.of(found);
@@ -115,8 +128,8 @@ final class ListenerMethod implements ListenerTarget {
 			return text.isEmpty() ? null : new SpelExpressionParser().parseExpression(text);
 		}
 		catch (ParseException ex) {
-			throw new IllegalArgumentException(
-					"condition '%s' of listener method %s is malformed".formatted(text, this.method), ex);
+			throw new IllegalArgumentException("The condition '%s' of listener method %s is not a valid SpEL expression"
+				.formatted(text, this.method), ex);
 		}
 	}
 
@@ -146,14 +159,16 @@ final class ListenerMethod implements ListenerTarget {
 	}
 
 	/**
-	 * The position among the methods that share a listener; {@code null} for its own
-	 * listener.
+	 * Returns the method's order among the methods that share a listener, or {@code null}
+	 * if the method has no order and therefore gets a separate listener.
 	 */
 	@Nullable Integer order() {
 		return OrderUtils.getOrder(this.method);
 	}
 
-	/** Resolves the placeholders in an attribute. */
+	/**
+	 * Resolves the property placeholders in an annotation attribute.
+	 */
 	String resolve(String attribute) {
 		String resolved = this.beans.resolveEmbeddedValue(attribute);
 		return (resolved != null) ? resolved.strip() : "";
@@ -211,8 +226,9 @@ final class ListenerMethod implements ListenerTarget {
 	}
 
 	/**
-	 * Adds {@code event} and {@code args}, which the root object of
-	 * {@code @EventListener} has.
+	 * Exposes the {@code event} and {@code args} properties on the root object of a
+	 * condition, so that conditions can be written as they are for
+	 * {@code @EventListener}.
 	 */
 	private static final class SpringRoot implements PropertyAccessor {
 
@@ -245,7 +261,7 @@ final class ListenerMethod implements ListenerTarget {
 		@Override
 		public void write(EvaluationContext context, @Nullable Object target, String name, @Nullable Object value)
 				throws AccessException {
-			throw new AccessException(name + " cannot be changed");
+			throw new AccessException("The property '" + name + "' is read-only");
 		}
 
 	}

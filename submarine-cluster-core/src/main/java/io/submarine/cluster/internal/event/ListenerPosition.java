@@ -21,8 +21,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The first revision that a listener has not handled. If there is a directory, it is
- * saved once a second while it changes, and survives a restart. A listener continues even
+ * A listener's position in the change feed, which is the first revision that the listener
+ * has not handled yet. If a directory is configured, the position is saved once per
+ * second while it changes, so that it survives a restart. The listener keeps running even
  * if its position cannot be saved. Thread-safe.
  */
 final class ListenerPosition {
@@ -40,10 +41,14 @@ final class ListenerPosition {
 
 	private final Loop background;
 
-	/** 0 until it is known. */
+	/**
+	 * The next revision to handle, or 0 if the position is not yet known.
+	 */
 	private long next;
 
-	/** The data set of that revision; 0 until it is known. */
+	/**
+	 * The ID of the data set that the position refers to, or 0 if it is not yet known.
+	 */
 	private long dataSet;
 
 	private @Nullable FeedCursor saved;
@@ -60,7 +65,10 @@ final class ListenerPosition {
 		this.background = background;
 	}
 
-	/** Reads the saved position. Returns false if there is none. */
+	/**
+	 * Loads the saved position unless the position is already known. Returns false if no
+	 * position is available.
+	 */
 	synchronized boolean resume() {
 		if (this.next == 0 && this.directory != null) {
 			try {
@@ -71,7 +79,8 @@ final class ListenerPosition {
 				}
 			}
 			catch (IOException | RuntimeException ex) {
-				logger.error("The position of listener '{}' cannot be read", this.listener, ex);
+				logger.error("Cannot read the saved position of listener '{}'. The listener will start at the end of "
+						+ "the change feed and may miss events.", this.listener, ex);
 				this.unreadable = true;
 			}
 		}
@@ -79,12 +88,15 @@ final class ListenerPosition {
 	}
 
 	/**
-	 * Puts a new listener at the end of the feed. Returns a gap if the position is lost:
-	 * the listener must report the gap and then {@link #restart} at the end.
+	 * Positions a new listener at the end of the change feed. If the listener's saved
+	 * position was unreadable, returns a gap instead. The caller must then report the gap
+	 * to the listener and {@link #restart} at the end of the change feed.
 	 */
 	synchronized @Nullable FeedGap begin(FeedCursor end) {
 		if (this.unreadable && end.nextRevision() > 1) {
-			logger.warn("Listener '{}' continues at revision {} after a gap: its stored position cannot be read",
+			logger.warn(
+					"Listener '{}' continues at revision {} because its saved position could not be read. "
+							+ "Earlier events that it has not handled will not be delivered.",
 					this.listener, end.nextRevision());
 			return new FeedGap(1, end.nextRevision() - 1);
 		}
@@ -109,7 +121,11 @@ final class ListenerPosition {
 		return new FeedCursor(this.dataSet, this.next);
 	}
 
-	/** A position from before the first command of a cluster gets its data set here. */
+	/**
+	 * Advances the position to the given cursor. A position that was determined before
+	 * the cluster applied its first command has no data set ID yet, so it adopts the
+	 * cursor's data set ID.
+	 */
 	synchronized void moveTo(FeedCursor read) {
 		moveTo(read.nextRevision());
 		if (this.dataSet == 0 && read.dataSet() != 0) {
@@ -144,15 +160,16 @@ final class ListenerPosition {
 		catch (IOException | UncheckedIOException ex) {
 			if (!this.failing) {
 				logger.warn(
-						"The position of listener '{}' cannot be saved. The listener continues, but after a restart, events since revision {} are repeated",
+						"Cannot save the position of listener '{}'. The listener keeps running, but after an "
+								+ "application restart, the events since revision {} will be redelivered.",
 						this.listener, (this.saved != null) ? this.saved.nextRevision() : 0, ex);
 			}
 			this.failing = true;
 		}
 	}
 
-	private Path file(Path folder) {
-		return folder.resolve(this.listener + ".cursor");
+	private Path file(Path parent) {
+		return parent.resolve(this.listener + ".cursor");
 	}
 
 	static @Nullable FeedCursor read(Path file) throws IOException {
@@ -161,7 +178,7 @@ final class ListenerPosition {
 		}
 		Matcher content = CONTENT.matcher(Files.readString(file));
 		if (!content.matches() || !checksum(content.group(1)).equals(content.group(4))) {
-			throw new IOException("%s is damaged".formatted(file));
+			throw new IOException("The listener position file %s is corrupt".formatted(file));
 		}
 		return new FeedCursor(Long.parseLong(content.group(2)), Long.parseLong(content.group(3)));
 	}

@@ -26,8 +26,9 @@ import org.springframework.scheduling.annotation.AsyncAnnotationBeanPostProcesso
 import org.springframework.util.ClassUtils;
 
 /**
- * Handles what a listener method returns: waits until its work is done, and publishes its
- * values as application events, as {@code @EventListener} does.
+ * Processes the return value of a listener method. Waits for an asynchronous result to
+ * complete, and publishes the resulting values as Spring application events, as
+ * {@code @EventListener} does.
  */
 final class ListenerResults {
 
@@ -49,8 +50,9 @@ final class ListenerResults {
 	}
 
 	/**
-	 * Fails if the work of the method could not be run, and warns if it cannot be
-	 * awaited.
+	 * Validates the method's return type. Throws an exception if a library that is needed
+	 * to run an asynchronous result is missing, and logs a warning if the method is
+	 * {@code @Async} but returns nothing to wait for.
 	 */
 	void check(ListableBeanFactory beans, Class<?> bean) {
 		Class<?> returned = this.method.getReturnType();
@@ -67,15 +69,17 @@ final class ListenerResults {
 				&& Stream.of(this.method, bean)
 					.anyMatch((element) -> AnnotatedElementUtils.hasAnnotation(element, Async.class))
 				&& beans.getBeanNamesForType(AsyncAnnotationBeanPostProcessor.class, false, false).length > 0) {
-			logger.warn("Listener method {} is @Async and returns nothing, so its events lose their order, and a failed"
-					+ " call is not repeated. It has its own thread anyway: remove @Async, or return a CompletableFuture",
-					this.method);
+			logger.warn("Listener method {} is @Async and returns void, so events can be handled out of order "
+					+ "and failed calls are not retried. Remove @Async, because the listener already runs on a "
+					+ "dedicated thread, or return a CompletableFuture.", this.method);
 		}
 	}
 
 	private IllegalStateException missing(String library) {
-		return new IllegalStateException("the work of listener method %s would never run: add the dependency %s"
-			.formatted(this.method, library));
+		return new IllegalStateException(
+				("The asynchronous work of listener method %s would never run because a required library "
+						+ "is missing. Add the dependency %s.")
+					.formatted(this.method, library));
 	}
 
 	void await(@Nullable Object result) throws InterruptedException, ExecutionException {
@@ -102,18 +106,24 @@ final class ListenerResults {
 		}
 	}
 
-	/** A class of its own, because its library is optional. */
+	/**
+	 * Handles reactive return values. This code is in a separate class because Reactor is
+	 * an optional dependency.
+	 */
 	private final class Reactive {
 
 		/**
-		 * Returns false if the result is of no reactive type. An interrupt cancels it.
+		 * Subscribes to a reactive result and waits for it to complete. Interrupting the
+		 * thread cancels the subscription. Returns false if the result is not of a
+		 * reactive type.
 		 */
 		boolean await(Object result) throws ExecutionException {
 			ReactiveAdapter adapter = ReactiveAdapterRegistry.getSharedInstance().getAdapter(result.getClass());
 			if (adapter == null) {
 				return false;
 			}
-			// The values are taken on this thread, because their listeners may block.
+			// Consume the values on the listener's thread, because the application
+			// listeners that receive them may block.
 			try (Stream<Object> values = Flux.from(adapter.toPublisher(result)).toStream()) {
 				values.forEach(ListenerResults.this::publish);
 				return true;

@@ -27,9 +27,10 @@ import org.slf4j.LoggerFactory;
 import org.springframework.core.task.VirtualThreadTaskExecutor;
 
 /**
- * One listener between a start and the next stop: finds its position, then reads the feed
- * from there. It uses one thread of its own, which ends while it is idle. Only
- * {@link #awaitEnd} blocks.
+ * Runs one listener from the time it is started until it is stopped. Determines the
+ * listener's position and then reads the change feed from that position. The work runs on
+ * a single dedicated thread, which terminates when idle and is recreated on demand.
+ * {@link #awaitEnd} is the only method that blocks its caller.
  */
 final class ListenerRun implements FeedFollower.Reader {
 
@@ -55,7 +56,9 @@ final class ListenerRun implements FeedFollower.Reader {
 
 	private final CompletableFuture<Void> positioned = new CompletableFuture<>();
 
-	/** The listener's thread while it has something to do. */
+	/**
+	 * The listener's thread while it is running a task, otherwise null.
+	 */
 	private volatile @Nullable Thread busy;
 
 	private final FeedFollower follower;
@@ -109,8 +112,10 @@ final class ListenerRun implements FeedFollower.Reader {
 	}
 
 	/**
-	 * Begins at a known position at once, without waiting for a quorum: everything that a
-	 * server has applied is committed. A new listener begins at the end of the feed.
+	 * Determines where to start reading the change feed. A listener with a known position
+	 * starts immediately, without waiting for a quorum. This is safe because everything
+	 * that a server has applied is committed. A new listener starts at the end of the
+	 * change feed.
 	 */
 	@Override
 	public CompletableFuture<Start> read() {
@@ -130,7 +135,8 @@ final class ListenerRun implements FeedFollower.Reader {
 			this.positioned.complete(null);
 			restartAfter(gap, end);
 		}
-		// The position is still unknown if the listener was stopped during the gap.
+		// If the listener was stopped while it was being notified of the gap, its
+		// position is still unknown.
 		return this.stop.isGiven() ? end : startAtPosition();
 	}
 
@@ -139,7 +145,11 @@ final class ListenerRun implements FeedFollower.Reader {
 		return this.position.cursor();
 	}
 
-	/** Also moves the position past the events that the listener does not receive. */
+	/**
+	 * Runs a task of the change feed follower and then advances the position to the
+	 * follower's cursor. This moves the position past changes that are not delivered to
+	 * this listener.
+	 */
 	private void readPart(Runnable task) {
 		task.run();
 		FeedCursor read = this.follower.cursor();
@@ -151,7 +161,9 @@ final class ListenerRun implements FeedFollower.Reader {
 	@Override
 	public void onItems(List<FeedItem> items) {
 		for (FeedItem item : items) {
-			// After a stop within a transaction, the whole transaction is read again.
+			// Skip items before the position. If the listener was stopped partway
+			// through a transaction, the change feed delivers the whole transaction
+			// again.
 			if (item.revision() >= this.position.next()) {
 				this.position.moveTo(item.revision());
 				if (this.stop.isGiven()
@@ -172,7 +184,9 @@ final class ListenerRun implements FeedFollower.Reader {
 
 	@Override
 	public void onReplaced(FeedGap gap, FeedCursor cursor) {
-		logger.warn("Listener '{}' continues at revision {} after a gap: the cluster's data was replaced",
+		logger.warn(
+				"Listener '{}' continues at revision {} because the cluster's data was replaced. Earlier "
+						+ "events that it has not handled will not be delivered.",
 				this.listener, cursor.nextRevision());
 		restartAfter(gap, cursor);
 	}
@@ -185,23 +199,29 @@ final class ListenerRun implements FeedFollower.Reader {
 
 	@Override
 	public void onError(Throwable error, FeedCursor cursor) {
-		logger.error("Listener '{}' failed to read events, next attempt from revision {}", this.listener,
-				this.position.next(), error);
+		logger.error("Listener '{}' failed to read events from the change feed and will retry from revision {}",
+				this.listener, this.position.next(), error);
 		this.position.save();
 		this.follower.restart(AFTER_ERROR);
 	}
 
-	/** The client was stopped, and may be started again. */
+	/**
+	 * Saves the position when the cluster client has stopped. The listener stays active
+	 * because the client may be restarted.
+	 */
 	@Override
 	public void onEnd(FeedCursor cursor) {
 		if (!this.stop.isGiven()) {
-			logger.info("Listener '{}' waits for the client of cluster '{}' to be started again", this.listener,
+			logger.info("Listener '{}' is paused until the client of cluster '{}' is restarted", this.listener,
 					this.events.cluster());
 			this.position.save();
 		}
 	}
 
-	/** Completes when all events that are published later will be delivered. */
+	/**
+	 * Returns a future that completes when the listener's starting position is known.
+	 * Every event that is published after that point is delivered.
+	 */
 	CompletableFuture<Void> positioned() {
 		return this.positioned;
 	}
@@ -218,27 +238,33 @@ final class ListenerRun implements FeedFollower.Reader {
 		return Thread.currentThread() == this.busy;
 	}
 
-	/** The first half of a stop. No further call begins. */
+	/**
+	 * Performs the first phase of stopping the listener, without blocking. No new
+	 * listener call starts afterward.
+	 */
 	void halt() {
-		// In this order: a follower that is not stopped would subscribe at the end of the
-		// feed.
+		// Stop the follower first. If it were still running when the stop signal is
+		// given, it could subscribe at the end of the change feed.
 		this.follower.stop();
 		this.stop.give();
 		this.executor.shutdown();
 		this.positioned.cancel(false);
 	}
 
-	/** The second half of a stop. Interrupts the call in progress after the limit. */
+	/**
+	 * Performs the second phase of stopping the listener. Waits for the call in progress,
+	 * and interrupts it if it does not return within the given time.
+	 */
 	void awaitEnd(Duration limit) {
 		try {
 			if (!this.executor.awaitTermination(limit.toNanos(), TimeUnit.NANOSECONDS)) {
-				logger.warn(
-						"Listener '{}' is still handling an event {} after its stop: it is interrupted, and the event is repeated after the next start",
-						this.listener, limit);
+				logger.warn("Listener '{}' was asked to stop but is still handling an event after a wait of {}. Its "
+						+ "thread is being interrupted, and the event will be redelivered when the listener is "
+						+ "next started.", this.listener, limit);
 				this.executor.shutdownNow();
 				if (!this.executor.awaitTermination(AFTER_INTERRUPT.toNanos(), TimeUnit.NANOSECONDS)) {
-					logger.warn("Listener '{}' ignores the interrupt: its thread runs until the method returns",
-							this.listener);
+					logger.warn("Listener '{}' did not respond to the interrupt. Its thread keeps running until the "
+							+ "listener method returns.", this.listener);
 				}
 			}
 		}

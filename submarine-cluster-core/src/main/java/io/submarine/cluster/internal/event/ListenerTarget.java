@@ -5,12 +5,16 @@ import java.util.List;
 import io.submarine.cluster.FeedGap;
 import io.submarine.cluster.event.ClusterEvent;
 
-/** The code that a listener calls: a method, several methods in order, or a function. */
+/**
+ * The application code that a listener calls: a single method, an ordered group of
+ * methods, or a function.
+ */
 interface ListenerTarget {
 
 	/**
-	 * The classes of the payloads, including subclasses; {@code byte[]} for the JSON of
-	 * every event, even of unregistered types.
+	 * Returns the payload classes that this target accepts, each including its
+	 * subclasses. {@code byte[]} stands for the raw JSON of every event, including events
+	 * of unregistered types.
 	 */
 	List<Class<?>> payloads();
 
@@ -27,7 +31,9 @@ interface ListenerTarget {
 		return false;
 	}
 
-	/** Whether its condition holds. */
+	/**
+	 * Returns whether the event satisfies this target's condition.
+	 */
 	default boolean matches(ClusterEvent<?> event) {
 		return true;
 	}

@@ -10,8 +10,9 @@ import io.submarine.cluster.event.ClusterEventListener;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Methods that share a listener. Each event is passed to one method after the other. If a
- * method fails, the methods before it are not called again. Not thread-safe.
+ * A group of methods that share one listener. Each event is passed to the methods one
+ * after another, in their {@code @Order}. If a method fails, the retry resumes with that
+ * method, so earlier methods are not called again. Not thread-safe.
  */
 final class OrderedMethods implements ListenerTarget {
 
@@ -19,7 +20,10 @@ final class OrderedMethods implements ListenerTarget {
 
 	private final List<Class<?>> payloads;
 
-	/** The event in progress, and the number of methods that have handled it. */
+	/**
+	 * The ID of the event that is being handled. The {@code done} field counts the
+	 * methods that have already processed this event.
+	 */
 	private @Nullable String event;
 
 	private int done;
@@ -35,7 +39,8 @@ final class OrderedMethods implements ListenerTarget {
 					&& method.annotation().ownEvents() == first.ownEvents()
 					&& method.annotation().autoStartup().equals(first.autoStartup()))) {
 			throw new IllegalArgumentException(
-					"methods that share listener '%s' must have the same cluster, ownEvents and autoStartup"
+					("The methods that share listener '%s' must have the same 'cluster', 'ownEvents' and "
+							+ "'autoStartup' attributes, and either all or none of them must take raw JSON (byte[])")
 						.formatted(id));
 		}
 	}

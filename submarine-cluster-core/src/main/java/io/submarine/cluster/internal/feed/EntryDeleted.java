@@ -5,12 +5,13 @@ import java.time.Instant;
 import io.submarine.cluster.internal.protocol.Deletion;
 
 /**
- * An entry was deleted.
+ * A change feed item that reports the deletion of an entry.
  *
  * @param revision the revision of the deletion
- * @param time the time of the change
- * @param key the key of the entry
- * @param cause the reason, {@code UNRECOGNIZED} if only newer releases know it
+ * @param time the time of the deletion
+ * @param key the key of the deleted entry
+ * @param cause why the entry was deleted, or {@code UNRECOGNIZED} if the cause was
+ * introduced by a newer release
  */
 public record EntryDeleted(long revision, Instant time, String key, Deletion.Cause cause) implements FeedItem {
 

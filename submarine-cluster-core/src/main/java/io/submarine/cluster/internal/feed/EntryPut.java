@@ -5,10 +5,10 @@ import java.time.Instant;
 import io.submarine.cluster.internal.protocol.Entry;
 
 /**
- * An entry was created, or got a new value.
+ * A change feed item that reports the creation or update of an entry.
  *
  * @param time the time of the change
- * @param entry the entry as stored
+ * @param entry the entry as stored after the change
  */
 public record EntryPut(Instant time, Entry entry) implements FeedItem {
 
@@ -26,14 +26,18 @@ public record EntryPut(Instant time, Entry entry) implements FeedItem {
 	}
 
 	/**
-	 * Returns how often the entry was stored since it was created.
-	 * @return the version, from 1
+	 * Returns the version of the entry, which is the number of times it has been written
+	 * since it was created, including the creation.
+	 * @return the version, starting at 1
 	 */
 	public long version() {
 		return this.entry.getVersion();
 	}
 
-	/** Values do not belong in logs. */
+	/**
+	 * Returns a description that omits the value, so that stored data does not end up in
+	 * logs.
+	 */
 	@Override
 	public String toString() {
 		return "%s PUT '%s' version=%s".formatted(revision(), key(), version());

@@ -1,27 +1,27 @@
 package io.submarine.cluster.internal.feed;
 
 /**
- * A position in the feed. It is valid on every server of the cluster, and after a restart
- * of the reader.
+ * A position in the change feed. A cursor is valid on every server of the cluster and
+ * remains valid after the reader restarts.
  *
- * @param dataSet the data set that the revision belongs to; 0 if it is not known
- * @param nextRevision the first revision not yet read
+ * @param dataSet the ID of the data set that the revision belongs to, or 0 if unknown
+ * @param nextRevision the first revision that has not been read yet
  */
 public record FeedCursor(long dataSet, long nextRevision) {
 
 	/**
-	 * Checks the revision.
+	 * Validates the revision.
 	 * @throws IllegalArgumentException if the revision is not positive
 	 */
 	public FeedCursor {
 		if (nextRevision < 1) {
-			throw new IllegalArgumentException("revision %s is not positive".formatted(nextRevision));
+			throw new IllegalArgumentException("The revision must be positive, but is %s".formatted(nextRevision));
 		}
 	}
 
 	/**
-	 * Returns the position before a revision.
-	 * @param revision the first revision to read, from 1
+	 * Returns a cursor that starts reading at the given revision.
+	 * @param revision the first revision to read, at least 1
 	 * @return the cursor
 	 * @throws IllegalArgumentException if the revision is not positive
 	 */
@@ -30,8 +30,9 @@ public record FeedCursor(long dataSet, long nextRevision) {
 	}
 
 	/**
-	 * Returns the position after a revision.
-	 * @param revision the last revision known; 0 to read from the beginning
+	 * Returns a cursor that starts reading after the given revision.
+	 * @param revision the last revision that the reader has seen, or 0 to read from the
+	 * beginning
 	 * @return the cursor
 	 * @throws IllegalArgumentException if the revision is negative
 	 */
@@ -40,9 +41,9 @@ public record FeedCursor(long dataSet, long nextRevision) {
 	}
 
 	/**
-	 * Returns the position with the same revision in a data set.
-	 * @param other the data set
-	 * @return the cursor
+	 * Returns a cursor with the same revision as this cursor and the given data set ID.
+	 * @param other the data set ID of the new cursor
+	 * @return the new cursor
 	 */
 	public FeedCursor in(long other) {
 		return new FeedCursor(other, this.nextRevision);

@@ -7,15 +7,18 @@ import java.util.List;
 import io.submarine.cluster.internal.protocol.MemberChange;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the items that a server sends. */
+/**
+ * Converts the protobuf change feed items that a server sends to {@link FeedItem}
+ * objects.
+ */
 final class FeedDecoder {
 
 	private FeedDecoder() {
 	}
 
 	/**
-	 * Reads items, and groups them by the command that made them. Leaves out kinds of
-	 * items that only newer releases know.
+	 * Decodes the given items and groups them by the command that produced them. Items of
+	 * a kind that was introduced by a newer release are skipped.
 	 */
 	static List<List<FeedItem>> commands(List<io.submarine.cluster.internal.protocol.FeedItem> items) {
 		List<List<FeedItem>> commands = new ArrayList<>();

@@ -8,10 +8,16 @@ import io.submarine.cluster.internal.client.ReplyReader;
 import io.submarine.cluster.internal.protocol.ListQuery;
 import io.submarine.cluster.internal.protocol.Query;
 
-/** Where a reader begins that wants only new changes. */
+/**
+ * Finds the current end of the change feed, which is the starting position for a reader
+ * that wants only new changes.
+ */
 public final class FeedEnd {
 
-	/** Asks for as little as possible: only the revision of the answer is used. */
+	/**
+	 * A query that returns as little data as possible, because only the revision and the
+	 * data set ID of the response are used.
+	 */
 	private static final Query END = Query.newBuilder()
 		.setList(ListQuery.newBuilder().setPrefix("_cluster/end").setLimit(1))
 		.build();
@@ -20,16 +26,17 @@ public final class FeedEnd {
 	}
 
 	/**
-	 * Finds the end of the feed by a linearizable read: changes committed before this
-	 * call are before that position, and changes committed after the answer are behind
-	 * it. Does not block.
-	 * @param client the client that asks
-	 * @param timeout the time limit
-	 * @return the cursor; fails with a {@link io.submarine.cluster.ReadFailedException}
-	 * if the cluster does not answer in time
+	 * Finds the end of the change feed with a linearizable read. Changes that were
+	 * committed before this call precede the returned position, and changes that are
+	 * committed after the response follow it. This method does not block.
+	 * @param client the client that sends the query
+	 * @param timeout the maximum time to wait for the response
+	 * @return a future for the cursor, which fails with a
+	 * {@link io.submarine.cluster.ReadFailedException} if the cluster does not respond in
+	 * time
 	 */
 	public static CompletableFuture<FeedCursor> find(ClusterClient client, Duration timeout) {
-		String what = "find the end of the feed";
+		String what = "find the end of the change feed";
 		return ReplyReader
 			.ofRead(what, client.query(what, END, timeout),
 					(reply) -> FeedCursor.after(reply.getRevision()).in(reply.getDataSet()))

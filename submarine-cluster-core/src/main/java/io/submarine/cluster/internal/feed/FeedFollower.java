@@ -16,12 +16,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a reader up to date: reads its starting point, then follows the feed from there.
- * It does both again when the client is started after a stop, and when the reader asks
- * for it, as after a gap. A read that fails is repeated. No thread waits meanwhile.
+ * Keeps a {@link Reader} up to date by reading its starting point (such as the current
+ * entries) and then subscribing to the change feed from that position. Both steps are
+ * repeated when the client is restarted, and when the reader requests it, for example
+ * after a gap in the change feed. A failed read is retried with back-off, without
+ * blocking a thread between attempts.
  * <p>
- * The reader is called on its executor, one call at a time. Following ends for good with
- * {@link #stop}, or when that executor rejects a task. Thread-safe.
+ * The reader is called on the given executor, one call at a time. The follower stops
+ * permanently when {@link #stop} is called or when the executor rejects a task. This
+ * class is thread-safe.
  */
 public final class FeedFollower {
 
@@ -41,15 +44,16 @@ public final class FeedFollower {
 
 	private final BackOff backOff;
 
-	// These two are written with the lock on "this", under which no reader is called.
+	// The next two fields are written while holding the lock on "this". The reader is
+	// never called while that lock is held.
 
 	private volatile @Nullable Round round;
 
 	private volatile boolean stopped;
 
 	/**
-	 * Creates a follower that is not started.
-	 * @param what the reader's name in messages
+	 * Creates a follower without starting it.
+	 * @param what a description of the reader for log and exception messages
 	 */
 	public FeedFollower(ClusterClient client, String what, Executor executor, Reader reader) {
 		this.client = client;
@@ -60,9 +64,10 @@ public final class FeedFollower {
 	}
 
 	/**
-	 * Begins in the background. If this starts the client, a failure of that is thrown.
-	 * @return completes when the feed is followed, the client has stopped or this has,
-	 * however long that takes
+	 * Starts following the change feed in the background. If the first read implicitly
+	 * starts the client and the client fails to start, this method throws that exception.
+	 * @return a future without a timeout that completes when the subscription has been
+	 * opened, or when the client or this follower has stopped
 	 */
 	public CompletableFuture<Void> start() {
 		Round next = nextRound();
@@ -71,20 +76,28 @@ public final class FeedFollower {
 	}
 
 	/**
-	 * Makes one attempt to begin, and applies the starting point on this thread.
-	 * @throws io.submarine.cluster.ReadFailedException if that cannot be read
+	 * Starts following the change feed synchronously. Reads the starting point once,
+	 * without the follower's retries, and applies it on the calling thread.
+	 * @throws io.submarine.cluster.ReadFailedException if the starting point cannot be
+	 * read
 	 */
 	public void startAndWait() {
 		Round next = nextRound();
 		next.follow(ReplyReader.ofRead(this.what, this.reader.read(), (start) -> start).await());
 	}
 
-	/** Leaves the feed, and begins again after a pause. Called by the reader. */
+	/**
+	 * Closes the current subscription and, after the given pause, reads a new starting
+	 * point and subscribes again. Called by the reader.
+	 */
 	public void restart(Duration pause) {
 		nextRound().readAfter(pause);
 	}
 
-	/** Does not wait: a call of the reader that is in progress runs to its end. */
+	/**
+	 * Stops this follower permanently. This method does not wait, so a reader callback
+	 * that is already in progress runs to completion.
+	 */
 	public void stop() {
 		Round last;
 		synchronized (this) {
@@ -101,8 +114,8 @@ public final class FeedFollower {
 	}
 
 	/**
-	 * The position before which the reader has handled everything; null while the feed is
-	 * not followed.
+	 * Returns the position before which the reader has handled all changes, or
+	 * {@code null} if there is currently no subscription to the change feed.
 	 */
 	public @Nullable FeedCursor cursor() {
 		Round present = this.round;
@@ -127,7 +140,11 @@ public final class FeedFollower {
 		return this.client.atStart(this.what, this::start);
 	}
 
-	/** One starting point and the subscription that follows it. */
+	/**
+	 * One cycle of reading a starting point and subscribing to the change feed from
+	 * there. Each start or restart of the follower creates a new round and ends the
+	 * previous round.
+	 */
 	private final class Round implements FeedListener {
 
 		private final CompletableFuture<Void> begun = new CompletableFuture<>();
@@ -147,7 +164,8 @@ public final class FeedFollower {
 		}
 
 		void readAfter(Duration pause) {
-			// The reader's executor may block, which the scheduler's thread must not.
+			// Submit the task from a callback thread, because the reader's executor may
+			// block and the scheduler thread must never block.
 			ClusterClient client = FeedFollower.this.client;
 			client.scheduler().schedule(() -> execute(this::readAgain), pause, client.callbacks());
 		}
@@ -158,7 +176,7 @@ public final class FeedFollower {
 				return;
 			}
 			var unused = FeedFollower.this.reader.read()
-				.whenComplete((found, failure) -> execute(() -> answered(found, failure)));
+				.whenComplete((found, failure) -> execute(() -> onResponse(found, failure)));
 		}
 
 		private void readAgain() {
@@ -177,13 +195,14 @@ public final class FeedFollower {
 			}
 			catch (RejectedExecutionException ex) {
 				if (!isOver()) {
-					logger.warn("The executor of {} rejects further tasks: reading ends", FeedFollower.this.what);
+					logger.warn("Stopped reading the change feed for {} because its executor rejected a task",
+							FeedFollower.this.what);
 				}
 				stop();
 			}
 		}
 
-		private void answered(Start start, @Nullable Throwable failure) {
+		private void onResponse(Start start, @Nullable Throwable failure) {
 			if (failure != null) {
 				Throwable cause = failure.getCause();
 				failed((failure instanceof CompletionException && cause != null) ? cause : failure);
@@ -212,7 +231,9 @@ public final class FeedFollower {
 			ClusterClient client = FeedFollower.this.client;
 			FeedSubscription created = new FeedSubscription(cursor, this, FeedFollower.this.executor,
 					client.callbacks());
-			// Before the first item, whose reader may end this round.
+			// Store the subscription before starting it. The reader may end this round
+			// while handling the first item, and end() must then be able to close the
+			// subscription.
 			this.subscription = created;
 			if (isOver()) {
 				created.close();
@@ -232,7 +253,8 @@ public final class FeedFollower {
 				end();
 				return;
 			}
-			logger.debug("{} cannot read its starting point yet", FeedFollower.this.what, failure);
+			logger.debug("Could not read the starting point in the change feed for {}. The read will be retried.",
+					FeedFollower.this.what, failure);
 			long now = FeedFollower.this.client.scheduler().clock().nanoTime();
 			readAfter(MIN_PAUSE.plusNanos(FeedFollower.this.backOff.pause(now)));
 		}
@@ -269,39 +291,51 @@ public final class FeedFollower {
 	}
 
 	/**
-	 * What follows the feed. After {@link #onEnd}, it is asked for a starting point
-	 * again.
+	 * A consumer of the change feed that also provides its own starting point. After
+	 * {@link #onEnd}, the follower calls {@link #read} again to obtain a new starting
+	 * point.
 	 */
 	public interface Reader extends FeedListener {
 
-		/** The changes to read. */
+		/**
+		 * Returns the filter that selects the changes to read.
+		 */
 		FeedFilter filter();
 
 		/**
-		 * Reads where to begin, such as the present entries or the end of the feed. Does
-		 * not block.
+		 * Reads the starting point, such as the current entries or the end of the change
+		 * feed. This method must not block.
 		 */
 		CompletableFuture<Start> read();
 
 		/**
-		 * Whether this reads only after the application has started the client. Others
-		 * also use a client that a call has started early.
+		 * Returns whether a failed read is retried only after the application has
+		 * explicitly started the client. If {@code false}, the read is also retried while
+		 * the client is running because an earlier call started it implicitly.
 		 */
 		default boolean waitsForApplication() {
 			return false;
 		}
 
-		/** Reading or applying has failed, and is repeated unless this stops it. */
+		/**
+		 * Called when the starting point could not be read or applied. The follower tries
+		 * again unless this method stops the follower.
+		 */
 		default void onReadFailed(Throwable failure) {
 		}
 
 	}
 
-	/** A starting point that was read. */
+	/**
+	 * A starting point that has been read but not yet passed to the reader.
+	 */
 	@FunctionalInterface
 	public interface Start {
 
-		/** Hands it to the reader, which may block. Returns where the feed continues. */
+		/**
+		 * Passes the starting point to the reader and returns the position from which to
+		 * read the change feed. This method may block.
+		 */
 		FeedCursor apply();
 
 	}

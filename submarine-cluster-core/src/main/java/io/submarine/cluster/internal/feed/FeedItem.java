@@ -2,19 +2,24 @@ package io.submarine.cluster.internal.feed;
 
 import java.time.Instant;
 
-/** One change of the cluster's state. Immutable. */
+/**
+ * A single change to the state of the cluster, as read from the change feed.
+ * Implementations are immutable.
+ */
 public sealed interface FeedItem permits EntryPut, EntryDeleted, EventPublished, MemberChanged {
 
 	/**
-	 * Returns the position of the change among all changes of the cluster.
-	 * @return the revision, from 1; no two items have the same
+	 * Returns the revision, which is the position of this change in the sequence of all
+	 * changes in the cluster.
+	 * @return the revision, which starts at 1 and is unique for each item
 	 */
 	long revision();
 
 	/**
-	 * Returns the time of the change by the leader's clock. It is meant for people:
-	 * programs order changes by {@link #revision()}.
-	 * @return a time that is never earlier than that of a lower revision
+	 * Returns the time of the change according to the Raft leader's clock. The time is
+	 * intended for display. To order changes, use {@link #revision()}.
+	 * @return the time, which is never earlier than the time of a change with a lower
+	 * revision
 	 */
 	Instant time();
 

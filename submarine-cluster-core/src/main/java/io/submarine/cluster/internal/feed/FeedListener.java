@@ -5,46 +5,49 @@ import java.util.List;
 import io.submarine.cluster.FeedGap;
 
 /**
- * Receives what a {@link FeedSubscription} reads, one call at a time, in the order of the
- * revisions. A method may block: nothing further is requested before it returns.
+ * Callback for the changes that a {@link FeedSubscription} reads. The methods are called
+ * one at a time and in revision order. They may block, in which case the subscription
+ * requests no further changes until the method returns.
  */
 public interface FeedListener {
 
 	/**
-	 * Receives the changes that one command made.
-	 * @param items the changes that the filter selects, at least one
+	 * Called with the changes that a single command made.
+	 * @param items the changes that match the filter, never empty
 	 */
 	void onItems(List<FeedItem> items);
 
 	/**
-	 * Reports revisions that the cluster no longer retains, before the items that follow
-	 * them.
-	 * @param gap the missing revisions
+	 * Called when revisions were skipped because the cluster no longer retains them. The
+	 * call is made before the items that follow the gap are delivered.
+	 * @param gap the range of missing revisions
 	 */
 	void onGap(FeedGap gap);
 
 	/**
-	 * Reports that the data of the cluster was replaced. Revisions that were read before
-	 * cannot be compared with those that follow.
-	 * @param gap all revisions of the new data so far
-	 * @param cursor the position after them
+	 * Called when the data of the cluster has been replaced. Revisions that were read
+	 * before this call cannot be compared with the revisions that follow.
+	 * @param gap the range of all revisions of the new data so far
+	 * @param cursor the position after the gap
 	 */
 	default void onReplaced(FeedGap gap, FeedCursor cursor) {
 		onGap(gap);
 	}
 
 	/**
-	 * Reports that a method of this listener threw. Reading continues with the next
-	 * items: those that the method received are not repeated.
-	 * @param error the error
-	 * @param cursor the position before those items
+	 * Called when another method of this listener has thrown an exception. Reading
+	 * continues with the next items. The items that were passed to the failed method are
+	 * not redelivered.
+	 * @param error the exception that was thrown
+	 * @param cursor the position before the items that were passed to the failed method
 	 */
 	void onError(Throwable error, FeedCursor cursor);
 
 	/**
-	 * Reports that reading has ended because the client stopped or the executor rejected
-	 * a task. This is the last call. It is not made after the subscription was closed.
-	 * @param cursor the position from which a new subscription can continue
+	 * Called when the subscription has ended because the client stopped or the executor
+	 * rejected a task. No further calls follow. This method is not called after the
+	 * subscription has been closed explicitly.
+	 * @param cursor the position from which a new subscription can resume
 	 */
 	default void onEnd(FeedCursor cursor) {
 	}

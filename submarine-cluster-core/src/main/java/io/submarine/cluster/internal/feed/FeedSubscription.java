@@ -18,12 +18,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads the feed for one listener until it is closed or the client stops. When a server
- * is lost, reading continues at another one, and no change is left out or repeated.
- * Thread-safe.
+ * Reads the change feed for one listener until the subscription is closed or the client
+ * stops. If the connection to a server is lost, reading resumes on another server without
+ * skipping or duplicating changes. This class is thread-safe.
  * <p>
- * The next chunk is requested when the listener has handled the last one, so a slow
- * listener keeps only one chunk in memory.
+ * The next chunk of changes is requested only after the listener has handled the previous
+ * chunk, so even a slow listener keeps at most one chunk in memory.
  */
 public final class FeedSubscription implements AutoCloseable {
 
@@ -37,23 +37,28 @@ public final class FeedSubscription implements AutoCloseable {
 
 	private volatile FeedCursor cursor;
 
-	/** Closed by its owner: the listener is not called again. */
+	/**
+	 * Whether {@link #close} has been called. The listener receives no further calls, not
+	 * even {@code onEnd}.
+	 */
 	private volatile boolean closed;
 
 	/**
-	 * The client has stopped, or the executor rejected a task: the listener learns it.
+	 * Whether reading has ended because the client stopped or the executor rejected a
+	 * task. The listener is notified through {@code onEnd}.
 	 */
 	private volatile boolean ended;
 
 	private volatile @Nullable StreamCall call;
 
 	/**
-	 * Creates a subscription that does not read yet.
-	 * @param cursor the position to begin at
-	 * @param listener receives what is read
-	 * @param executor where the listener is called
-	 * @param fallback where the listener is called if the executor rejects the last task,
-	 * or runs tasks on the thread that submits them, which may belong to the engine
+	 * Creates a subscription without starting it.
+	 * @param cursor the position at which to start reading
+	 * @param listener the listener that receives the changes
+	 * @param executor the executor on which the listener is called
+	 * @param fallback the executor to use if {@code executor} rejects the final
+	 * {@code onEnd} call, or if it runs tasks on the submitting thread, which may be an
+	 * internal thread that must not block
 	 */
 	FeedSubscription(FeedCursor cursor, FeedListener listener, Executor executor, Executor fallback) {
 		this.cursor = cursor;
@@ -63,7 +68,9 @@ public final class FeedSubscription implements AutoCloseable {
 	}
 
 	/**
-	 * Hands a task to the fallback if the executor would run it on the calling thread.
+	 * Wraps an executor so that tasks never run on the submitting thread. If the executor
+	 * tries to run a task directly on that thread, the task is passed to the fallback
+	 * executor instead.
 	 */
 	static Executor neverOnCaller(Executor executor, Executor fallback) {
 		return (task) -> {
@@ -93,8 +100,9 @@ public final class FeedSubscription implements AutoCloseable {
 	}
 
 	/**
-	 * Returns the position of this subscription: the listener has handled everything
-	 * before it. A new subscription can continue from there, also in another process.
+	 * Returns the current position of this subscription. The listener has handled all
+	 * changes before this position, so a new subscription can resume from it, even on
+	 * another instance.
 	 * @return the cursor
 	 */
 	public FeedCursor cursor() {
@@ -102,19 +110,22 @@ public final class FeedSubscription implements AutoCloseable {
 	}
 
 	/**
-	 * Returns whether the listener may be called again.
-	 * @return false once this is closed or the client has stopped
+	 * Returns whether the listener may still receive changes.
+	 * @return {@code false} if this subscription has been closed, the client has stopped,
+	 * or the executor has rejected a task
 	 */
 	public boolean isOpen() {
 		return !this.closed && !this.ended;
 	}
 
 	/**
-	 * Ends reading. Does not wait, so it may be called anywhere, also with locks held.
+	 * Stops reading the change feed. This method does not wait, so it is safe to call
+	 * from any thread, even while holding locks.
 	 * <p>
-	 * When the listener itself calls this, it is not called again, not even with the rest
-	 * of a transaction. When another thread calls this, a call of the listener that is in
-	 * progress or about to begin runs to its end, and none follows it.
+	 * If the listener itself calls this method, the listener is not called again, not
+	 * even with the remaining changes of a transaction. If another thread calls this
+	 * method, a listener call that is in progress or about to start runs to completion,
+	 * and no further calls follow.
 	 */
 	@Override
 	public void close() {
@@ -135,7 +146,8 @@ public final class FeedSubscription implements AutoCloseable {
 			FeedGap gap = new FeedGap(chunk.getGap().getFromRevision(), chunk.getGap().getToRevision());
 			FeedCursor after = FeedCursor.after(gap.toRevision()).in(dataSet);
 			if (chunk.getGap().getReplaced()) {
-				// The listener must not find a position of the old data any more.
+				// Update the cursor first, so that the listener cannot observe a
+				// position that refers to the old data.
 				this.cursor = after;
 				call(() -> this.listener.onReplaced(gap, after));
 			}
@@ -158,8 +170,8 @@ public final class FeedSubscription implements AutoCloseable {
 		}
 	}
 
-	// Nothing that a listener throws may end reading, not even an Error such as a missing
-	// class.
+	// Catches Throwable because nothing that a listener throws may end the subscription,
+	// not even an Error such as NoClassDefFoundError.
 	private void call(Runnable method) {
 		try {
 			method.run();
@@ -170,8 +182,8 @@ public final class FeedSubscription implements AutoCloseable {
 			}
 			catch (Throwable inHandler) {
 				inHandler.addSuppressed(ex);
-				logger.error("A feed listener failed at {}, and so did its error handler. Reading continues after that",
-						this.cursor, inHandler);
+				logger.error("A change feed listener threw an exception at {}, and its error handler also failed. "
+						+ "Reading continues with the next change.", this.cursor, inHandler);
 			}
 		}
 	}
@@ -204,7 +216,7 @@ public final class FeedSubscription implements AutoCloseable {
 			}
 			catch (RejectedExecutionException ex) {
 				if (isOpen()) {
-					logger.warn("The executor of a feed listener rejects further tasks: reading ends at {}",
+					logger.warn("Stopped reading the change feed at {} because the listener's executor rejected a task",
 							FeedSubscription.this.cursor);
 				}
 				end(FeedSubscription.this.fallback);

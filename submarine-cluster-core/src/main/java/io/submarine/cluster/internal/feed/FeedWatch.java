@@ -16,15 +16,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A subscription that a user has opened. It begins when the application has started,
- * continues when the client is started again after a stop, and ends when it is closed or
- * its executor rejects a task.
+ * Base class for the watches that application code opens on the change feed. A watch
+ * starts reading once the application has started, and resumes if the client is stopped
+ * and restarted. The watch stops permanently when it is closed or when its executor
+ * rejects a task.
  */
 public abstract class FeedWatch implements FeedFollower.Reader {
 
 	private static final Logger logger = LoggerFactory.getLogger(FeedWatch.class);
 
-	/** One read fails with each server that is lost. */
+	/**
+	 * The number of failed reads after which a warning is logged. A single failure is
+	 * expected whenever a server is lost, so it does not justify a warning.
+	 */
 	private static final int FAILURES_TO_WARN = 2;
 
 	private final ClusterClient client;
@@ -38,12 +42,15 @@ public abstract class FeedWatch implements FeedFollower.Reader {
 	private final Duration timeout;
 
 	/**
-	 * The last revision that was handled; negative until a watch for new changes has
-	 * begun. It decreases only when the data is replaced.
+	 * The last revision that was handled. For a watch that reads only new changes, the
+	 * value is negative until the watch has started. The value decreases only when the
+	 * data of the cluster is replaced.
 	 */
 	private volatile long revision;
 
-	/** The data set of that revision; 0 if it is not known. */
+	/**
+	 * The ID of the data set that {@link #revision} belongs to, or 0 if unknown.
+	 */
 	private volatile long dataSet;
 
 	private volatile boolean begun;
@@ -51,13 +58,14 @@ public abstract class FeedWatch implements FeedFollower.Reader {
 	private final AtomicInteger failedReads = new AtomicInteger();
 
 	/**
-	 * Creates a watch that is not open.
-	 * @param client the client
-	 * @param what the name of the watch in messages
-	 * @param filter the changes to read
-	 * @param executor where the listener is called
-	 * @param revision the last revision known; negative to read only new changes
-	 * @param timeout the time limit of a read
+	 * Creates a watch without opening it.
+	 * @param client the client that reads the change feed
+	 * @param what a description of the watch for log and exception messages
+	 * @param filter the filter that selects the changes to read
+	 * @param executor the executor on which the listener is called
+	 * @param revision the last revision that the caller has seen, or a negative value to
+	 * read only new changes
+	 * @param timeout the timeout for a single read
 	 */
 	protected FeedWatch(ClusterClient client, String what, FeedFilter filter, Executor executor, long revision,
 			Duration timeout) {
@@ -70,8 +78,8 @@ public abstract class FeedWatch implements FeedFollower.Reader {
 			}
 			catch (RejectedExecutionException ex) {
 				if (!isClosed()) {
-					logger.warn("The executor of {} has rejected a task, so this watch ends at revision {}: {}", what,
-							revision(), ex.getMessage());
+					logger.warn("The executor for {} rejected a task. The watch is closed at revision {} and will "
+							+ "receive no further changes. Cause: {}", what, revision(), ex.getMessage());
 				}
 				close();
 				throw ex;
@@ -82,17 +90,17 @@ public abstract class FeedWatch implements FeedFollower.Reader {
 	}
 
 	/**
-	 * Begins to read. While the application creates its beans, this returns at once, and
-	 * reading begins when the cluster has started.
+	 * Opens this watch. If the application has already started the client, this method
+	 * blocks until the starting point has been read. Otherwise, for example during bean
+	 * creation, it returns immediately and reading starts when the cluster has started.
 	 */
 	protected final void open() {
 		if (!this.client.atStart(this.what, this.follower::start)) {
 			this.follower.startAndWait();
 		}
 		else if (this.client.isStopped()) {
-			logger.warn(
-					"The application context is stopped or closed, so {} gets no changes unless it is started again",
-					this.what);
+			logger.warn("No changes will be delivered for {} because the application context is stopped or "
+					+ "closed. Delivery starts only if the context is started again.", this.what);
 		}
 	}
 
@@ -105,8 +113,9 @@ public abstract class FeedWatch implements FeedFollower.Reader {
 	public final CompletableFuture<Start> read() {
 		CompletableFuture<Runnable> present = readPresent();
 		if (present == null && this.revision < 0) {
-			// Found before the feed is read: if its server chose the position, changes
-			// made meanwhile would be missed.
+			// Determine the end of the change feed before subscribing. If the server
+			// chose the position when it received the subscription, changes made in the
+			// meantime would be missed.
 			present = FeedEnd.find(this.client, this.timeout).thenApply((end) -> () -> moveTo(end));
 		}
 		return (present != null) ? present.thenApply(this::startAfter)
@@ -126,16 +135,18 @@ public abstract class FeedWatch implements FeedFollower.Reader {
 	@Override
 	public final void onReadFailed(Throwable failure) {
 		if (failure instanceof ReadFailedException) {
-			// Otherwise the log has the status of the cluster and its reason.
+			// Warn only if the cluster is available. Otherwise, the cluster status and
+			// the reason for it have already been logged.
 			if (this.client.view().status() == ClusterStatus.AVAILABLE
 					&& this.failedReads.incrementAndGet() == FAILURES_TO_WARN) {
-				logger.warn(
-						"{} gets no changes, because it cannot read where to begin, and keeps trying: {}. For many entries, raise submarine.cluster.operation-timeout",
-						this.what, failure.getMessage());
+				logger.warn("No changes are being delivered for {} because the initial read of the watch keeps "
+						+ "failing. The read will be retried. If the watch covers many entries, increase "
+						+ "submarine.cluster.operation-timeout. Cause: {}", this.what, failure.getMessage());
 			}
 			return;
 		}
-		logger.error("{} could not {} and ends", this.what, this.begun ? "continue" : "be opened", failure);
+		logger.error("Could not {} {}. The watch is closed and will receive no further changes.",
+				this.begun ? "resume" : "open", this.what, failure);
 		close();
 	}
 
@@ -145,28 +156,42 @@ public abstract class FeedWatch implements FeedFollower.Reader {
 	}
 
 	/**
-	 * Reads the present state. Called each time before the feed is read.
-	 * @return reports the state and advances to its revision; null if this watch reports
+	 * Reads the current state of the watched data. Called each time before the watch
+	 * subscribes to the change feed.
+	 * @return a future for a task that reports the state to the listener and advances
+	 * this watch to the revision of that state, or {@code null} if this watch reports
 	 * only changes
 	 */
 	protected @Nullable CompletableFuture<Runnable> readPresent() {
 		return null;
 	}
 
-	/** Reads the present state again, and the feed from there. */
+	/**
+	 * Reads the current state again and resubscribes to the change feed from the revision
+	 * of that state.
+	 */
 	protected final void restart() {
 		if (this.revision > 0) {
-			// Otherwise nothing of this data was reported, wherever the feed is.
+			// Record the subscription's progress only if the revision is positive.
+			// Otherwise, nothing from this data set has been reported yet, regardless of
+			// how far the subscription has read.
 			advance(revision());
 		}
 		this.follower.restart(Duration.ZERO);
 	}
 
-	/** Forgets the revisions of the present state, because its data was replaced. */
+	/**
+	 * Called when the data of the cluster has been replaced. Subclasses must discard any
+	 * revisions that they remember from the old data.
+	 */
 	protected void forgetPresent() {
 	}
 
-	/** Records the data set of the revisions that follow, if it is known. */
+	/**
+	 * Records the ID of the data set that subsequent revisions belong to. If the ID
+	 * differs from the previously known ID, the remembered revisions are discarded. An ID
+	 * of 0 (unknown) is ignored.
+	 */
 	protected final synchronized void enter(long next) {
 		if (isOther(next)) {
 			this.revision = 0;
@@ -186,7 +211,9 @@ public abstract class FeedWatch implements FeedFollower.Reader {
 		advance(cursor.nextRevision() - 1);
 	}
 
-	/** Records that all changes up to a revision were handled. */
+	/**
+	 * Records that all changes up to and including the given revision have been handled.
+	 */
 	protected final synchronized void advance(long handled) {
 		this.revision = Math.max(this.revision, handled);
 	}
@@ -212,14 +239,16 @@ public abstract class FeedWatch implements FeedFollower.Reader {
 
 	/**
 	 * Returns the last revision that was handled.
-	 * @return the revision; 0 before the watch has begun
+	 * @return the revision, or 0 if the watch has not started yet
 	 */
 	public final long revision() {
 		FeedCursor read = this.follower.cursor();
 		return Math.max((read != null && !isOther(read.dataSet())) ? read.nextRevision() - 1 : 0, this.revision);
 	}
 
-	/** Ends this watch. The listener does not get further changes. */
+	/**
+	 * Closes this watch, so that the listener receives no further changes.
+	 */
 	public final void close() {
 		advance(revision());
 		this.follower.stop();

@@ -18,8 +18,10 @@ import io.submarine.cluster.internal.protocol.StreamReceiver;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads all entries or members under a prefix at one revision, without blocking a thread:
- * by one query if they fit into its answer, otherwise by a stream of pages.
+ * Reads all entries or members under a key prefix as a consistent snapshot at a single
+ * revision, without blocking a thread. The reader first tries a single query. If the
+ * result does not fit into one response, it falls back to a scan, which streams the
+ * result in pages.
  */
 public final class PrefixReader {
 
@@ -33,7 +35,10 @@ public final class PrefixReader {
 		this(client.scheduler(), client::query, client::scan);
 	}
 
-	/** Creates one that makes its calls in another way, for example observed. */
+	/**
+	 * Creates a reader that sends its queries and scans through the given functions, for
+	 * example to record observations.
+	 */
 	public PrefixReader(Scheduler scheduler, QuerySender queries,
 			BiFunction<ScanRequest, StreamReceiver<ScanPage>, StreamCall> scans) {
 		this.scheduler = scheduler;
@@ -42,16 +47,23 @@ public final class PrefixReader {
 	}
 
 	/**
-	 * Reads everything that a query selects.
-	 * @param what the operation and its object, for messages
-	 * @param query for a list or for members, without a limit and a key to begin after
-	 * @param timeout the time limit of all pages together
-	 * @return one answer, however long. If the data is replaced before the first page,
-	 * the answer names the earlier data set, so that the feed reports the replacement
+	 * Reads all results of the given query.
+	 * <p>
+	 * If the data of the cluster is replaced between the initial query and the first page
+	 * of a scan, the result carries the ID of the earlier data set. A subscription that
+	 * starts from the result then reports the replacement.
+	 * @param what a description of the operation and its target, for messages
+	 * @param query a list query or a members query that sets neither {@code limit} nor
+	 * {@code after}
+	 * @param timeout the timeout for the entire read, including all pages
+	 * @return a future for a single reply that contains all results, regardless of their
+	 * size
 	 */
 	public CompletableFuture<QueryReply> read(String what, Query query, Duration timeout) {
 		long deadline = this.scheduler.clock().nanoTime() + timeout.toNanos();
-		// The largest limit asks for no entries at all if they do not fit.
+		// With the maximum limit, the server returns either all entries or, if they do
+		// not fit into one response, none. This avoids transferring entries that the
+		// scan would read again.
 		Query whole = query.hasList()
 				? query.toBuilder().setList(query.getList().toBuilder().setLimit(Integer.MAX_VALUE)).build() : query;
 		CompletableFuture<QueryReply> result = new CompletableFuture<>();
@@ -69,7 +81,9 @@ public final class PrefixReader {
 		return result;
 	}
 
-	/** As {@link ClusterClient#query}. */
+	/**
+	 * Sends a query with the same contract as {@link ClusterClient#query}.
+	 */
 	@FunctionalInterface
 	public interface QuerySender {
 
@@ -107,7 +121,7 @@ public final class PrefixReader {
 			this.pages = opened;
 			Scheduler timer = PrefixReader.this.scheduler;
 			Loop.Task end = timer.schedule(() -> {
-				if (fail("not all entries arrived within its time limit", null)) {
+				if (fail("the timeout expired before all entries were received", null)) {
 					opened.cancel();
 				}
 			}, Duration.ofNanos(Math.max(1_000_000, deadline - timer.clock().nanoTime())), Runnable::run);

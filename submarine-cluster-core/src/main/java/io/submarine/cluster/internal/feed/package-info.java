@@ -1,29 +1,33 @@
 /**
- * Reads the feed: the sequence of all changes of a cluster. A change of an entry, an
- * event, or a change of a member is one
- * {@link io.submarine.cluster.internal.feed.FeedItem} with its own revision. Watches,
- * event listeners, locks and the directory of members follow it with a
- * {@link io.submarine.cluster.internal.feed.FeedFollower}, and read what they start from
- * with a {@link io.submarine.cluster.internal.feed.PrefixReader}.
- *
- * <h2>What a reader sees</h2>
+ * Reads the change feed, which is the ordered sequence of all changes in a cluster. Each
+ * entry change, published event and member change is a
+ * {@link io.submarine.cluster.internal.feed.FeedItem} with a unique revision.
+ * <p>
+ * Start reading at {@link io.submarine.cluster.internal.feed.FeedFollower}. Watches,
+ * event listeners, locks and the member directory use it to follow the change feed.
+ * Readers that need the current entries first load them with a
+ * {@link io.submarine.cluster.internal.feed.PrefixReader}.
+ * <h2>Delivery and failure handling</h2>
  * <ul>
- * <li><b>Normally</b>: the items in the order of their revisions, those of one command
- * together, in one call at a time on an executor of its choice.</li>
- * <li><b>After the loss of a server</b>: no difference. Reading continues at another
- * server with the next revision.</li>
- * <li><b>After a gap</b>: the cluster retains a limited number of changes. A reader that
- * asks for older ones first gets a {@link io.submarine.cluster.FeedGap} with the missing
- * revisions ({@code FeedListener.onGap}), then all changes that are retained. It never
- * misses changes silently. {@code MetadataWatch} and {@code EventWatch} decide what users
- * see of a gap.</li>
- * <li><b>After the data was replaced</b>: {@code FeedListener.onReplaced}, then the
- * changes that follow. The server finds that out by the data set in the cursor.</li>
- * <li><b>After a stop of the client</b>: {@code FeedListener.onEnd}, with the position to
- * continue from. {@link io.submarine.cluster.internal.feed.FeedWatch} does that for the
- * watches of users.</li>
+ * <li><b>Normal operation</b>: A reader receives the items in revision order, and
+ * receives the items of one command together. The reader is called on an executor that it
+ * chooses, one call at a time.</li>
+ * <li><b>Server failure</b>: Reading resumes on another server with the next revision, so
+ * the reader does not notice the failure.</li>
+ * <li><b>Gaps</b>: The cluster retains a limited number of changes. A reader that
+ * requests older changes first receives a {@link io.submarine.cluster.FeedGap} with the
+ * missing revisions ({@code FeedListener.onGap}), followed by all retained changes. A
+ * reader therefore never misses changes without being notified. {@code MetadataWatch} and
+ * {@code EventWatch} decide how a gap is presented to the application.</li>
+ * <li><b>Replaced data</b>: If the data of the cluster has been replaced,
+ * {@code FeedListener.onReplaced} is called, followed by the subsequent changes. The
+ * server detects the replacement from the data set ID in the reader's cursor.</li>
+ * <li><b>Client stop</b>: {@code FeedListener.onEnd} is called with the position from
+ * which to resume. {@link io.submarine.cluster.internal.feed.FeedWatch} resumes the
+ * application's watches from that position when the client is restarted.</li>
  * </ul>
- * Types here are immutable or thread-safe.
+ * <p>
+ * All types in this package are immutable or thread-safe.
  */
 @NullMarked
 package io.submarine.cluster.internal.feed;

@@ -11,7 +11,8 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 
 /**
- * Writes small files as a whole and fsyncs them, also on a thread that is interrupted.
+ * Utilities for writing small files atomically and for fsyncing files. The operations
+ * complete even if the calling thread is interrupted.
  */
 public final class DurableFile {
 
@@ -21,11 +22,12 @@ public final class DurableFile {
 	}
 
 	/**
-	 * Replaces a file's content. After a crash at any time the file has the old or the
-	 * new content.
-	 * @param file the file
-	 * @param content its new content
-	 * @throws IOException if the new content may not be on disk
+	 * Atomically replaces the content of a file. After a crash at any point, the file
+	 * holds either the old or the new content.
+	 * @param file the file to write
+	 * @param content the new content
+	 * @throws IOException if writing fails, in which case the new content may not be
+	 * durable
 	 */
 	public static void write(Path file, byte[] content) throws IOException {
 		Path temporary = file.resolveSibling(file.getFileName() + TEMPORARY);
@@ -38,10 +40,11 @@ public final class DurableFile {
 	}
 
 	/**
-	 * Fsyncs a file, or the entries of a folder. Windows cannot open a folder: there its
-	 * entries depend on the journal of the file system.
-	 * @param path the file or folder
-	 * @throws IOException if the file or folder may not be on disk
+	 * Fsyncs a file or a directory. Windows does not allow opening a directory, so on
+	 * Windows the durability of directory entries depends on the file system's journal.
+	 * @param path the file or directory
+	 * @throws IOException if the fsync fails, in which case the file or directory may not
+	 * be durable
 	 */
 	public static void fsync(Path path) throws IOException {
 		boolean interrupted = false;
@@ -57,10 +60,14 @@ public final class DurableFile {
 		}
 	}
 
-	/** Returns false if an interrupt has closed the channel. */
+	/**
+	 * Attempts the fsync once. Returns {@code false} if an interrupt closed the channel,
+	 * in which case the caller must retry.
+	 */
 	private static boolean tryFsync(Path path) throws IOException {
 		boolean folder = Files.isDirectory(path);
-		// On Windows, fsync has no effect on a file that is opened for reading.
+		// Open files for writing, because on Windows fsync has no effect on a file that
+		// is opened read-only.
 		try (FileChannel channel = FileChannel.open(path,
 				folder ? StandardOpenOption.READ : StandardOpenOption.WRITE)) {
 			channel.force(true);
@@ -78,8 +85,8 @@ public final class DurableFile {
 	}
 
 	/**
-	 * Deletes the temporary file that a crash during {@link #write} has left.
-	 * @param file the file that was written
+	 * Deletes the temporary file that a crash during {@link #write} may have left behind.
+	 * @param file the file that was being written
 	 * @throws IOException if the temporary file could not be deleted
 	 */
 	public static void deleteTemporary(Path file) throws IOException {

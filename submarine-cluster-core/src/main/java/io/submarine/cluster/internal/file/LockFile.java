@@ -10,15 +10,16 @@ import java.nio.file.StandardOpenOption;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A lock on a file, against other processes and other users in this one. On POSIX, a
- * process loses its lock when it closes any channel of the file. So a file that this
- * process has locked is never opened a second time.
+ * An exclusive file lock that excludes both other processes and other users in the same
+ * JVM. On POSIX systems, a process loses its lock when it closes any channel to the file.
+ * This class therefore never opens a file that the JVM has already locked.
  */
 public final class LockFile implements Closeable {
 
 	/**
-	 * Begins the names of the system properties that list the locked files. Copies of an
-	 * application with class loaders of their own share nothing else.
+	 * The prefix of the system properties that record which files this JVM has locked. A
+	 * static field would not work, because applications in separate class loaders do not
+	 * share static fields.
 	 */
 	private static final String LOCKED = LockFile.class.getName() + ":";
 
@@ -34,9 +35,9 @@ public final class LockFile implements Closeable {
 	}
 
 	/**
-	 * Locks a file, and creates it if it does not exist.
-	 * @param directory exists
-	 * @return {@code null} if the file is locked already
+	 * Tries to lock a file without waiting, creating the file if necessary.
+	 * @param directory the directory of the file, which must exist
+	 * @return the lock, or {@code null} if the file is already locked
 	 */
 	public static @Nullable LockFile tryLock(Path directory, String name) throws IOException {
 		Path file = directory.toRealPath().resolve(name);
@@ -51,7 +52,8 @@ public final class LockFile implements Closeable {
 				lock = (channel.tryLock() != null) ? new LockFile(property, channel) : null;
 			}
 			catch (OverlappingFileLockException ex) {
-				// This process has locked it under another name, such as a second mount.
+				// This JVM has already locked the file under another path, for example
+				// through a second mount.
 			}
 			finally {
 				if (lock == null) {

@@ -1,8 +1,9 @@
 /**
- * Writes files that survive a crash:
- * {@link io.submarine.cluster.internal.file.DurableFile}. An interrupt does not stop a
- * write, which would damage a file that other threads use.
- * {@link io.submarine.cluster.internal.file.LockFile} keeps other users away from files.
+ * File utilities. {@link io.submarine.cluster.internal.file.DurableFile} writes files so
+ * that they survive a crash. Interrupting the calling thread does not abort a write,
+ * because an aborted write could corrupt a file that other threads use.
+ * {@link io.submarine.cluster.internal.file.LockFile} provides exclusive access to files,
+ * both across processes and within the JVM.
  */
 @NullMarked
 package io.submarine.cluster.internal.file;

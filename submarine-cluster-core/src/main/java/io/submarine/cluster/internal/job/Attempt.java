@@ -15,14 +15,20 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One attempt to run a job that seems due. The package describes its steps. */
+/**
+ * One attempt to run a job that appears to be due. The attempt acquires the job's lock
+ * and checks the stored record before it runs the job. The package documentation
+ * describes the steps.
+ */
 public final class Attempt {
 
 	private static final Logger logger = LoggerFactory.getLogger(Jobs.class);
 
 	private static final String LOCKS = "jobs/";
 
-	/** What is stored when the lock has been released. */
+	/**
+	 * Completes with the job's stored record after the lock has been released.
+	 */
 	final CompletableFuture<Stored> finished = new CompletableFuture<>();
 
 	private final Jobs jobs;
@@ -40,9 +46,9 @@ public final class Attempt {
 	}
 
 	/**
-	 * Runs the job on this thread if it is due and its lock is free. Blocks for the calls
-	 * that find that out.
-	 * @param work the job; what it throws is thrown on
+	 * Runs the job on the calling thread if the job is due and its lock is free. Blocks
+	 * while the cluster is queried to check both conditions.
+	 * @param work the job's code. Any exception that it throws is rethrown.
 	 */
 	public void run(Runnable work) {
 		Start start = begin().join().orElse(null);
@@ -63,10 +69,14 @@ public final class Attempt {
 		}
 	}
 
-	/** Never fails. After a start, the caller runs the job and calls {@link #end}. */
+	/**
+	 * Tries to acquire the job's lock and to record the start of a run. The returned
+	 * future never fails, and is empty if the job must not run. If it contains a
+	 * {@link Start}, the caller must run the job and then call {@link #end}.
+	 */
 	CompletableFuture<Optional<Start>> begin() {
 		this.jobs.loop.execute(() -> {
-			if (!this.timer.leads()) {
+			if (!this.timer.isLeader()) {
 				this.finished.cancel(false);
 				return;
 			}
@@ -92,7 +102,7 @@ public final class Attempt {
 	}
 
 	private CompletableFuture<Stored> storeStart(Stored stored, ClusterLock lock) {
-		if (stored.record() == null || !this.timer.leads()) {
+		if (stored.record() == null || !this.timer.isLeader()) {
 			return CompletableFuture.completedFuture(stored);
 		}
 		Instant now = this.timer.now();
@@ -119,15 +129,20 @@ public final class Attempt {
 				.following(this.timer.job.schedule());
 			return this.timer.store.replace(written, last, now, null, lock::isHeld).whenComplete((stored, failure) -> {
 				if (failure != null || !last.equals(stored.record())) {
-					logger.warn("Job '{}' has ended its run for {}, but may count as interrupted: {}", record.name(),
-							run.planned(), (failure != null) ? JobStore.unwrap(failure).getMessage()
-									: "another instance has taken it over meanwhile");
+					logger.warn(
+							"Job '{}' finished its run scheduled for {}, but the result could not be recorded, so "
+									+ "the run may be reported as interrupted. Cause: {}",
+							record.name(), run.planned(), (failure != null) ? JobStore.unwrap(failure).getMessage()
+									: "another instance has taken over the job in the meantime");
 				}
 			});
 		}, this.jobs.loop);
 	}
 
-	/** The permission to run. */
+	/**
+	 * Permission to run the job, with the scheduled time of the run and the lock that is
+	 * held during the run.
+	 */
 	record Start(Instant planned, ClusterLock lock) {
 	}
 

@@ -4,13 +4,14 @@ import java.time.InstantSource;
 import java.util.function.Consumer;
 
 /**
- * What the application says of a job.
+ * The definition of a job, as supplied by the application.
  *
- * @param name the same on all instances, and from start to start
- * @param schedule when it is due
- * @param clock the wall clock that the schedule refers to
- * @param dispatcher has the attempt {@linkplain Attempt#run run} on a thread of the
- * application; does not block, and throws if there will be no such thread
+ * @param name the job's name, which must be the same on all instances and across restarts
+ * @param schedule determines when the job is due
+ * @param clock the wall clock against which the schedule is evaluated
+ * @param dispatcher arranges for {@link Attempt#run} to be called on an application
+ * thread. The dispatcher must not block, and must throw an exception if the attempt will
+ * never be run.
  */
 public record Job(String name, Schedule schedule, InstantSource clock, Consumer<Attempt> dispatcher) {
 }

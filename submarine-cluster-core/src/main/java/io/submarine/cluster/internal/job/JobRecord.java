@@ -7,23 +7,27 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * What the cluster stores of a job, as JSON under {@code _cluster/jobs/}. All times are
- * of the wall clock of the instance that wrote them.
+ * The persistent state of a job, stored as JSON under {@code _cluster/jobs/} in the
+ * key-value store. All timestamps come from the wall clock of the instance that wrote
+ * them.
  *
  * @param name the name of the job
- * @param schedule the text of its schedule
- * @param coveredUntil all cron times up to this one have started or were reported
- * @param run the last run; null before the first
- * @param next the next time, as far as it was known; only for display
- * @param missed how many times were missed or interrupted, in total
+ * @param schedule the string representation of the job's schedule
+ * @param coveredUntil the time up to which (inclusive) every run of a cron schedule has
+ * either been started or been reported as missed or skipped
+ * @param run the most recent run, or null if the job has never run
+ * @param next the time of the next run, if it was known when the record was written; used
+ * only for display
+ * @param missed the total number of missed or interrupted runs
  */
 public record JobRecord(String name, String schedule, Instant coveredUntil, @Nullable Run run, @Nullable Instant next,
 		long missed) {
 
 	/**
-	 * Reads a stored value.
-	 * @param json the value
-	 * @return null if it is no record: any member can write these keys
+	 * Parses a stored job record.
+	 * @param json the value of the entry
+	 * @return the record, or null if the value is not a valid job record, which is
+	 * possible because any instance can write to these keys
 	 */
 	public static @Nullable JobRecord parse(byte[] json) {
 		try {
@@ -82,7 +86,10 @@ public record JobRecord(String name, String schedule, Instant coveredUntil, @Nul
 		return new JobRecord(this.name, this.schedule, time, this.run, this.next, this.missed);
 	}
 
-	/** As {@link #withCoveredUntil}, but never back. */
+	/**
+	 * Advances {@code coveredUntil} to the given time. Unlike {@link #withCoveredUntil},
+	 * this method never moves it backward.
+	 */
 	JobRecord covering(Instant time) {
 		return time.isAfter(this.coveredUntil) ? withCoveredUntil(time) : this;
 	}
@@ -95,22 +102,27 @@ public record JobRecord(String name, String schedule, Instant coveredUntil, @Nul
 		return new JobRecord(this.name, this.schedule, this.coveredUntil, this.run, this.next, this.missed + count);
 	}
 
-	/** Sets the schedule and the next time. */
+	/**
+	 * Returns a copy that holds the given schedule and the next run time according to
+	 * that schedule.
+	 */
 	JobRecord following(Schedule present) {
 		return new JobRecord(this.name, present.toString(), this.coveredUntil, this.run, present.next(this),
 				this.missed);
 	}
 
 	/**
-	 * A run of a job.
+	 * One execution of a job.
 	 *
-	 * @param planned the time for which it was started
-	 * @param started when it was started
-	 * @param ended when it ended; null if that is not known
-	 * @param outcome how it ended
-	 * @param failure the class of what it threw, or empty; a message may have secrets
-	 * @param instance the id of the member that ran it
-	 * @param token the fencing token of its lock, which makes each stored start unique
+	 * @param planned the time for which the run was scheduled
+	 * @param started when the run actually started
+	 * @param ended when the run finished, or null if unknown
+	 * @param outcome the outcome of the run
+	 * @param failure the class name of the exception that the job threw, or empty. The
+	 * exception message is not stored because it may contain secrets.
+	 * @param instance the member ID of the instance that ran the job
+	 * @param token the fencing token of the job's lock, which makes the record of each
+	 * started run unique
 	 */
 	public record Run(Instant planned, Instant started, @Nullable Instant ended, Outcome outcome, String failure,
 			String instance, long token) {
@@ -121,17 +133,25 @@ public record JobRecord(String name, String schedule, Instant coveredUntil, @Nul
 
 	}
 
-	/** How a run has ended. */
+	/**
+	 * The outcome of a run.
+	 */
 	public enum Outcome {
 
-		/** It runs, or its interruption has not been noticed yet. */
+		/**
+		 * The run is in progress, or it was interrupted and no instance has detected that
+		 * yet.
+		 */
 		RUNNING,
 
 		SUCCEEDED,
 
 		FAILED,
 
-		/** Its instance ended, or lost the lock, before it stored an end. */
+		/**
+		 * The instance that ran the job terminated or lost the job's lock before it
+		 * recorded the end of the run.
+		 */
 		INTERRUPTED
 
 	}

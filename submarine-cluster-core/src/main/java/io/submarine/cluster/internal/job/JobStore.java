@@ -25,18 +25,25 @@ import io.submarine.cluster.internal.protocol.Transaction;
 import io.submarine.cluster.internal.protocol.TransactionResult;
 import org.jspecify.annotations.Nullable;
 
-/** Reads and writes the record of one job. Its futures complete on the loop. */
+/**
+ * Reads and writes the record of one job in the key-value store. The returned futures
+ * complete on the {@link Jobs} loop.
+ */
 final class JobStore {
 
-	/** The record of a job that no instance has any more ends by itself. */
-	private static final Duration KEPT = Duration.ofDays(30);
+	/**
+	 * How long a record is retained beyond the job's next scheduled run, or beyond the
+	 * last write if no future run is known. This time to live removes the records of jobs
+	 * that no longer exist on any instance.
+	 */
+	private static final Duration RETENTION = Duration.ofDays(30);
 
 	private static final Duration MAX_AHEAD = Duration.ofDays(3_600);
 
 	private static final Duration PAUSE = Duration.ofMillis(200);
 
-	private static final Set<Reason> LASTING = Set.of(Reason.STORE_FULL, Reason.LIMIT_EXCEEDED, Reason.INVALID_REQUEST,
-			Reason.APPLY_FAILED);
+	private static final Set<Reason> PERMANENT_FAILURES = Set.of(Reason.STORE_FULL, Reason.LIMIT_EXCEEDED,
+			Reason.INVALID_REQUEST, Reason.APPLY_FAILED);
 
 	private final ClusterClient client;
 
@@ -68,12 +75,15 @@ final class JobStore {
 	}
 
 	/**
-	 * Replaces the record if it is unchanged. A repetition finds its own value, and a
-	 * late copy of the write another one than it expects, so no request has to be
-	 * resubmitted.
-	 * @param lockKey a further condition, if any
-	 * @param retry asked after each failure that may pass
-	 * @return what is stored afterwards, which is another record if a condition failed
+	 * Replaces the job record with a compare-and-set operation. The write can be retried
+	 * as a new request, without resubmitting the original request ID. If an earlier
+	 * attempt was applied, the retry reads back the value that it tried to write. A
+	 * delayed duplicate of the write has no effect because its comparison fails.
+	 * @param lockKey the key of a lock that must still exist for the write to succeed, or
+	 * null for no such condition
+	 * @param retry consulted after each transient failure to decide whether to retry
+	 * @return the record that is stored after the operation, which can differ from the
+	 * given record if a condition failed
 	 */
 	CompletableFuture<Stored> replace(Stored expected, JobRecord record, Instant now, @Nullable String lockKey,
 			BooleanSupplier retry) {
@@ -98,7 +108,7 @@ final class JobStore {
 	private static Duration ttl(JobRecord record, Instant now) {
 		Instant next = record.next();
 		Duration ahead = (next != null && next.isAfter(now)) ? Duration.between(now, next) : Duration.ZERO;
-		return KEPT.plus((ahead.compareTo(MAX_AHEAD) < 0) ? ahead : MAX_AHEAD);
+		return RETENTION.plus((ahead.compareTo(MAX_AHEAD) < 0) ? ahead : MAX_AHEAD);
 	}
 
 	private void send(Command command, long deadline, BooleanSupplier retry,
@@ -108,7 +118,7 @@ final class JobStore {
 				if (failure == null) {
 					result.complete(reply.getTransaction());
 				}
-				else if (!isLasting(failure) && deadline - this.loop.clock().nanoTime() > 0 && retry.getAsBoolean()) {
+				else if (!isPermanent(failure) && deadline - this.loop.clock().nanoTime() > 0 && retry.getAsBoolean()) {
 					this.loop.schedule(() -> send(command, deadline, retry, result), PAUSE);
 				}
 				else {
@@ -117,16 +127,21 @@ final class JobStore {
 			}, this.loop);
 	}
 
-	/** Whether a failure needs an operator, unlike a cluster that does not answer. */
-	static boolean isLasting(Throwable failure) {
-		return unwrap(failure) instanceof NotAppliedException rejected && LASTING.contains(rejected.reason());
+	/**
+	 * Returns whether a failure persists until an operator intervenes, as opposed to a
+	 * transient failure such as an unresponsive cluster.
+	 */
+	static boolean isPermanent(Throwable failure) {
+		return unwrap(failure) instanceof NotAppliedException rejected
+				&& PERMANENT_FAILURES.contains(rejected.reason());
 	}
 
 	/**
-	 * The content of the entry.
+	 * The content of a job's entry in the key-value store.
 	 *
-	 * @param value null if there is no entry
-	 * @param record null then too, and if the value is no record
+	 * @param value the raw value, or null if the entry does not exist
+	 * @param record the parsed value, or null if the entry does not exist or is not a
+	 * valid job record
 	 */
 	record Stored(@Nullable ByteString value, @Nullable JobRecord record) {
 

@@ -24,18 +24,27 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides when one job is due and for which time, and waits for that while this instance
- * leads. It has one call or attempt in flight at most, also across leaderships. Confined
- * to the loop of {@link Jobs}.
+ * Determines when one job is due and which scheduled run to start. While this instance is
+ * the leader of the job election, the timer waits for the due time and then dispatches an
+ * {@link Attempt}. At most one request or attempt is in flight at a time, even across
+ * leadership changes. Accessed only on the {@link Jobs} loop.
  */
 final class JobTimer {
 
 	private static final Logger logger = LoggerFactory.getLogger(Jobs.class);
 
-	/** So that a job passes on within a second after a run on another instance. */
+	/**
+	 * The delay before a failed request or attempt is retried. It is short enough for
+	 * this instance to take over a job within a second after a run on another instance
+	 * has finished.
+	 */
 	private static final Duration RETRY = Duration.ofMillis(500);
 
-	/** Timers count by the monotonic clock, which misses a sleep and a new wall time. */
+	/**
+	 * The longest time to wait before checking the wall clock again. Timers use the
+	 * monotonic clock, which does not reflect a machine suspension or an adjustment of
+	 * the wall clock.
+	 */
 	private static final Duration MAX_WAIT = Duration.ofMinutes(1);
 
 	private static final Duration MAX_CLOCK_SKEW = Duration.ofMinutes(10);
@@ -44,7 +53,10 @@ final class JobTimer {
 
 	final JobStore store;
 
-	/** For display; null unless this instance waits for it. */
+	/**
+	 * The time of the next run, or null if this instance is not waiting to run the job.
+	 * Used only for display.
+	 */
 	volatile @Nullable Instant nextRun;
 
 	private final Jobs jobs;
@@ -53,7 +65,10 @@ final class JobTimer {
 
 	private final long addedAt;
 
-	/** Null while this instance does not lead. */
+	/**
+	 * The current leadership, or null while this instance is not the leader of the job
+	 * election.
+	 */
 	private @Nullable Leadership leadership;
 
 	private boolean busy;
@@ -66,7 +81,10 @@ final class JobTimer {
 
 	private long knownSince;
 
-	/** What was logged of the known record, so that a failed write does not repeat it. */
+	/**
+	 * This field and the next two track what has already been logged, so that retrying
+	 * after a failed write does not log the same warning again.
+	 */
 	private boolean interruptionReported;
 
 	private Instant reportedUntil = Instant.MIN;
@@ -85,15 +103,23 @@ final class JobTimer {
 		return this.job.clock().instant().truncatedTo(ChronoUnit.MILLIS);
 	}
 
-	/** Begins a leadership, which holds while the check says so. Null ends it. */
+	/**
+	 * Starts or ends a period in which this instance is the leader of the job election.
+	 * @param holds reports whether the new leadership is still valid, or null to end the
+	 * current leadership
+	 */
 	void lead(@Nullable BooleanSupplier holds) {
 		this.leadership = (holds != null) ? new Leadership(now(), holds) : null;
 		this.nextRun = null;
 		read();
 	}
 
-	/** Asks the clocks, because the event of a loss comes too late after a pause. */
-	boolean leads() {
+	/**
+	 * Returns whether this instance is still the leader of the job election. This method
+	 * checks the lease against the clocks instead of relying on leadership events,
+	 * because after a process pause the event that reports the loss arrives too late.
+	 */
+	boolean isLeader() {
 		return this.leadership != null && this.leadership.holds.getAsBoolean();
 	}
 
@@ -105,17 +131,19 @@ final class JobTimer {
 		Instant next = record.next();
 		if (next != null) {
 			warnIfOverdue(Duration.between(now(), next),
-					"its last run has not ended. If it hangs, restart this instance");
+					"its previous run has not finished. If that run is stuck, restart this instance");
 		}
 	}
 
 	/**
-	 * No other instance takes a job over that hangs here, or notices its missed times.
+	 * Schedules a warning that is logged if the job becomes long overdue. If the job is
+	 * stuck on this instance, no other instance takes it over or detects the missed runs,
+	 * so the problem would otherwise go unnoticed.
 	 */
 	private void warnIfOverdue(Duration untilDue, String why) {
 		Duration late = Collections.max(List.of(this.jobs.maxDelay, MAX_WAIT));
 		this.overdue = this.loop.schedule(
-				() -> logger.warn("Job '{}' has been due for {} s, but {}", this.job.name(), late.toSeconds(), why),
+				() -> logger.warn("Job '{}' is overdue by {} s because {}.", this.job.name(), late.toSeconds(), why),
 				TimeUnit.NANOSECONDS.convert(untilDue.plus(late)));
 	}
 
@@ -146,15 +174,17 @@ final class JobTimer {
 	}
 
 	private void failed(Throwable failure) {
-		// A cluster that does not answer is logged elsewhere, and a scheduler rejects
-		// tasks when the application stops.
+		// Do not warn about transient failures. An unresponsive cluster is logged
+		// elsewhere, and the task scheduler is expected to reject tasks while the
+		// application shuts down.
 		boolean passing = failure instanceof CancellationException || failure instanceof RejectedExecutionException
-				|| (failure instanceof ClusterException && !JobStore.isLasting(failure));
+				|| (failure instanceof ClusterException && !JobStore.isPermanent(failure));
 		if (!passing && !this.failureReported) {
 			this.failureReported = true;
-			logger.warn("Job '{}' cannot run, and this instance keeps trying: {}", this.job.name(), failure.toString());
+			logger.warn("Job '{}' cannot run. This instance will keep retrying. Cause: {}", this.job.name(),
+					failure.toString());
 		}
-		logger.debug("Job '{}' has not run: {}", this.job.name(), failure.toString());
+		logger.debug("An attempt to run job '{}' failed. Cause: {}", this.job.name(), failure.toString());
 		if (this.leadership != null) {
 			this.timer = this.loop.schedule(this::read, RETRY);
 		}
@@ -176,14 +206,16 @@ final class JobTimer {
 		Instant now = now();
 		JobRecord record = this.known.record();
 		if (record == null) {
-			// Needs no thread of the application, which a long job may occupy.
+			// Store the initial record directly from the loop instead of dispatching an
+			// attempt, because a long-running job may be occupying the application's
+			// scheduler threads.
 			JobRecord first = new JobRecord(this.job.name(), "", now, null, null, 0).following(this.job.schedule());
 			continueAfter(this.store.replace(this.known, first, now, null, () -> false));
 			return;
 		}
 		Duration left = untilDue(record, now);
 		this.nextRun = (left != null) ? now.plus(left) : null;
-		present().sawOwnSchedule |= !hasNewSchedule(record);
+		currentLeadership().sawOwnSchedule |= !hasNewSchedule(record);
 		if (record.isRunning() || isAhead(record, now) || hasNewSchedule(record) || (left != null && left.isZero())) {
 			dispatch();
 		}
@@ -195,7 +227,8 @@ final class JobTimer {
 	private void dispatch() {
 		Attempt attempt = new Attempt(this.jobs, this);
 		continueAfter(attempt.finished);
-		warnIfOverdue(Duration.ZERO, "the scheduler has no free thread for it (spring.task.scheduling.pool.size)");
+		warnIfOverdue(Duration.ZERO,
+				"the task scheduler has no free thread. You can add threads with spring.task.scheduling.pool.size");
 		try {
 			this.job.dispatcher().accept(attempt);
 		}
@@ -204,17 +237,22 @@ final class JobTimer {
 		}
 	}
 
-	/** Zero if the job is due; null if it never will be. */
+	/**
+	 * Returns the time until the job is due, zero if it is due now, or null if it will
+	 * never be due again.
+	 */
 	private @Nullable Duration untilDue(JobRecord record, Instant now) {
 		Schedule schedule = this.job.schedule();
-		Instant next = (schedule instanceof Schedule.Once && !present().hasRun) ? now : schedule.next(record);
+		Instant next = (schedule instanceof Schedule.Once && !currentLeadership().hasRun) ? now : schedule.next(record);
 		if (next == null) {
 			return null;
 		}
 		Duration left = Duration.between(now, next);
 		Duration interval = schedule.interval();
 		if (interval != null) {
-			// A clock that is behind that of the last run must not hold the job up.
+			// Wait at most one interval, measured with the monotonic clock. Otherwise
+			// the job would be delayed if the local wall clock is behind the clock of
+			// the instance that recorded the last run.
 			left = Collections
 				.min(List.of(left, (record.run() != null) ? interval.minus(since(this.knownSince)) : Duration.ZERO));
 		}
@@ -225,7 +263,7 @@ final class JobTimer {
 		return Duration.ofNanos(this.loop.clock().nanoTime() - nanos);
 	}
 
-	private Leadership present() {
+	private Leadership currentLeadership() {
 		return Objects.requireNonNull(this.leadership);
 	}
 
@@ -238,9 +276,10 @@ final class JobTimer {
 	}
 
 	/**
-	 * Decides what to store in place of a record that was read under the lock, and
-	 * reports the times that this leaves out.
-	 * @return a record that {@linkplain JobRecord#isRunning() runs} if the job is due
+	 * Computes the record that should replace the one that was read while holding the
+	 * job's lock, and reports any runs that were missed or interrupted.
+	 * @return the new record, which is {@linkplain JobRecord#isRunning() marked as
+	 * running} if the job is due
 	 */
 	JobRecord plan(Stored stored, Instant now, String instance, long token) {
 		know(stored);
@@ -253,7 +292,7 @@ final class JobTimer {
 		Duration interval = schedule.interval();
 		if (schedule instanceof Cron cron) {
 			planned = cron.last(planned, now);
-			boolean late = Duration.between(planned, present().since).compareTo(this.jobs.maxDelay) > 0;
+			boolean late = Duration.between(planned, currentLeadership().since).compareTo(this.jobs.maxDelay) > 0;
 			record = miss(cron, record, late ? planned : planned.minusMillis(1), late).covering(planned);
 			if (late) {
 				return record.following(schedule);
@@ -261,13 +300,17 @@ final class JobTimer {
 		}
 		else if (interval == null || record.run() == null || planned.isAfter(now)
 				|| !planned.plus(interval).isAfter(now)) {
-			// No burst to catch up.
+			// Restart the schedule from now, to avoid a burst of catch-up runs.
 			planned = now;
 		}
 		return record.withRun(new Run(planned, now, null, Outcome.RUNNING, "", instance, token)).following(schedule);
 	}
 
-	/** Deals with what another instance, clock or schedule has left. */
+	/**
+	 * Corrects a stored record before the next run is planned. Handles a run that was
+	 * interrupted, a record that is too far ahead of the local clock, and a changed
+	 * schedule.
+	 */
 	private JobRecord settle(JobRecord found, Instant now) {
 		JobRecord record = found;
 		Run run = record.run();
@@ -276,33 +319,33 @@ final class JobTimer {
 			if (!this.interruptionReported) {
 				this.interruptionReported = true;
 				this.jobs.missed(record.name(), Cause.INTERRUPTED, 1);
-				logger.warn(
-						"Job '{}' was interrupted in its run for {}: {} ended or lost its lock before it stored an end."
-								+ " That run is not repeated. Check whether its work was done",
-						record.name(), run.planned(), run.instance());
+				logger.warn("Job '{}' was interrupted during its run scheduled for {}. Instance {} terminated or "
+						+ "lost the job's lock before it recorded the end of the run. The run will not be retried, "
+						+ "so check whether its work was completed.", record.name(), run.planned(), run.instance());
 			}
 		}
 		if (isAhead(record, now)) {
-			logger.warn("Job '{}' is stored as done until {}, but it is {} here. It continues from now, and may repeat"
-					+ " a time. Check the clocks of all instances", record.name(), record.coveredUntil(), now);
+			logger.warn("Job '{}' is recorded as having run up to {}, but the clock of this instance shows {}. "
+					+ "The job continues from the current time, so a scheduled run may be executed twice. "
+					+ "Check the clocks of all instances.", record.name(), record.coveredUntil(), now);
 			record = record.withCoveredUntil(now);
 			this.reportedUntil = Instant.MIN;
 		}
 		if (hasNewSchedule(record)) {
-			if (present().sawOwnSchedule) {
-				logger.warn(
-						"Job '{}' has the schedule '{}' here, but '{}' on an instance that has other jobs. It runs by both"
-								+ " until one of them stops",
-						record.name(), this.job.schedule(), record.schedule());
+			if (currentLeadership().sawOwnSchedule) {
+				logger.warn("Job '{}' has the schedule '{}' on this instance, but the schedule '{}' on another "
+						+ "instance that has a different set of jobs. The job runs on both schedules until one of "
+						+ "the two instances stops.", record.name(), this.job.schedule(), record.schedule());
 			}
 			else {
-				logger.info("Job '{}' follows the schedule '{}' in place of '{}'", record.name(), this.job.schedule(),
+				logger.info("Job '{}' now uses the schedule '{}' instead of '{}'", record.name(), this.job.schedule(),
 						record.schedule());
 			}
-			// Past times of the new schedule were never planned.
+			// Past occurrences of the new schedule were never planned, so they must not
+			// be caught up or reported as missed.
 			Instant next = record.next();
-			if (next == null || next.isAfter(present().since)) {
-				record = record.covering(present().since);
+			if (next == null || next.isAfter(currentLeadership().since)) {
+				record = record.covering(currentLeadership().since);
 			}
 		}
 		return record;
@@ -314,21 +357,26 @@ final class JobTimer {
 		if (count > 0) {
 			this.reportedUntil = until;
 			this.jobs.missed(record.name(), Cause.LATE, count);
-			logger.warn("Job '{}' has missed {}: {}", record.name(), describe(cron, from, until, count), late
-					? "no instance could run it within %s s (submarine.cluster.jobs.max-delay)"
+			logger.warn("Job '{}' has missed {}. {}", record.name(), describe(cron, from, until, count),
+					late ? ("No instance was able to run the job within the maximum delay of %s s "
+							+ "(submarine.cluster.jobs.max-delay).")
 						.formatted(this.jobs.maxDelay.toSeconds())
-					: "it runs only once to catch up. No instance could run it, or other jobs occupied all threads"
-							+ " of the scheduler (spring.task.scheduling.pool.size)");
+							: "Only the most recent run is caught up. Either no instance was able to run the job, or "
+									+ "other jobs occupied all threads of the task scheduler "
+									+ "(spring.task.scheduling.pool.size).");
 		}
 		return record.plusMissed(cron.count(record.coveredUntil(), until));
 	}
 
-	/** Skips the times during a run, as Spring does. */
+	/**
+	 * Skips the cron runs that became due while the job was running, as Spring's
+	 * scheduler does.
+	 */
 	JobRecord coverRun(JobRecord record, Instant end) {
 		if (this.job.schedule() instanceof Cron cron) {
 			int count = cron.count(record.coveredUntil(), end);
 			if (count > 0) {
-				logger.info("Job '{}' skips {}: it was still running", record.name(),
+				logger.info("Job '{}' skips {} because the previous run was still in progress", record.name(),
 						describe(cron, record.coveredUntil(), end, count));
 			}
 		}
@@ -337,8 +385,8 @@ final class JobTimer {
 
 	private static String describe(Cron cron, Instant from, Instant until, int count) {
 		Instant first = Objects.requireNonNull(cron.first(from, until));
-		return (count == 1) ? "its time " + first : "its %s%s times from %s to %s".formatted(count,
-				(count == Cron.MAX_COUNT) ? " or more" : "", first, cron.last(first, until));
+		return (count == 1) ? "its run scheduled for " + first : "its %s%s runs scheduled from %s to %s"
+			.formatted(count, (count == Cron.MAX_COUNT) ? " or more" : "", first, cron.last(first, until));
 	}
 
 	private static final class Leadership {

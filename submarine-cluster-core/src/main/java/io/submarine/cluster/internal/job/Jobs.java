@@ -27,8 +27,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The jobs of this process in one cluster, and their election. Sends nothing until a job
- * is added. Thread-safe; no method blocks.
+ * Manages this instance's jobs in one cluster, and the election that decides which
+ * instance runs them. No requests are sent until a job is added. Thread-safe. No method
+ * blocks.
  */
 public final class Jobs {
 
@@ -48,34 +49,42 @@ public final class Jobs {
 
 	private final Duration timeout;
 
-	/** Changed on the loop. */
+	/**
+	 * One timer for each job. Modified only on the loop, but read from any thread.
+	 */
 	private final List<JobTimer> timers = new CopyOnWriteArrayList<>();
 
-	// These two are guarded by "this".
+	// The next two fields are guarded by "this".
 
 	private final Map<Counter, AtomicLong> missed = new HashMap<>();
 
 	private @Nullable Observer observer;
 
-	// The fields below are confined to the loop.
+	// The fields below are accessed only on the loop.
 
-	/** The attempts that have asked for their locks. */
+	/**
+	 * The completion futures of the attempts that have requested their job's lock.
+	 */
 	private final List<CompletableFuture<?>> attempts = new ArrayList<>();
 
 	private @Nullable String electionName;
 
 	private @Nullable LeaderElection election;
 
-	/** Null while this process does not lead. */
+	/**
+	 * Reports whether the current leadership is still valid. Null while this instance is
+	 * not the leader of the job election.
+	 */
 	private @Nullable BooleanSupplier leadership;
 
 	/**
-	 * Creates an empty set of jobs.
-	 * @param client the client of the cluster
-	 * @param locks the locks of this process
-	 * @param self the id of this process as a member
-	 * @param timeout the time limit of a request
-	 * @param maxDelay how long before a leadership a time may lie that is made up
+	 * Creates a job manager that has no jobs yet.
+	 * @param client the cluster client
+	 * @param locks the lock manager of this instance
+	 * @param self supplies the member ID of this instance
+	 * @param timeout the timeout for each request
+	 * @param maxDelay how long before this instance became the election leader a cron run
+	 * may have been due and still be caught up
 	 */
 	public Jobs(ClusterClient client, TicketLocks locks, Supplier<String> self, Duration timeout, Duration maxDelay) {
 		this.client = client;
@@ -87,7 +96,9 @@ public final class Jobs {
 	}
 
 	/**
-	 * Adds jobs. Each call moves this process to another election, so add all at once.
+	 * Adds jobs. The name of the election is derived from the set of job names, so each
+	 * change to that set moves this instance to a different election. Add all jobs in a
+	 * single call where possible.
 	 */
 	public void add(Collection<Job> jobs) {
 		List<JobTimer> added = jobs.stream()
@@ -100,7 +111,9 @@ public final class Jobs {
 		});
 	}
 
-	/** Removes jobs. Their present runs go on. */
+	/**
+	 * Removes jobs. Runs that are already in progress continue.
+	 */
 	public void remove(Collection<Job> jobs) {
 		List<Job> removed = List.copyOf(jobs);
 		this.loop.execute(() -> {
@@ -144,7 +157,8 @@ public final class Jobs {
 		lead(event.leader() ? () -> present.token() == event.token() : null);
 		if (!event.leader()) {
 			present.leader()
-				.ifPresent((leader) -> logger.info("The {} jobs of this instance run on {}, which leads election '{}'",
+				.ifPresent((leader) -> logger.info(
+						"The jobs of this instance ({} in total) run on {}, which is the leader of election '{}'",
 						this.timers.size(), leader, event.election()));
 		}
 	}
@@ -160,9 +174,11 @@ public final class Jobs {
 	}
 
 	/**
-	 * Waits for the present runs. Call it after this process has resigned, when no
-	 * further ones begin.
-	 * @return completes when their ends are stored and their locks released
+	 * Returns a future for the completion of the runs that are in progress. Call this
+	 * method after this instance has resigned from the election, so that no new runs can
+	 * start.
+	 * @return a future that completes when the runs have recorded their outcomes and
+	 * released their locks
 	 */
 	public CompletableFuture<?> runsEnded() {
 		return CompletableFuture.supplyAsync(() -> this.attempts.toArray(CompletableFuture<?>[]::new), this.loop)
@@ -170,7 +186,10 @@ public final class Jobs {
 			.handle((ended, failure) -> failure == null);
 	}
 
-	/** When a job will run in this process; null if that is not known. */
+	/**
+	 * Returns the time at which the job will next run on this instance, or null if that
+	 * time is unknown.
+	 */
 	public @Nullable Instant nextRun(Job job) {
 		List<JobTimer> found = timersOf(job);
 		return found.isEmpty() ? null : found.get(0).nextRun;
@@ -190,7 +209,10 @@ public final class Jobs {
 		}
 	}
 
-	/** Replaces the observer, and tells the new one of the present jobs. */
+	/**
+	 * Replaces the observer and reports the counters of all existing jobs to the new
+	 * observer.
+	 */
 	public synchronized void observe(Observer next) {
 		this.observer = next;
 		this.missed.forEach((counter, count) -> next.counterAdded(counter.job(), counter.cause(), count::get));
@@ -199,18 +221,25 @@ public final class Jobs {
 	private record Counter(String job, Cause cause) {
 	}
 
-	/** Why a time of a job had no complete run. */
+	/**
+	 * The reason why a scheduled run did not start or did not complete.
+	 */
 	public enum Cause {
 
 		LATE, INTERRUPTED
 
 	}
 
-	/** Measures jobs. Does not block. */
+	/**
+	 * Callback interface for recording job metrics. Implementations must not block.
+	 */
 	@FunctionalInterface
 	public interface Observer {
 
-		/** Receives the count of the times that this process has found to be missed. */
+		/**
+		 * Registers a counter of the missed runs that this instance has detected for one
+		 * job and one cause.
+		 */
 		void counterAdded(String job, Cause cause, LongSupplier missed);
 
 	}

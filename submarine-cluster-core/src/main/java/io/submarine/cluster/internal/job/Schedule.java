@@ -7,32 +7,47 @@ import java.util.function.Function;
 
 import org.jspecify.annotations.Nullable;
 
-/** When a job is due. Its text is stored, to notice a change. Immutable. */
+/**
+ * Determines when a job is due. The result of {@code toString()} is stored in the job
+ * record so that a changed schedule can be detected. Implementations are immutable.
+ */
 public sealed interface Schedule {
 
-	/** The first time after those that a record has dealt with; null if there is none. */
+	/**
+	 * Returns the time of the first run that the given record does not yet account for,
+	 * or null if there is no such run.
+	 */
 	@Nullable Instant next(JobRecord record);
 
-	/** No run starts until this long after the job was added on this instance. */
+	/**
+	 * Returns the minimum time between adding the job on this instance and starting a
+	 * run.
+	 */
 	Duration initialDelay();
 
 	/**
-	 * The maximum time from a stored run to the next one, whatever clock stored it; null
-	 * for none.
+	 * Returns the maximum time to wait between a recorded run and the next run,
+	 * regardless of which instance's clock produced the recorded timestamps. Returns null
+	 * if the schedule has no fixed interval.
 	 */
 	default @Nullable Duration interval() {
 		return null;
 	}
 
 	/**
-	 * Times of the calendar, each of which counts.
+	 * A calendar-based schedule. Every scheduled run is accounted for: it is either
+	 * started or reported.
 	 *
-	 * @param expression describes the times
-	 * @param after gives the first time that is later than its argument, or null
+	 * @param expression a description of the schedule
+	 * @param after returns the first scheduled time after its argument, or null if there
+	 * is none
 	 */
 	record Cron(String expression, Function<Instant, @Nullable Instant> after) implements Schedule {
 
-		/** Counting takes some microseconds for each time. */
+		/**
+		 * The maximum number of scheduled runs to count. Counting is limited because
+		 * computing each scheduled time takes a few microseconds.
+		 */
 		static final int MAX_COUNT = 10_000;
 
 		@Override
@@ -45,13 +60,19 @@ public sealed interface Schedule {
 			return Duration.ZERO;
 		}
 
-		/** The first time that is later than one instant and not later than another. */
+		/**
+		 * Returns the first scheduled time after {@code from} and no later than
+		 * {@code until}, or null if there is none.
+		 */
 		@Nullable Instant first(Instant from, Instant until) {
 			Instant time = this.after.apply(from);
 			return (time != null && !time.isAfter(until)) ? time : null;
 		}
 
-		/** The number of these times, up to {@link #MAX_COUNT}. */
+		/**
+		 * Returns the number of scheduled times after {@code from} and no later than
+		 * {@code until}, up to a maximum of {@link #MAX_COUNT}.
+		 */
 		int count(Instant from, Instant until) {
 			int count = 0;
 			for (Instant time = first(from, until); time != null && count < MAX_COUNT; time = first(time, until)) {
@@ -60,7 +81,11 @@ public sealed interface Schedule {
 			return count;
 		}
 
-		/** A binary search, because a job may have been away for millions of times. */
+		/**
+		 * Returns the last scheduled time between {@code first} and {@code until},
+		 * inclusive. Uses a binary search because the job may have missed millions of
+		 * runs.
+		 */
 		Instant last(Instant first, Instant until) {
 			Instant last = first;
 			Instant high = until;
@@ -85,9 +110,10 @@ public sealed interface Schedule {
 	}
 
 	/**
-	 * A time from one planned start to the next.
+	 * A schedule with a fixed interval between the scheduled start times of consecutive
+	 * runs.
 	 *
-	 * @param interval that time
+	 * @param interval the time from one scheduled start to the next
 	 * @param initialDelay see {@link Schedule#initialDelay()}
 	 */
 	record FixedRate(Duration interval, Duration initialDelay) implements Schedule {
@@ -106,9 +132,9 @@ public sealed interface Schedule {
 	}
 
 	/**
-	 * A time from the end of one run to the start of the next.
+	 * A schedule with a fixed delay between the end of one run and the start of the next.
 	 *
-	 * @param interval that time
+	 * @param interval the time from the end of one run to the start of the next
 	 * @param initialDelay see {@link Schedule#initialDelay()}
 	 */
 	record FixedDelay(Duration interval, Duration initialDelay) implements Schedule {
@@ -128,7 +154,8 @@ public sealed interface Schedule {
 	}
 
 	/**
-	 * One run for each leadership, whatever is stored.
+	 * A schedule that runs the job once each time an instance becomes the leader of the
+	 * job election, regardless of earlier recorded runs.
 	 *
 	 * @param initialDelay see {@link Schedule#initialDelay()}
 	 */

@@ -1,43 +1,44 @@
 /**
- * Scheduled jobs that run on one instance. Start at
- * {@link io.submarine.cluster.internal.job.Jobs}; {@code bridge.scheduling} makes them of
- * Spring's {@code @Scheduled} methods.
+ * Runs each scheduled job on only one instance of the cluster. Start reading at
+ * {@link io.submarine.cluster.internal.job.Jobs}. The {@code bridge.scheduling} package
+ * creates the jobs from Spring's {@code @Scheduled} methods.
  * <p>
- * Each job has a lock, which is held during a run, and a stored {@code JobRecord}. These
- * two give safety. An election only decides which instance sets timers. Instances with
- * the same set of jobs share one election, so each job has a leader that can run it, and
- * two leaders with a common job do no harm.
- *
- * <h2>The protocol</h2>
- *
- * {@code JobTimer} reads the record, stores a first one if there is none, and waits until
- * the job is due. Then it asks the application for a thread, and only when it has one, an
- * {@code Attempt} takes these steps:
+ * Each job has a lock, which is held during a run, and a {@code JobRecord} in the
+ * key-value store. The lock and the record provide the safety guarantees. An election
+ * only decides which instance sets the timers. Instances with the same set of jobs share
+ * one election, so every job has an election leader that is able to run it. If the
+ * leaders of two elections have a job in common, the lock and the record prevent
+ * duplicate runs.
+ * <h2>Protocol</h2> {@code JobTimer} reads the job's record, creates the record if it
+ * does not exist, and waits until the job is due. The timer then submits an
+ * {@code Attempt} to the application's task scheduler. Only when a scheduler thread is
+ * available does the attempt perform the following steps:
  * <ol>
- * <li>Acquire the lock, without waiting. If it is taken or a call fails, the timer tries
- * again shortly: a time stays due until it is stored.</li>
- * <li>Read the record. A start without an end was interrupted.</li>
- * <li>Log the times that are missed, <i>then</i> store the planned time and the start, on
- * condition of the lock and of the record that was read.</li>
- * <li>Run the job, if the lock is still held.</li>
- * <li>Store the end and the outcome, on condition of the record, and release the
- * lock.</li>
+ * <li>Acquire the job's lock without waiting. If the lock is taken or a request fails,
+ * the timer retries shortly afterward. A run remains due until its start has been
+ * recorded.</li>
+ * <li>Read the record. If it contains a run that started but never finished, that run was
+ * interrupted.</li>
+ * <li>Log any missed runs, and only <i>then</i> store the scheduled time and the start
+ * time of the new run. This write is conditional on the lock still existing and on the
+ * record being unchanged.</li>
+ * <li>Run the job if the lock is still held.</li>
+ * <li>Store the end time and the outcome, provided that the record is unchanged, and
+ * release the lock.</li>
  * </ol>
- *
  * <h2>Invariants</h2>
  * <ol>
- * <li><b>A cron time starts at most once.</b> It starts only after a write that has moved
- * the record past it, and the record never moves back, unless it is more than ten minutes
- * ahead of a clock, or the data of the cluster is replaced.</li>
- * <li><b>No cron time is left out without a report.</b> The record passes a time that has
- * not started only after that was logged, and a start whose run may not have happened has
- * no end.</li>
+ * <li><b>Each scheduled cron run starts at most once.</b> A run starts only after a write
+ * has advanced the record past the run's scheduled time. The record never moves backward,
+ * unless it is more than ten minutes ahead of an instance's clock or the cluster's data
+ * is replaced.</li>
+ * <li><b>No scheduled cron run is dropped without being reported.</b> The record advances
+ * past a run that did not start only after that run has been logged. If the start of a
+ * run was recorded but the job may not have executed, the end of the run is not recorded,
+ * so the run is later reported as interrupted.</li>
  * </ol>
- *
- * <h2>Threads</h2>
- *
- * All steps run on one loop and never block. Only {@code Attempt.run} does, on the
- * application's thread.
+ * <h2>Threading</h2> All protocol steps run on a single loop and never block. Only {@code
+ * Attempt.run} blocks, and it runs on an application thread.
  */
 @NullMarked
 package io.submarine.cluster.internal.job;

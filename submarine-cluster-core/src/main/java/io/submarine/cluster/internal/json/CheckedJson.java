@@ -17,9 +17,13 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.module.SimpleModule;
 
 /**
- * Writes only JSON that can be read back whole. Jackson leaves out what has no getter,
- * and skips what has no setter. Which class does so can depend on the value, so each
- * value is read back and compared with the original.
+ * Serializes values to JSON and verifies that they can be deserialized without losing
+ * data.
+ * <p>
+ * Jackson silently omits fields without a getter when writing, and skips properties
+ * without a setter when reading. Checking each class once would not be sufficient,
+ * because the classes that occur in a value can vary at runtime. Each value is therefore
+ * deserialized again and compared with the original.
  */
 public final class CheckedJson {
 
@@ -27,7 +31,11 @@ public final class CheckedJson {
 
 	private final JsonMapper mapper;
 
-	/** Keeps all digits of numbers whose type only a later reader knows. */
+	/**
+	 * A reader that parses floating-point numbers as {@code BigDecimal}. It is used for
+	 * generic values, whose number types are only known to the eventual reader, so that
+	 * no digits are lost before the comparison.
+	 */
 	private final ObjectReader exact;
 
 	public CheckedJson(JsonMapper mapper) {
@@ -38,8 +46,10 @@ public final class CheckedJson {
 	}
 
 	/**
-	 * Writes a value for readers that name its type, with its type arguments.
-	 * @throws RuntimeException if it cannot be written, or would not come back as it is
+	 * Serializes a value, assuming that readers will request the value's own class with
+	 * the correct type arguments.
+	 * @throws RuntimeException if the value cannot be serialized, or would be different
+	 * after deserialization
 	 */
 	public byte[] write(Object value) {
 		byte[] json = this.mapper.writeValueAsBytes(value);
@@ -52,8 +62,10 @@ public final class CheckedJson {
 	}
 
 	/**
-	 * Writes a value for readers that know only the given type.
-	 * @throws RuntimeException if it cannot be written, or would not come back as it is
+	 * Serializes a value, assuming that readers will request exactly the given declared
+	 * type.
+	 * @throws RuntimeException if the value cannot be serialized, or would be different
+	 * after deserialization
 	 */
 	public byte[] write(Object value, Type type) {
 		JavaType declared = this.mapper.constructType(type);
@@ -62,11 +74,15 @@ public final class CheckedJson {
 		return json;
 	}
 
-	/** The class of a collection is often private, and no reader names it. */
+	/**
+	 * Returns the class that a reader would request for the given value. General-purpose
+	 * collections and maps are read as {@code List} and {@code Map}, because their
+	 * implementation classes are often private and readers do not refer to them.
+	 */
 	private static Class<?> typeToRead(Object value) {
 
 		Class<?> type = value.getClass();
-		if (type.getTypeParameters().length > 0 || type.isAnonymousClass() || StoredFields.isOfTheJdk(type)
+		if (type.getTypeParameters().length > 0 || type.isAnonymousClass() || StoredFields.isJdkClass(type)
 				|| type.getName().startsWith("kotlin.")) {
 			if (value instanceof Collection) {
 				return List.class;
@@ -84,8 +100,8 @@ public final class CheckedJson {
 			copy = open ? this.exact.forType(type).readValue(json) : this.mapper.readValue(json, type);
 		}
 		catch (JacksonException ex) {
-			throw new IllegalArgumentException(
-					value.getClass().getSimpleName() + " could not be read back: " + ex.getOriginalMessage(), ex);
+			throw new IllegalArgumentException(value.getClass().getSimpleName()
+					+ " could not be deserialized from its own JSON. Cause: " + ex.getOriginalMessage(), ex);
 		}
 		String difference = new RoundTrip(this.mapper, this.fields, open).difference(value, copy);
 		if (difference != null) {
@@ -94,8 +110,8 @@ public final class CheckedJson {
 	}
 
 	/**
-	 * Reads a value.
-	 * @throws RuntimeException if the JSON is no value of that type
+	 * Deserializes a value.
+	 * @throws RuntimeException if the JSON cannot be deserialized to the given type
 	 */
 	public @Nullable Object read(byte[] json, Type type) {
 		try (JsonParser parser = new RangeCheck(this.mapper.createParser(json))) {
@@ -103,7 +119,10 @@ public final class CheckedJson {
 		}
 	}
 
-	/** Jackson reads 200 as the byte -56, and 1e300 as an infinite float. */
+	/**
+	 * A parser that rejects numbers outside the range of the target type. Without this
+	 * check, Jackson would read 200 as the byte -56, and 1e300 as an infinite float.
+	 */
 	private static final class RangeCheck extends JsonParserDelegate {
 
 		RangeCheck(JsonParser parser) {
@@ -133,8 +152,8 @@ public final class CheckedJson {
 
 		private void check(boolean fits, Class<?> type) {
 			if (!fits) {
-				throw new InputCoercionException(this, "%s is out of the range of %s".formatted(getString(), type),
-						currentToken(), type);
+				throw new InputCoercionException(this,
+						"The number %s is out of range for type %s".formatted(getString(), type), currentToken(), type);
 			}
 		}
 

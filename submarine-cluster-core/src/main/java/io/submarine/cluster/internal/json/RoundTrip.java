@@ -34,20 +34,26 @@ import tools.jackson.databind.json.JsonMapper;
 import org.springframework.util.ReflectionUtils;
 
 /**
- * Compares one value with what was read from its JSON, field by field. The {@code equals}
- * of an application's class would not do: it may be missing, or compare only an id.
+ * Compares a value, field by field, with the copy that results from serializing and
+ * deserializing it. The {@code equals} method of an application class is not suitable for
+ * this, because it may not be overridden or may compare only an ID. An object of this
+ * class is used for a single comparison.
  * <p>
- * A place is <i>open</i> if its type is a type variable, such as the element of a list
- * that is the whole value. The copy has maps there, but a later reader can name the type.
- * So the copy is first converted to the class of the original.
+ * A position in the object graph is called <i>open</i> if its declared type is a type
+ * variable. An example is an element of a list that is itself the top-level value.
+ * Jackson deserializes objects at open positions as maps, but the eventual reader can
+ * supply the type argument. The copy is therefore converted to the class of the original
+ * before the two are compared.
  * <p>
- * Our own messages name fields and classes but no values, which may be confidential.
- * Jackson's, which are passed on, may quote a value.
+ * The messages created here contain field and class names but no values, because values
+ * may be confidential. Jackson's messages, which are passed on, may quote a value.
  */
 final class RoundTrip {
 
-	private static final String LOST = "would not be read back as it is. Give it a getter, and a setter or a parameter"
-			+ " of the constructor, and no read-only or write-only @JsonProperty. If it need not be stored, make it transient or mark it with @JsonIgnore";
+	private static final String LOST = "would have a different value after it is serialized and deserialized. Make sure that "
+			+ "the field has a getter and either a setter or a constructor parameter, and that it has "
+			+ "no read-only or write-only @JsonProperty. If the field does not need to be stored, make "
+			+ "it transient or annotate it with @JsonIgnore.";
 
 	private final JsonMapper mapper;
 
@@ -55,16 +61,21 @@ final class RoundTrip {
 
 	private final boolean generic;
 
-	/** The objects that contain the present one, for references back to them. */
+	/**
+	 * The objects on the path from the top-level value to the object that is being
+	 * compared. They are tracked so that a back reference does not cause infinite
+	 * recursion.
+	 */
 	private final Set<Object> parents = Collections.newSetFromMap(new IdentityHashMap<>());
 
 	/**
-	 * The first class that was found in the open places of each field, or of the value
-	 * itself.
+	 * The class of the first object that was found at each open position, keyed by the
+	 * field path of that position. All objects at one position must have the same class,
+	 * because a reader can supply only one type argument for it.
 	 */
 	private final Map<Object, Class<?>> siblings = new HashMap<>();
 
-	private Object place = "";
+	private Object position = "";
 
 	RoundTrip(JsonMapper mapper, StoredFields fields, boolean generic) {
 		this.mapper = mapper;
@@ -72,14 +83,18 @@ final class RoundTrip {
 		this.generic = generic;
 	}
 
-	/** Says what differs and how to correct it; null if nothing does. */
+	/**
+	 * Returns a message that describes the first difference between the original and the
+	 * copy and how to fix it, or {@code null} if there is no difference.
+	 */
 	@Nullable String difference(Object original, @Nullable Object copy) {
 		Difference found = compare(original, copy, this.generic);
 		if (found == null) {
 			return null;
 		}
 		String path = String.join("", found.path()).replaceFirst("^\\.", "");
-		return (path.isEmpty() ? "" : "'" + path + "' of ") + original.getClass().getSimpleName() + " " + found.text();
+		return (path.isEmpty() ? "" : "Property '" + path + "' of ") + original.getClass().getSimpleName() + " "
+				+ found.text();
 	}
 
 	private @Nullable Difference compare(@Nullable Object original, @Nullable Object copy, boolean open) {
@@ -92,7 +107,7 @@ final class RoundTrip {
 		if (original == null || copy == null) {
 			return new Difference(LOST);
 		}
-		if (StoredFields.isOfTheJdk(original.getClass()) && !isContainer(original)
+		if (StoredFields.isJdkClass(original.getClass()) && !isContainer(original)
 				&& Objects.deepEquals(original, copy)) {
 			return null;
 		}
@@ -106,9 +121,10 @@ final class RoundTrip {
 			return compareContents(original, copy, open);
 		}
 		catch (JacksonException ex) {
-			return new Difference("could not be read back as a %s: %s".formatted(original.getClass().getName(),
-					ex.getOriginalMessage())
-					+ (open ? ". A collection keeps the types of its elements only as a field of a class" : ""));
+			return new Difference(
+					"could not be deserialized as %s.%s Cause: %s".formatted(original.getClass().getName(),
+							open ? " A collection keeps its element type only if it is a field of a class." : "",
+							ex.getOriginalMessage()));
 		}
 		finally {
 			this.parents.remove(original);
@@ -123,7 +139,10 @@ final class RoundTrip {
 		return value instanceof Collection || value instanceof Map || value instanceof Object[];
 	}
 
-	/** JSON has one type of number: the copy of 7L has 7 in an open place. */
+	/**
+	 * Compares two numbers by their numeric value. JSON has only one number type, so at
+	 * an open position the {@code Long} 7 is deserialized as the {@code Integer} 7.
+	 */
 	private static boolean isSameNumber(Number original, Number copy) {
 		try {
 			return new BigDecimal(original.toString()).compareTo(new BigDecimal(copy.toString())) == 0;
@@ -134,12 +153,15 @@ final class RoundTrip {
 	}
 
 	private @Nullable Difference compareContents(Object original, Object copy, boolean open) {
-		if (isContainer(original) && hasFieldsBesideElements(original.getClass())) {
+		if (isContainer(original) && hasAdditionalFields(original.getClass())) {
 			return new Difference(
-					"is a collection with fields of its own, which are not stored. Make the collection a field of the class instead");
+					"is a collection that declares additional fields, which would not be stored. Use a class "
+							+ "that holds the collection in a field instead of extending it.");
 		}
 		if (original.getClass().getName().equals("java.sql.Timestamp") && hasNanoseconds(original)) {
-			return new Difference("is a Timestamp, of which only the milliseconds are stored. Use an Instant");
+			return new Difference(
+					"is a Timestamp with sub-millisecond precision, but only milliseconds would be stored. "
+							+ "Use an Instant instead.");
 		}
 		if (original instanceof Map<?, ?> first && copy instanceof Map<?, ?> second) {
 			return compareMaps(first, second, open);
@@ -149,10 +171,11 @@ final class RoundTrip {
 					open);
 		}
 		Class<?> type = publicClass(original);
-		if (open && copy instanceof Map && this.siblings.computeIfAbsent(this.place, (first) -> type) != type) {
-			return new Difference(
-					"is a %s, but another beside it is a %s, and no type could read both. Use a class with a field of a type that has @JsonTypeInfo"
-						.formatted(type.getName(), this.siblings.getOrDefault(this.place, type).getName()));
+		if (open && copy instanceof Map && this.siblings.computeIfAbsent(this.position, (first) -> type) != type) {
+			return new Difference(("is a %s, but another element is a %s, so the elements cannot be deserialized to a "
+					+ "single type. Wrap them in a class with a field whose declared type is annotated with "
+					+ "@JsonTypeInfo.")
+				.formatted(type.getName(), this.siblings.getOrDefault(this.position, type).getName()));
 		}
 		Object typed = (open && !type.isInstance(copy)) ? this.mapper.convertValue(copy, type) : copy;
 		if (typed == null) {
@@ -160,7 +183,9 @@ final class RoundTrip {
 		}
 		List<Field> stored = this.fields.of(original.getClass());
 		if (stored == null) {
-			// Writing it shows whether Jackson takes the class apart.
+			// StoredFields learns a class's fields only when Jackson serializes the
+			// class as a bean. Serialize the value now. If the fields are still unknown
+			// afterward, compare the JSON instead.
 			Object written = json(original);
 			stored = this.fields.of(original.getClass());
 			if (stored == null && (type.isInstance(typed) || typed.getClass().isInstance(original))) {
@@ -168,16 +193,16 @@ final class RoundTrip {
 			}
 		}
 		if (stored == null || typed.getClass() != original.getClass()) {
-			return new Difference(("is a %s, but would be read back as a %s. Declare it with its own class, or put"
-					+ " @JsonTypeInfo and @JsonSubTypes on the declared type")
+			return new Difference(("is a %s, but would be deserialized as a %s. Declare it with its concrete class, or "
+					+ "annotate the declared type with @JsonTypeInfo and @JsonSubTypes.")
 				.formatted(original.getClass().getName(), typed.getClass().getName()));
 		}
-		Object outer = this.place;
+		Object outer = this.position;
 		for (Field field : stored) {
-			this.place = open ? List.of(outer, field) : outer;
+			this.position = open ? List.of(outer, field) : outer;
 			Difference found = compare(ReflectionUtils.getField(field, original),
 					ReflectionUtils.getField(field, typed), open && hasVariable(field.getGenericType()));
-			this.place = outer;
+			this.position = outer;
 			if (found != null) {
 				return found.in("." + field.getName());
 			}
@@ -185,17 +210,19 @@ final class RoundTrip {
 		return null;
 	}
 
-	private static boolean hasFieldsBesideElements(Class<?> container) {
+	private static boolean hasAdditionalFields(Class<?> container) {
 		boolean found = false;
 		Class<?> type = container;
-		for (; !type.isArray() && !StoredFields.isOfTheJdk(type); type = type.getSuperclass()) {
+		for (; !type.isArray() && !StoredFields.isJdkClass(type); type = type.getSuperclass()) {
 			found |= Stream.of(type.getDeclaredFields()).anyMatch(StoredFields::isState);
 		}
-		// Otherwise its fields hold the elements.
+		// If the closest JDK superclass is abstract or Object, the class implements the
+		// collection itself. Its fields then hold the elements and are not additional
+		// state.
 		return found && !Modifier.isAbstract(type.getModifiers()) && type != Object.class;
 	}
 
-	@SuppressWarnings("JavaUtilDate") // The module java.sql may be absent.
+	@SuppressWarnings("JavaUtilDate") // The java.sql module may be absent.
 	private static boolean hasNanoseconds(Object timestamp) {
 		Instant instant = ((Date) timestamp).toInstant();
 		return !instant.truncatedTo(ChronoUnit.MILLIS).equals(instant);
@@ -205,7 +232,11 @@ final class RoundTrip {
 		return this.mapper.readTree(this.mapper.writeValueAsBytes(value));
 	}
 
-	/** What a reader would name: not the JDK's own class of a path or a time zone. */
+	/**
+	 * Returns the public class that a reader would request for the given value. For JDK
+	 * types such as paths and time zones, this is the public supertype rather than the
+	 * internal implementation class.
+	 */
 	static Class<?> publicClass(Object value) {
 		if (value instanceof Path) {
 			return Path.class;
@@ -214,7 +245,7 @@ final class RoundTrip {
 			return constant.getDeclaringClass();
 		}
 		Class<?> type = value.getClass();
-		while (StoredFields.isOfTheJdk(type) && type.getSuperclass() != null && type.getSuperclass() != Object.class
+		while (StoredFields.isJdkClass(type) && type.getSuperclass() != null && type.getSuperclass() != Object.class
 				&& !(Modifier.isPublic(type.getModifiers()) && type.getModule().isExported(type.getPackageName()))) {
 			type = type.getSuperclass();
 		}
@@ -244,7 +275,8 @@ final class RoundTrip {
 		Collections.reverse(unmatched);
 		for (int i = 0; i < originals.size(); i++) {
 			Object original = originals.get(i);
-			// From the end, where removing is cheap. The next one usually matches.
+			// The copies are reversed, so the one that usually matches is at the end of
+			// the list, where removal is cheap.
 			int at = unmatched.size() - 1;
 			Difference first = compare(original, unmatched.get(at), open);
 			if (first != null) {
@@ -274,7 +306,8 @@ final class RoundTrip {
 			}
 			if (!typed.containsKey(key)) {
 				return new Difference(
-						"has a key of %s that would not be read back. Use texts, numbers, enums or UUIDs as keys, and declare their type"
+						("has a map key of type %s that would not be deserialized correctly. Use strings, "
+								+ "numbers, enums or UUIDs as keys, and declare the key type.")
 							.formatted(key.getClass().getName()));
 			}
 			Difference found = compare(entry.getValue(), typed.get(key), open);

@@ -7,17 +7,22 @@ import java.util.Set;
 import io.submarine.cluster.internal.lease.LeaseKeeper.Loss;
 
 /**
- * The leases of one run of a client that it revokes when it stops, so that others need
- * not wait for their time to live.
+ * Tracks the leases that a cluster client revokes when it stops, so that other instances
+ * do not have to wait for those leases to expire. The client creates a new object each
+ * time it starts.
  */
 public final class HeldLeases {
 
-	// A keeper calls this with its own lock held, so no keeper is called with this one.
+	// A LeaseKeeper calls this class while holding its own monitor. To avoid a deadlock,
+	// never call a LeaseKeeper while holding this object's monitor.
 	private final Set<LeaseKeeper> held = new LinkedHashSet<>();
 
 	private boolean stopped;
 
-	/** Returns false if the client has stopped. */
+	/**
+	 * Adds a lease. Returns {@code false} without adding it if the client has already
+	 * stopped.
+	 */
 	synchronized boolean add(LeaseKeeper lease) {
 		return !this.stopped && this.held.add(lease);
 	}
@@ -26,7 +31,10 @@ public final class HeldLeases {
 		this.held.remove(lease);
 	}
 
-	/** Ends all leases, and each that is added later. Returns the ids to revoke. */
+	/**
+	 * Marks all leases as lost because the client is stopping, and rejects any lease that
+	 * is added later. Returns the IDs of the leases that the caller should revoke.
+	 */
 	public List<Long> stop() {
 		synchronized (this) {
 			this.stopped = true;
@@ -34,7 +42,10 @@ public final class HeldLeases {
 		return loseAll(Loss.STOPPED);
 	}
 
-	/** Ends all leases, because the cluster has other data now. */
+	/**
+	 * Marks all leases as lost because the cluster has switched to a different data set,
+	 * in which they do not exist.
+	 */
 	public void dataReplaced() {
 		loseAll(Loss.REPLACED);
 	}

@@ -12,16 +12,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Renews one lease, and knows whether it certainly still exists.
+ * Renews a single lease periodically, and tracks whether the lease is guaranteed to still
+ * exist.
  * <p>
- * The lease is trusted for a time after the last confirmed request was <em>sent</em>. The
- * leader counts from a later moment, when it received the request. So {@link #isHeld}
- * turns false before the lease ends, however late answers are (Gray and Cheriton,
- * "Leases: An Efficient Fault-Tolerant Mechanism for Distributed File Cache Consistency",
- * 1989).
+ * The keeper trusts the lease for a fixed duration, measured from when the last confirmed
+ * request was <em>sent</em>. The leader measures the time to live from a later point,
+ * when it received that request. {@link #isHeld} therefore returns {@code false} before
+ * the lease expires on the leader, no matter how long responses are delayed (Gray and
+ * Cheriton, "Leases: An Efficient Fault-Tolerant Mechanism for Distributed File Cache
+ * Consistency", 1989).
  * <p>
- * Renewals do not wait for each other, so that one is pending when the cluster answers
- * again.
+ * Each renewal is sent on schedule, even if earlier renewals are still unanswered. That
+ * way, a renewal is already pending when the cluster becomes available again.
  */
 public final class LeaseKeeper {
 
@@ -50,11 +52,13 @@ public final class LeaseKeeper {
 	private @Nullable HeldLeases revoker;
 
 	/**
-	 * Creates a keeper that does not renew yet.
-	 * @param sentAt when the request that has granted the lease was sent
-	 * @param loop where renewals are sent
-	 * @param onLost called at most once, on any thread and with the lock of this keeper
-	 * held: it only hands the loss on
+	 * Creates a keeper. Renewals begin only when {@link #start} or {@link #startNow} is
+	 * called.
+	 * @param sentAt the time at which the request that granted the lease was sent
+	 * @param loop the event loop on which renewals are sent
+	 * @param onLost called at most once, when the lease is lost. It may run on any thread
+	 * and is called with this keeper's monitor held, so it must do no more than hand off
+	 * the notification
 	 */
 	public LeaseKeeper(long id, Moment sentAt, Policy policy, Loop loop, Renewal renewal, Consumer<Loss> onLost) {
 		this.id = id;
@@ -70,8 +74,9 @@ public final class LeaseKeeper {
 	}
 
 	/**
-	 * Has the lease revoked when the client stops.
-	 * @return false if it has stopped already: the lease is lost then, and not revoked
+	 * Registers the lease to be revoked when the client stops.
+	 * @return {@code false} if the client has already stopped, in which case the lease is
+	 * marked as lost and is not revoked
 	 */
 	public synchronized boolean revokeAtStop(HeldLeases leases) {
 		if (!leases.add(this)) {
@@ -82,7 +87,10 @@ public final class LeaseKeeper {
 		return true;
 	}
 
-	/** Begins with a renewal one period after the grant was requested. */
+	/**
+	 * Starts renewing the lease. The first renewal is sent one period after the grant
+	 * request was sent.
+	 */
 	public synchronized void start() {
 		if (isAlive()) {
 			scheduleRenewal(this.loop.clock().now().nanosSince(this.confirmedAt));
@@ -90,22 +98,27 @@ public final class LeaseKeeper {
 		}
 	}
 
-	/** Begins with a renewal now. Call it on the loop. */
+	/**
+	 * Starts renewing the lease and sends the first renewal immediately. Must be called
+	 * on the keeper's event loop.
+	 */
 	public void startNow() {
 		renew();
 		watchDeadline();
 	}
 
 	/**
-	 * Whether the lease certainly exists. Reads the clock on the caller's thread, since
-	 * the loop may not have run yet after a pause of the process.
+	 * Returns whether the lease is guaranteed to still exist. This method checks the
+	 * clock on the calling thread instead of relying on the timer, because the event loop
+	 * may not have run yet after a process pause.
 	 */
 	public synchronized boolean isHeld() {
 		return isAlive() && (this.policy.lossIsFinal() || left() > 0);
 	}
 
 	/**
-	 * Whether the lease is still renewed. The first look after a final deadline loses it.
+	 * Returns whether the lease is still being renewed. If the policy makes a loss final
+	 * and the trusted period has elapsed, this call marks the lease as lost.
 	 */
 	private synchronized boolean isAlive() {
 		if (this.policy.lossIsFinal() && !this.ended && left() <= 0) {
@@ -118,7 +131,11 @@ public final class LeaseKeeper {
 		return this.policy.trusted().toNanos() - this.loop.clock().now().nanosSince(this.confirmedAt);
 	}
 
-	/** Lets the lease run out, so that those who rely on it have time to stop. */
+	/**
+	 * Marks the lease as lost, stops renewing it and notifies the loss callback. The
+	 * lease is left to expire instead of being revoked, so that code that relies on it
+	 * has time to stop.
+	 */
 	public synchronized void lose(Loss loss) {
 		if (close()) {
 			this.onLost.accept(loss);
@@ -126,8 +143,9 @@ public final class LeaseKeeper {
 	}
 
 	/**
-	 * Stops renewing, without a report. The lease is not revoked at a stop.
-	 * @return false if it had ended before
+	 * Stops renewing the lease without notifying the loss callback. The lease will no
+	 * longer be revoked when the client stops.
+	 * @return {@code false} if renewal had already been stopped
 	 */
 	public synchronized boolean close() {
 		if (!this.ended && this.revoker != null) {
@@ -136,7 +154,10 @@ public final class LeaseKeeper {
 		return stopRenewing();
 	}
 
-	/** As {@link #close}, but the lease is still revoked at a stop. */
+	/**
+	 * Stops renewing the lease like {@link #close}, but keeps the lease registered to be
+	 * revoked when the client stops.
+	 */
 	public synchronized boolean stopRenewing() {
 		boolean first = !this.ended;
 		this.ended = true;
@@ -163,7 +184,7 @@ public final class LeaseKeeper {
 		}
 		var unused = this.renewal.send(Duration.ofNanos(Math.max(1, left))).whenComplete((ttlMillis, failure) -> {
 			if (failure != null) {
-				logger.debug("Lease {} was not renewed. The next renewal is sent as usual", this.id, failure);
+				logger.debug("Failed to renew lease {}. The next renewal will be sent on schedule.", this.id, failure);
 			}
 			else {
 				answered(sentAt, ttlMillis);
@@ -187,50 +208,71 @@ public final class LeaseKeeper {
 	}
 
 	/**
-	 * How a lease is kept.
+	 * Defines how often a lease is renewed and how long it is trusted without
+	 * confirmation.
 	 *
-	 * @param period the nanoseconds to the next renewal, by the wall clock's milliseconds
-	 * @param trusted how long the lease is held after a confirmed request was sent; at
-	 * most its time to live
-	 * @param lossIsFinal whether the lease is lost after that time. If not, it is renewed
-	 * until the cluster says that it has ended, and may be held again
+	 * @param period a function that takes the current wall-clock time in milliseconds and
+	 * returns the delay until the next renewal in nanoseconds
+	 * @param trusted how long the lease is considered held after a confirmed request was
+	 * sent; must not exceed the lease's time to live
+	 * @param lossIsFinal whether the lease is permanently lost once the trusted period
+	 * elapses. If {@code false}, renewals continue until the cluster reports that the
+	 * lease has ended, and a successful renewal makes the lease held again
 	 */
 	public record Policy(LongUnaryOperator period, Duration trusted, boolean lossIsFinal) {
 
-		/** With a fixed period. */
+		/**
+		 * Creates a policy with a fixed renewal period.
+		 */
 		public Policy(Duration period, Duration trusted, boolean lossIsFinal) {
 			this((wallMillis) -> period.toNanos(), trusted, lossIsFinal);
 		}
 
 	}
 
-	/** Carries a renewal to the cluster. */
+	/**
+	 * Strategy for sending a lease renewal to the cluster.
+	 */
 	@FunctionalInterface
 	public interface Renewal {
 
 		/**
-		 * Sends it, without blocking.
-		 * @param left how long the lease is still trusted. If its loss is final, no
-		 * request may outlast that: it would keep a lost lease from ending
-		 * @return the time to live in milliseconds; 0 if the lease has ended
+		 * Sends a renewal without blocking.
+		 * @param left the remaining time for which the lease is trusted. If the policy
+		 * makes a loss final, the request must time out within this time, because a late
+		 * renewal would extend a lease that has already been reported as lost
+		 * @return a future with the lease's time to live in milliseconds, or 0 if the
+		 * lease has expired or was revoked
 		 */
 		CompletableFuture<Long> send(Duration left);
 
 	}
 
-	/** Why a lease is no longer held. */
+	/**
+	 * The reason why a lease is no longer held.
+	 */
 	public enum Loss {
 
-		/** No renewal was confirmed in time. The lease may still exist. */
+		/**
+		 * No renewal was confirmed within the trusted period. The lease may still exist
+		 * in the cluster.
+		 */
 		UNCONFIRMED,
 
-		/** The cluster says that it has ended. */
+		/**
+		 * The cluster reported that the lease has expired or was revoked.
+		 */
 		ENDED,
 
-		/** The data of the cluster was replaced. */
+		/**
+		 * The cluster has switched to a different data set, in which the lease does not
+		 * exist.
+		 */
 		REPLACED,
 
-		/** The client has stopped. */
+		/**
+		 * The cluster client has stopped.
+		 */
 		STOPPED
 
 	}

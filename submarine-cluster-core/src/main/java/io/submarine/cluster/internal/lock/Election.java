@@ -13,9 +13,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Waits for a lock again and again, and tells a listener when this process has it. The
- * steps run one at a time on threads for user code. So the lock is released, and asked
- * for again, only when the listener has returned.
+ * Implements a leader election by repeatedly queuing for a lock, and notifies a listener
+ * when this instance gains or loses that lock.
+ * <p>
+ * All steps, including the listener calls, run one at a time on the threads reserved for
+ * user code. As a result, the lock is released and requested again only after the
+ * listener has returned.
  */
 final class Election implements LeaderElection {
 
@@ -34,7 +37,8 @@ final class Election implements LeaderElection {
 	private final Consumer<LeadershipEvent> listener;
 
 	/**
-	 * Written with the lock on "this", so that no leadership begins after a resignation.
+	 * Whether this instance is a candidate. Written while synchronized on "this", so that
+	 * the instance cannot become the election leader after it has resigned.
 	 */
 	private volatile boolean candidate;
 
@@ -44,7 +48,9 @@ final class Election implements LeaderElection {
 
 	private volatile CompletableFuture<?> released = CompletableFuture.completedFuture(true);
 
-	/** Confined to the steps. */
+	/**
+	 * The last event that was published. Accessed only on the {@code steps} loop.
+	 */
 	private @Nullable LeadershipEvent published;
 
 	Election(String name, TicketLocks locks, Loop steps, Duration pause, Consumer<LeadershipEvent> listener) {
@@ -76,7 +82,9 @@ final class Election implements LeaderElection {
 		if (isLeader()) {
 			return Optional.of(this.locks.self());
 		}
-		// A ticket with the own id is one that was lost, or is of a killed predecessor.
+		// Ignore a ticket that carries this instance's member ID. This instance is not
+		// the leader, so the ticket belongs either to a lost lock or to a killed process
+		// that had the same ID.
 		return Optional.ofNullable(this.waiter)
 			.map((waiting) -> waiting.holder)
 			.map((ticket) -> Ticket.of(ticket).holder())
@@ -88,14 +96,20 @@ final class Election implements LeaderElection {
 		this.steps.execute(this::campaign);
 	}
 
-	/** Completes when the listener has returned and the lock is released. */
+	/**
+	 * Withdraws this instance from the election. The returned future completes after the
+	 * listener has returned and the lock has been released.
+	 */
 	synchronized CompletableFuture<?> resign() {
 		this.candidate = false;
 		this.leadership = null;
-		Loop.Task warning = this.locks.schedule(() -> logger.warn(
-				"This process cannot leave election '{}', because a listener of its LeadershipEvent has not returned"
-						+ " for {} ms. Use another thread for long work, and to close the application",
-				this.name, this.pause.toMillis()), this.pause);
+		Loop.Task warning = this.locks
+			.schedule(
+					() -> logger
+						.warn("This instance cannot leave election '{}' because a LeadershipEvent listener has not "
+								+ "returned after {} ms. Use a separate thread in the listener to perform long-running "
+								+ "work or to close the application context.", this.name, this.pause.toMillis()),
+					this.pause);
 		return CompletableFuture.runAsync(this::stepDown, this.steps).thenCompose((down) -> {
 			warning.cancel();
 			return this.released;
@@ -130,8 +144,9 @@ final class Election implements LeaderElection {
 			}
 		}));
 		if (lock.isHeld()) {
-			logger.info("This process leads election '{}', with token {}{}", this.name, lock.token(),
-					this.name.startsWith(TicketLocks.JOB_ELECTIONS) ? ", and so runs the scheduled jobs" : "");
+			logger.info("This instance is now the leader of election '{}' with fencing token {}{}", this.name,
+					lock.token(),
+					this.name.startsWith(TicketLocks.JOB_ELECTIONS) ? ", so it runs the scheduled jobs" : "");
 			publish(lock.token());
 		}
 	}
@@ -141,7 +156,7 @@ final class Election implements LeaderElection {
 		this.waiter = null;
 		this.leadership = null;
 		if (this.published != null && this.published.leader()) {
-			logger.info("This process no longer leads election '{}'", this.name);
+			logger.info("This instance is no longer the leader of election '{}'", this.name);
 			publish(0);
 		}
 		if (waiting != null) {
@@ -157,11 +172,13 @@ final class Election implements LeaderElection {
 		}
 		catch (Throwable ex) {
 			if (!event.leader()) {
-				logger.error("A listener failed on {}. Check that its work has stopped", event, ex);
+				logger.error("A listener threw an exception while handling {}. This instance is not the election "
+						+ "leader, so check that the listener has stopped any work that only the leader may "
+						+ "perform.", event, ex);
 				return;
 			}
-			logger.error("A listener failed on {}. This process resigns, and is a candidate again in {} ms", event,
-					this.pause.toMillis(), ex);
+			logger.error("A listener threw an exception while handling {}. This instance resigns as election "
+					+ "leader and will become a candidate again in {} ms.", event, this.pause.toMillis(), ex);
 			stepDown();
 			this.steps.schedule(this::campaign, this.pause);
 		}

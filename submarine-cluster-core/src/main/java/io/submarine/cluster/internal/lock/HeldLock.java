@@ -18,7 +18,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A lock in the hands of its caller. */
+/**
+ * The {@link ClusterLock} that a caller receives after acquiring a lock.
+ */
 final class HeldLock implements ClusterLock {
 
 	private static final Logger logger = LoggerFactory.getLogger(ClusterLocks.class);
@@ -35,10 +37,16 @@ final class HeldLock implements ClusterLock {
 
 	private final CompletableFuture<Void> lost = new CompletableFuture<>();
 
-	/** The ends of the tasks for the loss that have begun. Guarded by "this". */
+	/**
+	 * For each thread that has started an {@code onLost} callback, a future that
+	 * completes when the callback returns. Guarded by "this".
+	 */
 	private final Map<Thread, Future<?>> begun = new HashMap<>();
 
-	/** Guarded by "this". */
+	/**
+	 * The first attempt to delete the ticket, or null if the lock has not been released
+	 * yet. Guarded by "this".
+	 */
 	private @Nullable CompletableFuture<?> deletion;
 
 	private volatile boolean closed;
@@ -87,7 +95,7 @@ final class HeldLock implements ClusterLock {
 			task.run();
 		}
 		catch (Throwable ex) {
-			logger.error("The task for the loss of {} failed", this, ex);
+			logger.error("The onLost callback for {} threw an exception", this, ex);
 		}
 		ended.complete(null);
 	}
@@ -114,20 +122,24 @@ final class HeldLock implements ClusterLock {
 		tasks.forEach((task) -> await(task, deadline));
 		String problem = await(delete(), deadline);
 		if (problem != null && this.lease.isHeld()) {
-			logger.info("The cluster has not confirmed the release of {}, which is repeated in the background: {}",
-					this, problem);
+			logger.info("The cluster has not confirmed the release of {}. The release will be retried in the "
+					+ "background. Cause: {}", this, problem);
 		}
 	}
 
 	/**
-	 * Gives the lock up, without waiting.
-	 * @return completes when the first attempt to delete the ticket has ended
+	 * Releases the lock without blocking.
+	 * @return a future that completes when the first attempt to delete the ticket has
+	 * succeeded or failed
 	 */
 	CompletableFuture<?> release() {
 		return delete().handle((deleted, failure) -> failure == null);
 	}
 
-	/** Only once: the work under a lock may close it itself. */
+	/**
+	 * Starts deleting the ticket unless that has already happened. A second call is
+	 * possible because the work passed to {@code withLock} may close the lock itself.
+	 */
 	private synchronized CompletableFuture<?> delete() {
 		this.closed = true;
 		if (this.deletion == null) {
@@ -137,8 +149,10 @@ final class HeldLock implements ClusterLock {
 	}
 
 	/**
-	 * Also waits if interrupted, which is how a task for the loss may stop the holder.
-	 * Returns what went wrong, if anything.
+	 * Waits for the future until the deadline, and returns a description of the failure
+	 * or null on success. An interrupt does not end the wait, because an {@code onLost}
+	 * callback may interrupt the holder's thread to stop its work. The interrupt flag is
+	 * restored afterward.
 	 */
 	private @Nullable String await(Future<?> done, long deadline) {
 		try {
@@ -149,7 +163,7 @@ final class HeldLock implements ClusterLock {
 			return Objects.requireNonNullElse(ex.getCause(), ex).getMessage();
 		}
 		catch (TimeoutException ex) {
-			return "no answer within the operation timeout";
+			return "the cluster did not respond within the operation timeout";
 		}
 		catch (InterruptedException ex) {
 			String problem = await(done, deadline);
@@ -160,7 +174,7 @@ final class HeldLock implements ClusterLock {
 
 	@Override
 	public String toString() {
-		return "lock '%s', token %s".formatted(Ticket.nameOf(this.key), this.token);
+		return "lock '%s' (token %s)".formatted(Ticket.nameOf(this.key), this.token);
 	}
 
 }

@@ -25,7 +25,10 @@ import io.submarine.cluster.internal.protocol.Put;
 import io.submarine.cluster.internal.protocol.Query;
 import io.submarine.cluster.internal.protocol.Reply;
 
-/** The requests that locks are made of, and the loop that handles their answers. */
+/**
+ * Sends the cluster requests that the lock protocol needs. This class is also the
+ * executor for the loop on which the responses are handled.
+ */
 final class LockCalls implements Executor {
 
 	private static final Duration PAUSE = Duration.ofMillis(100);
@@ -57,7 +60,10 @@ final class LockCalls implements Executor {
 		return this.loop.clock().nanoTime();
 	}
 
-	/** Handles the outcome of a request on this executor. */
+	/**
+	 * Passes the response or the failure of a request to the matching callback, on this
+	 * executor.
+	 */
 	<T> void when(CompletableFuture<T> answer, Consumer<T> answered, Consumer<Throwable> failed) {
 		var unused = answer.whenComplete((value, failure) -> execute(() -> {
 			if (failure == null) {
@@ -71,11 +77,15 @@ final class LockCalls implements Executor {
 	}
 
 	CompletableFuture<Reply> grant(Duration ttl) {
-		return write("grant a lease for locks",
+		return write("The request to grant a lease for locks",
 				Command.newBuilder().setLeaseGrant(LeaseGrant.newBuilder().setTtlMillis(ttl.toMillis())));
 	}
 
-	/** Stores a ticket. After a failure it may exist, but cannot appear later. */
+	/**
+	 * Stores a ticket. If the outcome of the write is unknown, the same request is
+	 * resubmitted until it can no longer be applied. When {@code failed} is called, the
+	 * ticket may therefore exist, but it cannot be created later.
+	 */
 	void put(String key, ByteString value, long lease, Consumer<Reply> done, Consumer<Throwable> failed) {
 		settle(write("put '" + key + "'",
 				Command.newBuilder().setPut(Put.newBuilder().setKey(key).setValue(value).setLeaseId(lease))), done,
@@ -95,9 +105,10 @@ final class LockCalls implements Executor {
 	}
 
 	/**
-	 * Deletes a ticket, and repeats that until it is answered or the client has stopped.
-	 * @param done called then
-	 * @param failed called after each attempt that has failed
+	 * Deletes a ticket, retrying until the cluster confirms the deletion or the client
+	 * has stopped.
+	 * @param done called when the deletion is confirmed or the client has stopped
+	 * @param failed called after each failed attempt
 	 */
 	void delete(String key, Runnable done, Consumer<Throwable> failed) {
 		delete(key, done, failed, backOff());
@@ -133,7 +144,9 @@ final class LockCalls implements Executor {
 	}
 
 	/**
-	 * Lists at any revision from one on, for which the leader need not ask its followers.
+	 * Lists the tickets as of the given revision or any later revision. This is cheaper
+	 * than a linearizable read because the Raft leader does not need to contact its
+	 * followers.
 	 */
 	CompletableFuture<Listing> listFrom(String prefix, long revision) {
 		return list(prefix, Query.newBuilder().setConsistency(Query.Consistency.LOCAL).setMinRevision(revision),
@@ -150,7 +163,10 @@ final class LockCalls implements Executor {
 				.toList(), FeedCursor.after(reply.getRevision()).in(reply.getDataSet())));
 	}
 
-	/** Tickets, the oldest first, and where the feed has their later deletions. */
+	/**
+	 * The result of listing tickets: the tickets, oldest first, and the change feed
+	 * position from which later deletions can be read.
+	 */
 	record Listing(List<Entry> tickets, FeedCursor cursor) {
 	}
 

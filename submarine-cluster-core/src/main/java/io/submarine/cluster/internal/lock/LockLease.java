@@ -13,30 +13,37 @@ import io.submarine.cluster.internal.lease.LeaseKeeper.Loss;
 import io.submarine.cluster.internal.lease.LeaseKeeper.Policy;
 
 /**
- * The lease of all tickets of this process. It is held for two thirds of its time to live
- * after the last confirmed request was sent. The first look that finds this time over
- * loses the lease, and no later answer brings it back.
+ * The lease to which all tickets of this instance are attached. The lease is considered
+ * held for two thirds of its time to live, measured from when the last confirmed grant or
+ * renewal request was sent. The first check that finds this period expired marks the
+ * lease as permanently lost, even if a confirmation arrives later.
  * <p>
- * {@link #isHeld} and {@link #lose} may be called on any thread.
+ * {@link #isHeld} and {@link #lose} can be called from any thread.
  */
 final class LockLease {
 
-	static final String STOPPED = "this process has stopped using the cluster";
+	static final String STOPPED = "this instance has stopped using the cluster";
 
-	static final String ENDED = "the cluster has ended the lease of this process";
+	static final String ENDED = "the lease for this instance's locks has expired or was revoked";
 
-	static final String TICKET_DELETED = "the cluster has deleted a ticket of this process, or ended its lease";
+	static final String TICKET_DELETED = "one of this instance's lock entries was deleted from the cluster, or the lease for its "
+			+ "locks has expired or was revoked";
 
-	static final String REPLACED = "the data of the cluster was replaced";
+	static final String REPLACED = "the cluster's data was replaced";
 
 	private static final int RENEWALS = 6;
 
-	/** A connection has few streams. */
+	/**
+	 * The maximum number of elections that get a dedicated change feed subscription. Each
+	 * subscription uses a stream, and a connection supports only a few streams.
+	 */
 	private static final int MAX_ELECTION_FEEDS = 8;
 
 	final long id;
 
-	/** Reports the releases of all locks. */
+	/**
+	 * The shared change feed subscription that reports ticket deletions for all locks.
+	 */
 	final TicketFeed feed;
 
 	private final Map<String, TicketFeed> electionFeeds = new LinkedHashMap<>();
@@ -63,7 +70,8 @@ final class LockLease {
 
 	void start() {
 		this.keeper.revokeAtStop(this.lockCalls.client.heldLeases());
-		// At once, because the grant may have used up most of the time.
+		// Renew immediately, because waiting for the grant may have used up most of the
+		// period during which the lease is considered held.
 		this.keeper.startNow();
 	}
 
@@ -76,8 +84,10 @@ final class LockLease {
 	}
 
 	/**
-	 * A candidate waits as long as its process lives, and must not be sent the release of
-	 * every lock meanwhile.
+	 * Returns the change feed subscription to use for an election. A candidate can wait
+	 * for the lifetime of its instance, so it gets a dedicated subscription to avoid
+	 * receiving the release of every other lock during that time. Falls back to the
+	 * shared subscription once the limit has been reached.
 	 */
 	TicketFeed feedOfElection(String name) {
 		if (this.electionFeeds.size() < MAX_ELECTION_FEEDS) {
@@ -96,14 +106,20 @@ final class LockLease {
 		return this.keeper.isHeld();
 	}
 
-	/** Lets the lease run out, so that its holders have time to stop. */
+	/**
+	 * Marks the lease as lost and stops renewing it. The lease is left to expire instead
+	 * of being revoked, so that lock holders have time to stop their work.
+	 */
 	void lose(String why) {
 		if (this.keeper.close()) {
 			lost(why);
 		}
 	}
 
-	/** As {@link #lose}, but the client revokes the lease when it stops. */
+	/**
+	 * Marks the lease as lost, like {@link #lose}, but lets the client revoke the lease
+	 * when the client stops.
+	 */
 	void end(String why) {
 		if (this.keeper.stopRenewing()) {
 			lost(why);
@@ -120,9 +136,10 @@ final class LockLease {
 
 	private String describe(Loss loss) {
 		return switch (loss) {
-			case UNCONFIRMED ->
-				"the cluster has confirmed no heartbeat for %s ms, because it cannot be reached, has no quorum, this process was paused, its machine slept, or its clock was set forward"
-					.formatted(this.trusted.toMillis());
+			case UNCONFIRMED -> ("the cluster has not confirmed a heartbeat for %s ms (possible causes: the cluster is "
+					+ "unreachable or has no quorum, this process was paused, the machine was suspended, or "
+					+ "the system clock was set forward)")
+				.formatted(this.trusted.toMillis());
 			case ENDED -> ENDED;
 			case REPLACED -> REPLACED;
 			case STOPPED -> STOPPED;

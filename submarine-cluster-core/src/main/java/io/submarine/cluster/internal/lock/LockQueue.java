@@ -25,9 +25,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The callers in this process that want one lock, and the one ticket that they share. It
- * takes the steps that the package describes. Confined to the executor of
- * {@link LockCalls}.
+ * The callers in this instance that are waiting for one lock. They share a single ticket
+ * in the cluster-wide queue. This class carries out the protocol steps described in the
+ * package documentation. Accessed only on the {@link LockCalls} executor.
  */
 final class LockQueue {
 
@@ -43,7 +43,10 @@ final class LockQueue {
 
 	private final BackOff backOff;
 
-	/** Whether a step without a ticket is in flight. */
+	/**
+	 * Whether a step that precedes storing a ticket is in progress: checking whether the
+	 * lock is free, obtaining the lease, or waiting to retry.
+	 */
 	private boolean preparing;
 
 	private @Nullable Turn turn;
@@ -94,7 +97,9 @@ final class LockQueue {
 		return null;
 	}
 
-	/** Takes the next step, unless one is in flight. */
+	/**
+	 * Starts the next protocol step, unless a step is already in progress.
+	 */
 	private void advance() {
 		if (this.turn != null) {
 			this.turn.decide();
@@ -117,7 +122,10 @@ final class LockQueue {
 		}
 	}
 
-	/** So a caller that does not wait costs no log entry if the lock is taken. */
+	/**
+	 * Checks whether the lock is free before storing a ticket. If the lock is taken, a
+	 * caller that does not want to wait then causes no Raft log entry.
+	 */
 	private void lookFirst() {
 		this.lockCalls.when(listTickets(), (listing) -> {
 			if (listing.tickets().isEmpty()) {
@@ -167,13 +175,14 @@ final class LockQueue {
 
 	private void failed(Throwable failure) {
 		this.waiters.forEach((waiter) -> waiter.failed(failure));
-		// A cluster that does not answer is logged elsewhere, with the reason.
+		// Do not warn if the cluster is unavailable, because that condition and its
+		// reason are logged elsewhere.
 		if (!this.warned && first() != null && failure instanceof NotAppliedException rejected
 				&& rejected.reason() != Reason.NO_QUORUM
 				&& this.lockCalls.client.view().status() == ClusterStatus.AVAILABLE) {
 			this.warned = true;
-			logger.warn("This process cannot queue for lock '{}', and keeps trying: {}", this.name,
-					failure.getMessage());
+			logger.warn("This instance cannot join the queue for lock '{}' and will keep retrying. Cause: {}",
+					this.name, failure.getMessage());
 		}
 	}
 
@@ -184,8 +193,8 @@ final class LockQueue {
 	}
 
 	/**
-	 * One ticket from its put to its deletion. If its lease is lost, the queue goes on
-	 * with the next turn while this one cleans up.
+	 * The lifecycle of one ticket, from storing it to deleting it. If the ticket's lease
+	 * is lost, the queue continues with a new turn while the old turn cleans up.
 	 */
 	private final class Turn implements TicketFeed.Place {
 
@@ -197,10 +206,16 @@ final class LockQueue {
 
 		private final String purpose;
 
-		/** The tickets from the holder's up to this one, by their keys. */
+		/**
+		 * The lock's tickets by key, in queue order, from the holder's ticket up to and
+		 * including this turn's ticket.
+		 */
 		private final Map<String, Entry> line = new LinkedHashMap<>();
 
-		/** Deletions that the next list may not know of. */
+		/**
+		 * The keys of tickets that the change feed has reported as deleted, but that may
+		 * still appear in the next listing.
+		 */
 		private final Set<String> deleted = new HashSet<>();
 
 		private final CompletableFuture<Void> released = new CompletableFuture<>();
@@ -211,7 +226,10 @@ final class LockQueue {
 
 		private @Nullable Thread acquiredBy;
 
-		/** Where the last list ended, until the feed is followed from there. */
+		/**
+		 * The change feed position of the last listing, kept until this turn starts
+		 * following the change feed from that position.
+		 */
 		private @Nullable FeedCursor unfollowed;
 
 		Turn(LockLease lease, Waiter first) {
@@ -255,7 +273,8 @@ final class LockQueue {
 		}
 
 		/**
-		 * Looks for the ticket of a held lock, whose deletion the feed may have missed.
+		 * Checks that the ticket of a held lock still exists, because the change feed
+		 * subscription may have missed its deletion.
 		 */
 		private void checkTicket() {
 			if (this.state != State.HELD || !this.lease.isHeld()) {
@@ -346,7 +365,11 @@ final class LockQueue {
 			decide();
 		}
 
-		/** Grants the lock, gives up the ticket, or goes on waiting. */
+		/**
+		 * Decides how to proceed with a waiting ticket. Deletes the ticket if it is no
+		 * longer usable, grants the lock to the first waiter if no older ticket remains,
+		 * and otherwise keeps waiting.
+		 */
 		void decide() {
 			while (isWaiting()) {
 				Waiter first = first();
@@ -377,7 +400,10 @@ final class LockQueue {
 			}
 		}
 
-		/** Called on the thread that closes the lock. */
+		/**
+		 * Starts releasing the lock. This method is called on the thread that closes the
+		 * lock, so it hands the work over to the executor.
+		 */
 		private CompletableFuture<?> release() {
 			LockQueue.this.lockCalls.execute(() -> {
 				if (isCurrent()) {
@@ -388,10 +414,15 @@ final class LockQueue {
 			return this.released;
 		}
 
-		/** A request in flight deletes the ticket when it is answered. */
+		/**
+		 * Handles the loss of the lease by notifying the lock holder or deleting a
+		 * waiting ticket. If a request is still in flight, the ticket is deleted when the
+		 * response arrives.
+		 */
 		void lose(String why) {
 			if (this.state == State.HELD && this.lock != null) {
-				logger.warn("Lock '{}' is lost: {}", LockQueue.this.name, why);
+				logger.warn("Lock '{}' is lost: {}. Another caller may now acquire the lock.", LockQueue.this.name,
+						why);
 				LockQueue.this.locks.held.decrementAndGet();
 				LockQueue.this.locks.lost.incrementAndGet();
 				this.lock.lost();
@@ -424,7 +455,10 @@ final class LockQueue {
 			}
 		}
 
-		/** The ticket that holds the lock; null if that is not known. */
+		/**
+		 * Returns the ticket of the current lock holder, or null if the holder is
+		 * unknown.
+		 */
 		@Nullable Entry holder() {
 			return ((isWaiting() || this.state == State.HELD) && this.lease.isHeld()) ? oldest() : null;
 		}

@@ -18,8 +18,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One call of {@link ClusterLocks#withLock}. The lock never leaves this object and the
- * work, so no cancellation can leak it.
+ * Carries out one call to {@link ClusterLocks#withLock}. The lock is passed only to the
+ * work function and never to the caller, so canceling the returned future cannot leak the
+ * lock.
  */
 final class LockedWork<T extends @Nullable Object> {
 
@@ -71,13 +72,13 @@ final class LockedWork<T extends @Nullable Object> {
 		this.locks.enqueue(this.waiter);
 		Loop.Task unanswered = this.lockCalls.loop.schedule(() -> this.waiter.failed(this.locks.noAnswer()),
 				this.lockCalls.timeout);
-		Loop.Task timeLimit = this.lockCalls.loop.schedule(() -> {
+		Loop.Task waitTimeout = this.lockCalls.loop.schedule(() -> {
 			var unused = this.waiter.answered.thenRun(this.waiter::giveUp);
 		}, this.wait);
 		var unused = this.result.whenComplete((value, failure) -> this.waiter.giveUp());
 		var unusedToo = this.waiter.result.whenCompleteAsync((lock, failure) -> {
 			unanswered.cancel();
-			timeLimit.cancel();
+			waitTimeout.cancel();
 			this.locks.waited((lock != null) ? TicketLocks.Outcome.ACQUIRED
 					: (failure != null) ? TicketLocks.Outcome.FAILED : TicketLocks.Outcome.TAKEN, begun);
 			if (lock != null) {
@@ -103,7 +104,9 @@ final class LockedWork<T extends @Nullable Object> {
 			return;
 		}
 		try {
-			var unused = Objects.requireNonNull(this.work.apply(lock), "the work under a lock returned null")
+			var unused = Objects
+				.requireNonNull(this.work.apply(lock),
+						"The function passed to withLock returned null instead of a CompletionStage")
 				.whenComplete((value, failure) -> finish(lock, value, failure));
 		}
 		catch (Throwable ex) {
@@ -111,14 +114,15 @@ final class LockedWork<T extends @Nullable Object> {
 		}
 	}
 
-	@SuppressWarnings("NullAway") // Without a failure, the value is the work's.
+	@SuppressWarnings("NullAway") // On success, the value has the nullness of T.
 	private void finish(HeldLock lock, @Nullable T value, @Nullable Throwable failure) {
 		var unused = lock.release().thenRunAsync(() -> {
 			if (failure == null) {
 				this.result.complete(value);
 			}
 			else if (!this.result.completeExceptionally(unwrap(failure))) {
-				logger.warn("The work under {} failed after its caller had stopped waiting", lock, unwrap(failure));
+				logger.warn("The work that ran under {} failed after its caller had stopped waiting for the result",
+						lock, unwrap(failure));
 			}
 		}, this.callbacks);
 	}

@@ -8,8 +8,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Warns of calls that are most likely mistakes. Each kind is logged once, with the stack
- * of the caller, because the application may mean it. Thread-safe.
+ * Logs warnings about lock calls that are probably programming errors. Each kind of
+ * warning includes the caller's stack trace and is logged only once, because the usage
+ * may be intentional. Thread-safe.
  */
 final class Misuse {
 
@@ -19,20 +20,24 @@ final class Misuse {
 
 	void warn(Kind kind, String lock) {
 		if (this.logged.add(kind)) {
-			logger.warn("Lock '{}' {}. This is logged once", lock, kind.text, new Throwable("the call"));
+			logger.warn("Lock '{}' {}. This warning is logged only once.", lock, kind.text,
+					new Throwable("Stack trace of the call"));
 		}
 	}
 
 	enum Kind {
 
-		NESTED("is asked for by the thread that acquired it and has not closed it. Unless another thread closes it,"
-				+ " this one waits for itself. Pass the lock on, or use @ClusterLocked, which is reentrant"),
+		NESTED("was requested by a thread that already holds it. The lock is not reentrant, so the "
+				+ "thread waits for itself unless another thread closes the lock. Pass the acquired "
+				+ "ClusterLock to the code that needs it, or use @ClusterLocked, which is reentrant"),
 
-		CLOSED_IN_TRANSACTION("is closed inside a transaction, so the next holder can read before the commit and"
-				+ " overwrite it. Acquire it outside of the transaction, or use @ClusterLocked"),
+		CLOSED_IN_TRANSACTION("was closed inside a transaction. The next holder can therefore read data before the "
+				+ "transaction commits, and then overwrite the transaction's changes. Acquire and close "
+				+ "the lock outside the transaction, or use @ClusterLocked"),
 
-		ELECTION("is also an election of this process, whose leader holds it. Use another name for the lock,"
-				+ " or ClusterLocks.holder to ask who leads");
+		ELECTION("has the same name as an election in which this instance is a candidate, so the election "
+				+ "leader holds that lock. Use a different name for the lock, or call ClusterLocks.holder "
+				+ "to find the election leader");
 
 		private final String text;
 

@@ -18,15 +18,18 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * The place of a process in the queue of a lock, stored as
- * {@code _cluster/locks/<name>/!<lease>-<number>}. The {@code !} keeps the tickets of
- * {@code a/b} out of the list of {@code a}.
+ * An instance's position in the queue for a lock, stored as an entry with the key
+ * {@code _cluster/locks/<name>/!<lease>-<number>}. The {@code !} ensures that a prefix
+ * query for the tickets of lock {@code a} does not return the tickets of lock
+ * {@code a/b}.
  *
  * @param key the key of the entry
- * @param token the revision at which it was stored
- * @param holder the id of the process as a member
- * @param since when the process asked for the lock, by its own clock; only for display
- * @param purpose what the library uses the lock for; empty for a lock of the application
+ * @param token the revision at which the ticket was stored, which is the fencing token
+ * @param holder the member ID of the instance that owns the ticket
+ * @param since when the instance requested the lock, according to its own clock; used
+ * only for display
+ * @param purpose what the library uses the lock for, or empty if the application
+ * requested the lock
  */
 public record Ticket(String key, long token, String holder, String since, String purpose) {
 
@@ -34,7 +37,10 @@ public record Ticket(String key, long token, String holder, String since, String
 
 	private static final String MARK = "/!";
 
-	/** Leaves room in a key for the prefix and two numbers. */
+	/**
+	 * The longest lock name that is stored unchanged. The limit leaves room in the key
+	 * for the prefix, the lease ID and the ticket number.
+	 */
 	private static final int MAX_NAME_BYTES = 400;
 
 	private static final int READABLE_CHARS = 80;
@@ -42,8 +48,8 @@ public record Ticket(String key, long token, String holder, String since, String
 	private static final Pattern UNREADABLE = Pattern.compile("[^\\w.:@=-]");
 
 	/**
-	 * The lock that this ticket is for.
-	 * @return its {@linkplain #storedName name as it is stored}
+	 * Returns the name of the lock that this ticket belongs to.
+	 * @return the name in its {@linkplain #storedName stored form}
 	 */
 	public String name() {
 		return nameOf(this.key);
@@ -58,15 +64,16 @@ public record Ticket(String key, long token, String holder, String since, String
 	}
 
 	/**
-	 * Turns any text into a part of a key. Different texts give different parts.
+	 * Converts an arbitrary name to a form that can be used as part of a key. Different
+	 * names produce different results.
 	 * @param name the name of a lock, an election or a job
-	 * @return the name itself if it can be stored as it is
+	 * @return the name itself if it can be stored unchanged, otherwise an encoded form
 	 * @throws NotAppliedException if the name is empty
 	 */
 	public static String storedName(String name) {
 		if (name.isEmpty()) {
 			throw new NotAppliedException(Reason.INVALID_REQUEST,
-					"the name of a lock or an election must have at least one character", null);
+					"The name of a lock or an election must contain at least one character", null);
 		}
 		if (Keys.problem(name) == null && !name.startsWith("!") && !name.contains(MARK)
 				&& name.getBytes(StandardCharsets.UTF_8).length <= MAX_NAME_BYTES) {
@@ -77,10 +84,11 @@ public record Ticket(String key, long token, String holder, String since, String
 	}
 
 	/**
-	 * Hashes the characters themselves: an encoder would replace halves of surrogate
-	 * pairs.
-	 * @param text any text
-	 * @return its SHA-256, in hexadecimal digits
+	 * Computes the SHA-256 hash of a string's UTF-16 code units. A charset encoder is not
+	 * used because it would replace unpaired surrogates, so that different strings could
+	 * have the same hash.
+	 * @param text the string to hash
+	 * @return the hash in hexadecimal form
 	 */
 	public static String hash(String text) {
 		ByteBuffer bytes = ByteBuffer.allocate(2 * text.length());
@@ -89,7 +97,8 @@ public record Ticket(String key, long token, String holder, String since, String
 			return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(bytes.array()));
 		}
 		catch (NoSuchAlgorithmException ex) {
-			throw new IllegalStateException("every JVM has SHA-256", ex);
+			throw new IllegalStateException("SHA-256 is not available, although every JVM is required to provide it",
+					ex);
 		}
 	}
 
@@ -101,7 +110,10 @@ public record Ticket(String key, long token, String holder, String since, String
 		return ByteString.copyFrom(JsonMapper.shared().writeValueAsBytes(json));
 	}
 
-	/** A ticket counts whatever its value contains. */
+	/**
+	 * Converts an entry to a ticket. An entry with a malformed value still occupies its
+	 * position in the queue, so missing fields default to empty strings.
+	 */
 	static Ticket of(Entry entry) {
 		ObjectNode json = MemberRecord.parse(entry.getKey(), entry.getValue());
 		return new Ticket(entry.getKey(), entry.getCreateRevision(), json.path("holder").asString(""),

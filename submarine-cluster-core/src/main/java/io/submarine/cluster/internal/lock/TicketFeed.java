@@ -19,9 +19,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reports deleted tickets to those that wait for a lock or hold one. It is one
- * subscription for all of them, because a connection has few streams, and is open only
- * while it is needed. Confined to the executor of {@link LockCalls}.
+ * Reports ticket deletions from the change feed to lock waiters and lock holders. They
+ * share one subscription, because a connection supports only a few streams. The
+ * subscription is open only while it is needed. Accessed only on the {@link LockCalls}
+ * executor.
  */
 final class TicketFeed implements FeedFollower.Reader {
 
@@ -33,15 +34,23 @@ final class TicketFeed implements FeedFollower.Reader {
 
 	private final Consumer<String> loseLease;
 
-	/** By the names of their locks. */
+	/**
+	 * The tickets to notify, by lock name.
+	 */
 	private final Map<String, Place> readers = new HashMap<>();
 
 	private @Nullable FeedFollower follower;
 
-	/** Where the follower begins: each ticket reads its own server list. */
+	/**
+	 * The change feed position at which the follower starts. The follower does not read
+	 * an initial state, because each ticket lists the tickets of its own lock.
+	 */
 	private FeedCursor begin = FeedCursor.from(1);
 
-	/** The subscription misses no deletion from this revision on. */
+	/**
+	 * The first revision from which the subscription is guaranteed to report every
+	 * deletion.
+	 */
 	private long completeFrom;
 
 	TicketFeed(LockCalls lockCalls, String prefix, Consumer<String> loseLease) {
@@ -50,7 +59,11 @@ final class TicketFeed implements FeedFollower.Reader {
 		this.loseLease = loseLease;
 	}
 
-	/** Call this before the put: the list may be older than deletions that follow it. */
+	/**
+	 * Registers a ticket to be notified of deletions. Call this method before storing the
+	 * ticket. Otherwise a deletion that happens after the listing was read could be
+	 * reported before the listing arrives, and would be missed.
+	 */
 	void add(String name, Place reader) {
 		this.readers.put(name, reader);
 	}
@@ -59,7 +72,12 @@ final class TicketFeed implements FeedFollower.Reader {
 		this.readers.remove(name, reader);
 	}
 
-	/** Reports the deletions after a list. Returns false if a newer list is needed. */
+	/**
+	 * Starts reporting the deletions that follow the given listing position, and opens
+	 * the subscription if necessary. Returns false if the subscription may have missed
+	 * deletions since that position, in which case the caller must list the tickets
+	 * again.
+	 */
 	boolean follow(FeedCursor listed) {
 		if (this.follower == null) {
 			this.completeFrom = listed.nextRevision();
@@ -71,8 +89,9 @@ final class TicketFeed implements FeedFollower.Reader {
 	}
 
 	/**
-	 * Called periodically. Holders begin to follow only now, so that a lock that is held
-	 * for a moment costs no subscription.
+	 * Makes lock holders start following the change feed, and closes the subscription if
+	 * no ticket needs it. Called at each lease renewal. Holders do not start following
+	 * earlier, so that a lock that is held only briefly does not require a subscription.
 	 */
 	void review() {
 		List.copyOf(this.readers.values()).forEach(Place::followIfHeld);
@@ -127,7 +146,8 @@ final class TicketFeed implements FeedFollower.Reader {
 
 	@Override
 	public void onError(Throwable error, FeedCursor cursor) {
-		logger.error("The release of a lock was not handled. This is a bug in the library: please report it", error);
+		logger.error("Failed to process a lock release from the change feed. This is a bug in the library. "
+				+ "Please report it.", error);
 	}
 
 	@Override
@@ -137,19 +157,24 @@ final class TicketFeed implements FeedFollower.Reader {
 	}
 
 	/**
-	 * A ticket that may have to wait for others, or may be deleted while it holds its
-	 * lock.
+	 * A ticket that needs to be notified of deletions, either because it is waiting for
+	 * older tickets or because it holds the lock and must detect its own deletion.
 	 */
 	interface Place {
 
-		/** Whether it depends on the subscription. */
+		/**
+		 * Returns whether this ticket currently needs the change feed subscription.
+		 */
 		boolean isFollowing();
 
 		void followIfHeld();
 
 		void deleted(String key);
 
-		/** Lists the tickets again, because deletions were missed. */
+		/**
+		 * Lists the lock's tickets again. Called when the subscription has missed
+		 * deletions.
+		 */
 		void list();
 
 	}

@@ -41,12 +41,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The locks and elections of this process in one cluster. Sends nothing until one is
- * used. Thread-safe.
+ * Manages this instance's locks and elections in one cluster. No requests are sent until
+ * a lock or an election is used. Thread-safe.
  */
 public final class TicketLocks implements ClusterLocks {
 
-	/** What the names of the elections of scheduled jobs begin with. */
+	/**
+	 * The name prefix of the elections that decide which instance runs the scheduled
+	 * jobs.
+	 */
 	public static final String JOB_ELECTIONS = "scheduled-tasks/";
 
 	private static final Logger logger = LoggerFactory.getLogger(ClusterLocks.class);
@@ -69,16 +72,23 @@ public final class TicketLocks implements ClusterLocks {
 
 	private volatile boolean stopped;
 
-	/** Changed with the lock on "this". */
+	/**
+	 * The elections by name. Modified only while synchronized on "this".
+	 */
 	private final Map<String, Election> elections = new ConcurrentSkipListMap<>();
 
-	/** Guarded by "this". */
+	/**
+	 * Whether this instance currently takes part in its elections. Guarded by "this".
+	 */
 	private boolean candidate;
 
-	/** The resignations from removed elections. Guarded by "this". */
+	/**
+	 * Completes when this instance has resigned from all elections that were removed
+	 * through {@link #leaveElection}. Guarded by "this".
+	 */
 	private CompletableFuture<?> left = CompletableFuture.completedFuture(true);
 
-	// The fields below are confined to the executor of the calls.
+	// The fields below are accessed only on the LockCalls executor.
 
 	private final Map<String, LockQueue> queues = new HashMap<>();
 
@@ -87,12 +97,13 @@ public final class TicketLocks implements ClusterLocks {
 	private @Nullable CompletableFuture<LockLease> granting;
 
 	/**
-	 * Creates locks that can be used at once.
-	 * @param client the client of the cluster
-	 * @param self the id of this process as a member
-	 * @param ttl the time after which the cluster frees the locks of a silent process
-	 * @param timeout the time limit of a request
-	 * @param events receives the events of elections, and may block
+	 * Creates a lock manager that is ready for use.
+	 * @param client the cluster client
+	 * @param self supplies the member ID of this instance
+	 * @param ttl the time after which the cluster releases the locks of an unresponsive
+	 * instance
+	 * @param timeout the timeout for each request
+	 * @param events the consumer of leadership events, which may block
 	 */
 	public TicketLocks(ClusterClient client, Supplier<String> self, Duration ttl, Duration timeout,
 			Consumer<LeadershipEvent> events) {
@@ -117,11 +128,12 @@ public final class TicketLocks implements ClusterLocks {
 	}
 
 	/**
-	 * Acquires a lock for the library itself.
+	 * Acquires a lock that the library uses internally.
 	 * @param name the name of the lock
-	 * @param wait how long to wait for other holders
-	 * @param purpose what other processes read in the ticket
-	 * @return as {@link #tryAcquire(String, Duration)}
+	 * @param wait the maximum time to wait for other holders
+	 * @param purpose what the lock is used for, which is stored in the ticket for other
+	 * instances to read
+	 * @return the lock or {@code null}, as for {@link #tryAcquire(String, Duration)}
 	 */
 	public @Nullable ClusterLock tryAcquire(String name, Duration wait, String purpose) {
 		checkMayBlock(name);
@@ -162,12 +174,16 @@ public final class TicketLocks implements ClusterLocks {
 		return read(Ticket.prefixOf(Ticket.storedName(name)), false).findFirst().map(Ticket::holder);
 	}
 
-	/** The holder may need this very event loop to finish its work. */
+	/**
+	 * Rejects a blocking call on a non-blocking thread. Blocking could cause a deadlock,
+	 * because the lock holder may need the same event loop to finish its work.
+	 */
 	private static void checkMayBlock(String name) {
 		if (CallingThread.isNonBlocking()) {
 			throw new IllegalStateException(
-					("A call for lock '%.400s' would block the thread %s, which must not block. Use ClusterLocks.withLock,"
-							+ " or @ClusterLocked on a method that returns a Mono or suspends")
+					("Cannot make a blocking call for lock '%.400s' on the non-blocking thread %s. Use "
+							+ "ClusterLocks.withLock, or use @ClusterLocked on a method that returns a Mono or on a "
+							+ "suspending function.")
 						.formatted(name, Thread.currentThread().getName()));
 		}
 	}
@@ -179,7 +195,10 @@ public final class TicketLocks implements ClusterLocks {
 		return new Waiter(name, (waitNanos == 0) ? Waiter.Kind.NOW : Waiter.Kind.WAITING, purpose);
 	}
 
-	/** The first call starts the client and the server, which may block or throw. */
+	/**
+	 * Starts the cluster client and the embedded server if they have never been started.
+	 * The first call can therefore block or throw an exception.
+	 */
 	void startClient() {
 		this.lockCalls.client.startIfNew();
 	}
@@ -207,7 +226,7 @@ public final class TicketLocks implements ClusterLocks {
 		catch (InterruptedException ex) {
 			var unused = cancel(waiter);
 			Thread.currentThread().interrupt();
-			throw notAcquired(waiter, Reason.INTERRUPTED, "this thread was interrupted", ex);
+			throw notAcquired(waiter, Reason.INTERRUPTED, "the calling thread was interrupted", ex);
 		}
 		catch (ExecutionException ex) {
 			var unused = cancel(waiter);
@@ -218,8 +237,8 @@ public final class TicketLocks implements ClusterLocks {
 	NotAppliedException noAnswer() {
 		ClusterView view = this.lockCalls.client.view();
 		return new NotAppliedException(Reason.NO_QUORUM,
-				"no answer within %s ms: %s".formatted(this.lockCalls.timeout.toMillis(),
-						Objects.requireNonNullElse(view.detail(), "the cluster is slow or cannot be reached")),
+				"The cluster did not respond within %s ms: %s".formatted(this.lockCalls.timeout.toMillis(),
+						Objects.requireNonNullElse(view.detail(), "the cluster is slow or unreachable")),
 				null);
 	}
 
@@ -241,7 +260,8 @@ public final class TicketLocks implements ClusterLocks {
 
 	private static NotAppliedException notAcquired(Waiter waiter, Reason reason, @Nullable String why,
 			Throwable cause) {
-		return new NotAppliedException(reason, "lock '%.400s' not acquired: %s".formatted(waiter.name, why), cause);
+		return new NotAppliedException(reason, "Lock '%.400s' was not acquired. Cause: %s".formatted(waiter.name, why),
+				cause);
 	}
 
 	Waiter enqueue(Waiter waiter) {
@@ -257,7 +277,10 @@ public final class TicketLocks implements ClusterLocks {
 		return waiter;
 	}
 
-	/** Ends a wait. Returns the lock if it was granted before. */
+	/**
+	 * Stops waiting for a lock and removes the waiter from its queue. Returns the lock if
+	 * it has already been granted, otherwise null.
+	 */
 	@Nullable HeldLock withdraw(Waiter waiter) {
 		HeldLock lock = waiter.giveUp();
 		this.lockCalls.execute(() -> {
@@ -269,7 +292,10 @@ public final class TicketLocks implements ClusterLocks {
 		return lock;
 	}
 
-	/** Ends a wait, and releases the lock if it was granted before. Does not block. */
+	/**
+	 * Stops waiting for a lock, and releases the lock if it has already been granted.
+	 * Does not block.
+	 */
 	CompletableFuture<?> cancel(Waiter waiter) {
 		HeldLock lock = withdraw(waiter);
 		return (lock != null) ? lock.release() : CompletableFuture.completedFuture(true);
@@ -287,7 +313,10 @@ public final class TicketLocks implements ClusterLocks {
 		return this.self.get();
 	}
 
-	/** The present lease, or a new one if it is lost. */
+	/**
+	 * Returns the current lease, or requests a new lease if none exists yet or the
+	 * current lease is lost.
+	 */
 	CompletableFuture<LockLease> lease() {
 		if (this.lease != null && this.lease.isHeld()) {
 			return CompletableFuture.completedFuture(this.lease);
@@ -313,8 +342,9 @@ public final class TicketLocks implements ClusterLocks {
 	public LeaderElection election(String name) {
 		if (name.startsWith(JOB_ELECTIONS)) {
 			throw new NotAppliedException(Reason.INVALID_REQUEST,
-					("election '%.400s' is one of scheduled jobs, which would run nowhere if this process won it."
-							+ " To ask who leads, use ClusterLocks.holder")
+					("Cannot join election '%.400s' because it is reserved for scheduled jobs. If this "
+							+ "instance won the election, the jobs would not run on any instance. To find the election "
+							+ "leader, use ClusterLocks.holder.")
 						.formatted(name),
 					null);
 		}
@@ -322,16 +352,20 @@ public final class TicketLocks implements ClusterLocks {
 	}
 
 	/**
-	 * Joins an election of the library itself.
+	 * Joins an election that the library uses internally.
 	 * @param name the name of the election
-	 * @param listener receives its events in place of the application
+	 * @param listener the consumer of the election's events, which are not published to
+	 * the application
 	 * @return the election
 	 */
 	public LeaderElection joinElection(String name, Consumer<LeadershipEvent> listener) {
 		return findOrAdd(name, listener);
 	}
 
-	/** Undoes {@link #joinElection}. Returns at once. */
+	/**
+	 * Leaves an election that was joined with {@link #joinElection}. Returns without
+	 * waiting for the resignation to complete.
+	 */
 	public synchronized void leaveElection(String name) {
 		this.left = CompletableFuture.allOf(this.left, Objects.requireNonNull(this.elections.remove(name)).resign());
 		Observer observing = this.observer;
@@ -359,15 +393,19 @@ public final class TicketLocks implements ClusterLocks {
 		return election;
 	}
 
-	/** Makes this process a candidate in its present and later elections. */
+	/**
+	 * Makes this instance a candidate in all its current elections and in any elections
+	 * that are added later.
+	 */
 	public synchronized void joinElections() {
 		this.candidate = true;
 		this.elections.values().forEach(Election::join);
 	}
 
 	/**
-	 * Leaves all elections. Other locks stay.
-	 * @return completes when the listeners have returned and other processes can lead
+	 * Resigns from all elections. Ordinary locks are not affected.
+	 * @return a future that completes when the listeners have returned and other
+	 * instances can be elected
 	 */
 	public synchronized CompletableFuture<Void> resign() {
 		this.candidate = false;
@@ -376,14 +414,18 @@ public final class TicketLocks implements ClusterLocks {
 				.toArray(CompletableFuture[]::new));
 	}
 
-	/** Allows locks again after a stop. */
+	/**
+	 * Allows locks to be acquired again after {@link #stop()}.
+	 */
 	public void start() {
 		this.stopped = false;
 	}
 
 	/**
-	 * Ends all waits, and loses the locks that are not closed. Call it before the client
-	 * stops, which then revokes the lease only if there were none.
+	 * Fails all pending lock requests and marks all locks that are still held as lost.
+	 * Call this method before stopping the client. The client then revokes the lease only
+	 * if no locks were held. Otherwise the lease is left to expire, so that the holders
+	 * have time to stop their work.
 	 */
 	public void stop() {
 		this.stopped = true;
@@ -392,7 +434,10 @@ public final class TicketLocks implements ClusterLocks {
 		}
 	}
 
-	/** Ends the present waits, so that the threads of beans can end. Later calls work. */
+	/**
+	 * Fails all pending lock requests, so that application threads that are waiting for a
+	 * lock can finish during shutdown. Later requests are processed normally.
+	 */
 	public void endWaits() {
 		this.lockCalls.execute(this::failWaiters);
 	}
@@ -404,7 +449,9 @@ public final class TicketLocks implements ClusterLocks {
 	private void endAll() {
 		failWaiters();
 		if (this.lease != null && this.held.get() > 0) {
-			logger.warn("This process stops with locks that are not closed. Other processes get them within {} ms",
+			logger.warn(
+					"This instance is shutting down while it still holds locks that were not closed. Other "
+							+ "instances can acquire those locks when the lease expires, within {} ms.",
 					this.ttl.toMillis());
 			this.lease.lose(LockLease.STOPPED);
 		}
@@ -418,10 +465,11 @@ public final class TicketLocks implements ClusterLocks {
 	}
 
 	/**
-	 * Reads the queues of all processes. Blocks.
-	 * @param prefix what the names of the locks begin with
-	 * @param local whether the state of one server is enough, which needs no quorum
-	 * @return the tickets by the names of their locks, the holder's first
+	 * Reads the cluster-wide lock queues. This method blocks.
+	 * @param prefix the prefix of the lock names to include
+	 * @param local whether to read the local state of a single server, which does not
+	 * require a quorum
+	 * @return the tickets by lock name, with the holder's ticket first in each list
 	 */
 	public NavigableMap<String, List<Ticket>> tickets(String prefix, boolean local) {
 		return read(Ticket.PREFIX + prefix, local)
@@ -438,30 +486,42 @@ public final class TicketLocks implements ClusterLocks {
 			.map(Ticket::of);
 	}
 
-	/** The number of locks that this process holds, those of elections included. */
+	/**
+	 * Returns the number of locks that this instance holds, including the locks of
+	 * elections.
+	 */
 	public int heldCount() {
 		return this.held.get();
 	}
 
-	/** The number of locks that this process has lost. */
+	/**
+	 * Returns the total number of locks that this instance has lost.
+	 */
 	public long lostCount() {
 		return this.lost.get();
 	}
 
-	/** Replaces the observer, and tells the new one of the present elections. */
+	/**
+	 * Replaces the observer and reports all existing elections to the new observer.
+	 */
 	public synchronized void observe(Observer next) {
 		this.observer = next;
 		this.elections.forEach(next::electionAdded);
 	}
 
-	/** How a call for a lock has ended. */
+	/**
+	 * The outcome of an attempt to acquire a lock.
+	 */
 	public enum Outcome {
 
 		ACQUIRED, TAKEN, FAILED
 
 	}
 
-	/** Measures locks. Its methods do not block. */
+	/**
+	 * Callback interface for recording lock and election metrics. Implementations must
+	 * not block.
+	 */
 	public interface Observer {
 
 		void waited(Outcome outcome, long nanos);

@@ -5,7 +5,10 @@ import java.util.concurrent.CompletableFuture;
 import io.submarine.cluster.internal.protocol.Entry;
 import org.jspecify.annotations.Nullable;
 
-/** A caller that wants a lock. The first to complete its result decides the outcome. */
+/**
+ * A caller that is waiting for a lock. Granting the lock, giving up and failing all race
+ * to complete {@link #result}, and the first completion determines the outcome.
+ */
 final class Waiter {
 
 	final String name;
@@ -16,19 +19,33 @@ final class Waiter {
 
 	final String purpose;
 
-	/** Completes when the lock is known to be taken, or with the result. */
+	/**
+	 * Completes when the cluster has reported that another caller holds the lock, or when
+	 * {@link #result} completes. For an election candidate, it also completes when a
+	 * request fails.
+	 */
 	final CompletableFuture<Void> answered = new CompletableFuture<>();
 
-	/** The lock; null if the caller goes without it. */
+	/**
+	 * Completes with the lock, or with null if the caller stops waiting without acquiring
+	 * it.
+	 */
 	final CompletableFuture<@Nullable HeldLock> result = new CompletableFuture<>();
 
-	/** The ticket that holds the lock, as last reported. */
+	/**
+	 * The ticket of the most recently reported lock holder.
+	 */
 	volatile @Nullable Entry holder;
 
-	/** The thread that waits; null if none does. */
+	/**
+	 * The thread that is blocked waiting for the lock, or null if the request is
+	 * asynchronous.
+	 */
 	volatile @Nullable Thread thread;
 
-	/** Whether its thread has acquired the lock before, and has not closed it. */
+	/**
+	 * Whether the waiting thread already holds the same lock and has not closed it.
+	 */
 	volatile boolean nested;
 
 	Waiter(String name, Kind kind, String purpose) {
@@ -47,7 +64,11 @@ final class Waiter {
 		this.answered.complete(null);
 	}
 
-	/** Only a caller that has had no answer yet gives up. */
+	/**
+	 * Handles a failed request. The wait fails only if the cluster has not yet responded
+	 * to this waiter. Election candidates, and callers that are already waiting for
+	 * another holder, keep waiting.
+	 */
 	void failed(Throwable failure) {
 		if (this.kind == Kind.CANDIDATE) {
 			this.answered.complete(null);
@@ -57,7 +78,9 @@ final class Waiter {
 		}
 	}
 
-	/** Ends the wait. Returns the lock if it was granted before. */
+	/**
+	 * Stops waiting. Returns the lock if it has already been granted, otherwise null.
+	 */
 	@Nullable HeldLock giveUp() {
 		this.result.complete(null);
 		return this.result.isCompletedExceptionally() ? null : this.result.join();
@@ -65,13 +88,20 @@ final class Waiter {
 
 	enum Kind {
 
-		/** Wants the lock only if it is free. */
+		/**
+		 * Acquires the lock only if it is free, without waiting for other holders.
+		 */
 		NOW,
 
-		/** Waits for other holders. */
+		/**
+		 * Waits for other holders to release the lock.
+		 */
 		WAITING,
 
-		/** Waits for other holders, and for a cluster that does not answer at first. */
+		/**
+		 * An election candidate, which waits for other holders and also keeps waiting if
+		 * the cluster is initially unavailable.
+		 */
 		CANDIDATE
 
 	}

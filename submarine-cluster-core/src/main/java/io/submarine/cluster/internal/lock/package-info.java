@@ -1,48 +1,48 @@
 /**
- * Locks and elections, made of entries, a lease and the feed. Servers only know whose
- * tickets they are. Start at {@link io.submarine.cluster.internal.lock.TicketLocks}.
- *
- * <h2>The protocol</h2>
- *
- * A process that wants a lock stores a {@code Ticket} under the lock's name. The ticket
- * with the smallest revision holds the lock, and that revision is the fencing token.
- * {@code LockQueue} takes these steps for the first of the callers that wait for a name:
+ * Implements locks and leader elections on top of key-value entries, a lease and the
+ * change feed. The only lock-specific logic on the servers is tracking which instance
+ * owns each ticket. Start reading at
+ * {@link io.submarine.cluster.internal.lock.TicketLocks}.
+ * <h2>Protocol</h2> To request a lock, an instance stores an entry, called a
+ * {@code Ticket}, under the lock's name. The ticket with the lowest revision holds the
+ * lock, and that revision is the fencing token. {@code LockQueue} performs the following
+ * steps on behalf of the first local caller that is waiting for a lock:
  * <ol>
- * <li>Get the {@code LockLease}, which all tickets of this process share.</li>
- * <li>Store the ticket: one log entry.</li>
- * <li>List the tickets of the lock, at any revision from that of the put on.</li>
- * <li>Wait until the {@code TicketFeed} has reported the deletion of all older ones.
- * After a gap in the feed, list again.</li>
- * <li>Give the caller a {@code HeldLock}, if the last renewal of the lease is recent
- * enough.</li>
- * <li>From the next renewal on, follow the feed for the deletion of this ticket, which
- * loses the lease.</li>
- * <li>Delete the ticket when the lock is closed, or no caller is left: one log
- * entry.</li>
+ * <li>Obtain the {@code LockLease}, which all tickets of this instance share.</li>
+ * <li>Store the ticket. This takes one Raft log entry.</li>
+ * <li>List the lock's tickets, as of the revision at which the ticket was stored or any
+ * later revision.</li>
+ * <li>Wait until the {@code TicketFeed} has reported the deletion of all older tickets.
+ * If the change feed has a gap, list the tickets again.</li>
+ * <li>Return a {@code HeldLock} to the caller, provided that the lease was renewed
+ * recently enough.</li>
+ * <li>Starting with the next lease renewal, watch the change feed for the deletion of the
+ * holder's own ticket. If that ticket is deleted, treat the lease as lost.</li>
+ * <li>Delete the ticket when the lock is closed or no caller is waiting anymore. This
+ * takes one Raft log entry.</li>
  * </ol>
- *
  * <h2>Invariants</h2>
  * <ol>
- * <li><b>No key is written twice.</b> So the tickets that are older than a given one only
- * become fewer, a deletion is final however late it is reported, and a repeated deletion
- * releases no other lock.</li>
- * <li><b>A ticket exists while the last renewal of its lease is recent enough</b>, unless
- * this process deletes it. Servers let no other process delete it or revoke its lease.
- * Only this process's clocks prove that it is recent, since answers may have waited
- * during a pause.</li>
- * <li><b>A lease in doubt is lost for good.</b> Its holders are notified, and its waiters
- * queue again under a new one.</li>
- * <li><b>A ticket is deleted only when its put can no longer be applied.</b> A late put
- * would block the lock as long as this process lives.</li>
- * <li><b>This process never deletes the ticket of a lock that is not closed</b>, nor
- * revokes its lease. The holder needs the remaining time to stop.</li>
+ * <li><b>No ticket key is written twice.</b> As a result, the set of tickets that are
+ * older than a given ticket can only shrink, a deletion is final no matter how late it is
+ * reported, and a retried deletion cannot release another caller's lock.</li>
+ * <li><b>A ticket exists as long as its lease was renewed recently enough</b>, unless the
+ * owning instance deletes it. The servers do not allow other instances to delete the
+ * ticket or to revoke its lease. Only the owner's clocks can prove that a renewal is
+ * recent, because a response may have been buffered while the process was paused.</li>
+ * <li><b>A lease that may have expired is treated as permanently lost.</b> Lock holders
+ * are notified, and waiters rejoin the queue with a new lease.</li>
+ * <li><b>A ticket is deleted only when the write that stores it can no longer be
+ * applied.</b> A write that was applied after the deletion would block the lock for as
+ * long as the instance keeps running.</li>
+ * <li><b>An instance never deletes the ticket of a lock that has not been closed</b>, and
+ * never revokes that ticket's lease. The holder needs the remaining lease time to stop
+ * its work.</li>
  * </ol>
- *
- * <h2>Threads</h2>
- *
- * All steps run one at a time on the loop of {@code LockCalls}, which runs no user code
- * and never blocks. Callers wait for the futures of their {@code Waiter};
- * {@code LockedWork} and {@code Election} continue from them on threads for user code.
+ * <h2>Threading</h2> All protocol steps run one at a time on the {@code LockCalls} loop,
+ * which never runs user code and never blocks. Blocking callers wait on the futures of
+ * their {@code Waiter}. {@code LockedWork} and {@code Election} attach continuations to
+ * those futures, and the continuations run on the threads reserved for user code.
  */
 @NullMarked
 package io.submarine.cluster.internal.lock;

@@ -6,7 +6,7 @@ import java.util.stream.Stream;
 
 import io.micrometer.observation.ObservationRegistry;
 import io.submarine.cluster.internal.client.ClusterClient;
-import io.submarine.cluster.internal.client.TimeLimit;
+import io.submarine.cluster.internal.client.OperationTimeout;
 import io.submarine.cluster.metadata.ClusterMetadataTemplate;
 import io.submarine.cluster.metadata.JsonMetadataSerializer;
 import io.submarine.cluster.metadata.MetadataSerializer;
@@ -14,8 +14,9 @@ import io.submarine.cluster.metadata.MetadataSerializer;
 import org.springframework.beans.BeanUtils;
 
 /**
- * Creates templates. It uses reflection, because a constructor that other packages can
- * call would make the client a part of the API.
+ * A factory for {@link ClusterMetadataTemplate} instances. It calls the template's
+ * package-private constructor through reflection, because a public constructor would
+ * expose the internal {@link ClusterClient} type in the public API.
  */
 public final class MetadataTemplates {
 
@@ -27,9 +28,11 @@ public final class MetadataTemplates {
 	private MetadataTemplates() {
 	}
 
-	/** With JSON, and the default timeout. */
+	/**
+	 * Creates a template that uses the JSON serializer and the default timeout.
+	 */
 	public static ClusterMetadataTemplate of(ClusterClient client) {
-		return of(client, new JsonMetadataSerializer(), TimeLimit.DEFAULT);
+		return of(client, new JsonMetadataSerializer(), OperationTimeout.DEFAULT);
 	}
 
 	public static ClusterMetadataTemplate of(ClusterClient client, MetadataSerializer serializer, Duration timeout) {
@@ -39,7 +42,7 @@ public final class MetadataTemplates {
 	public static ClusterMetadataTemplate of(ClusterClient client, MetadataSerializer serializer, Duration timeout,
 			ObservationRegistry observations) {
 		return (ClusterMetadataTemplate) BeanUtils.instantiateClass(CONSTRUCTOR, client, serializer,
-				TimeLimit.check(timeout), observations);
+				OperationTimeout.check(timeout), observations);
 	}
 
 }

@@ -47,8 +47,9 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * This process in one cluster: creates its parts, and starts, drains and stops them in
- * order. The page of the package shows that order. Thread-safe.
+ * Represents this instance in one cluster. It creates the components (server, client,
+ * locks and so on), and starts, drains and stops them in the order that the package
+ * documentation describes. This class is thread-safe.
  */
 public final class ClusterNode implements EventSource {
 
@@ -62,8 +63,12 @@ public final class ClusterNode implements EventSource {
 
 	private final QuorumWait quorumWait;
 
-	/** How long the start of an instance waits for a leader, without failing. */
-	private final Duration beginning;
+	/**
+	 * How long startup waits for a Raft leader with DNS discovery. Startup continues
+	 * without an error when this time has elapsed. Zero for a client and with a server
+	 * list.
+	 */
+	private final Duration bootstrapWait;
 
 	private final @Nullable JRaftClusterServer server;
 
@@ -83,19 +88,23 @@ public final class ClusterNode implements EventSource {
 
 	private boolean publishing;
 
-	/** Whether the application has started and does not stop. Guarded by the locks. */
+	/**
+	 * Whether the application has started and is not shutting down. Guarded by the
+	 * monitor of the {@code locks} field.
+	 */
 	private boolean joined;
 
 	/**
-	 * Starts nothing.
-	 * @param closeLater takes each part as soon as it exists, and has to close the newest
-	 * first: a client closes its session through the server
+	 * Creates the components without starting them.
+	 * @param closeLater receives each component as soon as it has been created. The
+	 * caller must close the components in reverse order, because the client needs the
+	 * server to close its session
 	 */
 	public ClusterNode(Settings settings, Application application, Consumer<AutoCloseable> closeLater) {
 		this.application = application;
 		this.role = settings.role();
 		this.quorumWait = new QuorumWait(settings.awaitQuorum());
-		this.beginning = (settings.server() != null) ? settings.server().timeToBegin() : Duration.ZERO;
+		this.bootstrapWait = (settings.server() != null) ? settings.server().bootstrapWait() : Duration.ZERO;
 		this.server = (settings.server() != null) ? new JRaftClusterServer(settings.server(), settings.transport())
 				: null;
 		if (this.server != null) {
@@ -107,7 +116,7 @@ public final class ClusterNode implements EventSource {
 		this.client = new RoutedClusterClient(settings.client(), connector,
 				(this.server != null) ? this.server.local() : null);
 		closeLater.accept(this.client);
-		this.client.afterStartByCall(() -> QuorumWait.awaitBeginning(this.client, this.beginning));
+		this.client.afterStartByCall(() -> QuorumWait.awaitBootstrap(this.client, this.bootstrapWait));
 		publishViews(this.server, this.client, application);
 
 		Registrant self = application.member(this.server);
@@ -139,8 +148,10 @@ public final class ClusterNode implements EventSource {
 	}
 
 	/**
-	 * Completes when the server has started in its cluster. Until then another process
-	 * may be the server at its address, whose registration it must not take.
+	 * Returns a future that completes when the local server has finished starting and has
+	 * been accepted by its cluster. Registration waits for this future. Until then,
+	 * another process may be the legitimate server for this address, and this instance
+	 * must not take over the registration of that process.
 	 */
 	private static CompletableFuture<Void> accepted(@Nullable JRaftClusterServer server) {
 		if (server == null) {
@@ -156,8 +167,8 @@ public final class ClusterNode implements EventSource {
 	}
 
 	/**
-	 * The node of a cluster; empty if the application has replaced that cluster, as by a
-	 * mock.
+	 * Finds the {@code ClusterNode} that has the name of the given cluster. The result is
+	 * empty if the application has replaced that cluster's bean, for example with a mock.
 	 */
 	public static Optional<ClusterNode> find(Iterable<ClusterNode> nodes, Cluster cluster) {
 		return StreamSupport.stream(nodes.spliterator(), false)
@@ -199,7 +210,10 @@ public final class ClusterNode implements EventSource {
 		return this.jobs;
 	}
 
-	/** What the names of this application's jobs begin with. */
+	/**
+	 * Returns the application name, which is used as the prefix of this application's job
+	 * names.
+	 */
 	public String applicationName() {
 		return this.application.name();
 	}
@@ -224,23 +238,26 @@ public final class ClusterNode implements EventSource {
 		return Optional.ofNullable(this.server);
 	}
 
-	/** The server with its internal methods; {@code null} in a client. */
+	/**
+	 * Returns the server implementation, which exposes internal methods, or {@code null}
+	 * if this instance is a client.
+	 */
 	public @Nullable JRaftClusterServer raftServer() {
 		return this.server;
 	}
 
 	/**
-	 * Starts the server, the client and the directory.
-	 * @throws ClusterStartException if it waits for a quorum in vain
+	 * Starts the server, the client and the member directory.
+	 * @throws ClusterStartException if startup is configured to wait for a quorum and the
+	 * cluster does not become available
 	 */
 	public void start() {
 		if (this.server != null) {
 			this.server.start();
 		}
 		log.atLevel(this.role.suspicious() ? Level.WARN : Level.INFO)
-			.log((this.server != null)
-					? this.role.describe(this.server.address()) + ". Its data is in " + this.server.dataDirectory()
-					: this.role.describe(null));
+			.log((this.server != null) ? this.role.describe(this.server.address()) + ". The data directory is "
+					+ this.server.dataDirectory() + "." : this.role.describe(null));
 		String warning = this.role.warning();
 		if (warning != null) {
 			log.warn(warning);
@@ -248,7 +265,7 @@ public final class ClusterNode implements EventSource {
 		this.locks.start();
 		Map<String, CompletableFuture<?>> watches = this.client.startAndOpen();
 		this.quorumWait.await(this.client);
-		QuorumWait.awaitBeginning(this.client, this.beginning);
+		QuorumWait.awaitBootstrap(this.client, this.bootstrapWait);
 		awaitWatches(watches);
 		this.members.start();
 		if (!this.publishing) {
@@ -258,20 +275,20 @@ public final class ClusterNode implements EventSource {
 	}
 
 	/**
-	 * So beans that keep a copy of entries have it before the first request arrives, if
-	 * the cluster answers in time.
+	 * Waits up to {@link #WATCH_LIMIT} for the given watches to open. If the cluster
+	 * responds in time, beans that cache entries have therefore loaded them before the
+	 * application receives its first request.
 	 */
 	private static void awaitWatches(Map<String, CompletableFuture<?>> watches) {
 		long begun = Clock.SYSTEM.nanoTime();
 		while (!watches.values().stream().allMatch(CompletableFuture::isDone)) {
 			if (Clock.SYSTEM.nanoTime() - begun >= WATCH_LIMIT.toNanos()) {
-				log.warn(
-						"The application starts before these watches are open: {}. No server has answered within {} s."
-								+ " They will open as soon as a server answers",
-						watches.keySet(), WATCH_LIMIT.toSeconds());
+				log.warn("The watches {} are not open yet, because no server responded within {} s. The "
+						+ "application continues to start without them. The watches will open as soon as a server "
+						+ "responds.", watches.keySet(), WATCH_LIMIT.toSeconds());
 				return;
 			}
-			if (QuorumWait.isProcessEnding() || Thread.currentThread().isInterrupted()) {
+			if (QuorumWait.isJvmShuttingDown() || Thread.currentThread().isInterrupted()) {
 				return;
 			}
 			LockSupport.parkNanos(QuorumWait.PERIOD);
@@ -279,21 +296,26 @@ public final class ClusterNode implements EventSource {
 	}
 
 	/**
-	 * In place of {@link #stop} when the application closes: its beans may use the
-	 * cluster until they are destroyed, and the parts are closed after them. Listeners of
-	 * the application are beans too, so they are no longer called.
+	 * Prepares for the application context to close. This method is called instead of
+	 * {@link #stop}, because application beans may use the cluster until they are
+	 * destroyed. The components are closed after those beans.
+	 * <p>
+	 * Member listeners are application beans that are about to be destroyed, so they are
+	 * no longer called. Calls that are waiting for a lock fail.
 	 */
 	public void prepareToClose() {
 		this.members.listen(null);
 		this.locks.endWaits();
 	}
 
-	/** Stops all parts, so that they can be started again. */
+	/**
+	 * Stops all components in a way that allows them to be started again.
+	 */
 	public void stop() {
 		this.members.stop();
 		this.locks.stop();
 		try {
-			// Before the server, through which it closes its session.
+			// Stop the client first, because it needs the server to close its session.
 			this.client.stop();
 		}
 		finally {
@@ -303,14 +325,20 @@ public final class ClusterNode implements EventSource {
 		}
 	}
 
-	/** The application has finished starting, so an instance may get a vote. */
+	/**
+	 * Signals that the application has finished starting. With DNS discovery, this makes
+	 * the instance eligible for promotion to server.
+	 */
 	public void applicationReady() {
 		if (this.server != null) {
 			this.server.applicationReady();
 		}
 	}
 
-	/** Registers this process, and makes it a candidate in its elections. */
+	/**
+	 * Registers this instance as a member and, unless it is drained, makes it a candidate
+	 * in its leader elections.
+	 */
 	public synchronized void join() {
 		this.registration.start();
 		synchronized (this.locks) {
@@ -322,8 +350,11 @@ public final class ClusterNode implements EventSource {
 	}
 
 	/**
-	 * Undoes {@link #join}. An instance begins to pass its vote on.
-	 * @return completes when the jobs that this process runs as a leader have ended
+	 * Reverses {@link #join} by resigning from all leader elections and ending the member
+	 * registration. With DNS discovery, a server also starts to hand over its voter role
+	 * to another instance.
+	 * @return a future that completes when this instance has resigned and its running
+	 * jobs have finished
 	 */
 	public CompletableFuture<?> leave() {
 		if (this.server != null) {
@@ -338,7 +369,11 @@ public final class ClusterNode implements EventSource {
 		return resigned;
 	}
 
-	/** The elections pass on at once: a job that still runs keeps only its own lock. */
+	/**
+	 * Resigns from all leader elections immediately, so that other instances can take
+	 * over. A job that is still running keeps only its own lock. The returned future also
+	 * waits for such runs to finish.
+	 */
 	private CompletableFuture<?> resign() {
 		return CompletableFuture.allOf(this.locks.resign(), this.jobs.runsEnded());
 	}
@@ -354,7 +389,8 @@ public final class ClusterNode implements EventSource {
 		Future<?> resigned = resign();
 		this.registration.drain();
 		awaitJobs(resigned, timeout);
-		log.info("Cluster '{}': this process is drained", name());
+		log.info("This instance is now drained in cluster '{}'. It is no longer registered as a member "
+				+ "and does not take part in leader elections.", name());
 		if (this.server != null && this.server.view().role() == ClusterRole.LEADER) {
 			handOver(this.server, timeout);
 		}
@@ -365,9 +401,8 @@ public final class ClusterNode implements EventSource {
 			resigned.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
 		}
 		catch (ExecutionException | TimeoutException ex) {
-			log.info(
-					"Cluster '{}': jobs still run in this process. Other processes take them over when they have ended",
-					name());
+			log.info("Jobs of cluster '{}' are still running on this instance while it is being drained. "
+					+ "Other instances will take over these jobs when the current runs have finished.", name());
 		}
 		catch (InterruptedException ex) {
 			Thread.currentThread().interrupt();
@@ -376,15 +411,16 @@ public final class ClusterNode implements EventSource {
 
 	private void handOver(ClusterServer leader, Duration timeout) {
 		if (leader.reachablePeers().size() < 2) {
-			log.info("Cluster '{}': this drained process remains the leader, because no other server answers", name());
+			log.info("This instance is drained but remains the Raft leader of cluster '{}', because no other "
+					+ "server is responding", name());
 			return;
 		}
 		try {
 			leader.transferLeadership(timeout).join();
 		}
 		catch (CompletionException ex) {
-			log.info("Cluster '{}': this drained process remains the leader until another server can take over: {}",
-					name(), ex.getMessage());
+			log.info("This instance is drained but remains the Raft leader of cluster '{}' until another "
+					+ "server can take over. Cause: {}", name(), ex.getMessage());
 		}
 	}
 
@@ -402,7 +438,7 @@ public final class ClusterNode implements EventSource {
 				this.locks.joinElections();
 			}
 		}
-		log.info("Cluster '{}': this process is in service again", name());
+		log.info("This instance is no longer drained and is back in service in cluster '{}'", name());
 	}
 
 	@Override
@@ -411,39 +447,62 @@ public final class ClusterNode implements EventSource {
 	}
 
 	/**
-	 * What the properties say of a node.
+	 * The settings of a {@code ClusterNode}, as derived from the configuration
+	 * properties.
 	 *
-	 * @param role whether it is a server, and why
-	 * @param server {@code null} in a client
-	 * @param client the settings of its client
-	 * @param transport for both the server and the client
-	 * @param registered whether it registers as a member
-	 * @param heartbeats for its registration, its directory and its locks
-	 * @param usage creates a sampler for each registration
-	 * @param awaitQuorum how long the start waits for a leader; zero for not at all
-	 * @param maxJobDelay how late a time of a job is still made up
+	 * @param role whether this instance is a server or a client, and why
+	 * @param server the server settings, or {@code null} if this instance is a client
+	 * @param client the client settings
+	 * @param transport the transport settings, which apply to both the server and the
+	 * client
+	 * @param registered whether this instance registers as a member
+	 * @param heartbeats the heartbeat settings for the member registration, the member
+	 * directory and the locks
+	 * @param usage creates a resource usage sampler for each registration
+	 * @param awaitQuorum how long startup waits for a Raft leader before it fails, or
+	 * zero to start without waiting
+	 * @param maxJobDelay the longest delay with which a missed run of a job is still
+	 * caught up
 	 */
 	public record Settings(ProcessRole role, @Nullable ServerSettings server, ClientSettings client,
 			TransportSettings transport, boolean registered, HeartbeatSettings heartbeats, Supplier<UsageSampler> usage,
 			Duration awaitQuorum, Duration maxJobDelay) {
 	}
 
-	/** What a node needs from the application that it runs in, and reports to it. */
+	/**
+	 * The callbacks through which a {@code ClusterNode} obtains information from the
+	 * surrounding application and notifies it of events.
+	 */
 	public interface Application {
 
-		/** The same on all instances, and from start to start. */
+		/**
+		 * Returns the application name, which must be the same on all instances and
+		 * across restarts.
+		 */
 		String name();
 
-		/** Describes this process, whose server is {@code null} if it is a client. */
+		/**
+		 * Returns the description with which this instance registers as a member. The
+		 * given server is {@code null} if this instance is a client.
+		 */
 		Registrant member(@Nullable ClusterServer server);
 
-		/** Creates the template with the serializer of the application. */
+		/**
+		 * Creates the template for the key-value store, using the application's
+		 * serializer.
+		 */
 		ClusterMetadataTemplate metadata(ClusterClient client);
 
-		/** Creates the template with the event types of the application. */
+		/**
+		 * Creates the template for publishing events, using the application's event
+		 * types.
+		 */
 		ClusterEventTemplate events(ClusterClient client, Supplier<String> memberId);
 
-		/** Completes when its listeners receive all events that are published later. */
+		/**
+		 * Returns a future that completes when the application's event listeners have
+		 * their starting positions, so that they receive every event published afterward.
+		 */
 		CompletableFuture<Void> listenersPositioned();
 
 		void viewChanged(ClusterView before, ClusterView now);
@@ -453,8 +512,8 @@ public final class ClusterNode implements EventSource {
 		void leadershipChanged(LeadershipEvent event);
 
 		/**
-		 * The application has to end, because its interpreter group has another process,
-		 * or will have one. Must not block.
+		 * Notifies the application that it must exit, because another process has taken
+		 * over its interpreter group or is going to. Must not block.
 		 */
 		void orphaned();
 

@@ -8,9 +8,10 @@ import io.submarine.cluster.internal.stats.MonitoredServer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What health, metrics and the endpoints are given of a cluster. The internal parts are
- * {@code null} if the application has replaced the cluster, as by a mock; the server also
- * in a client.
+ * The components of a cluster that the health indicator, the metrics and the endpoints
+ * use. All internal components are {@code null} if the application has replaced the
+ * cluster bean, for example with a mock. The server is also {@code null} if this instance
+ * is a client.
  */
 public record ClusterParts(Cluster cluster, @Nullable MonitoredServer server, @Nullable FeedClusterDirectory directory,
 		@Nullable TicketLocks locks, @Nullable Jobs jobs) {

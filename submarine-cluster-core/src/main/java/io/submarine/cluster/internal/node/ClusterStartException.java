@@ -2,7 +2,10 @@ package io.submarine.cluster.internal.node;
 
 import org.jspecify.annotations.Nullable;
 
-/** A cluster cannot start in this process: says why, and what to do about it. */
+/**
+ * Thrown when this instance cannot start its part of a cluster. The message describes the
+ * cause, and {@link #action()} tells the user how to fix it.
+ */
 public final class ClusterStartException extends RuntimeException {
 
 	private static final long serialVersionUID = 1L;

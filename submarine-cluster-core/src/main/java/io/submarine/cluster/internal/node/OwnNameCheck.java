@@ -10,8 +10,10 @@ import io.submarine.cluster.internal.concurrent.Loop;
 import io.submarine.cluster.internal.concurrent.Scheduler;
 
 /**
- * Notices that a process has become a client only because its name or address came late.
- * Its beans are those of a client, so it has to start again to be the server.
+ * Periodically checks whether an instance that started as a client should have been a
+ * server. This happens if its host name or IP address became available only after
+ * startup. The instance has already created the beans of a client, so it must be
+ * restarted to become a server.
  */
 public final class OwnNameCheck implements AutoCloseable {
 
@@ -27,7 +29,10 @@ public final class OwnNameCheck implements AutoCloseable {
 
 	private volatile boolean closed;
 
-	/** Reports at most once. It has a loop of its own, as a look-up may take seconds. */
+	/**
+	 * Creates a check that calls {@code found} at most once. The check runs on a
+	 * dedicated loop, because a name lookup can block for several seconds.
+	 */
 	public OwnNameCheck(Scheduler scheduler, Supplier<Optional<ServerAddress>> lookUp, Duration interval,
 			Consumer<ServerAddress> found) {
 		this.loop = scheduler.newLoop("cluster-own-name");
@@ -47,7 +52,10 @@ public final class OwnNameCheck implements AutoCloseable {
 		}
 	}
 
-	/** Does not wait for a look-up, which an interrupt does not end. */
+	/**
+	 * Stops the check without waiting for a running name lookup, because a lookup cannot
+	 * be interrupted.
+	 */
 	@Override
 	public void close() {
 		this.closed = true;

@@ -7,55 +7,70 @@ import io.submarine.cluster.ServerAddress;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The role of this process in a cluster.
+ * The role of this instance in a cluster, as resolved from the configuration at startup.
  *
- * @param cluster the cluster's name
- * @param servers the listed servers; empty if the process is a cluster of its own
- * @param byName whether the one listed server is a DNS name, under which instances come
- * and go
- * @param self this process's address as a server; {@code null} for a client, and for a
- * cluster of its own, which gets a free port when it starts
- * @param bindAddress the host that a server listens on; {@code null} for that of its
- * address
- * @param server whether this process is a server
- * @param reason why it is a server or a client, for messages
- * @param suspicious whether the reason is logged as a warning
+ * @param cluster the name of the cluster
+ * @param servers the configured server addresses, or an empty list if this instance forms
+ * a single-instance cluster
+ * @param dnsDiscovery whether DNS discovery is used, in which case {@code servers}
+ * contains only the DNS name
+ * @param self the server address of this instance. It is {@code null} for a client, and
+ * also for a single-instance cluster, which chooses a free port at startup
+ * @param bindAddress the host that the server listens on, or {@code null} to use the host
+ * of the server address
+ * @param server whether this instance is a server
+ * @param reason why this instance is a server or a client, for use in log messages
+ * @param suspicious whether the role may be the result of a misconfiguration, in which
+ * case it is logged as a warning
  */
-public record ProcessRole(String cluster, List<ServerAddress> servers, boolean byName, @Nullable ServerAddress self,
-		@Nullable String bindAddress, boolean server, String reason, boolean suspicious) {
+public record ProcessRole(String cluster, List<ServerAddress> servers, boolean dnsDiscovery,
+		@Nullable ServerAddress self, @Nullable String bindAddress, boolean server, String reason, boolean suspicious) {
 
 	public ProcessRole {
 		servers = List.copyOf(servers);
 	}
 
-	/** Whether this process is a cluster of its own. */
+	/**
+	 * Returns whether this instance forms a single-instance cluster because no server
+	 * addresses are configured.
+	 */
 	public boolean embedded() {
 		return this.server && this.servers.isEmpty();
 	}
 
-	/** The DNS name with the port of all instances; {@code null} with a server list. */
+	/**
+	 * Returns the DNS name together with the port that all instances use, or {@code null}
+	 * if DNS discovery is not used.
+	 */
 	public @Nullable ServerAddress name() {
-		return this.byName ? this.servers.get(0) : null;
+		return this.dnsDiscovery ? this.servers.get(0) : null;
 	}
 
-	/** The line that the start logs. */
+	/**
+	 * Returns the description of this role that is logged at startup.
+	 */
 	public String describe(@Nullable ServerAddress address) {
 		if (embedded()) {
-			return "This process is cluster %s on its own, at %s: %s".formatted(this.cluster, address, this.reason);
+			return "This instance runs cluster '%s' as a single-instance cluster at %s: %s".formatted(this.cluster,
+					address, this.reason);
 		}
-		if (this.byName) {
-			return "%s of cluster %s (dns:%s): %s".formatted(this.server ? "Instance " + address : "Client",
-					this.cluster, join(this.servers), this.reason);
+		if (this.dnsDiscovery) {
+			return "This instance %s cluster '%s' (DNS discovery with dns:%s): %s".formatted(
+					this.server ? "has the address " + address + " in" : "is a client of", this.cluster,
+					join(this.servers), this.reason);
 		}
 		return this.server
-				? "Server %s of cluster %s (%s): %s".formatted(address, this.cluster, join(this.servers), this.reason)
-				: "Client of cluster %s (%s): %s".formatted(this.cluster, join(this.servers), this.reason);
+				? "This instance is server %s of cluster '%s' (server list %s): %s".formatted(address, this.cluster,
+						join(this.servers), this.reason)
+				: "This instance is a client of cluster '%s' (server list %s): %s".formatted(this.cluster,
+						join(this.servers), this.reason);
 	}
 
 	public @Nullable String warning() {
 		int count = this.servers.size();
 		return (this.server && count > 0 && count % 2 == 0)
-				? "Cluster %s has %s servers and tolerates no more failures than with %s, because more than half of them must run. Use an odd number"
+				? ("Cluster '%s' has %s servers, but it tolerates no more failures than a cluster of %s, "
+						+ "because a majority of the servers must be running. Use an odd number of servers.")
 					.formatted(this.cluster, count, count - 1)
 				: null;
 	}

@@ -14,7 +14,9 @@ import io.submarine.cluster.internal.concurrent.Clock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Lets the start of the application wait for a leader. */
+/**
+ * Blocks the startup of the application until the cluster has a Raft leader.
+ */
 public final class QuorumWait {
 
 	private static final Logger logger = LoggerFactory.getLogger(QuorumWait.class);
@@ -25,14 +27,17 @@ public final class QuorumWait {
 
 	QuorumWait(Duration limit) {
 		if (limit.isNegative()) {
-			throw new ClusterStartException("The property await-quorum is %s.".formatted(limit),
-					"Set a duration in submarine.cluster.await-quorum, or 0 to start without waiting.");
+			throw new ClusterStartException(
+					"The property submarine.cluster.await-quorum is %s, but it must not be negative.".formatted(limit),
+					"Set submarine.cluster.await-quorum to a positive duration, or to 0 to start without waiting.");
 		}
 		this.limit = limit;
 	}
 
 	/**
-	 * Waits until the cluster is available.
+	 * Waits until the cluster is available. Returns immediately if the timeout is zero.
+	 * Throws a {@link ClusterStartException} if the timeout elapses, the servers reject
+	 * this instance, the thread is interrupted, or the JVM shuts down.
 	 */
 	void await(RoutedClusterClient client) {
 		if (this.limit.isZero()) {
@@ -41,8 +46,9 @@ public final class QuorumWait {
 		long begun = Clock.SYSTEM.nanoTime();
 		while (client.view().status() != ClusterStatus.AVAILABLE) {
 			Duration waited = Duration.ofNanos(Clock.SYSTEM.nanoTime() - begun);
-			if (isProcessEnding() || Thread.currentThread().isInterrupted()) {
-				logger.info("The start was aborted, because this process was stopped while it waited for a leader");
+			if (isJvmShuttingDown() || Thread.currentThread().isInterrupted()) {
+				logger.info(
+						"Startup was aborted because this instance was stopped while it was waiting for a Raft leader");
 				throw failure(client, waited);
 			}
 			boolean over = waited.compareTo(this.limit) >= 0;
@@ -54,23 +60,29 @@ public final class QuorumWait {
 	}
 
 	/**
-	 * Waits for a leader for a while, and goes on without one. Instances that begin a
-	 * cluster wait for each other for longer than a call does. An application that uses
-	 * the cluster during its start would fail, and end before any cluster has begun.
+	 * Waits up to the given time for the cluster to become available, and then returns
+	 * normally even if it has not.
+	 * <p>
+	 * With DNS discovery, a bootstrap takes longer than the timeout of a single
+	 * operation, because the instances first wait for each other. Without this wait, an
+	 * application that uses the cluster during startup would fail and exit before any
+	 * cluster could be bootstrapped.
 	 */
-	static void awaitBeginning(RoutedClusterClient client, Duration limit) {
+	static void awaitBootstrap(RoutedClusterClient client, Duration limit) {
 		long begun = Clock.SYSTEM.nanoTime();
 		while (client.view().status() != ClusterStatus.AVAILABLE && Clock.SYSTEM.nanoTime() - begun < limit.toNanos()
-				&& !isProcessEnding() && !Thread.currentThread().isInterrupted()) {
+				&& !isJvmShuttingDown() && !Thread.currentThread().isInterrupted()) {
 			LockSupport.parkNanos(PERIOD);
 		}
 	}
 
 	/**
-	 * The context cannot be closed while it starts, so nobody else would end the wait.
-	 * Java says that it ends by refusing changes of its shutdown hooks.
+	 * Returns whether the JVM is shutting down. Waits during startup must check this
+	 * themselves, because Spring cannot close an application context that is still
+	 * starting, so nothing else would end them. A shutdown is detected from the fact that
+	 * the JVM rejects changes to its shutdown hooks once the shutdown has started.
 	 */
-	public static boolean isProcessEnding() {
+	public static boolean isJvmShuttingDown() {
 		try {
 			Runtime.getRuntime().removeShutdownHook(Thread.currentThread());
 			return false;
@@ -82,20 +94,23 @@ public final class QuorumWait {
 
 	private static ClusterStartException failure(RoutedClusterClient client, Duration waited) {
 		ClusterView view = client.view();
-		String detail = (view.detail() != null) ? " (" + view.detail() + ")" : "";
+		String detail = (view.detail() != null) ? " Details: " + view.detail() : "";
 		return new ClusterStartException(
-				"The cluster '%s' is %s after %s ms%s%s.".formatted(view.cluster(), view.status(), waited.toMillis(),
-						detail, client.isRefused() ? "" : ": " + reached(client.unreached())),
+				"Cluster '%s' is not available after waiting %s ms at startup. Its status is %s.%s%s".formatted(
+						view.cluster(), waited.toMillis(), view.status(),
+						client.isRefused() ? "" : " " + reached(client.unreached()), detail),
 				(client.isRefused()
-						? "Give this process the same secret, or a certificate of the same authority (submarine.cluster.security.*), and the same submarine.cluster.environment"
-						: "Start more than half of the servers, or let this process reach them")
+						? "Configure this instance with the same secret as the servers, or with a certificate from "
+								+ "the same certificate authority (submarine.cluster.security.*), and with the same "
+								+ "submarine.cluster.environment"
+						: "Start a majority of the servers, and make sure that this instance can connect to them")
 						+ ". To start without waiting, set 'submarine.cluster.await-quorum' to 0.");
 	}
 
 	private static String reached(List<ServerAddress> unreached) {
-		return unreached.isEmpty() ? "all servers were reached, but none of them is the leader"
-				: "unreachable servers: "
-						+ unreached.stream().map(ServerAddress::toString).collect(Collectors.joining(", "));
+		return unreached.isEmpty() ? "All servers are reachable, but none of them is the Raft leader."
+				: "The following servers are unreachable: "
+						+ unreached.stream().map(ServerAddress::toString).collect(Collectors.joining(", ")) + ".";
 	}
 
 }

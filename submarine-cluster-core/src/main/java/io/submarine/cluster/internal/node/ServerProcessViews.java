@@ -8,8 +8,9 @@ import io.submarine.cluster.ClusterView;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes one sequence of the views of a process with a server: those of the server, and
- * while that has the role of a client, those of the client.
+ * Merges the view changes of the local server and the local client into a single sequence
+ * for the application. The server's views are normally forwarded. While the server is
+ * acting as a client, for example as a standby, the client's views are forwarded instead.
  */
 final class ServerProcessViews {
 
@@ -44,7 +45,8 @@ final class ServerProcessViews {
 
 	private void show(ClusterView now) {
 		ClusterView before = this.last;
-		// Otherwise the role has changed again, which the server reports next.
+		// Skip a view that does not match the expected role. It means that the role has
+		// changed again, and the server will report that change next.
 		if (before != null && this.asClient == (now.role() == ClusterRole.CLIENT)) {
 			this.last = now;
 			this.listener.accept(before, now);

@@ -1,51 +1,60 @@
 /**
- * The life cycle of this process in a cluster: what happens at a start, a drain and a
- * stop. Start at {@link io.submarine.cluster.internal.node.ClusterNode}, which is the
- * bean of the type {@code Cluster}. It creates the parts: the server if this process is
- * one, the client, the registration, the directory of members, locks, jobs, events and
- * data.
+ * Manages the lifecycle of this instance in a cluster: startup, draining and shutdown.
+ * Start reading at {@link io.submarine.cluster.internal.node.ClusterNode}, which
+ * implements the {@code Cluster} bean. It creates the components: the server (if this
+ * instance is a server), the client, the member registration, the member directory,
+ * locks, jobs, and the templates for events and the key-value store.
  * <p>
- * <b>A start</b>
+ * <b>Startup</b>
  * <ol>
- * <li>The parts are created. They do not run yet, unless a bean uses the cluster while it
- * is created: that call starts the server and the client.</li>
- * <li>{@code start}, before the components of the application: the server starts, then
- * the client. {@code QuorumWait} waits for a leader if {@code await-quorum} is set, and
- * for a while in any instance under a DNS name. Watches that beans have asked for get ten
- * seconds to open. Then the directory begins to read the members.</li>
- * <li>The listeners of cluster events start ({@code internal.event}), then the web
+ * <li>The components are created but not started. If a bean uses the cluster during its
+ * own initialization, that call starts the server and the client early.</li>
+ * <li>{@code start} is called before the application's own lifecycle beans start. It
+ * starts the server and then the client. {@code QuorumWait} waits for a Raft leader if
+ * {@code submarine.cluster.await-quorum} is set. With DNS discovery, it also waits for a
+ * limited time without that property. Watches that beans have already requested are given
+ * ten seconds to open. The member directory then starts to read the members.</li>
+ * <li>The cluster event listeners start (see {@code internal.event}), followed by the web
  * server.</li>
- * <li>{@code join}: the process registers as a member, as soon as its listeners have
- * their positions and its server has started in its cluster. It becomes a candidate in
- * its elections.</li>
- * <li>{@code applicationReady}, after the runners: an instance is fit for a vote.</li>
+ * <li>{@code join} makes the instance a candidate in its leader elections and registers
+ * it as a member. The registration waits until the event listeners have their starting
+ * positions and the local server has been accepted by its cluster.</li>
+ * <li>{@code applicationReady} is called after the application runners. With DNS
+ * discovery, the instance is now eligible for promotion to server.</li>
  * </ol>
  * <p>
- * <b>A stop</b>
+ * <b>Shutdown</b>
  * <ol>
- * <li>{@code leave}, before the web server stops: the process resigns from its elections
- * and ends its registration, so that other members send no more requests. Spring waits
- * for the listeners of these elections, and for the jobs that still run. An instance
- * tells the leader that it is leaving, and goes on voting until it is replaced.</li>
- * <li>The web server stops, then the listeners of cluster events.</li>
- * <li>{@code prepareToClose}: calls that wait for a lock fail, and changes of members are
- * no longer published. Reads and writes still work, while Spring destroys the beans.</li>
- * <li>After all beans, the parts are closed, the newest first: locks, the directory of
- * members, the client, which closes its session through the server, its connections, and
- * the server. That of an instance first waits until the leader has released it.</li>
+ * <li>{@code leave} is called before the web server stops. The instance resigns from its
+ * leader elections and ends its registration, so that other members stop sending requests
+ * to it. Spring waits for the listeners of those elections and for any running jobs. With
+ * DNS discovery, the instance also tells the Raft leader that it is shutting down, and it
+ * remains a voter until it has been replaced.</li>
+ * <li>The web server stops, followed by the cluster event listeners.</li>
+ * <li>{@code prepareToClose} fails all calls that are waiting for a lock and stops
+ * publishing member events. Reads and writes keep working while Spring destroys the
+ * beans.</li>
+ * <li>After all beans have been destroyed, the components are closed in reverse order of
+ * creation: the locks, the member directory, the client (which needs the server to close
+ * its session), the client's connections, and the server. With DNS discovery, the server
+ * first waits until the Raft leader allows it to exit.</li>
  * </ol>
- * If the application context is stopped but not closed, {@code stop} takes the place of
- * the last two steps: it stops the directory, the locks, the client and the server, which
- * can start again.
+ * If the application context is stopped but not closed, {@code stop} replaces the last
+ * two steps. It stops the member directory, the locks, the client and the server, all of
+ * which can be started again.
  * <p>
- * <b>A drain</b> leaves the process running. Its server avoids leadership, it resigns
- * from its elections, ends its registration, waits for its jobs, and hands Raft's
- * leadership over. {@code undrain} reverses that.
+ * <b>Draining</b> takes the instance out of service while its process keeps running. The
+ * server avoids becoming the Raft leader. The instance resigns from its leader elections,
+ * ends its registration, waits for its running jobs, and transfers Raft leadership if it
+ * is the leader. {@code undrain} puts the instance back into service.
  * <p>
- * Each step runs on the thread of its caller, and may block. A failed start throws, and
- * the parts are closed all the same. {@code ServerProcessViews} makes one sequence of the
- * views of server and client. {@code OwnNameCheck} notices, on a loop of its own, that a
- * client should have been a server.
+ * <b>Threading and failures:</b> each step runs on the calling thread and may block. If
+ * startup fails, an exception is thrown, and the components that were already created are
+ * still closed.
+ * <p>
+ * {@code ServerProcessViews} merges the view changes of the server and the client into
+ * one sequence. {@code OwnNameCheck} runs on a dedicated loop and detects that an
+ * instance that started as a client should have been a server.
  */
 @NullMarked
 package io.submarine.cluster.internal.node;

@@ -15,8 +15,9 @@ import io.submarine.cluster.internal.protocol.Event;
 import io.submarine.cluster.internal.protocol.Query;
 
 /**
- * Creates the observations that {@code docs/tracing.md} lists. Headers carry the trace
- * context: a tracer writes those of a call, and reads those of a received event.
+ * Creates the Micrometer observations that are documented in {@code docs/tracing.md}. The
+ * trace context is propagated in headers: the tracer injects it into the headers of an
+ * outgoing call, and extracts it from the headers of a received event.
  */
 public final class ClusterObservations {
 
@@ -45,14 +46,14 @@ public final class ClusterObservations {
 	}
 
 	/**
-	 * Creates the observation of a listener's call, which belongs to the trace of the
-	 * publisher.
-	 * @param registry the registry
+	 * Creates the observation for an invocation of an event listener. The observation
+	 * continues the trace of the event's publisher.
+	 * @param registry the observation registry
 	 * @param cluster the name of the cluster
-	 * @param listener the id of the listener
-	 * @param event the event
-	 * @return the observation, not started; {@link Observation#NOOP} if the registry has
-	 * no handlers
+	 * @param listener the ID of the listener
+	 * @param event the received event
+	 * @return an observation that has not been started, or {@link Observation#NOOP} if
+	 * the registry has no handlers
 	 */
 	public static Observation listen(ObservationRegistry registry, String cluster, String listener,
 			EventPublished event) {

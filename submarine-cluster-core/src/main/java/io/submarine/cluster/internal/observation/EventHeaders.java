@@ -9,8 +9,8 @@ import io.submarine.cluster.internal.protocol.Operation;
 import io.submarine.cluster.internal.protocol.Transaction;
 
 /**
- * Adds headers to the events that a command publishes. They replace headers of the same
- * names.
+ * Adds headers, such as the trace context, to all events that a command publishes. An
+ * added header replaces any existing header with the same name.
  */
 final class EventHeaders {
 

@@ -25,9 +25,10 @@ import io.submarine.cluster.internal.protocol.StreamReceiver;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes the calls of the application, and observes them. Each method does what the method
- * of the same name in {@link ClusterClient} does. While the registry has no handlers, it
- * allocates nothing.
+ * Wraps a {@link ClusterClient} to record a Micrometer observation for each operation
+ * that the application performs. Each method delegates to the {@code ClusterClient}
+ * method of the same name. If the registry has no handlers, this wrapper does not
+ * allocate any objects.
  */
 public final class ObservedClient {
 
@@ -97,12 +98,16 @@ public final class ObservedClient {
 		return ClusterObservations.read(this.registry, this.client.cluster(), operation, consistency);
 	}
 
-	/** The observation ends before the caller gets the answer. */
+	/**
+	 * Observes an asynchronous call. The observation is stopped before the returned
+	 * future completes.
+	 */
 	private static <R> CompletableFuture<R> observe(Observation observation, Supplier<CompletableFuture<R>> call,
 			ToLongFunction<R> revision) {
 		CompletableFuture<R> observed = new CompletableFuture<>();
 		var unused = start(observation, call).whenComplete((answer, failure) -> {
-			// The caller gets the answer even if a handler throws an exception.
+			// Complete the caller's future even if an observation handler throws an
+			// exception.
 			try {
 				end(observation, (failure == null) ? revision.applyAsLong(answer) : 0, failure);
 			}
@@ -118,7 +123,10 @@ public final class ObservedClient {
 		return observed;
 	}
 
-	/** The tracer adds its headers at the start, so the call is made after it. */
+	/**
+	 * Starts the observation and then makes the call. The order matters because the
+	 * tracer injects its headers when the observation starts.
+	 */
 	private static <R> R start(Observation observation, Supplier<R> call) {
 		observation.start();
 		try {
@@ -138,7 +146,10 @@ public final class ObservedClient {
 		observation.stop();
 	}
 
-	/** Ends the observation of a scan after its last page, or when it is cancelled. */
+	/**
+	 * Wraps the receiver of a scan, and stops the observation when the scan finishes,
+	 * fails or is canceled.
+	 */
 	private static final class ObservedScan implements StreamReceiver<ScanPage> {
 
 		private final Observation observation;

@@ -1,8 +1,10 @@
 /**
- * Micrometer observations of calls and event listeners. Start at
- * {@link io.submarine.cluster.internal.observation.ObservedClient}. Thread-safe.
- * Observations end on threads of the client. An exception of a handler does not change
- * the result of the call.
+ * Records Micrometer observations for cluster operations and event listeners. Start
+ * reading at {@link io.submarine.cluster.internal.observation.ObservedClient}.
+ * <p>
+ * All classes are thread-safe. The observation of an operation is stopped on one of the
+ * cluster client's threads. If an observation handler throws an exception at that point,
+ * the result of the operation is not affected.
  */
 @NullMarked
 package io.submarine.cluster.internal.observation;

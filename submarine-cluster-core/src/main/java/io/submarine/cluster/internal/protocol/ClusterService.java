@@ -1,36 +1,41 @@
 package io.submarine.cluster.internal.protocol;
 
 /**
- * The calls that a server answers, whether they come from another process or from its
- * own. The server's engine implements this interface. So does a {@link Connection} to a
- * remote server.
+ * The calls that a server handles, whether they come from another instance or from the
+ * client in the same process. Implemented by the server's engine and by a
+ * {@link Connection} to a remote server.
  * <p>
- * Thread-safe. No method blocks, and none throws an exception because of a failure in the
- * cluster. Receivers are called on threads that must not block.
+ * Implementations are thread-safe. No method blocks, and no method throws an exception
+ * because of a failure in the cluster; such failures are reported to the receiver.
+ * Receivers are called on threads that must not be blocked.
  */
 public interface ClusterService {
 
 	/**
-	 * Sends a request. The requests of one thread are submitted in their order.
-	 * @param request the request; the caller chooses its id, and the reply has the same
-	 * @param receiver called exactly once
+	 * Sends a request. Requests sent by the same thread are submitted in the order of the
+	 * calls.
+	 * @param request the request; the caller chooses the request ID, and the reply
+	 * carries the same ID
+	 * @param receiver the callback for the reply or the failure, called exactly once
 	 */
 	void call(CallRequest request, ReplyReceiver receiver);
 
 	/**
-	 * Reads all entries under a prefix at one revision, in pages.
-	 * @param request the prefix, and how to read
-	 * @param receiver receives the pages
-	 * @return requests pages; none is sent before the first
+	 * Opens a stream that returns all entries under a key prefix, in pages. All pages are
+	 * read at the same revision.
+	 * @param request the prefix and the read options
+	 * @param receiver the callback that receives the pages
+	 * @return a handle for requesting pages; no page is sent before the first call to
 	 * {@link StreamCall#request(int)}
 	 */
 	StreamCall scan(ScanRequest request, StreamReceiver<ScanPage> receiver);
 
 	/**
-	 * Reads the feed from a revision on, in chunks.
-	 * @param request the revision, and which items to read
-	 * @param receiver receives the chunks
-	 * @return requests chunks; none is sent before the first
+	 * Opens a stream that returns the change feed in chunks, starting at a given
+	 * revision.
+	 * @param request the start revision and the filter that selects the items
+	 * @param receiver the callback that receives the chunks
+	 * @return a handle for requesting chunks; no chunk is sent before the first call to
 	 * {@link StreamCall#request(int)}
 	 */
 	StreamCall feed(FeedRequest request, StreamReceiver<FeedChunk> receiver);

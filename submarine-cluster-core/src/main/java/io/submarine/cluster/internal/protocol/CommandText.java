@@ -1,9 +1,12 @@
 package io.submarine.cluster.internal.protocol;
 
 /**
- * Checks the text of a command that was built in this process. Half a surrogate pair
- * becomes a question mark in the log, so the leader would apply another command than its
- * peers. Commands that came over the network were parsed from such bytes.
+ * Checks that the strings in a command that was built in this process are valid Unicode.
+ * <p>
+ * Serializing the command for the Raft log turns an unpaired surrogate into a question
+ * mark. The leader, which still has the original object, would then apply a different
+ * command than its followers. Commands received over the network do not need this check,
+ * because they were parsed from serialized bytes.
  */
 public final class CommandText {
 
@@ -11,9 +14,9 @@ public final class CommandText {
 	}
 
 	/**
-	 * Checks a command that a client may send.
-	 * @param command the command
-	 * @return whether all of its text is valid Unicode
+	 * Returns whether all strings in a client command are valid Unicode.
+	 * @param command a command of a type that clients are allowed to send
+	 * @return {@code true} if no string contains an unpaired surrogate
 	 */
 	public static boolean isValid(Command command) {
 		return switch (command.getOperationCase()) {

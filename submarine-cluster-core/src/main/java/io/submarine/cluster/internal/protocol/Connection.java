@@ -3,15 +3,18 @@ package io.submarine.cluster.internal.protocol;
 import io.submarine.cluster.ServerAddress;
 
 /**
- * A connection to a remote server. It connects by itself, and again after each loss.
- * Calls wait for the first attempt to connect. Later calls without a connection fail at
- * once, with a {@link LinkException} that says that they were not sent.
+ * A connection to a remote server. The connection is established automatically and is
+ * re-established whenever it is lost.
+ * <p>
+ * Calls made during the first connection attempt wait for that attempt to finish. After
+ * that, a call made while disconnected fails immediately with a {@link LinkException}
+ * that reports the request as not sent.
  */
 public interface Connection extends ClusterService, AutoCloseable {
 
 	/**
-	 * Returns the server's address.
-	 * @return the address; its host name is looked up at each attempt to connect
+	 * Returns the address of the remote server.
+	 * @return the address, whose host name is resolved again for every connection attempt
 	 */
 	ServerAddress address();
 

@@ -9,20 +9,25 @@ import io.submarine.cluster.ServerAddress;
 public interface Connector extends AutoCloseable {
 
 	/**
-	 * Begins to connect. Never blocks. If the server cannot be reached, the calls fail.
-	 * @param address the server's address
-	 * @return a connection, which the caller closes
+	 * Starts connecting to a server, without blocking. If the server is unreachable,
+	 * calls on the returned connection fail.
+	 * @param address the address of the server
+	 * @return the connection, which the caller must close
 	 */
 	Connection connect(ServerAddress address);
 
 	/**
-	 * Looks up the instances under a DNS name. Never blocks.
-	 * @param name the name, with the port of all instances
-	 * @param found receives their addresses, or none, on any thread
+	 * Resolves a DNS name to the addresses of the instances listed under it, without
+	 * blocking.
+	 * @param name the DNS name, together with the port that all instances use
+	 * @param found the callback that receives the addresses, or an empty list if none
+	 * were found; may be called on any thread
 	 */
 	void lookUp(ServerAddress name, Consumer<List<ServerAddress>> found);
 
-	/** Closes all connections and their threads. */
+	/**
+	 * Closes all connections and stops their threads.
+	 */
 	@Override
 	void close();
 

@@ -4,7 +4,9 @@ import java.util.Map;
 
 import com.google.protobuf.UnsafeByteOperations;
 
-/** An encoded event that is not published yet. */
+/**
+ * An event that has been encoded but not yet published.
+ */
 public interface EventContent {
 
 	/**
@@ -20,26 +22,27 @@ public interface EventContent {
 	String type();
 
 	/**
-	 * Returns the publisher.
-	 * @return the member's id; empty if the publisher is not a member
+	 * Returns the member that publishes the event.
+	 * @return the member ID, or an empty string if the publisher is not registered as a
+	 * member
 	 */
 	String origin();
 
 	/**
 	 * Returns the member that the event is addressed to.
-	 * @return the member's id; empty for all
+	 * @return the member ID, or an empty string if the event is broadcast
 	 */
 	String target();
 
 	/**
-	 * Returns the headers, which are passed on unchanged.
-	 * @return the headers, in their order
+	 * Returns the event's headers, which the cluster delivers unchanged.
+	 * @return the headers, in their original order
 	 */
 	Map<String, String> headers();
 
 	/**
 	 * Returns the serialized event.
-	 * @return a copy
+	 * @return a copy of the payload bytes
 	 */
 	byte[] payload();
 
@@ -54,7 +57,8 @@ public interface EventContent {
 			.setType(content.type())
 			.setOrigin(content.origin())
 			.setTarget(content.target())
-			// The array is a copy that nothing else uses.
+			// payload() returns a new copy of the array, so it is safe to wrap it
+			// without copying it again.
 			.setPayload(UnsafeByteOperations.unsafeWrap(content.payload()));
 		content.headers().forEach((name, value) -> event.addHeaders(Header.newBuilder().setName(name).setValue(value)));
 		return Publish.newBuilder().setEvent(event).build();

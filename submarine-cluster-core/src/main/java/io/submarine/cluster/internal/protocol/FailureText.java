@@ -1,8 +1,9 @@
 package io.submarine.cluster.internal.protocol;
 
 /**
- * Makes the sentence for a {@link Failure}. The replicated state holds only codes and
- * numbers, so a release may change these words without a new {@link FormatLevel}.
+ * Builds the human-readable explanation of a {@link Failure}. The replicated state stores
+ * only failure codes and values, never this text, so a release can change the wording
+ * without adding a {@link FormatLevel}.
  */
 public final class FailureText {
 
@@ -20,10 +21,10 @@ public final class FailureText {
 	}
 
 	/**
-	 * Describes a failure.
-	 * @param failure the failure, perhaps of a newer server
-	 * @return what follows the name of the operation, as in
-	 * {@code put 'notes/7' not applied: ...}
+	 * Explains why a command or query failed.
+	 * @param failure the failure, which may come from a server that runs a newer release
+	 * @return a reason that starts in lower case and has no final period, so that the
+	 * caller can append it to a description of the failed operation
 	 */
 	public static String of(Failure failure) {
 		return (failure.getPartNumber() == 0) ? byRule(failure)
@@ -32,7 +33,7 @@ public final class FailureText {
 
 	private static String part(Failure failure) {
 		return switch (failure.getPart()) {
-			case COMPARE -> "compare";
+			case COMPARE -> "condition";
 			case OPERATION -> "operation";
 			case ELSE_OPERATION -> "else operation";
 			case WHOLE_COMMAND, UNRECOGNIZED -> "part";
@@ -44,47 +45,74 @@ public final class FailureText {
 		long actual = failure.getActual();
 		long bound = failure.getBound();
 		return switch (failure.getRule()) {
-			// The subject of a key that is too long may be shortened.
-			case KEY_SYNTAX -> "key '%s': %s".formatted(subject,
+			// If the key is too long, the subject may hold only a truncated key, so the
+			// reported size is used instead.
+			case KEY_SYNTAX -> "the key '%s' is invalid: %s".formatted(subject,
 					(actual > Keys.MAX_BYTES) ? Keys.tooLong(actual) : Keys.problem(subject));
-			case VERSION_RANGE -> "expected version %s: versions count from 1, 0 is no entry".formatted(actual);
-			case ENTRY_TTL_RANGE -> "time to live of %s ms: at most %s, or 0 for none".formatted(actual, bound);
-			case LEASE_TTL_RANGE -> "time to live of %s ms: at least 1, at most %s".formatted(actual, bound);
-			case PAGE_LIMIT_RANGE -> "limit %s: at least 1, or 0 for none".formatted(actual);
-			case SETTING_RANGE -> "%s of %s: at least 1, or 0 for no change".formatted(subject, actual);
+			case VERSION_RANGE ->
+				("the expected version %s is invalid: versions start at 1, and 0 means that the entry "
+						+ "must not exist")
+					.formatted(actual);
+			case ENTRY_TTL_RANGE ->
+				"the time to live of %s ms is invalid: it must be between 1 and %s ms, or 0 for no expiry"
+					.formatted(actual, bound);
+			case LEASE_TTL_RANGE ->
+				"the lease's time to live of %s ms is invalid: it must be between 1 and %s ms".formatted(actual, bound);
+			case PAGE_LIMIT_RANGE ->
+				"the page limit %s is invalid: it must be positive, or 0 for no limit".formatted(actual);
+			case SETTING_RANGE -> "the setting '%s' cannot be %s: it must be positive, or 0 to keep the current value"
+				.formatted(subject, actual);
 			case REQUEST_NUMBER_RANGE ->
-				"request number %s: numbers count from 1 and are not acknowledged before they are answered"
+				("the request number %s is invalid: request numbers start at 1, and a request must not "
+						+ "acknowledge its own number")
 					.formatted(subject);
-			case SESSION_REQUIRED -> "the command names no session to close";
-			case EVENT_ID_AND_TYPE -> "an event has an id and a type";
-			case MEMBER_KIND -> "kind of member '%s': there are %s and %s".formatted(subject, MemberKeys.SERVER_KIND,
-					MemberKeys.CLIENT_KIND);
-			case VALUES_ARE_UNORDERED -> "values are equal or not, they have no order";
-			case NO_VERSION_IN_TRANSACTION -> "an operation of a transaction has no expected version, a compare has";
-			case VALUE_SIZE -> "value has %s bytes, limit %s (%s)".formatted(actual, bound, MAX_VALUE);
+			case SESSION_REQUIRED -> "the command to close a session does not specify a session";
+			case EVENT_ID_AND_TYPE -> "an event must have both an ID and a type";
+			case MEMBER_KIND -> "the member kind '%s' is invalid: it must be %s or %s".formatted(subject,
+					MemberKeys.SERVER_KIND, MemberKeys.CLIENT_KIND);
+			case VALUES_ARE_UNORDERED -> "values can be compared only for equality, not with less-than or greater-than";
+			case NO_VERSION_IN_TRANSACTION ->
+				"an operation in a transaction must not specify an expected version. Use a transaction "
+						+ "condition instead";
+			case VALUE_SIZE -> "the value is %s bytes long, which exceeds the limit of %s bytes (%s)".formatted(actual,
+					bound, MAX_VALUE);
 			case VALUE_SIZE_SETTING ->
-				"the largest value would have %s bytes, limit %s (%s)".formatted(actual, bound, MAX_VALUE);
-			case PAYLOAD_SIZE -> "payload has %s bytes, limit %s (%s)".formatted(actual, bound, MAX_VALUE);
-			case ENVELOPE_SIZE -> "event has %s bytes beside its payload, limit %s".formatted(actual, bound);
-			case TRANSACTION_SIZE -> "transaction has %s bytes, limit %s".formatted(actual, bound);
-			case TRANSACTION_PARTS ->
-				"transaction has %s %ss, limit %s (%s)".formatted(actual, part(failure), bound, MAX_OPERATIONS);
-			case READ_SIZE -> "the entries read have %s bytes, limit %s".formatted(actual, bound);
-			case STORE_SIZE ->
-				"the store would take %s bytes of memory, limit %s (%s): delete what is not needed, or raise the limit, and the heap with it, on every server"
-					.formatted(actual, bound, MAX_STORE);
-			case STORE_RESERVE ->
-				"the store is full (%s), and locks and members would take %s bytes, more than their reserve of %s: delete entries, close locks, or raise the limit"
-					.formatted(MAX_STORE, actual, bound);
-			case LEASE_COUNT -> "there would be %s leases, limit %s (%s)".formatted(actual, bound, MAX_LEASES);
+				("the configured maximum value size of %s bytes exceeds the highest supported setting of "
+						+ "%s bytes (%s)")
+					.formatted(actual, bound, MAX_VALUE);
+			case PAYLOAD_SIZE -> "the event payload is %s bytes long, which exceeds the limit of %s bytes (%s)"
+				.formatted(actual, bound, MAX_VALUE);
+			case ENVELOPE_SIZE ->
+				"the event's headers and other metadata are %s bytes long, which exceeds the limit of %s bytes"
+					.formatted(actual, bound);
+			case TRANSACTION_SIZE ->
+				"the transaction is %s bytes long, which exceeds the limit of %s bytes".formatted(actual, bound);
+			case TRANSACTION_PARTS -> "the transaction contains %s %ss, which exceeds the limit of %s (%s)"
+				.formatted(actual, part(failure), bound, MAX_OPERATIONS);
+			case READ_SIZE -> "the entries read by the transaction total %s bytes, which exceeds the limit of %s bytes"
+				.formatted(actual, bound);
+			case STORE_SIZE -> ("the key-value store would use %s bytes of memory, which exceeds the limit of %s bytes "
+					+ "(%s). Delete entries that you no longer need, or increase both the limit and the heap "
+					+ "size on every server")
+				.formatted(actual, bound, MAX_STORE);
+			case STORE_RESERVE -> ("the key-value store is full (%s), and locks and members would use %s bytes, which "
+					+ "exceeds the %s bytes reserved for them. Delete entries, release locks, or increase the "
+					+ "limit")
+				.formatted(MAX_STORE, actual, bound);
+			case LEASE_COUNT -> "the cluster would have %s leases, which exceeds the limit of %s (%s)".formatted(actual,
+					bound, MAX_LEASES);
 			case LEASE_RESERVE ->
-				"the limit of leases is reached (%s), and sessions, locks and members would have %s leases, more than their reserve of %s: revoke leases, or raise the limit"
+				("the maximum number of leases has been reached (%s), and sessions, locks and members "
+						+ "would use %s leases, which exceeds the %s reserved for them. Revoke leases, or increase "
+						+ "the limit")
 					.formatted(MAX_LEASES, actual, bound);
-			case OWN_SESSION -> "session %s belongs to another process".formatted(subject);
-			case OWN_LEASE ->
-				"lease %s holds the session or the locks of another process, and ends when that process stops"
-					.formatted(subject);
-			case OWN_ENTRY -> "'%s' can be changed only under a lease of this process".formatted(subject);
+			case OWN_SESSION -> "session %s belongs to another instance".formatted(subject);
+			case OWN_LEASE -> ("lease %s belongs to another instance, which uses it for its session or its locks. The "
+					+ "lease ends when that instance stops")
+				.formatted(subject);
+			case OWN_ENTRY -> ("the reserved key '%s' can be modified only if its entry is attached to a lease that "
+					+ "this instance owns")
+				.formatted(subject);
 			case NO_RULE, UNRECOGNIZED -> byCode(failure);
 		};
 	}
@@ -92,20 +120,26 @@ public final class FailureText {
 	private static String byCode(Failure failure) {
 		String subject = failure.getSubject();
 		return switch (failure.getCode()) {
-			case RESERVED_KEY -> "keys under '%s/' are reserved".formatted(Keys.RESERVED);
-			case CONDITION_FAILED -> "expected version %s, found %s".formatted(failure.getBound(),
+			case RESERVED_KEY -> "keys under '%s/' are reserved for internal use".formatted(Keys.RESERVED);
+			case CONDITION_FAILED -> "expected version %s but found %s".formatted(failure.getBound(),
 					failure.hasFound() ? Long.toString(failure.getFound().getVersion()) : "no entry");
 			case LEASE_NOT_FOUND ->
-				"lease %s not found: it has ended with all its entries, or never existed. Continue with a new lease"
+				("lease %s was not found. Either it never existed, or it has expired or been revoked and "
+						+ "its entries have been deleted. Create a new lease to continue")
 					.formatted(subject);
-			case SESSION_NOT_FOUND -> "session %s not found".formatted(subject);
-			case RESULT_FORGOTTEN -> "request number %s: all below %s were acknowledged and are forgotten"
-				.formatted(subject, failure.getBound());
-			case WINDOW_FULL -> "session holds %s unacknowledged results, limit %s (%s)".formatted(failure.getActual(),
-					failure.getBound(), MAX_PENDING);
-			case TARGET_NOT_FOUND -> "'%s' is no member".formatted(subject);
-			case UNSUPPORTED -> "this server does not know the %s, a newer one wrote it".formatted(subject);
-			case INTERNAL -> "the command failed in an unforeseen way";
+			case SESSION_NOT_FOUND -> "session %s has expired, was closed or never existed".formatted(subject);
+			case RESULT_FORGOTTEN ->
+				("the result of request number %s is no longer stored, because the client has already "
+						+ "acknowledged all requests below %s")
+					.formatted(subject, failure.getBound());
+			case WINDOW_FULL ->
+				("the session already stores the results of %s unacknowledged writes, and the cluster's "
+						+ "limit is %s (%s)")
+					.formatted(failure.getActual(), failure.getBound(), MAX_PENDING);
+			case TARGET_NOT_FOUND -> "the target '%s' is not a member of the cluster".formatted(subject);
+			case UNSUPPORTED ->
+				"the server does not support this type of %s, which was created by a newer release".formatted(subject);
+			case INTERNAL -> "an unexpected internal error occurred while the server was executing the command";
 			case UNSPECIFIED, INVALID, TOO_LARGE, STORE_FULL, NOT_OWNER, UNRECOGNIZED ->
 				"%s %s".formatted(failure.getCode(), subject).strip();
 		};

@@ -11,18 +11,20 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The versions of the state machine. All servers must compute the same state from the
- * log, so each new command, field, rule or stored message needs a new level. The leader
- * raises the level of the cluster when all voters know a newer one. Until then, new
- * releases behave like the old one.
+ * Raft log, so every new command, field, rule or stored message requires a new format
+ * level. The leader raises the cluster's level once all voters support a newer one. Until
+ * then, servers that run a newer release behave like the older release.
  * <p>
- * Fields name their release, and not their level. So each release after the first adds at
- * most one level.
+ * Protobuf fields are annotated with the release that introduced them, not with a level.
+ * Each release after the first can therefore add at most one level.
  */
 public enum FormatLevel {
 
 	FIRST(1, "0.1");
 
-	/** The newest level that this code can apply. */
+	/**
+	 * The newest format level that this release can apply.
+	 */
 	public static final int NEWEST = values()[values().length - 1].number;
 
 	private final int number;
@@ -34,17 +36,22 @@ public enum FormatLevel {
 		this.release = release;
 	}
 
-	/** Whether a cluster at a level follows the rules of this one. */
+	/**
+	 * Returns whether the rules of this level are in effect in a cluster that runs at the
+	 * given level.
+	 */
 	public boolean appliesAt(int level) {
 		return level >= this.number;
 	}
 
 	/**
-	 * Finds a part of a command that some servers may not know. They would ignore it,
-	 * while newer ones apply it. Uses reflection, so it is only for commands of newer
-	 * clients.
-	 * @param level the level of the cluster
-	 * @return why the command is refused; {@code null} if all servers know all of it
+	 * Checks whether a command contains a field or enum value that some servers may not
+	 * support. Older servers would ignore such a part while newer servers apply it, and
+	 * their states would diverge. The check uses protobuf reflection, so call it only for
+	 * commands from clients whose format level is newer than the cluster's.
+	 * @param level the current format level of the cluster
+	 * @return the reason for rejecting the command, or {@code null} if all servers
+	 * support the whole command
 	 */
 	public static @Nullable String refusal(Message command, int level) {
 		if (!command.getUnknownFields().asMap().isEmpty()) {
@@ -73,16 +80,21 @@ public enum FormatLevel {
 
 	private static @Nullable String tooNew(String part, String since, int level) {
 		return includes(level, since) ? null
-				: "'%s' cannot be used until all servers run release %s".formatted(part, since);
+				: "the feature '%s' cannot be used until all servers have been upgraded to release %s or later"
+					.formatted(part, since);
 	}
 
-	/** Whether a level has the commands and fields that a release introduced. */
+	/**
+	 * Returns whether the given format level includes the commands and fields that the
+	 * given release introduced.
+	 */
 	static boolean includes(int level, String release) {
 		return Stream.of(values()).anyMatch((each) -> each.appliesAt(level) && each.release.equals(release));
 	}
 
 	private static String unknown(String part) {
-		return "'%s' uses a feature that the leader does not know: upgrade all servers to the release of this process"
+		return ("'%s' uses a feature that the Raft leader does not support; upgrade all servers to the "
+				+ "release that this instance runs")
 			.formatted(part);
 	}
 

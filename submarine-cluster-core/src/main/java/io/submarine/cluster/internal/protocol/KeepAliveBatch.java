@@ -8,13 +8,17 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The keep-alive requests of several callers, sent as one message.
+ * Combines the keep-alive requests of several callers into one message, and splits the
+ * reply among those callers.
  *
- * @param <T> a caller
+ * @param <T> the type that represents a caller
  */
 public final class KeepAliveBatch<T> {
 
-	/** The maximum number of leases, unless a single caller has more. */
+	/**
+	 * No more callers are added once a batch contains this many leases. A caller's
+	 * request is never split, so the last request can take the batch above this number.
+	 */
 	private static final int MAX_LEASES = 10_000;
 
 	private static final int MAX_BYTES = 512 * 1024;
@@ -29,11 +33,12 @@ public final class KeepAliveBatch<T> {
 	}
 
 	/**
-	 * Removes as many callers from a queue as fit into one message.
-	 * @param <T> a caller
-	 * @param waiting the callers, in their order
-	 * @param request returns the request of a caller
-	 * @return their requests; empty if the queue is
+	 * Creates a batch by removing callers from the head of a queue until the message is
+	 * full or the queue is empty.
+	 * @param <T> the type that represents a caller
+	 * @param waiting the queue of waiting callers
+	 * @param request a function that returns a caller's keep-alive request
+	 * @return the batch, which is empty if the queue was empty
 	 */
 	public static <T> KeepAliveBatch<T> from(Queue<T> waiting, Function<T, KeepAlive> request) {
 		KeepAliveBatch<T> batch = new KeepAliveBatch<>();
@@ -53,26 +58,26 @@ public final class KeepAliveBatch<T> {
 	}
 
 	/**
-	 * Returns the callers.
-	 * @return in the order of the queue
+	 * Returns the callers whose requests are in this batch.
+	 * @return the callers, in queue order
 	 */
 	public List<T> callers() {
 		return this.callers;
 	}
 
 	/**
-	 * Returns the message with all requests.
-	 * @return a builder, for the caller to complete
+	 * Returns the message that combines all requests in this batch.
+	 * @return the message builder, on which the sender can set further fields
 	 */
 	public KeepAlive.Builder message() {
 		return this.message;
 	}
 
 	/**
-	 * Divides the reply to the message among the callers.
-	 * @param reply the reply
-	 * @return one reply for each caller, in order; {@code null} if it does not match the
-	 * message
+	 * Splits the reply to the combined message into one reply per caller.
+	 * @param reply the reply to the combined message
+	 * @return the replies in the order of {@link #callers()}, or {@code null} if the
+	 * number of leases or heartbeats in the reply does not match the message
 	 */
 	public @Nullable List<KeepAliveReply> split(KeepAliveReply reply) {
 		if (reply.getTtlMillisCount() != this.message.getLeaseIdsCount()

@@ -5,55 +5,70 @@ import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rules for keys. Clients check them early, and the state machine checks them again.
+ * The syntax rules and reserved prefixes for keys in the key-value store. Clients
+ * validate keys before sending a request, and the state machine validates them again.
  */
 public final class Keys {
 
-	/** The maximum size of a key in UTF-8. */
+	/**
+	 * The maximum length of a key, in UTF-8 bytes.
+	 */
 	public static final int MAX_BYTES = 512;
 
-	/** Only the library itself writes keys with this first segment. */
+	/**
+	 * The reserved first key segment. Only the library itself may write keys that start
+	 * with this segment.
+	 */
 	public static final String RESERVED = "_cluster";
 
-	/** The tickets of locks and elections. */
+	/**
+	 * The key prefix of tickets, the entries that represent the holder and the waiters of
+	 * a lock or election.
+	 */
 	public static final String TICKETS = RESERVED + "/locks/";
 
-	/** The last committed submission of each journal. */
+	/**
+	 * The key prefix of commit markers. Each retry queue journal has one marker, which
+	 * stores the number of the journal's last committed submission.
+	 */
 	public static final String COMMIT_MARKERS = RESERVED + "/retry-queues/";
 
-	/** The record of each scheduled job. */
+	/**
+	 * The key prefix of the entries that store the state of scheduled jobs, one entry per
+	 * job.
+	 */
 	public static final String JOBS = RESERVED + "/jobs/";
 
 	private Keys() {
 	}
 
 	/**
-	 * Checks a key.
-	 * @param key the key
-	 * @return the rule that the key breaks, as a text for messages; {@code null} if it is
-	 * valid
+	 * Validates the syntax of a key.
+	 * @param key the key to validate
+	 * @return a description of the violated rule for use in error messages, or
+	 * {@code null} if the key is valid
 	 */
 	public static @Nullable String problem(String key) {
 		if (key.isEmpty()) {
-			return "a key has at least one character";
+			return "a key must not be empty";
 		}
 		int bytes = 0;
 		char last = '/';
 		for (int i = 0; i < key.length(); i++) {
 			char c = key.charAt(i);
 			if (c == '/' && last == '/') {
-				return "a key has no empty segment: no '/' at its ends, no two in a row";
+				return "a key must not start or end with '/' or contain '//'";
 			}
 			if (Character.isISOControl(c)) {
-				return "a key has no control characters: U+" + HexFormat.of().withUpperCase().toHexDigits(c) + " at "
-						+ i;
+				return "a key must not contain control characters, but this key has U+"
+						+ HexFormat.of().withUpperCase().toHexDigits(c) + " at index " + i;
 			}
 			if (Character.isHighSurrogate(c) && i + 1 < key.length() && Character.isLowSurrogate(key.charAt(i + 1))) {
 				i++;
 				bytes += 4;
 			}
 			else if (Character.isSurrogate(c)) {
-				return "a key is valid Unicode: half a surrogate pair at %s".formatted(i);
+				return "a key must be valid Unicode, but this key has an unpaired surrogate at index %s".formatted(i);
 			}
 			else {
 				bytes += (c < 0x80) ? 1 : (c < 0x800) ? 2 : 3;
@@ -61,19 +76,21 @@ public final class Keys {
 			last = c;
 		}
 		if (last == '/') {
-			return "a key has no empty segment: no '/' at its ends, no two in a row";
+			return "a key must not start or end with '/' or contain '//'";
 		}
 		return (bytes > MAX_BYTES) ? tooLong(bytes) : null;
 	}
 
 	static String tooLong(long bytes) {
-		return "a key has at most %s bytes of UTF-8, this one has %s".formatted(MAX_BYTES, bytes);
+		return "a key must not be longer than %s bytes in UTF-8, but this key is %s bytes long".formatted(MAX_BYTES,
+				bytes);
 	}
 
 	/**
-	 * Returns whether only the library itself may write a key.
+	 * Returns whether a key is reserved, which means that only the library itself may
+	 * write it.
 	 * @param key a valid key
-	 * @return true for {@code _cluster} and all keys under it
+	 * @return {@code true} for {@code _cluster} and all keys under it
 	 */
 	public static boolean isReserved(String key) {
 		return key.startsWith(RESERVED) && (key.length() == RESERVED.length() || key.charAt(RESERVED.length()) == '/');

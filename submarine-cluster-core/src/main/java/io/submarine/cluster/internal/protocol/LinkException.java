@@ -2,7 +2,10 @@ package io.submarine.cluster.internal.protocol;
 
 import org.jspecify.annotations.Nullable;
 
-/** A server could not be reached, or the connection to it was lost. */
+/**
+ * Indicates that a server could not be reached or that the connection to the server was
+ * lost.
+ */
 public final class LinkException extends RuntimeException {
 
 	private static final long serialVersionUID = 1L;
@@ -12,10 +15,10 @@ public final class LinkException extends RuntimeException {
 	private final boolean refused;
 
 	/**
-	 * Reports a failure, and whether the request may have been received.
-	 * @param message the reason, with the server's address
+	 * Creates an exception for a connection failure.
+	 * @param message the reason for the failure, including the server's address
 	 * @param sent whether the request may have reached the server
-	 * @param cause the failure of the transport
+	 * @param cause the underlying transport failure, if any
 	 */
 	public LinkException(String message, boolean sent, @Nullable Throwable cause) {
 		this(message, sent, false, cause);
@@ -28,29 +31,30 @@ public final class LinkException extends RuntimeException {
 	}
 
 	/**
-	 * Creates the failure of a request that was not sent, because the server and this
-	 * process do not fit together: wrong secret or certificate, another cluster, another
-	 * protocol.
-	 * @param message the reason, with the server's address
-	 * @param cause the failure of the transport
-	 * @return an exception for which {@link #refused()} is true
+	 * Creates an exception for a request that was not sent because the server and this
+	 * instance are incompatible. Examples are a wrong secret or certificate, a different
+	 * cluster, and a different protocol.
+	 * @param message the reason for the failure, including the server's address
+	 * @param cause the underlying transport failure, if any
+	 * @return an exception for which {@link #refused()} returns {@code true}
 	 */
 	public static LinkException refused(String message, @Nullable Throwable cause) {
 		return new LinkException(message, false, true, cause);
 	}
 
 	/**
-	 * Returns whether the request may have reached the server and been carried out.
-	 * @return false if it was certainly not sent
+	 * Returns whether the request may have reached the server and been executed.
+	 * @return {@code false} if the request was definitely not sent
 	 */
 	public boolean sent() {
 		return this.sent;
 	}
 
 	/**
-	 * Returns whether further attempts will fail too, until the settings of one of the
-	 * two processes are changed.
-	 * @return false if a later attempt may succeed
+	 * Returns whether the connection was rejected because of a configuration mismatch.
+	 * Retries then keep failing until the configuration of the server or of this instance
+	 * is changed.
+	 * @return {@code false} if a later attempt may succeed
 	 */
 	public boolean refused() {
 		return this.refused;

@@ -5,51 +5,54 @@ import io.submarine.cluster.ServerAddress;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The server in this process. Besides the calls of any server, it offers reads of its own
- * state, which need no message.
+ * The server that runs in this process. In addition to the calls that every server
+ * handles, it lets the client read the server's local state directly, without sending a
+ * request.
  */
 public interface LocalServer extends ClusterService {
 
 	/**
-	 * Starts the server if it does not run. A client calls this if it is used before the
-	 * application has started the server.
+	 * Starts the server unless it is already running. The client calls this method if it
+	 * is used before the application has started the server.
 	 */
 	void start();
 
 	/**
 	 * Returns the server's address.
-	 * @return the address at which other processes reach it
+	 * @return the address at which other instances reach the server
 	 */
 	ServerAddress address();
 
 	/**
-	 * Returns the server's present view of the cluster.
+	 * Returns the server's current view of the cluster.
 	 * @return an immutable view
 	 */
 	ClusterView view();
 
 	/**
-	 * Returns why the server does not answer local reads now. Costs one volatile read.
-	 * @return {@code null} if it answers them
+	 * Returns the reason why the server currently rejects local reads. This costs only
+	 * one volatile read.
+	 * @return the reason, or {@code null} if local reads are allowed
 	 */
 	@Nullable Refusal localReadRefusal();
 
 	/**
-	 * Returns an entry from the server's own state. Costs a map look-up.
-	 * @param key the key
-	 * @return {@code null} if there is no such entry
+	 * Returns an entry from the server's local state. This costs only one map lookup.
+	 * @param key the key of the entry
+	 * @return the entry, or {@code null} if it does not exist
 	 */
 	@Nullable Entry localGet(String key);
 
 	/**
-	 * Returns the revision of the server's own state.
+	 * Returns the revision of the server's local state.
 	 * @return the latest applied revision
 	 */
 	long localRevision();
 
 	/**
-	 * Returns how old the server's own state may be.
-	 * @return milliseconds since the last message of a leader; 0 on the leader
+	 * Returns how stale the server's local state may be.
+	 * @return the number of milliseconds since the server last received a message from a
+	 * Raft leader, or 0 if the server is the leader
 	 */
 	long stalenessMillis();
 

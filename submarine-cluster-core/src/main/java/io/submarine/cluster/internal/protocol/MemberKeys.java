@@ -2,31 +2,45 @@ package io.submarine.cluster.internal.protocol;
 
 import java.util.List;
 
-/** The keys of members. Each entry under one of the {@link #PREFIXES} is a member. */
+/**
+ * The keys under which members are stored. Every entry under one of the {@link #PREFIXES}
+ * is a member record.
+ */
 public final class MemberKeys {
 
-	/** Servers, by {@code host:port}. */
+	/**
+	 * The key prefix for the member records of servers. It is followed by the server's
+	 * {@code host:port}.
+	 */
 	public static final String SERVERS = "_cluster/servers/";
 
-	/** Clients, by their id. */
+	/**
+	 * The key prefix for the member records of clients. It is followed by the member ID.
+	 */
 	public static final String CLIENTS = "_cluster/interpreters/";
 
-	/** The prefixes of members, in the order of keys. */
+	/**
+	 * All key prefixes of member records, sorted in key order.
+	 */
 	public static final List<String> PREFIXES = List.of(CLIENTS, SERVERS);
 
-	/** The kind of the members under {@link #SERVERS}, in events. */
+	/**
+	 * The member kind that events use to refer to the members under {@link #SERVERS}.
+	 */
 	public static final String SERVER_KIND = "SERVER";
 
-	/** The kind of the members under {@link #CLIENTS}, in events. */
+	/**
+	 * The member kind that events use to refer to the members under {@link #CLIENTS}.
+	 */
 	public static final String CLIENT_KIND = "CLIENT";
 
 	private MemberKeys() {
 	}
 
 	/**
-	 * Returns whether an entry is a member.
+	 * Returns whether a key belongs to a member record.
 	 * @param key a valid key
-	 * @return true under one of the prefixes
+	 * @return {@code true} if the key starts with one of the {@link #PREFIXES}
 	 */
 	public static boolean isMember(String key) {
 		return key.startsWith(SERVERS) || key.startsWith(CLIENTS);

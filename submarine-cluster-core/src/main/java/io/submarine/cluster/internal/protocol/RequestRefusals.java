@@ -3,7 +3,10 @@ package io.submarine.cluster.internal.protocol;
 import io.submarine.cluster.ServerAddress;
 import org.jspecify.annotations.Nullable;
 
-/** Creates the reasons why a server does not carry out a request. */
+/**
+ * Factory methods for {@link Refusal} messages, which tell a client why a server rejected
+ * or could not complete a request.
+ */
 public final class RequestRefusals {
 
 	private RequestRefusals() {
@@ -12,9 +15,9 @@ public final class RequestRefusals {
 	public static Refusal notLeader(@Nullable ServerAddress leader) {
 		return (leader != null) ? Refusal.newBuilder()
 			.setCode(Refusal.Code.NOT_LEADER)
-			.setMessage("not the leader")
+			.setMessage("the server is not the Raft leader")
 			.setLeader(leader.toString())
-			.build() : noQuorum("no leader is known");
+			.build() : noQuorum("no leader is currently known to the server");
 	}
 
 	public static Refusal noQuorum(String message) {

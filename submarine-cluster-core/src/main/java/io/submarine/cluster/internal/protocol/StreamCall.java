@@ -1,12 +1,15 @@
 package io.submarine.cluster.internal.protocol;
 
 /**
- * Controls a scan or a feed. Thread-safe. The methods may be called from the stream's
- * {@link StreamReceiver}.
+ * A handle for requesting data from a scan or change feed stream, and for canceling the
+ * stream. Implementations are thread-safe, and the stream's {@link StreamReceiver} may
+ * call these methods.
  */
 public interface StreamCall {
 
-	/** A stream that has ended. */
+	/**
+	 * A no-op handle for a stream that has already ended.
+	 */
 	StreamCall ENDED = new StreamCall() {
 
 		@Override
@@ -20,12 +23,16 @@ public interface StreamCall {
 	};
 
 	/**
-	 * Requests further parts. The server sends none that were not requested.
-	 * @param parts the number of further parts, at least 1
+	 * Requests more parts (pages or chunks). The server never sends more parts than were
+	 * requested.
+	 * @param parts the number of additional parts, at least 1
 	 */
 	void request(int parts);
 
-	/** Ends the stream. A call of the receiver that has begun is completed. */
+	/**
+	 * Cancels the stream. A receiver callback that is already in progress runs to
+	 * completion.
+	 */
 	void cancel();
 
 }

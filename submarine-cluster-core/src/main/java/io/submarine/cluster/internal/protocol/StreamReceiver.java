@@ -3,34 +3,38 @@ package io.submarine.cluster.internal.protocol;
 import java.util.function.Supplier;
 
 /**
- * Receives the parts that its {@link StreamCall} has requested. Its methods are called
- * one after the other.
+ * Callback that receives the stream parts requested through a {@link StreamCall}. Its
+ * methods are never called concurrently.
  *
- * @param <T> a part of the stream: a page or a chunk
+ * @param <T> the type of a stream part: a scan page or a change feed chunk
  */
 public interface StreamReceiver<T> {
 
 	/**
-	 * The next part.
-	 * @param part the part
+	 * Called with the next part of the stream.
+	 * @param part the page or chunk
 	 */
 	void onNext(T part);
 
 	/**
-	 * The next part, which other receivers may get, too.
-	 * @param part the part
-	 * @param encoded its bytes, for a receiver that sends it on; they must not be changed
+	 * Called with the next part of the stream when that part may be shared with other
+	 * receivers.
+	 * @param part the page or chunk
+	 * @param encoded supplies the serialized part, for a receiver that forwards it; the
+	 * array is shared and must not be modified
 	 */
 	default void onNext(T part, Supplier<byte[]> encoded) {
 		onNext(part);
 	}
 
-	/** The stream is complete. */
+	/**
+	 * Called when the stream has completed normally.
+	 */
 	void onEnd();
 
 	/**
-	 * The stream has failed. It can be opened again on any server.
-	 * @param failure the reason
+	 * Called when the stream has failed. The caller can open a new stream on any server.
+	 * @param failure the cause of the failure
 	 */
 	void onFailure(LinkException failure);
 

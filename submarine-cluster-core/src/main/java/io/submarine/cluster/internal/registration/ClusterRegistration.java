@@ -10,12 +10,15 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Registers this process as a member, and drains it. */
+/**
+ * Manages the registration of this instance as a member. The instance registers when it
+ * is started or undrained, and deregisters when it is stopped or drained.
+ */
 public final class ClusterRegistration {
 
 	private static final Logger log = LoggerFactory.getLogger(ClusterRegistration.class);
 
-	private static final Duration CLOSE_LIMIT = Duration.ofSeconds(2);
+	private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
 
 	private final ClusterClient client;
 
@@ -33,7 +36,10 @@ public final class ClusterRegistration {
 
 	private volatile @Nullable MemberRegistration presence;
 
-	/** The last registration, also after this process has left. */
+	/**
+	 * The most recent registration. It is kept after this instance has deregistered, so
+	 * that the next registration can continue from it.
+	 */
 	private @Nullable MemberRegistration last;
 
 	private @Nullable UsageSampler sampler;
@@ -56,7 +62,10 @@ public final class ClusterRegistration {
 		this.listening = listening;
 	}
 
-	/** The id of this member; {@code null} if it does not register. */
+	/**
+	 * Returns the member ID of this instance, or {@code null} if registration is
+	 * disabled.
+	 */
 	public @Nullable String id() {
 		return this.enabled ? this.member.id() : null;
 	}
@@ -83,7 +92,8 @@ public final class ClusterRegistration {
 		this.last = starting;
 		this.sampler = sampling;
 		this.presence = starting;
-		// A member must receive the events that are published once it is registered.
+		// Register only after the event listeners have their starting positions, because
+		// a member must receive all events that are published after it has registered.
 		var unused = this.listening.get().whenComplete((done, failure) -> join(starting));
 	}
 
@@ -106,7 +116,8 @@ public final class ClusterRegistration {
 
 	private void endIfOrphaned() {
 		if (this.member.isStartedByServer() && this.presence != null && this.ending.compareAndSet(false, true)) {
-			log.error("This process stops, because its group has another process, or will have one");
+			log.error("This interpreter process is shutting down because another process has been or will be "
+					+ "started for its interpreter group");
 			this.orphaned.run();
 		}
 	}
@@ -121,7 +132,7 @@ public final class ClusterRegistration {
 		MemberRegistration leaving = this.presence;
 		this.presence = null;
 		if (leaving != null) {
-			leaving.close(CLOSE_LIMIT);
+			leaving.close(CLOSE_TIMEOUT);
 		}
 		if (this.sampler != null) {
 			this.sampler.close();
@@ -145,15 +156,23 @@ public final class ClusterRegistration {
 		return this.drained;
 	}
 
-	/** The process that registers. */
+	/**
+	 * Describes the instance that registers as a member.
+	 */
 	public interface Registrant {
 
 		String id();
 
-		/** Whether a server has started it as the one process of an interpreter group. */
+		/**
+		 * Returns whether a server launched this process as the only process of an
+		 * interpreter group.
+		 */
 		boolean isStartedByServer();
 
-		/** Its present record. Runs code of the application. */
+		/**
+		 * Creates the current member record of the instance. This method runs application
+		 * code.
+		 */
 		MemberRecord describe();
 
 	}

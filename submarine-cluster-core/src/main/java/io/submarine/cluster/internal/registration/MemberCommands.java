@@ -12,10 +12,15 @@ import io.submarine.cluster.internal.protocol.Put;
 import io.submarine.cluster.internal.protocol.Transaction;
 import io.submarine.cluster.internal.protocol.TransactionResult;
 
-/** The commands that register and remove a member. */
+/**
+ * Factory methods for the commands that register and deregister a member.
+ */
 final class MemberCommands {
 
-	/** Returned in place of a lease: the start of the process was abandoned. */
+	/**
+	 * Returned by {@link #newer} instead of a lease ID if the attempt to start this
+	 * interpreter process has been abandoned, so the process must not register.
+	 */
 	static final long TOO_LATE = -1;
 
 	private MemberCommands() {
@@ -33,11 +38,14 @@ final class MemberCommands {
 	}
 
 	/**
-	 * Writes a record, unless another process has registered later. A process that was
-	 * started under a lock needs that lock, and replaces no record.
-	 * @param record the record
-	 * @param lease the lease that the entry gets
-	 * @param rank the highest lease of a record that may be replaced
+	 * Creates a transaction that writes a member record, unless another instance has
+	 * registered under the same key more recently. If the process was launched under a
+	 * start lock, the transaction additionally requires that the lock is still held and
+	 * that no record exists under the key.
+	 * @param record the record to write
+	 * @param lease the ID of the lease to bind the entry to
+	 * @param rank the highest lease ID that an existing record may have in order to be
+	 * replaced
 	 */
 	static Command register(MemberRecord record, long lease, long rank) {
 		Transaction.Builder transaction = Transaction.newBuilder()
@@ -55,11 +63,13 @@ final class MemberCommands {
 	}
 
 	/**
-	 * Returns the lease of the process that has registered later.
-	 * @param result the result of {@link #register}
-	 * @param rank the same as for {@link #register}
-	 * @return the lease; 0 if the record was written; {@link #TOO_LATE} if it was not
-	 * written although no other process has registered later
+	 * Determines from the result of a registration whether a more recent registration
+	 * holds the key.
+	 * @param result the result of the transaction created by {@link #register}
+	 * @param rank the rank that was passed to {@link #register}
+	 * @return 0 if the record was written, the lease ID of the more recent registration
+	 * if there is one, or {@link #TOO_LATE} if the record was not written even though
+	 * there is no more recent registration
 	 */
 	static long newer(TransactionResult result, long rank) {
 		if (result.getSucceeded()) {

@@ -24,19 +24,28 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * The record that a member registers under its key, as JSON. Readers ignore fields that
- * are malformed: a member is alive whatever its record contains.
+ * The JSON record that a member stores under its key when it registers. Readers ignore
+ * malformed fields, because a member is considered alive regardless of the content of its
+ * record.
  *
- * @param key the key, under one of {@link MemberKeys#PREFIXES}; the same each time
- * @param json all fields
- * @param lockKey the key of the lock that the process was started under, if any
+ * @param key the key of the member's entry, which starts with one of
+ * {@link MemberKeys#PREFIXES} and is the same for every registration of the member
+ * @param json the fields of the record, serialized as JSON
+ * @param lockKey the key of the start lock that a server held when it launched this
+ * process, or {@code null} if there is none
  */
 public record MemberRecord(String key, ByteString json, @Nullable String lockKey) {
 
-	/** The field with the server that an interpreter was started for. */
+	/**
+	 * The name of the field that identifies the server for which an interpreter was
+	 * started.
+	 */
 	public static final String STARTED_FOR = "INTP_SERVER";
 
-	/** The field with the time of the last heartbeat, at first of the registration. */
+	/**
+	 * The name of the field that holds the time of the last heartbeat. Its initial value
+	 * is the time of the registration.
+	 */
 	public static final String HEARTBEAT = "HEARTBEAT";
 
 	private static final Logger logger = LoggerFactory.getLogger(MemberRecord.class);
@@ -54,20 +63,20 @@ public record MemberRecord(String key, ByteString json, @Nullable String lockKey
 	private static final String ATTRIBUTES = "ATTRIBUTES";
 
 	/**
-	 * Checks the key.
-	 * @throws IllegalArgumentException if it is not the key of a member
+	 * Validates the key.
+	 * @throws IllegalArgumentException if the key is not a member key
 	 */
 	public MemberRecord {
 		if (!MemberKeys.isMember(key)) {
-			throw new IllegalArgumentException("'%s' is not the key of a member: it must begin with one of %s"
+			throw new IllegalArgumentException("'%s' is not a valid member key. A member key must start with one of %s."
 				.formatted(key, MemberKeys.PREFIXES));
 		}
 	}
 
 	/**
-	 * Begins the record of a server.
-	 * @param address the address of the server in the cluster
-	 * @return a builder for the fields
+	 * Returns a builder for the record of a server.
+	 * @param address the cluster address of the server
+	 * @return a new builder
 	 */
 	public static Builder server(ServerAddress address) {
 		Builder server = new Builder(MemberKeys.SERVERS + address);
@@ -77,42 +86,44 @@ public record MemberRecord(String key, ByteString json, @Nullable String lockKey
 	}
 
 	/**
-	 * Begins the record of a client. Its key and fields have the names that Submarine
-	 * gives those of an interpreter.
-	 * @param id the id of the member
-	 * @return a builder for the fields
+	 * Returns a builder for the record of a client. The key and the field names are the
+	 * ones that Apache Submarine uses for an interpreter.
+	 * @param id the member ID
+	 * @return a new builder
 	 */
 	public static Builder client(String id) {
 		return new Builder(MemberKeys.CLIENTS + id);
 	}
 
 	/**
-	 * Reads JSON that the library has stored.
-	 * @param key the key of the JSON, for the log
-	 * @param json the JSON
-	 * @return the fields; an empty object if it is no JSON object
+	 * Parses a JSON object that the library has stored. Invalid content is logged instead
+	 * of causing an exception.
+	 * @param key the key under which the JSON is stored, used only in log messages
+	 * @param json the JSON to parse
+	 * @return the parsed fields, or an empty object if the content is not a JSON object
 	 */
 	public static ObjectNode parse(String key, ByteString json) {
 		try {
 			if (JsonMapper.shared().readTree(json.toByteArray()) instanceof ObjectNode object) {
 				return object;
 			}
-			logger.warn("The value of '{}' is not a JSON object: it is read as an empty one", key);
+			logger.warn("The value of '{}' is not a JSON object and is treated as an empty object", key);
 		}
 		catch (RuntimeException ex) {
-			logger.warn("The value of '{}' is not JSON: it is read as an empty object", key, ex);
+			logger.warn("The value of '{}' is not valid JSON and is treated as an empty object", key, ex);
 		}
 		return JsonMapper.shared().createObjectNode();
 	}
 
 	/**
-	 * Creates a member from its record.
+	 * Creates a {@link ClusterMember} from the fields of its record.
 	 * @param cluster the name of the cluster
-	 * @param key the key of the record
+	 * @param key the key of the member's entry
 	 * @param fields the fields of the record
-	 * @param state whether the heartbeats of the member arrive
-	 * @param lease the lease of the record
-	 * @param registeredAt the start time of a member that registered none
+	 * @param state the liveness of the member, based on its heartbeats
+	 * @param lease the ID of the lease that the member's entry is bound to
+	 * @param registeredAt the start time to use if the record contains no valid start
+	 * time
 	 * @return the member
 	 */
 	public static ClusterMember member(String cluster, String key, ObjectNode fields, State state, long lease,
@@ -150,7 +161,9 @@ public record MemberRecord(String key, ByteString json, @Nullable String lockKey
 		return key.substring((key.startsWith(MemberKeys.SERVERS) ? MemberKeys.SERVERS : MemberKeys.CLIENTS).length());
 	}
 
-	/** Collects the fields of a record. Used by one thread. */
+	/**
+	 * Builder for a {@link MemberRecord}. Not thread-safe.
+	 */
 	public static final class Builder {
 
 		private final String key;
@@ -164,10 +177,10 @@ public record MemberRecord(String key, ByteString json, @Nullable String lockKey
 		}
 
 		/**
-		 * Adds the address of a client.
-		 * @param host the host
-		 * @param port the port that the client listens on; 0 for none
-		 * @return this
+		 * Sets the address at which a client can be reached.
+		 * @param host the host of the client
+		 * @param port the port that the client listens on, or 0 if there is none
+		 * @return this builder
 		 */
 		public Builder reachedAt(String host, int port) {
 			this.fields.put(HOST, host);
@@ -178,10 +191,11 @@ public record MemberRecord(String key, ByteString json, @Nullable String lockKey
 		}
 
 		/**
-		 * Adds the address that a server has in one of the clusters.
+		 * Sets the address of a server in the Submarine cluster or the Workbench cluster.
 		 * @param cluster {@code SUBMARINE} or {@code WORKBENCH}
-		 * @param address the address; null if the server is not in that cluster
-		 * @return this
+		 * @param address the address, or {@code null} if the server is not part of that
+		 * cluster
+		 * @return this builder
 		 */
 		public Builder addressIn(String cluster, @Nullable ServerAddress address) {
 			if (address != null) {
@@ -191,9 +205,10 @@ public record MemberRecord(String key, ByteString json, @Nullable String lockKey
 		}
 
 		/**
-		 * Adds the address of the member's web server.
-		 * @param uri scheme, host, port, and the context path if it has one
-		 * @return this
+		 * Sets the address of the member's web server.
+		 * @param uri a URI that consists of the scheme, host, port and, if there is one,
+		 * the context path
+		 * @return this builder
 		 */
 		public Builder web(URI uri) {
 			if (this.key.startsWith(MemberKeys.SERVERS)) {
@@ -204,11 +219,11 @@ public record MemberRecord(String key, ByteString json, @Nullable String lockKey
 		}
 
 		/**
-		 * Adds the process of the member.
-		 * @param name the application's name
+		 * Sets the fields that describe the member's process.
+		 * @param name the application name
 		 * @param node the name of the machine
 		 * @param startedAt the time at which the process was started
-		 * @return this
+		 * @return this builder
 		 */
 		public Builder process(String name, String node, Instant startedAt) {
 			boolean server = this.key.startsWith(MemberKeys.SERVERS);
@@ -220,11 +235,12 @@ public record MemberRecord(String key, ByteString json, @Nullable String lockKey
 		}
 
 		/**
-		 * Adds the attempt that an interpreter was started by.
-		 * @param server the server that the interpreter was started for
-		 * @param startId the key of its lock
-		 * @param token the token of its lock
-		 * @return this
+		 * Sets the fields that identify the start attempt that launched an interpreter
+		 * process.
+		 * @param server the server for which the interpreter was started
+		 * @param startId the key of the lock that the start attempt holds
+		 * @param token the fencing token of that lock
+		 * @return this builder
 		 */
 		public Builder startedFor(@Nullable String server, @Nullable String startId, @Nullable Long token) {
 			this.lockKey = startId;
@@ -233,8 +249,9 @@ public record MemberRecord(String key, ByteString json, @Nullable String lockKey
 		}
 
 		/**
-		 * Creates the record. The registration counts as the first heartbeat.
-		 * @param attributes the member's attributes by name
+		 * Builds the record. The heartbeat field is set to the current time, because the
+		 * registration is treated as the first heartbeat.
+		 * @param attributes the member's attributes, keyed by name
 		 * @return the record
 		 */
 		public MemberRecord build(Map<String, String> attributes) {

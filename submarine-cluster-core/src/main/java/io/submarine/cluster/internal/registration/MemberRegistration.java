@@ -29,30 +29,33 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps this process a member of its cluster: registers its record under a lease, sends
- * heartbeats, registers again if the cluster has removed it while it was running, and
- * leaves at the end. An instance serves one run: a process that joins again creates
- * another.
+ * Keeps this instance registered as a member of its cluster. It writes the member record
+ * under a lease, sends heartbeats, registers again if the cluster removes the member
+ * while the instance is still running, and deregisters when it is closed. A closed object
+ * cannot be reused, so an instance that rejoins creates a new one.
  * <p>
- * Each registration writes all fields under a new lease, which identifies the
- * incarnation. The cluster ignores heartbeats of earlier incarnations.
+ * Each registration writes the complete record under a new lease. The lease ID identifies
+ * that registration, which is called an <em>incarnation</em>. The cluster ignores
+ * heartbeats from earlier incarnations.
  * <p>
- * <b>Two processes with the same key</b>: the key belongs to the process whose first
- * registration is the latest. Lease ids increase, so a process that starts replaces every
- * record with a lower lease, for example that of a predecessor that was killed a moment
- * ago. A process that was removed registers again only if no other process has registered
- * under the key since. A process that was replaced logs an error with both leases, ends
- * its own lease, and does not rejoin. Otherwise the two would replace each other for
- * ever.
+ * <b>Duplicate keys</b>: If two instances use the same key, the key belongs to the
+ * instance whose first registration is more recent. Lease IDs increase over time, so a
+ * starting instance replaces any record with a lower lease ID, such as the record of a
+ * predecessor that has just been killed. An instance that the cluster has removed
+ * registers again only if no other instance has registered under the key in the meantime.
+ * An instance that has been replaced logs an error with both lease IDs, revokes its own
+ * lease, and does not rejoin. Otherwise, the two instances would replace each other
+ * indefinitely.
  * <p>
- * Thread-safe. Only {@link #close} blocks. Failures are logged, and the attempt is
- * repeated. The record is created, and the listener called, on threads for user code.
+ * This class is thread-safe, and only {@link #close} blocks. Failed attempts are logged
+ * and retried. The record supplier and the listener are called on the client's callback
+ * threads, which are reserved for application code.
  */
 public final class MemberRegistration {
 
 	private static final Logger logger = LoggerFactory.getLogger(MemberRegistration.class);
 
-	private static final Duration THREAD_LIMIT = Duration.ofSeconds(1);
+	private static final Duration THREAD_STOP_TIMEOUT = Duration.ofSeconds(1);
 
 	private final ClusterClient client;
 
@@ -79,31 +82,41 @@ public final class MemberRegistration {
 	private final CompletableFuture<Void> left = new CompletableFuture<>();
 
 	/**
-	 * Keeps the lease of the present incarnation; null while this process is not
-	 * registered.
+	 * Renews the lease of the current incarnation, or is {@code null} while this instance
+	 * is not registered.
 	 */
 	private volatile @Nullable LeaseKeeper incarnation;
 
 	/**
-	 * The lease with which a process that was started under a lock has last registered;
-	 * else 0.
+	 * The ID of the lease with which this process last registered if a server launched
+	 * the process under a start lock, and 0 otherwise.
 	 */
 	private volatile long startedAs;
 
-	// The fields below are confined to the loop.
+	// The remaining fields are accessed only on the event loop.
 
 	private String key = "";
 
-	/** The present lease, with or without a record; 0 for none. */
+	/**
+	 * The ID of the current lease, or 0 if there is none. The record may not have been
+	 * written under this lease yet.
+	 */
 	private long lease;
 
-	/** When the grant of that lease was requested. */
+	/**
+	 * The time at which the request to grant the current lease was sent.
+	 */
 	private Moment requestedAt;
 
-	/** Records of the key with a lease up to this one are replaced. */
+	/**
+	 * The highest lease ID that an existing record under the key may have in order to be
+	 * replaced by this instance.
+	 */
 	private long rank;
 
-	/** The record has to be written. */
+	/**
+	 * Whether the record still needs to be written.
+	 */
 	private boolean unwritten;
 
 	private State state = State.JOINING;
@@ -116,17 +129,21 @@ public final class MemberRegistration {
 
 	private boolean startedUnderLock;
 
-	/** Runs when the call in flight is answered. */
+	/**
+	 * A task to run when the in-flight call completes.
+	 */
 	private @Nullable Runnable afterCall;
 
 	/**
-	 * Creates a registration that is not started.
-	 * @param client the client, to be stopped after this is closed
-	 * @param record creates the record each time it is written, always with the same key
-	 * @param settings the times of heartbeats
-	 * @param usage returns the resource usage for the next heartbeat, as JSON or empty,
-	 * without blocking
-	 * @param listener is notified when this process becomes a member or is removed
+	 * Creates a registration without starting it.
+	 * @param client the client, which must not be stopped until this registration has
+	 * been closed
+	 * @param record supplies the record each time it is written, and must always use the
+	 * same key
+	 * @param settings the heartbeat settings
+	 * @param usage supplies the resource usage for the next heartbeat as JSON or as an
+	 * empty array, and must not block
+	 * @param listener the listener to notify when this instance registers or is removed
 	 */
 	public MemberRegistration(ClusterClient client, Supplier<MemberRecord> record, HeartbeatSettings settings,
 			Supplier<byte[]> usage, Listener listener) {
@@ -142,27 +159,32 @@ public final class MemberRegistration {
 	}
 
 	/**
-	 * Continues an earlier registration of this process, which is closed. If that was
-	 * made under the lock of a start, this one does not need the lock, which has ended,
-	 * and does not replace a process that was started since. Call it before
-	 * {@link #start}.
-	 * @param earlier the last registration
+	 * Makes this registration the successor of an earlier, closed registration of this
+	 * instance. Must be called before {@link #start}.
+	 * <p>
+	 * This matters for a process that a server launched under a start lock. That lock is
+	 * released after the first registration, so the successor does not require the lock.
+	 * The successor also does not replace a process that has been started in the
+	 * meantime.
+	 * @param earlier the previous registration
 	 */
 	public void continueAfter(MemberRegistration earlier) {
 		this.startedAs = earlier.startedAs;
 	}
 
 	/**
-	 * Begins to register in the background, and repeats that until it succeeds.
-	 * @return completes with the first registration, on a thread for user code; fails
-	 * with an {@link IllegalStateException} if this is closed, or this process is
-	 * replaced by another one, before that
-	 * @throws IllegalStateException if it was started or closed before
+	 * Starts registering in the background, and retries until the registration succeeds.
+	 * @return a stage that completes on a callback thread after the first successful
+	 * registration. It fails with an {@link IllegalStateException} if, before then, this
+	 * registration is closed or another instance takes over the key.
+	 * @throws IllegalStateException if this registration has already been started or
+	 * closed
 	 */
 	public CompletionStage<Void> start() {
 		if (this.closed.get() || !this.started.compareAndSet(false, true)) {
 			throw new IllegalStateException(
-					"a registration can start only once: this one was started or closed before");
+					"This member registration has already been started or closed. A registration can be "
+							+ "started only once.");
 		}
 		String warning = this.settings.warning();
 		if (warning != null) {
@@ -179,8 +201,9 @@ public final class MemberRegistration {
 	}
 
 	/**
-	 * Writes the record again under the same lease, because its fields have changed. Does
-	 * nothing before the start, which writes all fields.
+	 * Rewrites the record under the current lease. Call this method when the fields of
+	 * the record have changed. It does nothing before {@link #start}, because starting
+	 * writes the complete record anyway.
 	 */
 	public void refresh() {
 		if (this.started.get()) {
@@ -189,9 +212,11 @@ public final class MemberRegistration {
 	}
 
 	/**
-	 * Returns whether this process is a member: it has registered, and the cluster has
-	 * confirmed a heartbeat within the heartbeat timeout.
-	 * @return false also while that is uncertain
+	 * Returns whether this instance is known to be a member, which means that it has
+	 * registered and that the cluster has confirmed a heartbeat within the heartbeat
+	 * timeout.
+	 * @return {@code true} if this instance is a member, or {@code false} if it is not or
+	 * if its membership is uncertain
 	 */
 	public boolean isRegistered() {
 		LeaseKeeper present = this.incarnation;
@@ -199,8 +224,8 @@ public final class MemberRegistration {
 	}
 
 	/**
-	 * Returns the lease of the present incarnation.
-	 * @return its id; 0 while this process is not registered
+	 * Returns the ID of the lease of the current incarnation.
+	 * @return the lease ID, or 0 if this instance is not registered
 	 */
 	public long leaseId() {
 		LeaseKeeper present = this.incarnation;
@@ -208,10 +233,10 @@ public final class MemberRegistration {
 	}
 
 	/**
-	 * Leaves the cluster, and waits until the cluster has confirmed it. Without an answer
-	 * the cluster deletes the record after the heartbeat timeout. No task of this
-	 * registration runs afterwards.
-	 * @param limit the time limit
+	 * Deregisters this instance and waits for the cluster to confirm the removal. If the
+	 * request does not reach the cluster, the cluster deletes the record after the
+	 * heartbeat timeout. No task of this registration runs after this method returns.
+	 * @param limit the maximum time to wait for the confirmation
 	 */
 	public void close(Duration limit) {
 		if (this.closed.compareAndSet(false, true)) {
@@ -223,23 +248,23 @@ public final class MemberRegistration {
 		catch (ExecutionException | TimeoutException ex) {
 			Throwable cause = ex.getCause();
 			logger.info(
-					"Cluster '{}' did not confirm that this member left: {}. It removes the member {} s after its"
-							+ " last heartbeat",
-					this.client.cluster(),
-					(cause != null) ? cause.getMessage() : "no answer within " + limit.toMillis() + " ms",
-					this.settings.timeout().toSeconds());
+					"Cluster '{}' did not confirm the deregistration of this member. If the member is still "
+							+ "registered, the cluster removes it {} s after its last heartbeat. Cause: {}",
+					this.client.cluster(), this.settings.timeout().toSeconds(),
+					(cause != null) ? cause.getMessage() : "no response within " + limit.toMillis() + " ms");
 		}
 		catch (InterruptedException ex) {
 			Thread.currentThread().interrupt();
 		}
-		this.loop.close(THREAD_LIMIT);
+		this.loop.close(THREAD_STOP_TIMEOUT);
 		endIncarnation();
-		endWithoutRegistration("this member left before it was registered");
+		endWithoutRegistration("This instance left the cluster before it was registered as a member");
 	}
 
 	/**
-	 * Makes the next call that a registration needs, one at a time: the first gets a
-	 * lease, the second writes the record under it.
+	 * Makes the next call that the registration needs, unless a call is in flight or a
+	 * retry is pending. The first call obtains a lease, and the second call writes the
+	 * record under that lease.
 	 */
 	private void step() {
 		if (this.state == State.OVER || this.activity != Activity.IDLE) {
@@ -247,8 +272,9 @@ public final class MemberRegistration {
 		}
 		if (this.lease == 0) {
 			Moment sentAt = this.loop.clock().now();
-			call(() -> this.client.write("grant a lease to a member", MemberCommands.grant(this.settings.timeout()),
-					this.settings.callLimit()), (reply) -> granted(reply.getLease().getId(), sentAt));
+			call(() -> this.client.write("The request to grant a member lease",
+					MemberCommands.grant(this.settings.timeout()), this.settings.callTimeout()),
+					(reply) -> granted(reply.getLease().getId(), sentAt));
 		}
 		else if (this.unwritten) {
 			this.unwritten = false;
@@ -272,7 +298,8 @@ public final class MemberRegistration {
 
 	private void write(MemberRecord described) {
 		this.startedUnderLock = described.lockKey() != null;
-		// The lock of the start ends after the first registration.
+		// Only the first registration requires the start lock, because the lock is
+		// released after that registration.
 		MemberRecord fields = (this.state == State.JOINING) ? described
 				: new MemberRecord(described.key(), described.json(), null);
 		if (this.key.isEmpty()) {
@@ -280,7 +307,7 @@ public final class MemberRegistration {
 		}
 		if (!fields.key().equals(this.key)) {
 			throw new IllegalStateException(
-					"this member is '%s', it cannot become '%s'".formatted(this.key, fields.key()));
+					"The key of a member cannot change from '%s' to '%s'".formatted(this.key, fields.key()));
 		}
 		if (this.state == State.OVER) {
 			return;
@@ -288,14 +315,15 @@ public final class MemberRegistration {
 		long with = this.lease;
 		long before = this.rank;
 		call(() -> this.client.write("register '%s'".formatted(this.key), MemberCommands.register(fields, with, before),
-				this.settings.callLimit()),
+				this.settings.callTimeout()),
 				(reply) -> written(with, MemberCommands.newer(reply.getTransaction(), before)));
 	}
 
 	private void written(long with, long newer) {
 		if (newer == MemberCommands.TOO_LATE) {
-			leaveForGood(with,
-					"The start of this process was abandoned: another process is or will be '%s' in cluster '%s'. This one does not join"
+			leavePermanently(with,
+					("The attempt to start this process was abandoned, and another process has registered or "
+							+ "will register as '%s' in cluster '%s'. This process will not join the cluster.")
 						.formatted(this.key, this.client.cluster()));
 			return;
 		}
@@ -303,7 +331,8 @@ public final class MemberRegistration {
 			this.startedAs = with;
 		}
 		if (newer == with) {
-			// An earlier attempt was applied, but its answer was lost.
+			// The record already has this lease, so an earlier attempt was applied but
+			// its response was lost.
 			joined();
 			this.rank = with;
 			this.unwritten = true;
@@ -318,12 +347,14 @@ public final class MemberRegistration {
 		joined();
 		if (leaseId() != with && this.lease == with) {
 			this.rank = with;
-			// The cluster may keep a member that it cannot hear, as during an election.
+			// Do not give up the lease when heartbeats go unconfirmed. The cluster may
+			// keep the member even though it receives no heartbeats, for example during
+			// a Raft leader election.
 			LeaseKeeper keeper = new LeaseKeeper(with, this.requestedAt,
 					new Policy(this.settings::nanosToNextHeartbeat, this.settings.timeout(), false), this.loop,
 					(trusted) -> sendHeartbeat(with), (loss) -> this.loop.execute(() -> removed(with)));
 			this.incarnation = keeper;
-			logger.info("Registered '{}' in cluster '{}', with lease {}", this.key, this.client.cluster(), with);
+			logger.info("Registered member '{}' in cluster '{}' with lease {}", this.key, this.client.cluster(), with);
 			notify((listener) -> listener.registered(with));
 			this.callbacks.execute(() -> this.first.complete(null));
 			keeper.startNow();
@@ -345,10 +376,10 @@ public final class MemberRegistration {
 		catch (RuntimeException ex) {
 			answer = CompletableFuture.failedFuture(ex);
 		}
-		var unused = answer.whenComplete((value, failure) -> this.loop.execute(() -> answered(value, failure, then)));
+		var unused = answer.whenComplete((value, failure) -> this.loop.execute(() -> onResponse(value, failure, then)));
 	}
 
-	private <T> void answered(T value, @Nullable Throwable failure, Consumer<T> then) {
+	private <T> void onResponse(T value, @Nullable Throwable failure, Consumer<T> then) {
 		this.activity = Activity.IDLE;
 		try {
 			if (failure != null) {
@@ -374,12 +405,13 @@ public final class MemberRegistration {
 			return;
 		}
 		if (this.failing || this.client.view().status() != ClusterStatus.AVAILABLE) {
-			// The status of the cluster is logged elsewhere, with its reason.
-			logger.debug("This process could not be registered, trying again", failure);
+			// Use the debug level for repeated failures and while the cluster is not
+			// available. The cluster status and the reason for it are logged elsewhere.
+			logger.debug("Could not register this instance as a member. The registration will be retried.", failure);
 		}
 		else {
-			logger.info("This process could not be registered in cluster '{}' yet, trying again: {}",
-					this.client.cluster(), failure.toString());
+			logger.info("Could not register this instance as a member of cluster '{}'. The registration will be "
+					+ "retried. Cause: {}", this.client.cluster(), failure.toString());
 		}
 		this.failing = true;
 		this.unwritten = true;
@@ -414,21 +446,26 @@ public final class MemberRegistration {
 		}
 		catch (Throwable ex) {
 			if (!this.usageFailed) {
-				logger.warn("Could not sample resource usage; heartbeats are sent without it", ex);
+				logger.warn("Could not sample the resource usage of this instance. Heartbeats are sent without usage "
+						+ "data while sampling fails. This warning is logged only once.", ex);
 			}
 			this.usageFailed = true;
 			return ByteString.EMPTY;
 		}
 	}
 
-	/** The lease exists, but the record may have another one, or be deleted. */
+	/**
+	 * Checks that the member's entry is still bound to this instance's lease. Even though
+	 * the lease is alive, another instance may have replaced the record, or the record
+	 * may have been deleted.
+	 */
 	private void checkHolder(long of, long holder) {
 		if (holder > of) {
 			replaced(of, holder);
 		}
 		else if (holder != of && this.lease == of) {
-			logger.warn("Cluster '{}' has no record of '{}', lease {}: it is written again", this.client.cluster(),
-					this.key, of);
+			logger.warn("Cluster '{}' no longer holds the record of member '{}' with lease {}. This instance "
+					+ "will write the record again.", this.client.cluster(), this.key, of);
 			rewrite();
 		}
 	}
@@ -441,7 +478,10 @@ public final class MemberRegistration {
 		}
 	}
 
-	/** Registers again, because the lease has ended. */
+	/**
+	 * Handles the expiry or revocation of the given lease by registering again with a new
+	 * lease.
+	 */
 	private void removed(long of) {
 		if (this.state == State.OVER || this.lease != of) {
 			return;
@@ -449,21 +489,26 @@ public final class MemberRegistration {
 		this.lease = 0;
 		if (leaseId() == of) {
 			endIncarnation();
-			logger.warn("Cluster '{}' has removed '{}', lease {}: it registers again", this.client.cluster(), this.key,
-					of);
+			logger.warn("Cluster '{}' has removed member '{}' because its lease {} expired or was revoked. This "
+					+ "instance is still running, so it registers again.", this.client.cluster(), this.key, of);
 			notify((listener) -> listener.lost(of, false));
 		}
 		step();
 	}
 
-	/** Gives the key to another process. */
+	/**
+	 * Gives up the registration permanently because another instance has registered under
+	 * the same key.
+	 */
 	private void replaced(long of, long by) {
-		leaveForGood(of,
-				"Another process has registered as '%s' in cluster '%s', with lease %s; this one had %s and does not rejoin. Give each process an id of its own, or stop one of them"
+		leavePermanently(of,
+				("Another instance has registered as '%s' in cluster '%s' with lease %s. This instance "
+						+ "had lease %s and will not rejoin. Give each instance a unique member ID "
+						+ "(submarine.cluster.member.id for a client), or stop one of the two instances.")
 					.formatted(this.key, this.client.cluster(), by, of));
 	}
 
-	private void leaveForGood(long of, String message) {
+	private void leavePermanently(long of, String message) {
 		if (this.state == State.OVER || this.lease != of) {
 			return;
 		}
@@ -472,12 +517,14 @@ public final class MemberRegistration {
 		endIncarnation();
 		notify((listener) -> listener.lost(of, true));
 		endWithoutRegistration(message);
-		var unused = revoke(this.settings.callLimit());
+		var unused = revoke(this.settings.callTimeout());
 	}
 
 	/**
-	 * Ends the lease, and with it the record. If the lease is being granted, that is
-	 * awaited. A record that is being written is deleted, too: it was sent before.
+	 * Revokes the lease, which also deletes the record. If a request to grant a lease is
+	 * in flight, the lease is revoked after the response arrives. An in-flight write of
+	 * the record needs no such delay, because the write was sent first and the revocation
+	 * therefore deletes that record as well.
 	 */
 	private void leave(Duration limit) {
 		this.state = State.OVER;
@@ -501,14 +548,18 @@ public final class MemberRegistration {
 		}
 	}
 
-	/** Ends the lease. The cluster deletes the record, unless it has another lease. */
+	/**
+	 * Revokes the current lease, if there is one. The cluster deletes the member record
+	 * unless the record is now bound to a different lease.
+	 */
 	private CompletableFuture<?> revoke(Duration limit) {
 		long ending = this.lease;
 		this.lease = 0;
 		if (ending == 0) {
 			return CompletableFuture.completedFuture(null);
 		}
-		return this.client.write("end the lease of '%s'".formatted(this.key), MemberCommands.revoke(ending), limit);
+		return this.client.write("The request to revoke the lease of '%s'".formatted(this.key),
+				MemberCommands.revoke(ending), limit);
 	}
 
 	private void endWithoutRegistration(String reason) {
@@ -521,20 +572,28 @@ public final class MemberRegistration {
 				change.accept(this.listener);
 			}
 			catch (Throwable ex) {
-				logger.error("The listener of this member's registration failed", ex);
+				logger.error("The listener for this instance's member registration threw an exception", ex);
 			}
 		});
 	}
 
 	private enum State {
 
-		/** Before the first registration. */
+		/**
+		 * The instance has not completed its first registration yet.
+		 */
 		JOINING,
 
-		/** Has registered once, and does so again if it is removed. */
+		/**
+		 * The instance has registered at least once, and registers again if the cluster
+		 * removes it.
+		 */
 		JOINED,
 
-		/** Has left or was replaced, and does not register again. */
+		/**
+		 * The instance has deregistered or has been replaced, and does not register
+		 * again.
+		 */
 		OVER
 
 	}
@@ -546,31 +605,34 @@ public final class MemberRegistration {
 		/** A call is in flight. */
 		CALLING,
 
-		/** Waits before the next attempt, after a failure. */
+		/**
+		 * An attempt has failed, and the registration is waiting before it retries.
+		 */
 		PAUSING
 
 	}
 
 	/**
-	 * Is notified whether this process is a member: on threads for user code, one call at
-	 * a time, in order. It may block.
+	 * Callback for changes to the registration of this instance. The methods are called
+	 * in order, one at a time, on the client's callback threads, and they may block.
 	 */
 	public interface Listener {
 
 		/**
-		 * This process has registered.
-		 * @param leaseId the lease of the new incarnation
+		 * Called when this instance has registered as a member.
+		 * @param leaseId the lease ID of the new incarnation
 		 */
 		default void registered(long leaseId) {
 		}
 
 		/**
-		 * This process is no longer a member, although it did not leave. It registers
-		 * again, unless its key belongs to another process. A second call follows if the
-		 * other process is discovered later.
-		 * @param leaseId the lease that ended
-		 * @param replaced whether the key belongs to another process, so that this one
-		 * does not rejoin
+		 * Called when this instance is no longer a member even though it did not
+		 * deregister. The instance registers again unless another instance has taken over
+		 * its key. If the takeover is detected only later, this method is called a second
+		 * time with {@code replaced} set to {@code true}.
+		 * @param leaseId the ID of the lease that was lost
+		 * @param replaced whether another instance has taken over the key, in which case
+		 * this instance does not rejoin
 		 */
 		void lost(long leaseId, boolean replaced);
 

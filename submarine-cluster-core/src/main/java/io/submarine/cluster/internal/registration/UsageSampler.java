@@ -26,14 +26,16 @@ import org.slf4j.LoggerFactory;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Measures the resource usage of this process with each heartbeat, and reports it as
- * JSON: averages over a sliding window, and the last sample in an object of its own, for
- * example <pre>{"CPU_USED": 0.7, ..., "last": {"CPU_USED": 1.3, ...}}</pre>
- * {@code CPU_CAPACITY} and {@code CPU_USED} are in cores, {@code MEMORY_CAPACITY} and
- * {@code MEMORY_USED} in bytes; the other names have their unit.
+ * Samples the resource usage of this process once per heartbeat and reports it as JSON.
+ * The report contains averages over a sliding window, and the most recent sample in a
+ * nested object named {@code last}. For example:
+ * <pre>{"CPU_USED": 0.7, ..., "last": {"CPU_USED": 1.3, ...}}</pre> {@code CPU_CAPACITY}
+ * and {@code CPU_USED} are measured in cores, and {@code MEMORY_CAPACITY} and
+ * {@code MEMORY_USED} in bytes. For the other gauges, the name indicates the unit.
  * <p>
- * Thread-safe. A disk may not answer for minutes. So each sample is taken on a thread
- * that it may block, and a source is not read again before it has answered.
+ * This class is thread-safe. Because a disk can be unresponsive for minutes, samples are
+ * taken on dedicated threads that are allowed to block, and a source is not read again
+ * until its previous read has returned.
  */
 public final class UsageSampler implements Supplier<byte[]>, AutoCloseable {
 
@@ -48,11 +50,13 @@ public final class UsageSampler implements Supplier<byte[]>, AutoCloseable {
 	private final ThreadPoolExecutor executor;
 
 	/**
-	 * Creates a sampler, which takes its first sample at once.
-	 * @param interval the time from one heartbeat to the next
-	 * @param window the time over which averages are computed
-	 * @param directory a directory on the disk to measure; null to measure none
-	 * @throws IllegalArgumentException if the window has no heartbeat, or too many
+	 * Creates a sampler and immediately starts taking the first sample.
+	 * @param interval the time between two heartbeats
+	 * @param window the period over which averages are computed
+	 * @param directory a directory on the disk to measure, or {@code null} to omit disk
+	 * usage
+	 * @throws IllegalArgumentException if the window covers fewer than 1 or more than
+	 * 10,000 heartbeat intervals
 	 */
 	public UsageSampler(Duration interval, Duration window, @Nullable Path directory) {
 		this(interval, window, (directory != null) ? List.of(UsageSampler::process, new Disk(directory))
@@ -63,16 +67,20 @@ public final class UsageSampler implements Supplier<byte[]>, AutoCloseable {
 		long samples = window.toNanos() / interval.toNanos();
 		if (samples < 1 || samples > MAX_SAMPLES) {
 			throw new IllegalArgumentException(
-					"usageWindow is %s: it must hold from 1 to %s heartbeats, one each %s (heartbeat-interval)"
+					"usageWindow is %s, but must be between 1 and %s times submarine.cluster.heartbeat-interval (%s)"
 						.formatted(window, MAX_SAMPLES, interval));
 		}
 		this.sources = gauges.stream().map((source) -> new Source(source, (int) samples)).toList();
-		// One thread for each source that may block, and one that finds out.
+		// Each source can block one thread. The additional thread detects blocked
+		// sources and reads the remaining ones.
 		this.executor = BoundedPool.withoutQueue("cluster-usage", gauges.size() + 1, IDLE);
 		sample();
 	}
 
-	/** Reports the present samples, and begins to take the next one. */
+	/**
+	 * Returns the samples collected so far as JSON, and starts taking the next sample in
+	 * the background.
+	 */
 	@Override
 	public byte[] get() {
 		Map<String, Object> usage = new TreeMap<>();
@@ -83,13 +91,17 @@ public final class UsageSampler implements Supplier<byte[]>, AutoCloseable {
 		return JsonMapper.shared().writeValueAsBytes(usage);
 	}
 
-	/** If a source blocks, the next sample skips it, and reads those after it. */
+	/**
+	 * Reads all sources in order on a background thread. If a source blocks, the next
+	 * sample skips that source and continues with the remaining sources.
+	 */
 	private void sample() {
 		this.executor.execute(() -> this.sources.forEach(Source::read));
 	}
 
 	/**
-	 * Ends sampling. A source that does not return is interrupted and not awaited.
+	 * Stops sampling. A thread that is blocked in a source is interrupted, but this
+	 * method does not wait for the thread to exit.
 	 */
 	@Override
 	public void close() {
@@ -97,8 +109,9 @@ public final class UsageSampler implements Supplier<byte[]>, AutoCloseable {
 	}
 
 	/**
-	 * Measures this process and its machine. In a container, processors and memory are
-	 * those of the container. Values that the system does not provide are left out.
+	 * Measures the resource usage of this process and its machine. In a container, the
+	 * CPU and memory values refer to the container. Values that the operating system does
+	 * not provide are omitted.
 	 */
 	private static Map<String, Double> process() {
 		Map<String, Double> gauges = new HashMap<>();
@@ -122,7 +135,10 @@ public final class UsageSampler implements Supplier<byte[]>, AutoCloseable {
 		return gauges;
 	}
 
-	/** Finds its file store only once, because that reads the table of all mounts. */
+	/**
+	 * Measures the free and total space of a disk. The {@link FileStore} is cached,
+	 * because looking it up reads the entire mount table.
+	 */
 	private static final class Disk implements Supplier<Map<String, Double>> {
 
 		private final Path directory;
@@ -149,7 +165,9 @@ public final class UsageSampler implements Supplier<byte[]>, AutoCloseable {
 
 	}
 
-	/** Gauges that are read together, with their samples. */
+	/**
+	 * A group of gauges that are read together, and the recent samples of each gauge.
+	 */
 	private static final class Source {
 
 		private final Supplier<Map<String, Double>> gauges;
@@ -160,7 +178,10 @@ public final class UsageSampler implements Supplier<byte[]>, AutoCloseable {
 
 		private boolean reading;
 
-		/** Whether the last reading succeeded, so that the samples are up to date. */
+		/**
+		 * Whether the last read succeeded. If it did not, the samples are stale and are
+		 * omitted from the report.
+		 */
 		private boolean present;
 
 		private boolean warned;
@@ -170,10 +191,13 @@ public final class UsageSampler implements Supplier<byte[]>, AutoCloseable {
 			this.capacity = capacity;
 		}
 
-		/** Returns whether the source may be read now. */
+		/**
+		 * Marks this source as being read and returns {@code true}. If the previous read
+		 * has not returned yet, records a failure and returns {@code false}.
+		 */
 		private synchronized boolean begin() {
 			if (this.reading) {
-				failed("has not answered since the last heartbeat", null);
+				failed("has been blocked since the last heartbeat", null);
 				return false;
 			}
 			this.reading = true;
@@ -212,7 +236,10 @@ public final class UsageSampler implements Supplier<byte[]>, AutoCloseable {
 		private void failed(String what, @Nullable Throwable failure) {
 			this.present = false;
 			if (!this.warned) {
-				logger.warn("Reading the resource usage of this process {}; this is logged only once", what, failure);
+				logger.warn(
+						"Reading the resource usage of this instance {}. The affected values are omitted from "
+								+ "heartbeats until they can be read again. This warning is logged only once.",
+						what, failure);
 			}
 			this.warned = true;
 		}

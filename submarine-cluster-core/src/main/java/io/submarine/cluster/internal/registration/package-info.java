@@ -1,17 +1,19 @@
 /**
- * Makes this process a member of its cluster.
- * {@link io.submarine.cluster.internal.registration.ClusterRegistration} begins and ends
- * that when the node joins, drains or leaves.
- * {@link io.submarine.cluster.internal.registration.MemberRegistration} registers its
- * record under a lease, sends heartbeats, registers again if the cluster has removed the
- * running process, and leaves at the end.
- * {@link io.submarine.cluster.internal.registration.UsageSampler} measures the resource
- * usage that heartbeats report. The leader decides when a member that sends no heartbeats
- * is removed.
+ * Registers this instance as a member of its cluster and keeps the registration alive.
  * <p>
- * Heartbeats have a thread of their own, on which nothing may block. Resource usage is
- * measured on other threads, and user code runs on those of the client. Failures are
- * logged, and the attempt is repeated.
+ * Start reading at
+ * {@link io.submarine.cluster.internal.registration.ClusterRegistration}, which starts
+ * and ends the registration when the instance starts, is drained or shuts down.
+ * {@link io.submarine.cluster.internal.registration.MemberRegistration} writes the member
+ * record under a lease, sends heartbeats, registers again if the cluster removes the
+ * member while the instance is still running, and deregisters on close.
+ * {@link io.submarine.cluster.internal.registration.UsageSampler} measures the resource
+ * usage that is sent with the heartbeats. The Raft leader, not this package, decides when
+ * to remove a member whose heartbeats have stopped.
+ * <p>
+ * Heartbeats are sent from a dedicated thread that must never block. Resource usage is
+ * therefore measured on separate threads, and application code runs on the client's
+ * callback threads. Failed registration attempts are logged and retried.
  */
 @NullMarked
 package io.submarine.cluster.internal.registration;

@@ -3,8 +3,9 @@ package io.submarine.cluster.internal.security;
 import java.io.IOException;
 
 /**
- * One end of a connection could not authenticate itself, and another attempt would fail
- * in the same way. A lost connection or a timeout is not reported like this.
+ * Signals that one side of a connection failed to authenticate, and that a retry would
+ * fail in the same way. Transient failures, such as a lost connection or a timeout, are
+ * not reported with this exception.
  */
 public final class AuthenticationException extends IOException {
 

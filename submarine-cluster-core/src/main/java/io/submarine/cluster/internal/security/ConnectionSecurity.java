@@ -7,15 +7,20 @@ import io.netty.channel.Channel;
 import io.submarine.cluster.ServerAddress;
 
 /**
- * Authenticates both ends of a connection, once, before any message is sent. Later
- * messages cost nothing more. Thread-safe.
+ * Authenticates both sides of a connection. Authentication takes place once, before any
+ * message is sent, and is not repeated for each message. Implementations must be
+ * thread-safe.
  */
 public interface ConnectionSecurity {
 
-	/** How long the connecting side waits for the server to authenticate itself. */
+	/**
+	 * How long the connecting side waits for the server to authenticate itself.
+	 */
 	Duration HANDSHAKE_TIMEOUT = Duration.ofSeconds(3);
 
-	/** No authentication: each end is trusted. */
+	/**
+	 * Performs no authentication or encryption, and trusts every peer.
+	 */
 	ConnectionSecurity NONE = new ConnectionSecurity() {
 
 		@Override
@@ -35,26 +40,30 @@ public interface ConnectionSecurity {
 	};
 
 	/**
-	 * Adds handlers in front of the pipeline of an accepted connection. The handlers
-	 * behind them read nothing until the caller is authenticated.
-	 * @param channel the connection, not registered yet
-	 * @param connection receives the result
+	 * Adds the authentication handlers to the front of an incoming connection's pipeline.
+	 * Subsequent handlers receive no data until the caller has been authenticated.
+	 * @param channel the incoming connection, which is not yet registered with an event
+	 * loop
+	 * @param connection the context that receives the result of the authentication
 	 */
 	void accept(Channel channel, AuthenticationContext connection);
 
 	/**
-	 * Adds handlers in front of the pipeline of a new connection. The handlers behind
-	 * them see the connection as open only when the server is authenticated.
-	 * @param channel the connection, not registered yet
-	 * @param self the identity of this process
-	 * @param server the server to connect to
+	 * Adds the authentication handlers to the front of an outgoing connection's pipeline.
+	 * Subsequent handlers do not see the connection as active until the server has been
+	 * authenticated.
+	 * @param channel the outgoing connection, which is not yet registered with an event
+	 * loop
+	 * @param self the identity of this instance
+	 * @param server the address of the server to connect to
 	 */
 	void connect(Channel channel, Identity self, ServerAddress server);
 
 	/**
-	 * Names the servers that may connect as servers, besides those in the settings.
-	 * Replaces the earlier ones. Servers that are not named any more are disconnected.
-	 * @param servers the other servers of the cluster, as this server knows them now
+	 * Sets the peers that may connect in the server role, in addition to those in the
+	 * configuration. Each call replaces the previous set, and servers that are no longer
+	 * accepted are disconnected.
+	 * @param servers the other servers in the cluster, as currently known to this server
 	 */
 	default void acceptServers(Collection<ServerAddress> servers) {
 	}

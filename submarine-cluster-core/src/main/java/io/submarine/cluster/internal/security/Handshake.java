@@ -13,15 +13,22 @@ import io.netty.buffer.ByteBuf;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One end's part in the proof of a shared secret. A proof covers both greetings and the
- * certificate that this end sees the server use. So it is valid for one TLS connection
- * only: a relay that ends TLS has to show a certificate of its own.
+ * Computes one side's messages for the handshake in which both sides prove that they know
+ * a shared secret.
+ * <p>
+ * Each proof covers both greetings and the server certificate that this side sees on the
+ * TLS connection, so a proof is valid only for that connection. A man in the middle that
+ * terminates TLS must present a different certificate, which makes the proofs of the two
+ * sides differ.
  */
 final class Handshake {
 
 	static final int PROOF_BYTES = 32;
 
-	/** More than a change of the secret needs. */
+	/**
+	 * The maximum number of secrets that one side may use, which is more than a secret
+	 * rotation requires.
+	 */
 	private static final int MAX_SECRETS = 8;
 
 	private static final byte[] CLIENT = { 'c' };
@@ -46,7 +53,9 @@ final class Handshake {
 		return this.greeting;
 	}
 
-	/** The proofs, as the end that connected computes them. */
+	/**
+	 * Computes the proofs on the connecting side, given the server's greeting.
+	 */
 	Proofs withServer(Greeting server) throws GeneralSecurityException {
 		List<byte[]> keys = new ArrayList<>();
 		for (KeyExchange own : this.exchanges) {
@@ -57,7 +66,10 @@ final class Handshake {
 		return proofs(keys, this.greeting, server);
 	}
 
-	/** The proofs in the same order, as the server computes them. */
+	/**
+	 * Computes the proofs on the server side, given the client's greeting. The proofs are
+	 * in the same order as those of {@link #withServer}.
+	 */
 	Proofs withClient(Greeting client) throws GeneralSecurityException {
 		List<byte[]> keys = new ArrayList<>();
 		for (byte[] share : client.shares()) {
@@ -78,21 +90,26 @@ final class Handshake {
 	}
 
 	/**
-	 * Each list has a proof for each pair of a client's and a server's secret. Both ends
-	 * compute the same proofs only for a pair of equal secrets.
+	 * The proofs of the client and of the server. Each list contains one proof for every
+	 * combination of a client secret and a server secret. The two sides compute the same
+	 * proof for a combination only if its two secrets are equal.
 	 */
 	record Proofs(List<byte[]> ofClient, List<byte[]> ofServer) {
 
 	}
 
 	/**
-	 * The first message of each end: its identity, and a share of a {@link KeyExchange}
-	 * for each of its secrets. Format: four bytes that identify the protocol, the role,
-	 * the number of shares, the lengths of both names, the names, the shares.
+	 * The first message that each side sends. It contains the sender's identity and one
+	 * public {@link KeyExchange} share for each of the sender's secrets.
+	 * <p>
+	 * The wire format consists of four magic bytes that identify the protocol, the role,
+	 * the number of shares, the lengths of the cluster name and the sender's name, both
+	 * names, and the shares.
 	 */
 	static final class Greeting {
 
-		static final String OTHER_MODE = "does not use a shared secret as this process does; their security modes must be the same";
+		static final String OTHER_MODE = "does not use shared secret authentication as this instance does (all instances must use "
+				+ "the same submarine.cluster.security.mode)";
 
 		private static final byte[] MAGIC = { 'S', 'm', 'C', 1 };
 
@@ -113,7 +130,10 @@ final class Handshake {
 			byte[] cluster = identity.cluster().getBytes(StandardCharsets.UTF_8);
 			byte[] member = identity.member().getBytes(StandardCharsets.UTF_8);
 			if (cluster.length > 255 || member.length > MAX_MEMBER_BYTES) {
-				throw new IllegalArgumentException("a name is too long: %s".formatted(identity));
+				throw new IllegalArgumentException(
+						("The identity %s is too long for the shared secret handshake. The cluster name is "
+								+ "limited to 255 bytes and the instance name to %s bytes.")
+							.formatted(identity, MAX_MEMBER_BYTES));
 			}
 			ByteBuffer bytes = ByteBuffer
 				.allocate(HEAD_BYTES + cluster.length + member.length + shares.size() * KeyExchange.SHARE_BYTES)
@@ -129,9 +149,10 @@ final class Handshake {
 		}
 
 		/**
-		 * Reads a greeting.
-		 * @return {@code null} until all bytes are there
-		 * @throws AuthenticationException as soon as the bytes cannot be a greeting
+		 * Reads a greeting from the buffer if the greeting has been received completely.
+		 * @return the greeting, or {@code null} if more bytes are needed
+		 * @throws AuthenticationException as soon as the received bytes cannot be part of
+		 * a valid greeting
 		 */
 		static @Nullable Greeting read(ByteBuf in) throws AuthenticationException {
 			int begin = in.readerIndex();
@@ -147,10 +168,13 @@ final class Handshake {
 			int clusterBytes = in.getUnsignedByte(begin + MAGIC.length + 2);
 			int memberBytes = in.getUnsignedShort(begin + MAGIC.length + 3);
 			if (shares == 0 || shares > MAX_SECRETS) {
-				throw new AuthenticationException("does not have 1 to %s secrets".formatted(MAX_SECRETS));
+				throw new AuthenticationException(
+						"offered an invalid number of shared secrets (the number must be between 1 and %s)"
+							.formatted(MAX_SECRETS));
 			}
 			if (memberBytes > MAX_MEMBER_BYTES) {
-				throw new AuthenticationException("sends a name that is too long");
+				throw new AuthenticationException(
+						"sent an instance name that exceeds the limit of %s bytes".formatted(MAX_MEMBER_BYTES));
 			}
 			int length = HEAD_BYTES + clusterBytes + memberBytes + shares * KeyExchange.SHARE_BYTES;
 			if (in.readableBytes() < length) {
@@ -176,7 +200,10 @@ final class Handshake {
 			return shares;
 		}
 
-		/** The message itself, not to be changed. */
+		/**
+		 * Returns the serialized greeting. The array is not copied and must not be
+		 * modified.
+		 */
 		byte[] bytes() {
 			return this.bytes;
 		}

@@ -1,11 +1,11 @@
 package io.submarine.cluster.internal.security;
 
 /**
- * The identity of one end of a connection.
+ * The identity of one side of a connection.
  *
  * @param cluster the name of the cluster
- * @param member a client's name, or a server's {@code host:port}
- * @param server whether it acts as a server of the cluster
+ * @param member the name of a client, or the {@code host:port} address of a server
+ * @param server whether this side acts as a server of the cluster
  */
 public record Identity(String cluster, String member, boolean server) {
 }

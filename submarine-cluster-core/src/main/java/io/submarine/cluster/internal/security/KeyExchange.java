@@ -17,13 +17,16 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * One end of a password-authenticated key exchange, for one secret and one connection. It
- * follows CPace (draft-irtf-cfrg-cpace): X25519 with a generator that is derived from the
- * secret. Both ends get the same key only if they began with the same secret, so the
- * other end can test one guess with each share that it sends, and none later.
+ * One side of a password-authenticated key exchange (PAKE) for one secret and one
+ * connection. The exchange follows CPace (draft-irtf-cfrg-cpace), which is X25519 with a
+ * generator that is derived from the secret.
  * <p>
- * The secret itself is part of each key, too. A flaw of the exchange could thus allow
- * guessing, but never replace the secret.
+ * Both sides obtain the same key only if they use the same secret. An attacker can
+ * therefore test only one guess of the secret for each share that the attacker sends, and
+ * cannot test further guesses offline.
+ * <p>
+ * The secret is also mixed directly into each derived key. A flaw in the exchange could
+ * thus enable guessing attacks, but could never allow authentication without the secret.
  */
 final class KeyExchange {
 
@@ -33,10 +36,14 @@ final class KeyExchange {
 
 	private static final String CURVE = "X25519";
 
-	/** The prime of Curve25519. */
+	/**
+	 * The prime of the field over which Curve25519 is defined.
+	 */
 	private static final BigInteger P = BigInteger.TWO.pow(255).subtract(BigInteger.valueOf(19));
 
-	/** The coefficient of Curve25519. */
+	/**
+	 * The coefficient A in the Montgomery form of Curve25519.
+	 */
 	private static final BigInteger A = BigInteger.valueOf(486_662);
 
 	private static final SecureRandom RANDOM = new SecureRandom();
@@ -53,21 +60,25 @@ final class KeyExchange {
 		RANDOM.nextBytes(random);
 		this.scalar = KeyFactory.getInstance(CURVE)
 			.generatePrivate(new XECPrivateKeySpec(NamedParameterSpec.X25519, random));
-		// Of the secret alone, so its duration is the same for each connection.
+		// The generator is derived from the secret alone, so computing it takes the same
+		// time for every connection.
 		MessageDigest hash = MessageDigest.getInstance("SHA-256");
 		hash.update("submarine-cluster generator".getBytes(StandardCharsets.US_ASCII));
 		this.share = multiply(mapToCurve(coordinate(hash.digest(this.secret))));
 	}
 
-	/** What this end sends. Not to be changed. */
+	/**
+	 * Returns the public share that this side sends to the peer. The array is not copied
+	 * and must not be modified.
+	 */
 	byte[] share() {
 		return this.share;
 	}
 
 	/**
-	 * Returns the key that results with a share of the other end.
-	 * @throws InvalidKeyException if the share has a small order, so that anyone could
-	 * compute the result
+	 * Derives the shared key from the peer's public share.
+	 * @throws InvalidKeyException if the share is a point of small order, which would
+	 * allow anyone to compute the result of the key agreement
 	 */
 	byte[] key(byte[] otherShare) throws GeneralSecurityException {
 		return hmac(this.secret, multiply(coordinate(otherShare)));
@@ -82,7 +93,9 @@ final class KeyExchange {
 		return agreement.generateSecret();
 	}
 
-	/** Decodes 32 bytes as RFC 7748 does. */
+	/**
+	 * Decodes a 32-byte little-endian u-coordinate as specified in RFC 7748.
+	 */
 	private static BigInteger coordinate(byte[] littleEndian) {
 		byte[] reversed = new byte[SHARE_BYTES];
 		for (int i = 0; i < SHARE_BYTES; i++) {
@@ -91,7 +104,10 @@ final class KeyExchange {
 		return new BigInteger(1, reversed).clearBit(255).mod(P);
 	}
 
-	/** Elligator 2 (RFC 9380, section 6.7.1): a point whose logarithm nobody knows. */
+	/**
+	 * Maps a field element to a curve point using Elligator 2 (RFC 9380, section 6.7.1).
+	 * Nobody knows the discrete logarithm of the resulting point.
+	 */
 	static BigInteger mapToCurve(BigInteger u) {
 		BigInteger x = A.negate().multiply(u.pow(2).shiftLeft(1).add(BigInteger.ONE).modInverse(P)).mod(P);
 		BigInteger ySquared = x.add(A).multiply(x).add(BigInteger.ONE).multiply(x).mod(P);

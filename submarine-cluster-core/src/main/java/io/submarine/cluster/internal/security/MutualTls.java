@@ -28,15 +28,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Both ends show a certificate that the other trusts, and all messages are encrypted. A
- * certificate with the name of a server authenticates a server, any other a client. New
- * certificates are used for new connections. Existing connections stay open.
+ * Secures connections with mutual TLS. Each side presents a certificate that the other
+ * side must trust, and all traffic is encrypted. A certificate that matches one of the
+ * {@link ServerNames} authenticates its holder as a server. Any other trusted certificate
+ * authenticates its holder only as a client.
+ * <p>
+ * When certificates are renewed, new connections use the new certificates, and existing
+ * connections stay open.
  */
 public final class MutualTls implements ConnectionSecurity {
 
 	private static final Logger log = LoggerFactory.getLogger(MutualTls.class);
 
-	/** Also if the other end closed the connection during the handshake. */
+	/**
+	 * The reason that is reported if the cause of a handshake failure cannot be
+	 * determined, which includes the peer closing the connection during the handshake.
+	 */
 	private static final String UNKNOWN_FAILURE = "the TLS handshake failed";
 
 	private final RateLimitedLog failures = new RateLimitedLog(log);
@@ -45,16 +52,23 @@ public final class MutualTls implements ConnectionSecurity {
 
 	private final ServerNames servers;
 
-	/** With the servers that the cluster has now. */
+	/**
+	 * The names that are currently accepted in server certificates. Unless names are
+	 * configured explicitly, they include the hosts of the cluster's current servers.
+	 */
 	private volatile ServerNames accepted;
 
-	/** The open connections on which a server has called. */
+	/**
+	 * The open connections on which the caller has claimed the server role, each with the
+	 * caller's certificate.
+	 */
 	private final Map<Channel, Certificate> ofServers = new ConcurrentHashMap<>();
 
 	/**
-	 * Takes the certificates from the given source.
-	 * @param tls called for each new connection
-	 * @param servers tells the certificates of servers from those of clients
+	 * Creates an instance that obtains its certificates from the given supplier.
+	 * @param tls supplies the current TLS context; called for each new connection
+	 * @param servers the names that distinguish server certificates from client
+	 * certificates
 	 */
 	public MutualTls(Supplier<TlsContext> tls, ServerNames servers) {
 		this.tls = tls;
@@ -67,7 +81,8 @@ public final class MutualTls implements ConnectionSecurity {
 		this.accepted = this.servers.with(others);
 		this.ofServers.forEach((channel, certificate) -> {
 			if (!this.accepted.has(certificate)) {
-				// Below HTTP/2, which would wait for the end of all streams.
+				// Close the connection at the TLS handler. The HTTP/2 handler would wait
+				// for all streams to finish first.
 				ChannelHandlerContext tls = channel.pipeline().context(SslHandler.class);
 				if (tls != null) {
 					var unused = tls.close();
@@ -77,7 +92,9 @@ public final class MutualTls implements ConnectionSecurity {
 	}
 
 	/**
-	 * Noted before the check, so that a change of the names cannot miss the connection.
+	 * Returns whether the certificate is currently accepted for the server role. The
+	 * connection is recorded before the check, so that a concurrent call of
+	 * {@link #acceptServers} cannot miss a connection that it must close.
 	 */
 	private boolean acceptAsServer(Channel channel, Certificate certificate) {
 		if (this.ofServers.putIfAbsent(channel, certificate) == null) {
@@ -89,7 +106,8 @@ public final class MutualTls implements ConnectionSecurity {
 	@Override
 	public void accept(Channel channel, AuthenticationContext connection) {
 		SslHandler handler = new SslHandler(this.tls.get().accepting(), TlsHandshakes.THREAD);
-		// The port itself closes connections that take too long.
+		// Disable Netty's handshake timeout, because the cluster port closes connections
+		// that do not authenticate in time.
 		handler.setHandshakeTimeoutMillis(0);
 		channel.pipeline().addFirst(handler, new ServerHandler(connection));
 	}
@@ -99,10 +117,11 @@ public final class MutualTls implements ConnectionSecurity {
 		SslHandler handler = new SslHandler(this.tls.get().connecting(server, !this.servers.configured()),
 				TlsHandshakes.THREAD);
 		handler.setHandshakeTimeoutMillis(HANDSHAKE_TIMEOUT.toMillis());
-		// An address that is not listed was named by an authenticated server.
+		// Accept the target's host even if it is not in the server list. Such an address
+		// was supplied by a server that is already authenticated.
 		ServerNames names = this.servers.with(List.of(server));
 		channel.pipeline()
-			.addFirst(handler, new ClientHandler("cluster %s: %s".formatted(self.cluster(), server), names));
+			.addFirst(handler, new ClientHandler("server %s of cluster '%s'".formatted(server, self.cluster()), names));
 	}
 
 	@Override
@@ -115,40 +134,49 @@ public final class MutualTls implements ConnectionSecurity {
 		return handler.engine().getSession().getPeerCertificates()[0];
 	}
 
-	/** Describes a failed handshake without any text that the other end sent. */
+	/**
+	 * Describes the cause of a failed handshake. The result is safe to log because it
+	 * contains no text that the peer sent.
+	 */
 	private static String describe(Throwable failure) {
 		String found = UNKNOWN_FAILURE;
 		for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
 			if (cause instanceof NotSslRecordException) {
-				return "it does not use TLS";
+				return "the peer does not use TLS";
 			}
 			if (cause instanceof CertificateExpiredException) {
-				return "its certificate has expired";
+				return "the peer's certificate has expired";
 			}
 			if (cause instanceof CertificateNotYetValidException) {
-				return "its certificate is not valid yet";
+				return "the peer's certificate is not valid yet";
 			}
 			if (cause instanceof CertPathBuilderException || cause instanceof CertPathValidatorException) {
-				found = "its certificate was not issued by an authority that this process trusts";
+				found = "the peer's certificate was not issued by a certificate authority that this instance trusts";
 			}
 			else if (cause instanceof CertificateException) {
-				found = "its certificate has another name";
+				found = "the peer's certificate does not match the expected host name or is otherwise not valid "
+						+ "for this connection";
 			}
 			else if (cause instanceof SSLException && String.valueOf(cause.getMessage()).startsWith("Empty")) {
-				return "it sent no certificate";
+				return "the peer did not present a certificate";
 			}
 		}
 		return found;
 	}
 
 	/**
-	 * The side that connects. The handlers behind it see the connection as open when the
-	 * server has shown a server's certificate. This handler stays until the server's
-	 * first data, which proves that the server accepted the certificate of this process.
+	 * Handles the handshake on the connecting side. Subsequent handlers do not see the
+	 * connection as active until the server has presented a valid server certificate.
+	 * This handler stays in the pipeline until the first data arrives from the server,
+	 * because only that data confirms that the server has accepted this instance's
+	 * certificate.
 	 */
 	private final class ClientHandler extends ChannelInboundHandlerAdapter {
 
-		/** The cluster and the server's address, for messages. */
+		/**
+		 * A description of the server, including its address and cluster name, for use in
+		 * messages.
+		 */
 		private final String server;
 
 		private final ServerNames names;
@@ -160,7 +188,9 @@ public final class MutualTls implements ConnectionSecurity {
 			this.names = names;
 		}
 
-		/** Not passed on before the handshake is complete. */
+		/**
+		 * Suppresses the event. It is fired later, once the handshake has succeeded.
+		 */
 		@Override
 		public void channelActive(ChannelHandlerContext context) {
 		}
@@ -175,11 +205,13 @@ public final class MutualTls implements ConnectionSecurity {
 					context.fireChannelActive();
 				}
 				else {
-					fail(context, "its certificate is not a server's");
+					fail(context, "the peer's certificate does not contain the name of a server (see "
+							+ "submarine.cluster.security.ssl.server-names)");
 				}
 			}
 			else if (TlsHandshakes.isClosed(completion.cause())) {
-				// A server that stops closes connections too: no reason to warn.
+				// Do not log a warning, because a server that is shutting down also
+				// closes connections during the handshake.
 				this.failed = true;
 				context.fireExceptionCaught(completion.cause());
 			}
@@ -197,7 +229,7 @@ public final class MutualTls implements ConnectionSecurity {
 		@Override
 		public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
 			if (cause instanceof DecoderException && cause.getCause() instanceof SSLException) {
-				fail(context, "it did not accept the certificate of this process");
+				fail(context, "the peer rejected this instance's certificate");
 			}
 			else {
 				context.fireExceptionCaught(cause);
@@ -208,7 +240,7 @@ public final class MutualTls implements ConnectionSecurity {
 			if (!this.failed) {
 				this.failed = true;
 				String message = "%s: %s".formatted(this.server, reason);
-				MutualTls.this.failures.warn("Not connected to " + message);
+				MutualTls.this.failures.warn("Could not establish a secure connection to " + message);
 				context.fireExceptionCaught(reason.equals(UNKNOWN_FAILURE) ? new IOException(message)
 						: new AuthenticationException(message));
 				var unused = context.close();
@@ -217,7 +249,10 @@ public final class MutualTls implements ConnectionSecurity {
 
 	}
 
-	/** The server's side. Reports whether the caller has a trusted certificate. */
+	/**
+	 * Handles the handshake on the server side, and reports to the
+	 * {@link AuthenticationContext} whether the caller presented a trusted certificate.
+	 */
 	private final class ServerHandler extends ChannelInboundHandlerAdapter {
 
 		private final AuthenticationContext connection;
@@ -241,7 +276,8 @@ public final class MutualTls implements ConnectionSecurity {
 			}
 			else {
 				this.rejected = true;
-				// A caller that only tests whether the port is open is not reported.
+				// Do not report a caller that simply disconnects, such as a TCP health
+				// check.
 				if (!TlsHandshakes.isClosed(completion.cause())) {
 					this.connection.rejected(describe(completion.cause()));
 				}

@@ -9,31 +9,37 @@ import io.submarine.cluster.internal.concurrent.Clock;
 import org.slf4j.Logger;
 
 /**
- * Logs a warning at most once a minute, and the same one only once for as long as it
- * keeps recurring. For failures that other processes can cause as often as they like.
- * Thread-safe.
+ * A rate-limited logger for warnings about failures that remote peers can trigger
+ * arbitrarily often. At most one warning is logged per minute, and an identical warning
+ * is not logged again for as long as it keeps recurring. This class is thread-safe.
  */
 public final class RateLimitedLog {
 
 	private static final long INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-	/** A failure that has not occurred for so long is new again. */
+	/**
+	 * How long a warning must not have occurred before the same warning can be logged
+	 * again.
+	 */
 	private static final long PAUSE_NANOS = TimeUnit.MINUTES.toNanos(5);
 
 	private final Logger log;
 
 	private final LongSupplier clock;
 
-	/** When each logged message last occurred. It gains at most one entry a minute. */
-	private final Map<String, Long> lasting = new HashMap<>();
+	/**
+	 * The time of the last occurrence of each logged message. The map stays small because
+	 * at most one entry is added per minute.
+	 */
+	private final Map<String, Long> lastOccurrences = new HashMap<>();
 
 	private long lastNanos;
 
 	private long suppressed;
 
 	/**
-	 * Creates one, for one kind of warning.
-	 * @param log receives the warnings
+	 * Creates a rate-limited log for one category of warnings.
+	 * @param log the logger to which the warnings are written
 	 */
 	public RateLimitedLog(Logger log) {
 		this(log, Clock.SYSTEM::nanoTime);
@@ -46,25 +52,27 @@ public final class RateLimitedLog {
 	}
 
 	/**
-	 * Logs a warning with the number of those suppressed since the last one, or
-	 * suppresses it.
-	 * @param message a text without anything that the other process sent
+	 * Logs a warning unless it is suppressed as a duplicate or by the rate limit. A
+	 * logged warning includes the number of warnings that were suppressed since the
+	 * previous one.
+	 * @param message the warning, which must not contain any text that a remote peer sent
 	 */
 	public void warn(String message) {
 		long before;
 		synchronized (this) {
 			long now = this.clock.getAsLong();
-			this.lasting.values().removeIf((occurred) -> now - occurred > PAUSE_NANOS);
-			if (this.lasting.replace(message, now) != null || now - this.lastNanos < INTERVAL_NANOS) {
+			this.lastOccurrences.values().removeIf((occurred) -> now - occurred > PAUSE_NANOS);
+			if (this.lastOccurrences.replace(message, now) != null || now - this.lastNanos < INTERVAL_NANOS) {
 				this.suppressed++;
 				return;
 			}
-			this.lasting.put(message, now);
+			this.lastOccurrences.put(message, now);
 			this.lastNanos = now;
 			before = this.suppressed;
 			this.suppressed = 0;
 		}
-		this.log.warn("{}{}", message, (before > 0) ? " (%s more since the last such line)".formatted(before) : "");
+		this.log.warn("{}{}", message,
+				(before > 0) ? " (similar warnings suppressed since the previous one: %s)".formatted(before) : "");
 	}
 
 }

@@ -12,22 +12,28 @@ import io.netty.util.NetUtil;
 import io.submarine.cluster.ServerAddress;
 
 /**
- * Tells the certificates of servers from those of clients: a server's certificate has one
- * of these names as a subject alternative name.
+ * The names that distinguish server certificates from client certificates. A certificate
+ * belongs to a server if one of its subject alternative names matches one of these names.
  *
- * @param names host names and IP addresses; {@code *.} at the beginning matches one
- * label, here and in a certificate
- * @param configured whether the user has configured the names; otherwise they are the
- * hosts of the servers, and each server needs a certificate for its own host
+ * @param names host names and IP addresses. A leading {@code *.} matches exactly one DNS
+ * label, both in these names and in a certificate
+ * @param configured whether the user has configured the names explicitly. If not, the
+ * names are the hosts of the servers, and each server needs a certificate for its own
+ * host
  */
 public record ServerNames(List<String> names, boolean configured) {
 
-	/** Normalizes the names. */
+	/**
+	 * Converts host names to lowercase and IP addresses to their canonical form.
+	 */
 	public ServerNames {
 		names = names.stream().map(ServerNames::normal).toList();
 	}
 
-	/** Adds the hosts of more servers, unless the user has configured the names. */
+	/**
+	 * Returns a copy that also contains the hosts of the given servers. Explicitly
+	 * configured names are never extended, so in that case this object is returned.
+	 */
 	ServerNames with(Collection<ServerAddress> servers) {
 		return this.configured ? this : new ServerNames(
 				Stream.concat(this.names.stream(), servers.stream().map(ServerAddress::host)).toList(), false);

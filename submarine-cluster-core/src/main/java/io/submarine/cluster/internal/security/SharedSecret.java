@@ -34,55 +34,70 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Encrypts a connection with {@link ThrowAwayTls}. Within it, both ends prove that they
- * know the same secret, and that nobody is between them:
+ * Secures connections with a shared secret. The connection is first encrypted with
+ * {@link EphemeralTls}. Over the encrypted connection, both sides then prove that they
+ * know the same secret and that there is no man in the middle:
  * <ol>
- * <li>The client sends a {@link Greeting}, and the server answers with its own.</li>
+ * <li>The client sends a {@link Greeting}, and the server responds with its own
+ * greeting.</li>
  * <li>The client sends its {@link Proofs}.</li>
- * <li>The server accepts if one of them is right, and sends its proof for the same
- * secret. Otherwise it sends the reason only.</li>
+ * <li>If one of the proofs is correct, the server accepts the client and sends its own
+ * proof for the same secret. Otherwise, the server sends only a rejection code.</li>
  * </ol>
- * The secret is never sent, and neither end receives anything that it could test guesses
- * with later: see {@link KeyExchange}. To change the secret without losing a connection,
- * add the new one everywhere, then remove the old one everywhere.
+ * <p>
+ * The secret is never transmitted, and neither side receives any data that would allow
+ * offline guessing (see {@link KeyExchange}). To rotate the secret without losing
+ * connections, first add the new secret to all instances, and then remove the old secret
+ * from all instances.
  */
 public final class SharedSecret implements ConnectionSecurity {
 
 	private static final Logger log = LoggerFactory.getLogger(SharedSecret.class);
 
-	/** First byte of the server's answer. The server's proof follows. */
+	/**
+	 * The first byte of the server's response if the client is accepted. It is followed
+	 * by the server's proof.
+	 */
 	private static final byte ACCEPTED = 0;
 
 	private static final byte NO_COMMON_SECRET = 1;
 
 	private static final byte OTHER_CLUSTER = 2;
 
-	/** A server does not tell strangers its names. */
+	/**
+	 * The blank identity that a server sends in its greeting, so that it does not reveal
+	 * its cluster name or address to an unauthenticated caller.
+	 */
 	private static final Identity SERVER = new Identity("", "", true);
 
 	private final RateLimitedLog failures = new RateLimitedLog(log);
 
 	private final Supplier<List<String>> secrets;
 
-	private final ThrowAwayTls tls;
+	private final EphemeralTls tls;
 
 	/**
-	 * Takes the secrets from the given source.
-	 * @param secrets called for each new connection; returns 1 to 8 secrets
-	 * @throws IllegalStateException if the JVM lacks one of the algorithms
+	 * Creates an instance that obtains its secrets from the given supplier.
+	 * @param secrets supplies between 1 and 8 secrets; called for each new connection
+	 * @throws IllegalStateException if the JVM does not support a required cryptographic
+	 * algorithm
 	 */
 	public SharedSecret(Supplier<List<String>> secrets) {
 		this.secrets = secrets;
 		try {
-			this.tls = new ThrowAwayTls();
-			// Otherwise the first handshake would load these within its time limit.
+			this.tls = new EphemeralTls();
+			// Load the cryptographic classes now. Otherwise, loading them would count
+			// toward the timeout of the first handshake.
 			this.tls.warmUp();
 			encryption(true);
 			KeyExchange exchange = new KeyExchange("any secret");
 			exchange.key(exchange.share());
 		}
 		catch (GeneralSecurityException | SSLException ex) {
-			throw new IllegalStateException("a shared secret needs TLS 1.3, ECDSA and X25519 in the JVM", ex);
+			throw new IllegalStateException(
+					"Cannot initialize shared secret authentication. It requires a JVM that supports TLS "
+							+ "1.3, ECDSA and X25519.",
+					ex);
 		}
 	}
 
@@ -100,7 +115,8 @@ public final class SharedSecret implements ConnectionSecurity {
 
 	private SslHandler encryption(boolean connecting) {
 		SslHandler handler = new SslHandler(this.tls.engine(connecting), TlsHandshakes.THREAD);
-		// Each end has one time limit for TLS and the proofs together.
+		// Disable Netty's handshake timeout. Each side applies a single timeout that
+		// covers both the TLS handshake and the exchange of proofs.
 		handler.setHandshakeTimeoutMillis(0);
 		return handler;
 	}
@@ -124,22 +140,34 @@ public final class SharedSecret implements ConnectionSecurity {
 		return proof;
 	}
 
-	/** Reads one message of the handshake, and nothing until all of it is there. */
+	/**
+	 * Reads one handshake message. A step consumes no bytes until the whole message has
+	 * been received.
+	 */
 	private interface Step {
 
 		void read(ByteBuf in) throws AuthenticationException;
 
 	}
 
-	/** The ends take turns: each sends a message, and waits for the answer. */
+	/**
+	 * Base class for both sides of the handshake. The sides take turns: each side sends
+	 * one message and then waits for the peer's response.
+	 */
 	private abstract static class HandshakeHandler extends ByteToMessageDecoder {
 
 		private final SslHandler encryption;
 
-		/** {@code null} while it is the turn of this end. */
+		/**
+		 * The step that reads the peer's next message, or {@code null} while it is this
+		 * side's turn and the peer must not send anything.
+		 */
 		@Nullable Step expected;
 
-		/** Whether the handshake is over. Further bytes are dropped. */
+		/**
+		 * Whether the handshake has finished. Any bytes that this handler receives
+		 * afterward are discarded.
+		 */
 		boolean ended;
 
 		HandshakeHandler(SslHandler encryption) {
@@ -188,7 +216,7 @@ public final class SharedSecret implements ConnectionSecurity {
 					this.expected.read(in);
 				}
 				else {
-					throw new AuthenticationException("does not wait for its turn");
+					throw new AuthenticationException("sent data out of turn during the shared secret handshake");
 				}
 			}
 			catch (AuthenticationException ex) {
@@ -206,7 +234,11 @@ public final class SharedSecret implements ConnectionSecurity {
 			};
 		}
 
-		/** Computes outside the event loop, and continues on it. */
+		/**
+		 * Runs a cryptographic computation on the handshake thread, so that it does not
+		 * block the event loop, and then passes the result to the callback on the event
+		 * loop.
+		 */
 		final <T> void compute(ChannelHandlerContext context, Callable<T> task, Consumer<T> then) {
 			TlsHandshakes.THREAD.execute(() -> {
 				try {
@@ -215,7 +247,8 @@ public final class SharedSecret implements ConnectionSecurity {
 					}
 				}
 				catch (RejectedExecutionException ex) {
-					// The event loop has ended, and the connection with it.
+					// The event loop has shut down and closed the connection, so the
+					// result is not needed.
 				}
 			});
 		}
@@ -230,7 +263,7 @@ public final class SharedSecret implements ConnectionSecurity {
 				};
 			}
 			catch (InvalidKeyException ex) {
-				return () -> fail(context, "sends an invalid key");
+				return () -> fail(context, "sent an invalid public key during the shared secret handshake");
 			}
 			catch (Exception ex) {
 				return () -> exceptionCaught(context, ex);
@@ -245,15 +278,19 @@ public final class SharedSecret implements ConnectionSecurity {
 
 		abstract void onEncrypted(ChannelHandlerContext context, SSLSession session);
 
-		/** The reason follows a subject: the other end. */
+		/**
+		 * Called when the handshake fails. The reason is a phrase without a subject, such
+		 * as "sent an invalid public key", and the implementation prepends a description
+		 * of the peer.
+		 */
 		abstract void onFailure(ChannelHandlerContext context, String reason);
 
 	}
 
 	/**
-	 * The side that connects. The handlers behind it learn that there is a connection
-	 * only when the server has proven that it knows the secret, so nothing is sent or
-	 * decoded before.
+	 * Handles the handshake on the connecting side. Subsequent handlers do not see the
+	 * connection as active until the server has proved that it knows the secret, so no
+	 * gRPC data is sent or decoded before then.
 	 */
 	private final class ClientHandler extends HandshakeHandler {
 
@@ -271,9 +308,8 @@ public final class SharedSecret implements ConnectionSecurity {
 		public void channelActive(ChannelHandlerContext context) {
 			long millis = HANDSHAKE_TIMEOUT.toMillis();
 			var ignored = context.executor()
-				.schedule(
-						() -> close(context, new IOException(
-								"%s did not prove that it knows a secret within %s ms".formatted(this.server, millis))),
+				.schedule(() -> close(context, new IOException(
+						"%s did not complete the shared secret handshake within %s ms".formatted(this.server, millis))),
 						millis, TimeUnit.MILLISECONDS);
 		}
 
@@ -292,17 +328,17 @@ public final class SharedSecret implements ConnectionSecurity {
 				throws AuthenticationException {
 			byte answer = in.getByte(in.readerIndex());
 			if (answer == OTHER_CLUSTER) {
-				throw new AuthenticationException("serves no cluster '%s'".formatted(this.self.cluster()));
+				throw new AuthenticationException("does not belong to cluster '%s'".formatted(this.self.cluster()));
 			}
 			if (answer != ACCEPTED) {
-				throw new AuthenticationException("has no secret in common with this process");
+				throw new AuthenticationException("has no shared secret in common with this instance");
 			}
 			if (in.readableBytes() < 1 + Handshake.PROOF_BYTES) {
 				return;
 			}
 			byte[] proof = readProof(in.skipBytes(1));
 			if (proofs.ofServer().stream().noneMatch((right) -> MessageDigest.isEqual(right, proof))) {
-				throw new AuthenticationException("could not prove that it knows the secret");
+				throw new AuthenticationException("failed to prove that it knows the shared secret");
 			}
 			this.ended = true;
 			context.fireChannelActive();
@@ -312,19 +348,27 @@ public final class SharedSecret implements ConnectionSecurity {
 		@Override
 		void onFailure(ChannelHandlerContext context, String reason) {
 			SharedSecret.this.failures
-				.warn("Not connected to cluster %s: %s %s".formatted(this.self.cluster(), this.server, reason));
+				.warn("Could not establish a secure connection to cluster '%s' because server %s %s"
+					.formatted(this.self.cluster(), this.server, reason));
 			close(context, new AuthenticationException("%s %s".formatted(this.server, reason)));
 		}
 
-		/** Not an authentication failure: the server may be stopping, or busy. */
+		/**
+		 * Reports a connection that was closed during the handshake as an ordinary I/O
+		 * failure. It is not treated as an authentication failure because the server may
+		 * be shutting down or overloaded.
+		 */
 		@Override
 		public void channelInactive(ChannelHandlerContext context) throws Exception {
 			close(context, new IOException(
-					"%s closed the connection before it proved that it knows the secret".formatted(this.server)));
+					"%s closed the connection before the shared secret handshake was complete".formatted(this.server)));
 			super.channelInactive(context);
 		}
 
-		/** Reports the reason to the other handlers before the connection closes. */
+		/**
+		 * Passes the failure to the subsequent handlers and then closes the connection,
+		 * so that gRPC can report the actual cause.
+		 */
 		private void close(ChannelHandlerContext context, IOException reason) {
 			if (!this.ended) {
 				this.ended = true;
@@ -335,7 +379,10 @@ public final class SharedSecret implements ConnectionSecurity {
 
 	}
 
-	/** The server's side. */
+	/**
+	 * Handles the handshake on the server side, and reports the result to the
+	 * {@link AuthenticationContext}.
+	 */
 	private final class ServerHandler extends HandshakeHandler {
 
 		private final AuthenticationContext connection;
@@ -367,10 +414,10 @@ public final class SharedSecret implements ConnectionSecurity {
 				}
 			}
 			if (own == null) {
-				throw new AuthenticationException("has no secret in common with this server");
+				throw new AuthenticationException("has no shared secret in common with this server");
 			}
 			if (this.connection.member(client.cluster()) == null) {
-				reject(context, OTHER_CLUSTER, "it tried to connect to another cluster");
+				reject(context, OTHER_CLUSTER, "the caller belongs to a different cluster");
 				return;
 			}
 			this.connection.authenticated(client::equals);
@@ -381,22 +428,24 @@ public final class SharedSecret implements ConnectionSecurity {
 
 		@Override
 		void onFailure(ChannelHandlerContext context, String reason) {
-			reject(context, NO_COMMON_SECRET, "it " + reason);
+			reject(context, NO_COMMON_SECRET, "the caller " + reason);
 		}
 
 		private void reject(ChannelHandlerContext context, byte answer, String reason) {
 			this.ended = true;
 			this.connection.rejected(reason);
 			send(context, new byte[] { answer });
-			// Closes from here: the handlers behind would wait for an answer.
+			// Close the connection from this handler to bypass the subsequent handlers,
+			// which would wait for a response from the peer.
 			var unused = context.close();
 		}
 
 	}
 
 	/**
-	 * Delays what gRPC writes at once, its HTTP/2 settings, until this handler is
-	 * removed.
+	 * Buffers outgoing data until this handler is removed after a successful handshake.
+	 * gRPC writes its HTTP/2 settings as soon as a connection is accepted, and they must
+	 * not be sent before the caller is authenticated.
 	 */
 	private static final class DelayedWrites extends ChannelOutboundHandlerAdapter {
 

@@ -9,19 +9,21 @@ import javax.net.ssl.SSLParameters;
 import io.submarine.cluster.ServerAddress;
 
 /**
- * The certificates and TLS settings for new connections.
+ * The certificates and TLS settings to use for new connections.
  *
- * @param context the certificate of this process and those that it trusts
- * @param protocols the allowed versions of TLS
- * @param ciphers the allowed ciphers; those of the JDK if empty
+ * @param context the SSL context, which contains this instance's certificate and the
+ * trusted certificates
+ * @param protocols the enabled TLS versions
+ * @param ciphers the enabled cipher suites, or an empty list to use the JDK's defaults
  */
 public record TlsContext(SSLContext context, List<String> protocols, List<String> ciphers) {
 
 	private static final String[] HTTP2 = { "h2" };
 
 	/**
-	 * Copies the lists, and limits sessions to one second: a connection that resumes a
-	 * session does not show its certificate again.
+	 * Copies the lists and limits the lifetime of TLS sessions to one second. Session
+	 * resumption is restricted because a peer that resumes a session does not present its
+	 * certificate again.
 	 */
 	public TlsContext {
 		protocols = List.copyOf(protocols);
@@ -40,9 +42,9 @@ public record TlsContext(SSLContext context, List<String> protocols, List<String
 	}
 
 	/**
-	 * Returns an engine for the side that connects.
-	 * @param identify whether the server's certificate must be for the host of its
-	 * address
+	 * Creates an SSL engine for the connecting side.
+	 * @param identify whether to verify that the server's certificate matches the host in
+	 * the server's address
 	 */
 	SSLEngine connecting(ServerAddress server, boolean identify) {
 		SSLEngine engine = this.context.createSSLEngine(server.host(), server.port());
@@ -65,7 +67,9 @@ public record TlsContext(SSLContext context, List<String> protocols, List<String
 		return parameters;
 	}
 
-	/** Has no keys. */
+	/**
+	 * Returns a description that contains no key material.
+	 */
 	@Override
 	public String toString() {
 		return "TLS " + this.protocols;

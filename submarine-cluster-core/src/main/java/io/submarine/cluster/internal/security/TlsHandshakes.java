@@ -9,12 +9,16 @@ import javax.net.ssl.SSLException;
 import io.netty.handler.ssl.SslClosedEngineException;
 import io.submarine.cluster.internal.concurrent.BoundedPool;
 
-/** What the handshakes with certificates and with a secret have in common. */
+/**
+ * Utilities that are shared by the handshakes of {@link MutualTls} and
+ * {@link SharedSecret}.
+ */
 final class TlsHandshakes {
 
 	/**
-	 * Computes with keys. Each step takes milliseconds, and callers could otherwise
-	 * occupy the event loops with them.
+	 * The thread that runs the cryptographic computations of handshakes. Each computation
+	 * takes milliseconds, so callers could saturate the event loops if the computations
+	 * ran there.
 	 */
 	static final Executor THREAD = new BoundedPool("submarine-cluster-tls", 1, Duration.ofSeconds(1));
 
@@ -22,19 +26,19 @@ final class TlsHandshakes {
 	}
 
 	/**
-	 * Whether a handshake failed only because the connection was closed, as by a process
-	 * that stops or that tests whether the port is open.
+	 * Returns whether a handshake failed only because the connection was closed, for
+	 * example by a peer that is shutting down or by a TCP health check.
 	 */
 	static boolean isClosed(Throwable failure) {
 		if (failure instanceof SSLException) {
-			// Newer JDKs name the alert in the cause.
+			// Newer JDKs report the TLS alert in the cause, so search the cause as well.
 			String message = failure.getMessage() + " " + failure.getCause();
 			return failure instanceof SslClosedEngineException || message.contains("close_notify")
 					|| message.contains("user_canceled")
-					// Netty wraps the failure of a write.
+					// Netty uses this message when it wraps a failed write.
 					|| message.contains("writing TLS control frames")
-					// The other end reported that before it had the keys, in two plain
-					// bytes.
+					// The JDK reports this if the peer sent its two-byte close alert
+					// unencrypted, because the peer had not derived the keys yet.
 					|| message.contains("AEAD cipher fragment (2)");
 		}
 		return failure instanceof IOException;

@@ -1,12 +1,15 @@
 /**
- * Authentication of both ends of a new connection, before anything else is sent on it.
- * Start at {@link io.submarine.cluster.internal.security.ConnectionSecurity}, which is
- * one of {@link io.submarine.cluster.internal.security.MutualTls},
- * {@link io.submarine.cluster.internal.security.SharedSecret} and none.
+ * Authenticates both sides of a new connection before any other data is sent over it.
  * <p>
- * All of it runs on the event loop of the connection, except for computations with keys.
- * If authentication fails, the other end receives a fixed code as the reason, and the
- * connection is closed. Secrets are in no message, exception or {@code toString}.
+ * Start reading at {@link io.submarine.cluster.internal.security.ConnectionSecurity}. Its
+ * implementations are {@link io.submarine.cluster.internal.security.MutualTls},
+ * {@link io.submarine.cluster.internal.security.SharedSecret}, and one that performs no
+ * authentication.
+ * <p>
+ * All code runs on the connection's event loop, except for cryptographic computations,
+ * which run on a dedicated thread. If authentication fails, the peer receives only a
+ * fixed code as the reason, and the connection is closed. Secrets never appear in
+ * messages, exceptions or {@code toString} results.
  */
 @NullMarked
 package io.submarine.cluster.internal.security;

@@ -16,7 +16,10 @@ import io.submarine.cluster.internal.state.ClusterState;
 import io.submarine.cluster.internal.state.SnapshotWriter;
 import org.jspecify.annotations.Nullable;
 
-/** Chooses the state for a backup, or says why this server has none. */
+/**
+ * Opens a backup of this server's state, or throws an exception that explains why the
+ * server cannot provide one.
+ */
 final class Backup {
 
 	private static final long TIMEOUT_SECONDS = 5;
@@ -28,10 +31,10 @@ final class Backup {
 		if (server == null) {
 			throw refused("this server is not running", null);
 		}
-		// A server that has not caught up since its start has applied only a part of its
-		// log.
-		// But on-quorum-loss=refuse is meant for applications, not for saving the last
-		// copy.
+		// Reject a local backup if the server has not caught up since startup, because
+		// it has applied only part of its log. Allow it if only the quorum is lost:
+		// on-quorum-loss=refuse is meant for application reads and must not prevent an
+		// operator from saving the last copy of the data.
 		Refusal refusal = server.status.now().localReadRefusal();
 		if (local && refusal != null && refusal.getCode() != Refusal.Code.NO_QUORUM) {
 			throw refused(refusal.getMessage(), null);
@@ -58,17 +61,20 @@ final class Backup {
 			}
 		}
 		catch (ExecutionException | TimeoutException ex) {
-			throw refused("no quorum has confirmed the data of this server within %s s".formatted(TIMEOUT_SECONDS), ex);
+			throw refused("a quorum did not confirm within %s s that this server's data is up to date"
+				.formatted(TIMEOUT_SECONDS), ex);
 		}
 		catch (InterruptedException ex) {
 			Thread.currentThread().interrupt();
-			throw refused("the call was interrupted", ex);
+			throw refused("the calling thread was interrupted", ex);
 		}
 	}
 
 	private static ReadFailedException refused(String reason, @Nullable Throwable cause) {
 		return new ReadFailedException(
-				"no backup was made: %s. Try again later, or at another server".formatted(reason), cause);
+				"No backup was created: %s. Try again later, or request the backup from another server."
+					.formatted(reason),
+				cause);
 	}
 
 }

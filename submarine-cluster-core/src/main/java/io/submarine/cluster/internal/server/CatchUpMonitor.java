@@ -8,22 +8,29 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Abandons the addition of a server that answers heartbeats, but does not catch up. JRaft
- * would wait for it without end, and meanwhile neither replace a lost disk nor transfer
- * leadership. Used by the timer's thread.
+ * Aborts the addition of a new voter that responds to heartbeats but makes no progress
+ * catching up. JRaft would wait for such a server indefinitely, and while it waits, the
+ * leader can neither replace a server that has lost its disk nor transfer leadership.
+ * Used only on the timer thread.
  */
 final class CatchUpMonitor {
 
 	private static final Logger logger = LoggerFactory.getLogger(CatchUpMonitor.class);
 
-	/** The new server shows no progress while it reads a snapshot. */
+	/**
+	 * The number of stall timeouts to wait for progress. The wait is long because a new
+	 * server shows no progress while it loads a snapshot.
+	 */
 	private static final int STALL_TIMEOUTS = 6;
 
 	private final ServerRuntime server;
 
 	private final StallTimer stall = new StallTimer();
 
-	/** The servers that were abandoned last; each attempt would repeat the warning. */
+	/**
+	 * The servers named in the last warning, kept so that the warning is not repeated for
+	 * every retry.
+	 */
 	private List<PeerId> logged = List.of();
 
 	CatchUpMonitor(ServerRuntime server) {
@@ -43,8 +50,9 @@ final class CatchUpMonitor {
 		if (!newcomers.equals(this.logged)) {
 			this.logged = newcomers;
 			logger.warn(
-					"{} has received none of the data of {} for {} s, so it has no vote yet. Check its log, its disk,"
-							+ " and that it can connect to {}. The leader keeps trying",
+					"The new servers {} cannot be promoted to voters of cluster '{}' yet because they have "
+							+ "received no data for {} s. Check their logs and disks, and check that they can connect "
+							+ "to the Raft leader at {}. The leader keeps retrying.",
 					this.server.node.addresses(newcomers), this.server.settings.cluster(), limit.toSeconds(),
 					this.server.address);
 		}

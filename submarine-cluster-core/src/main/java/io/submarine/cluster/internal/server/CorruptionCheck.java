@@ -20,12 +20,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Compares the state of this server with that of the other voters, by checksums at the
- * same log index. Each server decides only about itself.
+ * Detects state corruption by comparing a checksum of this server's state with the
+ * checksums of the other voters at the same log index. Each server decides only whether
+ * its own state is corrupt.
  * <p>
- * Servers choose the same indexes without a message: the first entry in each period of
- * the log's time, and the last entry when no other follows. States are immutable, so the
- * checksum is computed in the background while changes go on.
+ * The servers select the same log indexes without coordination. Each server selects the
+ * first log entry in each period of log time, and the last log entry when the cluster is
+ * idle. Because states are immutable, the checksum can be computed in the background
+ * while writes continue.
  */
 final class CorruptionCheck {
 
@@ -34,11 +36,15 @@ final class CorruptionCheck {
 	static final long MIN_PERIOD_MILLIS = 8_000;
 
 	/**
-	 * The period doubles with the state, so that the work for each second does not grow.
+	 * The state size that scales the check period. The period doubles as the state size
+	 * doubles, which keeps the checksum work per second roughly constant.
 	 */
 	private static final long BYTES_PER_MIN_PERIOD = 8L << 20;
 
-	/** A server that lags by so many periods still finds its index at the others. */
+	/**
+	 * The number of checksums to retain. A server that lags by up to this many periods
+	 * can still find a matching log index on the other servers.
+	 */
 	private static final int HISTORY = 8;
 
 	private final Supplier<List<PeerId>> voters;
@@ -47,24 +53,35 @@ final class CorruptionCheck {
 
 	private final Instrumentation instrumentation;
 
-	/** The state whose checksum comes next. A newer one replaces it. */
+	/**
+	 * The next state whose checksum will be computed. If a newer state is selected before
+	 * the computation starts, the newer state replaces it.
+	 */
 	private final AtomicReference<@Nullable StateAt> waiting = new AtomicReference<>();
 
 	private volatile @Nullable StateAt applied;
 
-	/** The index of the last state that was chosen; 0 if none was. */
+	/**
+	 * The log index of the last state selected for a checksum, or 0 if none has been
+	 * selected.
+	 */
 	private volatile long chosenIndex;
 
-	/** Oldest first. */
+	/**
+	 * The most recent checksums, oldest first.
+	 */
 	private volatile List<StateChecksum> checksums = List.of();
 
-	// These belong to the thread that calls tick and compare.
+	// The following fields are accessed only by the thread that calls tick() and
+	// compare().
 
 	private long idleIndex;
 
 	private long idleMillis;
 
-	/** Up to this index, no comparison is pending. */
+	/**
+	 * The log index up to which all comparisons have been decided.
+	 */
 	private long decidedIndex;
 
 	private long mismatchIndex;
@@ -77,7 +94,11 @@ final class CorruptionCheck {
 		this.instrumentation = instrumentation;
 	}
 
-	/** Called by the state machine after each entry with commands. */
+	/**
+	 * Records the state after a log entry, and selects it for a checksum if it starts a
+	 * new period. Called by the state machine after each log entry that contains
+	 * commands.
+	 */
 	void applied(ClusterState state, long index) {
 		StateAt before = this.applied;
 		StateAt now = new StateAt(state, index);
@@ -88,7 +109,10 @@ final class CorruptionCheck {
 		}
 	}
 
-	/** Called by the state machine. Earlier checksums say nothing about a snapshot. */
+	/**
+	 * Discards all checksums after the state machine has loaded a snapshot. Checksums of
+	 * the earlier state do not show whether the loaded state is correct.
+	 */
 	void loaded(ClusterState state, long index) {
 		this.applied = new StateAt(state, index);
 		this.waiting.set(null);
@@ -97,19 +121,21 @@ final class CorruptionCheck {
 	}
 
 	/**
-	 * Each period is a multiple of the shorter ones. So servers whose states differ in
-	 * size still have indexes in common.
+	 * Returns the check period for the given state. Each possible period is a multiple of
+	 * all shorter ones, so servers whose states differ in size still select some of the
+	 * same log indexes.
 	 */
 	private static long periodMillis(ClusterState state) {
 		return MIN_PERIOD_MILLIS * Long.highestOneBit(1 + 2 * (state.snapshotBytes() / BYTES_PER_MIN_PERIOD));
 	}
 
 	/**
-	 * Chooses the state of an idle server: at once after a start, otherwise after a
-	 * period.
-	 * @param lastApplied JRaft's index, read before this call. It counts entries without
-	 * commands too, as the index of a snapshot does
-	 * @param millis the time since the last call
+	 * Selects the current state for a checksum if the server is idle. The first state
+	 * after startup is selected without delay, and later states after the server has been
+	 * idle for one period.
+	 * @param lastApplied JRaft's last applied index, read before this call. Like the
+	 * index of a snapshot, it also counts log entries that contain no commands
+	 * @param millis the time since the previous call
 	 */
 	void tick(long lastApplied, long millis) {
 		StateAt last = this.applied;
@@ -144,26 +170,33 @@ final class CorruptionCheck {
 		}
 	}
 
-	/** For this server's report. */
+	/**
+	 * Returns the recent checksums, which this server includes in its report to the other
+	 * servers.
+	 */
 	List<StateChecksum> checksums() {
 		return this.checksums;
 	}
 
-	/** Whether reports of the other voters are needed. */
+	/**
+	 * Returns whether any checksum still has to be compared, which requires reports from
+	 * the other voters.
+	 */
 	boolean isPending() {
 		return this.checksums.stream().anyMatch((own) -> own.getIndex() > this.decidedIndex);
 	}
 
 	/**
-	 * Compares the checksums that are pending, newest first.
+	 * Compares the pending checksums with those of the other voters, newest first.
 	 * @param own the report of this server
-	 * @param reports recent reports, which may include that one
-	 * @return why this server has to stop; {@code null} unless a majority agrees on
-	 * another state
+	 * @param reports the recent reports of the servers, which may include {@code own}
+	 * @return the reason why this server must stop if a majority of the voters agree on a
+	 * different state, otherwise {@code null}
 	 */
 	@Nullable String compare(ServerReport own, Collection<ServerReport> reports) {
 		List<PeerId> present = this.voters.get();
-		// Releases with different formats need not write the same bytes.
+		// Compare only with the same format level, because releases with different
+		// format levels may serialize the same state differently.
 		List<ServerReport> ofVoters = reports.stream()
 			.filter((report) -> report.getDataSet() == own.getDataSet()
 					&& report.getFormatLevel() == own.getFormatLevel() && present.contains(PeerIds.of(report)))
@@ -178,7 +211,8 @@ final class CorruptionCheck {
 				if (servers.size() >= majority) {
 					this.decidedIndex = Long.MAX_VALUE;
 					this.instrumentation.stateCompared(false);
-					return "its state differs from that of the majority %s at log index %s".formatted(servers, index);
+					return "the server's state differs from the state of the majority %s at log index %s"
+						.formatted(servers, index);
 				}
 			}
 			if (!others.isEmpty()) {
@@ -214,10 +248,10 @@ final class CorruptionCheck {
 			this.instrumentation.stateCompared(false);
 			if (!this.mismatchLogged) {
 				this.mismatchLogged = true;
-				logger
-					.error("The state of {} differs from that of {} at log index {}. A server that differs from a majority"
-							+ " of the voters stops by itself. If none does, start the voters that are down, or take a backup at each"
-							+ " server and restore the right one", own.getAddress(), others, index);
+				logger.error("The state of server {} differs from the state of {} at log index {}. A server whose "
+						+ "state differs from a majority of the voters stops automatically. If no server stops, "
+						+ "start any voters that are down so that a majority can form, or take a backup on each "
+						+ "server and restore the correct one.", own.getAddress(), others, index);
 			}
 		}
 	}

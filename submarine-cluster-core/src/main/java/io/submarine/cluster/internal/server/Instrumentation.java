@@ -15,9 +15,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reports what a server does to its observer. Without an observer, no clock is read.
- * Exceptions of the observer are caught here, because they would stop the Raft node on
- * some of the calling threads.
+ * Reports server activity to the {@link ServerObserver}. The clock is not read unless an
+ * observer is set. Exceptions thrown by the observer are caught here, because on some of
+ * the calling threads they would stop the Raft node.
  */
 final class Instrumentation {
 
@@ -31,7 +31,10 @@ final class Instrumentation {
 		this.observer = observer;
 	}
 
-	/** The time at which something begins; 0 while there is no observer. */
+	/**
+	 * Returns the start time for measuring an operation in nanoseconds, or 0 if no
+	 * observer is set.
+	 */
 	long begin() {
 		return (this.observer != ServerObserver.NONE) ? Clock.SYSTEM.nanoTime() : 0;
 	}
@@ -82,7 +85,8 @@ final class Instrumentation {
 	}
 
 	/**
-	 * What began before there was an observer is not reported: its duration is unknown.
+	 * Reports the time elapsed since {@code begin}. An operation that started before the
+	 * observer was set is skipped, because its duration is unknown.
 	 */
 	private void reportSince(long begin, ObjLongConsumer<ServerObserver> event) {
 		if (begin != 0) {
@@ -96,7 +100,8 @@ final class Instrumentation {
 		}
 		catch (RuntimeException ex) {
 			if (this.failureLogged.compareAndSet(false, true)) {
-				logger.error("The observer of this server failed; further failures are not logged", ex);
+				logger.error("The ServerObserver of this server threw an exception. Further exceptions from the "
+						+ "observer will not be logged.", ex);
 			}
 		}
 	}

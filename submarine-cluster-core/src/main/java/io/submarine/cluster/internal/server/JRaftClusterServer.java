@@ -48,10 +48,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A server of the cluster, on SOFAJRaft.
+ * A cluster server implemented with SOFAJRaft.
  * <p>
- * Thread-safe. Starting and stopping wait for each other, and the stop of an instance for
- * the handover of its vote; apart from them, only backup and recovery block.
+ * This class is thread-safe. Startup and shutdown are mutually exclusive, and with DNS
+ * discovery, shutdown also waits until another instance has taken over as voter. The only
+ * other operations that block are backup and recovery.
  */
 public final class JRaftClusterServer implements MonitoredServer {
 
@@ -59,7 +60,10 @@ public final class JRaftClusterServer implements MonitoredServer {
 
 	private static final long RELEASE_CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
-	/** A handover that takes longer is logged. */
+	/**
+	 * How long a shutdown waits for another instance to take over before it logs that it
+	 * is waiting.
+	 */
 	private static final long QUIET_NANOS = TimeUnit.SECONDS.toNanos(2);
 
 	private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -75,27 +79,39 @@ public final class JRaftClusterServer implements MonitoredServer {
 	private final Instrumentation instrumentation = new Instrumentation();
 
 	/**
-	 * The server while it runs. No method of this class has that type in its signature:
-	 * reflection in a process without a server would load it, and JRaft with it.
+	 * The current runtime, or {@code null} if the server is not running. No method
+	 * signature of this class may mention {@link ServerRuntime}. Otherwise, reflecting on
+	 * this class would load that class, and JRaft with it, even in an instance that runs
+	 * no server.
 	 */
 	private final AtomicReference<@Nullable ServerRuntime> running = new AtomicReference<>();
 
 	private final LocalServer local = new ServerCalls.Local(this, this.running);
 
-	private final Node node = NodeHandle.to(this::presentNode);
+	private final Node node = NodeHandle.to(this::currentNode);
 
 	private volatile boolean starting;
 
-	/** From the start to the stop, also between two runs. */
+	/**
+	 * Whether the server has been started and not yet stopped. Remains {@code true}
+	 * during an internal restart, when there is no runtime.
+	 */
 	private volatile boolean started;
 
-	/** Lasts over a restart after a failure, but not over a stop. */
+	/**
+	 * Whether this server should avoid being the Raft leader. The setting survives an
+	 * automatic restart after a failure, but is reset when the server is stopped.
+	 */
 	private volatile boolean avoidsLeadership;
 
-	/** The last term known before this run. */
+	/**
+	 * The last Raft term known before the current runtime started.
+	 */
 	private volatile long term;
 
-	/** Guarded by this. */
+	/**
+	 * Guarded by {@code this}.
+	 */
 	private @Nullable Supervisor supervisor;
 
 	private final AtomicLong restarts = new AtomicLong();
@@ -104,7 +120,10 @@ public final class JRaftClusterServer implements MonitoredServer {
 
 	private volatile boolean applicationReady;
 
-	/** When an orderly stop of an instance began; {@code null} if none has. */
+	/**
+	 * The time at which the graceful shutdown started, or {@code null} if no shutdown is
+	 * in progress.
+	 */
 	private volatile @Nullable Long leavingNanos;
 
 	public JRaftClusterServer(ServerSettings settings, TransportSettings transport) {
@@ -123,8 +142,8 @@ public final class JRaftClusterServer implements MonitoredServer {
 	}
 
 	/**
-	 * {@inheritDoc} If the settings have port 0, this is the port in use while the server
-	 * runs.
+	 * {@inheritDoc} If port 0 is configured, the address contains the actual port while
+	 * the server is running.
 	 */
 	@Override
 	public ServerAddress address() {
@@ -172,7 +191,8 @@ public final class JRaftClusterServer implements MonitoredServer {
 
 	/**
 	 * {@inheritDoc}
-	 * @throws ServerStartException which says what to do
+	 * @throws ServerStartException if the server cannot start. The exception describes
+	 * the remedy
 	 */
 	@Override
 	public synchronized void start() {
@@ -200,15 +220,19 @@ public final class JRaftClusterServer implements MonitoredServer {
 		return this.settings.dataDirectory();
 	}
 
-	/** The application has finished starting, so an instance is fit for a vote. */
+	/**
+	 * Signals that the application has finished starting. With DNS discovery, this makes
+	 * the instance eligible for promotion to voter.
+	 */
 	public void applicationReady() {
 		this.applicationReady = true;
 		reportApplication();
 	}
 
 	/**
-	 * An orderly stop begins. An instance has its vote passed on, which {@link #stop}
-	 * waits for.
+	 * Signals that a graceful shutdown has started. With DNS discovery, the cluster
+	 * starts replacing this instance as a voter, and {@link #stop} waits for that
+	 * handover.
 	 */
 	public void applicationStopping() {
 		if (this.leavingNanos == null && this.started) {
@@ -230,7 +254,10 @@ public final class JRaftClusterServer implements MonitoredServer {
 		}
 	}
 
-	/** Changes the files of this server between a stop and a start. */
+	/**
+	 * Stops the current runtime, applies the given change to the data directory, and
+	 * starts the server again.
+	 */
 	private void whileStopped(Consumer<DataDirectory> change) {
 		endRun();
 		try (DataDirectory directory = DataDirectory.open(this.settings.dataDirectory(), 0)) {
@@ -254,7 +281,10 @@ public final class JRaftClusterServer implements MonitoredServer {
 		}
 	}
 
-	/** Without the lock, because the server may have to start again meanwhile. */
+	/**
+	 * Waits until another instance has taken over or the timeout expires. The caller must
+	 * not hold the lock, because the server may need to restart during the wait.
+	 */
 	private void awaitRelease(Duration limit) {
 		Long since = this.leavingNanos;
 		if (since == null) {
@@ -266,15 +296,16 @@ public final class JRaftClusterServer implements MonitoredServer {
 			long now = Clock.SYSTEM.nanoTime();
 			ServerRuntime server = this.running.get();
 			if (deadline.hasPassed(now, server != null && !server.voters.newcomers().isEmpty())) {
-				logger.warn(
-						"{} at {} stops, although no other instance has taken over within {} s (spring.lifecycle.timeout-per-shutdown-phase)."
-								+ " If it is the last voter, the entries now exist only in {}",
-						cluster(), address(), limit.toSeconds(), this.settings.dataDirectory());
+				logger.warn("The server of cluster '{}' at {} is shutting down although no other instance took over "
+						+ "within {} s (spring.lifecycle.timeout-per-shutdown-phase). If this server is the last "
+						+ "voter, the data now exists only in {}.", cluster(), address(), limit.toSeconds(),
+						this.settings.dataDirectory());
 				return;
 			}
 			if (!logged && now - since > QUIET_NANOS) {
 				logged = true;
-				logger.info("{} at {} stops when another instance has taken over, or if none has begun to within {} s",
+				logger.info("The server of cluster '{}' at {} is delaying its shutdown until another instance has "
+						+ "taken over. It will shut down anyway if no instance starts to take over within {} s.",
 						cluster(), address(), limit.toSeconds());
 			}
 			LockSupport.parkNanos(RELEASE_CHECK_NANOS);
@@ -287,7 +318,9 @@ public final class JRaftClusterServer implements MonitoredServer {
 		return server == null || server.failure.isPermanent() || server.voters.mayStop();
 	}
 
-	/** Stops without waiting for other instances. */
+	/**
+	 * Stops the server without waiting for another instance to take over.
+	 */
 	synchronized void halt() {
 		this.started = false;
 		endRun();
@@ -316,22 +349,23 @@ public final class JRaftClusterServer implements MonitoredServer {
 	public CompletableFuture<Void> transferLeadership(Duration timeout) {
 		ServerRuntime server = this.running.get();
 		return (server != null && server.status.now().leading()) ? server.transfer.begin(null, timeout)
-				: failed("this server is not the leader");
+				: failed("This server is not the leader");
 	}
 
 	@Override
 	public CompletableFuture<Void> transferLeadership(ServerAddress target, Duration timeout) {
 		ServerRuntime server = this.running.get();
 		if (target.equals(address()) || !view().peers().contains(target)) {
-			return CompletableFuture.failedFuture(
-					new IllegalArgumentException("%s is not another server of cluster '%s', whose servers are %s"
+			return CompletableFuture.failedFuture(new IllegalArgumentException(
+					("Cannot transfer leadership to %s because it is not one of the other servers of cluster "
+							+ "'%s'. The servers are %s.")
 						.formatted(target, cluster(), view().peers())));
 		}
 		if (server == null || !server.status.now().leading()) {
-			return failed("this server is not the leader");
+			return failed("This server is not the leader");
 		}
 		return server.node.alive().contains(target) ? server.transfer.begin(target, timeout)
-				: failed("server %s does not answer".formatted(target));
+				: failed("Cannot transfer leadership to server %s because it is not responding".formatted(target));
 	}
 
 	private static CompletableFuture<Void> failed(String message) {
@@ -342,7 +376,7 @@ public final class JRaftClusterServer implements MonitoredServer {
 	public void avoidLeadership(boolean avoid) {
 		ServerRuntime server = this.running.get();
 		if (server == null) {
-			throw new IllegalStateException("this server is not running");
+			throw new IllegalStateException("This server is not running");
 		}
 		this.avoidsLeadership = avoid;
 		server.transfer.avoidLeadership(avoid);
@@ -370,8 +404,8 @@ public final class JRaftClusterServer implements MonitoredServer {
 	public CompletableFuture<Void> takeSnapshot() {
 		ServerRuntime server = this.running.get();
 		if (server == null || server.failure.hasHappened()) {
-			return failed((server != null) ? "this server has failed: " + server.failure.reason()
-					: "this server is not running");
+			return failed((server != null) ? "This server has failed because " + server.failure.reason()
+					: "This server is not running");
 		}
 		return server.snapshots.take();
 	}
@@ -388,29 +422,31 @@ public final class JRaftClusterServer implements MonitoredServer {
 	}
 
 	/**
-	 * The server for the client in its process. Remains valid when the server stops and
-	 * starts again, and refuses calls in between.
+	 * Returns the interface through which the client in the same JVM calls this server.
+	 * The returned object remains valid across restarts, and rejects calls while the
+	 * server is stopped.
 	 */
 	public LocalServer local() {
 		return this.local;
 	}
 
 	/**
-	 * JRaft's node, for experts. Remains valid when the server stops and starts again,
-	 * and throws {@link IllegalStateException} in between. It does not apply tasks, start
-	 * or stop.
+	 * Returns a handle to the JRaft node for advanced use. The handle remains valid
+	 * across restarts, and throws {@link IllegalStateException} while the server is
+	 * stopped. It cannot be used to apply tasks or to start or stop the node.
 	 */
 	public Node node() {
 		return this.node;
 	}
 
-	@Nullable Node presentNode() {
+	@Nullable Node currentNode() {
 		ServerRuntime server = this.running.get();
 		return (server != null) ? server.node.node() : null;
 	}
 
 	/**
-	 * Adds a listener, which receives the view before and after each change of status.
+	 * Adds a listener that is called on each status change with the previous and the new
+	 * cluster view.
 	 */
 	public void addListener(BiConsumer<ClusterView, ClusterView> listener) {
 		this.listeners.add(listener);
@@ -425,7 +461,9 @@ public final class JRaftClusterServer implements MonitoredServer {
 	@Override
 	public synchronized String recover(Collection<ServerAddress> lost) {
 		checkRecovery(lost);
-		// A recovery frees all locks, which lost servers may have confirmed just now.
+		// A recovery releases all locks, but the lost servers may have confirmed a lock
+		// just before they were lost. Wait until no holder can still consider its lock
+		// valid.
 		long end = Clock.SYSTEM.nanoTime() + this.settings.recoveryDelay().toNanos();
 		while (end - Clock.SYSTEM.nanoTime() > 0) {
 			LockSupport.parkNanos(RELEASE_CHECK_NANOS);
@@ -437,23 +475,25 @@ public final class JRaftClusterServer implements MonitoredServer {
 			whileStopped((directory) -> directory.recover(replaces, server::firstState));
 		}
 		catch (ServerStartException ex) {
-			throw new UncheckedIOException("the recovery failed: %s. %s".formatted(ex.getMessage(), ex.action()),
+			throw new UncheckedIOException("The recovery failed: %s. %s".formatted(ex.getMessage(), ex.action()),
 					new IOException(ex));
 		}
 		String advice = (this.settings.instance() != null)
-				? "The cluster continues with the data of %s. The other instances give up theirs, and join it"
+				? ("The cluster continues with the data of %s. The other instances will discard their local "
+						+ "data and rejoin the cluster.")
 					.formatted(address())
-				: ("The cluster continues with the data of %s, its only voter. Start all other servers with empty data directories."
-						+ " Never start %s with the old data: they could form a second cluster")
+				: ("The cluster continues with the data of %s, which is now the only voter. Start all other "
+						+ "servers with empty data directories. Never start %s with the old data, because the lost "
+						+ "servers could form a second cluster.")
 					.formatted(address(), VoterRules.names(lost));
-		logger.warn("{} was recovered. {}", cluster(), advice);
+		logger.warn("Cluster '{}' was recovered. {}", cluster(), advice);
 		return advice;
 	}
 
 	private void checkRecovery(Collection<ServerAddress> lost) {
 		ServerRuntime server = this.running.get();
 		if (server != null && server.failure.hasHappened()) {
-			throw new IllegalStateException("this server has failed: " + server.failure.reason());
+			throw new IllegalStateException("this server has failed because " + server.failure.reason());
 		}
 		String refusal = (server != null) ? server.voters.recoveryRefusal(lost) : "this server is not running";
 		if (refusal != null) {
@@ -461,7 +501,10 @@ public final class JRaftClusterServer implements MonitoredServer {
 		}
 	}
 
-	/** Starts the first run of this server, and each one after a failure. */
+	/**
+	 * Creates the first {@link ServerRuntime} of this server, and a new one for each
+	 * restart.
+	 */
 	private final class Launcher implements UnaryOperator<ServerRuntime>, ServerRuntime.Restarts {
 
 		ServerRuntime start(ClusterView before, @Nullable String recovering) {
@@ -470,7 +513,10 @@ public final class JRaftClusterServer implements MonitoredServer {
 					server.listeners, before, recovering, server.instrumentation, server.freeSpace, this);
 		}
 
-		/** Called by a thread of the server, which ends with it. */
+		/**
+		 * Restarts the server on a new thread. The caller is one of the runtime's own
+		 * threads, which terminate when the runtime stops.
+		 */
 		@Override
 		public void restart(ServerRuntime run, Consumer<DataDirectory> change) {
 			DaemonThreads.create("submarine-cluster-restart", () -> {
@@ -481,7 +527,8 @@ public final class JRaftClusterServer implements MonitoredServer {
 						}
 					}
 					catch (RuntimeException ex) {
-						logger.error("{} at {} could not start again, and keeps trying", cluster(), address(), ex);
+						logger.error("The server of cluster '{}' at {} failed to restart and will keep retrying",
+								cluster(), address(), ex);
 					}
 				}
 				while (!tryToStart()) {
@@ -490,7 +537,11 @@ public final class JRaftClusterServer implements MonitoredServer {
 			}).start();
 		}
 
-		/** Between two runs there is no supervisor that would start the server. */
+		/**
+		 * Starts the server if it should be running, and returns {@code false} if the
+		 * attempt failed. The caller must retry, because no {@link Supervisor} exists
+		 * while there is no runtime.
+		 */
 		private boolean tryToStart() {
 			synchronized (JRaftClusterServer.this) {
 				try {
@@ -500,7 +551,7 @@ public final class JRaftClusterServer implements MonitoredServer {
 					return true;
 				}
 				catch (RuntimeException ex) {
-					logger.debug("{} at {} could not start again", cluster(), address(), ex);
+					logger.debug("The server of cluster '{}' at {} failed to restart", cluster(), address(), ex);
 					return false;
 				}
 			}
@@ -513,10 +564,11 @@ public final class JRaftClusterServer implements MonitoredServer {
 
 		@Override
 		public ServerRuntime apply(ServerRuntime failed) {
-			// A volume that has vanished must not make this a new server without data.
+			// Fail if the identity file is missing. Otherwise a volume that has
+			// disappeared would make the server restart as a new server without data.
 			IdentityFile.read(failed.settings.dataDirectory());
 			ServerRuntime next = start(failed.status.view(),
-					"this server has started again, and has not caught up yet. It had failed because "
+					"this server has restarted and has not caught up yet. It had failed because "
 							+ failed.failure.reason());
 			next.transfer.avoidLeadership(JRaftClusterServer.this.avoidsLeadership);
 			JRaftClusterServer.this.restarts.incrementAndGet();

@@ -8,10 +8,11 @@ import io.submarine.cluster.internal.server.liveness.Liveness;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Notices that a follower receives the heartbeats of its leader, but is of no use to its
- * clients: it cannot call the leader, because of a stale name or a firewall, or it gets
- * no log entries. It can then answer no read, so its clients have to use another server.
- * Used by the thread that ticks.
+ * Detects a follower that receives heartbeats from the Raft leader but still cannot serve
+ * clients. This happens if the follower cannot call the leader, for example because of a
+ * stale DNS record or a firewall, or if it receives no log entries. Such a follower
+ * cannot serve linearizable reads, so its clients must switch to another server. Used
+ * only on the timer thread.
  */
 final class LeaderContact {
 
@@ -32,9 +33,11 @@ final class LeaderContact {
 	}
 
 	/**
-	 * Takes this server out of service if its calls have been unanswered for too long. A
-	 * linearizable read brings it back.
-	 * @return false as long as that read would not help, because renewals fail
+	 * Takes this server out of service if its calls to the leader have gone unanswered,
+	 * or it has waited for log entries, for too long. The server returns to service after
+	 * a successful linearizable read.
+	 * @return {@code false} while lease renewals are failing, in which case a successful
+	 * read must not return the server to service
 	 */
 	boolean check(long nowNanos) {
 		long elapsed = Math.min(nowNanos - this.checkedNanos, Liveness.IDLE_TICK_NANOS);
@@ -49,30 +52,34 @@ final class LeaderContact {
 			this.entries.reset();
 			return true;
 		}
-		// Progress counts first, or a server that has just caught up would be taken out
-		// again.
-		this.renewals.update(this.server.liveness.awaitsLeader(), this.server.liveness.answersOfLeader());
+		// Record progress before advancing the timers. Otherwise a server that has just
+		// caught up would be taken out of service again.
+		this.renewals.update(this.server.liveness.awaitsLeader(), this.server.liveness.leaderResponseCount());
 		this.reads.update(this.server.reader.awaitsLeader() || this.server.raft.isDown(followed),
-				this.server.reader.answersOfLeader());
+				this.server.reader.leaderResponseCount());
 		this.entries.update(this.server.reader.awaitsEntries(), this.server.replica.appliedIndex());
 		long limit = this.server.settings.quorumLossAfter().toNanos();
 		boolean renewalsFail = this.renewals.advance(elapsed) > limit;
 		boolean readsFail = this.reads.advance(elapsed) > limit;
 		boolean entriesMissing = this.entries.advance(elapsed) > limit;
 		if (this.server.status.stalenessMillis() > this.server.settings.electionTimeout().toMillis() / 2) {
-			// The leader is silent too, which an election resolves.
+			// The leader's heartbeats have stopped as well, so an election will resolve
+			// the problem.
 			return !renewalsFail;
 		}
 		if (renewalsFail || readsFail) {
-			this.server.status
-				.outOfTouch(followed, ("it receives messages from the leader %s, but its calls to it are not answered:"
-						+ " check the name of the leader in the DNS, and the network and firewalls on the way there")
-					.formatted(followed));
+			this.server.status.outOfTouch(followed,
+					("this server receives messages from the Raft leader %s, but its calls to the leader get "
+							+ "no response. Check the leader's DNS record, and the network and firewalls between the "
+							+ "two servers")
+						.formatted(followed));
 		}
 		else if (entriesMissing) {
-			this.server.status.outOfTouch(followed,
-					"it waits for changes that the leader %s has committed: a snapshot is being copied, or its disk or network is slow"
-						.formatted(followed));
+			this.server.status
+				.outOfTouch(followed,
+						("this server is waiting for writes that the Raft leader %s has already committed. Either "
+								+ "a snapshot is being transferred, or the disk or network is slow")
+							.formatted(followed));
 		}
 		return !renewalsFail;
 	}

@@ -11,12 +11,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Initializes the libraries of a server on another thread, while the application creates
- * its beans. That is the slowest part of the first start in a process. Nothing depends on
- * it: a server initializes what is still missing.
+ * Initializes the libraries that a server needs on a separate thread while the
+ * application creates its beans. Class initialization is the slowest part of the first
+ * server startup in a JVM. Preloading is only an optimization: the server initializes
+ * anything that has not been preloaded.
  * <p>
- * Two classes whose initializers need each other can deadlock if two threads begin with
- * one each. Such classes must not be preloaded.
+ * Classes whose static initializers depend on each other must not be preloaded, because
+ * two threads that each start with one of them can deadlock.
  */
 public final class Preloader {
 
@@ -27,7 +28,10 @@ public final class Preloader {
 	private Preloader() {
 	}
 
-	/** Returns at once. Only the first call in a process has an effect. */
+	/**
+	 * Starts preloading in the background and returns immediately. Only the first call in
+	 * a JVM has an effect.
+	 */
 	public static void start() {
 		if (STARTED.compareAndSet(false, true)) {
 			DaemonThreads.create("submarine-cluster-preloader", Preloader::load).start();
@@ -40,12 +44,13 @@ public final class Preloader {
 			for (Class<?> type : ClusterPort.slowClasses()) {
 				MethodHandles.publicLookup().ensureInitialized(type);
 			}
-			// Duration multiplies and divides with it.
+			// Duration uses BigDecimal for multiplication and division.
 			MethodHandles.publicLookup().ensureInitialized(BigDecimal.class);
 		}
 		catch (IllegalAccessException | RuntimeException | LinkageError ex) {
-			// The start of the server fails, too, but may not learn the cause.
-			logger.warn("A library of the cluster server could not be initialized", ex);
+			// Log the cause here. The server startup will fail as well, but its
+			// exception may not include the original cause.
+			logger.warn("Failed to initialize a library that the cluster server requires", ex);
 		}
 	}
 

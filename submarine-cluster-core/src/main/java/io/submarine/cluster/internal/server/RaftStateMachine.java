@@ -43,18 +43,23 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * JRaft's state machine: applies the Raft log to the {@link Replica}, writes and reads
- * snapshots, and informs the parts of the server of each change of the state, the leader
- * and the list of servers. JRaft calls it on one thread, which must not wait.
+ * The state machine that JRaft drives. It applies the Raft log to the {@link Replica},
+ * saves and loads snapshots, and notifies the other server components when the state, the
+ * leader or the membership changes. JRaft calls it on a single thread, which must not
+ * block.
  * <p>
- * No exception reaches JRaft. When an entry cannot be applied, this server stops before
- * it. Otherwise it would continue with another state than its peers.
+ * No exception is propagated to JRaft. If a log entry cannot be applied, the server stops
+ * at the preceding entry, because skipping the entry would make its state diverge from
+ * the other servers.
  */
 final class RaftStateMachine extends StateMachineAdapter {
 
 	private static final Logger logger = LoggerFactory.getLogger(RaftStateMachine.class);
 
-	/** The ratio in the limits that a new cluster has. */
+	/**
+	 * The ratio between the size limit of the key-value store and the size limit of the
+	 * change feed, as in the default limits of a new cluster.
+	 */
 	private static final int STORE_PER_FEED = 4;
 
 	private static final long CATCH_UP_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -64,12 +69,14 @@ final class RaftStateMachine extends StateMachineAdapter {
 	private final AtomicBoolean catchingUp = new AtomicBoolean();
 
 	/**
-	 * The term in which this server leads, but has to wait until the cluster is
-	 * bootstrapped; 0 if it does not wait.
+	 * The term in which this server was elected leader but is still waiting for the
+	 * cluster to be bootstrapped, or 0 if it is not waiting.
 	 */
 	private long waitingTerm;
 
-	/** Published events are counted up to this revision. */
+	/**
+	 * The revision up to which published events have been counted for metrics.
+	 */
 	private long countedRevision;
 
 	RaftStateMachine(ServerRuntime server) {
@@ -87,7 +94,9 @@ final class RaftStateMachine extends StateMachineAdapter {
 				apply(entries);
 			}
 			catch (Throwable ex) {
-				// An error depends on the moment. Anything else would happen again.
+				// An Error, such as OutOfMemoryError, may be transient, so report it
+				// first as a failure that allows a restart. Any other exception would
+				// recur when the log is replayed, so it is permanent.
 				if (ex instanceof Error) {
 					this.server.failure.report(ex);
 				}
@@ -107,12 +116,14 @@ final class RaftStateMachine extends StateMachineAdapter {
 		Applied applied = ClusterStateMachine.apply(this.server.replica.state(), batch);
 		this.server.clock.applied(applied.state().timeMillis(), applied.state().wallOffsetMillis());
 		applied.faults()
-			.forEach((fault) -> logger.error("A command of log entry {} failed unexpectedly, on every server",
-					entry.getIndex(), fault));
-		// From here on, newer releases apply commands that this one would reject.
+			.forEach((fault) -> logger
+				.error("A command in log entry {} failed with an unexpected exception. The command fails in the "
+						+ "same way on every server.", entry.getIndex(), fault));
+		// Stop here, because from this log entry on, newer releases apply commands that
+		// this release would reject.
 		if (applied.state().formatLevel() > this.server.settings.formatLevel()) {
 			throw new IllegalStateException(
-					"the cluster now uses format level %s, for which this server needs a newer release"
+					"the cluster now uses format level %s, which requires a newer release than this server is running"
 						.formatted(applied.state().formatLevel()));
 		}
 		this.server.replica.publish(applied.state(), entry.getIndex());
@@ -129,8 +140,8 @@ final class RaftStateMachine extends StateMachineAdapter {
 			if (reply.hasLease()) {
 				this.server.liveness.granted(reply.getLease().getId());
 			}
-			// A command that was applied before has its first reply, with an older
-			// revision.
+			// A retried command that was already applied returns its original reply,
+			// which has an older revision. Do not count its events twice.
 			if (reply.getRevision() > this.countedRevision) {
 				this.countedRevision = reply.getRevision();
 				if (reply.hasPublish()) {
@@ -173,7 +184,8 @@ final class RaftStateMachine extends StateMachineAdapter {
 			return Status.OK();
 		}
 		catch (IOException | RuntimeException ex) {
-			// EIO would stop the node, although the log still has everything.
+			// Report EINTERNAL instead of EIO. EIO would make JRaft stop the node,
+			// although the log still contains all the data.
 			return new Status(RaftError.EINTERNAL, "%s", ex);
 		}
 	}
@@ -194,7 +206,7 @@ final class RaftStateMachine extends StateMachineAdapter {
 			return true;
 		}
 		catch (ServerStartException ex) {
-			this.server.fail("%s. %s".formatted(ex.getMessage(), ex.action()));
+			this.server.fail(ex.messageWithAction());
 			return false;
 		}
 		catch (Error ex) {
@@ -203,7 +215,10 @@ final class RaftStateMachine extends StateMachineAdapter {
 		}
 	}
 
-	/** This server leads, and has applied all entries of earlier terms. */
+	/**
+	 * Called when this server has become the Raft leader and has applied all log entries
+	 * of earlier terms.
+	 */
 	@Override
 	public void onLeaderStart(long term) {
 		this.waitingTerm = term;
@@ -219,18 +234,21 @@ final class RaftStateMachine extends StateMachineAdapter {
 			this.server.clock.caughtUp();
 			this.server.liveness.startLeading(term);
 			this.server.commits.startLeading(term);
-			this.server.status.leads(term);
+			this.server.status.becameLeader(term);
 			this.server.reader.advanced();
 			configure();
 		}
 	}
 
 	/**
-	 * Proposes the limits and the format level for all servers, if they have changed, and
-	 * first the data set of a new cluster. The format level is the newest that each
-	 * server knows: a server that does not know it would have to stop. If no limit is
-	 * configured for the store and the feed, the smallest heap decides. The leader calls
-	 * this periodically, because servers are replaced.
+	 * Proposes new cluster-wide limits and a new format level if they have changed. For a
+	 * new cluster, the first proposal also sets the data set ID.
+	 * <p>
+	 * The format level is the highest level that all servers support, because a server
+	 * would have to stop if it did not support the level. If no size limit is configured
+	 * for the key-value store or the change feed, the limit is derived from the server
+	 * with the smallest heap. The leader calls this method periodically, because servers
+	 * can be replaced at any time.
 	 */
 	void configure() {
 		ClusterState state = this.server.replica.state();
@@ -239,7 +257,8 @@ final class RaftStateMachine extends StateMachineAdapter {
 		Limits.Builder limits = state.limits().toBuilder();
 		Limits configured = this.server.settings.limits();
 		if (configured != null) {
-			// A limit that is not configured is 0, which mergeFrom skips.
+			// A limit that is not configured has the value 0, so mergeFrom keeps the
+			// current value.
 			limits.mergeFrom(configured);
 			if (configured.getMaxStoreBytes() == 0) {
 				limits
@@ -261,14 +280,16 @@ final class RaftStateMachine extends StateMachineAdapter {
 				.build();
 			this.server.commits.submit(Command.newBuilder().setConfigure(change).build(), (reply) -> {
 				if (reply.hasFailure()) {
-					logger.error("The limits of the cluster were not changed: {}", FailureText.of(reply.getFailure()));
+					logger.error("Failed to update the limits of the cluster: {}", FailureText.of(reply.getFailure()));
 				}
 				else if (level != state.formatLevel() && state.dataSet() != 0) {
 					logger.info(
-							"All voters of {} are upgraded, so it now uses format level {}. From now on, going back to an older release needs a backup",
+							"All voters of cluster '{}' have been upgraded, so the cluster now uses format level {}. "
+									+ "From now on, you can downgrade to an older release only by restoring a backup.",
 							this.server.settings.cluster(), level);
 				}
-			}, (refusal) -> logger.debug("The limits were not changed yet, trying again later: {}",
+			}, (refusal) -> logger.debug(
+					"The limits of the cluster could not be updated yet. The leader will retry. Cause: {}",
 					refusal.getMessage()));
 		}
 	}
@@ -301,8 +322,9 @@ final class RaftStateMachine extends StateMachineAdapter {
 	}
 
 	/**
-	 * After a start, or a time without disk space, a linearizable read shows when this
-	 * server has applied what it missed. Called periodically.
+	 * Issues a linearizable read to detect when this server has applied the log entries
+	 * that it missed, for example after startup or after its disk was full. Called
+	 * periodically.
 	 */
 	void catchUp() {
 		StatusTracker status = this.server.status;
@@ -324,7 +346,8 @@ final class RaftStateMachine extends StateMachineAdapter {
 
 	@Override
 	public void onConfigurationCommitted(Configuration configuration) {
-		// While the node starts, this is about its snapshot.
+		// Ignore this callback during node startup, when it only reports the
+		// configuration stored in the snapshot.
 		if (this.server.node.isStarted()) {
 			this.server.voters.decideSoon();
 			guarded(this::lead);
@@ -333,19 +356,20 @@ final class RaftStateMachine extends StateMachineAdapter {
 
 	@Override
 	public void onError(RaftException error) {
-		this.server.fail("its Raft node stopped: " + error.getStatus());
+		this.server.fail("the Raft node stopped with the error " + error.getStatus());
 	}
 
 	/**
-	 * A failure of what follows a change must not stop the Raft node. Any change may make
-	 * something due.
+	 * Runs the server's reaction to a Raft event and catches any failure, so that the
+	 * failure does not stop the Raft node. Afterward it wakes the ticker, because any
+	 * event can make a periodic task due.
 	 */
 	private void guarded(Runnable reaction) {
 		try {
 			reaction.run();
 		}
 		catch (RuntimeException ex) {
-			logger.error("The server could not react to a change of its Raft node", ex);
+			logger.error("The server failed to handle an event from its Raft node", ex);
 		}
 		catch (Error ex) {
 			this.server.failure.report(ex);

@@ -6,7 +6,9 @@ import io.submarine.cluster.internal.protocol.RequestRefusals;
 import io.submarine.cluster.internal.server.raft.CommitNotifier;
 import io.submarine.cluster.internal.server.write.GroupCommit;
 
-/** Connects {@link GroupCommit} to the other parts of its server. */
+/**
+ * Gives {@link GroupCommit} access to the other components of the {@link ServerRuntime}.
+ */
 record RuntimeCommitHost(ServerRuntime server, CommitNotifier followers) implements GroupCommit.Host {
 
 	@Override

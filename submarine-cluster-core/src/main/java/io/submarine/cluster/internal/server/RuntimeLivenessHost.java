@@ -10,7 +10,9 @@ import io.submarine.cluster.internal.server.read.PendingRead;
 import io.submarine.cluster.internal.state.ClusterState;
 import org.jspecify.annotations.Nullable;
 
-/** Connects {@link Liveness} to the other parts of its server. */
+/**
+ * Gives {@link Liveness} access to the other components of the {@link ServerRuntime}.
+ */
 record RuntimeLivenessHost(ServerRuntime server) implements Liveness.Host {
 
 	@Override

@@ -27,8 +27,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Connects a {@link VoterDriver} to the Raft node, the files and the status of a real
- * server.
+ * The production implementation of {@link VoterHost}. Gives a {@link VoterDriver} access
+ * to the Raft node, the data directory and the status of the {@link ServerRuntime}.
  */
 final class RuntimeVoterHost implements VoterHost {
 
@@ -56,8 +56,10 @@ final class RuntimeVoterHost implements VoterHost {
 	@Override
 	public Store store() {
 		ClusterState state = this.server.replica.state();
-		// A configured limit does not depend on heaps. With its reserve, the store may
-		// exceed the limit: a heap that is as large as the others is always enough.
+		// Require heap space only if the store's size limit is derived from the heap
+		// sizes, not if it is configured. Cap the requirement at the limit: the store
+		// can exceed the limit by using its reserve, but a heap as large as those of the
+		// other servers must always be sufficient.
 		Limits configured = this.server.settings.limits();
 		long neededBytes = (configured != null && configured.getMaxStoreBytes() == 0)
 				? Math.min(state.storeBytes(), state.limits().getMaxStoreBytes()) : 0;
@@ -129,14 +131,14 @@ final class RuntimeVoterHost implements VoterHost {
 	public IdentityFile bootstrap(IdentityFile identity) {
 		IdentityFile first = identity.bootstrapping();
 		if (first.instance() || this.server.settings.restoreFrom() != null) {
-			// Revisions, and so fencing tokens, continue above those of any earlier
-			// cluster.
-			// Without a data set in its state, a server list waits for all of its
-			// servers.
+			// Start from a restored state so that revisions, and therefore fencing
+			// tokens, are higher than in any earlier cluster. The data set ID in the
+			// state stays 0, which makes a cluster with a server list wait for all
+			// listed servers.
 			this.server.directory.replace(first, this.server.firstState().restored(0, Clock.SYSTEM.wallMillis()));
 		}
 		if (first.instance()) {
-			logger.info("{} begins a new cluster, because no instance has data", this.server.address);
+			logger.info("Instance {} is bootstrapping a new cluster because no instance has data", this.server.address);
 		}
 		this.server.directory.change(first);
 		return first;
@@ -145,7 +147,8 @@ final class RuntimeVoterHost implements VoterHost {
 	@Override
 	public void checkBackup() {
 		Path file = this.server.settings.restoreFrom();
-		// A missing one must not keep this server from joining the others.
+		// Validate the backup only if it exists. A missing backup must not prevent this
+		// server from joining the other servers.
 		if (file != null && Files.isRegularFile(file)) {
 			this.server.snapshotFiles.readBackup(file);
 		}
@@ -154,14 +157,17 @@ final class RuntimeVoterHost implements VoterHost {
 	@Override
 	public void ignoreBackup(String reason) {
 		logger.info(
-				"{} at {} does not restore {}: {}. Only the server that bootstraps the cluster restores, if all listed servers begin without data",
+				"The server of cluster '{}' at {} is not restoring the backup {} because {}. A backup is "
+						+ "restored only by the server that bootstraps the cluster, and only if all listed servers "
+						+ "start without data.",
 				this.server.settings.cluster(), this.server.address, this.server.settings.restoreFrom(), reason);
 	}
 
 	@Override
 	public ServerStartException dataIsKnown() {
 		return new ServerStartException(Problem.DATA_KNOWN,
-				"%s has no data, but this process has seen some at the listed server %s"
+				("data directory %s contains no data, but this instance has previously seen data on the "
+						+ "listed server %s")
 					.formatted(this.server.directory.root(), this.server.address),
 				null);
 	}
@@ -177,8 +183,8 @@ final class RuntimeVoterHost implements VoterHost {
 	}
 
 	@Override
-	public void holdElections(boolean hold) {
-		this.server.node.holdElections(hold);
+	public void suspendElections(boolean hold) {
+		this.server.node.suspendElections(hold);
 	}
 
 	@Override
@@ -227,12 +233,15 @@ final class RuntimeVoterHost implements VoterHost {
 		this.server.restarts.restart(this.server, (directory) -> {
 			ClusterState state = directory.recover(replaces, this.server::firstState);
 			if (state.revision() == 0) {
-				logger.error("{} at {} begins without entries: all instances that had data are gone",
+				logger.error(
+						"The server of cluster '{}' at {} is starting with an empty key-value store because all "
+								+ "instances that had data have been lost. All previous data is lost.",
 						this.server.settings.cluster(), this.server.address);
 			}
 			else {
 				logger.warn(
-						"{} at {} continues without its earlier voters, with the data of {} at revision {}. Later writes are lost, if there were any",
+						"The server of cluster '{}' at {} has recovered the cluster without the previous voters, "
+								+ "using the data as of {} (revision {}). Any later writes are lost.",
 						this.server.settings.cluster(), this.server.address,
 						Instant.ofEpochMilli(state.timeMillis() + state.wallOffsetMillis()), state.revision());
 			}
@@ -240,19 +249,22 @@ final class RuntimeVoterHost implements VoterHost {
 	}
 
 	@Override
-	public void turnTo(long dataSet, List<Long> replaces, @Nullable String reason) {
+	public void switchDataSet(long dataSet, List<Long> replaces, @Nullable String reason) {
 		if (reason != null) {
 			logger.error(
-					"{} at {} gives up its data and joins another cluster, because {}. Writes that only its data has are lost",
+					"The server of cluster '{}' at {} is discarding its local data and joining another "
+							+ "cluster because {}. Writes that exist only in the discarded data are lost.",
 					this.server.settings.cluster(), this.server.address, reason);
 			this.server.restarts.dataDiscarded();
 		}
-		this.server.restarts.restart(this.server, (directory) -> directory.turnTo(dataSet, replaces, reason != null));
+		this.server.restarts.restart(this.server,
+				(directory) -> directory.switchDataSet(dataSet, replaces, reason != null));
 	}
 
 	@Override
 	public void retire() {
-		// The node waits for a snapshot in flight, which this thread has to write.
+		// Stop the node on another thread. Stopping waits for any snapshot in progress,
+		// which the current thread has to write, so stopping here could deadlock.
 		if (!this.server.directory.isReplaced()) {
 			this.server.threads.raft.execute(this.server.node::stop);
 		}
@@ -261,8 +273,9 @@ final class RuntimeVoterHost implements VoterHost {
 
 	@Override
 	public void restartAsNew() {
-		logger.info("The cluster that this server was about to join does not exist any more: it looks for another");
-		turnTo(0, List.of(), null);
+		logger.info("The cluster that this server was about to join no longer exists. The server is looking "
+				+ "for another cluster to join.");
+		switchDataSet(0, List.of(), null);
 	}
 
 	@Override

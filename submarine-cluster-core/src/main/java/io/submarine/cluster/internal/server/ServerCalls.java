@@ -40,8 +40,9 @@ import io.submarine.cluster.internal.transport.raft.PeerIds;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers the calls of clients. Remains valid when the server stops and starts again, and
- * refuses all calls in between.
+ * Handles client requests by dispatching them to the current {@link ServerRuntime}.
+ * Remains valid across restarts of the server, and rejects all requests while the server
+ * is stopped.
  */
 class ServerCalls implements ClusterService {
 
@@ -49,14 +50,22 @@ class ServerCalls implements ClusterService {
 
 	private static final Refusal NOT_RUNNING = RequestRefusals.unavailable("this server is not running");
 
-	/** Clients try again, which slows them down to the speed of the snapshots. */
-	private static final Refusal LOG_FULL = RequestRefusals.unavailable("the leader's Raft log is at its limit until"
-			+ " a snapshot makes room (submarine.cluster.server.snapshot-log-size)");
+	/**
+	 * The rejection for writes while the Raft log is at its size limit. Clients retry the
+	 * write, which throttles them to the rate at which snapshots compact the log.
+	 */
+	private static final Refusal LOG_FULL = RequestRefusals
+		.unavailable("the leader's Raft log has reached its size limit, so writes are rejected until a "
+				+ "snapshot has compacted the log (see submarine.cluster.server.snapshot-log-size)");
 
 	private static final Refusal OTHER_DATA = RequestRefusals
-		.unavailable("this server does not have the data set that the client has used so far");
+		.unavailable("this server does not hold the data set (the data of one bootstrapped cluster) that the "
+				+ "client has been using");
 
-	/** Only the leader itself proposes these. */
+	/**
+	 * The operations that only the Raft leader may propose. They are rejected if a client
+	 * sends them.
+	 */
 	private static final Set<Command.OperationCase> LEADERS_OWN = EnumSet.of(Command.OperationCase.LEASE_EXPIRE,
 			Command.OperationCase.EXPIRE, Command.OperationCase.MEMBER_REPORT, Command.OperationCase.CONFIGURE,
 			Command.OperationCase.OPERATION_NOT_SET);
@@ -80,14 +89,16 @@ class ServerCalls implements ClusterService {
 			return;
 		}
 		if (request.getCommand().getReservedKeys() && request.getCommand().getOwner() == 0 && !isLocal()) {
-			refuse(request, RequestRefusals.invalid("a command for reserved keys must have an owner"), receiver);
+			refuse(request, RequestRefusals.invalid("a command that accesses reserved keys must specify an owner"),
+					receiver);
 			return;
 		}
 		try {
 			dispatch(server, request, receiver);
 		}
 		catch (Error ex) {
-			// The caller's thread runs the code of the server and of JRaft.
+			// Server and JRaft code runs on the caller's thread, so an Error here may
+			// have left the server in an inconsistent state.
 			server.failure.report(ex);
 			throw ex;
 		}
@@ -100,19 +111,21 @@ class ServerCalls implements ClusterService {
 			case KEEP_ALIVE -> keepAlive(server, request, receiver);
 			case STATUS ->
 				reply(request, CallReply.newBuilder().setStatus(status(server, request.getStatus())), receiver);
-			case REQUEST_NOT_SET ->
-				refuse(request, RequestRefusals.invalid("this server does not know this kind of request"), receiver);
+			case REQUEST_NOT_SET -> refuse(request,
+					RequestRefusals.invalid("this server does not support the type of the request"), receiver);
 		}
 	}
 
-	/** Whether the caller is in this process. */
+	/**
+	 * Returns whether the caller runs in the same JVM as this server.
+	 */
 	boolean isLocal() {
 		return false;
 	}
 
 	private static @Nullable Refusal refusal(ServerRuntime server, long dataSet) {
 		if (server.failure.hasHappened()) {
-			return RequestRefusals.unavailable("this server has failed, because " + server.failure.reason());
+			return RequestRefusals.unavailable("this server has failed because " + server.failure.reason());
 		}
 		return (dataSet != 0 && dataSet != server.voters.dataSet()) ? OTHER_DATA : null;
 	}
@@ -120,15 +133,15 @@ class ServerCalls implements ClusterService {
 	private void submit(ServerRuntime server, CallRequest request, ReplyReceiver receiver) {
 		Command command = request.getCommand();
 		if ((command.hasSessionOpen() || command.hasLeaseGrant()) && server.replica.state().dataSet() == 0) {
-			// Until the data set is applied, a lease would get an id that earlier data
-			// had.
+			// Commit the data set ID first. A lease granted before that could get an ID
+			// that was already used in an earlier data set.
 			Configure.Builder first = Configure.newBuilder().setDataSet(server.voters.dataSet());
 			server.commits.submit(Command.newBuilder().setConfigure(first).build(),
 					(reply) -> submit(server, request, receiver), (refusal) -> refuse(request, refusal, receiver));
 			return;
 		}
-		// Read before the level: only a leader knows that its level is that of the
-		// cluster.
+		// Check leadership before reading the format level. Only a leader can be sure
+		// that its format level is the cluster's current level.
 		boolean leading = server.status.now().leading();
 		int level = server.replica.state().formatLevel();
 		String tooNew = (request.getFormatLevel() > level) ? FormatLevel.refusal(command, level) : null;
@@ -137,13 +150,16 @@ class ServerCalls implements ClusterService {
 			return;
 		}
 		if (tooNew == null && LEADERS_OWN.contains(command.getOperationCase())) {
-			refuse(request, RequestRefusals.invalid("clients may not send " + command.getOperationCase()), receiver);
+			refuse(request, RequestRefusals
+				.invalid("clients are not allowed to send the operation " + command.getOperationCase()), receiver);
 			return;
 		}
 		if (command.getSerializedSize() > server.maxCommandBytes) {
 			refuse(request,
-					RequestRefusals.invalid("the change has %s bytes, the limit of a message between servers is %s"
-						.formatted(command.getSerializedSize(), server.maxCommandBytes)),
+					RequestRefusals
+						.invalid(("the write has a size of %s bytes, which exceeds the limit of %s bytes for a message "
+								+ "between servers")
+							.formatted(command.getSerializedSize(), server.maxCommandBytes)),
 					receiver);
 			return;
 		}
@@ -182,7 +198,11 @@ class ServerCalls implements ClusterService {
 				}));
 	}
 
-	/** The answer to a client also contains the status of this server. */
+	/**
+	 * Handles a keep-alive request. If the request comes directly from a client instead
+	 * of being relayed by another server, the response also includes the status of this
+	 * server.
+	 */
 	private void keepAlive(ServerRuntime server, CallRequest request, ReplyReceiver receiver) {
 		server.liveness.take(request, (reply) -> {
 			if (reply.hasKeepAlive() && !request.getKeepAlive().getRelayed()) {
@@ -247,7 +267,11 @@ class ServerCalls implements ClusterService {
 				() -> feedRefusal(server.status.now(), request));
 	}
 
-	/** Without a leader no changes arrive here. Another server may have one. */
+	/**
+	 * Returns the reason for rejecting a change feed request, or {@code null} to accept
+	 * it. A server without a leader receives no changes, so it rejects the request to
+	 * make the client try another server.
+	 */
 	private static @Nullable Refusal feedRefusal(ServerStatus now, FeedRequest request) {
 		return (now.linearizableReadRefusal() != null || request.getFromRevision() == 0) ? now.linearizableReadRefusal()
 				: now.localReadRefusal();
@@ -272,12 +296,13 @@ class ServerCalls implements ClusterService {
 	}
 
 	/**
-	 * The server as the client in its own process uses it, with reads that need no call.
+	 * The variant for the client in the same JVM. It additionally offers local reads that
+	 * access the replica directly, without a request.
 	 */
 	static final class Local extends ServerCalls implements LocalServer {
 
 		private static final Refusal NOT_UNICODE = RequestRefusals
-			.invalid("the change contains text that is not valid Unicode: an unpaired surrogate");
+			.invalid("the write contains text that is not valid Unicode because it has an unpaired surrogate");
 
 		private final JRaftClusterServer server;
 

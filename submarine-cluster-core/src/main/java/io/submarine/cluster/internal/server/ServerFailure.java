@@ -5,9 +5,9 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The first failure of one run of a server, which its {@link Supervisor} acts on.
- * Reporting one never blocks and allocates nothing, because the heap may be full.
- * Thread-safe.
+ * Records the first failure of a {@link ServerRuntime} so that the {@link Supervisor} can
+ * handle it. Reporting a failure never blocks and does not allocate memory, because the
+ * heap may be exhausted. Thread-safe.
  */
 final class ServerFailure {
 
@@ -24,20 +24,22 @@ final class ServerFailure {
 	}
 
 	/**
-	 * Reports an {@link Error}. Neither JRaft nor the server is safe against one at any
-	 * point: a lock may have stayed taken, or a flag set.
+	 * Reports an {@link Error}, which requires a restart of the server. An error can be
+	 * thrown at any point, and neither JRaft nor the server is designed to survive that.
+	 * For example, a lock may never be released, or a flag may remain set.
 	 */
 	void report(Throwable error) {
 		report(null, error, false);
 	}
 
 	/**
-	 * Reports a failure.
-	 * @param forGood whether a restart would only repeat it
+	 * Reports a failure. Has no effect if a failure has already been reported.
+	 * @param permanent whether the failure would recur after a restart, in which case the
+	 * server is not restarted
 	 */
-	synchronized void report(@Nullable String why, @Nullable Throwable thrown, boolean forGood) {
+	synchronized void report(@Nullable String why, @Nullable Throwable thrown, boolean permanent) {
 		if (!hasHappened()) {
-			this.permanent = forGood;
+			this.permanent = permanent;
 			this.reason = why;
 			this.cause = thrown;
 			LockSupport.unpark(this.supervisor);
@@ -54,7 +56,7 @@ final class ServerFailure {
 
 	synchronized String reason() {
 		String why = this.reason;
-		return (why != null) ? why : "it was interrupted by " + this.cause;
+		return (why != null) ? why : "a server thread threw " + this.cause;
 	}
 
 	synchronized @Nullable Throwable cause() {

@@ -73,9 +73,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One run of a server, from its start to its stop. The constructor opens the port and the
- * data directory and connects the parts. Then the Raft node starts, and calls
- * {@link RaftStateMachine}.
+ * Holds the components of a server from one startup to the next shutdown or failure. Each
+ * restart creates a new runtime. The constructor opens the cluster port and the data
+ * directory, and wires the components together. The Raft node is started afterward and
+ * drives the {@link RaftStateMachine}.
  */
 final class ServerRuntime {
 
@@ -95,26 +96,37 @@ final class ServerRuntime {
 
 	private static final long READ_RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
-	/** An orderly stop waits for a snapshot that is being written. */
+	/**
+	 * The number of stall timeouts that a graceful shutdown may take. The limit is
+	 * generous because the shutdown waits for a snapshot that is being written.
+	 */
 	private static final int STOP_TIMEOUTS = 6;
 
 	private static final int CLOSE_ATTEMPTS = 30;
 
-	/** What a message between servers contains besides a log entry. */
+	/**
+	 * The number of bytes reserved in a message between servers for everything other than
+	 * the log entry.
+	 */
 	private static final int MESSAGE_OVERHEAD = 64 * 1024;
 
 	final ServerSettings settings;
 
 	final Instrumentation instrumentation;
 
-	/** Closes what is open, in this order. */
+	/**
+	 * The actions that close the open resources, in the order in which they must run.
+	 */
 	private final Deque<Runnable> open;
 
 	final ServerFailure failure = new ServerFailure();
 
 	final Watchdog watchdog;
 
-	/** The thread that closes this server, once that has begun. Guarded by this. */
+	/**
+	 * The thread that closes this runtime, or {@code null} if closing has not started.
+	 * Guarded by {@code this}.
+	 */
 	private @Nullable Thread closing;
 
 	final Threads threads;
@@ -165,7 +177,10 @@ final class ServerRuntime {
 
 	private final long startedMillis = Clock.SYSTEM.wallMillis();
 
-	/** The end of the log in the data directory that is to be restored; else 0. */
+	/**
+	 * The ID of the last log entry in the old data directory that this server could
+	 * restore. Index and term are 0 if there is no such directory.
+	 */
 	private final LogId restoredEnd;
 
 	private final long restoredDataSet;
@@ -211,8 +226,8 @@ final class ServerRuntime {
 				: (identity.isVoter() && !identity.instance()) ? PeerIds.addresses(identity.voters())
 						: settings.peers().stream().sorted().toList();
 		this.status = new StatusTracker(settings, this.address, peers,
-				RaftMetaFile.read(this.directory.metaFolder()).term(), this.replica, this.node, this.reports, listeners,
-				this.threads.listeners, before, recovering, this.reader::quorumLost);
+				RaftMetaFile.read(this.directory.metaDirectory()).term(), this.replica, this.node, this.reports,
+				listeners, this.threads.listeners, before, recovering, this.reader::quorumLost);
 		this.replicators = new Replicators(this.node, this.raft::replicators);
 		CommitNotifier followers = new CommitNotifier(this.threads.timer, this.replicators);
 		this.raft.afterResponseToEntries(followers::sendHeartbeats);
@@ -234,12 +249,14 @@ final class ServerRuntime {
 		this.restoredEnd = (kept != null) ? kept.end()
 				: (old != null && !identity.instance() && Files.isDirectory(old) && !this.directory.hasData())
 						? OldDirectory.end(old, settings.cluster()) : new LogId();
-		// With port 0, the files name the port of the first run.
+		// If port 0 is configured, the stored identity contains the port that was
+		// assigned at the first startup, so use that address as the server list.
 		boolean freePort = settings.self().port() == 0;
 		VoterDriver.Run run = new VoterDriver.Run(this.address,
 				freePort ? List.of(identity.server()) : settings.peers().stream().sorted().toList(), freePort,
 				old != null, settings.electionTimeout(), Clock.SYSTEM.nanoTime(), settings.instance());
-		// These only store the reference; they use it from start() on.
+		// Passing 'this' is safe here. The following components only store the reference
+		// and do not use it before start().
 		this.voters = new VoterDriver(run, identity, KnownData.isRemembered(settings.dataDirectory()),
 				new RuntimeVoterHost(this), this.reports, this.threads.background, this.threads.raft, Clock.SYSTEM,
 				new Random());
@@ -251,7 +268,8 @@ final class ServerRuntime {
 	private static ServerAddress bind(ClusterPort port, ServerSettings settings) {
 		try {
 			if (settings.self().port() != 0) {
-				// Before the first call can arrive.
+				// Set the addresses before opening the port, so that they are known when
+				// the first call arrives.
 				port.identify(settings.self());
 				port.otherServers(settings.peers());
 			}
@@ -260,20 +278,20 @@ final class ServerRuntime {
 					: new ServerAddress(settings.self().host(), bound.port());
 		}
 		catch (IllegalStateException ex) {
-			throw new ServerStartException(Problem.PORT_UNAVAILABLE,
-					"cluster port %s could not be opened: %s".formatted(settings.bind(), ex.getMessage()), ex);
+			throw new ServerStartException(Problem.PORT_UNAVAILABLE, String.valueOf(ex.getMessage()), ex);
 		}
 	}
 
 	/**
-	 * Starts a server. If that fails, nothing of it stays open.
-	 * @param service answers the clients that connect to the port
-	 * @param listeners receive the view before and after each change of status
-	 * @param before the last view that the listeners have received
-	 * @param recovering why the process is a client until this server has caught up;
-	 * {@code null} unless it starts after a failure
-	 * @param freeSpace the free bytes at a path
-	 * @param restarts called when this server has to start again, as another one
+	 * Creates and starts a runtime. If the startup fails, all resources that were already
+	 * opened are closed.
+	 * @param service the handler for clients that connect to the cluster port
+	 * @param listeners called with the previous and the new view on each status change
+	 * @param before the last view that the listeners received
+	 * @param recovering the reason why the instance acts as a client until this server
+	 * has caught up, or {@code null} if this is not a restart after a failure
+	 * @param freeSpace returns the free bytes at a path
+	 * @param restarts called when this server has to restart with a new identity
 	 */
 	static ServerRuntime start(ServerSettings settings, TransportSettings transport, ClusterService service,
 			List<BiConsumer<ClusterView, ClusterView>> listeners, ClusterView before, @Nullable String recovering,
@@ -330,11 +348,14 @@ final class ServerRuntime {
 	private long checkLeader(LeaderProbe probe) {
 		ServerStatus now = this.status.now();
 		ServerAddress leader = (now.leading() || now.client()) ? null : now.leader();
-		// Half a tick more, so that a heartbeat that is a little late causes no probe.
+		// Add half a tick so that a slightly late heartbeat does not trigger a probe.
 		return (leader != null) ? probe.check(leader) + Liveness.TICK_NANOS / 2 : Long.MAX_VALUE;
 	}
 
-	/** Called once a second. */
+	/**
+	 * Drives the {@link CorruptionCheck}, and takes this server out of service if its
+	 * state differs from the majority. Called once per second.
+	 */
 	private void compareState() {
 		this.corruption.tick(this.node.lastApplied(), TimeUnit.SECONDS.toMillis(1));
 		if (!this.corruption.isPending()) {
@@ -350,21 +371,28 @@ final class ServerRuntime {
 		}
 	}
 
-	/** The mark comes first, because a server that has failed starts again. */
+	/**
+	 * Fails this server because its state differs from the majority. The marker file is
+	 * written first, because a failed server is restarted automatically and must not
+	 * start with the same data. If the marker cannot be written, the failure is reported
+	 * as permanent.
+	 */
 	private void diverged(String reason) {
 		try {
 			this.directory.markDiverged(reason);
 			fail(reason);
 		}
 		catch (IOException ex) {
-			this.failure.report(reason + ". Stop this process, and move its data directory away", ex, true);
+			this.failure.report(reason + ". Stop this instance and move its data directory to a backup location", ex,
+					true);
 		}
 	}
 
 	private void checkDisk() {
 		if (this.directory.hasVanished()) {
-			// Open files still take writes, which no start would find.
-			fail("its files in %s were deleted or moved".formatted(this.settings.dataDirectory()));
+			// Writes to the open files would still succeed, but the data would be
+			// missing after a restart.
+			fail("the server's files in %s were deleted or moved".formatted(this.settings.dataDirectory()));
 			return;
 		}
 		this.reports.disk().check();
@@ -398,7 +426,8 @@ final class ServerRuntime {
 
 	/**
 	 * Starts the Raft node.
-	 * @param firstVoter this server, if it bootstraps a cluster
+	 * @param firstVoter this server's peer ID if it bootstraps a cluster, otherwise
+	 * {@code null}
 	 */
 	void startNode(@Nullable PeerId firstVoter) {
 		RaftStorageFactory storage = new RaftStorageFactory(this.directory, this.instrumentation::begin,
@@ -407,25 +436,32 @@ final class ServerRuntime {
 				this.settings.writes().maxBatchBytes(), firstVoter, this.directory, this.stateMachine, storage);
 		this.settings.nodeOptions().accept(options);
 		this.raft.attach(options, this.node::voter);
-		this.raft.replicateToAllVoters(this.node::leads);
+		this.raft.replicateToAllVoters(this.node::isLeaderWithoutLocking);
 		this.node.setDown(this.raft::isDown);
 		this.node.start(options, storage);
 	}
 
 	/**
-	 * JRaft has no call for this, but abandons a server that is silent for an election
-	 * timeout.
+	 * Aborts the catch-up of servers that are being added as voters. JRaft has no API for
+	 * this, but it gives up on a server that is unresponsive for an election timeout.
+	 * This method therefore suspends communication with those servers.
 	 */
 	void cancelCopy(List<PeerId> newcomers) {
 		this.raft.suspend(this.node.addresses(newcomers), this.settings.electionTimeout().multipliedBy(3));
 	}
 
-	/** The state with which a new cluster begins: that of the backup, or an empty one. */
+	/**
+	 * Returns the initial state for a new cluster, which is the content of the configured
+	 * backup or, without a backup, an empty state.
+	 */
 	ClusterState firstState() {
 		if (this.restoredDataSet != 0) {
-			// It was chosen for these files. In the next run, another instance is.
+			// This instance was chosen for the recovery because of its archived files,
+			// which have since been deleted. Fail, so that another instance is chosen
+			// after the restart.
 			throw new IllegalStateException(
-					"the earlier files (before-...) in %s have been deleted, and nothing was recovered: another instance may still have data"
+					("the cluster was not recovered because the archived data files (before-...) in %s have "
+							+ "been deleted. Another instance may still have data")
 						.formatted(this.settings.dataDirectory()));
 		}
 		String cluster = this.settings.cluster();
@@ -433,19 +469,22 @@ final class ServerRuntime {
 		if (file == null) {
 			return ClusterState.empty(cluster, DefaultLimits.limits());
 		}
-		// Each instance could name another directory, and none knows which is complete.
+		// Restoring from a data directory requires a server list. With DNS discovery,
+		// each instance could specify a different directory, and no instance would know
+		// which one is complete.
 		ClusterState backup = (Files.isDirectory(file) && this.settings.instance() == null)
 				? OldDirectory.state(file, cluster) : this.snapshotFiles.readBackup(file);
-		logger.info("{} is restored from {}, with the data of {} at revision {}", cluster, file,
+		logger.info("Restoring cluster '{}' from {}, which contains the data as of {} (revision {})", cluster, file,
 				Instant.ofEpochMilli(backup.timeMillis()), backup.revision());
 		return backup;
 	}
 
 	/**
-	 * JRaft counts a batch of entries as applied only after its last one, when clients
-	 * may have their answers already. Before that, it could report a snapshot as written
-	 * without writing one. So this waits for the batch, but not for a node that has
-	 * failed.
+	 * Requests a snapshot after JRaft has finished applying the current batch of log
+	 * entries. JRaft advances its applied index only at the end of a batch, when clients
+	 * may already have received their responses. If asked earlier, JRaft could report
+	 * success without writing a snapshot. The number of checks is limited so that a
+	 * failed node does not cause an endless wait.
 	 */
 	private void snapshot(Closure done, int checks) {
 		boolean waits = checks > 0 && this.node.lastApplied() < this.replica.appliedIndex()
@@ -456,7 +495,10 @@ final class ServerRuntime {
 		}
 	}
 
-	/** Returns the nanoseconds until the next call is needed. */
+	/**
+	 * Runs the periodic status checks and returns the number of nanoseconds until the
+	 * next call is needed.
+	 */
 	private long tick() {
 		this.snapshots.tick();
 		this.reports.check(this.status.peers().size(), this.node::alive);
@@ -476,27 +518,33 @@ final class ServerRuntime {
 		return settled ? Long.MAX_VALUE : 0;
 	}
 
-	/** Has this server close its port and start again. Never blocks. */
+	/**
+	 * Reports a failure, which makes the {@link Supervisor} close the cluster port and
+	 * restart the server. Never blocks.
+	 */
 	void fail(String reason) {
 		this.failure.report(reason, null, false);
 	}
 
 	/**
-	 * Refuses all calls after a failure, and begins to close everything. Never blocks.
+	 * Takes this runtime out of service after a failure. Rejects all calls and starts
+	 * closing all resources in the background. Never blocks.
 	 */
-	void stepAside(String detail) {
+	void takeOutOfService(String detail) {
 		this.status.failed(detail);
 		close(() -> {
 			this.commits.close(RequestRefusals.unavailable(detail));
 			this.reader.close(RequestRefusals.unavailable(detail));
-			// Before the node, which may hang and still send heartbeats.
+			// Close the port before stopping the Raft node, which may hang while it
+			// continues to send heartbeats.
 			this.port.close();
 		});
 	}
 
 	/**
-	 * Transfers leadership to another server, and closes everything. If a part hangs,
-	 * this returns after a while, so that the process can end.
+	 * Shuts down gracefully by transferring leadership to another server, if possible,
+	 * and closing all resources. If a component hangs, this method returns after a
+	 * timeout so that the process can exit.
 	 */
 	void stop() {
 		Thread thread = close(() -> {
@@ -511,15 +559,19 @@ final class ServerRuntime {
 		Duration limit = this.settings.stallTimeout().multipliedBy(this.failure.hasHappened() ? 1 : STOP_TIMEOUTS);
 		if (!DaemonThreads.join(thread, limit)) {
 			logger.warn(
-					"{} at {} has not stopped within {} ms: its disk or one of its threads hangs. {} stays locked"
-							+ " until they respond, or this process ends",
+					"The server of cluster '{}' at {} did not stop within {} ms because its disk or one of "
+							+ "its threads is hanging. The data directory {} remains locked until the disk or thread "
+							+ "responds, or until this process exits.",
 					this.settings.cluster(), this.address, limit.toMillis(), this.settings.dataDirectory());
 			this.port.close();
 		}
 		this.status.stopping();
 	}
 
-	/** Closes everything on a thread of its own, unless that has begun. */
+	/**
+	 * Starts closing all resources on a dedicated thread, unless closing has already
+	 * started, and returns that thread.
+	 */
 	private synchronized Thread close(Runnable first) {
 		Thread thread = this.closing;
 		if (thread == null) {
@@ -532,22 +584,27 @@ final class ServerRuntime {
 		return thread;
 	}
 
-	/** Whether the port and the data directory are free for another run. */
+	/**
+	 * Returns whether closing has finished, so that a new runtime can use the cluster
+	 * port and the data directory.
+	 */
 	synchronized boolean isClosed() {
 		return this.closing != null && !this.closing.isAlive();
 	}
 
 	/**
-	 * A node with a deadlock never stops. It is abandoned once it can reach neither the
-	 * network nor the files. A write that hangs is awaited, however long it takes: it
-	 * could otherwise change a file of the next run.
+	 * Stops the Raft node. A deadlocked node never stops, so after a failure the node is
+	 * abandoned once it can no longer access the network or the files. A hanging disk
+	 * write is awaited without a timeout, because it could otherwise modify a file that
+	 * the next runtime is using.
 	 */
 	private void stopNode() {
 		if (!this.failure.hasHappened()) {
 			this.node.stop();
 			return;
 		}
-		// An error may end the thread before the node has stopped.
+		// Use a flag, because an Error can terminate the thread before the node has
+		// stopped.
 		AtomicBoolean stopped = new AtomicBoolean();
 		Thread stopping = this.threads.start("node-stop", () -> {
 			this.node.stop();
@@ -560,15 +617,17 @@ final class ServerRuntime {
 		this.directory.closeLog();
 		this.threads.finishBackground();
 		if (!DaemonThreads.join(stopping, this.settings.stallTimeout()) || !stopped.get()) {
-			logger.warn(
-					"The Raft node of {} at {} does not stop, and is abandoned. Its threads stay until this process ends",
-					this.settings.cluster(), this.address);
+			logger.warn("The Raft node of cluster '{}' at {} did not stop and has been abandoned. Its threads "
+					+ "remain until this process exits.", this.settings.cluster(), this.address);
 			this.node.abandon();
 			this.replica.publish(ClusterState.empty(this.settings.cluster(), DefaultLimits.limits()), 0);
 		}
 	}
 
-	/** Without a majority, no other server could take over. */
+	/**
+	 * Returns whether another server could take over as leader, which requires a
+	 * connected majority of the voters.
+	 */
 	private boolean canBeReplaced() {
 		int voters = this.status.peers().size();
 		return voters > 1 && this.raft.connected() >= voters / 2;
@@ -578,7 +637,8 @@ final class ServerRuntime {
 		try {
 			this.commits.awaitIdle(WRITES_BEFORE_STOP_NANOS);
 			CompletableFuture<?> transferred = this.transfer.begin(null, this.settings.electionTimeout());
-			// The other servers may be stopping, too.
+			// Stop waiting if the majority is lost, because the other servers may be
+			// shutting down as well.
 			while (!transferred.isDone() && canBeReplaced()) {
 				TimeUnit.NANOSECONDS.sleep(TRANSFER_CHECK_NANOS);
 			}
@@ -588,7 +648,7 @@ final class ServerRuntime {
 			Thread.currentThread().interrupt();
 		}
 		catch (CompletionException ex) {
-			logger.info("Leadership was not transferred before the stop: {}", ex.getMessage());
+			logger.info("Leadership could not be transferred before shutdown. Cause: {}", ex.getMessage());
 		}
 	}
 
@@ -598,7 +658,10 @@ final class ServerRuntime {
 		}
 	}
 
-	/** The port and the directory must be freed also if the heap is full for a moment. */
+	/**
+	 * Closes one resource, retrying after an {@link OutOfMemoryError}. The cluster port
+	 * and the data directory must be released even if the heap is temporarily exhausted.
+	 */
 	private static void closePart(Runnable close) {
 		for (int attempt = 0; attempt < CLOSE_ATTEMPTS; attempt++) {
 			try {
@@ -609,19 +672,28 @@ final class ServerRuntime {
 				LockSupport.parkNanos(SECOND_NANOS);
 			}
 			catch (RuntimeException | Error ex) {
-				logger.error("A part of the stopped server could not be closed", ex);
+				logger.error("Failed to close a component of the stopped server", ex);
 				return;
 			}
 		}
 	}
 
-	/** Starts the server again as another one. Never blocks. */
+	/**
+	 * Callbacks for restarting the server with a new identity. The methods never block.
+	 */
 	interface Restarts {
 
-		/** Changes the files after the stop of a run, unless that has ended already. */
+		/**
+		 * Asynchronously stops the given runtime, applies the change to the data
+		 * directory, and starts a new runtime. The change is skipped if the given runtime
+		 * has already stopped or failed.
+		 */
 		void restart(ServerRuntime run, Consumer<DataDirectory> change);
 
-		/** Counts that a server gives up its data for that of another cluster. */
+		/**
+		 * Records for metrics that the server is discarding its local data to join
+		 * another cluster.
+		 */
 		void dataDiscarded();
 
 	}

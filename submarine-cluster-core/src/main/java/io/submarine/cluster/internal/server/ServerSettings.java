@@ -16,34 +16,41 @@ import io.submarine.cluster.internal.state.DefaultLimits;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Settings of a server. {@link #builder} has the defaults.
+ * The settings of a server. Use {@link #builder} to create settings with default values.
  *
- * @param cluster the cluster's name
- * @param self this server's address as its peers know it
- * @param peers the list of servers; without this one, if it is to leave the cluster
- * @param dataDirectory the directory of this server's files, which no other server uses
- * @param bind the address at which the port is opened
- * @param electionTimeout after which time without a leader a follower starts an election
- * @param stallTimeout after which time without progress a part of the server counts as
- * hanging
- * @param quorumLossAfter after which time without a leader the quorum counts as lost
- * @param recoveryDelay how long a recovery by an operator waits, so that no process still
- * trusts a lock
- * @param localReadsWithoutQuorum whether local reads are answered without a quorum
- * @param reportInterval how often the leader reports the members that send heartbeats
- * @param formatLevel the newest format level that this server can apply
- * @param limits the limits that this server, as leader, sets for the cluster;
- * {@code null} to keep those of the cluster
- * @param storeShare the largest store that fits this server's heap, beside a feed of a
- * quarter of that. Without a limit in {@code limits}, the smallest server decides.
- * @param snapshots when snapshots are written
- * @param writes limits of the changes that wait for the leader
- * @param minFreeDisk the free disk space to keep besides the room for a snapshot, in
- * bytes; 0 to not check it
- * @param restoreFrom a backup, with which this server begins if it bootstraps the cluster
- * @param instance how it finds the others under a DNS name; {@code null} with a fixed
- * list. An instance lists only itself in {@code peers}
- * @param nodeOptions changes JRaft's options last
+ * @param cluster the name of the cluster
+ * @param self the address by which the other servers know this server
+ * @param peers the server list. If it does not contain this server, this server is meant
+ * to leave the cluster
+ * @param dataDirectory the directory for this server's files, which must not be shared
+ * with another server
+ * @param bind the address to which the cluster port is bound
+ * @param electionTimeout how long a follower waits without contact with a leader before
+ * it starts an election
+ * @param stallTimeout how long a server component may make no progress before it is
+ * considered hung
+ * @param quorumLossAfter how long the server may be without a leader before the quorum is
+ * considered lost
+ * @param recoveryDelay how long a manual recovery waits, so that no instance still
+ * considers a lock valid afterward
+ * @param localReadsWithoutQuorum whether local reads are served while the quorum is lost
+ * @param reportInterval how often the leader reports the members that are sending
+ * heartbeats
+ * @param formatLevel the highest format level that this server can apply
+ * @param limits the cluster-wide limits that this server sets when it is the leader, or
+ * {@code null} to keep the cluster's current limits
+ * @param storeShare the size in bytes of the largest key-value store that fits in this
+ * server's heap, alongside a change feed of a quarter of that size. If {@code limits}
+ * sets no store size, the smallest value among the servers applies
+ * @param snapshots the conditions that trigger a snapshot
+ * @param writes the limits for writes that are queued on the leader
+ * @param minFreeDisk the number of bytes of disk space to keep free in addition to the
+ * room for a snapshot, or 0 to disable the check
+ * @param restoreFrom the backup that this server restores if it bootstraps the cluster
+ * @param instance the settings for DNS discovery, or {@code null} if a server list is
+ * used. With DNS discovery, {@code peers} contains only this server
+ * @param nodeOptions a customizer that is applied to JRaft's options after all other
+ * settings
  */
 public record ServerSettings(String cluster, ServerAddress self, List<ServerAddress> peers, Path dataDirectory,
 		ServerAddress bind, Duration electionTimeout, Duration stallTimeout, Duration quorumLossAfter,
@@ -53,8 +60,10 @@ public record ServerSettings(String cluster, ServerAddress self, List<ServerAddr
 		Consumer<NodeOptions> nodeOptions) {
 
 	/**
-	 * The rest of the heap is for the feed, the application, the garbage collector, and a
-	 * snapshot that is read while the state it replaces is still in use.
+	 * The ratio between the maximum heap size and the default size limit of the key-value
+	 * store. The rest of the heap is needed for the change feed, the application and the
+	 * garbage collector, and for loading a snapshot while the previous state is still in
+	 * use.
 	 */
 	private static final int HEAP_PER_STORE = 4;
 
@@ -67,30 +76,37 @@ public record ServerSettings(String cluster, ServerAddress self, List<ServerAddr
 	private static final Duration MAX_STALL_TIMEOUT = Duration.ofDays(1);
 
 	/**
-	 * Checks the settings.
-	 * @throws IllegalArgumentException naming the setting and the rule it breaks
+	 * Validates the settings.
+	 * @throws IllegalArgumentException if a setting is invalid. The message names the
+	 * setting and the violated rule
 	 */
 	public ServerSettings {
 		peers = List.copyOf(peers);
 		check(cluster.matches("[a-zA-Z][a-zA-Z0-9_-]{0,63}"),
-				"cluster name '%s' must be a letter and up to 63 further letters, digits, '-' or '_'"
+				("The cluster name '%s' must start with a letter, followed by at most 63 letters, digits, "
+						+ "'-' or '_'")
 					.formatted(cluster));
-		check(!peers.isEmpty(), "no server is listed");
-		check(peers.stream().distinct().count() == peers.size(), "a server is listed twice in %s".formatted(peers));
+		check(!peers.isEmpty(), "The server list must not be empty");
+		check(peers.stream().distinct().count() == peers.size(),
+				"The server list %s contains the same server more than once".formatted(peers));
 		check(peers.size() == 1 || peers.stream().noneMatch((peer) -> peer.port() == 0),
-				"port 0, for any free port, is possible only in a cluster of one server: %s".formatted(peers));
+				"Port 0 (any free port) is allowed only in a single-server cluster, but the server list is %s"
+					.formatted(peers));
 		check(electionTimeout.compareTo(MIN_ELECTION_TIMEOUT) >= 0
 				&& electionTimeout.compareTo(MAX_ELECTION_TIMEOUT) <= 0,
-				"election timeout %s is not between %s and %s".formatted(electionTimeout, MIN_ELECTION_TIMEOUT,
-						MAX_ELECTION_TIMEOUT));
+				"The election timeout (submarine.cluster.election-timeout) is %s, but must be between %s and %s"
+					.formatted(electionTimeout, MIN_ELECTION_TIMEOUT, MAX_ELECTION_TIMEOUT));
 		check(stallTimeout.compareTo(MIN_STALL_TIMEOUT) >= 0 && stallTimeout.compareTo(MAX_STALL_TIMEOUT) <= 0,
-				"submarine.cluster.stall-timeout is %s ms, must be between 2 s and a day"
+				"submarine.cluster.stall-timeout is %s ms, but must be between 2 seconds and 1 day"
 					.formatted(stallTimeout.toMillis()));
 		check(quorumLossAfter.compareTo(electionTimeout) >= 0,
-				"the quorum cannot count as lost after %s, which is less than the election timeout of %s"
+				("The time after which the quorum is considered lost is %s, but must not be less than the "
+						+ "election timeout of %s")
 					.formatted(quorumLossAfter, electionTimeout));
-		check(reportInterval.toMillis() >= 1, "reportInterval is %s, must be at least 1 ms".formatted(reportInterval));
-		check(minFreeDisk >= 0, "min-free-disk is %s, must not be negative".formatted(minFreeDisk));
+		check(reportInterval.toMillis() >= 1,
+				"reportInterval is %s, but must be at least 1 ms".formatted(reportInterval));
+		check(minFreeDisk >= 0,
+				"submarine.cluster.min-free-disk is %s, but must not be negative".formatted(minFreeDisk));
 	}
 
 	private static void check(boolean holds, String message) {
@@ -99,19 +115,25 @@ public record ServerSettings(String cluster, ServerAddress self, List<ServerAddr
 		}
 	}
 
-	/** How long instances may need to begin a cluster; zero with a fixed list. */
-	public Duration timeToBegin() {
+	/**
+	 * Returns how long the instances may need to bootstrap a cluster with DNS discovery,
+	 * or zero if a server list is used.
+	 */
+	public Duration bootstrapWait() {
 		return (this.instance != null)
 				? this.instance.heartbeatTimeout().multipliedBy(2).plus(this.instance.bootstrapDelay()) : Duration.ZERO;
 	}
 
-	/** A builder with the settings that have no default. */
+	/**
+	 * Returns a builder that is initialized with the given required settings.
+	 */
 	public static Builder builder(String cluster, ServerAddress self, List<ServerAddress> peers, Path dataDirectory) {
 		return new Builder(cluster, self, peers, dataDirectory);
 	}
 
 	/**
-	 * Collects settings, which are described at {@link ServerSettings}. Not thread-safe.
+	 * A builder for {@link ServerSettings}, which documents the individual settings. Not
+	 * thread-safe.
 	 */
 	public static final class Builder {
 
@@ -165,20 +187,27 @@ public record ServerSettings(String cluster, ServerAddress self, List<ServerAddr
 			this.bind = self;
 		}
 
-		/** By default the server's own address. */
+		/**
+		 * Sets the address to which the cluster port is bound. Defaults to the server's
+		 * own address.
+		 */
 		public Builder bind(ServerAddress bind) {
 			this.bind = bind;
 			return this;
 		}
 
-		/** By default 700 ms; from 100 ms to a minute. */
+		/**
+		 * Sets the election timeout, which must be between 100 ms and 1 minute. Defaults
+		 * to 700 ms.
+		 */
 		public Builder electionTimeout(Duration electionTimeout) {
 			this.electionTimeout = electionTimeout;
 			return this;
 		}
 
 		/**
-		 * By default 5 s, or seven election timeouts if that is more; from 2 s to a day.
+		 * Sets the stall timeout, which must be between 2 seconds and 1 day. Defaults to
+		 * 5 seconds or seven election timeouts, whichever is longer.
 		 */
 		public Builder stallTimeout(@Nullable Duration stallTimeout) {
 			this.stallTimeout = stallTimeout;
@@ -190,84 +219,120 @@ public record ServerSettings(String cluster, ServerAddress self, List<ServerAddr
 			return this;
 		}
 
-		/** By default four election timeouts, which is longer than an election takes. */
+		/**
+		 * Sets how long the server may be without a leader before the quorum is
+		 * considered lost. Defaults to four election timeouts, which is longer than an
+		 * election takes.
+		 */
 		public Builder quorumLossAfter(Duration quorumLossAfter) {
 			this.quorumLossAfter = quorumLossAfter;
 			return this;
 		}
 
-		/** By default true. */
+		/**
+		 * Sets whether local reads are served while the quorum is lost. Defaults to
+		 * {@code true}.
+		 */
 		public Builder localReadsWithoutQuorum(boolean localReadsWithoutQuorum) {
 			this.localReadsWithoutQuorum = localReadsWithoutQuorum;
 			return this;
 		}
 
-		/** By default 10 s. Changes of a member's state are reported at once. */
+		/**
+		 * Sets how often the leader reports the members that are sending heartbeats.
+		 * Defaults to 10 seconds. A change in a member's state is always reported
+		 * immediately.
+		 */
 		public Builder reportInterval(Duration reportInterval) {
 			this.reportInterval = reportInterval;
 			return this;
 		}
 
 		/**
-		 * By default that of this release. With a higher one, the server stands for a
-		 * later release.
+		 * Sets the highest supported format level. Defaults to the level of this release.
+		 * Tests use a higher level to simulate a later release.
 		 */
 		Builder formatLevel(int level) {
 			this.formatLevel = level;
 			return this;
 		}
 
-		/** By default those of the cluster. */
+		/**
+		 * Sets the cluster-wide limits that this server applies as leader. By default,
+		 * the cluster keeps its current limits.
+		 */
 		public Builder limits(Limits limits) {
 			this.limits = limits;
 			return this;
 		}
 
-		/** By default a quarter of the heap, at most 256 MiB. */
+		/**
+		 * Sets the size of the largest key-value store that fits in this server's heap.
+		 * Defaults to a quarter of the maximum heap size, up to 256 MiB.
+		 */
 		public Builder storeShare(long bytes) {
 			this.storeShare = bytes;
 			return this;
 		}
 
-		/** By default {@link SnapshotPolicy.Triggers#DEFAULT}. */
+		/**
+		 * Sets the conditions that trigger a snapshot. Defaults to
+		 * {@link SnapshotPolicy.Triggers#DEFAULT}.
+		 */
 		public Builder snapshots(SnapshotPolicy.Triggers snapshots) {
 			this.snapshots = snapshots;
 			return this;
 		}
 
-		/** By default {@link GroupCommit.Limits#DEFAULT}. */
+		/**
+		 * Sets the limits for writes that are queued on the leader. Defaults to
+		 * {@link GroupCommit.Limits#DEFAULT}.
+		 */
 		public Builder writes(GroupCommit.Limits writes) {
 			this.writes = writes;
 			return this;
 		}
 
-		/** By default 256 MiB. */
+		/**
+		 * Sets the disk space to keep free in addition to the room for a snapshot.
+		 * Defaults to 256 MiB.
+		 */
 		public Builder minFreeDisk(long bytes) {
 			this.minFreeDisk = bytes;
 			return this;
 		}
 
-		/** By default none. */
+		/**
+		 * Sets the backup to restore if this server bootstraps the cluster. By default,
+		 * nothing is restored.
+		 */
 		public Builder restoreFrom(@Nullable Path backup) {
 			this.restoreFrom = backup;
 			return this;
 		}
 
-		/** By default the server list is fixed. */
+		/**
+		 * Enables DNS discovery with the given settings. By default, the server list is
+		 * used.
+		 */
 		public Builder instance(@Nullable InstanceSettings instance) {
 			this.instance = instance;
 			return this;
 		}
 
-		/** Changes JRaft's options after the server has set them. */
+		/**
+		 * Sets a customizer that can change JRaft's options after the server has
+		 * configured them.
+		 */
 		public Builder customizeNodeOptions(Consumer<NodeOptions> customizer) {
 			this.nodeOptions = customizer;
 			return this;
 		}
 
 		/**
-		 * Checks the settings.
-		 * @throws IllegalArgumentException naming the setting and the rule it breaks
+		 * Validates and builds the settings.
+		 * @throws IllegalArgumentException if a setting is invalid. The message names the
+		 * setting and the violated rule
 		 */
 		public ServerSettings build() {
 			return new ServerSettings(this.cluster, this.self, this.peers, this.dataDirectory, this.bind,

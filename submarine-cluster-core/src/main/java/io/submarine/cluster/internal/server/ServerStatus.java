@@ -8,18 +8,21 @@ import io.submarine.cluster.internal.protocol.RequestRefusals;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who leads the cluster as far as this server knows, and what the server refuses now.
+ * An immutable view of a server's status: which server it believes to be the Raft leader,
+ * and which requests it currently rejects.
  *
- * @param leading whether this server leads
- * @param client whether this server has no part in the cluster, so that its process is a
- * client
- * @param leader the leader, if one is known
- * @param term the leader's term, or the last one known
- * @param status the status in one word
- * @param detail what is wrong, if something is
- * @param writeRefusal why changes are refused, whether this server leads or not
- * @param linearizableReadRefusal why linearizable reads are refused
- * @param localReadRefusal why local reads are refused
+ * @param leading whether this server is the Raft leader
+ * @param client whether this server does not participate in the cluster, so that the
+ * instance acts as a client
+ * @param leader the Raft leader, or {@code null} if none is known
+ * @param term the leader's term, or the last known term
+ * @param status the overall status
+ * @param detail a description of the current problem, or {@code null} if there is none
+ * @param writeRefusal the reason for rejecting writes regardless of whether this server
+ * is the leader, or {@code null}
+ * @param linearizableReadRefusal the reason for rejecting linearizable reads, or
+ * {@code null}
+ * @param localReadRefusal the reason for rejecting local reads, or {@code null}
  */
 record ServerStatus(boolean leading, boolean client, @Nullable ServerAddress leader, long term, ClusterStatus status,
 		@Nullable String detail, @Nullable Refusal writeRefusal, @Nullable Refusal linearizableReadRefusal,
@@ -30,8 +33,8 @@ record ServerStatus(boolean leading, boolean client, @Nullable ServerAddress lea
 	}
 
 	/**
-	 * Why this server does not renew leases. A leader that is short of disk space refuses
-	 * changes, but renews leases.
+	 * Returns the reason why this server does not renew leases, or {@code null} if it
+	 * does. A leader that is low on disk space rejects writes but still renews leases.
 	 */
 	@Nullable Refusal renewalRefusal() {
 		return (this.linearizableReadRefusal != null || this.leading) ? this.linearizableReadRefusal

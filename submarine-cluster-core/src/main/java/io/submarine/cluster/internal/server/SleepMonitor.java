@@ -6,12 +6,16 @@ import java.util.function.Supplier;
 import io.submarine.cluster.internal.concurrent.Moment;
 
 /**
- * Notices that the machine has slept, which JRaft's monotonic times leave out. One thread
- * at a time calls {@link #check}; any may ask.
+ * Detects that the machine was suspended. The monotonic clock that JRaft uses does not
+ * count the time spent in suspension. Only one thread at a time may call {@link #check},
+ * but any thread may call {@link #sleptWithin}.
  */
 final class SleepMonitor {
 
-	/** Less is the jitter between two clocks. */
+	/**
+	 * The minimum difference between the two clocks that is treated as a suspension.
+	 * Smaller differences are jitter.
+	 */
 	private static final long MIN_SLEEP_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
 	private final Supplier<Moment> clock;
@@ -24,14 +28,18 @@ final class SleepMonitor {
 		this.last = new Check(now, now.nanos(), 0);
 	}
 
-	/** Called periodically. */
+	/**
+	 * Records a suspension if one has occurred since the previous check. Called
+	 * periodically.
+	 */
 	void check() {
 		this.last = next();
 	}
 
 	/**
-	 * The length of the last sleep, if it has ended within the given time; else 0. Also
-	 * finds one since the last check.
+	 * Returns the duration in nanoseconds of the last suspension if it ended within the
+	 * past {@code nanos}, or 0 otherwise. Also detects a suspension that occurred after
+	 * the last {@link #check}.
 	 */
 	long sleptWithin(long nanos) {
 		Check now = next();
@@ -42,8 +50,9 @@ final class SleepMonitor {
 		Check before = this.last;
 		Moment now = this.clock.get();
 		if (slept(before.at(), now) >= MIN_SLEEP_NANOS) {
-			// A pause between the readings of the two clocks looks the same, but only
-			// once.
+			// A thread pause between reading the two clocks looks like a suspension.
+			// Read the clocks again, because only a real suspension also shows in the
+			// second reading.
 			now = this.clock.get();
 		}
 		long slept = slept(before.at(), now);

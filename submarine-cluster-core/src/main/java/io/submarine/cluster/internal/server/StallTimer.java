@@ -3,9 +3,9 @@ package io.submarine.cluster.internal.server;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Measures for how long something has had work to do and has made no progress. The time
- * is added by periodic checks and not read from a clock, so a pause of the whole process
- * does not count. Thread-safe.
+ * Measures how long a component has had pending work without making progress. The time is
+ * accumulated by periodic checks instead of being read from a clock, so a pause of the
+ * whole process is not counted as a stall. Thread-safe.
  */
 final class StallTimer {
 
@@ -13,14 +13,17 @@ final class StallTimer {
 
 	private volatile long position;
 
-	/** There was progress, or there is no work. */
+	/**
+	 * Resets the stall time. Called when the component has made progress or has no work.
+	 */
 	void reset() {
 		this.stalledNanos.set(0);
 	}
 
 	/**
-	 * Reports the present state.
-	 * @param newPosition a number that changes with each step of the work
+	 * Resets the stall time if the component has no work or has made progress since the
+	 * previous call.
+	 * @param newPosition a value that changes whenever the component makes progress
 	 */
 	void update(boolean hasWork, long newPosition) {
 		if (!hasWork || newPosition != this.position) {
@@ -33,7 +36,10 @@ final class StallTimer {
 		return this.stalledNanos.get();
 	}
 
-	/** Adds the time since the last check, and returns the time without progress. */
+	/**
+	 * Adds the time elapsed since the previous check, and returns the total time without
+	 * progress in nanoseconds.
+	 */
 	long advance(long nanos) {
 		return this.stalledNanos.addAndGet(nanos);
 	}

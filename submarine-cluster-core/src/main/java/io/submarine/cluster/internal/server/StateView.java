@@ -19,7 +19,10 @@ import io.submarine.cluster.internal.protocol.ListResult;
 import io.submarine.cluster.internal.state.ClusterState;
 import io.submarine.cluster.internal.stats.ReplicaView;
 
-/** A state as operators see it. */
+/**
+ * Exposes an immutable {@link ClusterState} as a read-only {@link ReplicaView} for
+ * operators.
+ */
 final class StateView implements ReplicaView {
 
 	private static final int MAX_KEYS = 10;

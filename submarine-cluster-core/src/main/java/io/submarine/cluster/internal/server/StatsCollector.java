@@ -19,7 +19,9 @@ import io.submarine.cluster.internal.stats.ServerStats.Members;
 import io.submarine.cluster.internal.stats.ServerStats.Store;
 import io.submarine.cluster.internal.transport.ClusterPort;
 
-/** Collects the statistics of a running server, on the thread of the caller. */
+/**
+ * Collects the statistics of a running server on the calling thread.
+ */
 final class StatsCollector {
 
 	private StatsCollector() {
@@ -36,7 +38,11 @@ final class StatsCollector {
 				members(state), server.directory.usage(), port.stats());
 	}
 
-	/** How many entries the voters and further servers lack. Only a leader knows it. */
+	/**
+	 * Returns the number of log entries by which each voter, and each server in
+	 * {@code further}, lags behind this server. Only the Raft leader has this
+	 * information.
+	 */
 	static Map<ServerAddress, Long> replicationLag(ServerRuntime server, List<PeerId> further) {
 		ReplicatorGroup replicators = server.raft.replicators();
 		long lastIndex = server.node.lastIndex();

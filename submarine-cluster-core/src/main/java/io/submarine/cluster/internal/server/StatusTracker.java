@@ -27,9 +27,9 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * Derives the {@link ServerStatus} from the events of the Raft node and the time that
- * passes, and notifies listeners and the log of changes. The status is read without a
- * lock; events come on any thread.
+ * Derives the {@link ServerStatus} from Raft node events and elapsed time, logs status
+ * changes, and notifies the listeners. Events may arrive on any thread, and the status
+ * can be read without locking.
  */
 final class StatusTracker {
 
@@ -49,55 +49,85 @@ final class StatusTracker {
 
 	private final Executor listenerThread;
 
-	private final Consumer<Refusal> onReadsRefused;
+	private final Consumer<Refusal> onReadsRejected;
 
-	/** Guards the events, and the order in which listeners are notified. */
+	/**
+	 * Serializes the handling of events, which also determines the order in which
+	 * listeners are notified.
+	 */
 	private final Object lock = new Object();
 
 	private boolean leading;
 
 	private @Nullable ServerAddress leader;
 
-	/** An instance may follow a leader before it knows its address. */
+	/**
+	 * The peer ID of the leader that this server follows. It is kept separately because,
+	 * with DNS discovery, a server may follow a leader before it knows the leader's
+	 * address.
+	 */
 	private @Nullable PeerId followed;
 
 	private volatile long term;
 
 	private boolean stopping;
 
-	/** Why this run of the server is over. */
+	/**
+	 * The description of the failure that ended this runtime, or {@code null} if it has
+	 * not failed.
+	 */
 	private volatile @Nullable String failure;
 
-	/** The failure of the run before, until this one has caught up. */
+	/**
+	 * The description of the previous runtime's failure. Cleared when this runtime has
+	 * caught up.
+	 */
 	private volatile @Nullable String recovering;
 
-	/** Why this follower cannot work with a leader whose heartbeats it receives. */
+	/**
+	 * The reason why this follower cannot serve clients although it receives the leader's
+	 * heartbeats, or {@code null} if there is no such problem.
+	 */
 	private volatile @Nullable OutOfTouch outOfTouch;
 
-	/** The last view that the listeners have received. */
+	/**
+	 * The last view that was sent to the listeners.
+	 */
 	private ClusterView notified;
 
-	/** What the server waits for, if it knows. */
+	/**
+	 * A description of what the server is waiting for, or {@code null} if that is
+	 * unknown.
+	 */
 	private @Nullable String waiting;
 
-	/** Why the process is a client of the other servers; {@code null} if it is not. */
+	/**
+	 * The reason why this instance acts as a client of the other servers, or {@code null}
+	 * if it does not.
+	 */
 	private @Nullable String client;
 
 	/**
-	 * The status while the server has no vote: its Raft node does not learn who leads.
+	 * The status to report while this server is not a voter. It is stored separately
+	 * because the Raft node of such a server does not learn which server is the leader.
 	 */
 	private @Nullable ServerStatus withoutVote;
 
-	/** Whether the server has caught up with the leader since its start. */
+	/**
+	 * Whether the server has caught up with the leader since startup.
+	 */
 	private volatile boolean caughtUp;
 
 	/**
-	 * Since when the server lacks changes because its disk was full; {@code null} if it
-	 * does not.
+	 * The time at which the server started missing log entries because its disk was full,
+	 * or {@code null} if it is not behind for that reason.
 	 */
 	private volatile @Nullable Long behindNanos;
 
-	/** When this server last led, or was created. */
+	/**
+	 * The time at which this server last stopped being the leader or, if it has never
+	 * been the leader, at which this tracker was created.
+	 */
 	private volatile long lastLedNanos = Clock.SYSTEM.nanoTime();
 
 	private final SleepMonitor sleep = new SleepMonitor(Clock.SYSTEM::now);
@@ -107,15 +137,15 @@ final class StatusTracker {
 	private volatile ServerStatus status;
 
 	/**
-	 * Creates one for a server that knows no leader yet.
-	 * @param recovering why the process is a client until the server has caught up;
-	 * {@code null} if it is not
-	 * @param onReadsRefused called when linearizable reads begin to be refused
+	 * Creates a tracker for a server that does not know a leader yet.
+	 * @param recovering the reason why the instance acts as a client until the server has
+	 * caught up, or {@code null} if it does not act as a client
+	 * @param onReadsRejected called when the server starts rejecting linearizable reads
 	 */
 	StatusTracker(ServerSettings settings, ServerAddress self, List<ServerAddress> peers, long term, Replica replica,
 			RaftNode node, ServerReports reports, List<BiConsumer<ClusterView, ClusterView>> listeners,
 			Executor listenerThread, ClusterView notified, @Nullable String recovering,
-			Consumer<Refusal> onReadsRefused) {
+			Consumer<Refusal> onReadsRejected) {
 		this.settings = settings;
 		this.self = self;
 		this.peers = peers;
@@ -126,7 +156,7 @@ final class StatusTracker {
 		this.listeners = listeners;
 		this.listenerThread = listenerThread;
 		this.notified = notified;
-		this.onReadsRefused = onReadsRefused;
+		this.onReadsRejected = onReadsRejected;
 		this.recovering = recovering;
 		this.status = evaluate();
 	}
@@ -143,7 +173,7 @@ final class StatusTracker {
 		return this.peers;
 	}
 
-	void leads(long newTerm) {
+	void becameLeader(long newTerm) {
 		update(() -> {
 			setLeader(true, this.self, newTerm);
 			setCaughtUp();
@@ -159,7 +189,9 @@ final class StatusTracker {
 		}
 	}
 
-	/** The term in which the Raft node has last followed or led. */
+	/**
+	 * Returns the last term in which the Raft node was the leader or followed a leader.
+	 */
 	long nodeTerm() {
 		return this.term;
 	}
@@ -180,7 +212,10 @@ final class StatusTracker {
 		this.term = newTerm;
 	}
 
-	/** Whether the server lacks changes, and has disk space for them. */
+	/**
+	 * Returns whether the server needs to catch up with the leader and has enough disk
+	 * space to do so.
+	 */
 	boolean canCatchUp() {
 		return (!this.caughtUp || this.behindNanos != null || this.outOfTouch != null) && !this.reports.disk().isFull();
 	}
@@ -199,7 +234,10 @@ final class StatusTracker {
 		this.behindNanos = null;
 	}
 
-	/** Refuses what needs the leader, until {@link #caughtUp}. */
+	/**
+	 * Records that this follower cannot work with the given leader. The server rejects
+	 * requests that depend on that leader until {@link #caughtUp} is called.
+	 */
 	void outOfTouch(ServerAddress with, String reason) {
 		update(() -> this.outOfTouch = new OutOfTouch(with, reason));
 	}
@@ -209,8 +247,9 @@ final class StatusTracker {
 	}
 
 	/**
-	 * The server has no vote, and refuses all calls until it has caught up again. It
-	 * tells callers where the cluster is.
+	 * Records that this server is not a voter. The server rejects all requests until it
+	 * has caught up again, but still tells callers the addresses of the leader and the
+	 * voters.
 	 */
 	void client(String reason, @Nullable ServerAddress reportedLeader, long reportedTerm, List<ServerAddress> voters) {
 		update(() -> {
@@ -222,7 +261,9 @@ final class StatusTracker {
 		});
 	}
 
-	/** This server is among the voters. */
+	/**
+	 * Records that this server is one of the given voters.
+	 */
 	void votesWith(List<ServerAddress> voters) {
 		update(() -> {
 			this.peers = voters;
@@ -230,7 +271,10 @@ final class StatusTracker {
 		});
 	}
 
-	/** The server has closed its port, so its process is a client of the others. */
+	/**
+	 * Records that the server has failed and closed its cluster port. The instance then
+	 * acts as a client of the other servers.
+	 */
 	void failed(String detail) {
 		update(() -> {
 			this.failure = detail;
@@ -238,7 +282,10 @@ final class StatusTracker {
 		});
 	}
 
-	/** Why the server has failed, until it has started again and caught up. */
+	/**
+	 * Returns the description of the last failure until the server has restarted and
+	 * caught up, and {@code null} otherwise.
+	 */
 	@Nullable String failure() {
 		return (this.failure != null) ? this.failure : this.recovering;
 	}
@@ -247,7 +294,10 @@ final class StatusTracker {
 		update(() -> this.stopping = true);
 	}
 
-	/** Notices what changes with the time. Called periodically. */
+	/**
+	 * Reevaluates the status to detect changes that depend on elapsed time, such as the
+	 * loss of the quorum. Called periodically.
+	 */
 	void update() {
 		this.sleep.check();
 		update(() -> {
@@ -269,7 +319,7 @@ final class StatusTracker {
 			notifyOfChange(view());
 		}
 		if (before == null && now != null) {
-			this.onReadsRefused.accept(now);
+			this.onReadsRejected.accept(now);
 		}
 	}
 
@@ -308,14 +358,15 @@ final class StatusTracker {
 			if (this.behindNanos == null) {
 				this.behindNanos = Clock.SYSTEM.nanoTime();
 			}
-			return behind("it accepts no log entries until there is disk space: " + this.reports.disk().problem());
+			return behind("this server cannot accept log entries until disk space is available: "
+					+ this.reports.disk().problem());
 		}
 		OutOfTouch problem = this.outOfTouch;
 		if (problem != null && problem.leader.equals(this.leader)) {
 			return behind(problem.reason);
 		}
-		return (this.behindNanos != null) ? behind("it is applying the changes that it missed while its disk was full")
-				: available();
+		return (this.behindNanos != null)
+				? behind("this server is applying the writes that it missed while its disk was full") : available();
 	}
 
 	private static ServerStatus ofClient(String reason, @Nullable ServerAddress leader, long term) {
@@ -329,21 +380,25 @@ final class StatusTracker {
 	}
 
 	private ServerStatus starting() {
-		String detail = (this.leader != null) ? "it is applying the changes that it missed"
-				: (this.waiting != null) ? this.waiting : "no leader is known since the start";
+		String detail = (this.leader != null) ? "the server is applying the writes that it missed"
+				: (this.waiting != null) ? this.waiting : "no leader has been found since startup";
 		return status(ClusterStatus.STARTING, detail, null, null,
-				RequestRefusals.unavailable("this server has not caught up since its start: " + detail));
+				RequestRefusals.unavailable("this server has not caught up since it started: " + detail));
 	}
 
-	/** Other servers take changes, and answer linearizable reads. */
+	/**
+	 * Returns the status of a follower that has fallen behind. It rejects linearizable
+	 * reads, but the other servers can still process writes and linearizable reads.
+	 */
 	private ServerStatus behind(String detail) {
 		return status(ClusterStatus.READ_ONLY, detail, null, RequestRefusals.unavailable(detail), null);
 	}
 
 	private ServerStatus withoutQuorum() {
-		String detail = "no leader for more than %s ms: half or more of the servers are down, overloaded or unreachable"
+		String detail = ("there has been no leader for more than %s ms because at least half of the servers are "
+				+ "down, overloaded or unreachable")
 			.formatted(this.settings.quorumLossAfter().toMillis()) + "; "
-				+ Objects.requireNonNullElse(this.waiting, "start them, or check the network");
+				+ Objects.requireNonNullElse(this.waiting, "start the missing servers or check the network");
 		Refusal refusal = RequestRefusals.noQuorum(detail);
 		return this.settings.localReadsWithoutQuorum() ? status(ClusterStatus.READ_ONLY, detail, refusal, refusal, null)
 				: refusingAll(ClusterStatus.UNAVAILABLE, detail, refusal);
@@ -360,11 +415,13 @@ final class StatusTracker {
 	}
 
 	/**
-	 * How old the state of this server may be; 0 on the leader, unless it has just slept.
+	 * Returns how far this server's state may be out of date, in milliseconds. On the
+	 * leader, the result is 0 unless the machine has just resumed from suspension.
 	 */
 	long stalenessMillis() {
 		if (this.status.leading()) {
-			// A leader that was replaced meanwhile steps down within this time.
+			// A leader that was replaced while its machine was suspended steps down
+			// within this time after resuming.
 			long stepDownNanos = (RaftSettings.QUORUM_TIMEOUTS + 1) * this.settings.electionTimeout().toNanos();
 			return TimeUnit.NANOSECONDS.toMillis(this.sleep.sleptWithin(stepDownNanos));
 		}
@@ -400,9 +457,10 @@ final class StatusTracker {
 
 	private void notifyListeners(ClusterView before, ClusterView now, boolean failed) {
 		if (now.role() == ClusterRole.CLIENT) {
-			// The supervisor logs a failure.
+			// Do not log a failure here, because the Supervisor already logs it.
 			if (before.role() != ClusterRole.CLIENT && !failed) {
-				logger.info("{} at {} has no vote: {}", now.cluster(), now.self(), now.detail());
+				logger.info("The instance of cluster '{}' at {} now has the role CLIENT: {}", now.cluster(), now.self(),
+						now.detail());
 			}
 		}
 		else if (before.status() != now.status()) {
@@ -419,7 +477,8 @@ final class StatusTracker {
 				listener.accept(before, now);
 			}
 			catch (RuntimeException ex) {
-				logger.error("A status listener failed on the change from {} to {}", before.status(), now.status(), ex);
+				logger.error("A status listener threw an exception when the status changed from {} to {}",
+						before.status(), now.status(), ex);
 			}
 		}
 	}

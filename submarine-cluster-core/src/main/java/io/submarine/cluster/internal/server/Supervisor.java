@@ -14,12 +14,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes a server that has failed or stalled out of its cluster, and starts it again in
- * the same process. Its port closes first, so that the others elect a leader at once.
- * Until it has caught up again, its process is a client of the others.
+ * Takes a failed or stalled server out of the cluster and restarts it in the same
+ * process. The cluster port is closed first, so that the other servers can elect a new
+ * leader immediately. Until the restarted server has caught up, the instance acts as a
+ * client of the other servers.
  * <p>
- * Has a thread of its own from the start of the server to its stop: when the heap is full
- * or a disk hangs, no other thread can be relied on.
+ * The supervisor has a dedicated thread for as long as the server is started, because no
+ * other thread is reliable when the heap is exhausted or a disk hangs.
  */
 final class Supervisor {
 
@@ -27,7 +28,10 @@ final class Supervisor {
 
 	private static final long MIN_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-	/** A server that has run for so long begins with the minimum pause again. */
+	/**
+	 * The maximum backoff between restarts. The backoff is reset to the minimum if the
+	 * server ran for longer than this before it failed.
+	 */
 	private static final long MAX_PAUSE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
 	private static final long CLOSE_CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
@@ -42,10 +46,15 @@ final class Supervisor {
 
 	private volatile boolean stopped;
 
-	/** The server that has been taken out of service last. */
+	/**
+	 * The runtime that was most recently taken out of service.
+	 */
 	private @Nullable ServerRuntime failed;
 
-	/** Since when that server is closed; {@code null} while it closes. */
+	/**
+	 * The time at which the failed runtime was found to be closed, or {@code null} while
+	 * it is still closing.
+	 */
 	private @Nullable Long closedNanos;
 
 	private long pauseNanos;
@@ -55,10 +64,10 @@ final class Supervisor {
 	private String logged = "";
 
 	/**
-	 * Creates one that is not started.
-	 * @param running the present run of the server, which a restart replaces
-	 * @param restart starts the run that follows a failed one
-	 * @param onRestarted called when that run is the present one
+	 * Creates a supervisor without starting it.
+	 * @param running holds the current runtime, which is replaced on each restart
+	 * @param restart takes the failed runtime and starts a new one
+	 * @param onRestarted called after the new runtime has become the current one
 	 */
 	Supervisor(String name, AtomicReference<@Nullable ServerRuntime> running, UnaryOperator<ServerRuntime> restart,
 			Runnable onRestarted) {
@@ -73,8 +82,9 @@ final class Supervisor {
 	}
 
 	/**
-	 * Ends the supervision. A restart that takes longer than the limit is undone when it
-	 * ends.
+	 * Stops the supervisor and waits up to the given timeout for its thread to exit. If a
+	 * restart is still in progress after the timeout, the new runtime is stopped as soon
+	 * as it has started.
 	 */
 	void stop(Duration limit) {
 		synchronized (this) {
@@ -92,10 +102,11 @@ final class Supervisor {
 				delay = (server != null) ? supervise(server) : delay;
 			}
 			catch (Throwable ex) {
-				// Each step is repeated until it succeeds.
+				// Keep running. The next iteration retries the step that failed.
 				tryToLog(ex);
 			}
-			// A lock in the steps above may have used up the signal of a stop.
+			// Check the flag again, because waiting for a lock above may have consumed
+			// the unpark permit from stop().
 			if (!this.stopped) {
 				LockSupport.parkNanos(delay);
 			}
@@ -104,14 +115,17 @@ final class Supervisor {
 
 	private void tryToLog(Throwable thrown) {
 		try {
-			logOnce("The supervision of a server failed, and continues: " + thrown, thrown);
+			logOnce("The server's supervisor encountered an error and will keep running. Cause: " + thrown, thrown);
 		}
 		catch (Throwable ex) {
-			// The heap is still full.
+			// Logging failed because the heap is still exhausted.
 		}
 	}
 
-	/** Returns the nanoseconds until the next call. */
+	/**
+	 * Performs the next supervision step and returns the number of nanoseconds until the
+	 * following call.
+	 */
 	private long supervise(ServerRuntime server) {
 		server.failure.wakeUp(this.thread);
 		if (!server.failure.hasHappened()) {
@@ -122,7 +136,7 @@ final class Supervisor {
 			server.fail(stall);
 		}
 		if (server != this.failed) {
-			stepAside(server);
+			takeOutOfService(server);
 		}
 		if (server.failure.isPermanent()) {
 			return MAX_PAUSE_NANOS;
@@ -137,18 +151,19 @@ final class Supervisor {
 		return (left > 0) ? left : startAgain(server);
 	}
 
-	private void stepAside(ServerRuntime server) {
-		String detail = "this server has closed its port, because %s. %s".formatted(server.failure.reason(),
-				server.failure.isPermanent() ? "It stays closed"
-						: "It tries to start again as soon as its disk and its threads respond");
-		server.stepAside(detail);
+	private void takeOutOfService(ServerRuntime server) {
+		String detail = "this server has closed its cluster port because %s. %s".formatted(server.failure.reason(),
+				server.failure.isPermanent() ? "The server will not restart automatically"
+						: "The server will try to restart as soon as its disk and its threads respond");
+		server.takeOutOfService(detail);
 		if (Clock.SYSTEM.nanoTime() - this.startedNanos > MAX_PAUSE_NANOS) {
 			this.pauseNanos = 0;
 			this.logged = "";
 		}
 		this.failed = server;
 		lengthenPause();
-		logOnce("%s at %s: %s".formatted(server.settings.cluster(), server.address, detail), server.failure.cause());
+		logOnce("The server of cluster '%s' at %s has failed: %s".formatted(server.settings.cluster(), server.address,
+				detail), server.failure.cause());
 	}
 
 	private void lengthenPause() {
@@ -163,12 +178,11 @@ final class Supervisor {
 		}
 		catch (RuntimeException | Error ex) {
 			lengthenPause();
-			String detail = "this server stays closed, because it cannot start again: "
-					+ ((ex instanceof ServerStartException refused) ? refused.getMessage() + ". " + refused.action()
-							: ex);
+			String detail = "this server remains out of service because it cannot restart: "
+					+ ((ex instanceof ServerStartException refused) ? refused.messageWithAction() : ex);
 			server.status.failed(detail);
-			logOnce("%s at %s: %s".formatted(server.settings.cluster(), server.address, detail),
-					(ex instanceof ServerStartException) ? null : ex);
+			logOnce("The server of cluster '%s' at %s is still down: %s".formatted(server.settings.cluster(),
+					server.address, detail), (ex instanceof ServerStartException) ? null : ex);
 			return 0;
 		}
 		this.startedNanos = Clock.SYSTEM.nanoTime();

@@ -16,7 +16,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The threads of one server, from its start to its stop. All are daemons. */
+/**
+ * The threads and thread pools of one {@link ServerRuntime}. All threads are daemon
+ * threads.
+ */
 final class Threads implements AutoCloseable {
 
 	private static final Logger logger = LoggerFactory.getLogger(Threads.class);
@@ -25,31 +28,52 @@ final class Threads implements AutoCloseable {
 
 	private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
 
-	/** For periodic and delayed tasks, which must not block. */
+	/**
+	 * Runs periodic and delayed tasks, which must not block.
+	 */
 	final Loop timer;
 
-	/** For checks of the free disk space, which may be slow and must not wait. */
+	/**
+	 * Runs the checks of the free disk space. They have a dedicated thread because they
+	 * can be slow and must not be delayed by other tasks.
+	 */
 	final Loop disk;
 
-	/** For requests of peers, which may wait for the disk. */
+	/**
+	 * Handles requests from other servers, which may block on disk I/O.
+	 */
 	final BoundedPool raft;
 
-	/** For entries of the leader that an event loop cannot take, in their order. */
+	/**
+	 * Processes, in order, the log entries from the leader that cannot be handled
+	 * directly on a network event loop.
+	 */
 	final BoundedPool entries;
 
-	/** For reads that had to wait. */
+	/**
+	 * Completes reads that could not be served immediately.
+	 */
 	final BoundedPool readers;
 
-	/** For feeds and scans, which may keep their threads busy for long. */
+	/**
+	 * Serves change feeds and scans, which can occupy a thread for a long time.
+	 */
 	final BoundedPool streams;
 
-	/** For snapshots and other slow tasks. */
+	/**
+	 * Writes snapshots and runs other slow tasks on a single thread.
+	 */
 	final BoundedPool background;
 
-	/** For status listeners, which may block. */
+	/**
+	 * Calls the status listeners, which may block.
+	 */
 	final BoundedPool listeners;
 
-	/** For look-ups of the DNS name, which may hang and are not awaited. */
+	/**
+	 * Performs the lookups for DNS discovery. A lookup can hang, so shutdown does not
+	 * wait for this pool.
+	 */
 	final BoundedPool names;
 
 	private final String name;
@@ -59,19 +83,21 @@ final class Threads implements AutoCloseable {
 	private volatile @Nullable Thread backgroundThread;
 
 	/**
-	 * Creates threads that report their errors.
-	 * @param errors receives each {@link Error} on one of them
+	 * Creates the threads and thread pools.
+	 * @param errors called with each {@link Error} that is thrown on one of the threads,
+	 * except for the listener thread
 	 */
 	Threads(String name, Consumer<Throwable> errors) {
 		this.name = name;
 		this.errors = errors;
 		this.timer = new ThreadLoop(name + "-timer", errors);
 		this.disk = new ThreadLoop(name + "-disk", errors);
-		// When the queue is full, the sender handles its message itself: no vote is lost.
+		// If the queue is full, the submitting thread handles the message itself, so
+		// that no vote is dropped.
 		this.raft = pool(name + "-raft", 8, 4096, new ThreadPoolExecutor.CallerRunsPolicy());
 		this.entries = pool(name + "-entries", 1, Integer.MAX_VALUE, new ThreadPoolExecutor.DiscardPolicy());
-		// When the server has stopped, the caller itself refuses what it begins: a reader
-		// without an answer would not look for another server.
+		// After shutdown, run the task on the calling thread so that the read is
+		// rejected. A client that received no response would not try another server.
 		this.readers = pool(name + "-readers", 2, Integer.MAX_VALUE, (task, stopped) -> task.run());
 		this.streams = pool(name + "-streams", 2, Integer.MAX_VALUE, (task, stopped) -> task.run());
 		ThreadFactory writers = new DaemonThreads(name + "-background");
@@ -80,7 +106,8 @@ final class Threads implements AutoCloseable {
 			guarded(worker, errors);
 		}), 1, IDLE, Integer.MAX_VALUE, new ThreadPoolExecutor.DiscardPolicy());
 		this.names = pool(name + "-names", 1, Integer.MAX_VALUE, new ThreadPoolExecutor.DiscardPolicy());
-		// An error of a listener is the application's.
+		// An Error thrown by a listener comes from application code, so it is not
+		// reported as a server failure.
 		this.listeners = new BoundedPool(new DaemonThreads(name + "-listeners"), 1, IDLE, Integer.MAX_VALUE,
 				new ThreadPoolExecutor.DiscardPolicy());
 	}
@@ -96,14 +123,16 @@ final class Threads implements AutoCloseable {
 			task.run();
 		}
 		catch (RuntimeException ex) {
-			logger.error("A task of the server failed", ex);
+			logger.error("A task on one of the server's threads threw an unexpected exception", ex);
 		}
 		catch (Error ex) {
 			errors.accept(ex);
 		}
 	}
 
-	/** Runs a task that may hang on a thread of its own. */
+	/**
+	 * Starts a dedicated thread for a task that may hang.
+	 */
 	Thread start(String purpose, Runnable task) {
 		Thread thread = new DaemonThreads(this.name + "-" + purpose).newThread(task);
 		thread.start();
@@ -111,8 +140,9 @@ final class Threads implements AutoCloseable {
 	}
 
 	/**
-	 * Ends the background thread, which writes files. Does not wait for one that is
-	 * parked: it waits for the lock of a node that never stops.
+	 * Stops the background thread and waits for it to exit, so that it cannot write any
+	 * more files. Stops waiting if the thread is parked, because it is then waiting for
+	 * the lock of a Raft node that will never stop.
 	 */
 	void finishBackground() {
 		this.background.shutdownNow();
@@ -123,13 +153,17 @@ final class Threads implements AutoCloseable {
 		}
 	}
 
-	/** Ends all threads, except that of a listener that does not return. */
+	/**
+	 * Stops all threads and waits a limited time for them to exit. The thread of a
+	 * listener that never returns keeps running.
+	 */
 	@Override
 	public void close() {
 		List<Loop> loops = List.of(this.timer, this.disk);
 		List<BoundedPool> pools = List.of(this.raft, this.entries, this.readers, this.streams, this.background,
 				this.listeners);
-		// All begin to end before the first is awaited.
+		// Signal all threads before waiting for any of them, so that they shut down in
+		// parallel.
 		loops.forEach((loop) -> loop.close(Duration.ZERO));
 		pools.forEach(BoundedPool::shutdown);
 		this.names.shutdown();

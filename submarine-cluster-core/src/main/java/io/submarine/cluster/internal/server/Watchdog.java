@@ -11,20 +11,26 @@ import io.submarine.cluster.internal.server.storage.DiskMonitor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Notices that a part of a running server hangs: its disk, its state machine, its Raft
- * node or one of its threads. Heartbeats need none of these, so Raft itself would not
- * notice.
+ * Detects that a component of a running server is hanging, such as the disk, the state
+ * machine, the Raft node or one of the server's threads. Raft itself would not detect
+ * this, because heartbeats do not depend on these components.
  * <p>
- * The server's timer reads the progress, because a read may hang too. {@link #check} only
- * counts, and never blocks. To wait for other servers is not a stall: without a quorum
- * there is no leader, and a server without disk space says so.
+ * Progress is read on the server's timer thread, because reading it can hang as well.
+ * {@link #check} only advances the stall timers and never blocks. Waiting for other
+ * servers is not treated as a stall, because those cases are detected elsewhere: a leader
+ * without a quorum steps down, and a server without disk space reports that problem.
  */
 final class Watchdog {
 
-	/** How often {@link #check} has to be called. */
+	/**
+	 * The interval at which {@link #check} must be called.
+	 */
 	static final long PERIOD_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-	/** The background thread writes whole snapshots. */
+	/**
+	 * The number of stall timeouts for which the background thread may be unresponsive.
+	 * The limit is high because that thread writes entire snapshots.
+	 */
 	private static final int BACKGROUND_TIMEOUTS = 60;
 
 	private final ServerRuntime server;
@@ -46,19 +52,22 @@ final class Watchdog {
 	Watchdog(ServerRuntime server) {
 		this.server = server;
 		Duration timeout = server.settings.stallTimeout();
-		// First, because all others stand still with it.
-		this.timer = watch("its timer thread has not responded", timeout);
-		this.log = watch("its disk has not completed a write to " + server.settings.dataDirectory(), timeout);
-		this.node = watch("its Raft node has been blocked, by its disk or a deadlock,", timeout);
-		this.stateMachine = watch("it has applied no committed log entry", timeout);
-		// Followers whose disks hang step aside first, and those with a full log say so
-		// first.
+		// Register the timer thread first so that it is reported as the cause. If it
+		// hangs, no progress is read and all other components appear to be stalled too.
+		this.timer = watch("the server's timer thread has not responded", timeout);
+		this.log = watch("the disk has not completed a write to " + server.settings.dataDirectory(), timeout);
+		this.node = watch("the Raft node has been blocked by the disk or by a deadlock", timeout);
+		this.stateMachine = watch("the state machine has not applied any of the committed log entries", timeout);
+		// Give the leader a longer timeout than the followers. A follower whose disk
+		// hangs then takes itself out of service, and a follower whose log is full
+		// reports that, before the leader considers itself stalled.
 		Duration ofFollowers = Duration
 			.ofNanos(Math.max(timeout.toNanos(), DiskMonitor.FULL_LOG_NANOS) + 2 * PERIOD_NANOS);
-		this.commits = watch("as leader, it has committed none of the changes that wait",
+		this.commits = watch("the server is the Raft leader but has not committed any of the pending writes",
 				ofFollowers.plus(server.settings.electionTimeout().multipliedBy(2)));
-		server.port.threads().forEach((thread) -> ping(thread, "a thread of its port has not responded", timeout));
-		ping(server.threads.background, "its thread for snapshots has not responded",
+		server.port.threads()
+			.forEach((thread) -> ping(thread, "a network thread of the cluster port has not responded", timeout));
+		ping(server.threads.background, "the background thread that writes snapshots has not responded",
 				timeout.multipliedBy(BACKGROUND_TIMEOUTS));
 	}
 
@@ -69,7 +78,11 @@ final class Watchdog {
 		return stall;
 	}
 
-	/** A thread with a long limit is woken less often. */
+	/**
+	 * Monitors a thread by periodically submitting a task that resets the thread's stall
+	 * timer. The ping interval is proportional to the timeout, so a thread with a long
+	 * timeout is woken less often.
+	 */
 	private void ping(Executor thread, String problem, Duration limit) {
 		StallTimer silence = watch(problem, limit);
 		long pauseNanos = limit.toNanos() / BACKGROUND_TIMEOUTS;
@@ -80,7 +93,10 @@ final class Watchdog {
 		});
 	}
 
-	/** Returns what has stalled; {@code null} if nothing has. */
+	/**
+	 * Advances all stall timers and returns a description of the component that has been
+	 * stalled the longest, or {@code null} if no component has exceeded its timeout.
+	 */
 	@Nullable String check() {
 		String problem = null;
 		long longest = 0;
@@ -112,7 +128,12 @@ final class Watchdog {
 				&& canReplicate(followers), committed + followers.stream().mapToLong(Long::longValue).sum());
 	}
 
-	/** The copy of a snapshot shows no progress, and a restart would begin it again. */
+	/**
+	 * Returns whether the leader can be expected to make progress with replication. That
+	 * is not the case if a server is low on disk space or a follower needs a snapshot. A
+	 * snapshot transfer shows no progress here, and restarting the leader would only
+	 * start the transfer over.
+	 */
 	private boolean canReplicate(List<Long> followers) {
 		long first = this.server.directory.firstIndex();
 		return this.server.reports.allHaveDiskSpace()

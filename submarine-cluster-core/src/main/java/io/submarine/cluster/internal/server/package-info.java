@@ -1,26 +1,32 @@
 /**
- * A Raft server. {@link io.submarine.cluster.internal.server.JRaftClusterServer} starts
- * and stops a {@code ServerRuntime}, which connects the parts. {@code ServerCalls}
- * answers clients, {@code RaftStateMachine} applies the Raft log and reacts to changes of
- * the leader, and {@code StatusTracker} decides what the server refuses. Each part has a
- * package:
+ * Implements the Raft server. Start reading at
+ * {@link io.submarine.cluster.internal.server.JRaftClusterServer}, which starts and stops
+ * a {@code ServerRuntime}. The runtime wires the components together. {@code ServerCalls}
+ * handles client requests, {@code RaftStateMachine} applies the Raft log and reacts to
+ * leader changes, and {@code StatusTracker} decides which requests the server rejects.
+ * The other components are in subpackages:
  * <ul>
- * <li>{@code write}: how a write becomes an entry of the Raft log</li>
- * <li>{@code read}: what makes a read linearizable; scans and the feed</li>
- * <li>{@code liveness}: when a lease ends; heartbeats and members</li>
- * <li>{@code voters}: who votes: bootstrapping, lost disks, changed server lists,
- * recovery</li>
- * <li>{@code raft}: JRaft's node, elections, and the transfer of leadership</li>
- * <li>{@code storage}: the data directory, the Raft log and snapshots</li>
+ * <li>{@code write} turns writes into Raft log entries.</li>
+ * <li>{@code read} implements linearizable reads, scans and the change feed.</li>
+ * <li>{@code liveness} handles lease expiration, heartbeats and the state of
+ * members.</li>
+ * <li>{@code voters} manages the set of voters, including bootstrapping, lost disks,
+ * changes to the server list, and recovery.</li>
+ * <li>{@code raft} wraps the JRaft node and handles elections and leadership
+ * transfer.</li>
+ * <li>{@code storage} manages the data directory, the Raft log and snapshots.</li>
  * </ul>
- * Threads: JRaft's state machine thread applies the log and must not block. One timer
- * thread runs periodic tasks: {@code Ticker} lets it rest while nothing waits. A small
- * pool runs streams, and reads that had to wait.
  * <p>
- * Failures: an {@code Error} on any of these threads, a Raft node that stops, or a stall
- * that the {@code Watchdog} finds, is a {@code ServerFailure}. The {@code Supervisor}
- * then closes the port and starts a new {@code ServerRuntime}. A server that cannot apply
- * a log entry stays closed: it never continues with another state than its peers.
+ * JRaft's state machine thread applies the log and must not block. A single timer thread
+ * runs the periodic tasks, and {@code Ticker} lets that thread sleep while no work is
+ * pending. Small thread pools serve streams and reads that could not be served
+ * immediately.
+ * <p>
+ * A {@code ServerFailure} is recorded when one of these threads throws an {@code Error},
+ * when the Raft node stops, or when the {@code Watchdog} detects a stall. The
+ * {@code Supervisor} then closes the cluster port and starts a new {@code ServerRuntime}.
+ * A server that cannot apply a log entry is not restarted, so it never continues with a
+ * state that differs from the other servers.
  */
 @NullMarked
 package io.submarine.cluster.internal.server;

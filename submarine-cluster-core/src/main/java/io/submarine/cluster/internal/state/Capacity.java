@@ -4,19 +4,27 @@ import io.submarine.cluster.internal.protocol.Failure.Code;
 import io.submarine.cluster.internal.protocol.Failure.Rule;
 
 /**
- * The limits of the store and of the number of leases. Beyond each there is a reserve for
- * sessions, locks and members, so that a full cluster can still run the job that cleans
- * it up. The reserve is also there if a lowered limit is far below what is stored.
+ * Enforces the limits on the size of the key-value store and on the number of leases.
+ * Each limit has an additional reserve for sessions, locks and members, so that a full
+ * cluster can still run a job that deletes data. The reserve remains available even if a
+ * limit has been lowered far below the current usage.
  */
 final class Capacity {
 
-	/** Enough for the entry of a member or a ticket. */
+	/**
+	 * The maximum total size of the entry copies in a command's result that may use the
+	 * reserve. This is enough for a member entry or a lock ticket.
+	 */
 	static final int MAX_COPY_IN_RESERVE = 4096;
 
 	private Capacity() {
 	}
 
-	/** Checks a command that was carried out. One that frees space is never refused. */
+	/**
+	 * Checks the store size after a command has been executed on the draft, and rejects
+	 * the command if it exceeds a limit. A command that does not increase the store size
+	 * is never rejected.
+	 */
 	static void checkStore(Draft draft, long bytesBefore) {
 		long limit = draft.limits.getMaxStoreBytes();
 		long bytes = draft.storeBytes();
@@ -24,24 +32,27 @@ final class Capacity {
 			return;
 		}
 		if (draft.needsSpace) {
-			throw RefusedException.of(Code.STORE_FULL, Rule.STORE_SIZE, "store", bytes, limit);
+			throw RejectedException.of(Code.STORE_FULL, Rule.STORE_SIZE, "store", bytes, limit);
 		}
 		long reserve = draft.limits.getReserveBytes();
 		if (draft.needsReserve && bytes - limit > reserve && draft.reservedBytes > reserve) {
-			throw RefusedException.of(Code.STORE_FULL, Rule.STORE_RESERVE, "store", draft.reservedBytes, reserve);
+			throw RejectedException.of(Code.STORE_FULL, Rule.STORE_RESERVE, "store", draft.reservedBytes, reserve);
 		}
 	}
 
-	/** Checks that there is room for one more lease. */
+	/**
+	 * Rejects the current command if granting another lease would exceed the limit on the
+	 * number of leases.
+	 */
 	static void checkLease(Draft draft, boolean reserved) {
 		int limit = draft.limits.getMaxLeases();
 		int count = draft.leases.size() + 1;
 		if (!reserved && count > limit) {
-			throw RefusedException.of(Code.STORE_FULL, Rule.LEASE_COUNT, "leases", count, limit);
+			throw RejectedException.of(Code.STORE_FULL, Rule.LEASE_COUNT, "leases", count, limit);
 		}
 		int reserve = draft.limits.getReserveLeases();
 		if (count - limit > reserve && draft.reservedLeases >= reserve) {
-			throw RefusedException.of(Code.STORE_FULL, Rule.LEASE_RESERVE, "leases", draft.reservedLeases + 1L,
+			throw RejectedException.of(Code.STORE_FULL, Rule.LEASE_RESERVE, "leases", draft.reservedLeases + 1L,
 					reserve);
 		}
 	}

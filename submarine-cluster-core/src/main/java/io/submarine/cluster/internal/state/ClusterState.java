@@ -19,10 +19,13 @@ import org.pcollections.TreePMap;
 import org.pcollections.TreePSet;
 
 /**
- * The replicated state of a cluster at one revision: entries, leases, sessions, the last
- * report on each member, and the retained part of the feed. Immutable and thread-safe.
- * Read from one instance whatever has to agree. States share all that did not change
- * between them. Reading one key costs a look-up in a sorted map.
+ * The replicated state of a cluster at one revision. It consists of the entries, the
+ * leases, the sessions, the last reported status of each member, and the retained part of
+ * the change feed.
+ * <p>
+ * This class is immutable and thread-safe. To get values that are consistent with each
+ * other, read them all from the same {@code ClusterState} object. Successive states share
+ * all unchanged data, and reading a key costs one lookup in a sorted map.
  */
 public final class ClusterState {
 
@@ -86,8 +89,8 @@ public final class ClusterState {
 	/**
 	 * Creates the state of a new cluster, at revision 0.
 	 * @param cluster the name of the cluster, which is written to its snapshots
-	 * @param limits the limits, the same on every server: {@link DefaultLimits} except in
-	 * tests
+	 * @param limits the initial limits, which must be the same on every server and are
+	 * always {@link DefaultLimits} except in tests
 	 * @return an empty state
 	 */
 	public static ClusterState empty(String cluster, Limits limits) {
@@ -97,13 +100,16 @@ public final class ClusterState {
 	}
 
 	/**
-	 * Returns the state with which a new data set begins, after a restore or a recovery.
-	 * Leases, sessions, their entries and the feed are left out. Revisions and lease ids
-	 * continue at the time in microseconds, because the old cluster may have got further
-	 * than this state, and applications may remember its numbers.
-	 * @param newDataSet the data set; 0 to leave that to the first command
-	 * @param nowMillis the time of the wall clock
-	 * @return the state
+	 * Returns the initial state of a new data set that is created from this state by a
+	 * restore or a recovery. Leases, sessions, the entries attached to them, and the
+	 * change feed are dropped.
+	 * <p>
+	 * Revisions and lease IDs jump forward to the current time in microseconds. The old
+	 * cluster may have advanced beyond this state, and applications may still remember
+	 * its revisions and lease IDs, so those numbers must not be reused.
+	 * @param newDataSet the ID of the new data set, or 0 to let the first command set it
+	 * @param nowMillis the current system time
+	 * @return the initial state of the new data set
 	 */
 	public ClusterState restored(long newDataSet, long nowMillis) {
 		Draft draft = new Draft(this.cluster);
@@ -133,32 +139,34 @@ public final class ClusterState {
 	}
 
 	/**
-	 * Returns the revision of the newest change.
-	 * @return the revision; 0 before the first change
+	 * Returns the revision of the most recent change.
+	 * @return the revision, or 0 before the first change
 	 */
 	public long revision() {
 		return this.revision;
 	}
 
 	/**
-	 * Returns the time of the log: the latest time that a leader gave to a batch.
-	 * @return milliseconds since the epoch; 0 before the first batch
+	 * Returns the log time, which is the highest timestamp that a leader has assigned to
+	 * an applied batch of commands.
+	 * @return the time in milliseconds since the epoch, or 0 before the first batch
 	 */
 	public long timeMillis() {
 		return this.timeMillis;
 	}
 
 	/**
-	 * Returns by how much the leader's wall clock was ahead of {@link #timeMillis()} at
-	 * the last batch.
-	 * @return milliseconds; negative if it was behind
+	 * Returns how far the leader's system clock was ahead of {@link #timeMillis()} when
+	 * the last batch of commands was proposed.
+	 * @return the offset in milliseconds, which is negative if the system clock was
+	 * behind
 	 */
 	public long wallOffsetMillis() {
 		return this.wallOffsetMillis;
 	}
 
 	/**
-	 * Returns the limits that were last set through the log.
+	 * Returns the limits that were most recently configured through the Raft log.
 	 * @return the limits
 	 */
 	public Limits limits() {
@@ -166,26 +174,26 @@ public final class ClusterState {
 	}
 
 	/**
-	 * Returns the format level of the cluster. A server whose newest level is lower must
-	 * not apply further commands.
-	 * @return the level, from 1
+	 * Returns the format level of the cluster. A server that only supports lower format
+	 * levels must not apply any further commands.
+	 * @return the format level, which is at least 1
 	 */
 	public int formatLevel() {
 		return this.formatLevel;
 	}
 
 	/**
-	 * Returns the data set, which was chosen when the cluster was bootstrapped.
-	 * @return the data set; 0 until all servers of a new cluster vote
+	 * Returns the ID of the data set, which was chosen when the cluster was bootstrapped.
+	 * @return the data set ID, or 0 until all servers of a new cluster have become voters
 	 */
 	public long dataSet() {
 		return this.dataSet;
 	}
 
 	/**
-	 * Returns the memory that counts towards the limit of the store: that of entries,
-	 * results kept for retries, and reports on members.
-	 * @return bytes
+	 * Returns the memory usage that counts toward the store size limit. It includes the
+	 * entries, the results that sessions cache for retries, and the member statuses.
+	 * @return the size in bytes
 	 */
 	public long storeBytes() {
 		return StoreCost.of(this.encodedBytes, storeSize());
@@ -196,11 +204,11 @@ public final class ClusterState {
 	}
 
 	/**
-	 * Estimates the maximum size of a snapshot of this state.
-	 * @return bytes
+	 * Returns an estimated upper bound for the size of a snapshot of this state.
+	 * @return the size in bytes
 	 */
 	public long snapshotBytes() {
-		// The frame and the number of a record take up to 16 bytes.
+		// Allow up to 16 bytes per record for its framing and its number.
 		return this.encodedBytes + this.feed.bytes() + 16 * (storeSize() + this.feed.size());
 	}
 
@@ -213,43 +221,46 @@ public final class ClusterState {
 	}
 
 	/**
-	 * Returns an entry.
+	 * Returns the entry with the given key.
 	 * @param key the key
-	 * @return the entry; null if there is none
+	 * @return the entry, or {@code null} if the key does not exist
 	 */
 	public @Nullable Entry get(String key) {
 		return this.entries.get(key);
 	}
 
 	/**
-	 * Returns a page of entries in the order of their keys. A page ends at the limit, at
-	 * 1 MiB or at 1,000 entries, whichever comes first, but holds at least one entry if
-	 * there is one.
-	 * @param prefix the beginning of the keys; empty for all that are not reserved
-	 * @param after the key after which the page begins; empty for the first page
-	 * @param limit the maximum number of entries; 0 for no limit of the caller
-	 * @return the page, and whether further entries follow it
+	 * Returns a page of entries in key order. A page is limited to the given number of
+	 * entries, 1 MiB and 1,000 entries, whichever is reached first, but contains at least
+	 * one entry if any entry matches.
+	 * @param prefix the key prefix, or an empty string for all keys that are not reserved
+	 * @param after the key after which the page starts, or an empty string for the first
+	 * page
+	 * @param limit the maximum number of entries, or 0 to apply only the built-in limits
+	 * @return the page, which also indicates whether more entries follow
 	 */
 	public ListResult list(String prefix, String after, int limit) {
 		return Queries.list(this, prefix, after, limit);
 	}
 
 	/**
-	 * Returns a page of members in the order of their keys, with the last report on each.
-	 * Pages have the same limits as those of {@link #list}.
-	 * @param prefix the beginning of the keys; empty for all members
-	 * @param after the key after which the page begins; empty for the first page
-	 * @param limit the maximum number of members; 0 for no limit of the caller
-	 * @return the page, and whether further members follow it
+	 * Returns a page of members in key order, each with its last reported status. The
+	 * page limits are the same as for {@link #list}.
+	 * @param prefix the key prefix, or an empty string for all members
+	 * @param after the key after which the page starts, or an empty string for the first
+	 * page
+	 * @param limit the maximum number of members, or 0 to apply only the built-in limits
+	 * @return the page, which also indicates whether more members follow
 	 */
 	public MembersResult members(String prefix, String after, int limit) {
 		return Queries.members(this, prefix, after, limit);
 	}
 
 	/**
-	 * Returns a page of a scan.
-	 * @param request what is scanned
-	 * @param after empty for the first page, then the {@code next} of the page before
+	 * Returns one page of a scan.
+	 * @param request the scan request, which selects the entries or members
+	 * @param after an empty string for the first page, and otherwise the {@code next}
+	 * value of the previous page
 	 * @return the page
 	 */
 	public ScanPage scan(ScanRequest request, String after) {
@@ -257,45 +268,48 @@ public final class ClusterState {
 	}
 
 	/**
-	 * Returns the ids of all leases, including sessions.
-	 * @return the ids, ascending
+	 * Returns the IDs of all leases, including sessions.
+	 * @return the IDs in ascending order
 	 */
 	public Iterable<Long> leaseIds() {
 		return this.leases.keySet();
 	}
 
 	/**
-	 * Returns the ids of leases, including sessions, that follow an id.
-	 * @param after the id; 0 for all leases
-	 * @return the higher ids, ascending
+	 * Returns the IDs of all leases, including sessions, that are greater than the given
+	 * ID.
+	 * @param after the exclusive lower bound, or 0 for all leases
+	 * @return the IDs in ascending order
 	 */
 	public Iterable<Long> leaseIds(long after) {
 		return this.leases.tailMap(after, false).keySet();
 	}
 
 	/**
-	 * Returns the number of entries that are deleted when a lease ends.
-	 * @param id the id of the lease
-	 * @return the number; 0 if there is no such lease
+	 * Returns the number of entries that are attached to a lease, and that are deleted
+	 * when the lease expires or is revoked.
+	 * @param id the ID of the lease
+	 * @return the number of entries, or 0 if the lease does not exist
 	 */
 	public int leaseEntryCount(long id) {
 		return lease(id).keys().size();
 	}
 
 	/**
-	 * Returns the first keys of entries that are deleted when a lease ends.
-	 * @param id the id of the lease
+	 * Returns the first keys of the entries that are attached to a lease, and that are
+	 * deleted when the lease expires or is revoked.
+	 * @param id the ID of the lease
 	 * @param limit the maximum number of keys
-	 * @return the keys in their order; none if there is no such lease
+	 * @return the keys in ascending order, or an empty list if the lease does not exist
 	 */
 	public List<String> leaseKeys(long id, int limit) {
 		return lease(id).keys().stream().limit(limit).toList();
 	}
 
 	/**
-	 * Returns the time to live of a lease after each renewal.
-	 * @param id the id of the lease
-	 * @return milliseconds; 0 if there is no such lease
+	 * Returns the full time to live of a lease, which restarts with each renewal.
+	 * @param id the ID of the lease
+	 * @return the time to live in milliseconds, or 0 if the lease does not exist
 	 */
 	public long leaseTtlMillis(long id) {
 		return lease(id).ttlMillis();
@@ -306,10 +320,10 @@ public final class ClusterState {
 	}
 
 	/**
-	 * Returns whether a lease existed and has ended.
-	 * @param id the id of the lease
-	 * @return false also if the lease may be granted by a command that is not applied
-	 * here yet
+	 * Returns whether a lease was granted earlier and has since expired or been revoked.
+	 * @param id the ID of the lease
+	 * @return {@code true} if the lease has ended, or {@code false} if the lease exists
+	 * or may still be granted by a command that this state does not include yet
 	 */
 	public boolean hasLeaseEnded(long id) {
 		return id < this.nextLeaseId && !this.leases.containsKey(id);
@@ -332,9 +346,10 @@ public final class ClusterState {
 	}
 
 	/**
-	 * Returns whether a lease is a session.
-	 * @param id the id of the lease
-	 * @return false also if there is no such lease
+	 * Returns whether the given lease is a session.
+	 * @param id the ID of the lease
+	 * @return {@code true} for a session, or {@code false} if the lease is not a session
+	 * or does not exist
 	 */
 	public boolean isSession(long id) {
 		return this.sessions.containsKey(id);
@@ -342,55 +357,60 @@ public final class ClusterState {
 
 	/**
 	 * Returns the time at which the next entry expires.
-	 * @return milliseconds of the log's time; {@link Long#MAX_VALUE} if no entry expires
+	 * @return the log time in milliseconds, or {@link Long#MAX_VALUE} if no entry has a
+	 * time to live
 	 */
 	public long nextExpiryMillis() {
 		return this.expiries.isEmpty() ? Long.MAX_VALUE : this.expiries.first().atMillis();
 	}
 
 	/**
-	 * Answers a query from this state. The caller ensures the consistency and the minimum
-	 * revision that the query demands.
+	 * Executes a query against this state. The caller is responsible for ensuring the
+	 * consistency level and the minimum revision that the query requires.
 	 * @param query the query
-	 * @return the answer with this revision; it contains a failure if the query is
-	 * malformed
+	 * @return the reply, which carries the revision of this state and contains a failure
+	 * if the query is malformed
 	 */
 	public QueryReply query(Query query) {
 		return Queries.answer(this, query);
 	}
 
 	/**
-	 * Reads a part of the feed. One call searches a limited number of revisions: while
-	 * {@code read_to} of the answer is below {@link #revision()}, the caller can read on
-	 * at once.
+	 * Reads a chunk of the change feed. Each call scans a limited number of revisions. If
+	 * {@code read_to} in the result is less than {@link #revision()}, the caller can
+	 * immediately read the next chunk.
 	 * <p>
-	 * The changes of a transaction are one batch of the feed, which is never divided:
-	 * {@code more} is set on all its items except the last. An answer that exceeds a
-	 * limit consists of a single batch.
+	 * The changes of a transaction form one feed batch, which is never split across
+	 * chunks. The {@code more} flag is set on every item of a batch except the last. A
+	 * chunk only exceeds the given limits if it consists of a single batch.
 	 * <p>
-	 * If the first revisions wanted are no longer retained, the answer names them as a
-	 * gap and continues with the oldest retained revision.
-	 * @param request what the reader wants; its {@code from_revision} is ignored
-	 * @param fromRevision the first revision; 0 to begin after this state
+	 * If the first requested revisions are no longer retained, the chunk reports them as
+	 * a gap and continues with the oldest retained revision.
+	 * @param request the reader's filter; its {@code from_revision} is ignored
+	 * @param fromRevision the first revision to read, or 0 to start after the revision of
+	 * this state
 	 * @param maxItems the maximum number of items
 	 * @param maxBytes the maximum encoded size of the items
-	 * @return the items, the gap if there is one, and the last revision read
+	 * @return a chunk with the items, the gap if there is one, and the last revision that
+	 * was read
 	 */
 	public FeedChunk feed(FeedRequest request, long fromRevision, int maxItems, long maxBytes) {
 		return this.feed.read(request, fromRevision, maxItems, maxBytes);
 	}
 
 	/**
-	 * Returns the oldest revision that the feed retains.
-	 * @return the revision; {@link #revision()} + 1 if it retains none
+	 * Returns the oldest revision that the change feed retains.
+	 * @return the oldest revision, or {@link #revision()} + 1 if the change feed is empty
 	 */
 	public long feedFirstRevision() {
 		return this.feed.trimmedTo() + 1;
 	}
 
 	/**
-	 * Answers a reader of the feed whose position belongs to other data.
-	 * @return a gap with all revisions up to this state
+	 * Returns the chunk that tells a change feed reader that the data has been replaced,
+	 * because the reader's position belongs to a different data set.
+	 * @return a chunk with a gap that covers all revisions up to the revision of this
+	 * state
 	 */
 	public FeedChunk feedReplaced() {
 		return FeedChunk.newBuilder()

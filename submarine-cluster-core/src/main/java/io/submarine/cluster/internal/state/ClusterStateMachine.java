@@ -9,8 +9,9 @@ import io.submarine.cluster.internal.protocol.Failure;
 import io.submarine.cluster.internal.protocol.Reply;
 
 /**
- * Applies the commands of the log to the state of the cluster. The same state and batch
- * give the same result on every server.
+ * Applies the commands in the Raft log to the cluster state. Applying is deterministic,
+ * so the same state and the same batch of commands produce the same result on every
+ * server.
  */
 public final class ClusterStateMachine {
 
@@ -18,12 +19,14 @@ public final class ClusterStateMachine {
 	}
 
 	/**
-	 * Applies a batch in order. Each command is applied as a whole or not at all, and
-	 * fails no other. Throws nothing but an {@link Error}.
-	 * @param state the state before
-	 * @param batch the batch, parsed from the bytes in the log: the object that was
-	 * written there may differ from it where a text was not valid Unicode
-	 * @return the state after, and one reply per command
+	 * Applies a batch of commands in order. Each command is atomic, and a failed command
+	 * does not affect the other commands. This method never throws anything other than an
+	 * {@link Error}.
+	 * @param state the state before the batch
+	 * @param batch the batch as parsed from the bytes in the log, which can differ from
+	 * the object that was serialized if that object contained a string that is not valid
+	 * Unicode
+	 * @return the new state and one reply per command
 	 */
 	public static Applied apply(ClusterState state, CommandBatch batch) {
 		Draft draft = new Draft(state);
@@ -32,7 +35,9 @@ public final class ClusterStateMachine {
 		List<Reply> replies = new ArrayList<>(batch.getCommandsCount());
 		List<RuntimeException> faults = new ArrayList<>(0);
 		for (Command command : batch.getCommandsList()) {
-			// What the old limits drop must not stay because it came in this batch.
+			// Trim the change feed with the old limits before they change. Otherwise,
+			// the retained items would depend on how the commands were grouped into
+			// batches.
 			if (command.hasConfigure()) {
 				draft.updateFeed();
 			}
@@ -42,22 +47,22 @@ public final class ClusterStateMachine {
 			}
 			catch (RuntimeException ex) {
 				faults.add(ex);
-				// The reply must be the same on all servers: it says nothing of the
-				// exception.
-				replies.add(ExactlyOnce.refuse(draft, command,
-						RefusedException.of(Failure.Code.INTERNAL, command.getOperationCase().name())));
+				// The reply must be identical on all servers, so it contains no details
+				// of the exception.
+				replies.add(ExactlyOnce.reject(draft, command,
+						RejectedException.of(Failure.Code.INTERNAL, command.getOperationCase().name())));
 			}
 		}
 		return new Applied(draft.toState(), replies, faults);
 	}
 
 	/**
-	 * The result of a batch.
+	 * The result of applying a batch of commands.
 	 *
 	 * @param state the state after the last command
-	 * @param replies one per command, in order
-	 * @param faults the causes of {@code INTERNAL} replies, to be logged: faults of this
-	 * code, normally none
+	 * @param replies one reply per command, in order
+	 * @param faults the exceptions that caused {@code INTERNAL} replies, which the caller
+	 * should log. They indicate bugs in the state machine, so the list is normally empty.
 	 */
 	public record Applied(ClusterState state, List<Reply> replies, List<RuntimeException> faults) {
 

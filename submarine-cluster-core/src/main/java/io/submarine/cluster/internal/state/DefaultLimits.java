@@ -3,10 +3,10 @@ package io.submarine.cluster.internal.state;
 import io.submarine.cluster.internal.protocol.Limits;
 
 /**
- * The limits of a new cluster. Every server begins with these, whatever its properties
- * say: servers with different limits would apply the same commands differently. The
- * configured limits come through the log. For the same reason a later release must not
- * change these.
+ * The initial limits of a new cluster. Every server starts with these limits regardless
+ * of its configuration properties, because servers with different limits would apply the
+ * same commands differently. The configured limits are replicated through the Raft log
+ * instead. For the same reason, future releases must not change these values.
  */
 public final class DefaultLimits {
 
@@ -26,10 +26,10 @@ public final class DefaultLimits {
 	}
 
 	/**
-	 * Returns the limits of a cluster before any are configured.
-	 * @return values of 64 KiB, a store of 256 MiB, transactions of 128 operations, a
-	 * feed of 100,000 items or 64 MiB, 100,000 leases, 1,024 results per session, a
-	 * reserve of 4 MiB and 10,000 leases
+	 * Returns the limits that apply until other limits are configured.
+	 * @return limits of 64 KiB per value, 256 MiB for the store, 128 operations per
+	 * transaction, 100,000 items or 64 MiB for the change feed, 100,000 leases, 1,024
+	 * cached results per session, and a reserve of 4 MiB and 10,000 leases
 	 */
 	public static Limits limits() {
 		return LIMITS;

@@ -16,10 +16,11 @@ import org.pcollections.TreePMap;
 import org.pcollections.TreePSet;
 
 /**
- * The next state while a batch of commands makes it. Its parts are persistent
- * collections, so neither a new state nor the {@linkplain #rollBack rollback} of a
- * command copies anything. The feed and the session in use are updated once, at the end.
- * Used by one thread.
+ * The mutable working copy from which the next state is built while a batch of commands
+ * is applied. The fields hold persistent (immutable, structurally shared) collections, so
+ * neither creating a state nor {@linkplain #rollBack rolling back} a command copies any
+ * data. Changes to the change feed and to the session in use are buffered and merged
+ * once, at the end of the batch. A draft must only be used by one thread.
  */
 final class Draft {
 
@@ -45,51 +46,83 @@ final class Draft {
 
 	long nextLeaseId;
 
-	/** Up to date after {@link #toState}. Commands use {@link #session}. */
+	/**
+	 * The sessions by ID. This map is only up to date after {@link #toState}, so commands
+	 * must look up sessions with {@link #session}.
+	 */
 	TreePMap<Long, Session> sessions;
 
 	private long changedSessionId;
 
-	/** The session that was changed last, until it is put into {@link #sessions}. */
+	/**
+	 * The most recently changed session, which is buffered here until it is written to
+	 * {@link #sessions}.
+	 */
 	private @Nullable Session changedSession;
 
 	TreePMap<String, MemberStatus> statuses;
 
 	RetainedFeed feed;
 
-	/** The encoded size of all entries, member statuses and results. */
+	/**
+	 * The total encoded size of all entries, member statuses and cached session results.
+	 */
 	long encodedBytes;
 
-	/** The number of results in all sessions. */
+	/**
+	 * The total number of cached results in all sessions.
+	 */
 	long results;
 
-	/** What the entries under {@code _cluster/} count towards the limit of the store. */
+	/**
+	 * The number of bytes that the entries under {@code _cluster/} contribute to the
+	 * store size.
+	 */
 	long reservedBytes;
 
-	/** The number of sessions and other leases of the library. */
+	/**
+	 * The number of sessions and other leases that the library uses internally.
+	 */
 	int reservedLeases;
 
-	/** The owner of the present command. */
+	/**
+	 * The owner ID of the current command (see {@link Ownership}).
+	 */
 	long owner;
 
-	/** Whether the command stores data of the application. */
+	/**
+	 * Whether the current command stores application data, which is subject to the
+	 * regular store size limit.
+	 */
 	boolean needsSpace;
 
-	/** Whether the command stores entries under {@code _cluster/}. */
+	/**
+	 * Whether the current command stores entries under {@code _cluster/}, which may use
+	 * the reserve beyond the store size limit.
+	 */
 	boolean needsReserve;
 
-	/** The size of the entries that the result of the command contains. */
+	/**
+	 * The total size of the entries that are copied into the result of the current
+	 * command.
+	 */
 	private long copiedBytes;
 
-	/** The items that are not in the feed yet. */
+	/**
+	 * The new change feed items that have not been appended to {@link #feed} yet.
+	 */
 	private final List<FeedItem> items = new ArrayList<>();
 
 	private FeedItem.@Nullable Builder last;
 
-	/** This draft as it was before the present command. */
+	/**
+	 * A copy of this draft from before the current command, which is used for rollback.
+	 */
 	private @Nullable Draft before;
 
-	/** Begins with nothing. */
+	/**
+	 * Creates an empty draft with the default limits.
+	 */
 	Draft(String cluster) {
 		this.cluster = cluster;
 		this.formatLevel = 1;
@@ -130,7 +163,10 @@ final class Draft {
 		copy(source);
 	}
 
-	/** Begins a command. */
+	/**
+	 * Starts a command, and saves the current contents of the draft so that the command
+	 * can be rolled back.
+	 */
 	void begin(long commandOwner) {
 		this.owner = commandOwner;
 		if (this.before == null) {
@@ -145,7 +181,9 @@ final class Draft {
 	}
 
 	/**
-	 * Notes that the command stores an entry, or that its session keeps a copy of one.
+	 * Records that the current command stores an entry with the given key, or that its
+	 * session caches a copy of that entry. The key determines whether the command may use
+	 * the reserve.
 	 */
 	void needSpaceFor(String key) {
 		if (Keys.isReserved(key)) {
@@ -157,8 +195,12 @@ final class Draft {
 	}
 
 	/**
-	 * The result of the command contains an entry, and its session keeps the result. Only
-	 * small copies may use the reserve, which does not count them.
+	 * Records that the result of the current command contains a copy of an entry, which
+	 * takes up space because the session caches the result. When the store is full,
+	 * commands for locks and members may still use a reserved amount of space. The size
+	 * limit of that reserve does not account for cached copies, so a command whose copies
+	 * exceed {@link Capacity#MAX_COPY_IN_RESERVE} must fit into the regular store
+	 * instead.
 	 */
 	void needSpaceForCopy(Entry entry) {
 		needSpaceFor(entry.getKey());
@@ -195,7 +237,10 @@ final class Draft {
 		this.reservedLeases = source.reservedLeases;
 	}
 
-	/** Adds an item with the next revision to the feed. The caller says what changed. */
+	/**
+	 * Adds a change feed item with the next revision, and returns its builder so that the
+	 * caller can describe the change.
+	 */
 	FeedItem.Builder change() {
 		flush(true);
 		FeedItem.Builder item = FeedItem.newBuilder().setRevision(++this.revision).setTimeMillis(this.timeMillis);
@@ -203,7 +248,10 @@ final class Draft {
 		return item;
 	}
 
-	/** Ends a batch of the feed: the changes that a reader gets together. */
+	/**
+	 * Ends the current feed batch, which is a group of changes that readers always
+	 * receive together.
+	 */
 	void endFeedBatch() {
 		flush(false);
 	}
@@ -217,12 +265,14 @@ final class Draft {
 	}
 
 	/**
-	 * Replaces an entry, and updates its lease and its expiry.
-	 * @param present the entry as it is; null if there is none
-	 * @param next the entry as it will be; null to delete it
+	 * Creates, replaces or deletes an entry, and updates the size accounting, the keys
+	 * attached to leases, and the expiry index.
+	 * @param present the current entry, or {@code null} if the key does not exist
+	 * @param next the new entry, or {@code null} to delete the entry
 	 */
 	void replace(String key, @Nullable Entry present, @Nullable Entry next) {
-		// Without an entry each of its numbers is 0.
+		// Represent a missing entry by the default instance, in which all numeric fields
+		// are 0.
 		Entry before = (present != null) ? present : Entry.getDefaultInstance();
 		Entry after = (next != null) ? next : Entry.getDefaultInstance();
 		this.entries = (next != null) ? this.entries.plus(key, next) : this.entries.minus(key);
@@ -259,7 +309,10 @@ final class Draft {
 		}
 	}
 
-	/** Replaces the last report on a member; null deletes it. */
+	/**
+	 * Replaces the last reported status of a member, or deletes the status if
+	 * {@code next} is {@code null}.
+	 */
 	void replace(String key, @Nullable MemberStatus next) {
 		MemberStatus present = this.statuses.get(key);
 		this.encodedBytes += ((next != null) ? next.getSerializedSize() : 0)
@@ -272,7 +325,10 @@ final class Draft {
 				: this.sessions.get(id);
 	}
 
-	/** Replaces the results that a session holds. */
+	/**
+	 * Replaces a session with a version that holds different cached results, and updates
+	 * the size accounting.
+	 */
 	void replace(long session, Session present, Session next) {
 		if (session != this.changedSessionId) {
 			updateSessions();
@@ -296,17 +352,25 @@ final class Draft {
 		}
 	}
 
-	/** The bytes that count towards the limit of the store. */
+	/**
+	 * Returns the number of bytes that count toward the store size limit.
+	 */
 	long storeBytes() {
 		return StoreCost.of(this.encodedBytes, this.entries.size() + this.statuses.size() + this.results);
 	}
 
-	/** The bytes by which one more object would raise {@link #storeBytes()}. */
+	/**
+	 * Returns the number of bytes that storing the given message would add to
+	 * {@link #storeBytes()}.
+	 */
 	long cost(MessageLite message) {
 		return StoreCost.of(message.getSerializedSize(), 1);
 	}
 
-	/** Adds the new items to the feed, and trims it. Only between two commands. */
+	/**
+	 * Appends the buffered items to the change feed and trims the change feed to its
+	 * limits. Must not be called while a command is in progress.
+	 */
 	void updateFeed() {
 		this.feed = this.feed.append(this.items).trim(this.limits.getFeedMaxItems(), this.limits.getFeedMaxBytes());
 		this.items.clear();

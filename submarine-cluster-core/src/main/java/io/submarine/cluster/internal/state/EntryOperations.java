@@ -15,7 +15,9 @@ import io.submarine.cluster.internal.protocol.Put;
 import io.submarine.cluster.internal.protocol.PutResult;
 import org.jspecify.annotations.Nullable;
 
-/** Writes and deletes entries. */
+/**
+ * Applies the commands that write, delete and expire entries in the key-value store.
+ */
 final class EntryOperations {
 
 	private EntryOperations() {
@@ -43,46 +45,53 @@ final class EntryOperations {
 		checkKey(put.getKey(), reserved);
 		int size = put.getValue().size();
 		if (size > draft.limits.getMaxValueBytes()) {
-			throw RefusedException.tooLarge(Rule.VALUE_SIZE, put.getKey(), size, draft.limits.getMaxValueBytes());
+			throw RejectedException.tooLarge(Rule.VALUE_SIZE, put.getKey(), size, draft.limits.getMaxValueBytes());
 		}
 		if (put.getTtlMillis() < 0 || put.getTtlMillis() > Expiry.MAX_TTL_MILLIS) {
-			throw RefusedException.invalid(Rule.ENTRY_TTL_RANGE, put.getKey(), put.getTtlMillis(),
+			throw RejectedException.invalid(Rule.ENTRY_TTL_RANGE, put.getKey(), put.getTtlMillis(),
 					Expiry.MAX_TTL_MILLIS);
 		}
 	}
 
-	/** Checks the key of an entry that is to be written. */
+	/**
+	 * Validates the key of an entry that is about to be written or deleted. Reserved keys
+	 * are only allowed for the library's own commands.
+	 */
 	static void checkKey(String key, boolean reserved) {
 		checkKey(key);
 		if (Keys.isReserved(key) && !(reserved && Ownership.isLibraryKey(key))) {
-			throw RefusedException.of(Failure.Code.RESERVED_KEY, key);
+			throw RejectedException.of(Failure.Code.RESERVED_KEY, key);
 		}
 	}
 
 	static void checkKey(String key) {
 		if (Keys.problem(key) != null) {
-			throw RefusedException.invalid(Rule.KEY_SYNTAX, key, key.getBytes(StandardCharsets.UTF_8).length,
+			throw RejectedException.invalid(Rule.KEY_SYNTAX, key, key.getBytes(StandardCharsets.UTF_8).length,
 					Keys.MAX_BYTES);
 		}
 	}
 
 	private static void checkVersion(String key, long expected, @Nullable Entry present) {
 		if (expected < 0) {
-			throw RefusedException.invalid(Rule.VERSION_RANGE, key, expected, 0);
+			throw RejectedException.invalid(Rule.VERSION_RANGE, key, expected, 0);
 		}
 		if (expected != ((present != null) ? present.getVersion() : 0)) {
-			throw RefusedException.conditionFailed(key, expected, present);
+			throw RejectedException.conditionFailed(key, expected, present);
 		}
 	}
 
-	/** Writes an entry that has been checked. */
+	/**
+	 * Writes an entry. The caller must already have validated the request with
+	 * {@link #checkPut}.
+	 */
 	static PutResult write(Draft draft, Put put, @Nullable Entry present) {
 		draft.needSpaceFor(put.getKey());
-		// Without an entry each of its numbers is 0.
+		// Represent a missing entry by the default instance, in which all numeric fields
+		// are 0.
 		Entry before = (present != null) ? present : Entry.getDefaultInstance();
 		long lease = put.getKeepLease() ? before.getLeaseId() : put.getLeaseId();
 		if (lease != 0 && !draft.leases.containsKey(lease)) {
-			throw RefusedException.leaseNotFound(lease);
+			throw RejectedException.leaseNotFound(lease);
 		}
 		Ownership.checkPut(draft, put.getKey(), present, lease);
 		long expiresAt = (put.getTtlMillis() != 0) ? draft.timeMillis + put.getTtlMillis() : 0;
@@ -109,7 +118,9 @@ final class EntryOperations {
 			.build();
 	}
 
-	/** Deletes an entry, if there is one. */
+	/**
+	 * Deletes the given entry, or does nothing if the entry is {@code null}.
+	 */
 	static DeleteResult erase(Draft draft, @Nullable Entry present) {
 		if (present == null) {
 			return DeleteResult.getDefaultInstance();
@@ -120,7 +131,10 @@ final class EntryOperations {
 		return DeleteResult.newBuilder().setDeleted(true).setRevision(revision).build();
 	}
 
-	/** Deletes the first entries that have expired, each in a feed batch of its own. */
+	/**
+	 * Deletes up to {@link Expiry#BATCH} expired entries, earliest first. Each deletion
+	 * forms a separate feed batch.
+	 */
 	static void expire(Draft draft) {
 		for (int i = 0; i < Expiry.BATCH && !draft.expiries.isEmpty(); i++) {
 			Expiry next = draft.expiries.first();

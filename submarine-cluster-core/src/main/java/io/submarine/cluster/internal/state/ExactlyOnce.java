@@ -7,16 +7,20 @@ import io.submarine.cluster.internal.protocol.Reply;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies a command once, however often it is sent. A retry has the session and the
- * number of the first attempt: it changes nothing and gets the first reply, byte for
- * byte, also if that was a failure.
+ * Ensures that a command is applied only once, no matter how often it is sent. A retry
+ * carries the same session ID and request number as the first attempt. The retry does not
+ * change any data and receives the cached reply of the first attempt, byte for byte, even
+ * if that reply was a failure.
  */
 final class ExactlyOnce {
 
 	private ExactlyOnce() {
 	}
 
-	/** Applies a command to a draft on which it has {@linkplain Draft#begin begun}. */
+	/**
+	 * Applies a command to the draft, unless the command is a retry. The caller must
+	 * already have called {@link Draft#begin} for this command.
+	 */
 	static Reply apply(Draft draft, Command command) {
 		Reply known = (command.getSession() != 0) ? lookUp(draft, command) : null;
 		if (known != null) {
@@ -28,13 +32,16 @@ final class ExactlyOnce {
 			draft.endFeedBatch();
 			return finish(draft, bytesBefore, command, reply);
 		}
-		catch (RefusedException ex) {
-			return refuse(draft, command, ex);
+		catch (RejectedException ex) {
+			return reject(draft, command, ex);
 		}
 	}
 
-	/** Undoes a command. Only the session changes, which keeps the reply. */
-	static Reply refuse(Draft draft, Command command, RefusedException refusal) {
+	/**
+	 * Rolls back a rejected command and returns its failure reply. Only the session
+	 * changes, because it caches that reply for retries.
+	 */
+	static Reply reject(Draft draft, Command command, RejectedException refusal) {
 		draft.rollBack();
 		long bytesBefore = draft.storeBytes();
 		if (refusal.failure().hasFound()) {
@@ -43,28 +50,32 @@ final class ExactlyOnce {
 		try {
 			return finish(draft, bytesBefore, command, reply(draft, refusal));
 		}
-		catch (RefusedException ex) {
+		catch (RejectedException ex) {
 			draft.rollBack();
 			return finish(draft, bytesBefore, command, reply(draft, ex));
 		}
 	}
 
-	/** Returns the reply to a command that must not be applied, or null. */
+	/**
+	 * Checks the command against its session. Returns the cached reply if the command is
+	 * a retry, a failure reply if the session cannot accept the command, or {@code null}
+	 * if the command should be applied.
+	 */
 	private static @Nullable Reply lookUp(Draft draft, Command command) {
 		Session session = draft.session(command.getSession());
 		if (session == null) {
 			return reply(draft,
-					RefusedException.of(Failure.Code.SESSION_NOT_FOUND, Long.toString(command.getSession())));
+					RejectedException.of(Failure.Code.SESSION_NOT_FOUND, Long.toString(command.getSession())));
 		}
 		if (!Ownership.owns(draft, command.getSession())) {
-			return reply(draft, RefusedException.notOwner(Rule.OWN_SESSION, Long.toString(command.getSession())));
+			return reply(draft, RejectedException.notOwner(Rule.OWN_SESSION, Long.toString(command.getSession())));
 		}
 		long number = command.getNumber();
 		if (number < 1 || command.getAcknowledgedBelow() > number) {
-			return reply(draft, RefusedException.invalid(Rule.REQUEST_NUMBER_RANGE, Long.toString(number)));
+			return reply(draft, RejectedException.invalid(Rule.REQUEST_NUMBER_RANGE, Long.toString(number)));
 		}
 		if (number < session.acknowledgedBelow()) {
-			return reply(draft, RefusedException.of(Failure.Code.RESULT_FORGOTTEN, Rule.NO_RULE, Long.toString(number),
+			return reply(draft, RejectedException.of(Failure.Code.RESULT_FORGOTTEN, Rule.NO_RULE, Long.toString(number),
 					0, session.acknowledgedBelow()));
 		}
 		Reply first = session.reply(number);
@@ -77,11 +88,14 @@ final class ExactlyOnce {
 			return null;
 		}
 		draft.replace(command.getSession(), session, left);
-		return (first != null) ? first : reply(draft, RefusedException.of(Failure.Code.WINDOW_FULL, Rule.NO_RULE,
+		return (first != null) ? first : reply(draft, RejectedException.of(Failure.Code.WINDOW_FULL, Rule.NO_RULE,
 				Long.toString(command.getSession()), left.size(), limit));
 	}
 
-	/** Keeps the reply in the session, unless that has ended, and checks the space. */
+	/**
+	 * Caches the reply in the command's session, if that session still exists, and then
+	 * checks the store size limit.
+	 */
 	private static Reply finish(Draft draft, long bytesBefore, Command command, Reply reply) {
 		Session session = (command.getSession() != 0) ? draft.session(command.getSession()) : null;
 		if (session != null) {
@@ -92,7 +106,7 @@ final class ExactlyOnce {
 		return reply;
 	}
 
-	private static Reply reply(Draft draft, RefusedException refusal) {
+	private static Reply reply(Draft draft, RejectedException refusal) {
 		return Reply.newBuilder().setRevision(draft.revision).setFailure(refusal.failure()).build();
 	}
 

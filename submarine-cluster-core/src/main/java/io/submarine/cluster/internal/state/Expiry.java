@@ -2,13 +2,21 @@ package io.submarine.cluster.internal.state;
 
 import java.util.Comparator;
 
-/** The time at which an entry expires, by the time of the log. The earliest is first. */
+/**
+ * The log time at which the entry with the given key expires. The natural order puts the
+ * earliest expiry first.
+ */
 record Expiry(long atMillis, String key) implements Comparable<Expiry> {
 
-	/** Ten years. */
+	/**
+	 * The maximum time to live of an entry, which is ten years.
+	 */
 	static final long MAX_TTL_MILLIS = 3_653L * 24 * 3_600 * 1_000;
 
-	/** The number of entries that one command deletes: it must not delay others. */
+	/**
+	 * The maximum number of entries that one expiry command deletes, so that the command
+	 * does not delay other commands for long.
+	 */
 	static final int BATCH = 1_000;
 
 	private static final Comparator<Expiry> ORDER = Comparator.comparingLong(Expiry::atMillis)

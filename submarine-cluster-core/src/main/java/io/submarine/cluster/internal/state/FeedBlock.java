@@ -10,7 +10,8 @@ import io.submarine.cluster.internal.protocol.FeedItem;
 import org.jspecify.annotations.Nullable;
 
 /**
- * 64 consecutive items of the feed. The slot of an item is its revision modulo 64.
+ * A block of 64 consecutive change feed items. The slot of an item within the block is
+ * its revision modulo 64.
  */
 interface FeedBlock {
 
@@ -20,31 +21,46 @@ interface FeedBlock {
 
 	FeedItem get(int slot);
 
-	/** Writes the encoded item, which takes {@link #size} bytes. */
+	/**
+	 * Writes the encoded item in the given slot, which takes {@link #size} bytes.
+	 */
 	void write(int slot, CodedOutputStream target) throws IOException;
 
-	/** The encoded size of an item. */
+	/**
+	 * Returns the encoded size of the item in the given slot.
+	 */
 	int size(int slot);
 
-	/** Whether the next item belongs to the same batch. */
+	/**
+	 * Returns whether the item in the given slot is followed by another item of the same
+	 * feed batch.
+	 */
 	boolean more(int slot);
 
 	/**
-	 * Holds items as objects, for the newest part of the feed, which is read most. Feeds
-	 * share a block: a slot never changes once it is used, and a feed does not look at
-	 * slots behind its last item. Only one thread at a time may append to feeds that
-	 * share a block.
+	 * A block that holds its items as objects. It is used for the newest part of the
+	 * change feed, which is read most often.
+	 * <p>
+	 * Successive versions of the change feed share a block. This is safe because a slot
+	 * never changes once it is filled, and each version ignores the slots after its own
+	 * last item. Only one thread at a time may append to versions that share a block.
 	 */
 	final class Open implements FeedBlock {
 
-		/** Blocks of larger items consist of few objects and are not worth packing. */
+		/**
+		 * The maximum total size of the items in a block that is packed. Larger blocks
+		 * are not worth packing, because they consist of few objects relative to their
+		 * size.
+		 */
 		private static final int MAX_PACKED_BYTES = 256 << 10;
 
 		private final @Nullable FeedItem[] items = new FeedItem[SLOTS];
 
 		/**
-		 * Adds an item after the last.
-		 * @return this block, or a copy if another feed has used the slot
+		 * Stores an item in the given slot, which must follow the last item of the
+		 * calling version of the change feed.
+		 * @return this block, or a copy if another version of the change feed has already
+		 * filled the slot
 		 */
 		Open with(int slot, FeedItem item) {
 			Open block = this;
@@ -76,7 +92,10 @@ interface FeedBlock {
 			return get(slot).getMore();
 		}
 
-		/** Returns the same items in a form that takes fewer objects. */
+		/**
+		 * Returns a {@link Packed} block with the same items, or this block if it is too
+		 * large to be worth packing.
+		 */
 		FeedBlock packed() {
 			int size = 0;
 			for (FeedItem item : this.items) {
@@ -88,20 +107,28 @@ interface FeedBlock {
 	}
 
 	/**
-	 * Holds items encoded in one array, for the older part of the feed. As objects, half
-	 * a million small ones, they would prolong each pause of the garbage collector.
+	 * A block that holds its items encoded in a single byte array. It is used for the
+	 * older part of the change feed. Keeping those items as objects would retain about
+	 * half a million small objects, which would lengthen every garbage collection pause.
 	 */
 	final class Packed implements FeedBlock {
 
 		private final byte[] bytes;
 
-		/** The end of each item in the array. */
+		/**
+		 * The end offset of each item in {@link #bytes}.
+		 */
 		private final int[] ends = new int[SLOTS];
 
-		/** One bit for each item. */
+		/**
+		 * The {@code more} flags of the items, as one bit per slot.
+		 */
 		private final long more;
 
-		/** Slots before the first revision of a feed are empty. */
+		/**
+		 * Encodes the given items. The slots before the first revision of the change feed
+		 * are {@code null} and take no space.
+		 */
 		Packed(@Nullable FeedItem[] items, int size) {
 			this.bytes = new byte[size];
 			CodedOutputStream target = CodedOutputStream.newInstance(this.bytes);

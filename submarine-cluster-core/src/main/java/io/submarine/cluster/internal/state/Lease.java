@@ -3,19 +3,26 @@ package io.submarine.cluster.internal.state;
 import org.pcollections.TreePSet;
 
 /**
- * A lease, and the keys of the entries that are deleted when it ends.
+ * A lease, together with the keys of the entries that are deleted when the lease expires
+ * or is revoked.
  *
- * @param ttlMillis its time to live
- * @param reserved whether it is a session or another lease of the library
- * @param owner see {@link Ownership}
- * @param keys the keys
+ * @param ttlMillis the time to live of the lease
+ * @param reserved whether the lease is a session or another lease that the library uses
+ * internally
+ * @param owner the owner ID (see {@link Ownership})
+ * @param keys the keys of the entries that are attached to the lease
  */
 record Lease(long ttlMillis, boolean reserved, long owner, TreePSet<String> keys) {
 
-	/** One year: the leader measures leases in nanoseconds. */
+	/**
+	 * The maximum time to live of a lease, which is one year. A limit is needed because
+	 * the leader calculates lease deadlines in nanoseconds, which must not overflow.
+	 */
 	static final long MAX_TTL_MILLIS = 365L * 24 * 3_600 * 1_000;
 
-	/** Stands for a lease that does not exist. */
+	/**
+	 * A placeholder for a lease that does not exist.
+	 */
 	static final Lease NONE = new Lease(0, false, 0, TreePSet.empty());
 
 	Lease with(String key) {

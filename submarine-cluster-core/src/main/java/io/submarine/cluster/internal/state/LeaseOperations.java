@@ -9,7 +9,10 @@ import io.submarine.cluster.internal.protocol.Failure.Rule;
 import io.submarine.cluster.internal.protocol.LeaseResult;
 import org.pcollections.TreePSet;
 
-/** Begins and ends leases. A session is a lease that also holds results of commands. */
+/**
+ * Applies the commands that grant, revoke and expire leases and sessions. A session is a
+ * lease that also caches the results of commands.
+ */
 final class LeaseOperations {
 
 	private LeaseOperations() {
@@ -17,7 +20,7 @@ final class LeaseOperations {
 
 	static LeaseResult grant(Draft draft, long ttlMillis, boolean reserved) {
 		if (ttlMillis < 1 || ttlMillis > Lease.MAX_TTL_MILLIS) {
-			throw RefusedException.invalid(Rule.LEASE_TTL_RANGE, Long.toString(ttlMillis), ttlMillis,
+			throw RejectedException.invalid(Rule.LEASE_TTL_RANGE, Long.toString(ttlMillis), ttlMillis,
 					Lease.MAX_TTL_MILLIS);
 		}
 		Capacity.checkLease(draft, reserved);
@@ -35,7 +38,7 @@ final class LeaseOperations {
 	static void revoke(Draft draft, long id) {
 		Lease lease = draft.leases.get(id);
 		if (lease == null) {
-			throw RefusedException.leaseNotFound(id);
+			throw RejectedException.leaseNotFound(id);
 		}
 		Ownership.checkRevoke(draft, id, lease);
 		end(draft, id, Deletion.Cause.LEASE_REVOKED);
@@ -47,16 +50,16 @@ final class LeaseOperations {
 
 	static void closeSession(Draft draft, long session) {
 		if (session == 0) {
-			throw RefusedException.invalid(Rule.SESSION_REQUIRED, "0");
+			throw RejectedException.invalid(Rule.SESSION_REQUIRED, "0");
 		}
 		end(draft, session, Deletion.Cause.LEASE_REVOKED);
 	}
 
 	/**
-	 * Ends a lease with its session and its entries, in the order of their keys. Does
-	 * nothing if the lease has ended before. Each deletion is a batch of its own in the
-	 * feed: a batch has to fit into one message, and a lease may have any number of
-	 * entries.
+	 * Removes a lease and its session, if any, and deletes the attached entries in key
+	 * order. Does nothing if the lease no longer exists. Each deletion forms a separate
+	 * feed batch, because a batch must fit into one message and a lease can have any
+	 * number of entries.
 	 */
 	private static void end(Draft draft, long id, Deletion.Cause cause) {
 		Lease lease = draft.leases.get(id);

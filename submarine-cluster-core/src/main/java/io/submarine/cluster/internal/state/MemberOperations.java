@@ -11,15 +11,21 @@ import io.submarine.cluster.internal.protocol.MemberStatus;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Adds changes of members to the feed. A member is an entry under one of
- * {@link MemberKeys#PREFIXES}, and the lease of the entry identifies its incarnation.
+ * Stores member statuses and adds membership events to the change feed. A member is an
+ * entry whose key starts with one of {@link MemberKeys#PREFIXES}. The lease of that entry
+ * identifies the member's incarnation, that is, one particular registration of the
+ * member.
  */
 final class MemberOperations {
 
 	private MemberOperations() {
 	}
 
-	/** Follows the change of an entry that makes or ends an incarnation. */
+	/**
+	 * Handles an entry that was created, deleted or attached to a different lease. If the
+	 * entry is a member, clears the member's last status and adds the member change to
+	 * the change feed.
+	 */
 	static void changed(Draft draft, Entry entry, Kind kind) {
 		if (MemberKeys.isMember(entry.getKey())) {
 			draft.replace(entry.getKey(), null);
@@ -27,11 +33,14 @@ final class MemberOperations {
 		}
 	}
 
-	/** Takes a report of the leader. What it says of earlier incarnations is ignored. */
+	/**
+	 * Applies a member report from the leader. Statuses that refer to an earlier
+	 * incarnation of a member are ignored.
+	 */
 	static void report(Draft draft, MemberReport report) {
 		for (MemberStatus status : report.getMembersList()) {
 			if (status.getState() == MemberState.UNRECOGNIZED) {
-				throw RefusedException.unsupported("member state");
+				throw RejectedException.unsupported("member state");
 			}
 			Entry entry = draft.entries.get(status.getKey());
 			if (entry != null && entry.getLeaseId() == status.getLeaseId() && MemberKeys.isMember(status.getKey())) {
@@ -51,7 +60,11 @@ final class MemberOperations {
 		}
 	}
 
-	/** A full store still takes the state of a member, but not its resource usage. */
+	/**
+	 * Returns the status to store for a member. The resource usage data is dropped if it
+	 * is too large or does not fit into the store, so that the member's state is recorded
+	 * even when the store is full.
+	 */
 	private static MemberStatus withinLimits(Draft draft, @Nullable MemberStatus present, MemberStatus status) {
 		int size = status.getUsage().size();
 		long freed = (present != null) ? draft.cost(present) : 0;

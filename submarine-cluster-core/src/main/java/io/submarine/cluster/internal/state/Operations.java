@@ -4,7 +4,10 @@ import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.Done;
 import io.submarine.cluster.internal.protocol.Reply;
 
-/** Carries out a command on a draft. A command that is refused throws. */
+/**
+ * Executes a command on a draft by dispatching it to the class that implements the
+ * operation. A rejected command throws a {@link RejectedException}.
+ */
 final class Operations {
 
 	private Operations() {
@@ -12,7 +15,8 @@ final class Operations {
 
 	static Reply.Builder apply(Draft draft, Command command) {
 		boolean reserved = command.getReservedKeys();
-		// A result takes the place of "done".
+		// The reply defaults to "done". Operations that have a result overwrite that
+		// default.
 		Reply.Builder reply = Reply.newBuilder().setDone(Done.getDefaultInstance());
 		switch (command.getOperationCase()) {
 			case PUT -> reply.setPut(EntryOperations.put(draft, command.getPut(), reserved));
@@ -30,7 +34,7 @@ final class Operations {
 			case MEMBER_REPORT -> MemberOperations.report(draft, command.getMemberReport());
 			case CONFIGURE -> ConfigureOperation.apply(draft, command.getConfigure());
 			case EXPIRE -> EntryOperations.expire(draft);
-			case OPERATION_NOT_SET -> throw RefusedException.unsupported("command");
+			case OPERATION_NOT_SET -> throw RejectedException.unsupported("command");
 		}
 		return reply;
 	}

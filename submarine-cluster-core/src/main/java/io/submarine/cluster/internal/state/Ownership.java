@@ -7,22 +7,32 @@ import io.submarine.cluster.internal.protocol.MemberKeys;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps a client from using the session of another, and from changing its tickets and its
- * member's record. A session and a lease of the library belong to the owner of the
- * command that granted them, and an entry under {@code _cluster/} to that of its lease.
- * Everything else has the owner 0, which no client may use for these keys.
+ * Prevents a client from using another client's session, and from changing another
+ * client's lock tickets or member entry.
+ * <p>
+ * Each client sends a secret random owner ID with its commands. A session or internal
+ * lease belongs to the owner of the command that granted it, and an entry under
+ * {@code _cluster/} belongs to the owner of its lease. Everything else has owner ID 0,
+ * which clients are not allowed to use for these keys.
  */
 final class Ownership {
 
 	private Ownership() {
 	}
 
-	/** Whether the library writes this key under {@code _cluster/}. */
+	/**
+	 * Returns whether the key is one of the keys under {@code _cluster/} that the library
+	 * itself writes.
+	 */
 	static boolean isLibraryKey(String key) {
 		return key.startsWith(Keys.TICKETS) || MemberKeys.isMember(key) || isShared(key);
 	}
 
-	/** These have no owner, because the next process continues with them. */
+	/**
+	 * Returns whether the key is a commit marker or a job record. These entries have no
+	 * owner, because another instance, or the same instance after a restart, must be able
+	 * to update them.
+	 */
 	private static boolean isShared(String key) {
 		return key.startsWith(Keys.COMMIT_MARKERS) || key.startsWith(Keys.JOBS);
 	}
@@ -35,7 +45,12 @@ final class Ownership {
 		return draft.leases.getOrDefault(lease, Lease.NONE).owner() == draft.owner;
 	}
 
-	/** A process that starts takes the place of an earlier member with its id. */
+	/**
+	 * Rejects a write to an entry that belongs to another owner, or that attaches an
+	 * owned entry to another owner's lease. As an exception, a member entry can be
+	 * overwritten with a newer lease, so that a starting instance can replace an earlier
+	 * member with the same ID.
+	 */
 	static void checkPut(Draft draft, String key, @Nullable Entry present, long lease) {
 		if (!isOwned(key)) {
 			return;
@@ -43,20 +58,24 @@ final class Ownership {
 		boolean free = present == null || owns(draft, present.getLeaseId())
 				|| (MemberKeys.isMember(key) && lease > present.getLeaseId());
 		if (!free || !owns(draft, lease)) {
-			throw RefusedException.notOwner(Rule.OWN_ENTRY, key);
+			throw RejectedException.notOwner(Rule.OWN_ENTRY, key);
 		}
 	}
 
 	static void checkDelete(Draft draft, Entry present) {
 		if (isOwned(present.getKey()) && !owns(draft, present.getLeaseId())) {
-			throw RefusedException.notOwner(Rule.OWN_ENTRY, present.getKey());
+			throw RejectedException.notOwner(Rule.OWN_ENTRY, present.getKey());
 		}
 	}
 
-	/** Any process may expel a member, which notices that and registers again. */
+	/**
+	 * Rejects the revocation of an internal lease that belongs to another owner, unless a
+	 * member is attached to the lease. Any instance may expel a member in this way. The
+	 * expelled member detects the revocation and registers again.
+	 */
 	static void checkRevoke(Draft draft, long id, Lease lease) {
 		if (lease.reserved() && lease.owner() != draft.owner && lease.keys().stream().noneMatch(MemberKeys::isMember)) {
-			throw RefusedException.notOwner(Rule.OWN_LEASE, Long.toString(id));
+			throw RejectedException.notOwner(Rule.OWN_LEASE, Long.toString(id));
 		}
 	}
 

@@ -7,10 +7,15 @@ import io.submarine.cluster.internal.protocol.MemberKeys;
 import io.submarine.cluster.internal.protocol.Publish;
 import io.submarine.cluster.internal.protocol.PublishResult;
 
-/** Adds an event to the feed. */
+/**
+ * Validates a published event and adds it to the change feed.
+ */
 final class PublishOperation {
 
-	/** The maximum size of names, ids and headers together. */
+	/**
+	 * The maximum size of an event without its payload, that is, of its names, IDs and
+	 * headers combined.
+	 */
 	static final int MAX_ENVELOPE_BYTES = 16 << 10;
 
 	private PublishOperation() {
@@ -24,26 +29,26 @@ final class PublishOperation {
 	static void check(Draft draft, Publish publish) {
 		Event event = publish.getEvent();
 		if (event.getId().isEmpty() || event.getType().isEmpty()) {
-			throw RefusedException.invalid(Rule.EVENT_ID_AND_TYPE, event.getType());
+			throw RejectedException.invalid(Rule.EVENT_ID_AND_TYPE, event.getType());
 		}
 		String kind = event.getTargetKind();
 		if (!kind.isEmpty() && !kind.equals(MemberKeys.SERVER_KIND) && !kind.equals(MemberKeys.CLIENT_KIND)) {
-			throw RefusedException.invalid(Rule.MEMBER_KIND, kind);
+			throw RejectedException.invalid(Rule.MEMBER_KIND, kind);
 		}
 		int payload = event.getPayload().size();
 		if (payload > draft.limits.getMaxValueBytes()) {
-			throw RefusedException.tooLarge(Rule.PAYLOAD_SIZE, event.getType(), payload,
+			throw RejectedException.tooLarge(Rule.PAYLOAD_SIZE, event.getType(), payload,
 					draft.limits.getMaxValueBytes());
 		}
 		int envelope = event.getSerializedSize() - payload;
 		if (envelope > MAX_ENVELOPE_BYTES) {
-			throw RefusedException.tooLarge(Rule.ENVELOPE_SIZE, event.getType(), envelope, MAX_ENVELOPE_BYTES);
+			throw RejectedException.tooLarge(Rule.ENVELOPE_SIZE, event.getType(), envelope, MAX_ENVELOPE_BYTES);
 		}
 	}
 
 	static PublishResult send(Draft draft, Event event) {
 		if (!event.getTarget().isEmpty() && !isMember(draft, event)) {
-			throw RefusedException.of(Failure.Code.TARGET_NOT_FOUND, event.getTarget());
+			throw RejectedException.of(Failure.Code.TARGET_NOT_FOUND, event.getTarget());
 		}
 		draft.change().setEvent(event);
 		return PublishResult.newBuilder().setRevision(draft.revision).build();

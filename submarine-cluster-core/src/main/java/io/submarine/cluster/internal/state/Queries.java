@@ -18,7 +18,9 @@ import io.submarine.cluster.internal.protocol.ScanRequest;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePMap;
 
-/** Answers queries, page by page if the answer is long. */
+/**
+ * Executes read-only queries against a state, and splits long results into pages.
+ */
 final class Queries {
 
 	private static final int MAX_PAGE_ENTRIES = 1_000;
@@ -46,10 +48,10 @@ final class Queries {
 					checkLimit(members.getLimit());
 					reply.setMembers(members(state, members.getPrefix(), members.getAfter(), members.getLimit()));
 				}
-				case QUERY_NOT_SET -> throw RefusedException.unsupported("query");
+				case QUERY_NOT_SET -> throw RejectedException.unsupported("query");
 			}
 		}
-		catch (RefusedException ex) {
+		catch (RejectedException ex) {
 			reply.setFailure(ex.failure());
 		}
 		return reply.build();
@@ -63,7 +65,8 @@ final class Queries {
 				.setNext(found.getMore() ? found.getMembers(found.getMembersCount() - 1).getEntry().getKey() : "")
 				.build();
 		}
-		// The largest limit would give no entry to go on from.
+		// Cap the page size. With a limit of Integer.MAX_VALUE, list() can return an
+		// empty page, which has no last key for the scan to continue from.
 		ListResult found = list(state, request.getPrefix(), after, Math.min(request.getPageSize(), MAX_PAGE_ENTRIES));
 		return page.addAllEntries(found.getEntriesList())
 			.setNext(found.getMore() ? found.getEntries(found.getEntriesCount() - 1).getKey() : "")
@@ -72,7 +75,7 @@ final class Queries {
 
 	private static void checkLimit(int limit) {
 		if (limit < 0) {
-			throw RefusedException.invalid(Rule.PAGE_LIMIT_RANGE, Integer.toString(limit), limit, 0);
+			throw RejectedException.invalid(Rule.PAGE_LIMIT_RANGE, Integer.toString(limit), limit, 0);
 		}
 	}
 
@@ -92,7 +95,8 @@ final class Queries {
 			}
 			bytes += entry.getSerializedSize();
 			if (isFull(page.getEntriesCount(), limit, bytes)) {
-				// The largest limit asks for all entries, or none if they do not fit.
+				// A limit of Integer.MAX_VALUE means all or nothing, so return no
+				// entries if they do not all fit into one page.
 				return ((limit == Integer.MAX_VALUE) ? ListResult.newBuilder() : page).setMore(true).build();
 			}
 			page.addEntries(entry);
@@ -126,14 +130,18 @@ final class Queries {
 	}
 
 	/**
-	 * Whether a page ends before its next element, with which it would have so many
-	 * bytes.
+	 * Returns whether the page must end before the next element. {@code bytes} is the
+	 * size that the page would have with that element.
 	 */
 	private static boolean isFull(int count, int limit, long bytes) {
 		return count > 0 && (count == limit || count == MAX_PAGE_ENTRIES || bytes > MAX_PAGE_BYTES);
 	}
 
-	/** Copies nothing: as cheap as a look-up. */
+	/**
+	 * Returns a view of the entries that starts at the prefix, or after the given key if
+	 * a listing is being resumed. Nothing is copied, so this is as cheap as a single
+	 * lookup.
+	 */
 	private static Iterable<Entry> entriesFrom(ClusterState state, String prefix, String after) {
 		TreePMap<String, Entry> entries = state.entries;
 		boolean resumed = after.compareTo(prefix) >= 0 && !after.isEmpty();

@@ -12,25 +12,35 @@ import io.submarine.cluster.internal.protocol.Gap;
 import org.pcollections.TreePMap;
 
 /**
- * The newest part of the feed: one item for each revision after {@link #trimmedTo()} up
- * to {@link #last()}. Immutable.
+ * The retained, most recent part of the change feed. It contains one item for each
+ * revision after {@link #trimmedTo()}, up to and including {@link #last()}. This class is
+ * immutable.
  * <p>
- * Items are grouped in {@linkplain FeedBlock blocks} by revision. Trimming removes a
- * block when none of its items is retained, so up to 63 trimmed items stay in memory.
+ * Items are grouped into {@linkplain FeedBlock blocks} by revision. A block is only
+ * released once all of its items have been trimmed, so up to 63 trimmed items can remain
+ * in memory.
  */
 final class RetainedFeed {
 
-	/** Limits the work of one read when the reader wants none of the items. */
+	/**
+	 * The maximum number of revisions that one read scans. This bounds the work for a
+	 * reader whose filter matches none of the items.
+	 */
 	private static final int MAX_SEARCHED = 10_000;
 
-	/** The number of full blocks that are not packed. */
+	/**
+	 * The number of most recent full blocks that are kept as objects instead of being
+	 * packed.
+	 */
 	private static final int OPEN_BLOCKS = 16;
 
 	private static final int SHIFT = FeedBlock.SHIFT;
 
 	private static final int MASK = FeedBlock.SLOTS - 1;
 
-	/** All blocks except the last one, by revision / 64. */
+	/**
+	 * All blocks except the last one, keyed by revision divided by 64.
+	 */
 	private final TreePMap<Long, FeedBlock> full;
 
 	private final FeedBlock.Open tail;
@@ -49,17 +59,23 @@ final class RetainedFeed {
 		this.bytes = bytes;
 	}
 
-	/** An empty feed that continues after a revision. */
+	/**
+	 * Returns an empty change feed whose first item will follow the given revision.
+	 */
 	static RetainedFeed after(long revision) {
 		return new RetainedFeed(TreePMap.empty(), new FeedBlock.Open(), revision, revision, 0);
 	}
 
-	/** The last revision that is no longer retained. */
+	/**
+	 * Returns the highest revision that is no longer retained.
+	 */
 	long trimmedTo() {
 		return this.trimmedTo;
 	}
 
-	/** The newest revision, retained or not. */
+	/**
+	 * Returns the latest revision, whether or not its item is retained.
+	 */
 	long last() {
 		return this.last;
 	}
@@ -68,7 +84,9 @@ final class RetainedFeed {
 		return this.last - this.trimmedTo;
 	}
 
-	/** The encoded size of all items. */
+	/**
+	 * Returns the total encoded size of the retained items.
+	 */
 	long bytes() {
 		return this.bytes;
 	}
@@ -82,7 +100,9 @@ final class RetainedFeed {
 		return (index == this.last >> SHIFT) ? this.tail : Objects.requireNonNull(this.full.get(index));
 	}
 
-	/** The last revision of the batch that a revision belongs to. */
+	/**
+	 * Returns the last revision of the feed batch that contains the given revision.
+	 */
 	long endOfBatch(long revision) {
 		long end = revision;
 		while (end < this.last && block(end).more((int) end & MASK)) {
@@ -116,8 +136,9 @@ final class RetainedFeed {
 	}
 
 	/**
-	 * Drops the oldest batches until both limits are kept. Drops only whole batches, and
-	 * never the newest, whatever its size: readers that wait for it must get it.
+	 * Drops the oldest feed batches until the change feed is within both limits. Only
+	 * whole batches are dropped. The newest batch is always retained, regardless of its
+	 * size, because readers that are waiting for it must still receive it.
 	 */
 	RetainedFeed trim(long maxItems, long maxBytes) {
 		long begin = this.trimmedTo + 1;
@@ -125,7 +146,7 @@ final class RetainedFeed {
 		long size = this.bytes;
 		long rest = size;
 		FeedBlock block = this.tail;
-		// The newest batch ends with the last item, which the loop does not reach.
+		// The loop stops before the last item, so the newest batch is never dropped.
 		for (long next = begin; next < this.last && (this.last - from > maxItems || size > maxBytes); next++) {
 			if (next == begin || (next & MASK) == 0) {
 				block = block(next);
@@ -147,7 +168,10 @@ final class RetainedFeed {
 		return new RetainedFeed(blocks, this.tail, from, this.last, size);
 	}
 
-	/** Selects what a reader wants, as described at {@link ClusterState#feed}. */
+	/**
+	 * Reads the items that match the reader's filter, as described in
+	 * {@link ClusterState#feed}.
+	 */
 	FeedChunk read(FeedRequest request, long fromRevision, int maxItems, long maxBytes) {
 		FeedChunk.Builder chunk = FeedChunk.newBuilder();
 		long from = (fromRevision > 0) ? fromRevision : this.last + 1;
@@ -180,7 +204,9 @@ final class RetainedFeed {
 	}
 
 	/**
-	 * The last item of a batch may be left out: the one before it then ends the batch.
+	 * Adds the matching items of one feed batch to the chunk. The filter may have
+	 * excluded the original last item of the batch, so the {@code more} flag is cleared
+	 * on the last item that remains.
 	 */
 	private static void addBatch(FeedChunk.Builder chunk, List<FeedItem> batch) {
 		for (int i = 0; i < batch.size(); i++) {
@@ -209,7 +235,10 @@ final class RetainedFeed {
 		return false;
 	}
 
-	/** A reader that does not name a member gets all events. */
+	/**
+	 * Returns whether the event is addressed to the reader. A reader that does not
+	 * identify itself as a member receives all events.
+	 */
 	private static boolean isAddressedTo(FeedRequest request, Event event) {
 		return matches(request.getMemberId(), event.getTarget())
 				&& matches(request.getMemberKind(), event.getTargetKind());

@@ -8,13 +8,14 @@ import io.submarine.cluster.internal.protocol.Reply;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The results of a client's commands, by request number, until the client acknowledges
- * them. With them a retry is recognized. Immutable.
+ * Caches the results of a client's commands by request number until the client
+ * acknowledges them. The cached results are used to detect retries and to repeat the
+ * original reply. This class is immutable.
  * <p>
- * Nearly always a result is added at the end, and dropped at the beginning. So a session
- * is a range of a sorted array, which it shares with the sessions before and after it: a
- * slot never changes once it is used. Only one thread at a time may add to sessions that
- * share an array.
+ * Results are almost always added at the end and removed from the beginning. A session is
+ * therefore stored as a range of a sorted array, which successive versions of the session
+ * share. This is safe because a slot never changes once it is filled. Only one thread at
+ * a time may add results to versions that share an array.
  */
 final class Session {
 
@@ -32,7 +33,10 @@ final class Session {
 
 	private final long bytes;
 
-	/** The encoded size of the acknowledged results that the array still holds. */
+	/**
+	 * The encoded size of the results that have been acknowledged but are still
+	 * referenced by the shared array.
+	 */
 	private final long droppedBytes;
 
 	private Session(long acknowledgedBelow, Result[] slots, int from, int to, long bytes, long droppedBytes) {
@@ -52,12 +56,16 @@ final class Session {
 		return this.to - this.from;
 	}
 
-	/** The encoded size of all results. */
+	/**
+	 * Returns the total encoded size of the cached results.
+	 */
 	long bytes() {
 		return this.bytes;
 	}
 
-	/** In the order of their numbers. */
+	/**
+	 * Returns the cached results, ordered by request number.
+	 */
 	List<Result> results() {
 		return List.of(Arrays.copyOfRange(this.slots, this.from, this.to));
 	}
@@ -67,7 +75,10 @@ final class Session {
 		return (slot >= 0) ? this.slots[slot].reply() : null;
 	}
 
-	/** Answers as {@link Arrays#binarySearch} does. */
+	/**
+	 * Finds the slot of the given request number. The return value has the same meaning
+	 * as for {@link Arrays#binarySearch}.
+	 */
 	private int search(long number) {
 		if (size() == 0 || number > this.slots[this.to - 1].number()) {
 			return -this.to - 1;
@@ -76,7 +87,10 @@ final class Session {
 				BY_NUMBER);
 	}
 
-	/** Drops the results below a number. A lower number than before changes nothing. */
+	/**
+	 * Returns a session without the results whose request number is less than the given
+	 * number. Returns this session if those results have already been acknowledged.
+	 */
 	Session acknowledge(long below) {
 		if (below <= this.acknowledgedBelow) {
 			return this;
@@ -87,14 +101,18 @@ final class Session {
 			left -= this.slots[first].reply().getSerializedSize();
 		}
 		long dropped = this.droppedBytes + this.bytes - left;
-		// The limit of the store counts only what is left, so the rest must not outweigh
-		// it.
+		// Copy the array once the acknowledged results in it take more memory than the
+		// remaining results, because only the remaining results count toward the store
+		// size limit.
 		return (dropped > left)
 				? new Session(below, Arrays.copyOfRange(this.slots, first, this.to), 0, this.to - first, left, 0)
 				: new Session(below, this.slots, first, this.to, left, dropped);
 	}
 
-	/** Adds the result of a number that has none. */
+	/**
+	 * Returns a session that also caches the given reply. The request number must not
+	 * have a cached result yet.
+	 */
 	Session remember(long number, Reply reply) {
 		int slot = -search(number) - 1;
 		long size = this.bytes + reply.getSerializedSize();
@@ -121,7 +139,9 @@ final class Session {
 		return Long.hashCode(this.acknowledgedBelow);
 	}
 
-	/** The reply to the command with a number. */
+	/**
+	 * The cached reply to the command with the given request number.
+	 */
 	record Result(long number, Reply reply) {
 	}
 

@@ -3,9 +3,10 @@ package io.submarine.cluster.internal.state;
 import java.io.IOException;
 
 /**
- * A snapshot that must not be loaded: it is damaged or incomplete, belongs to another
- * cluster, or was written by a newer release. The message says which, and follows the
- * name of the file, as in {@code snapshot /data/state is damaged: ...}.
+ * Thrown when a snapshot must not be loaded because it is corrupt or incomplete, belongs
+ * to another cluster, or was written by a newer release. The message has no subject, so
+ * that callers can prepend the file name, as in
+ * {@code snapshot /data/state is corrupt: ...}.
  */
 public final class SnapshotFormatException extends IOException {
 
@@ -22,7 +23,10 @@ public final class SnapshotFormatException extends IOException {
 		this.newer = newer;
 	}
 
-	/** Whether a newer release wrote the snapshot, and can read it. */
+	/**
+	 * Returns whether the snapshot was written by a newer release, which is required to
+	 * read it.
+	 */
 	public boolean isNewer() {
 		return this.newer;
 	}
@@ -31,8 +35,8 @@ public final class SnapshotFormatException extends IOException {
 		return new SnapshotFormatException(message, true);
 	}
 
-	static SnapshotFormatException damaged(String what) {
-		return new SnapshotFormatException("is damaged: " + what);
+	static SnapshotFormatException corrupt(String what) {
+		return new SnapshotFormatException("is corrupt: " + what);
 	}
 
 }

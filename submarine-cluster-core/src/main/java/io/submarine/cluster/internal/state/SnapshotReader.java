@@ -21,8 +21,9 @@ import io.submarine.cluster.internal.protocol.SnapshotRecord;
 import org.pcollections.TreePSet;
 
 /**
- * Reads what a {@link SnapshotWriter} has written. Each block is checked before its
- * records are used, and the state is returned only if all records agree.
+ * Reads a snapshot that was written by {@link SnapshotWriter}. The checksum of each block
+ * is verified before its records are used, and the state is only returned if all records
+ * are consistent with each other.
  */
 public final class SnapshotReader {
 
@@ -47,20 +48,21 @@ public final class SnapshotReader {
 	}
 
 	/**
-	 * Reads a whole snapshot.
-	 * @param in the source, read to its end, not closed
-	 * @param expectedCluster the cluster that the snapshot must belong to
-	 * @return the state
-	 * @throws SnapshotFormatException if the snapshot must not be loaded
-	 * @throws IOException if the stream fails
+	 * Reads a complete snapshot.
+	 * @param in the stream to read, which is consumed to the end but not closed
+	 * @param expectedCluster the name of the cluster that the snapshot must belong to
+	 * @return the state that the snapshot contains
+	 * @throws SnapshotFormatException if the snapshot is corrupt, belongs to another
+	 * cluster, or was written by a newer release
+	 * @throws IOException if reading from the stream fails
 	 */
 	public static ClusterState read(InputStream in, String expectedCluster) throws IOException {
 		return read(in, expectedCluster, FormatLevel.NEWEST);
 	}
 
 	/**
-	 * As {@link #read(InputStream, String)}, for a server that knows the levels up to
-	 * this one.
+	 * Like {@link #read(InputStream, String)}, but only accepts snapshots up to the given
+	 * format level.
 	 */
 	public static ClusterState read(InputStream in, String expectedCluster, int newestLevel) throws IOException {
 		return new SnapshotReader(new BufferedInputStream(in), expectedCluster, newestLevel).read();
@@ -73,10 +75,11 @@ public final class SnapshotReader {
 			readBlock(frame);
 			frame = this.in.readNBytes(2 * Integer.BYTES);
 		}
-		check(this.ended, "it is truncated, its end mark is missing");
+		check(this.ended, "the file is truncated before the end marker");
 		long last = this.draft.feed.last();
 		check(last == this.draft.revision && (this.draft.feed.size() == 0 || !this.draft.feed.get(last).getMore()),
-				"its feed ends at revision " + last + ", its state at " + this.draft.revision);
+				"the change feed ends at revision " + last
+						+ ", but must end with a complete batch at the snapshot's revision " + this.draft.revision);
 		return this.draft.toState();
 	}
 
@@ -88,25 +91,27 @@ public final class SnapshotReader {
 			c = this.in.read();
 		}
 		if (c != '\n' || line.indexOf(SnapshotWriter.NAME) != 0) {
-			throw new SnapshotFormatException("is damaged or not a snapshot of a cluster: it does not begin with '"
+			throw new SnapshotFormatException("is corrupt or is not a cluster snapshot: the file does not start with '"
 					+ SnapshotWriter.NAME.strip() + "'");
 		}
 		String version = line.substring(SnapshotWriter.NAME.length());
 		if (!version.equals(Integer.toString(SnapshotWriter.VERSION))) {
-			throw new SnapshotFormatException("has format version '" + version + "', this release reads version "
-					+ SnapshotWriter.VERSION + ": a newer release wrote it, or it is damaged");
+			throw new SnapshotFormatException(
+					"has format version '" + version + "', but this release only supports version "
+							+ SnapshotWriter.VERSION + ", so the file was written by a newer release or is corrupt");
 		}
 	}
 
 	private void readBlock(byte[] frame) throws IOException {
 		String where = "block " + this.blocks;
 		int length = (frame.length == 2 * Integer.BYTES) ? ByteBuffer.wrap(frame).getInt() : 0;
-		check(length > 0, where + " has no valid length");
-		// Allocates memory as the bytes arrive, whatever length a damaged file claims.
+		check(length > 0, where + " has an invalid length field");
+		// readNBytes allocates memory incrementally, so a corrupt length field cannot
+		// cause a huge allocation.
 		byte[] content = this.in.readNBytes(length);
-		check(content.length == length, where + " is truncated, it has " + content.length + " of " + length + " bytes");
+		check(content.length == length, where + " is truncated after " + content.length + " of " + length + " bytes");
 		check(ByteBuffer.wrap(frame).getInt(Integer.BYTES) == SnapshotWriter.checksum(this.blocks++, content),
-				"the checksum of " + where + " does not match");
+				"the checksum of " + where + " does not match its content");
 		try {
 			InputStream source = new ByteArrayInputStream(content);
 			SnapshotRecord record = SnapshotRecord.parseDelimitedFrom(source);
@@ -116,13 +121,15 @@ public final class SnapshotReader {
 			}
 		}
 		catch (InvalidProtocolBufferException ex) {
-			throw SnapshotFormatException.damaged(where + " holds no valid record: " + ex.getMessage());
+			throw SnapshotFormatException
+				.corrupt(where + " contains a record that cannot be parsed: " + ex.getMessage());
 		}
 	}
 
 	private void add(SnapshotRecord record) throws SnapshotFormatException {
-		check(!this.ended, "something follows its end mark");
-		check((this.records == 0) == record.hasHead(), "its head is not the first record");
+		check(!this.ended, "the file contains records after the end marker");
+		check((this.records == 0) == record.hasHead(),
+				"the header record must be the first record and must appear only once");
 		switch (record.getRecordCase()) {
 			case HEAD -> add(record.getHead());
 			case LEASE -> add(record.getLease());
@@ -131,24 +138,25 @@ public final class SnapshotReader {
 			case MEMBER -> add(record.getMember());
 			case FEED_ITEM -> add(record.getFeedItem());
 			case END -> {
-				check(record.getEnd().getRecords() == this.records,
-						"its end mark counts " + record.getEnd().getRecords() + " records, there were " + this.records);
+				check(record.getEnd().getRecords() == this.records, "the end marker expects "
+						+ record.getEnd().getRecords() + " records, but the file contains " + this.records);
 				this.ended = true;
 			}
 			case RECORD_NOT_SET -> throw new SnapshotFormatException(
-					"holds a kind of record that this release does not know: a newer release wrote it");
+					"contains a record type that this release does not support, so the file was written by a "
+							+ "newer release");
 		}
 		this.records++;
 	}
 
 	private void add(SnapshotHead head) throws SnapshotFormatException {
 		if (!head.getCluster().equals(this.draft.cluster)) {
-			throw new SnapshotFormatException(
-					"belongs to cluster '" + head.getCluster() + "', not to '" + this.draft.cluster + "'");
+			throw new SnapshotFormatException("belongs to cluster '" + head.getCluster()
+					+ "', but this server belongs to cluster '" + this.draft.cluster + "'");
 		}
 		if (head.getFormatLevel() > this.newestLevel) {
 			throw SnapshotFormatException.newer("has format level " + head.getFormatLevel()
-					+ ", this release reads levels up to " + this.newestLevel);
+					+ ", but this release only supports format levels up to " + this.newestLevel);
 		}
 		this.draft.revision = head.getRevision();
 		this.draft.timeMillis = head.getTimeMillis();
@@ -161,18 +169,20 @@ public final class SnapshotReader {
 	}
 
 	private void add(LeaseRecord lease) throws SnapshotFormatException {
-		check(!this.draft.leases.containsKey(lease.getId()), "lease " + lease.getId() + " comes twice");
-		check(lease.getId() < this.draft.nextLeaseId, "a lease has an id that was not assigned yet");
+		check(!this.draft.leases.containsKey(lease.getId()), "lease " + lease.getId() + " appears more than once");
+		check(lease.getId() < this.draft.nextLeaseId, "a lease has an ID that the cluster had not assigned yet");
 		this.draft.addLease(lease.getId(),
 				new Lease(lease.getTtlMillis(), lease.getReserved(), lease.getOwner(), TreePSet.empty()));
 	}
 
 	private void add(SessionRecord record) throws SnapshotFormatException {
-		check(this.draft.leases.containsKey(record.getId()), "session " + record.getId() + " has no lease");
+		check(this.draft.leases.containsKey(record.getId()),
+				"session " + record.getId() + " has no corresponding lease");
 		Session present = Objects.requireNonNullElse(this.draft.session(record.getId()), Session.NEW);
 		Session next = present.acknowledge(record.getAcknowledgedBelow());
 		for (CachedReply cached : record.getRepliesList()) {
-			check(next.reply(cached.getNumber()) == null, "result " + cached.getNumber() + " comes twice");
+			check(next.reply(cached.getNumber()) == null,
+					"the cached result of request " + cached.getNumber() + " appears more than once");
 			next = next.remember(cached.getNumber(), cached.getReply());
 		}
 		this.draft.replace(record.getId(), present, next);
@@ -180,28 +190,28 @@ public final class SnapshotReader {
 
 	private void add(Entry entry) throws SnapshotFormatException {
 		String key = entry.getKey();
-		check(!this.draft.entries.containsKey(key), "entry '" + key + "' comes twice");
+		check(!this.draft.entries.containsKey(key), "entry '" + key + "' appears more than once");
 		check(entry.getLeaseId() == 0 || this.draft.leases.containsKey(entry.getLeaseId()),
-				"entry '" + key + "' is bound to no lease");
+				"entry '" + key + "' is attached to a lease that does not exist");
 		this.draft.replace(key, null, entry);
 	}
 
 	private void add(MemberStatus status) throws SnapshotFormatException {
 		String key = status.getKey();
-		check(this.draft.entries.containsKey(key), "member '" + key + "' has no entry");
-		check(!this.draft.statuses.containsKey(key), "member '" + key + "' comes twice");
+		check(this.draft.entries.containsKey(key), "the status of member '" + key + "' has no corresponding entry");
+		check(!this.draft.statuses.containsKey(key), "the status of member '" + key + "' appears more than once");
 		this.draft.replace(key, status);
 	}
 
 	private void add(FeedItem item) throws SnapshotFormatException {
 		long revision = this.draft.feed.last() + 1;
-		check(item.getRevision() == revision, "revision " + revision + " is missing in its feed");
+		check(item.getRevision() == revision, "revision " + revision + " is missing from the change feed");
 		this.draft.feed = this.draft.feed.append(List.of(item));
 	}
 
 	private static void check(boolean holds, String otherwise) throws SnapshotFormatException {
 		if (!holds) {
-			throw SnapshotFormatException.damaged(otherwise);
+			throw SnapshotFormatException.corrupt(otherwise);
 		}
 	}
 

@@ -21,16 +21,18 @@ import io.submarine.cluster.internal.protocol.SnapshotHead;
 import io.submarine.cluster.internal.protocol.SnapshotRecord;
 
 /**
- * Writes a state as a snapshot. Equal states give equal bytes. Any thread may write a
- * state while later ones are made from it.
+ * Serializes a state as a snapshot. Equal states produce identical bytes. States are
+ * immutable, so any thread can write a snapshot while the state machine continues to
+ * apply commands.
  * <p>
- * A snapshot is a header line with the version of the format, followed by blocks: <pre>
+ * A snapshot consists of a header line with the format version, followed by blocks: <pre>
  * submarine-cluster snapshot 1\n
  * block:   length (4 bytes), CRC32C (4 bytes), then length bytes of records
  * record:  its length as a protobuf varint, then a SnapshotRecord
- * </pre> Numbers are big-endian. The checksum covers the number of the block (8 bytes),
- * its length and its records. A record never spans two blocks. The last record is the end
- * mark, which counts the others. Nothing follows it.
+ * </pre> Numbers are big-endian. The checksum covers the sequence number of the block (8
+ * bytes), the block's length and the block's records. A record never spans two blocks.
+ * The last record is the end marker, which contains the number of preceding records. No
+ * data may follow the end marker.
  */
 public final class SnapshotWriter {
 
@@ -38,10 +40,15 @@ public final class SnapshotWriter {
 
 	static final int VERSION = 1;
 
-	/** A block ends when it has reached this size. */
+	/**
+	 * The target size of a block. No further record is added once a block has reached
+	 * this size.
+	 */
 	private static final int BLOCK_BYTES = 64 << 10;
 
-	/** The records before the feed. */
+	/**
+	 * The records that still have to be written before the change feed items.
+	 */
 	private final Iterator<SnapshotRecord.Builder> remaining;
 
 	private final RetainedFeed feed;
@@ -63,10 +70,11 @@ public final class SnapshotWriter {
 	}
 
 	/**
-	 * Writes a whole snapshot in blocks of about 64 KiB. The caller makes it durable.
-	 * @param state the state
-	 * @param out the target; flushed, not closed
-	 * @throws IOException if the stream fails
+	 * Writes a complete snapshot in blocks of about 64 KiB. The caller is responsible for
+	 * syncing the data to disk.
+	 * @param state the state to write
+	 * @param out the stream to write to, which is flushed but not closed
+	 * @throws IOException if writing to the stream fails
 	 */
 	public static void write(ClusterState state, OutputStream out) throws IOException {
 		out.write(header());
@@ -78,9 +86,10 @@ public final class SnapshotWriter {
 	}
 
 	/**
-	 * Returns the bytes that {@link #write} writes. Each block is made when it is read.
-	 * @param state the state
-	 * @return a stream that needs no closing
+	 * Returns a stream of the same bytes that {@link #write} produces. Each block is
+	 * generated on demand as the stream is read.
+	 * @param state the state to serialize
+	 * @return a stream that does not need to be closed
 	 */
 	public static InputStream stream(ClusterState state) {
 		SnapshotWriter writer = new SnapshotWriter(state);
@@ -148,11 +157,15 @@ public final class SnapshotWriter {
 		Stream<SnapshotRecord.Builder> members = state.statuses.values()
 			.stream()
 			.map((status) -> SnapshotRecord.newBuilder().setMember(status));
-		// The iterator of flatMap would hold all records of a kind in memory.
+		// Use concat instead of flatMap, whose iterator would buffer all records of one
+		// type in memory.
 		return Stream.of(leases, sessions, entries, members).reduce(head, Stream::concat);
 	}
 
-	/** Splits a session whose results are too large for one message. */
+	/**
+	 * Returns the records for one session. A session whose cached results are too large
+	 * for one record is split into several records.
+	 */
 	private static Stream<SnapshotRecord.Builder> records(long id, Session session) {
 		Stream.Builder<SnapshotRecord.Builder> parts = Stream.builder();
 		SessionRecord.Builder head = SessionRecord.newBuilder()
@@ -199,7 +212,9 @@ public final class SnapshotWriter {
 	}
 
 	/**
-	 * The feed holds most items encoded, so this copies them without building a record.
+	 * Writes a change feed item as a snapshot record. Most items are already stored in
+	 * encoded form, so this method copies their bytes instead of building a
+	 * {@code SnapshotRecord}.
 	 */
 	private void writeFeedItem(long revision, CodedOutputStream out) throws IOException {
 		FeedBlock items = this.feed.block(revision);

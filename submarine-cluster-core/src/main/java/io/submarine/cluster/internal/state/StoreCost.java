@@ -1,13 +1,16 @@
 package io.submarine.cluster.internal.state;
 
 /**
- * What entries, member statuses and results of sessions count towards the limit of the
- * store: their encoded size, and a fixed amount each for the objects that hold them in
- * memory. All servers have to compute the same, so it changes only with the format level.
+ * Calculates how many bytes entries, member statuses and cached session results count
+ * toward the store size limit. The cost of each one is its encoded size plus a fixed
+ * overhead for the objects that hold it in memory. All servers must calculate the same
+ * value, so the formula may only change together with the format level.
  */
 final class StoreCost {
 
-	/** The memory that a small entry takes beyond its encoded size, as measured. */
+	/**
+	 * The measured heap usage of a small entry in addition to its encoded size, in bytes.
+	 */
 	static final long OVERHEAD = 192;
 
 	private StoreCost() {

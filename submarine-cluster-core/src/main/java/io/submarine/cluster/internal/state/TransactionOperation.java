@@ -16,12 +16,17 @@ import io.submarine.cluster.internal.protocol.TransactionResult;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compares entries, then carries out one of two lists of operations, as a whole or not at
- * all. Both lists are checked first, so an error is found whichever is chosen.
+ * Applies a transaction, which evaluates comparisons on entries and then atomically
+ * executes either its success operations or its failure operations. Both lists of
+ * operations are validated first, so an invalid operation is rejected regardless of which
+ * list is chosen.
  */
 final class TransactionOperation {
 
-	/** A transaction and its result must each fit into one message. */
+	/**
+	 * The maximum size of a transaction, and also of the entries that it reads, because
+	 * the request and the result must each fit into one message.
+	 */
 	static final int MAX_BYTES = 8 << 20;
 
 	private TransactionOperation() {
@@ -40,7 +45,7 @@ final class TransactionOperation {
 			read += one.hasGet() ? one.getSerializedSize() : 0;
 		}
 		if (read > MAX_BYTES) {
-			throw RefusedException.tooLarge(Rule.READ_SIZE, "transaction", read, MAX_BYTES);
+			throw RejectedException.tooLarge(Rule.READ_SIZE, "transaction", read, MAX_BYTES);
 		}
 		return result.build();
 	}
@@ -50,7 +55,7 @@ final class TransactionOperation {
 		checkCount(draft, Part.OPERATION, transaction.getSuccessCount());
 		checkCount(draft, Part.ELSE_OPERATION, transaction.getFailureCount());
 		if (transaction.getSerializedSize() > MAX_BYTES) {
-			throw RefusedException.tooLarge(Rule.TRANSACTION_SIZE, "transaction", transaction.getSerializedSize(),
+			throw RejectedException.tooLarge(Rule.TRANSACTION_SIZE, "transaction", transaction.getSerializedSize(),
 					MAX_BYTES);
 		}
 		forEach(Part.COMPARE, transaction.getCompareList(), TransactionOperation::check);
@@ -62,17 +67,20 @@ final class TransactionOperation {
 	private static void checkCount(Draft draft, Part what, int count) {
 		int limit = draft.limits.getMaxTransactionOperations();
 		if (count > limit) {
-			throw RefusedException.tooLarge(Rule.TRANSACTION_PARTS, "transaction", count, limit).in(what, 0);
+			throw RejectedException.tooLarge(Rule.TRANSACTION_PARTS, "transaction", count, limit).in(what, 0);
 		}
 	}
 
-	/** Handles the parts of a transaction. A refusal names the part. */
+	/**
+	 * Runs the action for each comparison or operation of a transaction. If one of them
+	 * is rejected, its position is added to the failure.
+	 */
 	private static <T> void forEach(Part what, List<T> parts, Consumer<T> action) {
 		for (int i = 0; i < parts.size(); i++) {
 			try {
 				action.accept(parts.get(i));
 			}
-			catch (RefusedException ex) {
+			catch (RejectedException ex) {
 				throw ex.in(what, i + 1);
 			}
 		}
@@ -82,10 +90,10 @@ final class TransactionOperation {
 		EntryOperations.checkKey(compare.getKey());
 		Relation relation = compare.getRelation();
 		if (relation == Relation.UNRECOGNIZED || compare.getOperandCase() == Compare.OperandCase.OPERAND_NOT_SET) {
-			throw RefusedException.unsupported("compare");
+			throw RejectedException.unsupported("compare");
 		}
 		if (compare.hasValue() && relation != Relation.EQUAL && relation != Relation.NOT_EQUAL) {
-			throw RefusedException.invalid(Rule.VALUES_ARE_UNORDERED, compare.getKey());
+			throw RejectedException.invalid(Rule.VALUES_ARE_UNORDERED, compare.getKey());
 		}
 	}
 
@@ -94,21 +102,22 @@ final class TransactionOperation {
 			boolean equal = entry != null && entry.getValue().equals(compare.getValue());
 			return equal == (compare.getRelation() == Relation.EQUAL);
 		}
-		// Without an entry each of its numbers is 0.
+		// Represent a missing entry by the default instance, in which all numeric fields
+		// are 0.
 		Entry found = (entry != null) ? entry : Entry.getDefaultInstance();
 		int order = switch (compare.getOperandCase()) {
 			case VERSION -> Long.compare(found.getVersion(), compare.getVersion());
 			case CREATE_REVISION -> Long.compare(found.getCreateRevision(), compare.getCreateRevision());
 			case MOD_REVISION -> Long.compare(found.getModRevision(), compare.getModRevision());
 			case LEASE_ID -> Long.compare(found.getLeaseId(), compare.getLeaseId());
-			case VALUE, OPERAND_NOT_SET -> throw RefusedException.unsupported("compare");
+			case VALUE, OPERAND_NOT_SET -> throw RejectedException.unsupported("compare");
 		};
 		return switch (compare.getRelation()) {
 			case EQUAL -> order == 0;
 			case NOT_EQUAL -> order != 0;
 			case LESS -> order < 0;
 			case GREATER -> order > 0;
-			case UNRECOGNIZED -> throw RefusedException.unsupported("compare");
+			case UNRECOGNIZED -> throw RejectedException.unsupported("compare");
 		};
 	}
 
@@ -124,13 +133,13 @@ final class TransactionOperation {
 			}
 			case GET -> EntryOperations.checkKey(operation.getGet().getKey());
 			case PUBLISH -> PublishOperation.check(draft, operation.getPublish());
-			case OPERATION_NOT_SET -> throw RefusedException.unsupported("operation");
+			case OPERATION_NOT_SET -> throw RejectedException.unsupported("operation");
 		}
 	}
 
 	private static void checkUnconditional(String key, boolean conditional) {
 		if (conditional) {
-			throw RefusedException.invalid(Rule.NO_VERSION_IN_TRANSACTION, key);
+			throw RejectedException.invalid(Rule.NO_VERSION_IN_TRANSACTION, key);
 		}
 	}
 
@@ -143,12 +152,15 @@ final class TransactionOperation {
 				result.setDelete(EntryOperations.erase(draft, draft.entries.get(operation.getDelete().getKey())));
 			case GET -> result.setGet(get(draft, operation.getGet().getKey()));
 			case PUBLISH -> result.setPublish(PublishOperation.send(draft, operation.getPublish().getEvent()));
-			case OPERATION_NOT_SET -> throw RefusedException.unsupported("operation");
+			case OPERATION_NOT_SET -> throw RejectedException.unsupported("operation");
 		}
 		return result.build();
 	}
 
-	/** A full store refuses this, too: the session keeps the entry with the result. */
+	/**
+	 * Reads an entry within a transaction. Even this read can be rejected when the store
+	 * is full, because the session caches the result, which contains a copy of the entry.
+	 */
 	private static GetResult get(Draft draft, String key) {
 		GetResult result = Queries.get(draft.entries.get(key));
 		if (result.hasEntry()) {

@@ -1,34 +1,37 @@
 /**
- * The replicated state machine. It applies the commands of the Raft log, in their order,
- * on every server.
- *
- * <h2>What happens when a command is applied</h2>
+ * The replicated state machine, which applies the commands in the Raft log in the same
+ * order on every server.
+ * <h2>How a command is applied</h2>
  * <ol>
  * <li>{@link io.submarine.cluster.internal.state.ClusterStateMachine} takes a batch of
- * commands and the present {@link io.submarine.cluster.internal.state.ClusterState}, and
- * returns the next state with one reply per command.</li>
- * <li>{@code ExactlyOnce} recognizes a retried command by its session and number. The
- * command is not applied again and gets its first reply.</li>
- * <li>{@code Operations} carries out any other command on a {@code Draft} of the next
- * state: {@code EntryOperations}, {@code TransactionOperation}, {@code LeaseOperations},
- * {@code MemberOperations}, {@code PublishOperation}, {@code ConfigureOperation}. A
- * {@code RefusedException} undoes the command and becomes the reply, for example one of
- * {@code Ownership} or {@code Capacity}.</li>
- * <li>Each change gets the next revision and an item in the {@code RetainedFeed}, from
- * which watches and event listeners read. A reader that asks for revisions which are no
- * longer retained first gets the missing revisions, then the rest.</li>
+ * commands and the current {@link io.submarine.cluster.internal.state.ClusterState}, and
+ * returns the next state and one reply per command.</li>
+ * <li>{@code ExactlyOnce} detects a retried command by its session ID and request number.
+ * A retry is not applied again, and receives the cached reply of the first attempt.</li>
+ * <li>{@code Operations} executes all other commands on a {@code Draft} of the next
+ * state, by delegating to {@code EntryOperations}, {@code TransactionOperation},
+ * {@code LeaseOperations}, {@code MemberOperations}, {@code PublishOperation} or
+ * {@code ConfigureOperation}. If a check such as {@code Ownership} or {@code Capacity}
+ * throws a {@code RejectedException}, the command is rolled back and the failure becomes
+ * its reply.</li>
+ * <li>Each change is assigned the next revision and is added to the change feed
+ * ({@code RetainedFeed}), which watches and event listeners read. A reader that requests
+ * revisions that are no longer retained first receives a gap that identifies the missing
+ * revisions, followed by the retained items.</li>
  * </ol>
+ * <p>
  * {@link io.submarine.cluster.internal.state.SnapshotWriter} and
- * {@link io.submarine.cluster.internal.state.SnapshotReader} store a state in place of
- * the log up to it.
- *
- * <h2>Rules</h2>
- *
- * The same commands must give the same state on every server, however they are divided
- * into batches. So nothing here reads a clock, a random number, the host or the order of
- * a hash map, starts a thread, or does I/O other than on the streams of a snapshot.
- * Everything is immutable or used by one thread within one call. Only a snapshot that
- * cannot be loaded throws to the caller.
+ * {@link io.submarine.cluster.internal.state.SnapshotReader} save and load a state as a
+ * snapshot, which replaces the log up to that state.
+ * <h2>Determinism and threading</h2> The same commands must produce the same state on
+ * every server, regardless of how the commands are grouped into batches. Code in this
+ * package must therefore not depend on clocks, random numbers, the host, or the iteration
+ * order of hash maps. It must not start threads, and must not perform I/O except on
+ * snapshot streams.
+ * <p>
+ * Every object is either immutable or confined to one thread for the duration of one
+ * call. Failed commands and queries are reported in their replies. An exception only
+ * reaches the caller when a snapshot cannot be loaded.
  */
 @NullMarked
 package io.submarine.cluster.internal.state;

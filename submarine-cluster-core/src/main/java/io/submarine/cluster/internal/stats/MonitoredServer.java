@@ -9,72 +9,89 @@ import io.submarine.cluster.ServerAddress;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A server with what metrics, health and the endpoint show of it. Every server of this
- * library is one. Thread-safe.
+ * Extends {@link ClusterServer} with the operations that the metrics, the health
+ * indicator and the cluster endpoint need. Every server that this library creates
+ * implements this interface. Implementations are thread-safe.
  */
 public interface MonitoredServer extends ClusterServer {
 
 	/**
-	 * Collects the statistics of this server. Sends no message and never waits.
-	 * @return the statistics; {@link ServerStats#NONE} while the server does not run
+	 * Collects the statistics of this server. This method does not contact other servers
+	 * and never blocks.
+	 * @return the statistics, or {@link ServerStats#NONE} if the server is not running
 	 */
 	ServerStats stats();
 
 	/**
-	 * Returns why this server takes no part in its cluster after a failure. Never waits.
-	 * @return {@code null} if it has not failed, or has started again and caught up
+	 * Returns the failure that currently prevents this server from taking part in its
+	 * cluster. This method never blocks.
+	 * @return a description of the failure, or {@code null} if the server has not failed
+	 * or has since restarted and caught up
 	 */
 	@Nullable String failure();
 
 	/**
-	 * Counts how often this server has started again after a failure.
-	 * @return the number since this object was created
+	 * Returns how many times this server has restarted after a failure.
+	 * @return the number of restarts since this object was created
 	 */
 	long restarts();
 
 	/**
-	 * Counts how often this instance has given up its data for that of another cluster.
-	 * @return the number since this object was created
+	 * Returns how many times this instance has discarded its local data in order to join
+	 * another cluster. This happens only with DNS discovery.
+	 * @return the number of times since this object was created
 	 */
 	long dataDiscarded();
 
 	/**
-	 * Sets the observer of this server, from now on and over starts and stops.
-	 * @param observer replaces the one before; {@link ServerObserver#NONE} for none
+	 * Sets the observer of this server. The observer stays registered when the server is
+	 * stopped and started again.
+	 * @param observer the observer, which replaces the previous one, or
+	 * {@link ServerObserver#NONE} to remove the previous one
 	 */
 	void observe(ServerObserver observer);
 
 	/**
-	 * Shows what this server has applied. Costs nothing.
-	 * @return the state at one revision, which does not change any more; empty while the
-	 * server does not run
+	 * Returns a view of the state that this server has applied. This method is cheap
+	 * because it does not copy the state.
+	 * @return an immutable view of the state at one revision, or an empty optional if the
+	 * server is not running
 	 */
 	Optional<ReplicaView> replica();
 
 	/**
-	 * Returns what {@link #backup} writes. The revision is fixed when this call returns.
-	 * @param local true for the state that this server has applied, also without a quorum
-	 * @return a stream that needs no closing
-	 * @throws io.submarine.cluster.ReadFailedException as {@link #backup}
+	 * Opens a stream with the same content that {@link #backup} writes. The revision of
+	 * the backup is fixed by the time this method returns.
+	 * @param local whether to use the state that this server has applied locally, which
+	 * also works without a quorum
+	 * @return the backup as a stream, which does not need to be closed
+	 * @throws io.submarine.cluster.ReadFailedException under the same conditions as
+	 * {@link #backup}
 	 */
 	InputStream openBackup(boolean local);
 
 	/**
-	 * Shows the servers of the cluster. Sends no message and never waits.
-	 * @return the servers; {@link VotersView#NONE} while the server does not run
+	 * Returns the servers of the cluster and their status. This method does not contact
+	 * other servers and never blocks.
+	 * @return the servers, or {@link VotersView#NONE} if this server is not running
 	 */
 	VotersView voters();
 
 	/**
-	 * Continues the cluster with the data of this server, after the majority of the
-	 * voters was lost for good. First waits until no process trusts a lock. Returns when
-	 * this server has started again, as the only voter. Writes that only the lost servers
-	 * had are lost with them.
-	 * @param lost all voters that do not run with their data
-	 * @return what the operator has to do next
-	 * @throws IllegalStateException with the reason, if the cluster needs no recovery, or
-	 * this one would lose more than necessary. Nothing has changed
-	 * @throws java.io.UncheckedIOException if the files could not be read or written
+	 * Recovers the cluster from the data of this server after a majority of the voters
+	 * has been permanently lost. Writes that only the lost servers had stored are lost.
+	 * <p>
+	 * A recovery releases all locks, so this method first waits until no instance can
+	 * still believe that it holds one. It returns when this server has restarted as the
+	 * only voter.
+	 * @param lost with a server list, all voters that are not running with their data;
+	 * with DNS discovery, all addresses in DNS that are not responding
+	 * @return instructions that tell the operator what to do next
+	 * @throws IllegalStateException if the cluster does not need to be recovered, or if
+	 * this recovery could lose more data than necessary. The message states the reason,
+	 * and nothing has been changed
+	 * @throws java.io.UncheckedIOException if the data directory could not be read or
+	 * written
 	 */
 	String recover(Collection<ServerAddress> lost);
 

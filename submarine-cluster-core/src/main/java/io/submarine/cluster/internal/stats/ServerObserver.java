@@ -1,91 +1,107 @@
 package io.submarine.cluster.internal.stats;
 
 /**
- * Receives what a server does, for metrics. Called on the threads of the engine,
- * including the one that applies changes: an implementation must be quick, must not block
- * and must not throw. Thread-safe. Durations are in nanoseconds.
+ * A callback interface through which a server reports its activity for metrics. All
+ * durations are in nanoseconds.
+ * <p>
+ * The methods are called on the server's internal threads, including the thread that
+ * applies log entries. Implementations must therefore be thread-safe and fast, and they
+ * must neither block nor throw exceptions.
  */
 public interface ServerObserver {
 
 	/**
-	 * Ignores everything. With this observer, the server does not even read the clock.
+	 * An observer that ignores all calls. When this observer is set, the server also
+	 * skips reading the clock for measurements.
 	 */
 	ServerObserver NONE = new ServerObserver() {
 	};
 
 	/**
-	 * The server answered a write of a client.
+	 * Called when the server has responded to a write request from a client.
 	 * @param outcome the outcome of the write
-	 * @param nanos the time that the server needed
+	 * @param nanos the time that the server took to process the request
 	 */
 	default void changed(ChangeOutcome outcome, long nanos) {
 	}
 
 	/**
-	 * The server answered a read of a client.
-	 * @param consistency the required consistency
-	 * @param answered false if the read was refused
-	 * @param nanos the time that the server needed
+	 * Called when the server has responded to a read request from a client.
+	 * @param consistency the requested consistency
+	 * @param answered {@code true} if the read was served, or {@code false} if it was
+	 * rejected
+	 * @param nanos the time that the server took to process the request
 	 */
 	default void read(Consistency consistency, boolean answered, long nanos) {
 	}
 
 	/**
-	 * The server proposed a log entry, as leader.
-	 * @param changes the number of writes in the entry
+	 * Called on the Raft leader when it has proposed a log entry.
+	 * @param changes the number of writes that were batched into the log entry
 	 */
 	default void proposed(int changes) {
 	}
 
 	/**
-	 * The server applied events, as leader, including those of transactions.
+	 * Called on the Raft leader when it has applied published events, including events
+	 * that were published as part of a transaction.
 	 * @param events the number of events
 	 */
 	default void published(int events) {
 	}
 
 	/**
-	 * Log entries were written and fsynced.
-	 * @param nanos the time that it took
+	 * Called when log entries have been written to disk and fsynced.
+	 * @param nanos the time that the write and the fsync took
 	 */
 	default void logFsynced(long nanos) {
 	}
 
 	/**
-	 * A snapshot was written and fsynced.
-	 * @param nanos the time that it took
+	 * Called when a snapshot has been written to disk and fsynced.
+	 * @param nanos the time that the write and the fsync took
 	 */
 	default void snapshotWritten(long nanos) {
 	}
 
 	/**
-	 * The server received heartbeats, as leader.
+	 * Called on the Raft leader when it has received heartbeats.
 	 * @param count the number of heartbeats
 	 */
 	default void receivedHeartbeats(int count) {
 	}
 
 	/**
-	 * The server ended leases, as leader, because they were not renewed.
-	 * @param count the number of leases
+	 * Called on the Raft leader when it has expired leases that were not renewed in time.
+	 * @param count the number of expired leases
 	 */
 	default void leasesExpired(int count) {
 	}
 
 	/**
-	 * The server compared the checksum of its state with those of other servers.
-	 * @param equal false if one of them differs
+	 * Called when the server has compared the checksum of its state with the checksums of
+	 * other servers.
+	 * @param equal {@code true} if all checksums match, or {@code false} if at least one
+	 * differs
 	 */
 	default void stateCompared(boolean equal) {
 	}
 
-	/** The required consistency of a read. */
+	/**
+	 * The consistency that a read requests.
+	 */
 	enum Consistency {
 
-		/** The answer contains every change that was acknowledged before the read. */
+		/**
+		 * The response reflects every write that was acknowledged before the read
+		 * started.
+		 */
 		LINEARIZABLE,
 
-		/** The answer contains what this server has applied. */
+		/**
+		 * The response reflects the state that this server has applied, which may be
+		 * stale.
+		 */
 		LOCAL
 
 	}
@@ -93,16 +109,26 @@ public interface ServerObserver {
 	/** The outcome of a write. */
 	enum ChangeOutcome {
 
-		/** It was applied. */
+		/**
+		 * The write was committed and applied.
+		 */
 		APPLIED,
 
-		/** It was committed, but changed nothing, because of a condition or a limit. */
+		/**
+		 * The write was committed to the Raft log but changed nothing, because a
+		 * condition was not met or a limit was exceeded.
+		 */
 		REJECTED,
 
-		/** It was not accepted: no leader, no quorum, or too many are waiting. */
+		/**
+		 * The write was not accepted, because there was no leader or no quorum, or
+		 * because too many writes were already waiting.
+		 */
 		REFUSED,
 
-		/** It may be applied or not. */
+		/**
+		 * The outcome is unknown. The write may or may not have been applied.
+		 */
 		UNKNOWN
 
 	}

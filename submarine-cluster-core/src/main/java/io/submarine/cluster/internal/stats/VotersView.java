@@ -8,30 +8,38 @@ import io.submarine.cluster.ServerAddress;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The servers of a cluster, for operators. A follower shows what its leader has reported.
+ * The servers of a cluster and their status, as shown to operators. A follower returns
+ * the view that it last received from the Raft leader.
  *
- * @param servers all servers that vote or are listed, sorted by their addresses
- * @param waitingFor what a change of the servers waits for, and what to do; {@code null}
- * if the listed servers are the voters
+ * @param servers all servers that are voters or are listed in the server list or in DNS,
+ * sorted by address
+ * @param waitingFor a message that explains what a bootstrap or membership change is
+ * waiting for and what the operator can do, or {@code null} if nothing is pending
  */
 public record VotersView(List<Server> servers, @Nullable String waitingFor) {
 
-	/** The view of a server that does not run. */
+	/**
+	 * The view that a server returns while it is not running.
+	 */
 	public static final VotersView NONE = new VotersView(List.of(), null);
 
 	public VotersView {
 		servers = List.copyOf(servers);
 	}
 
-	/** How many further voters may fail without the loss of the quorum. */
+	/**
+	 * Returns how many more of the currently reachable voters can fail before the cluster
+	 * loses its quorum.
+	 */
 	public int failuresTolerated() {
 		List<Server> voters = voters();
 		return Math.max(0, (int) voters.stream().filter(Server::reachable).count() - (voters.size() / 2 + 1));
 	}
 
 	/**
-	 * The zone whose loss would leave no quorum of several voters; {@code null} if there
-	 * is none.
+	 * Returns the zone that contains a majority of the voters, so that the cluster would
+	 * lose its quorum if that zone failed. Returns {@code null} if there is no such zone
+	 * or if the cluster has only one voter.
 	 */
 	public @Nullable String criticalZone() {
 		List<Server> voters = voters();
@@ -47,17 +55,19 @@ public record VotersView(List<Server> servers, @Nullable String waitingFor) {
 	}
 
 	/**
-	 * One server.
+	 * The status of one server.
 	 *
-	 * @param address its address
-	 * @param id the id of its data directory; {@code null} if it neither votes nor
-	 * answers
-	 * @param voter whether it has a vote under this id
-	 * @param reachable whether it has answered within the last seconds
-	 * @param lag the number of log entries that it lacks; {@code null} if that is not
-	 * known
-	 * @param standby whether it is an instance of this cluster without a vote
-	 * @param zone its machine or zone; {@code null} if that is not known
+	 * @param address the address of the server
+	 * @param id the server ID, which identifies its data directory, or {@code null} if
+	 * the server is neither a voter nor responding
+	 * @param voter whether the server is a voter with this server ID
+	 * @param reachable whether the server has responded within the last few seconds
+	 * @param lag the number of log entries by which the server lags behind, or
+	 * {@code null} if that is unknown
+	 * @param standby whether the server is a standby, which is an instance of this
+	 * cluster that is not a voter (DNS discovery only)
+	 * @param zone the machine or availability zone of the server, or {@code null} if it
+	 * is unknown
 	 */
 	public record Server(ServerAddress address, @Nullable Integer id, boolean voter, boolean reachable,
 			@Nullable Long lag, boolean standby, @Nullable String zone) {

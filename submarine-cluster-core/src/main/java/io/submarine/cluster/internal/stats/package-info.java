@@ -1,8 +1,11 @@
 /**
- * What a server and a listener report of themselves, for metrics, health and the
- * endpoint. Start at {@link io.submarine.cluster.internal.stats.MonitoredServer}. Types
- * here are thread-safe or immutable; reading them sends no message and works in every
- * state of the cluster.
+ * Defines the statistics and status information that a server exposes to the metrics, the
+ * health indicator and the cluster endpoint. Start reading at
+ * {@link io.submarine.cluster.internal.stats.MonitoredServer}.
+ * <p>
+ * All types in this package are thread-safe or immutable. Reading statistics and views
+ * does not contact other servers, so it works in every state of the cluster, including
+ * the loss of the quorum.
  */
 @NullMarked
 package io.submarine.cluster.internal.stats;

@@ -11,8 +11,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends all calls of a client to one server, on one stream. While the stream cannot take
- * more, requests wait and are then sent together.
+ * Sends all of a client's requests to one server over a single gRPC stream. While flow
+ * control prevents the stream from accepting more messages, requests are queued and later
+ * sent in batches.
  */
 final class CallStream extends ReconnectingStream<Requests, Replies, CallReply> {
 
@@ -80,7 +81,11 @@ final class CallStream extends ReconnectingStream<Requests, Replies, CallReply> 
 
 	private final class ReplyReader extends PendingRequest<CallReply> {
 
-		/** The server reports that the time is up. This is for a server that hangs. */
+		/**
+		 * Extra time that the client waits beyond the request's timeout. The server
+		 * normally reports the timeout itself, so the client-side deadline only matters
+		 * if the server is unresponsive.
+		 */
 		private static final long GRACE_MILLIS = 1000;
 
 		private final CallRequest request;
@@ -107,13 +112,17 @@ final class CallStream extends ReconnectingStream<Requests, Replies, CallReply> 
 					() -> this.receiver.onFailure(StatusTranslator.link(CallStream.this.server, reason, this.sent)));
 		}
 
-		/** An exception of one receiver must not end the stream of all. */
+		/**
+		 * Notifies the receiver and logs any exception that it throws. If the exception
+		 * propagated, gRPC would close the stream, which all requests share.
+		 */
 		private void notifyReceiver(Runnable notification) {
 			try {
 				notification.run();
 			}
 			catch (RuntimeException ex) {
-				log.error("{}: the receiver of a reply failed", CallStream.this.server, ex);
+				log.error("Unexpected exception while handling the result of a request to server {}. Other "
+						+ "requests are not affected.", CallStream.this.server, ex);
 			}
 		}
 

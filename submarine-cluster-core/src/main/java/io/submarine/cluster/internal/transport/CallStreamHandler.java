@@ -17,7 +17,10 @@ import io.submarine.cluster.internal.transport.guard.PortLimits;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The server's side of a {@link CallStream}. */
+/**
+ * The server side of a {@link CallStream}. Passes each client request to the
+ * {@link ClusterService} and sends back the reply.
+ */
 final class CallStreamHandler extends RequestStreamHandler<Requests, Replies, CallReply> {
 
 	private static final Logger log = LoggerFactory.getLogger(CallStreamHandler.class);
@@ -41,9 +44,11 @@ final class CallStreamHandler extends RequestStreamHandler<Requests, Replies, Ca
 			this.service.call(request, reply);
 		}
 		catch (RuntimeException ex) {
-			log.error("A request failed", ex);
+			log.error("Unexpected exception while handling a client request. The client is told that the "
+					+ "outcome of the request is unknown.", ex);
 			reply.refuse(RequestRefusals
-				.outcomeUnknown("the request failed inside the server; the server's log has the reason"));
+				.outcomeUnknown("the server encountered an internal error while handling the request (see the server's "
+						+ "log for the cause)"));
 		}
 	}
 
@@ -52,7 +57,10 @@ final class CallStreamHandler extends RequestStreamHandler<Requests, Replies, Ca
 		return Replies.newBuilder().addAllReplies(next).build();
 	}
 
-	/** Sends the first reply to a request, and ignores any other. */
+	/**
+	 * Ensures that a request receives only one reply. Sends the first reply or failure
+	 * and ignores later ones.
+	 */
 	private final class SingleReply implements ReplyReceiver {
 
 		private final long id;

@@ -13,7 +13,10 @@ import io.submarine.cluster.internal.protocol.Requests;
 import io.submarine.cluster.internal.protocol.ScanPage;
 import io.submarine.cluster.internal.protocol.ScanRequest;
 
-/** The methods of the service in {@code service.proto}. */
+/**
+ * The gRPC method descriptors for the client-facing service that is defined in
+ * {@code service.proto}.
+ */
 final class ClusterMethods {
 
 	static final String SERVICE = "submarine.cluster.v1.Cluster";
@@ -40,7 +43,10 @@ final class ClusterMethods {
 			.build();
 	}
 
-	/** The methods with their handlers, for the server. */
+	/**
+	 * Returns the server-side service definition, which binds each gRPC method to the
+	 * given service.
+	 */
 	static ServerServiceDefinition definition(ClusterService service) {
 		return ServerServiceDefinition.builder(SERVICE)
 			.addMethod(RequestListener.method(CALL, (call, headers) -> new CallStreamHandler(call, service)))

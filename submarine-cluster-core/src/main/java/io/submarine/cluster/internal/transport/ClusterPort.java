@@ -31,11 +31,13 @@ import io.submarine.cluster.internal.transport.guard.PortGuard;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The port of a server, for clients and for the other servers of the cluster. It is bound
- * to the configured address only. Thread-safe.
+ * The gRPC endpoint on which a server accepts connections from clients and from the other
+ * servers of the cluster. The port binds only to the configured address. This class is
+ * thread-safe.
  * <p>
- * Life cycle: add its services with {@link #serve} and {@link #servePeers},
- * {@link #start()} it, and {@link #close()} it after everything that uses it.
+ * To use a port, register its services with {@link #serve} and {@link #servePeers}, and
+ * then call {@link #start()}. Call {@link #close()} only after all components that use
+ * the port have been closed.
  */
 public final class ClusterPort implements AutoCloseable {
 
@@ -52,7 +54,8 @@ public final class ClusterPort implements AutoCloseable {
 	private final EventLoops loops = new EventLoops();
 
 	/**
-	 * Runs no other code, so the port can be closed while one of the loops is blocked.
+	 * A dedicated event loop for the listening socket. It runs nothing else, so the
+	 * socket can be closed even while one of the worker event loops is blocked.
 	 */
 	private final EventLoops acceptor = new EventLoops(1);
 
@@ -60,7 +63,10 @@ public final class ClusterPort implements AutoCloseable {
 
 	private final List<Runnable> closing = new CopyOnWriteArrayList<>();
 
-	/** The address at which others reach this server; empty while it starts. */
+	/**
+	 * The address at which other instances reach this server. Empty until
+	 * {@link #identify} is called during startup.
+	 */
 	private volatile String member = "";
 
 	private @Nullable Server server;
@@ -68,10 +74,11 @@ public final class ClusterPort implements AutoCloseable {
 	private boolean closed;
 
 	/**
-	 * Creates a port that is not bound yet.
-	 * @param cluster the cluster's name; calls for another cluster are rejected
-	 * @param bind the address to bind; port 0 takes any free port
-	 * @param settings limits, timeouts and security
+	 * Creates a port without binding it.
+	 * @param cluster the name of the cluster; calls addressed to a different cluster are
+	 * rejected
+	 * @param bind the address to bind to; port 0 selects any free port
+	 * @param settings the limits, timeouts and security settings
 	 */
 	public ClusterPort(String cluster, ServerAddress bind, TransportSettings settings) {
 		this.cluster = cluster;
@@ -82,8 +89,10 @@ public final class ClusterPort implements AutoCloseable {
 	}
 
 	/**
-	 * Returns the classes of Netty and gRPC that take longest to initialize.
-	 * @return public classes that every port needs, in the order of their use
+	 * Returns the Netty and gRPC classes that take longest to initialize, so that they
+	 * can be preloaded during startup.
+	 * @return public classes that every port needs, in the order in which they are first
+	 * used
 	 */
 	public static List<Class<?>> slowClasses() {
 		return List.of(GlobalEventExecutor.class, NioIoHandler.class, SingleThreadIoEventLoop.class,
@@ -92,18 +101,18 @@ public final class ClusterPort implements AutoCloseable {
 	}
 
 	/**
-	 * Adds the service for clients. Call it before {@link #start()}.
-	 * @param service answers the calls
+	 * Registers the service that clients call. Must be called before {@link #start()}.
+	 * @param service the service that handles client requests
 	 */
 	public void serve(ClusterService service) {
 		this.services.add(ClusterMethods.definition(service));
 	}
 
 	/**
-	 * Adds a service that only the other servers may call. Call it before
+	 * Registers a service that only the other servers may call. Must be called before
 	 * {@link #start()}.
-	 * @param service answers the calls
-	 * @param onClose run when this port closes
+	 * @param service the gRPC service definition
+	 * @param onClose a callback that runs when this port is closed
 	 */
 	public void servePeers(ServerServiceDefinition service, Runnable onClose) {
 		this.services.add(service);
@@ -111,27 +120,31 @@ public final class ClusterPort implements AutoCloseable {
 	}
 
 	/**
-	 * Sets this server's own address. Calls of servers that are meant for another address
-	 * are refused from then on.
-	 * @param self the address at which others reach this server
+	 * Sets this server's own address. From then on, the port rejects calls from other
+	 * servers that are addressed to a different address.
+	 * @param self the address at which other instances reach this server
 	 */
 	public void identify(ServerAddress self) {
 		this.member = self.toString();
 	}
 
 	/**
-	 * Names the other servers of the cluster. Calls that are meant for them are refused.
-	 * @param servers replaces the earlier ones
+	 * Sets the addresses of the other servers in the cluster. The port rejects calls that
+	 * are addressed to one of those servers, which can arrive here because of a stale DNS
+	 * record.
+	 * @param servers the addresses, which replace any that were set earlier
 	 */
 	public void otherServers(Collection<ServerAddress> servers) {
 		this.guard.otherServers(servers);
 	}
 
 	/**
-	 * Connects to another server as a client, on this port's threads.
-	 * @param self this server's own address, sent to the other server
+	 * Opens a connection to another server in the client role, using this port's event
+	 * loops.
+	 * @param self this server's own address, which is sent to the other server as the
+	 * caller's name
 	 * @param server the address of the other server
-	 * @return a connection, which the caller closes before this port
+	 * @return the connection, which the caller must close before closing this port
 	 */
 	public Connection connect(ServerAddress self, ServerAddress server) {
 		return new GrpcConnection(server, new Identity(this.cluster, self.toString(), false), this.loops.next(),
@@ -140,19 +153,21 @@ public final class ClusterPort implements AutoCloseable {
 	}
 
 	/**
-	 * Binds the port and begins to accept connections.
-	 * @return the bound address with the actual port
-	 * @throws IllegalStateException if the address cannot be bound, or this port was
+	 * Binds the port and starts accepting connections.
+	 * @return the bound address, including the actual port number
+	 * @throws IllegalStateException if the address cannot be bound or this port has been
 	 * closed
 	 */
 	public synchronized ServerAddress start() {
 		if (this.closed) {
-			throw new IllegalStateException("the cluster port %s was closed".formatted(this.bind));
+			throw new IllegalStateException(
+					"cluster port %s could not be opened: it has already been closed".formatted(this.bind));
 		}
 		if (this.server == null) {
 			List<InetAddress> addresses = HostNames.lookUp(this.bind.host());
 			if (addresses.isEmpty()) {
-				throw new IllegalStateException("cannot bind the cluster port %s: no such host".formatted(this.bind));
+				throw new IllegalStateException(
+						"cluster port %s could not be opened: the host name cannot be resolved".formatted(this.bind));
 			}
 			Server built = build(new InetSocketAddress(addresses.get(0), this.bind.port()));
 			try {
@@ -161,7 +176,7 @@ public final class ClusterPort implements AutoCloseable {
 			catch (IOException ex) {
 				Throwable reason = (ex.getCause() != null) ? ex.getCause() : ex;
 				throw new IllegalStateException(
-						"cannot bind the cluster port %s: %s".formatted(this.bind, reason.getMessage()), reason);
+						"cluster port %s could not be opened: %s".formatted(this.bind, reason.getMessage()), reason);
 			}
 		}
 		return new ServerAddress(this.bind.host(), port());
@@ -183,58 +198,61 @@ public final class ClusterPort implements AutoCloseable {
 	}
 
 	/**
-	 * Returns the number of the bound port.
-	 * @return -1 if it is not started
+	 * Returns the port number that this port is bound to.
+	 * @return the port number, or -1 if the port has not been started
 	 */
 	public synchronized int port() {
 		return (this.server != null) ? this.server.getPort() : -1;
 	}
 
 	/**
-	 * Returns the port's figures.
-	 * @return open connections; refused ones and bytes since it was created
+	 * Returns connection and traffic statistics for this port.
+	 * @return the number of open connections, and the totals of rejected connections and
+	 * transferred bytes since the port was created
 	 */
 	public ServerStats.Port stats() {
 		return this.guard.stats();
 	}
 
 	/**
-	 * Returns the name of the cluster.
-	 * @return the cluster that this port serves
+	 * Returns the name of the cluster that this port serves.
+	 * @return the cluster name
 	 */
 	public String cluster() {
 		return this.cluster;
 	}
 
 	/**
-	 * Returns the settings.
-	 * @return the settings that this port was created with
+	 * Returns the settings that this port was created with.
+	 * @return the transport settings
 	 */
 	public TransportSettings settings() {
 		return this.settings;
 	}
 
 	/**
-	 * Returns a thread for a connection to another server.
-	 * @return one of this port's event loops, in turn
+	 * Returns the event loop to use for a new outgoing connection to another server.
+	 * @return one of this port's event loops, selected round-robin
 	 */
 	public EventLoop nextLoop() {
 		return this.loops.next();
 	}
 
 	/**
-	 * Returns the threads that serve the connections.
-	 * @return an executor for each
+	 * Returns the event loops that serve this port's connections.
+	 * @return one executor for each event loop thread
 	 */
 	public List<Executor> threads() {
 		return StreamSupport.stream(this.loops.group().spliterator(), false).<Executor>map((loop) -> loop).toList();
 	}
 
-	/** Ends all connections, calls and threads, and frees the port. */
+	/**
+	 * Closes all connections and calls, stops the event loops, and releases the port.
+	 */
 	@Override
 	public synchronized void close() {
-		// Each step may be repeated, because an error may have interrupted an earlier
-		// call.
+		// There is no early return if the port is already marked as closed, because an
+		// error may have aborted an earlier call. Every step is idempotent.
 		this.closed = true;
 		this.closing.forEach(Runnable::run);
 		if (this.server != null) {

@@ -11,7 +11,10 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.EventExecutor;
 import io.submarine.cluster.internal.transport.guard.PortGuard;
 
-/** The threads of one port or connector, which serve all of its connections. */
+/**
+ * A group of Netty event loop threads that serves all connections of one
+ * {@link ClusterPort} or {@link GrpcConnector}.
+ */
 final class EventLoops implements AutoCloseable {
 
 	private static final long CLOSE_SECONDS = 5;
@@ -33,12 +36,17 @@ final class EventLoops implements AutoCloseable {
 		return this.group;
 	}
 
-	/** Returns the thread for a new outgoing connection. */
+	/**
+	 * Returns the event loop to use for a new outgoing connection.
+	 */
 	EventLoop next() {
 		return this.group.next();
 	}
 
-	/** Ends the threads, and waits for them unless the caller is one of them. */
+	/**
+	 * Shuts down the event loops and waits for their threads to exit. Does not wait when
+	 * called on one of those threads, because a thread cannot wait for itself.
+	 */
 	@Override
 	public void close() {
 		try {

@@ -25,13 +25,19 @@ import io.submarine.cluster.internal.transport.guard.PortLimits;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client's connection to one server, with one stream for all calls and one more for
- * each scan and feed. Receivers are called on the connection's event loop. If there is no
- * connection, calls fail at once on the caller's thread.
+ * A client's gRPC connection to one server. All single requests share one stream, and
+ * each scan and each change feed subscription opens an additional stream.
+ * <p>
+ * Receivers are normally called on the connection's event loop. If the connection is
+ * down, a single request fails immediately on the calling thread.
  */
 final class GrpcConnection implements Connection {
 
-	/** Leaves room for the stream of calls, and for streams that are just ending. */
+	/**
+	 * The maximum number of concurrent scan and change feed streams. It is slightly below
+	 * the server's limit per connection, to leave room for the shared request stream and
+	 * for streams that are still closing.
+	 */
 	private static final int MAXIMUM_STREAMS = PortLimits.CALLS_PER_CONNECTION - 8;
 
 	private final ServerAddress address;
@@ -82,7 +88,10 @@ final class GrpcConnection implements Connection {
 		else if (this.streams.incrementAndGet() > MAXIMUM_STREAMS) {
 			this.streams.decrementAndGet();
 			stream.failLater(new LinkException(
-					"%s streams from %s are open already".formatted(MAXIMUM_STREAMS, this.address), false, null));
+					("cannot open another scan or change feed stream to %s because the limit of %s streams "
+							+ "per connection has been reached")
+						.formatted(this.address, MAXIMUM_STREAMS),
+					false, null));
 		}
 		else {
 			stream.call = this.channel.call(method, CallOptions.DEFAULT, request, stream);
@@ -102,8 +111,9 @@ final class GrpcConnection implements Connection {
 	}
 
 	/**
-	 * A scan or a feed. What the reader has not requested stays at the server, except for
-	 * the content of one HTTP/2 window.
+	 * A server-streaming call for a scan or the change feed. The call applies
+	 * backpressure: data that the receiver has not requested stays on the server, except
+	 * for up to one HTTP/2 flow control window.
 	 */
 	private final class ServerStream<Q, P> extends ClientCall.Listener<P> implements StreamCall {
 
@@ -117,7 +127,10 @@ final class GrpcConnection implements Connection {
 			this.receiver = receiver;
 		}
 
-		/** The caller first gets its {@link StreamCall}. */
+		/**
+		 * Reports the failure asynchronously on the event loop, so that the receiver is
+		 * not called from within the method that returns the {@link StreamCall}.
+		 */
 		private void failLater(LinkException failure) {
 			GrpcConnection.this.channel.later(() -> fail(failure));
 		}
@@ -141,7 +154,7 @@ final class GrpcConnection implements Connection {
 			this.cancelled = true;
 			ClientCall<Q, P> present = this.call;
 			if (present != null) {
-				present.cancel("the reader cancelled the stream", null);
+				present.cancel("the receiver canceled the stream", null);
 			}
 		}
 

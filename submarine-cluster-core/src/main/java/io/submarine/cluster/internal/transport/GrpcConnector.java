@@ -14,8 +14,9 @@ import io.submarine.cluster.internal.protocol.Connector;
 import io.submarine.cluster.internal.security.Identity;
 
 /**
- * Connects a client to the cluster ports of its servers. Thread-safe. Its threads run
- * until {@link #close()}.
+ * Creates a client's gRPC connections to the cluster ports of the servers. The connector
+ * owns event loop threads, which run until {@link #close()} is called. This class is
+ * thread-safe.
  */
 public final class GrpcConnector implements Connector {
 
@@ -27,16 +28,19 @@ public final class GrpcConnector implements Connector {
 
 	private final Set<GrpcConnection> connections = ConcurrentHashMap.newKeySet();
 
-	/** Not the threads that connect: those must work while the DNS hangs. */
+	/**
+	 * Runs DNS discovery lookups. These lookups have a dedicated thread because the
+	 * threads that establish connections must keep working while a DNS lookup hangs.
+	 */
 	private final Executor lookUps = new BoundedPool("submarine-cluster-instances", 1, Duration.ofSeconds(2));
 
 	private volatile boolean closed;
 
 	/**
 	 * Creates a connector for one client of one cluster.
-	 * @param cluster the cluster's name; servers of other clusters reject the client
-	 * @param member the name of this client
-	 * @param settings limits, timeouts and security
+	 * @param cluster the name of the cluster; servers of other clusters reject the client
+	 * @param member the name by which this client identifies itself to servers
+	 * @param settings the limits, timeouts and security settings
 	 */
 	public GrpcConnector(String cluster, String member, TransportSettings settings) {
 		this.self = new Identity(cluster, member, false);
@@ -45,12 +49,13 @@ public final class GrpcConnector implements Connector {
 
 	/**
 	 * {@inheritDoc}
-	 * @throws IllegalStateException if this connector is closed
+	 * @throws IllegalStateException if this connector has been closed
 	 */
 	@Override
 	public Connection connect(ServerAddress address) {
 		if (this.closed) {
-			throw new IllegalStateException("the connector of '%s' is closed".formatted(this.self.cluster()));
+			throw new IllegalStateException("Cannot connect to %s because the connector for cluster '%s' is closed"
+				.formatted(address, this.self.cluster()));
 		}
 		GrpcConnection connection = new GrpcConnection(address, this.self, this.loops.next(), this.settings,
 				this.connections::remove);

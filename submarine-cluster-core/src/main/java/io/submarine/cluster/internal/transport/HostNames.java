@@ -13,28 +13,36 @@ import io.submarine.cluster.internal.concurrent.Clock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Looks host names up, and finds a new name within about a second.
+ * Resolves host names while working around the JVM's DNS cache, so that a newly created
+ * DNS record is found within about one second.
  * <p>
- * The JVM remembers for ten seconds that a name is unknown, and the setting for that
- * belongs to the application. But its cache distinguishes upper and lower case, and the
- * DNS does not. So an unknown name is looked up once more, in a spelling that changes
- * every second.
+ * By default, the JVM caches a failed lookup for ten seconds. That setting is global and
+ * belongs to the application, so the library does not change it. However, the JVM's cache
+ * is case-sensitive, whereas DNS is not. If a name cannot be resolved, this class
+ * therefore retries with a mix of uppercase and lowercase letters (a "spelling") that
+ * changes every second.
  */
 public final class HostNames {
 
-	/** A name of instances varies in so many letters, which limits the cache. */
+	/**
+	 * The maximum number of letters whose case is varied in DNS discovery lookups. This
+	 * bounds the number of entries that the lookups add to the JVM's DNS cache.
+	 */
 	private static final int VARIED_LETTERS = 8;
 
-	/** The JVM counts the age of an answer from the end of its look-up. */
+	/**
+	 * A safety margin for slow lookups. The JVM measures the age of a cached result from
+	 * the end of the lookup, so a slow lookup makes the result stay in the cache longer.
+	 */
 	private static final int SLOW_LOOK_UP_SECONDS = 10;
 
 	private HostNames() {
 	}
 
 	/**
-	 * Looks a host up, which may take seconds.
-	 * @param host a name in lower case, or an IP address
-	 * @return its addresses; empty if it is unknown
+	 * Resolves a host name. This method can block for several seconds.
+	 * @param host a lowercase host name or an IP address
+	 * @return the addresses of the host, or an empty list if the host is unknown
 	 */
 	public static List<InetAddress> lookUp(String host) {
 		List<InetAddress> found = addresses(host);
@@ -43,9 +51,10 @@ public final class HostNames {
 	}
 
 	/**
-	 * Looks up the instances under a name, past the cache of the JVM. May take seconds.
-	 * @param name the name, with the port of all instances
-	 * @return their addresses; empty if the name is unknown
+	 * Resolves the DNS discovery name to the addresses of the instances, bypassing the
+	 * JVM's DNS cache. This method can block for several seconds.
+	 * @param name the DNS name, together with the port that all instances use
+	 * @return the addresses of the instances, or an empty list if the name is unknown
 	 */
 	public static List<ServerAddress> instances(ServerAddress name) {
 		long second = TimeUnit.NANOSECONDS.toSeconds(Clock.SYSTEM.nanoTime());
@@ -56,8 +65,11 @@ public final class HostNames {
 	}
 
 	/**
-	 * Avoids lower case, also after a failure: other code may have put that into the
-	 * cache, and an old answer that passes for a new one can split the cluster.
+	 * Resolves the host using a spelling that changes every second, to bypass the JVM's
+	 * DNS cache. The all-lowercase spelling is avoided even if the lookup fails, because
+	 * other code may have cached a result for it. A stale result that is mistaken for a
+	 * current one could split the cluster. The only exception is a JVM that uses a hosts
+	 * file, which matches only the original spelling.
 	 */
 	static <T> List<T> uncached(String host, long second, JvmCache cache, Function<String, List<T>> jvm) {
 		List<T> found = jvm.apply(spelling(host, Math.max(1, Math.floorMod(second, spellings(host)))));
@@ -65,8 +77,9 @@ public final class HostNames {
 	}
 
 	/**
-	 * Why {@link #instances} may return an old answer for a name, and what to do;
-	 * {@code null} if it does not.
+	 * Checks whether the JVM's DNS cache settings can make {@link #instances} return
+	 * stale addresses for the given name. Returns a warning that describes the problem
+	 * and the remedy, or {@code null} if there is no such risk.
 	 */
 	public static @Nullable String cacheProblem(String host) {
 		return cacheProblem(host, JvmCache.configured());
@@ -77,15 +90,22 @@ public final class HostNames {
 		if (cache.seconds() <= longest) {
 			return null;
 		}
-		return ("This JVM caches the addresses of %s for %s, so it may overlook instances, and a second cluster may begin."
-				+ " Lower that to %s s or less (-Dsun.net.inetaddr.ttl, or the security properties networkaddress.cache.ttl"
-				+ " and networkaddress.cache.stale.ttl)%s")
-			.formatted(host, (cache.seconds() >= JvmCache.FOREVER) ? "ever" : cache.seconds() + " s", longest,
+		return ("This JVM caches the DNS addresses of '%s' %s. DNS discovery may therefore miss running "
+				+ "instances and bootstrap a second cluster. Reduce the cache duration to %s s or less "
+				+ "with -Dsun.net.inetaddr.ttl, or with the security properties networkaddress.cache.ttl "
+				+ "and networkaddress.cache.stale.ttl.%s")
+			.formatted(host, (cache.seconds() >= JvmCache.FOREVER) ? "forever" : "for " + cache.seconds() + " s",
+					longest,
 					(cache.hostsFile() || cache.seconds() > JvmCache.DEFAULT_SECONDS) ? ""
-							: ", or use a name with six or more letters, for which the cache is bypassed");
+							: " Alternatively, use a DNS name with six or more letters, which allows the library to "
+									+ "bypass the cache.");
 	}
 
-	/** After so many seconds, a spelling is used again. */
+	/**
+	 * Returns the number of spellings that are used for the host. The spelling changes
+	 * every second, so this is also the number of seconds after which a spelling is
+	 * reused.
+	 */
 	private static int spellings(String host) {
 		return 1 << Math.min(VARIED_LETTERS, (int) host.chars().filter(Character::isLetter).count());
 	}
@@ -99,7 +119,10 @@ public final class HostNames {
 		}
 	}
 
-	/** Each bit of the number decides the case of one letter. */
+	/**
+	 * Returns the spelling of the host name with the given number. Each bit of the number
+	 * determines whether one letter is converted to uppercase.
+	 */
 	private static String spelling(String host, long number) {
 		char[] name = host.toCharArray();
 		long bits = number;
@@ -113,10 +136,12 @@ public final class HostNames {
 	}
 
 	/**
-	 * How the JVM caches names.
+	 * The JVM's DNS cache settings.
 	 *
-	 * @param seconds how old an answer may be
-	 * @param hostsFile whether a file stands for the DNS, which knows only one spelling
+	 * @param seconds the maximum age of a cached result, in seconds
+	 * @param hostsFile whether the JVM resolves names from a hosts file
+	 * ({@code jdk.net.hosts.file}) instead of DNS; such a file matches only one spelling
+	 * of a name
 	 */
 	record JvmCache(long seconds, boolean hostsFile) {
 
@@ -126,7 +151,8 @@ public final class HostNames {
 
 		static JvmCache configured() {
 			long ttl = setting("ttl", DEFAULT_SECONDS);
-			// Since Java 21, a failed look-up may return an answer that has expired.
+			// Since Java 21, the JVM can return an expired cache entry if a lookup
+			// fails, so the stale TTL adds to the maximum age.
 			long stale = (ttl > 0) ? Math.max(0, setting("stale.ttl", 0)) : 0;
 			return new JvmCache((ttl < 0) ? FOREVER : ttl + stale, System.getProperty("jdk.net.hosts.file") != null);
 		}

@@ -3,26 +3,33 @@ package io.submarine.cluster.internal.transport;
 import java.time.Duration;
 
 /**
- * Settings for the connections of this process to servers.
+ * Settings for the outgoing connections from this instance to servers.
  *
- * @param connectTimeout the maximum duration of an attempt to connect; the first calls
- * wait for it
- * @param reconnectInterval the time between attempts after a lost connection
- * @param pingInterval the time without any data after which a peer gets a ping
- * @param pingTimeout the time without an answer to it after which the connection is
- * closed
- * @param maximumPendingBytes the maximum size of all unanswered requests to one server
+ * @param connectTimeout the maximum duration of a connection attempt; requests that are
+ * made during the first attempt wait for its result
+ * @param reconnectInterval the delay between connection attempts after a connection is
+ * lost
+ * @param pingInterval how long a connection may go without receiving data before a
+ * keepalive ping is sent
+ * @param pingTimeout how long to wait for the response to a ping before closing the
+ * connection
+ * @param maximumPendingBytes the maximum total size of the requests to one server that
+ * are waiting for a response
  */
 public record LinkSettings(Duration connectTimeout, Duration reconnectInterval, Duration pingInterval,
 		Duration pingTimeout, long maximumPendingBytes) {
 
-	/** For a local network, or one between data centers that are close to each other. */
+	/**
+	 * The default settings, which suit a local network or a low-latency network between
+	 * nearby data centers.
+	 */
 	public static final LinkSettings DEFAULT = new LinkSettings(Duration.ofSeconds(2), Duration.ofSeconds(10),
 			Duration.ofSeconds(3));
 
 	/**
-	 * Checks the values that users can set.
-	 * @throws IllegalArgumentException with the name of a setting that is not positive
+	 * Validates the configurable values.
+	 * @throws IllegalArgumentException if a setting is not positive; the message names
+	 * the setting
 	 */
 	public LinkSettings {
 		positive("connectTimeout", connectTimeout.toMillis());
@@ -31,25 +38,29 @@ public record LinkSettings(Duration connectTimeout, Duration reconnectInterval, 
 	}
 
 	/**
-	 * Creates settings that reconnect every 200 ms and allow 64 MiB of unanswered
-	 * requests.
-	 * @param connectTimeout the maximum duration of an attempt to connect
-	 * @param pingInterval the time without any data after which a peer gets a ping
-	 * @param pingTimeout the time without an answer to it after which the connection is
-	 * closed
+	 * Creates settings with a reconnect interval of 200 ms and a limit of 64 MiB for
+	 * requests that are waiting for a response.
+	 * @param connectTimeout the maximum duration of a connection attempt
+	 * @param pingInterval how long a connection may go without receiving data before a
+	 * keepalive ping is sent
+	 * @param pingTimeout how long to wait for the response to a ping before closing the
+	 * connection
 	 */
 	public LinkSettings(Duration connectTimeout, Duration pingInterval, Duration pingTimeout) {
 		this(connectTimeout, Duration.ofMillis(200), pingInterval, pingTimeout, 64L * 1024 * 1024);
 	}
 
-	/** The time without any data after which the connection is closed. */
+	/**
+	 * Returns how long a connection can go without receiving data before it is closed,
+	 * which is the ping interval plus the ping timeout.
+	 */
 	Duration silence() {
 		return this.pingInterval.plus(this.pingTimeout);
 	}
 
 	private static void positive(String name, long value) {
 		if (value <= 0) {
-			throw new IllegalArgumentException("%s must be positive, not %s".formatted(name, value));
+			throw new IllegalArgumentException("%s must be positive, but is %s".formatted(name, value));
 		}
 	}
 

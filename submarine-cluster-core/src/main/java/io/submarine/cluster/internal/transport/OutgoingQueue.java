@@ -10,14 +10,19 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.ToIntFunction;
 
 /**
- * Requests or answers that wait to be written. The first one wakes the event loop up, as
- * any write would. What is added until the loop runs is sent in the same message.
+ * Queues outgoing requests or responses so that they can be written in batches. Adding
+ * the first element schedules a write on the event loop. Elements that are added before
+ * that write runs are sent in the same message, so batching does not delay the first
+ * element.
  *
- * @param <T> a request or an answer
+ * @param <T> the type of the queued requests or responses
  */
 final class OutgoingQueue<T> {
 
-	/** The usual size of a message with several requests or answers. */
+	/**
+	 * The default size limit, in bytes, for a message that contains a batch of requests
+	 * or responses.
+	 */
 	static final int MESSAGE_BYTES = 256 * 1024;
 
 	private final Queue<T> waiting = new ConcurrentLinkedQueue<>();
@@ -33,10 +38,11 @@ final class OutgoingQueue<T> {
 	private final Runnable write;
 
 	/**
-	 * Creates a queue that combines elements into messages of a limited size.
-	 * @param messageBytes the maximum size of a message, unless a single element is
-	 * larger; 0 for one element in each
-	 * @param write takes the elements, on the event loop
+	 * Creates a queue that batches elements into messages of a limited size.
+	 * @param messageBytes the maximum size of a message, which a single large element may
+	 * exceed; 0 sends each element in a separate message
+	 * @param write the task that takes elements from the queue and writes them; runs on
+	 * the event loop
 	 */
 	OutgoingQueue(int messageBytes, ToIntFunction<T> size, Executor loop, Runnable write) {
 		this.messageBytes = messageBytes;
@@ -45,7 +51,10 @@ final class OutgoingQueue<T> {
 		this.write = write;
 	}
 
-	/** Thread-safe. The other methods belong to the event loop. */
+	/**
+	 * Adds an element and schedules a write if none is scheduled. This method can be
+	 * called from any thread. All other methods must be called on the event loop.
+	 */
 	void add(T next) {
 		this.waiting.add(next);
 		if (this.writeScheduled.compareAndSet(false, true)) {
@@ -53,7 +62,8 @@ final class OutgoingQueue<T> {
 				this.loop.execute(this::runWrite);
 			}
 			catch (RejectedExecutionException ex) {
-				// The event loop has ended, and all of its connections with it.
+				// The event loop has shut down and closed its connections, so there is
+				// nothing to write to.
 			}
 		}
 	}
@@ -67,7 +77,10 @@ final class OutgoingQueue<T> {
 		return this.waiting.isEmpty();
 	}
 
-	/** Removes the elements of the next message. */
+	/**
+	 * Removes and returns as many elements as fit into one message. Returns at least one
+	 * element unless the queue is empty.
+	 */
 	List<T> take() {
 		List<T> taken = new ArrayList<>();
 		int bytes = 0;

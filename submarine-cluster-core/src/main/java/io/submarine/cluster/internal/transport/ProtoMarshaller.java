@@ -19,13 +19,17 @@ import io.grpc.Status;
 import io.submarine.cluster.internal.protocol.Done;
 
 /**
- * Writes and reads protobuf messages for gRPC, which has checked their size before.
+ * A gRPC marshaller for protobuf messages. It does not check the size of incoming
+ * messages because gRPC has already enforced the size limit.
  *
- * @param <T> the message
+ * @param <T> the message type
  */
 public final class ProtoMarshaller<T extends MessageLite> implements Marshaller<T> {
 
-	/** The size of a checksum, which is the CRC32C of the message. */
+	/**
+	 * The size in bytes of the CRC32C checksum that {@link #checked} appends to a
+	 * message.
+	 */
 	public static final int CHECKSUM_BYTES = Integer.BYTES;
 
 	private static final byte[] NOTHING = {};
@@ -45,16 +49,20 @@ public final class ProtoMarshaller<T extends MessageLite> implements Marshaller<
 		return new MessageStream(NOTHING, message, false);
 	}
 
-	/** Writes a message that is encoded already, as the head of an empty one. */
+	/**
+	 * Returns a stream that writes an already serialized message. The bytes are passed as
+	 * the prefix of an empty message, which adds nothing to the output.
+	 */
 	static InputStream of(byte[] encoded) {
 		return new MessageStream(encoded, Done.getDefaultInstance(), false);
 	}
 
 	/**
-	 * Writes a message between a few other bytes and a checksum.
-	 * @param head the bytes before the message
-	 * @param message the message
-	 * @return a stream for gRPC
+	 * Returns a stream that writes a header, the message, and a CRC32C checksum of the
+	 * message. The checksum does not cover the header.
+	 * @param head the header bytes to write before the message
+	 * @param message the message to write
+	 * @return the stream to pass to gRPC
 	 */
 	public static InputStream checked(byte[] head, MessageLite message) {
 		return new MessageStream(head, message, true);
@@ -67,35 +75,41 @@ public final class ProtoMarshaller<T extends MessageLite> implements Marshaller<
 	}
 
 	/**
-	 * Reads a received message. Both sides have compression switched off, so gRPC knows
-	 * its length.
-	 * @param stream the message from gRPC
-	 * @return a new array
+	 * Reads all bytes of a received message. Compression is disabled on both sides, so
+	 * gRPC knows the exact length in advance.
+	 * @param stream the message stream that gRPC provides
+	 * @return a new array that contains the message
 	 */
 	public static byte[] bytes(InputStream stream) {
 		try {
 			byte[] bytes = new byte[stream.available()];
 			int length = stream.readNBytes(bytes, 0, bytes.length);
 			if (length != bytes.length || stream.read() != -1) {
-				throw Status.INTERNAL.withDescription("message of unknown length").asRuntimeException();
+				throw Status.INTERNAL
+					.withDescription("the length of the received message differs from the length that gRPC reported")
+					.asRuntimeException();
 			}
 			return bytes;
 		}
 		catch (IOException ex) {
-			throw Status.INTERNAL.withDescription("unreadable message").withCause(ex).asRuntimeException();
+			throw Status.INTERNAL.withDescription("the received message could not be read")
+				.withCause(ex)
+				.asRuntimeException();
 		}
 	}
 
 	/**
-	 * Parses a part of an array that is used for nothing else.
-	 * @param <T> the message
-	 * @param parser reads the message
-	 * @param bytes the array
-	 * @param offset where the message begins
-	 * @param length the message's length
-	 * @param aliasing whether {@code bytes} fields may refer to the array. That saves a
-	 * copy, and keeps the whole array in memory as long as one of them is in use
-	 * @return the message
+	 * Parses a message from a range of a byte array. The array is not copied, so the
+	 * caller must not modify or reuse it.
+	 * @param <T> the message type
+	 * @param parser the parser for the message type
+	 * @param bytes the array that contains the message
+	 * @param offset the index of the first byte of the message
+	 * @param length the length of the message in bytes
+	 * @param aliasing whether protobuf {@code bytes} fields may reference the array
+	 * directly. Aliasing avoids a copy, but keeps the whole array in memory for as long
+	 * as any such field is in use
+	 * @return the parsed message
 	 */
 	public static <T extends MessageLite> T parse(Parser<T> parser, byte[] bytes, int offset, int length,
 			boolean aliasing) {
@@ -107,11 +121,16 @@ public final class ProtoMarshaller<T extends MessageLite> implements Marshaller<
 			return message;
 		}
 		catch (InvalidProtocolBufferException ex) {
-			throw Status.INVALID_ARGUMENT.withDescription("not a valid message").withCause(ex).asRuntimeException();
+			throw Status.INVALID_ARGUMENT.withDescription("the received data is not a valid protobuf message")
+				.withCause(ex)
+				.asRuntimeException();
 		}
 	}
 
-	/** A message to send. gRPC writes it into its own buffer and never reads it. */
+	/**
+	 * An outgoing message. gRPC calls {@link #drainTo} to serialize the message directly
+	 * into its own buffer, so {@link #read()} is never called.
+	 */
 	@SuppressWarnings("InputStreamSlowMultibyteRead")
 	private static final class MessageStream extends InputStream implements Drainable, KnownLength {
 
@@ -148,7 +167,7 @@ public final class ProtoMarshaller<T extends MessageLite> implements Marshaller<
 
 		@Override
 		public int read() {
-			throw new UnsupportedOperationException("drainTo writes the message");
+			throw new UnsupportedOperationException("This stream cannot be read. Use drainTo to write the message.");
 		}
 
 	}

@@ -34,27 +34,32 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A connection to a server, which is opened before it is needed, and again after each
- * loss. It is up when the server has accepted all of its {@link ReconnectingStream
- * streams}, and lost when one of them ends. Thread-safe.
+ * A connection to a server that is opened eagerly and reopened whenever it is lost. The
+ * connection is considered up once the server has accepted all of its
+ * {@link ReconnectingStream streams}, and lost as soon as any of those streams closes.
+ * This class is thread-safe.
  * <p>
- * Each attempt uses a new gRPC channel. A channel whose attempt failed would wait up to
- * two minutes before the next one.
+ * Each connection attempt uses a new gRPC channel. Reusing a channel would be too slow,
+ * because gRPC backs off for up to two minutes after a failed attempt.
  */
 public final class ReconnectingChannel {
 
 	private static final Logger log = LoggerFactory.getLogger(ReconnectingChannel.class);
 
 	/**
-	 * Compression is switched off, so a received message cannot be larger than its size
-	 * on the wire.
+	 * A decompressor registry that disables compression, so that a received message
+	 * cannot expand beyond its size on the wire.
 	 */
 	static final DecompressorRegistry NO_COMPRESSION = DecompressorRegistry.emptyInstance()
 		.with(Codec.Identity.NONE, false);
 
 	static final int WINDOW_BYTES = 1024 * 1024;
 
-	/** A rejected server waits longer: each attempt costs a TLS handshake. */
+	/**
+	 * The number of reconnect intervals to wait after the peer has rejected this server,
+	 * or after an attempt has reached the wrong server. The delay is longer than usual
+	 * because every attempt can cost a TLS handshake.
+	 */
 	private static final int TICKS_AFTER_REJECTION = 5;
 
 	private enum State {
@@ -77,21 +82,36 @@ public final class ReconnectingChannel {
 
 	private final CountDownLatch firstAttempt = new CountDownLatch(1);
 
-	/** Guarded by this for writing, like the failure and the channel. */
+	/**
+	 * The connection state. Writes to this field, {@link #failure} and {@link #channel}
+	 * are guarded by {@code this}.
+	 */
 	private volatile State state = State.FIRST_ATTEMPT;
 
-	private volatile Status failure = Status.UNAVAILABLE.withDescription("not connected yet");
+	private volatile Status failure = Status.UNAVAILABLE.withDescription("the connection has not been established yet");
 
-	/** The gRPC channel of the latest attempt. */
+	/**
+	 * The gRPC channel of the most recent connection attempt.
+	 */
 	private volatile ManagedChannel channel;
 
-	/** The server that the latest attempt reached, if it was the wrong one. */
+	/**
+	 * The address of the server that the last connection attempt reached instead of the
+	 * intended server, or {@code null} if that did not happen.
+	 */
 	private volatile @Nullable String reached;
 
-	/** Whether the last attempt that has ended found no server to talk to. */
+	/**
+	 * Whether the last completed connection attempt failed outright, as opposed to timing
+	 * out on a peer that is merely unresponsive. See {@link #hasFailed()}.
+	 */
 	private volatile boolean failed;
 
-	/** Whether a tick is scheduled. None is while the connection is up and unused. */
+	/**
+	 * Whether a tick is scheduled. A tick is the periodic task that reconnects and times
+	 * out requests. No tick is scheduled while the connection is up and has no pending
+	 * requests.
+	 */
 	private final AtomicBoolean ticking = new AtomicBoolean();
 
 	private volatile long openedNanos;
@@ -99,26 +119,37 @@ public final class ReconnectingChannel {
 	private List<ReconnectingStream<?, ?, ?>> streams = List.of();
 
 	/**
-	 * Streams of the latest attempt that are not accepted yet. Belongs to the event loop.
+	 * The number of streams of the current attempt that the server has not accepted yet.
+	 * Accessed only on the event loop.
 	 */
 	private int expected;
 
-	/** Whether the latest attempt has ended. Belongs to the event loop. */
+	/**
+	 * Whether the most recent attempt has failed or its connection has been lost.
+	 * Accessed only on the event loop.
+	 */
 	private boolean lost;
 
-	/** When the latest attempt began. Belongs to the event loop. */
+	/**
+	 * The monotonic time at which the most recent attempt started. Accessed only on the
+	 * event loop.
+	 */
 	private long attemptNanos;
 
-	/** Until the next attempt. Belongs to the event loop. */
+	/**
+	 * The number of ticks until the next connection attempt. Accessed only on the event
+	 * loop.
+	 */
 	private int ticksLeft;
 
 	/**
-	 * Creates a connection that is not opened yet.
-	 * @param server the server to connect to
-	 * @param self the identity of this process
-	 * @param loop runs all work of the connection
-	 * @param settings timeouts, limits and security
-	 * @param onUp run on the event loop each time the connection is up
+	 * Creates a connection without opening it. Call {@link #open} to start connecting.
+	 * @param server the address of the server to connect to
+	 * @param self the identity of this instance
+	 * @param loop the event loop that runs all work for the connection
+	 * @param settings the timeouts, limits and security settings
+	 * @param onUp a callback that runs on the event loop each time the connection is
+	 * established
 	 */
 	public ReconnectingChannel(ServerAddress server, Identity self, EventLoop loop, TransportSettings settings,
 			Runnable onUp) {
@@ -127,7 +158,7 @@ public final class ReconnectingChannel {
 		this.loop = loop;
 		this.settings = settings;
 		this.onUp = onUp;
-		this.unknownHost = Status.UNAVAILABLE.withDescription("no such host: " + server.host());
+		this.unknownHost = Status.UNAVAILABLE.withDescription("cannot resolve the host name " + server.host());
 		this.channel = newChannel();
 	}
 
@@ -139,13 +170,15 @@ public final class ReconnectingChannel {
 	}
 
 	/**
-	 * Looks the host up for its first call, which waits until the channel is shut down if
-	 * the host is unknown.
+	 * Creates a gRPC channel. The channel resolves the host name when its first call
+	 * starts. If the host is unknown, {@code onUnknownHost} runs, and the call remains
+	 * pending until the channel is shut down.
 	 */
 	static ManagedChannel newChannel(ServerAddress server, Identity self, EventLoop loop, TransportSettings settings,
 			Runnable onUnknownHost) {
 		LinkSettings links = settings.links();
-		// gRPC sees a plain connection: security is added below it.
+		// gRPC is configured for plaintext because ConnectionSecurity adds encryption
+		// and authentication to the socket's pipeline, underneath gRPC.
 		NettyChannelBuilder builder = NettyChannelBuilder.forTarget(ServerNameResolver.target(server))
 			.usePlaintext()
 			.eventLoopGroup(loop)
@@ -169,15 +202,15 @@ public final class ReconnectingChannel {
 			.keepAliveTimeout(links.pingTimeout().toNanos(), TimeUnit.NANOSECONDS)
 			.keepAliveWithoutCalls(true)
 			.intercept(settings.interceptors());
-		// Otherwise each connection searches the class path for OpenCensus, which takes
-		// longer than everything else.
+		// With tracing enabled, gRPC searches the class path for OpenCensus for every
+		// new channel. That search takes longer than the rest of the connection setup.
 		InternalNettyChannelBuilder.setTracingEnabled(builder, false);
 		return builder.build();
 	}
 
 	/**
-	 * Begins to connect.
-	 * @param opened the streams to open on each new connection
+	 * Starts connecting to the server in the background.
+	 * @param opened the streams to open each time a connection is established
 	 */
 	public void open(ReconnectingStream<?, ?, ?>... opened) {
 		this.streams = List.of(opened);
@@ -187,21 +220,23 @@ public final class ReconnectingChannel {
 	}
 
 	/**
-	 * Makes sure that a tick follows, for a new attempt or the time limit of a request.
+	 * Schedules a tick unless one is already scheduled. A tick is needed to start the
+	 * next connection attempt and to time out pending requests.
 	 */
 	void scheduleTick() {
 		if (this.ticking.get() || !this.ticking.compareAndSet(false, true)) {
 			return;
 		}
-		// All connections of an event loop tick at the same moments, so that they wake it
-		// up together.
+		// Align ticks to multiples of the interval, so that all connections on an event
+		// loop share a single wake-up.
 		long interval = this.settings.links().reconnectInterval().toNanos();
 		try {
 			var unused = this.loop.schedule(this::tick, interval - Math.floorMod(Clock.SYSTEM.nanoTime(), interval),
 					TimeUnit.NANOSECONDS);
 		}
 		catch (RejectedExecutionException ex) {
-			log.trace("{}: the event loop has ended", this.server, ex);
+			log.trace("Stopped reconnecting to {} and checking its request timeouts because the event loop has "
+					+ "shut down", this.server, ex);
 		}
 	}
 
@@ -210,13 +245,15 @@ public final class ReconnectingChannel {
 		if (this.state == State.CLOSED) {
 			return;
 		}
-		// A request that is added from here on schedules a tick itself.
+		// The flag has been cleared, so a request that is added after this check
+		// schedules its own tick.
 		if (this.state != State.UP || this.streams.stream().anyMatch(ReconnectingStream::hasPending)) {
 			scheduleTick();
 		}
 		Duration timeout = this.settings.links().connectTimeout();
 		if (this.state == State.FIRST_ATTEMPT && Clock.SYSTEM.nanoTime() - this.openedNanos > timeout.toNanos()) {
-			down(State.DOWN, Status.UNAVAILABLE.withDescription("no answer within " + timeout));
+			down(State.DOWN, Status.UNAVAILABLE
+				.withDescription("the connection was not established within " + timeout.toMillis() + " ms"));
 		}
 		if (this.lost && --this.ticksLeft <= 0 && renew()) {
 			startStreams();
@@ -244,12 +281,16 @@ public final class ReconnectingChannel {
 			}
 		}
 		catch (RuntimeException ex) {
-			log.error("{}: an attempt to connect failed, the next one follows", this.server, ex);
+			log.error("Unexpected exception while connecting to server {}. The connection attempt will be retried.",
+					this.server, ex);
 			lost(this.channel, Status.UNAVAILABLE.withCause(ex), null);
 		}
 	}
 
-	/** The server has accepted a stream. Called on the event loop. */
+	/**
+	 * Records that the server has accepted one stream, and marks the connection as up
+	 * once all streams are accepted. Called on the event loop.
+	 */
 	void accepted(ManagedChannel from) {
 		if (from != this.channel || this.lost) {
 			return;
@@ -268,7 +309,10 @@ public final class ReconnectingChannel {
 		this.streams.forEach(ReconnectingStream::onWritable);
 	}
 
-	/** A stream has ended. Called on the event loop. */
+	/**
+	 * Marks the connection as lost because one of its streams has closed. Called on the
+	 * event loop.
+	 */
 	void ended(ManagedChannel from, Status reason, Metadata trailers) {
 		lost(from, reason, CallMetadata.reached(trailers));
 	}
@@ -277,12 +321,16 @@ public final class ReconnectingChannel {
 		if (from == this.channel && !this.lost) {
 			this.lost = true;
 			if (otherServer != null && !otherServer.equals(this.reached)) {
-				log.info("The address {} leads to the server {}. It is looked up again until that changes", this.server,
-						otherServer);
+				log.info(
+						"The connection to {} reached a different server, {}, possibly because of a stale DNS "
+								+ "record. The address will be resolved again until it reaches the intended server.",
+						this.server, otherServer);
 			}
 			this.reached = otherServer;
 			down(State.DOWN, reason);
-			// The machine of a paused process takes connections, which then time out.
+			// If the peer process is paused, its operating system still accepts TCP
+			// connections, and the handshake then times out. Such a peer is not treated
+			// as failed.
 			this.failed = reason.getCause() instanceof SocketException || reason.equals(this.unknownHost)
 					|| Clock.SYSTEM.nanoTime() - this.attemptNanos < ConnectionSecurity.HANDSHAKE_TIMEOUT.toNanos();
 			this.ticksLeft = (isRejectedAsServer() || otherServer != null) ? TICKS_AFTER_REJECTION : 1;
@@ -309,32 +357,36 @@ public final class ReconnectingChannel {
 
 	/**
 	 * Returns whether the connection is up.
-	 * @return true from the server's acceptance until the loss of the connection is known
+	 * @return {@code true} from the time the server has accepted all streams until the
+	 * loss of the connection is detected
 	 */
 	public boolean isUp() {
 		return this.state == State.UP;
 	}
 
 	/**
-	 * Returns whether the last attempt to connect has failed, or the connection was lost.
-	 * @return false during the first attempt
+	 * Returns whether the last connection attempt failed or the connection was lost.
+	 * @return {@code true} if the connection is down; {@code false} if it is up, closed,
+	 * or still in its first attempt
 	 */
 	public boolean isDown() {
 		return this.state == State.DOWN;
 	}
 
 	/**
-	 * Returns whether the connection is down for more than being slow.
-	 * @return false while the first attempt goes on, and if the other end takes
-	 * connections but stays silent
+	 * Returns whether the connection is down because the server is unreachable or has
+	 * rejected the connection, rather than because the server is slow.
+	 * @return {@code true} if the last attempt failed outright; {@code false} during the
+	 * first attempt, and if the peer accepts TCP connections but does not respond
 	 */
 	public boolean hasFailed() {
 		return this.failed;
 	}
 
 	/**
-	 * Returns whether the other end does not know this process as a server.
-	 * @return true if the latest attempt ended for that reason
+	 * Returns whether this instance connects as a server but the peer does not recognize
+	 * it as one.
+	 * @return {@code true} if the last connection attempt was rejected for that reason
 	 */
 	public boolean isRejectedAsServer() {
 		return this.self.server() && this.state == State.DOWN
@@ -342,45 +394,52 @@ public final class ReconnectingChannel {
 	}
 
 	/**
-	 * Returns the server that the address leads to, if it is the wrong one.
-	 * @return its own address; {@code null} unless the latest attempt ended for that
-	 * reason
+	 * Returns the server that was reached instead of the intended one, for example
+	 * because of a stale DNS record.
+	 * @return the address that the other server reported as its own, or {@code null} if
+	 * the last attempt did not reach the wrong server
 	 */
 	public @Nullable String wrongServer() {
 		return this.reached;
 	}
 
-	/** Whether calls have to wait for the result of the first attempt. */
+	/**
+	 * Returns whether the first connection attempt is still in progress. Requests wait
+	 * for the result of that attempt instead of failing immediately.
+	 */
 	boolean isFirstAttempt() {
 		return this.state == State.FIRST_ATTEMPT;
 	}
 
 	/**
-	 * Waits until the first attempt has succeeded or failed.
+	 * Waits until the first connection attempt has succeeded or failed, or until the
+	 * timeout elapses.
 	 * @param timeout the maximum time to wait
-	 * @throws InterruptedException if the thread is interrupted
+	 * @throws InterruptedException if the thread is interrupted while waiting
 	 */
 	public void awaitFirstAttempt(Duration timeout) throws InterruptedException {
 		var unused = this.firstAttempt.await(timeout.toNanos(), TimeUnit.NANOSECONDS);
 	}
 
 	/**
-	 * Returns why the connection is not up.
-	 * @return the reason why the latest attempt ended
+	 * Returns the reason why the connection is not up.
+	 * @return the status with which the last attempt failed or the connection was lost
 	 */
 	public Status failure() {
 		return this.failure;
 	}
 
 	/**
-	 * Starts a call with one request, beside the streams.
-	 * @param <Q> the request
-	 * @param <R> the answer
+	 * Starts a separate gRPC call that sends a single request, independently of the
+	 * long-lived streams.
+	 * @param <Q> the request type
+	 * @param <R> the response type
 	 * @param method the method to call
-	 * @param options the call's deadline
-	 * @param request the request
-	 * @param listener receives as many answers as the caller requests, on the event loop
-	 * @return the call
+	 * @param options the call options, such as the deadline
+	 * @param request the request to send
+	 * @param listener the listener, which is called on the event loop and receives only
+	 * as many responses as the caller requests from the returned call
+	 * @return the started call
 	 */
 	public <Q, R> ClientCall<Q, R> call(MethodDescriptor<Q, R> method, CallOptions options, Q request,
 			ClientCall.Listener<R> listener) {
@@ -392,8 +451,9 @@ public final class ReconnectingChannel {
 	}
 
 	/**
-	 * Creates a call outside the gRPC context of the present thread. Otherwise it would
-	 * end with the incoming call that the thread may be handling.
+	 * Creates a call in the root gRPC context. The current thread may be handling an
+	 * incoming call, and a new call that inherited its context would be canceled when the
+	 * incoming call finishes.
 	 */
 	static <Q, R> ClientCall<Q, R> newCall(ManagedChannel channel, MethodDescriptor<Q, R> method, CallOptions options) {
 		Context previous = Context.ROOT.attach();
@@ -405,7 +465,10 @@ public final class ReconnectingChannel {
 		}
 	}
 
-	/** Runs a task on the event loop; at once if this is the event loop. */
+	/**
+	 * Runs a task on the event loop. The task runs immediately if the current thread is
+	 * the event loop.
+	 */
 	void onLoop(Runnable task) {
 		if (this.loop.inEventLoop()) {
 			task.run();
@@ -415,7 +478,10 @@ public final class ReconnectingChannel {
 		}
 	}
 
-	/** Runs a task on the event loop, after its present task. */
+	/**
+	 * Queues a task to run on the event loop after the current task. If the event loop
+	 * has shut down, the task runs on the calling thread instead.
+	 */
 	void later(Runnable task) {
 		try {
 			this.loop.execute(task);
@@ -425,9 +491,11 @@ public final class ReconnectingChannel {
 		}
 	}
 
-	/** Closes the connection, and fails all calls on it. */
+	/**
+	 * Closes the connection and fails all pending calls.
+	 */
 	public void close() {
-		down(State.CLOSED, Status.CANCELLED.withDescription("closed by this process"));
+		down(State.CLOSED, Status.CANCELLED.withDescription("the connection was closed by this instance"));
 		this.channel.shutdownNow();
 	}
 

@@ -15,18 +15,23 @@ import io.submarine.cluster.internal.concurrent.Clock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A bidirectional stream of requests and answers, which is opened again with each new
- * connection of a {@link ReconnectingChannel}. Each request is completed once: by its
- * answer, when its time is up, or when the connection is lost. A request that was sent
- * before may have arrived or not.
+ * A bidirectional gRPC stream of requests and responses that is reopened each time its
+ * {@link ReconnectingChannel} reconnects.
+ * <p>
+ * Every request completes exactly once: when its response arrives, when it times out, or
+ * when the connection is lost. If a request fails after it was sent, the server may or
+ * may not have received it.
  *
- * @param <Q> a message to the server
- * @param <R> a message from the server
- * @param <A> the answer to one request
+ * @param <Q> the type of the messages that are sent to the server
+ * @param <R> the type of the messages that are received from the server
+ * @param <A> the type of the response to a single request
  */
 public abstract class ReconnectingStream<Q, R, A> {
 
-	/** How many messages may arrive before the first of them is handled. */
+	/**
+	 * The number of messages that gRPC may deliver before the first of them has been
+	 * handled.
+	 */
 	private static final int READ_AHEAD = 16;
 
 	private final ReconnectingChannel channel;
@@ -42,10 +47,11 @@ public abstract class ReconnectingStream<Q, R, A> {
 	private volatile @Nullable ClientCall<Q, R> call;
 
 	/**
-	 * Creates a stream that limits the size of its unanswered requests.
-	 * @param channel the connection that will open it
-	 * @param method the method to call
-	 * @param maximumPendingBytes the maximum size of all unanswered requests
+	 * Creates a stream that limits the total size of its pending requests.
+	 * @param channel the connection that will open the stream
+	 * @param method the gRPC method to call
+	 * @param maximumPendingBytes the maximum total size of the requests that are waiting
+	 * for a response
 	 */
 	protected ReconnectingStream(ReconnectingChannel channel, MethodDescriptor<Q, R> method, long maximumPendingBytes) {
 		this.channel = channel;
@@ -54,21 +60,21 @@ public abstract class ReconnectingStream<Q, R, A> {
 	}
 
 	/**
-	 * The connection is up, or the stream can take more messages again. Called on the
-	 * event loop.
+	 * Called on the event loop when the connection has been established, or when flow
+	 * control allows the stream to accept messages again.
 	 */
 	protected void onWritable() {
 	}
 
 	/**
-	 * Handles a message from the server, on the event loop.
-	 * @param message the message
+	 * Handles a message from the server. Called on the event loop.
+	 * @param message the received message
 	 */
 	protected abstract void onMessage(R message);
 
 	/**
-	 * Returns the connection.
-	 * @return the connection that opens this stream
+	 * Returns the connection that this stream belongs to.
+	 * @return the connection
 	 */
 	protected final ReconnectingChannel channel() {
 		return this.channel;
@@ -80,13 +86,16 @@ public abstract class ReconnectingStream<Q, R, A> {
 	}
 
 	/**
-	 * Sends messages in the order of the calls. Thread-safe.
-	 * @param message the message
-	 * @return false if it was certainly not sent
+	 * Sends a message if the connection is up. This method is thread-safe, and messages
+	 * are sent in the order in which it is called.
+	 * @param message the message to send
+	 * @return {@code true} if the message was passed to gRPC; {@code false} if it was
+	 * definitely not sent
 	 */
 	protected final synchronized boolean send(Q message) {
-		// The state first. A call that was read before it could belong to a connection
-		// that was lost since, whose requests have failed already.
+		// Check the connection state before reading the call. In the opposite order, the
+		// call could belong to an earlier connection that has since been lost and whose
+		// requests have already been failed.
 		ClientCall<Q, R> present = this.channel.isUp() ? this.call : null;
 		if (present != null) {
 			present.sendMessage(message);
@@ -95,23 +104,27 @@ public abstract class ReconnectingStream<Q, R, A> {
 	}
 
 	/**
-	 * Adds a request that waits for its answer.
-	 * @param request the request, to be sent after this
-	 * @return false if the request has failed, because too many bytes are unanswered
-	 * @throws IllegalArgumentException if another request with its id is unanswered
+	 * Registers a request as pending, so that it can be matched with its response. Call
+	 * this method before sending the request.
+	 * @param request the request to register
+	 * @return {@code true} if the request was registered; {@code false} if it has been
+	 * failed because the pending requests would exceed the size limit
+	 * @throws IllegalArgumentException if another request with the same ID is pending
 	 */
 	protected final boolean add(PendingRequest<A> request) {
 		long before = this.pendingBytes.getAndAdd(request.bytes);
-		// A request that exceeds the limit by itself could otherwise never be sent.
+		// Always accept a request if no others are pending. Otherwise, a request that is
+		// larger than the limit could never be sent.
 		if (before > 0 && before + request.bytes > this.maximumPendingBytes) {
 			this.pendingBytes.addAndGet(-request.bytes);
-			request.onFailure(Status.RESOURCE_EXHAUSTED
-				.withDescription("more than %s bytes are unanswered".formatted(this.maximumPendingBytes)));
+			request.onFailure(Status.RESOURCE_EXHAUSTED.withDescription(
+					"the requests waiting for a response from this server would exceed the limit of %s bytes"
+						.formatted(this.maximumPendingBytes)));
 			return false;
 		}
 		if (this.pending.putIfAbsent(request.id, request) != null) {
 			this.pendingBytes.addAndGet(-request.bytes);
-			throw new IllegalArgumentException("a request with id %s is in flight already".formatted(request.id));
+			throw new IllegalArgumentException("A request with ID %s is already in flight".formatted(request.id));
 		}
 		this.channel.scheduleTick();
 		return true;
@@ -126,9 +139,10 @@ public abstract class ReconnectingStream<Q, R, A> {
 	}
 
 	/**
-	 * Completes a request, unless that has happened.
-	 * @param id the request's id
-	 * @param answer its answer
+	 * Completes a pending request with its response. Does nothing if the request has
+	 * already completed.
+	 * @param id the ID of the request
+	 * @param answer the response
 	 */
 	protected final void complete(long id, A answer) {
 		PendingRequest<A> request = this.pending.get(id);
@@ -138,9 +152,9 @@ public abstract class ReconnectingStream<Q, R, A> {
 	}
 
 	/**
-	 * Fails a request, unless it is completed.
-	 * @param request the request
-	 * @param reason the reason
+	 * Fails a pending request. Does nothing if the request has already completed.
+	 * @param request the request to fail
+	 * @param reason the reason for the failure
 	 */
 	protected final void fail(PendingRequest<A> request, Status reason) {
 		if (remove(request)) {
@@ -157,9 +171,9 @@ public abstract class ReconnectingStream<Q, R, A> {
 	}
 
 	/**
-	 * Fails all requests: the first attempt to connect has failed, or the connection is
-	 * lost or closed.
-	 * @param reason the reason
+	 * Fails all pending requests. Called when the first connection attempt fails, and
+	 * when the connection is lost or closed.
+	 * @param reason the reason for the failure
 	 */
 	protected void failAll(Status reason) {
 		this.pending.values().forEach((request) -> fail(request, reason));
@@ -169,7 +183,7 @@ public abstract class ReconnectingStream<Q, R, A> {
 		long now = Clock.SYSTEM.nanoTime();
 		for (PendingRequest<A> request : this.pending.values()) {
 			if (now - request.deadlineNanos > 0) {
-				fail(request, Status.DEADLINE_EXCEEDED.withDescription("no answer in time"));
+				fail(request, Status.DEADLINE_EXCEEDED.withDescription("the request timed out without a response"));
 			}
 		}
 	}
@@ -219,9 +233,10 @@ public abstract class ReconnectingStream<Q, R, A> {
 	}
 
 	/**
-	 * A request that waits for its answer. One of its methods is called, once.
+	 * A request that is waiting for its response. Either {@link #onAnswer} or
+	 * {@link #onFailure} is called, exactly once.
 	 *
-	 * @param <A> the answer
+	 * @param <A> the response type
 	 */
 	protected abstract static class PendingRequest<A> {
 
@@ -232,10 +247,11 @@ public abstract class ReconnectingStream<Q, R, A> {
 		private final long deadlineNanos;
 
 		/**
-		 * Creates a request that fails after a timeout.
-		 * @param id unique among the unanswered requests of the stream
-		 * @param bytes its size
-		 * @param timeoutMillis the time until it fails
+		 * Creates a request that fails if no response arrives within the timeout.
+		 * @param id the request ID, which must be unique among the stream's pending
+		 * requests
+		 * @param bytes the size of the request in bytes
+		 * @param timeoutMillis the timeout in milliseconds, measured from now
 		 */
 		protected PendingRequest(long id, int bytes, long timeoutMillis) {
 			this.id = id;
@@ -248,14 +264,14 @@ public abstract class ReconnectingStream<Q, R, A> {
 		}
 
 		/**
-		 * The answer has arrived.
-		 * @param answer the answer
+		 * Called when the response has arrived.
+		 * @param answer the response
 		 */
 		protected abstract void onAnswer(A answer);
 
 		/**
-		 * No answer will arrive.
-		 * @param reason the reason
+		 * Called when the request has failed. No response is delivered afterward.
+		 * @param reason the reason for the failure
 		 */
 		protected abstract void onFailure(Status reason);
 

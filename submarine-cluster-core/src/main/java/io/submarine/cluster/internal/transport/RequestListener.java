@@ -15,11 +15,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Handles the requests of a call. If a request is not a valid message, or its handling
- * fails, the call ends with a status that has no details of the failure.
+ * Base class for the server-side listeners that handle the requests of a gRPC call. If a
+ * request cannot be parsed or its handler throws an exception, the call is closed with a
+ * status that does not reveal any details of the failure to the caller.
  *
- * @param <Q> the request
- * @param <R> the answer
+ * @param <Q> the request type
+ * @param <R> the response type
  */
 public abstract class RequestListener<Q, R> extends ServerCall.Listener<RequestListener.ParsedRequest<Q>> {
 
@@ -27,24 +28,27 @@ public abstract class RequestListener<Q, R> extends ServerCall.Listener<RequestL
 
 	private final ServerCall<?, R> call;
 
-	/** Guarded by this for writing. */
+	/**
+	 * Whether the call has been closed or canceled. Writes are guarded by {@code this}.
+	 */
 	private volatile boolean ended;
 
 	/**
-	 * Creates one for a new call.
-	 * @param call the call
+	 * Creates a listener for a new incoming call.
+	 * @param call the incoming call
 	 */
 	protected RequestListener(ServerCall<?, R> call) {
 		this.call = call;
 	}
 
 	/**
-	 * Combines a method with its handler, for the server.
-	 * @param <Q> the request
-	 * @param <R> the answer
-	 * @param method the method
-	 * @param handler creates a listener for each call
-	 * @return the method's definition
+	 * Creates the server-side definition of a gRPC method. Requests are wrapped in a
+	 * {@link ParsedRequest}, so that the listener can handle parse failures.
+	 * @param <Q> the request type
+	 * @param <R> the response type
+	 * @param method the method descriptor
+	 * @param handler the handler that creates a listener for each call
+	 * @return the method definition
 	 */
 	public static <Q, R> ServerMethodDefinition<ParsedRequest<Q>, R> method(MethodDescriptor<Q, R> method,
 			ServerCallHandler<ParsedRequest<Q>, R> handler) {
@@ -55,7 +59,7 @@ public abstract class RequestListener<Q, R> extends ServerCall.Listener<RequestL
 	}
 
 	/**
-	 * Handles a request, on the event loop.
+	 * Handles a successfully parsed request. Called on the event loop.
 	 * @param request the request
 	 */
 	protected abstract void onRequest(Q request);
@@ -64,14 +68,15 @@ public abstract class RequestListener<Q, R> extends ServerCall.Listener<RequestL
 	public final void onMessage(ParsedRequest<Q> parsed) {
 		Q request = parsed.request();
 		if (request == null) {
-			end(Status.INVALID_ARGUMENT.withDescription("not a valid message"));
+			end(Status.INVALID_ARGUMENT.withDescription("the request is not a valid message"));
 			return;
 		}
 		try {
 			onRequest(request);
 		}
 		catch (RuntimeException ex) {
-			log.error("The handling of a request failed", ex);
+			log.error("Unexpected exception while handling a request on the cluster port. The gRPC call is "
+					+ "closed with status INTERNAL.", ex);
 			end(Status.INTERNAL);
 		}
 	}
@@ -84,16 +89,18 @@ public abstract class RequestListener<Q, R> extends ServerCall.Listener<RequestL
 	}
 
 	/**
-	 * Returns whether the call has ended, so that nothing more can be sent.
-	 * @return true if either side has ended the call
+	 * Returns whether the call has been closed, in which case no more messages can be
+	 * sent.
+	 * @return {@code true} if the server has closed the call or the caller has canceled
+	 * it
 	 */
 	protected final boolean isEnded() {
 		return this.ended;
 	}
 
 	/**
-	 * Ends the call, unless it has ended.
-	 * @param status the status for the caller
+	 * Closes the call. Does nothing if the call is already closed or canceled.
+	 * @param status the status to send to the caller
 	 */
 	protected final synchronized void end(Status status) {
 		if (!this.ended) {
@@ -103,12 +110,13 @@ public abstract class RequestListener<Q, R> extends ServerCall.Listener<RequestL
 	}
 
 	/**
-	 * The result of parsing a request. If the marshaller threw an exception, gRPC would
-	 * log its stack trace each time, and a caller could fill the disk. So the listener
-	 * ends the call instead.
+	 * The result of parsing a request, which also represents a parse failure. If the
+	 * marshaller threw an exception instead, gRPC would log a stack trace for every
+	 * malformed request, and a caller could fill the disk with log output. The listener
+	 * closes the call without logging.
 	 *
-	 * @param request the request; {@code null} if it is not a valid message
-	 * @param <Q> the request
+	 * @param request the request, or {@code null} if the data was not a valid message
+	 * @param <Q> the request type
 	 */
 	public record ParsedRequest<Q>(@Nullable Q request) {
 
@@ -118,7 +126,8 @@ public abstract class RequestListener<Q, R> extends ServerCall.Listener<RequestL
 
 		@Override
 		public InputStream stream(ParsedRequest<Q> request) {
-			throw new UnsupportedOperationException("a server sends no requests");
+			throw new UnsupportedOperationException(
+					"This server-side marshaller only parses requests and cannot serialize them");
 		}
 
 		@Override

@@ -9,13 +9,16 @@ import io.grpc.Status;
 import io.submarine.cluster.internal.transport.guard.AcceptedConnection;
 
 /**
- * The server's side of a {@link ReconnectingStream}: answers requests in any order. Stops
- * reading requests while too many are unanswered, or while the caller does not read the
- * answers. Belongs to the event loop; only {@link #answer} may be called on any thread.
+ * The server side of a {@link ReconnectingStream}. Responses can be sent in any order.
+ * <p>
+ * The handler applies backpressure. It stops reading requests while too many are waiting
+ * for their response to be sent, which also happens if the caller does not read the
+ * responses. All methods run on the event loop, except for {@link #answer}, which can be
+ * called from any thread.
  *
- * @param <Q> a message from the caller
- * @param <R> a message to the caller
- * @param <A> the answer to one request
+ * @param <Q> the type of the messages that are received from the caller
+ * @param <R> the type of the messages that are sent to the caller
+ * @param <A> the type of the response to a single request
  */
 public abstract class RequestStreamHandler<Q, R, A> extends RequestListener<Q, R> {
 
@@ -32,12 +35,13 @@ public abstract class RequestStreamHandler<Q, R, A> extends RequestListener<Q, R
 	private boolean halfClosed;
 
 	/**
-	 * Creates one for a new call.
-	 * @param call the call
-	 * @param maximumUnanswered the maximum number of unanswered requests
-	 * @param messageBytes the maximum size of a message with several answers; 0 for one
-	 * answer in each message
-	 * @param size returns the size of an answer
+	 * Creates a handler for a new incoming call and starts reading requests.
+	 * @param call the incoming call
+	 * @param maximumUnanswered the number of requests without a response at which reading
+	 * is paused
+	 * @param messageBytes the maximum size of a message that contains a batch of
+	 * responses; 0 sends each response in a separate message
+	 * @param size a function that returns the size of a response in bytes
 	 */
 	protected RequestStreamHandler(ServerCall<?, R> call, int maximumUnanswered, int messageBytes,
 			ToIntFunction<A> size) {
@@ -50,22 +54,24 @@ public abstract class RequestStreamHandler<Q, R, A> extends RequestListener<Q, R
 	}
 
 	/**
-	 * Handles the requests of a message. Each needs exactly one {@link #answer}.
-	 * @param message the message
-	 * @return the number of requests
+	 * Handles the requests in a message. The implementation must call {@link #answer}
+	 * exactly once for each request.
+	 * @param message the received message
+	 * @return the number of requests in the message
 	 */
 	protected abstract int handle(Q message);
 
 	/**
-	 * Combines answers into one message.
-	 * @param next the answers for it, at least one
-	 * @return the message
+	 * Combines a batch of responses into one message.
+	 * @param next the responses, of which there is at least one
+	 * @return the message to send
 	 */
 	protected abstract R message(List<A> next);
 
 	/**
-	 * Sends the answer to a request. Thread-safe.
-	 * @param answer the answer
+	 * Queues the response to a request for sending. This method can be called from any
+	 * thread.
+	 * @param answer the response
 	 */
 	protected final void answer(A answer) {
 		this.answers.add(answer);

@@ -23,23 +23,32 @@ import io.submarine.cluster.internal.concurrent.BoundedPool;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Looks up a server's host name for each attempt to connect, so that a server is found
- * after it has moved to another IP address. gRPC's own resolver rejects host names with
- * an underscore, which containers often have. The JVM caches known names for as long as
- * {@code networkaddress.cache.ttl} says.
+ * A gRPC name resolver that resolves a server's host name for every connection attempt,
+ * so that the server is found after its IP address has changed. The JVM still caches
+ * successful lookups for the duration of {@code networkaddress.cache.ttl}.
+ * <p>
+ * gRPC's default resolver is not used because it rejects host names that contain an
+ * underscore, which are common for containers.
  */
 final class ServerNameResolver extends NameResolverProvider {
 
-	/** For look-ups, which block. Idle threads end. */
+	/**
+	 * The thread pool for DNS lookups, which block and therefore must not run on an event
+	 * loop. Idle threads exit.
+	 */
 	static final Executor THREADS = new BoundedPool("submarine-cluster-names", 2, Duration.ofSeconds(1));
 
 	/**
-	 * Runs instead of an error for gRPC, which would log it as a warning for each attempt
-	 * to connect.
+	 * The key of a callback that runs if the host is unknown. The failure is not reported
+	 * to gRPC, because gRPC would log a warning for every connection attempt.
 	 */
 	static final NameResolver.Args.Key<Runnable> ON_UNKNOWN_HOST = NameResolver.Args.Key.create("onUnknownHost");
 
-	/** Held for reading while gRPC begins to connect on one of the threads. */
+	/**
+	 * Tracks the resolver threads that are passing addresses to gRPC, which then starts
+	 * to connect. Each such thread holds the read lock, and {@link #awaitDeliveries}
+	 * acquires the write lock to wait for them.
+	 */
 	private static final ReadWriteLock DELIVERIES = new ReentrantReadWriteLock();
 
 	private static final String SCHEME = "submarine";
@@ -51,7 +60,9 @@ final class ServerNameResolver extends NameResolverProvider {
 	private ServerNameResolver() {
 	}
 
-	/** The name of a server for gRPC. */
+	/**
+	 * Returns the gRPC target URI for a server. The URI's scheme selects this resolver.
+	 */
 	static String target(ServerAddress server) {
 		try {
 			return new URI(SCHEME, "", "/" + server, null).toString();
@@ -103,9 +114,11 @@ final class ServerNameResolver extends NameResolverProvider {
 	}
 
 	/**
-	 * Waits until gRPC has handled the addresses that it is handling now. A channel that
-	 * is shut down meanwhile still begins to connect, and logs errors if its event loop
-	 * has ended. It ignores addresses that come later.
+	 * Waits until gRPC has finished processing the resolved addresses that are currently
+	 * being delivered. Call this method before shutting down the event loops. A channel
+	 * that is shut down during a delivery still starts to connect, and logs errors if its
+	 * event loop has already terminated. Later deliveries are harmless because a channel
+	 * ignores them after shutdown.
 	 */
 	static void awaitDeliveries(long seconds) throws InterruptedException {
 		if (DELIVERIES.writeLock().tryLock(seconds, TimeUnit.SECONDS)) {
@@ -130,7 +143,10 @@ final class ServerNameResolver extends NameResolverProvider {
 		return true;
 	}
 
-	/** The lowest, so that channels of the application do not use this resolver. */
+	/**
+	 * Returns the lowest priority, so that the application's own gRPC channels do not use
+	 * this resolver by default.
+	 */
 	@Override
 	protected int priority() {
 		return 0;

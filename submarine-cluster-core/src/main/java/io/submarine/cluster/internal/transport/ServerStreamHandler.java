@@ -17,11 +17,13 @@ import io.submarine.cluster.internal.protocol.StreamReceiver;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serves a scan or a feed. Requests the next part from the service only when the
- * connection can take it, so a slow reader costs one part and the connection's buffer.
+ * The server side of a scan or change feed stream. The handler requests the next part
+ * from the service only when the connection is ready to send it. The memory that a slow
+ * reader occupies is therefore limited to one part plus the connection's buffer.
  *
- * @param <Q> the request
- * @param <P> a part of the answer: a page or a chunk
+ * @param <Q> the request type
+ * @param <P> the type of one part of the response, which is a scan page or a change feed
+ * chunk
  */
 final class ServerStreamHandler<Q, P extends MessageLite> extends RequestListener<Q, InputStream>
 		implements StreamReceiver<P> {
@@ -32,10 +34,17 @@ final class ServerStreamHandler<Q, P extends MessageLite> extends RequestListene
 
 	private volatile @Nullable StreamCall parts;
 
-	/** Whether a requested part has not come yet. Guarded by this, like all sending. */
+	/**
+	 * Whether a part has been requested from the service but not delivered yet. Guarded
+	 * by {@code this}, which is also held while sending.
+	 */
 	private boolean requested;
 
-	/** Whether a thread is requesting parts. The part may come before it has returned. */
+	/**
+	 * Whether a thread is currently requesting a part. The service may deliver the part
+	 * before that request returns, and this flag prevents the delivery from starting a
+	 * nested request.
+	 */
 	private boolean requesting;
 
 	private ServerStreamHandler(ServerCall<?, InputStream> call, BiFunction<Q, StreamReceiver<P>, StreamCall> service) {
@@ -45,7 +54,11 @@ final class ServerStreamHandler<Q, P extends MessageLite> extends RequestListene
 		call.request(2);
 	}
 
-	/** Combines a method with its service. The handler encodes the parts itself. */
+	/**
+	 * Creates the server-side definition of a streaming method that is backed by the
+	 * given service. The response marshaller passes bytes through unchanged, because the
+	 * handler serializes the parts itself.
+	 */
 	static <Q, P extends MessageLite> ServerMethodDefinition<?, ?> of(MethodDescriptor<Q, P> method,
 			BiFunction<Q, StreamReceiver<P>, StreamCall> service) {
 		return RequestListener.method(method.toBuilder(method.getRequestMarshaller(), new Encoded()).build(),
@@ -104,8 +117,9 @@ final class ServerStreamHandler<Q, P extends MessageLite> extends RequestListene
 	}
 
 	/**
-	 * Requests one part after the other. A service may deliver a part within the request
-	 * for it: this loop then requests the next one, and the calls do not nest.
+	 * Requests parts one at a time while the connection is ready. The service may deliver
+	 * a part synchronously, during the request. In that case this loop requests the next
+	 * part, which avoids unbounded recursion.
 	 */
 	private void requestParts() {
 		StreamCall present = begin();
@@ -138,7 +152,8 @@ final class ServerStreamHandler<Q, P extends MessageLite> extends RequestListene
 
 		@Override
 		public InputStream parse(InputStream stream) {
-			throw new UnsupportedOperationException("a server receives no parts");
+			throw new UnsupportedOperationException(
+					"This server-side marshaller only serializes responses and cannot parse them");
 		}
 
 	}

@@ -6,15 +6,17 @@ import io.submarine.cluster.internal.protocol.LinkException;
 import io.submarine.cluster.internal.security.AuthenticationException;
 import org.jspecify.annotations.Nullable;
 
-/** Translates gRPC's status of a call into exceptions and messages. */
+/**
+ * Translates the gRPC status of a failed call into an exception or a message.
+ */
 public final class StatusTranslator {
 
 	private StatusTranslator() {
 	}
 
 	/**
-	 * Returns the failure of a client's request.
-	 * @param sent whether the request may have arrived
+	 * Creates the exception for a failed client request.
+	 * @param sent whether the request may have reached the server
 	 */
 	static LinkException link(ServerAddress address, Status status, boolean sent) {
 		for (Throwable cause = status.getCause(); cause != null; cause = cause.getCause()) {
@@ -27,7 +29,10 @@ public final class StatusTranslator {
 				: new LinkException(message, sent, status.getCause());
 	}
 
-	/** Whether the server rejected the call before it read a message. */
+	/**
+	 * Returns whether the status means that the server rejected the call before reading
+	 * any message, so that the request was definitely not processed.
+	 */
 	private static boolean isRefusal(Status status) {
 		return switch (status.getCode()) {
 			case FAILED_PRECONDITION, UNAUTHENTICATED, PERMISSION_DENIED, UNIMPLEMENTED -> true;
@@ -36,10 +41,10 @@ public final class StatusTranslator {
 	}
 
 	/**
-	 * Describes a failure for a log message or an exception.
+	 * Describes a failed call for use in a log message or an exception.
 	 * @param address the address of the server
 	 * @param status the status of the call
-	 * @return one line of text
+	 * @return a single line that contains the address and the reason
 	 */
 	public static String describe(ServerAddress address, Status status) {
 		Throwable cause = status.getCause();
@@ -52,8 +57,10 @@ public final class StatusTranslator {
 	}
 
 	/**
-	 * Describes a failure that the settings of either end cause.
-	 * @return {@code null} for other failures, such as a server that is down
+	 * Describes a failure that is caused by a configuration mismatch between the two
+	 * sides, such as different secrets or cluster names.
+	 * @return the description, or {@code null} for any other failure, such as a server
+	 * that is down
 	 */
 	public static @Nullable String refusal(ServerAddress address, Status status) {
 		LinkException failure = link(address, status, false);

@@ -8,44 +8,52 @@ import io.submarine.cluster.internal.transport.guard.PortLimits;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Settings of a {@link ClusterPort} or a {@link GrpcConnector}. Immutable.
+ * The immutable settings of a {@link ClusterPort} or a {@link GrpcConnector}.
  *
- * @param limits the limits for callers of the port; the maximum size of a message is also
- * that of answers
- * @param links settings for outgoing connections
- * @param security authenticates both ends of each connection
- * @param interceptors called first for each outgoing call, whose channel has the server's
- * address as its authority
- * @param environment the name of the environment; a port rejects callers with another
- * one. Without a name at either end, nothing is compared
+ * @param limits the limits that the port applies to its callers; the maximum message size
+ * also applies to responses on outgoing connections
+ * @param links the settings for outgoing connections
+ * @param security the mechanism that authenticates both sides of each connection
+ * @param interceptors gRPC interceptors that are applied first to each outgoing call; the
+ * authority of the call's channel is the server's address
+ * @param environment the name of the environment, or {@code null}. A port rejects callers
+ * from a different environment. The check is skipped if either side has no environment
+ * name
  */
 public record TransportSettings(PortLimits limits, LinkSettings links, ConnectionSecurity security,
 		List<ClientInterceptor> interceptors, @Nullable String environment) {
 
-	/** Default limits, without authentication. */
+	/**
+	 * Settings with the default limits and no authentication.
+	 */
 	public static final TransportSettings DEFAULT = new TransportSettings(PortLimits.DEFAULT, LinkSettings.DEFAULT,
 			ConnectionSecurity.NONE);
 
-	/** Copies the list, and checks the name of the environment. */
+	/**
+	 * Copies the list of interceptors and validates the environment name.
+	 */
 	public TransportSettings {
 		interceptors = List.copyOf(interceptors);
 		if (environment != null && !environment.matches("[A-Za-z0-9._-]{1,64}")) {
 			throw new IllegalArgumentException(
-					"environment is '%s', must be up to 64 letters, digits, '.', '-' or '_'".formatted(environment));
+					"environment is '%s', but must consist of 1 to 64 letters, digits, '.', '-' or '_'"
+						.formatted(environment));
 		}
 	}
 
-	/** Creates settings without the name of an environment. */
+	/**
+	 * Creates settings without an environment name.
+	 */
 	public TransportSettings(PortLimits limits, LinkSettings links, ConnectionSecurity security,
 			List<ClientInterceptor> interceptors) {
 		this(limits, links, security, interceptors, null);
 	}
 
 	/**
-	 * Creates settings without interceptors.
-	 * @param limits the limits for callers of the port
-	 * @param links settings for outgoing connections
-	 * @param security authenticates both ends of each connection
+	 * Creates settings without interceptors and without an environment name.
+	 * @param limits the limits that the port applies to its callers
+	 * @param links the settings for outgoing connections
+	 * @param security the mechanism that authenticates both sides of each connection
 	 */
 	public TransportSettings(PortLimits limits, LinkSettings links, ConnectionSecurity security) {
 		this(limits, links, security, List.of());

@@ -1,16 +1,18 @@
 /**
- * The network between the processes of a cluster, over gRPC. Start at
- * {@link io.submarine.cluster.internal.transport.ClusterPort} for the server's side and
- * at {@link io.submarine.cluster.internal.transport.GrpcConnector} for the client's. Two
- * packages belong to it:
- * <ul>
- * <li>{@code guard}: the checks on a cluster port before a message is decoded</li>
- * <li>{@code raft}: JRaft's messages between servers</li>
- * </ul>
- * All I/O runs on a few event loops of each port or connector. No code that they call may
- * block. A network failure is reported as a
- * {@link io.submarine.cluster.internal.protocol.LinkException}, which says whether the
- * request may have arrived.
+ * The gRPC-based network layer between the instances of a cluster.
+ * <p>
+ * Start reading at {@link io.submarine.cluster.internal.transport.ClusterPort} for the
+ * server side and at {@link io.submarine.cluster.internal.transport.GrpcConnector} for
+ * the client side. The {@code guard} subpackage contains the checks that a cluster port
+ * performs before it decodes a message. The {@code raft} subpackage carries JRaft's
+ * messages between servers.
+ * <p>
+ * All I/O runs on a small number of Netty event loops, which are owned by the port or the
+ * connector. Code that is called on an event loop must not block.
+ * <p>
+ * Network failures are reported as a
+ * {@link io.submarine.cluster.internal.protocol.LinkException}, which indicates whether
+ * the request may have reached the server.
  */
 @NullMarked
 package io.submarine.cluster.internal.transport;

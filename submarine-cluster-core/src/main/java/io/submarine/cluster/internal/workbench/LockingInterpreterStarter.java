@@ -30,7 +30,12 @@ import io.submarine.cluster.workbench.ServerMeta;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Starts a group under a lock, whose ticket names the chosen server. Thread-safe. */
+/**
+ * An {@link InterpreterStarter} that holds the interpreter group's lock for the duration
+ * of each start attempt. The selected server is recorded as the purpose of the lock's
+ * ticket (its entry in the lock queue), so any instance can list the attempts in progress
+ * by reading the tickets. This class is thread-safe.
+ */
 public final class LockingInterpreterStarter implements InterpreterStarter {
 
 	private static final Logger logger = LoggerFactory.getLogger(InterpreterStarter.class);
@@ -39,7 +44,12 @@ public final class LockingInterpreterStarter implements InterpreterStarter {
 
 	private static final String PURPOSE = "start on ";
 
-	/** A rival that saw the previous attempt may still be leaving the queue. */
+	/**
+	 * How long to wait for the lock when trying the next server after a failed attempt. A
+	 * competing caller that found the lock held by the previous attempt may not have
+	 * removed its ticket from the lock queue yet, which would make an acquisition without
+	 * waiting fail.
+	 */
 	private static final Duration RETRY_WAIT = Duration.ofSeconds(1);
 
 	private final FeedClusterDirectory directory;
@@ -113,7 +123,7 @@ public final class LockingInterpreterStarter implements InterpreterStarter {
 						.of(launch(new InterpreterStart(groupId, server, lock.key(), lock.token()), timeout, launcher));
 				}
 				catch (Exception ex) {
-					logger.warn("Group '{}' could not be started on server {}", groupId, server, ex);
+					logger.warn("Could not start interpreter group '{}' on server {}", groupId, server, ex);
 					failures.add(ex);
 					if (ex instanceof InterruptedException || Thread.currentThread().isInterrupted()) {
 						Thread.currentThread().interrupt();
@@ -122,11 +132,16 @@ public final class LockingInterpreterStarter implements InterpreterStarter {
 				}
 			}
 		}
-		// The last process may have registered just before its lock ended.
+		// The process from the last attempt may have registered just before that
+		// attempt's lock was released, so check once more before failing.
 		return Optional.of(registered(groupId).orElseThrow(() -> failed(groupId, failures)));
 	}
 
-	/** Reads linearizably, because the directory may lag behind. */
+	/**
+	 * Returns the group's member record if the group has a registered process. This uses
+	 * a linearizable read, because the local directory may lag behind and miss a process
+	 * that has just registered.
+	 */
 	private Optional<ClusterMember> registered(String groupId) {
 		String key = MemberKeys.CLIENTS + groupId;
 		return this.metadata.getEntry(key, byte[].class)
@@ -138,7 +153,8 @@ public final class LockingInterpreterStarter implements InterpreterStarter {
 	private ClusterMember launch(InterpreterStart start, Duration timeout, ProcessLauncher launcher) throws Exception {
 		launcher.launch(start);
 		return this.directory.await(start.groupId(), (member) -> hasRegistered(start), timeout)
-			.orElseThrow(() -> new TimeoutException("it was launched, but did not register within " + timeout));
+			.orElseThrow(() -> new TimeoutException(
+					"The interpreter process was launched, but did not register with the cluster within " + timeout));
 	}
 
 	private boolean hasRegistered(InterpreterStart start) {
@@ -150,11 +166,12 @@ public final class LockingInterpreterStarter implements InterpreterStarter {
 	private static NotAppliedException failed(String groupId, List<Exception> failures) {
 		if (failures.isEmpty()) {
 			return new NotAppliedException(Reason.SERVER_UNAVAILABLE,
-					"start of group '%s' not applied: no server is available".formatted(groupId), null);
+					"Cannot start interpreter group '%s' because no server is available to run it".formatted(groupId),
+					null);
 		}
 		Exception last = failures.get(failures.size() - 1);
 		NotAppliedException failure = new NotAppliedException(Reason.SERVER_UNAVAILABLE,
-				"start of group '%s' failed on %s servers, most recently because: %s".formatted(groupId,
+				"Starting interpreter group '%s' failed on %s servers. Cause of the last failure: %s".formatted(groupId,
 						failures.size(), last),
 				last);
 		failures.subList(0, failures.size() - 1).forEach(failure::addSuppressed);

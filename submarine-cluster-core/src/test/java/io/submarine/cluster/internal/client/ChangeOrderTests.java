@@ -121,7 +121,7 @@ class ChangeOrderTests {
 			});
 			List<CompletableFuture<Reply>> replies = write(client, 2, LONG);
 			assertThat(Calls.failure(replies.get(0))).isInstanceOf(OutcomeUnknownException.class)
-				.hasMessageContaining("then rejected: as the script says");
+				.hasMessageContaining("a retry was rejected: as the script says");
 			replies.get(1).join();
 			assertThat(firstApplications(servers)).containsExactly(1);
 		}

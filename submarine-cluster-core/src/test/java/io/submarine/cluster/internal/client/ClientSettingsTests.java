@@ -17,17 +17,17 @@ class ClientSettingsTests {
 	@Test
 	void emptyServerListIsRejectedWithTheClustersName() {
 		assertThatIllegalArgumentException().isThrownBy(() -> ClientSettings.of("flock", "m", List.of()))
-			.withMessage("client of cluster flock: no server addresses");
+			.withMessage("No server addresses are configured for cluster 'flock'");
 	}
 
 	@Test
 	void messageNamesTheRange() {
 		assertThatIllegalArgumentException().isThrownBy(() -> settings().maxPending(0).build())
-			.withMessage("client: pending changes is 0, must be between 1 and 65536");
+			.withMessage("'submarine.cluster.client.max-pending' must be between 1 and 65536, but is 0");
 		assertThatIllegalArgumentException().isThrownBy(() -> settings().callbackThreads(0).build())
-			.withMessageContaining("callback threads is 0");
+			.withMessageContaining("'watchThreads' must be between 1 and 1024, but is 0");
 		assertThatIllegalArgumentException().isThrownBy(() -> settings().sessionTtl(Duration.ZERO).build())
-			.withMessageContaining("sessionTimeout is PT0S, must be positive");
+			.withMessageContaining("'sessionTimeout' must be positive, but is PT0S");
 	}
 
 }

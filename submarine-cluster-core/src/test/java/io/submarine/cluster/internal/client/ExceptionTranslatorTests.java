@@ -74,9 +74,9 @@ class ExceptionTranslatorTests {
 			.setActual(70112)
 			.setBound(65536)
 			.build();
-		assertThat(ExceptionTranslator.ofCommand("put 'notes/7'", failure, null))
-			.hasMessage("put 'notes/7' not applied: value has 70112 bytes, limit 65536 "
-					+ "(submarine.cluster.metadata.max-value-size)");
+		assertThat(ExceptionTranslator.ofCommand("put 'notes/7'", failure, null)).hasMessage(
+				"put 'notes/7' was not applied: the value is 70112 bytes long, which exceeds the limit of 65536 bytes "
+						+ "(submarine.cluster.metadata.max-value-size).");
 	}
 
 	@Test
@@ -103,10 +103,11 @@ class ExceptionTranslatorTests {
 	void badQueryIsInvalidAndAnyOtherFailureAFailedRead() {
 		assertThat(ExceptionTranslator.ofQuery("get ''", Failure.newBuilder().setCode(Failure.Code.INVALID).build()))
 			.satisfies(notApplied(Reason.INVALID_REQUEST))
-			.hasMessage("get '' rejected: INVALID");
+			.hasMessage("get '' was rejected: INVALID.");
 		assertThat(ExceptionTranslator.ofQuery("get 'a'", Failure.newBuilder().setCode(Failure.Code.INTERNAL).build()))
 			.isInstanceOf(ReadFailedException.class)
-			.hasMessage("get 'a' failed: the command failed in an unforeseen way");
+			.hasMessage(
+					"get 'a' failed: an unexpected internal error occurred while the server was executing the command.");
 	}
 
 	@ParameterizedTest
@@ -120,9 +121,9 @@ class ExceptionTranslatorTests {
 			default -> Reason.NO_QUORUM;
 		};
 		assertThat(ExceptionTranslator.ofRefusal("put 'a'", refusal)).satisfies(notApplied(reason))
-			.hasMessage("put 'a' not applied: %s: why".formatted(code));
+			.hasMessage("put 'a' was not applied: %s: why".formatted(code));
 		assertThat(ExceptionTranslator.notAccepted("put 'a'", "5 s", refusal, null)).satisfies(notApplied(reason))
-			.hasMessage("put 'a' not applied within 5 s: %s: why".formatted(code));
+			.hasMessage("put 'a' timed out after 5 s and was not applied: %s: why".formatted(code));
 	}
 
 	@ParameterizedTest

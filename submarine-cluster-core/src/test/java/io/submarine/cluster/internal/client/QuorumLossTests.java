@@ -70,8 +70,8 @@ class QuorumLossTests {
 		loseQuorum();
 		Throwable failure = Calls.failure(Calls.put(this.client, "b", LONG));
 		assertThat(failure).satisfies(notApplied(Reason.NO_QUORUM))
-			.hasMessageContaining("put 'b' not applied: server")
-			.hasMessageContaining("half or more of the servers are down, overloaded or unreachable");
+			.hasMessageContaining("put 'b' was not applied: server")
+			.hasMessageContaining("at least half of the servers are down, overloaded or unreachable");
 		assertThat(this.servers.state().revision()).isEqualTo(1);
 	}
 
@@ -81,7 +81,7 @@ class QuorumLossTests {
 		loseQuorum();
 		Awaitility.await()
 			.untilAsserted(() -> assertThat(output)
-				.containsPattern("WARN .* the cluster is READ_ONLY: .*; start them, or check the network"));
+				.containsPattern("WARN .* is now READ_ONLY: .*; start the missing servers or check the network"));
 	}
 
 	@Test
@@ -101,7 +101,7 @@ class QuorumLossTests {
 		loseQuorum();
 		assertThat(Calls.failure(Calls.get(this.client, "a", Consistency.LINEARIZABLE, LONG)))
 			.isInstanceOf(ReadFailedException.class)
-			.hasMessageContaining("half or more of the servers");
+			.hasMessageContaining("at least half of the servers");
 	}
 
 	@Test

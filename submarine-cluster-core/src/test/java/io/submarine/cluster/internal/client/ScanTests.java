@@ -106,14 +106,15 @@ class ScanTests {
 		this.servers.addresses().forEach((address) -> this.servers.server(address).refusesStreams = true);
 		scan().request(1);
 		Awaitility.await().until(() -> this.ends.size() == 1);
-		assertThat(this.ends.get(0)).startsWith("no server began to answer within 500 ms: ");
+		assertThat(this.ends.get(0))
+			.startsWith("no server returned the first page of results within 500 ms; last error: ");
 	}
 
 	@Test
 	void scanAfterTheStopFailsAtOnce() {
 		this.client.stop();
 		scan().cancel();
-		assertThat(this.ends).containsExactly("this client is not running");
+		assertThat(this.ends).containsExactly("the cluster client is not running");
 	}
 
 }

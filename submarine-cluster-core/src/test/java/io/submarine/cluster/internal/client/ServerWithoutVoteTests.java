@@ -73,7 +73,7 @@ class ServerWithoutVoteTests {
 		this.servers.server(0).kill();
 		this.servers.server(2).kill();
 		await().until(() -> this.client.view().status() == ClusterStatus.UNAVAILABLE);
-		assertThat(this.client.view().detail()).contains("no server answers", "it was removed");
+		assertThat(this.client.view().detail()).contains("no server is responding", "it was removed");
 	}
 
 	@Test

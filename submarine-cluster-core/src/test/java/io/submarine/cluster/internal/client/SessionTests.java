@@ -173,7 +173,7 @@ class SessionTests {
 		assertThat(late.getPut().getVersion()).isEqualTo(1);
 		assertThat(Calls.failure(this.client.resubmit(unknown.request(), Calls.LIMIT)))
 			.isInstanceOf(OutcomeUnknownException.class)
-			.hasMessageContaining("is no longer known");
+			.hasMessageContaining("can no longer be resubmitted");
 		assertThat(this.servers.state().get("b").getVersion()).isEqualTo(1);
 	}
 
@@ -183,7 +183,7 @@ class SessionTests {
 		Calls.put(this.client, "a");
 		assertThat(Calls.failure(this.client.resubmit(new RequestId(99, 1), Calls.LIMIT)))
 			.isInstanceOf(OutcomeUnknownException.class)
-			.hasMessageContaining("request 99/1 is no longer known");
+			.hasMessageContaining("Request 99/1 can no longer be resubmitted");
 	}
 
 	@Test

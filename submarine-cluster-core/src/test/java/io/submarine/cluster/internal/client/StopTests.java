@@ -170,9 +170,9 @@ class StopTests {
 		this.client.stop();
 		assertThat(Duration.ofNanos(System.nanoTime() - begun)).isLessThan(Duration.ofSeconds(5));
 		assertThat(Calls.failure(sent)).isInstanceOf(OutcomeUnknownException.class)
-			.hasMessageContaining("this client was stopped");
+			.hasMessageContaining("the cluster client was stopped");
 		assertThat(Calls.failure(read)).isInstanceOf(ReadFailedException.class)
-			.hasMessage("get 'a' failed, this client is stopped");
+			.hasMessage("get 'a' failed: the cluster client was stopped");
 		assertThat(renewal).isCompletedExceptionally();
 	}
 
@@ -184,7 +184,7 @@ class StopTests {
 		CompletableFuture<List<Long>> renewal = this.client.keepAlive(List.of(7L), Duration.ofMinutes(5));
 		this.client.stop();
 		assertThat(Calls.failure(put)).satisfies(notApplied(Reason.SERVER_UNAVAILABLE))
-			.hasMessage("put 'a' not applied: this client was stopped");
+			.hasMessage("put 'a' was not applied: the cluster client was stopped");
 		assertThat(Calls.failure(renewal)).satisfies(notApplied(Reason.SERVER_UNAVAILABLE));
 	}
 
@@ -197,7 +197,7 @@ class StopTests {
 				Operation.newBuilder().setPut(Put.newBuilder().setKey("a")).build(), true);
 		this.client.stop();
 		assertThat(submitted).isCompletedExceptionally();
-		assertThat(output).contains("stops with 1 submitted changes", "retry-queue.journal");
+		assertThat(output).contains("shutting down with 1 submitted changes", "retry-queue.journal");
 	}
 
 	@Test
@@ -211,7 +211,7 @@ class StopTests {
 		this.client.stop();
 		assertThat(Calls.failure(Calls.put(this.client, "a", Calls.LIMIT)))
 			.satisfies(notApplied(Reason.SERVER_UNAVAILABLE))
-			.hasMessage("put 'a' not applied: this client is not running");
+			.hasMessage("put 'a' was not applied: the cluster client is not running");
 		assertThat(Calls.failure(Calls.get(this.client, "a", Consistency.LOCAL, Calls.LIMIT)))
 			.isInstanceOf(ReadFailedException.class);
 		assertThat(Calls.failure(this.client.keepAlive(List.of(1L), Calls.LIMIT)))

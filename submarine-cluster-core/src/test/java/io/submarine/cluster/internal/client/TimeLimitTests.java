@@ -56,7 +56,7 @@ class TimeLimitTests {
 	void changeIsNotAppliedWhenThereIsNoLeader() {
 		this.servers.elect(-1);
 		assertThat(failureInTime(Calls.put(this.client, "a", LIMIT))).satisfies(notApplied(Reason.NO_QUORUM))
-			.hasMessage("put 'a' not applied within 300 ms: no leader was found");
+			.hasMessage("put 'a' timed out after 300 ms and was not applied: no Raft leader was found");
 	}
 
 	@Test
@@ -85,7 +85,7 @@ class TimeLimitTests {
 		this.begun = System.nanoTime();
 		rejectOnceWith(Fault.NO_QUORUM);
 		assertThat(failureInTime(Calls.put(this.client, "b", LIMIT))).satisfies(notApplied(Reason.NO_QUORUM))
-			.hasMessage("put 'b' not applied within 300 ms: NO_QUORUM: as the script says");
+			.hasMessage("put 'b' timed out after 300 ms and was not applied: NO_QUORUM: as the script says");
 	}
 
 	@Test
@@ -107,7 +107,8 @@ class TimeLimitTests {
 			.isInstanceOfSatisfying(OutcomeUnknownException.class,
 					(unknown) -> assertThat(unknown.request()).extracting(RequestId::number).isEqualTo(2L))
 			.hasMessageStartingWith(
-					"put 'b' may be applied, now or later: sent to s0:6060, not answered within 300 ms");
+					"put 'b' may have been applied or may still be applied later: the write was sent to s0:6060, "
+							+ "but no result was received within 300 ms");
 	}
 
 	@Test
@@ -130,7 +131,7 @@ class TimeLimitTests {
 		this.servers.addresses().forEach((address) -> this.servers.server(address).kill());
 		assertThat(failureInTime(Calls.get(this.client, "a", Consistency.LOCAL, LIMIT)))
 			.isInstanceOf(ReadFailedException.class)
-			.hasMessageStartingWith("get 'a' failed, not answered within 300 ms");
+			.hasMessageStartingWith("get 'a' failed: no server returned a result within 300 ms");
 	}
 
 	@Test
@@ -156,7 +157,7 @@ class TimeLimitTests {
 		// time is up.
 		this.servers.addresses().forEach((address) -> this.servers.server(address).kill());
 		assertThat(failureInTime(this.client.keepAlive(List.of(5L), LIMIT))).satisfies(notApplied(Reason.NO_QUORUM))
-			.hasMessage("leases [5] not renewed: no leader answered within 300 ms");
+			.hasMessage("Leases [5] were not renewed: no Raft leader responded within 300 ms");
 	}
 
 	@Test
@@ -164,7 +165,7 @@ class TimeLimitTests {
 		this.servers.elect(-1);
 		// The server is lost after its refusal, so that no further attempt is in flight.
 		Router router = mock(Router.class);
-		given(router.used()).willReturn(ServerRoute.over(this.servers, this.servers.addresses().get(0), () -> 0))
+		given(router.readServer()).willReturn(ServerRoute.over(this.servers, this.servers.addresses().get(0), () -> 0))
 			.willReturn(null);
 		ClientThread thread = new ClientThread(Scheduler.SYSTEM.newLoop("flock"));
 		try {
@@ -173,7 +174,7 @@ class TimeLimitTests {
 			CompletableFuture<Long> renewal = renewals.renewWithOthers(5, LIMIT, LIMIT);
 			thread.execute(renewals::send);
 			assertThat(failureInTime(renewal)).satisfies(notApplied(Reason.NO_QUORUM))
-				.hasMessage("leases [5] not renewed: no leader answered within 300 ms");
+				.hasMessage("Leases [5] were not renewed: no Raft leader responded within 300 ms");
 			assertThat(this.servers.keepAlives()).isOne();
 		}
 		finally {

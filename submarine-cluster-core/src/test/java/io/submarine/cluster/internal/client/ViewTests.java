@@ -34,14 +34,14 @@ class ViewTests {
 		this.servers.addresses().forEach((address) -> this.servers.server(address).kill());
 		this.client.start();
 		assertThat(status()).isEqualTo(ClusterStatus.STARTING);
-		assertThat(this.client.view().detail()).isEqualTo("no server has answered yet");
+		assertThat(this.client.view().detail()).isEqualTo("no server has responded yet");
 		this.servers.addresses().forEach((address) -> this.servers.server(address).revive());
 		Awaitility.await().until(() -> status() == ClusterStatus.AVAILABLE);
 		this.servers.addresses().forEach((address) -> this.servers.server(address).lonely = true);
 		Awaitility.await().until(() -> status() == ClusterStatus.READ_ONLY);
 		this.servers.addresses().forEach((address) -> this.servers.server(address).kill());
 		Awaitility.await().until(() -> status() == ClusterStatus.UNAVAILABLE);
-		assertThat(this.client.view().detail()).isEqualTo("no server answers");
+		assertThat(this.client.view().detail()).isEqualTo("no server is responding");
 	}
 
 	@Test
@@ -52,7 +52,7 @@ class ViewTests {
 		ScriptedServer leader = this.servers.server(this.servers.addresses().get(2));
 		leader.kill();
 		Awaitility.await().atMost(Duration.ofSeconds(30)).until(() -> status() == ClusterStatus.READ_ONLY);
-		assertThat(this.client.view().detail()).contains("cannot reach the leader " + leader.address());
+		assertThat(this.client.view().detail()).contains("cannot reach the Raft leader " + leader.address());
 		leader.revive();
 		Awaitility.await().until(() -> status() == ClusterStatus.AVAILABLE);
 	}

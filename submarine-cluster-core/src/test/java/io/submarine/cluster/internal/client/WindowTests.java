@@ -53,7 +53,7 @@ class WindowTests {
 			pending.add(Calls.put(this.client, "k" + i, Duration.ofSeconds(1)));
 		}
 		assertThat(Calls.failure(Calls.put(this.client, "more", Calls.LIMIT))).satisfies(notApplied(Reason.QUEUE_FULL))
-			.hasMessage("put 'more' not applied: 8 changes are in flight, limit 8 "
+			.hasMessage("put 'more' was not applied: this instance already has 8 writes in flight, and the limit is 8 "
 					+ "(submarine.cluster.client.max-pending)");
 		pending.forEach((put) -> assertThat(Calls.failure(put)).isInstanceOf(OutcomeUnknownException.class));
 		this.silent.set(false);
@@ -105,7 +105,7 @@ class WindowTests {
 	void fullQueueAtTheLeaderFailsTheChangeAtOnce() {
 		this.servers.script((server, request) -> request.hasCommand() ? Fault.QUEUE_FULL : Fault.NONE);
 		assertThat(Calls.failure(Calls.put(this.client, "a", Calls.LIMIT))).satisfies(notApplied(Reason.QUEUE_FULL))
-			.hasMessage("put 'a' not applied: QUEUE_FULL: as the script says");
+			.hasMessage("put 'a' was not applied: QUEUE_FULL: as the script says");
 	}
 
 	@Test

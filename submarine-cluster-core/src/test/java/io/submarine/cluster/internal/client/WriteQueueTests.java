@@ -81,7 +81,7 @@ class WriteQueueTests {
 		PendingWrite alone = write("a");
 		small.admit(alone);
 		assertThatExceptionOfType(NotAppliedException.class).isThrownBy(() -> small.admit(write("b")))
-			.withMessageContaining("a quarter of the heap");
+			.withMessageContaining("a quarter of the maximum heap size");
 		small.abandon(alone);
 		small.admit(write("b"));
 	}

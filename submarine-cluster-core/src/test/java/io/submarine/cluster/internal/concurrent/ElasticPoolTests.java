@@ -142,7 +142,8 @@ class ElasticPoolTests {
 		this.checks.remove().run();
 		one.execute(this::block);
 		assertThat(this.checks).isEmpty();
-		assertThat(output).containsOnlyOnce("All 1 threads of callbacks-under-test-one have been blocked for 5 s")
+		assertThat(output)
+			.containsOnlyOnce("All 1 threads of the pool 'callbacks-under-test-one' have been blocked for 5 s")
 			.contains("WatchOptions.executor", "ElasticPoolTests.block");
 		this.release.countDown();
 		one.stop(Duration.ofSeconds(10));

@@ -296,7 +296,7 @@ class ClusterDirectoryTests {
 		ClusterMember odd = await("odd");
 		assertThat(odd.host()).isEmpty();
 		assertThat(odd.port()).isZero();
-		assertThat(output).contains("'_cluster/interpreters/odd' is not JSON");
+		assertThat(output).contains("'_cluster/interpreters/odd' is not valid JSON");
 	}
 
 	private ClusterMember await(String id) {

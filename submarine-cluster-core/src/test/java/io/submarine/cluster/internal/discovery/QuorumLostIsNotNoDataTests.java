@@ -56,7 +56,7 @@ class QuorumLostIsNotNoDataTests {
 		awaitOld(this.outside, this.outsider);
 		assertThatExceptionOfType(ReadFailedException.class)
 			.isThrownBy(() -> this.outsider.await("python-2", Duration.ofMillis(100)))
-			.withMessageContaining("the known members may be outdated")
+			.withMessageContaining("The known members may be outdated")
 			.withMessageContaining("The member may have joined");
 		this.cluster.servers().get(1).start();
 		Awaitility.await()
@@ -84,7 +84,7 @@ class QuorumLostIsNotNoDataTests {
 			assertThatExceptionOfType(ReadFailedException.class).isThrownBy(unread::all);
 			assertThatExceptionOfType(ReadFailedException.class)
 				.isThrownBy(() -> unread.await("python-1", Duration.ofMillis(100)))
-				.withMessageContaining("the members could not be read")
+				.withMessageContaining("The members could not be read")
 				.withMessageContaining("The member may have joined");
 		}
 		finally {

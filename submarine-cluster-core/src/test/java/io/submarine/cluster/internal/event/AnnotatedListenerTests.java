@@ -251,7 +251,7 @@ class AnnotatedListenerTests {
 	@ExtendWith(OutputCaptureExtension.class)
 	void asynchronousMethodWithoutAResultIsWarnedOf(CapturedOutput output) {
 		start(Detached.class);
-		assertThat(output).contains("Detached.on(", "is @Async and returns nothing");
+		assertThat(output).contains("Detached.on(", "is @Async and returns void");
 	}
 
 	@EnableAsync(proxyTargetClass = true)
@@ -283,7 +283,7 @@ class AnnotatedListenerTests {
 			.withThrowableThat()
 			.havingCause()
 			.isInstanceOf(NotAppliedException.class)
-			.withMessageContaining("'number' of Lossy would not be read back");
+			.withMessageContaining("'number' of Lossy would have a different value");
 	}
 
 	@ClusterEventType("test.lossy")
@@ -351,7 +351,7 @@ class AnnotatedListenerTests {
 		TestListeners.await().until(() -> bean.auto.size() == 2);
 		assertThat(registry.isPauseable()).isFalse();
 		assertThatIllegalArgumentException().isThrownBy(() -> registry.get("none"))
-			.withMessageContaining("only [by-hand, startable.auto]");
+			.withMessageContaining("The available IDs are [by-hand, startable.auto]");
 	}
 
 	@Component("startable")

@@ -106,16 +106,18 @@ class ClusterEventCodecTests {
 	@Test
 	void nameOfTwoClassesIsAConflictThatNamesBoth() {
 		assertThatIllegalArgumentException().isThrownBy(() -> this.codec.register(AlsoRenamed.class))
-			.withMessage("event type 'note.renamed' is the name of both %s and %s: rename one of them"
-				.formatted(NoteRenamed.class.getName(), AlsoRenamed.class.getName()));
+			.withMessage(
+					"The event type name 'note.renamed' is used by both %s and %s. Change the name in one of the @ClusterEventType annotations."
+						.formatted(NoteRenamed.class.getName(), AlsoRenamed.class.getName()));
 	}
 
 	@Test
 	void malformedNameIsRefused() {
 		for (Class<?> malformed : List.of(UpperCase.class, Blank.class, TwoPoints.class, TooLong.class)) {
 			assertThatIllegalArgumentException().isThrownBy(() -> TestListeners.codec(malformed))
-				.withMessageContaining("of " + malformed.getName() + ": a name is words of lower-case letters")
-				.withMessageEndingWith("of at most 128 characters");
+				.withMessageContaining(
+						"of " + malformed.getName() + " is invalid. A name must consist of words of lowercase letters")
+				.withMessageEndingWith("at most 128 characters.");
 		}
 		assertThat(TestListeners.codec(WellFormed.class).types()).containsExactly("note-renamed.v2");
 	}
@@ -123,16 +125,17 @@ class ClusterEventCodecTests {
 	@Test
 	void payloadThatCannotBeWrittenIsNotPublished() {
 		assertThatNotApplied(Reason.INVALID_REQUEST).isThrownBy(() -> this.codec.write("id", "me", new Cyclic()))
-			.withMessageStartingWith("event not published: ");
+			.withMessageStartingWith("The event was not published. Cause: ");
 		assertThatNotApplied(Reason.INVALID_REQUEST).isThrownBy(() -> this.codec.write("id", "me", "text"))
-			.withMessage("event not published: java.lang.String has no @ClusterEventType");
+			.withMessage(
+					"The event was not published. Cause: java.lang.String is not annotated with @ClusterEventType");
 	}
 
 	@Test
 	void whatCannotBeReadIsNamed() {
 		EventPublished text = published("note.renamed", "no json");
 		assertThatExceptionOfType(UnreadableEventException.class).isThrownBy(() -> this.codec.read(text))
-			.withMessageStartingWith("the payload of event id of type 'note.renamed' from 'other' cannot be read: "
+			.withMessageStartingWith("Cannot read the payload of event id of type 'note.renamed' from 'other': "
 					+ NoteRenamed.class.getName() + ": ");
 	}
 
@@ -140,7 +143,7 @@ class ClusterEventCodecTests {
 	void nullIsNoPayload() {
 		EventPublished nothing = published("note.renamed", "null");
 		assertThatExceptionOfType(UnreadableEventException.class).isThrownBy(() -> this.codec.read(nothing))
-			.withMessageEndingWith("it is null");
+			.withMessageEndingWith("the payload is null");
 	}
 
 	@Test
@@ -148,7 +151,7 @@ class ClusterEventCodecTests {
 		EventPublished foreign = published(Counted.class.getName(), "{}");
 		assertThatExceptionOfType(UnreadableEventException.class).isThrownBy(() -> this.codec.read(foreign))
 			.withMessageContaining(Counted.class.getName())
-			.withMessageEndingWith("not registered here");
+			.withMessageEndingWith("not registered on this instance");
 		assertThat(Counted.MADE).hasValue(0);
 	}
 

@@ -115,7 +115,8 @@ abstract class ClusterEventPublisherContract {
 	@Test
 	void eventForAMemberThatThereIsNotIsNotPublished() {
 		assertThatNotApplied(Reason.MEMBER_NOT_FOUND).isThrownBy(() -> this.events.send("nobody", new Text("x")))
-			.withMessageMatching("publish 'text' [0-9a-f-]{36} not applied: 'nobody' is no member");
+			.withMessageMatching(
+					"publish 'text' [0-9a-f-]{36} was not applied: the target 'nobody' is not a member of the cluster[.]");
 		long lease = new Registrations(client()).joinInterpreter("gone");
 		new Registrations(client()).leave(lease);
 		assertThatNotApplied(Reason.MEMBER_NOT_FOUND).isThrownBy(() -> this.events.send("gone", new Text("x")));
@@ -135,18 +136,21 @@ abstract class ClusterEventPublisherContract {
 	@Test
 	void unregisteredPayloadIsRefusedHereAndNothingIsSent() {
 		assertThatNotApplied(Reason.INVALID_REQUEST).isThrownBy(() -> this.events.publish(new Object()))
-			.withMessage("event not published: java.lang.Object has no @ClusterEventType");
+			.withMessage(
+					"The event was not published. Cause: java.lang.Object is not annotated with @ClusterEventType");
 		assertOnlyEventIs(this.events.publish(new Text("after")));
 	}
 
 	@Test
 	void largePayloadIsRefusedWithItsBound() {
 		assertThatNotApplied(Reason.LIMIT_EXCEEDED).isThrownBy(() -> this.events.publish(new Text("x".repeat(70_000))))
-			.withMessageContaining("payload has 70011 bytes, limit 65536 (submarine.cluster.metadata.max-value-size)");
+			.withMessageContaining("payload is 70011 bytes long, which exceeds the limit of 65536 bytes "
+					+ "(submarine.cluster.metadata.max-value-size)");
 		assertThatNotApplied(Reason.LIMIT_EXCEEDED)
 			.isThrownBy(() -> this.events.publish(((EventMessage) client().eventEncoder().encode(new Text("x"), ""))
 				.withHeaders(Map.of("h", "x".repeat(17_000)))))
-			.withMessageContaining("beside its payload, limit 16384");
+			.withMessageContaining("headers and other metadata")
+			.withMessageContaining("exceeds the limit of 16384 bytes");
 		assertOnlyEventIs(this.events.publish(new Text("after")));
 	}
 

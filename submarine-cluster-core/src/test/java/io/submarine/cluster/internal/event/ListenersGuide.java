@@ -19,7 +19,7 @@ import org.springframework.context.Lifecycle;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.core.annotation.Order;
 
-/** The code of docs/listeners.md. */
+/** Contains the code snippets of {@code docs/events.md}. */
 @Configuration(proxyBeanMethods = false)
 class ListenersGuide {
 

@@ -17,17 +17,20 @@ import org.springframework.context.annotation.AnnotationConfigApplicationContext
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** The code of docs/listeners.md is compiled and does what the page says. */
+/** Verifies that the code in {@code docs/events.md} compiles and works as described. */
 class ListenersGuideTests {
 
 	private static final Pattern SNIPPET = Pattern.compile("(?s)```java\n(.*?)```");
 
 	private static final Path SOURCES = Path.of("src/test/java/io/submarine/cluster/internal/event");
 
+	/** The page's complete example, which needs Spring Boot and has a separate test. */
+	private static final Path EXAMPLE = Path.of("../sample-app/src/test/java/io/submarine/docs/events/PriceCache.java");
+
 	@Test
 	void codeOfThePageIsThatOfTheTests() throws IOException {
-		String sources = squeeze(Files.readString(SOURCES.resolve("ListenersGuide.java")));
-		List<String> snippets = SNIPPET.matcher(Files.readString(Path.of("../docs/listeners.md")))
+		String sources = squeeze(Files.readString(SOURCES.resolve("ListenersGuide.java")) + Files.readString(EXAMPLE));
+		List<String> snippets = SNIPPET.matcher(Files.readString(Path.of("../docs/events.md")))
 			.results()
 			.map((MatchResult found) -> squeeze(found.group(1)))
 			.toList();

@@ -55,7 +55,8 @@ class OrderedListenersTests {
 	@Test
 	void methodsThatDoNotAgreeAreRefused() {
 		assertThatIllegalArgumentException().isThrownBy(() -> start(FirstAndSecond.class, Disagreeing.class))
-			.withMessageStartingWith("methods that share listener 'shared' must have the same cluster, ownEvents");
+			.withMessageStartingWith(
+					"The methods that share listener 'shared' must have the same 'cluster', 'ownEvents'");
 	}
 
 	static class Calls {

@@ -49,7 +49,7 @@ class RefusedListenerTests {
 
 	@Test
 	void forATypeThatIsNotRegistered() {
-		assertRefused(Unregistered.class, "listener 'refusedListenerTests.Unregistered.on' would never be called");
+		assertRefused(Unregistered.class, "Listener 'refusedListenerTests.Unregistered.on' would never be called");
 	}
 
 	static class Unregistered {
@@ -62,7 +62,7 @@ class RefusedListenerTests {
 
 	@Test
 	void withAnotherParameter() {
-		assertRefused(TwoPayloads.class, "takes a payload, the ClusterEvent around one, or both");
+		assertRefused(TwoPayloads.class, "must take a payload, a ClusterEvent that wraps the payload, or both");
 	}
 
 	static class TwoPayloads {
@@ -88,7 +88,8 @@ class RefusedListenerTests {
 
 	@Test
 	void ofAnotherCluster() {
-		assertRefused(OtherCluster.class, "cluster 'workbench-server', but this process does not belong to it");
+		assertRefused(OtherCluster.class,
+				"cluster 'workbench-server', but this instance does not belong to that cluster");
 	}
 
 	static class OtherCluster {
@@ -101,7 +102,7 @@ class RefusedListenerTests {
 
 	@Test
 	void withTheIdOfAnother() {
-		assertRefused(SameIds.class, "there are two listeners with the id 'a'");
+		assertRefused(SameIds.class, "Two listeners have the same ID 'a'");
 	}
 
 	static class SameIds {
@@ -144,7 +145,8 @@ class RefusedListenerTests {
 
 	@Test
 	void gapMethodWithAnotherParameter() {
-		assertRefused(WrongGap.class, "takes a payload, the ClusterEvent around one, or both; or a FeedGap alone");
+		assertRefused(WrongGap.class,
+				"must take a payload, a ClusterEvent that wraps the payload, or both. Alternatively, it can take a FeedGap as its only parameter");
 	}
 
 	static class WrongGap {
@@ -157,8 +159,7 @@ class RefusedListenerTests {
 
 	@Test
 	void gapMethodInABeanWithoutListeners() {
-		assertRefused(OnlyGap.class,
-				"it receives the gaps of the other listener methods of its bean, and there are none");
+		assertRefused(OnlyGap.class, "of the same bean miss events, but this bean has no other listener methods");
 	}
 
 	static class OnlyGap {
@@ -173,7 +174,7 @@ class RefusedListenerTests {
 	void ofAScopeThatIsNotActiveWhereEventsArrive() {
 		this.context.getBeanFactory().registerScope("request", new Requests());
 		assertThatIllegalStateException().isThrownBy(() -> start(OfARequest.class))
-			.withMessageContaining("its scope 'request' is not active where cluster events arrive");
+			.withMessageContaining("its scope 'request' is not active on the threads that deliver cluster events");
 	}
 
 	@Scope(scopeName = "request", proxyMode = ScopedProxyMode.TARGET_CLASS)

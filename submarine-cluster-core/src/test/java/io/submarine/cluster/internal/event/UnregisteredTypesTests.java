@@ -87,7 +87,7 @@ class UnregisteredTypesTests {
 	@Test
 	void listenerForAClassThatIsNoEventIsRefused() {
 		assertThatIllegalArgumentException().isThrownBy(() -> this.listeners.create("a", String.class, this.handler))
-			.withMessageContaining("listener 'a' would never be called: it receives java.lang.String")
+			.withMessageContaining("Listener 'a' would never be called because it accepts java.lang.String")
 			.withMessageContaining("test.note");
 	}
 
@@ -95,7 +95,7 @@ class UnregisteredTypesTests {
 	void idIsCheckedBecauseItIsTheNameOfAFile() {
 		for (String id : List.of("", "../a", "a/b", ".a", "a b", "x".repeat(101))) {
 			assertThatIllegalArgumentException().isThrownBy(() -> this.listeners.create(id, Note.class, this.handler))
-				.withMessageContaining("listener id '" + id + "'");
+				.withMessageContaining("listener ID '" + id + "'");
 		}
 	}
 

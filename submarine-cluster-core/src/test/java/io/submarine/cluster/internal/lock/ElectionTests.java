@@ -80,7 +80,7 @@ class ElectionTests {
 		CompletableFuture<Void> resigned = this.a.locks.resign();
 		assertThat(this.a.election.isLeader()).isFalse();
 		this.a.awaitEvents(true, false);
-		await().until(() -> output.toString().contains("cannot leave election 'x', because a listener"));
+		await().until(() -> output.toString().contains("cannot leave election 'x' because a LeadershipEvent listener"));
 		assertThat(resigned).isNotDone();
 		assertThat(this.b.election.isLeader()).isFalse();
 		stopped.complete(null);

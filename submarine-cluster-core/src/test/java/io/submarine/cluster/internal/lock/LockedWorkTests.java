@@ -111,7 +111,7 @@ class LockedWorkTests {
 		try {
 			assertThatFailureOf(
 					process("c", Duration.ofMillis(50)).withLock("x", LONG, CompletableFuture::completedFuture))
-				.withMessageContainingAll("lock 'x' not acquired", "no answer");
+				.withMessageContainingAll("Lock 'x' was not acquired", "did not respond");
 		}
 		finally {
 			answers.complete(null);
@@ -191,7 +191,7 @@ class LockedWorkTests {
 		assertThat(output).doesNotContain("Lock 'x'");
 		assertThat(this.a.tryAcquire("x", Duration.ofMillis(1))).isNull();
 		assertThat(this.a.tryAcquire("x", Duration.ofMillis(1))).isNull();
-		assertThat(output.getAll()).containsOnlyOnce("Lock 'x' is asked for by the thread that acquired it")
+		assertThat(output.getAll()).containsOnlyOnce("Lock 'x' was requested by a thread that already holds it")
 			.contains("threadThatWaitsForItselfIsWarnedOnce");
 	}
 
@@ -199,7 +199,7 @@ class LockedWorkTests {
 	void lockWithTheNameOfAnElectionIsWarnedOf(CapturedOutput output) {
 		this.a.election("x");
 		this.a.acquire("x");
-		assertThat(output).contains("Lock 'x' is also an election");
+		assertThat(output).contains("Lock 'x' has the same name as an election");
 	}
 
 	@Test

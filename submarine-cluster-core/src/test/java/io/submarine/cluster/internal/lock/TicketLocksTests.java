@@ -481,7 +481,7 @@ class TicketLocksTests {
 			}
 		});
 		assertThatNotApplied(Reason.STORE_FULL).isThrownBy(() -> this.a.acquire("y"))
-			.withMessage("lock 'y' not acquired: the store is full");
+			.withMessage("Lock 'y' was not acquired. Cause: the store is full");
 		holder.close();
 		await().until(() -> refused.get() > 2);
 		this.client.beforeApply(null);

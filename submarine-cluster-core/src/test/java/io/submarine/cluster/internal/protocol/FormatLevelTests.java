@@ -18,8 +18,8 @@ class FormatLevelTests {
 	@Test
 	void fieldIsRefusedBelowTheLevelOfItsRelease() {
 		assertThat(FormatLevel.refusal(comparing(1), 1)).isNull();
-		assertThat(FormatLevel.refusal(comparing(1), 0))
-			.isEqualTo("'transaction' cannot be used until all servers run release 0.1");
+		assertThat(FormatLevel.refusal(comparing(1), 0)).isEqualTo(
+				"the feature 'transaction' cannot be used until all servers have been upgraded to release 0.1 or later");
 	}
 
 	@Test

@@ -17,31 +17,31 @@ class KeysTests {
 
 	@Test
 	void rejectsTheEmptyKey() {
-		assertThat(Keys.problem("")).contains("at least one character");
+		assertThat(Keys.problem("")).contains("must not be empty");
 	}
 
 	@ParameterizedTest
 	@ValueSource(strings = { "/", "/a", "a/", "a//b", "//", "a/b/", "a///b" })
 	void rejectsEmptySegments(String key) {
-		assertThat(Keys.problem(key)).contains("no empty segment");
+		assertThat(Keys.problem(key)).contains("must not start or end with '/' or contain '//'");
 	}
 
 	@ParameterizedTest
 	@ValueSource(strings = { "a\u0000", "\n", "a\tb", "a\u007f", "\u0085" })
 	void rejectsControlCharactersAndNamesThem(String key) {
-		assertThat(Keys.problem(key)).contains("no control characters: U+00");
+		assertThat(Keys.problem(key)).contains("must not contain control characters, but this key has U+00");
 	}
 
 	@ParameterizedTest
 	@ValueSource(strings = { "\uD83D", "a\uD83Db", "\uDE00", "\uDE00\uD83D", "a\uD83D" })
 	void rejectsHalfASurrogatePair(String key) {
-		assertThat(Keys.problem(key)).contains("half a surrogate pair at");
+		assertThat(Keys.problem(key)).contains("unpaired surrogate at");
 	}
 
 	@Test
 	void countsBytesOfUtf8() {
 		assertThat(Keys.problem("a".repeat(512))).isNull();
-		assertThat(Keys.problem("a".repeat(513))).contains("at most 512 bytes", "this one has 513");
+		assertThat(Keys.problem("a".repeat(513))).contains("not be longer than 512 bytes", "this key is 513 bytes");
 		assertThat(Keys.problem("\u00e4".repeat(256))).isNull();
 		assertThat(Keys.problem("\u00e4".repeat(257))).contains("514");
 		assertThat(Keys.problem("\u20ac".repeat(170) + "aa")).isNull();

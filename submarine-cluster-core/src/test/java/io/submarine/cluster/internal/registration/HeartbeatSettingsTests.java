@@ -18,13 +18,14 @@ class HeartbeatSettingsTests extends RegistrationFixture {
 	void timesThatMakeNoSenseAreRefused() {
 		assertThatIllegalArgumentException()
 			.isThrownBy(() -> new HeartbeatSettings(Duration.ofSeconds(3), Duration.ofSeconds(3), LIMIT))
-			.withMessageContaining("heartbeat-timeout PT3S is not above heartbeat-interval PT3S");
+			.withMessageContaining(
+					"heartbeat-timeout (PT3S) must be greater than submarine.cluster.heartbeat-interval (PT3S)");
 		assertThatIllegalArgumentException()
 			.isThrownBy(() -> new HeartbeatSettings(Duration.ZERO, Duration.ofSeconds(3), LIMIT))
 			.withMessageContaining("heartbeat-interval");
 		assertThatIllegalArgumentException()
 			.isThrownBy(() -> new HeartbeatSettings(Duration.ofSeconds(1), Duration.ofSeconds(3), Duration.ZERO))
-			.withMessageContaining("limit");
+			.withMessageContaining("operation-timeout");
 		assertThat(HeartbeatSettings.DEFAULT.warning()).isNull();
 	}
 
@@ -45,7 +46,8 @@ class HeartbeatSettingsTests extends RegistrationFixture {
 				});
 		this.all.add(registration);
 		started(registration);
-		assertThat(output).contains("heartbeat-timeout PT8S is less than three times heartbeat-interval PT3S");
+		assertThat(output)
+			.contains("heartbeat-timeout (PT8S) is less than three times submarine.cluster.heartbeat-interval (PT3S)");
 	}
 
 }

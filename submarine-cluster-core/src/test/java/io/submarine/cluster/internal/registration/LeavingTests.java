@@ -38,8 +38,8 @@ class LeavingTests extends RegistrationFixture {
 		long begin = System.nanoTime();
 		registration.close(Duration.ofMillis(100));
 		assertThat(Duration.ofNanos(System.nanoTime() - begin)).isLessThan(Duration.ofSeconds(3));
-		assertThat(output)
-			.containsPattern("did not confirm that this member left: .+\\. It removes the member 60 s after");
+		assertThat(output).containsPattern(
+				"did not confirm the deregistration of this member\\. .+ removes it 60 s after .+ Cause: .+");
 		assertThat(threads()).isEmpty();
 	}
 
@@ -60,7 +60,7 @@ class LeavingTests extends RegistrationFixture {
 			}
 		});
 		assertThatThrownBy(() -> registration.start().toCompletableFuture().orTimeout(20, TimeUnit.SECONDS).join())
-			.hasMessageContaining("left before it was registered");
+			.hasMessageContaining("left the cluster before it was registered");
 		closed.orTimeout(20, TimeUnit.SECONDS).join();
 		assertThat(stored()).isNull();
 		assertThat(this.client.state().leaseIds()).isEmpty();

@@ -87,8 +87,9 @@ class MemberRegistrationTests extends RegistrationFixture {
 		await().until(() -> this.notifications.contains("replaced " + olderLease));
 		assertThat(holder()).isEqualTo(newer.leaseId());
 		assertThat(older.isRegistered()).isFalse();
-		assertThat(output).contains("Another process has registered as '" + KEY + "'")
-			.contains("with lease " + newer.leaseId() + "; this one had " + olderLease + " and does not rejoin");
+		assertThat(output).contains("Another instance has registered as '" + KEY + "'")
+			.contains("with lease " + newer.leaseId() + ". This instance had lease " + olderLease
+					+ " and will not rejoin");
 		await().until(() -> this.client.state().leaseTtlMillis(olderLease) == 0);
 		older.refresh();
 		older.close(LIMIT);
@@ -140,7 +141,7 @@ class MemberRegistrationTests extends RegistrationFixture {
 		});
 		assertThatThrownBy(() -> older.start().toCompletableFuture().orTimeout(20, TimeUnit.SECONDS).join())
 			.hasCauseInstanceOf(IllegalStateException.class)
-			.hasMessageContaining("does not rejoin");
+			.hasMessageContaining("will not rejoin");
 		assertThat(other).isCompleted();
 	}
 
@@ -202,7 +203,7 @@ class MemberRegistrationTests extends RegistrationFixture {
 				NO_USAGE));
 		registration.refresh();
 		await().until(() -> asked.get() > 2);
-		assertThat(output).contains("this member is '" + KEY + "', it cannot become '" + KEY + "x'");
+		assertThat(output).contains("The key of a member cannot change from '" + KEY + "' to '" + KEY + "x'");
 		assertThat(this.client.state().get(KEY + "x")).isNull();
 	}
 
@@ -247,7 +248,7 @@ class MemberRegistrationTests extends RegistrationFixture {
 	@Test
 	void keyOfNoMemberIsRefused() {
 		assertThatIllegalArgumentException().isThrownBy(() -> new MemberRecord("notes/7", ByteString.EMPTY, null))
-			.withMessageContaining("'notes/7' is not the key of a member");
+			.withMessageContaining("'notes/7' is not a valid member key");
 	}
 
 }

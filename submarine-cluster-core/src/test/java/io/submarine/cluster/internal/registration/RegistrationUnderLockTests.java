@@ -79,7 +79,7 @@ class RegistrationUnderLockTests {
 		MemberRegistration registration = registration(key);
 		assertThat(registration.start().toCompletableFuture()).failsWithin(Duration.ofSeconds(20))
 			.withThrowableThat()
-			.withMessageContaining("The start of this process was abandoned");
+			.withMessageContaining("The attempt to start this process was abandoned");
 		assertThat(this.client.state().get(KEY)).isNull();
 		assertThat(registration.leaseId()).isZero();
 	}

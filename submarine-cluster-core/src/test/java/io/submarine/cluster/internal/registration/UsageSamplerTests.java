@@ -112,7 +112,7 @@ class UsageSamplerTests {
 			return last.path("OTHER").asDouble() > 10 && !last.has("BLOCKING");
 		});
 		assertThat(asked).hasValue(2);
-		assertThat(output).contains("has not answered since the last heartbeat");
+		assertThat(output).contains("has been blocked since the last heartbeat");
 		this.release.countDown();
 		awaitUsage("BLOCKING");
 	}

@@ -26,7 +26,7 @@ class TlsHandshakesTests {
 
 	@Test
 	void handshakeThatCannotBeWrittenIsNoRefusal() throws GeneralSecurityException {
-		SslHandler tls = new SslHandler(new ThrowAwayTls().engine(true));
+		SslHandler tls = new SslHandler(new EphemeralTls().engine(true));
 		EmbeddedChannel channel = new EmbeddedChannel(new ChannelOutboundHandlerAdapter() {
 
 			@Override

@@ -28,7 +28,7 @@ class AbsentServerLogTests {
 			cluster.put("key", "value");
 			JRaftClusterServer leader = cluster.leader();
 			leader.stop();
-			assertThat(awaitAbsence(output, leader)).contains("INFO", "has stopped");
+			assertThat(awaitAbsence(output, leader)).contains("INFO", "has shut down gracefully");
 			assertThat(output).doesNotContain("Fail to add a replicator");
 		}
 	}
@@ -38,19 +38,19 @@ class AbsentServerLogTests {
 		try (TestCluster cluster = new TestCluster(this.root, 3, TestCluster.STEADY).start()) {
 			JRaftClusterServer follower = cluster.followers().get(0);
 			cluster.links().isolate(follower.address());
-			assertThat(awaitAbsence(output, follower)).contains("WARN", "does not answer");
+			assertThat(awaitAbsence(output, follower)).contains("WARN", "is not responding");
 		}
 	}
 
 	private static String awaitAbsence(CapturedOutput output, JRaftClusterServer server) {
 		String start = "Server %s ".formatted(server.address());
-		int before = output.getOut().lastIndexOf(start + "answers again") + 1;
+		int before = output.getOut().lastIndexOf(start + "is responding to the Raft leader again") + 1;
 		return Awaitility.await()
 			.atMost(Duration.ofSeconds(60))
 			.until(() -> output.getOut()
 				.substring(before)
 				.lines()
-				.filter((line) -> line.contains(start) && line.contains("servers answer"))
+				.filter((line) -> line.contains(start) && line.contains("servers are reachable"))
 				.findFirst(), (line) -> line.isPresent())
 			.orElseThrow();
 	}

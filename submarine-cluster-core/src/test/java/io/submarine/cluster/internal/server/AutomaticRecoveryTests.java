@@ -38,14 +38,14 @@ class AutomaticRecoveryTests {
 		long dataSetBefore = this.cluster.state('c').dataSet();
 
 		this.cluster.wipe("ab");
-		this.cluster.awaitWaiting('c', "does not answer, and may have the data");
+		this.cluster.awaitWaiting('c', "An unresponsive instance may hold the latest data");
 		this.cluster.unname("ab");
 		ChangingCluster.eventually()
 			.atMost(RECOVERY_TIMEOUT)
 			.until(this.cluster.server('c')::view, (view) -> view.status() == ClusterStatus.AVAILABLE
 					&& view.peers().equals(this.cluster.addresses("c")));
 
-		assertThat(output).contains("continues without its earlier voters");
+		assertThat(output).contains("has recovered the cluster without the previous voters");
 		assertThat(this.cluster.has('c', "before")).isTrue();
 		assertThat(this.cluster.put("after")).as("the revision, from which fencing tokens are derived")
 			.isGreaterThan(revisionBefore);

@@ -37,7 +37,8 @@ class ChangedListTests {
 		this.cluster.start("bc", "abc");
 		this.cluster.awaitClients("bc");
 		this.cluster.awaitWaiting('b',
-				"<b> is on the server list of 0 of 1 voters: to add it, restart <a> with the new list");
+				"<b> is on the server list of 0 of 1 voters, but it is added only when a majority lists it. "
+						+ "To add it, restart <a> with the new server list");
 		assertThatThrownBy(() -> this.cluster.start("b", "b")).isInstanceOfSatisfying(ServerStartException.class,
 				(ex) -> assertThat(ex.problem()).isEqualTo(Problem.NOT_JOINED_YET));
 		this.cluster.roll("ba", "abc");
@@ -62,11 +63,12 @@ class ChangedListTests {
 		this.cluster.roll("a", "abd");
 		for (char server : List.of('a', 'b', 'c', 'd')) {
 			this.cluster.awaitWaiting(server,
-					"<d> is on the server list of 1 of 3 voters: to add it, restart <b>, <c> with");
+					"<d> is on the server list of 1 of 3 voters, but it is added only when a majority lists it. "
+							+ "To add it, restart <b>, <c> with");
 		}
 		this.cluster.awaitVoters("abc");
 		this.cluster.roll("b", "abd");
-		this.cluster.awaitWaiting('a', "<c> is not on the server list of <a>, <b>, <d>, but still votes");
+		this.cluster.awaitWaiting('a', "<c> is not on the server list of <a>, <b>, <d>, but it is still a voter");
 		this.cluster.awaitVoters("abcd");
 		ChangingCluster.eventually()
 			.untilAsserted(() -> assertThat(this.cluster.server('d').voters().servers()).hasSize(4)
@@ -145,7 +147,7 @@ class ChangedListTests {
 		TestClient.of(this.cluster.server('a')).apply(TestClient.put("k", "v"));
 		for (char server : List.of('a', 'b', 'c')) {
 			this.cluster.start(String.valueOf(server), "abc");
-			this.cluster.awaitWaiting(server, "belong to different clusters");
+			this.cluster.awaitWaiting(server, "belongs to different clusters");
 			assertThat(this.cluster.server(server).view().status()).isEqualTo(ClusterStatus.STARTING);
 		}
 		this.cluster.wipe("bc");
@@ -162,7 +164,7 @@ class ChangedListTests {
 			ChangingCluster.eventually()
 				.during(Duration.ofNanos(ServerReports.VALID_NANOS).plusSeconds(1))
 				.until(() -> this.cluster.withLetters(this.cluster.server('a').voters().waitingFor()),
-						(reason) -> reason.endsWith("have answered or are stopped: <b>"));
+						(reason) -> reason.endsWith("respond or refuse connections: <b>"));
 			assertThat(this.cluster.server('a').view().status()).isEqualTo(ClusterStatus.STARTING);
 		}
 		this.cluster.awaitVoters("a");

@@ -110,7 +110,7 @@ class CorruptionCheckTests {
 		diverge();
 		assertThat(this.b.compare(this.a.report(), this.c.report())).isNull();
 		assertThat(this.a.compare(this.b.report(), this.c.report()))
-			.isEqualTo("its state differs from that of the majority [b:1, c:1] at log index 2");
+			.isEqualTo("the server's state differs from the state of the majority [b:1, c:1] at log index 2");
 		assertThat(this.a.outcomes).containsExactly(false);
 		assertThat(this.b.outcomes).containsExactly(false);
 	}

@@ -83,7 +83,8 @@ class DiskShortageTests {
 			assertThat(this.cluster.put("k", "v" + i).hasFailure()).isFalse();
 		}
 		assertThat(revision(full)).isEqualTo(last);
-		assertThat(full.view().detail()).contains("0 MB are free at " + this.root, "submarine.cluster.min-free-disk");
+		assertThat(full.view().detail()).contains("only 0 MB of disk space are free at " + this.root,
+				"submarine.cluster.min-free-disk");
 		assertThat(TestClient.of(full).call(TestClient.get("k", Query.Consistency.LINEARIZABLE)).hasRefusal()).isTrue();
 		setFree(full, PLENTY);
 		TestCluster.awaitStatus(full, ClusterStatus.AVAILABLE);
@@ -120,8 +121,9 @@ class DiskShortageTests {
 		Awaitility.await().atMost(TIMEOUT).until(() -> roomy.view().status() == ClusterStatus.READ_ONLY);
 		Refusal refusal = refusal(roomy);
 		assertThat(refusal.getCode()).isEqualTo(Refusal.Code.UNAVAILABLE);
-		assertThat(refusal.getMessage()).contains("2 of 3 servers", leader.address() + ": 48 MB are free at",
-				other.address() + ": 48 MB are free at");
+		assertThat(refusal.getMessage()).contains("2 of 3 servers",
+				leader.address() + ": only 48 MB of disk space are free at",
+				other.address() + ": only 48 MB of disk space are free at");
 		setFree(leader, PLENTY);
 		TestCluster.awaitStatus(roomy, ClusterStatus.AVAILABLE);
 		assertThat(this.cluster.put("k", "again").hasFailure()).isFalse();

@@ -61,8 +61,9 @@ class DivergedServerTests {
 
 		Awaitility.await()
 			.atMost(TIMEOUT)
-			.until(wrong::failure, (failure) -> failure != null && failure.contains("move the data directory away"));
-		assertThat(wrong.failure()).contains("differs from that of the majority");
+			.until(wrong::failure,
+					(failure) -> failure != null && failure.contains("move the data directory to a backup location"));
+		assertThat(wrong.failure()).contains("differs from the state of the majority");
 		assertThat(outcomes).contains(false).doesNotContain(true);
 		assertThat(TestClient.of(wrong).call(TestClient.get("key", Query.Consistency.LOCAL)).hasRefusal()).isTrue();
 		this.cluster.put("other", "the others continue");

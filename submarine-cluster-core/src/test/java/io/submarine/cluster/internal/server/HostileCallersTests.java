@@ -136,7 +136,7 @@ class HostileCallersTests {
 				.setReservedKeys(true)
 				.setPut(Put.newBuilder().setKey(key + "0"));
 			assertThat(TestClient.await(client.submit(command.build())).getRefusal().getMessage())
-				.contains("must have an owner");
+				.contains("must specify an owner");
 			command.setOwner(9).setDelete(Delete.newBuilder().setKey(key));
 			assertThat(TestClient.await(client.submit(command.build())).getCommand().getFailure().getCode())
 				.isEqualTo(Failure.Code.NOT_OWNER);

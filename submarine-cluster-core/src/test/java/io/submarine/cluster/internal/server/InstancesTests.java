@@ -73,7 +73,7 @@ class InstancesTests {
 		char leader = this.cluster.leader();
 		this.cluster.links().isolate(this.cluster.address(leader));
 		this.cluster.awaitVoters("abcd".replace(String.valueOf(leader), ""));
-		this.cluster.awaitWaiting(leader, "does not answer, and may have the data");
+		this.cluster.awaitWaiting(leader, "An unresponsive instance may hold the latest data");
 		this.cluster.put("second");
 		this.cluster.links().heal();
 		this.cluster.awaitClients(String.valueOf(leader));
@@ -138,7 +138,7 @@ class InstancesTests {
 		successor.applicationReady();
 		CompletableFuture<Void> stopped;
 		try {
-			this.cluster.awaitWaiting('a', "the data is being copied to <b>");
+			this.cluster.awaitWaiting('a', "is copying the data to <b>");
 			stopped = CompletableFuture.runAsync(this.cluster.server('a')::stop);
 			ChangingCluster.eventually().during(stopTimeout.plusSeconds(2)).until(() -> !stopped.isDone());
 		}
@@ -170,11 +170,11 @@ class InstancesTests {
 	@Test
 	void nothingBeginsBeforeAllAddressesUnderTheNameAnswer() {
 		this.cluster.startInstance('a', null).applicationReady();
-		this.cluster.awaitWaiting('a', "the name instances does not resolve");
+		this.cluster.awaitWaiting('a', "DNS name 'instances' does not resolve");
 		this.cluster.named = "b";
 		this.cluster.awaitWaiting('a', "does not list this instance (<a>)");
 		this.cluster.named = "ab";
-		this.cluster.awaitWaiting('a', "<b> is under the name instances, but does not answer");
+		this.cluster.awaitWaiting('a', "no response from <b>, which DNS lists under 'instances'");
 		assertThat(this.cluster.server('a').view().status()).isEqualTo(ClusterStatus.STARTING);
 		this.cluster.startInstances("b");
 		this.cluster.awaitVoters("ab");
@@ -185,7 +185,7 @@ class InstancesTests {
 		begin("a");
 		this.cluster.named = "ab";
 		JRaftClusterServer starting = this.cluster.startInstance('b', null);
-		this.cluster.awaitWaiting('a', "<b> gets a vote when its application has finished starting");
+		this.cluster.awaitWaiting('a', "<b> will be promoted to server when its application has finished starting");
 		starting.applicationReady();
 		this.cluster.awaitVoters("ab");
 	}
@@ -196,7 +196,7 @@ class InstancesTests {
 		this.cluster.startInstances("d");
 		JRaftClusterServer standby = this.cluster.server('d');
 		ChangingCluster.eventually().until(() -> standby.view().leader() != null);
-		((NodeImpl) standby.presentNode())
+		((NodeImpl) standby.currentNode())
 			.onError(new RaftException(ErrorType.ERROR_TYPE_LOG, RaftError.EIO, "a fault of the test"));
 		ChangingCluster.eventually().until(() -> standby.restarts() == 1);
 		this.cluster.stop("c");
@@ -208,7 +208,7 @@ class InstancesTests {
 		begin("ab");
 		FileSystemUtils.copyRecursively(this.cluster.directory('b'), this.cluster.directory('c'));
 		this.cluster.startInstances("c");
-		this.cluster.awaitWaiting('c', "<b> and <c> have the same server id");
+		this.cluster.awaitWaiting('c', "<b> and <c> have the same server ID");
 		this.cluster.put("second");
 		this.cluster.awaitVoters("ab");
 		assertThat(this.cluster.server('c').view().status()).isEqualTo(ClusterStatus.STARTING);
@@ -222,7 +222,7 @@ class InstancesTests {
 			.withMessageContaining("needs no recovery");
 		this.cluster.stop("ab");
 		this.cluster.unname("ab");
-		this.cluster.awaitWaiting('c', "call 'recover' of the cluster endpoint at <c>");
+		this.cluster.awaitWaiting('c', "call the 'recover' operation of the cluster endpoint at <c>");
 		this.cluster.server('c').recover(List.of());
 		this.cluster.awaitVoters("c");
 		this.cluster.put("second");
@@ -251,8 +251,8 @@ class InstancesTests {
 			}
 		}
 		assertThatIllegalStateException().isThrownBy(() -> this.cluster.server('a').recover(List.of()))
-			.withMessageContaining("nothing was recovered");
-		this.cluster.awaitWaiting('a', "most voters are gone");
+			.withMessageContaining("the cluster was not recovered");
+		this.cluster.awaitWaiting('a', "too many voters are missing");
 	}
 
 	/** Leaves a, which has moved its files aside, and c, which never had any. */
@@ -260,7 +260,7 @@ class InstancesTests {
 		begin("ab");
 		this.cluster.stop("a");
 		this.cluster.unname("a");
-		this.cluster.awaitWaiting('b', "call 'recover'");
+		this.cluster.awaitWaiting('b', "call the 'recover' operation");
 		this.cluster.server('b').recover(List.of());
 		this.cluster.awaitVoters("b");
 		Files.createDirectory(this.cluster.directory('a').resolve("before-half-deleted"));
@@ -268,11 +268,11 @@ class InstancesTests {
 		this.cluster.named = "abc";
 		this.cluster.startInstance('a', null);
 		this.cluster.startInstance('c', null);
-		this.cluster.awaitWaiting('b', "<a> gets a vote when");
+		this.cluster.awaitWaiting('b', "<a> will be promoted to server when");
 		this.cluster.wipe("b");
 		this.cluster.unname("b");
-		this.cluster.awaitWaiting('c', "call 'recover' of the cluster endpoint at <a>");
-		this.cluster.awaitWaiting('a', "call 'recover' of the cluster endpoint at <a>");
+		this.cluster.awaitWaiting('c', "call the 'recover' operation of the cluster endpoint at <a>");
+		this.cluster.awaitWaiting('a', "call the 'recover' operation of the cluster endpoint at <a>");
 	}
 
 	@Test
@@ -283,8 +283,8 @@ class InstancesTests {
 		begin("b");
 		this.cluster.put("second");
 		this.cluster.startInstances("a");
-		this.cluster.awaitWaiting('a', "belong to different clusters");
-		this.cluster.awaitWaiting('b', "<a> has data of another cluster");
+		this.cluster.awaitWaiting('a', "belongs to different clusters");
+		this.cluster.awaitWaiting('b', "<a> cannot join this cluster while holding data of another cluster");
 		assertThat(this.cluster.has('b', "second")).isTrue();
 		this.cluster.wipe("a");
 		this.cluster.startInstances("a");
@@ -329,7 +329,7 @@ class InstancesTests {
 		this.cluster.named = "";
 		begin("b");
 		assertThatExceptionOfType(ServerStartException.class).isThrownBy(() -> this.cluster.start("b", "b"))
-			.withMessageContaining("DNS name");
+			.withMessageContaining("DNS discovery");
 	}
 
 	/** As with the address of a bridge, which is the same on all machines. */
@@ -345,7 +345,8 @@ class InstancesTests {
 			this.cluster.startInstances(String.valueOf(name));
 		}
 		for (char name : "ab".toCharArray()) {
-			this.cluster.awaitWaiting(name, "where a server calls itself <f>, as this instance does");
+			this.cluster.awaitWaiting(name,
+					"where a server identifies itself as <f>, which is the address of this instance");
 			assertThat(this.cluster.server(name).view().status()).isEqualTo(ClusterStatus.STARTING);
 		}
 	}
@@ -358,8 +359,8 @@ class InstancesTests {
 		begin("d");
 		this.cluster.put("second");
 		this.cluster.startInstances("ab");
-		this.cluster.awaitWaiting('a', "that of <d> belong to different clusters");
-		this.cluster.awaitWaiting('b', "that of <d> belong to different clusters");
+		this.cluster.awaitWaiting('a', "and <d> hold data that belongs to different clusters");
+		this.cluster.awaitWaiting('b', "and <d> hold data that belongs to different clusters");
 		assertThat(this.cluster.has('d', "second")).isTrue();
 	}
 
@@ -378,7 +379,8 @@ class InstancesTests {
 				.failsWithin(Duration.ofSeconds(40))
 				.withThrowableThat()
 				.withMessageContaining(
-						"has dns:instances:1 in submarine.server.addr, but this process has dns:" + name);
+						"has submarine.server.addr set to dns:instances:1, but this instance has it set to dns:"
+								+ name);
 		}
 		assertThat(this.cluster.has('a', "foreign")).isFalse();
 	}

@@ -33,7 +33,7 @@ class KnownDataTests {
 		this.cluster.wipe("a");
 		this.cluster.start("ab", "ab");
 
-		this.cluster.awaitWaiting('a', "the listed servers had data, as <b> saw");
+		this.cluster.awaitWaiting('a', "none of the listed servers has data, but <b> previously saw data");
 		assertThatThrownBy(() -> this.cluster.start("b", "b")).isInstanceOf(ServerStartException.class);
 
 		this.cluster.wipe("ab");
@@ -71,7 +71,8 @@ class KnownDataTests {
 		this.cluster.start("d", "def", renamed);
 		this.cluster.start("e", "def", this.cluster.file("misspelt"));
 		this.cluster.start("f", "def");
-		this.cluster.awaitWaiting('d', "restore their data directories, but <e> does not");
+		this.cluster.awaitWaiting('d',
+				"restoring their old data directories, but <e> is configured to restore something");
 		this.cluster.start("e", "def", this.cluster.directory('b'));
 
 		this.cluster.awaitVoters("def");

@@ -35,7 +35,7 @@ class LockedNodeTests {
 			JRaftClusterServer server = cluster.leader();
 			TestClient client = TestClient.of(server);
 			long lease = client.grant(Duration.ofMinutes(1));
-			Lock lock = (Lock) ReflectionTestUtils.getField(server.presentNode(), NodeImpl.class, "writeLock");
+			Lock lock = (Lock) ReflectionTestUtils.getField(server.currentNode(), NodeImpl.class, "writeLock");
 			List<CompletableFuture<CallReply>> replies;
 			lock.lock();
 			try {
@@ -61,7 +61,7 @@ class LockedNodeTests {
 		try (TestCluster cluster = new TestCluster(this.root, 3, TestCluster.STEADY).start()) {
 			JRaftClusterServer leader = cluster.leader();
 			JRaftClusterServer behind = cluster.followers().get(0);
-			ReplicatorGroup replicators = (ReplicatorGroup) ReflectionTestUtils.getField(leader.presentNode(),
+			ReplicatorGroup replicators = (ReplicatorGroup) ReflectionTestUtils.getField(leader.currentNode(),
 					NodeImpl.class, "replicatorGroup");
 			ThreadId replicator = replicators.getReplicator(behind.node().getNodeId().getPeerId());
 			behind.stop();

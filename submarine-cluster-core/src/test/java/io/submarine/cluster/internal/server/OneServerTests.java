@@ -212,7 +212,7 @@ class OneServerTests {
 		assertThat(node.getGroupId()).isEqualTo("one");
 		assertThat(node.isLeader()).isTrue();
 		assertThatExceptionOfType(UnsupportedOperationException.class).isThrownBy(() -> node.apply(new Task()))
-			.withMessageContaining("metadata template");
+			.withMessageContaining("ClusterMetadataTemplate");
 		assertThatExceptionOfType(UnsupportedOperationException.class).isThrownBy(node::shutdown);
 		assertThat(Set.of(node)).contains(server.node());
 		assertThat(node.toString()).startsWith("handle to ");
@@ -242,7 +242,7 @@ class OneServerTests {
 		long applied = server.view().appliedIndex();
 		write(server, new byte[] { 1, 2, 3, -1, -1, -1 });
 		TestCluster.awaitStatus(server, ClusterStatus.UNAVAILABLE);
-		assertThat(server.view().detail()).contains("could not be applied", "It stays closed");
+		assertThat(server.view().detail()).contains("could not be applied", "will not restart automatically");
 		assertThat(server.view().appliedIndex()).isEqualTo(applied);
 		assertThat(server.isRunning()).isTrue();
 		assertRefused(TestClient.await(TestClient.of(server).submit(TestClient.put("a", "after"))));
@@ -261,11 +261,11 @@ class OneServerTests {
 			.build()
 			.toByteArray());
 		TestCluster.awaitStatus(server, ClusterStatus.UNAVAILABLE);
-		assertThat(server.view().detail()).contains("this server needs a newer release");
+		assertThat(server.view().detail()).contains("requires a newer release than this server is running");
 	}
 
 	private static void write(JRaftClusterServer server, byte[] entry) {
-		server.presentNode().apply(new Task(ByteBuffer.wrap(entry), null));
+		server.currentNode().apply(new Task(ByteBuffer.wrap(entry), null));
 	}
 
 	private static void assertRefused(CallReply reply) {

@@ -48,7 +48,7 @@ class OrderlyStopTests {
 		JRaftClusterServer leader = this.cluster.start().leader();
 		JRaftClusterServer voter = this.cluster.followers().get(0);
 		JRaftClusterServer other = this.cluster.followers().get(1);
-		NodeImpl node = (NodeImpl) voter.presentNode();
+		NodeImpl node = (NodeImpl) voter.currentNode();
 		String candidate = leader.node().getNodeId().getPeerId().toString();
 		// Before it votes, JRaft unlocks the node and waits until the log is on disk.
 		this.faults.hang(voter, "appendEntries");

@@ -38,9 +38,9 @@ class RecoveryTests {
 		this.cluster.stop("c");
 		this.cluster.wipe("a");
 		this.cluster.start("ab", "abc");
-		this.cluster.awaitWaiting('a', "waits for <c>");
+		this.cluster.awaitWaiting('a', "waiting for a response from <c>");
 		this.cluster.start("c", "abc");
-		this.cluster.awaitWaiting('c', "<a>, <b>. No majority is left");
+		this.cluster.awaitWaiting('c', "<a>, <b>. The remaining voters are not a majority");
 		awaitRefusal('a', "bc", "has no data");
 		awaitRefusal('c', "a", "are [<a>, <b>]");
 		assertThat(this.cluster.withLetters(this.cluster.server('c').recover(this.cluster.addresses("ab"))))
@@ -57,12 +57,12 @@ class RecoveryTests {
 		awaitRefusal('a', "b", "are [<b>, <c>]");
 		this.cluster.server('a').recover(this.cluster.addresses("bc"));
 		this.cluster.put("recovered");
-		this.cluster.awaitWaiting('a', "<b> is missing since the recovery");
+		this.cluster.awaitWaiting('a', "<b> has not responded since the cluster was recovered");
 		IdentityFile old = IdentityFile.read(this.cluster.directory('b'));
 		long term = DataDirectory.term(this.cluster.directory('b'));
 		this.cluster.start("bc", "abc");
 		this.cluster.awaitClients("bc");
-		this.cluster.awaitWaiting('a', "<b> has data from before the recovery");
+		this.cluster.awaitWaiting('a', "<b> cannot join this cluster because it holds data from before the recovery");
 		this.cluster.stop("a");
 		this.cluster.start("bc", "abc");
 		awaitRefusal('b', "a", "was recovered without the data of this server");
@@ -82,7 +82,7 @@ class RecoveryTests {
 		this.cluster.stop("cde");
 		this.cluster.start("ae", "abcde");
 		awaitRefusal('e', "b", "are [<b>, <c>, <d>]");
-		awaitRefusal('a', "bcd", "<e> has at least as much of the log");
+		awaitRefusal('a', "bcd", "the Raft log of <e> is at least as up-to-date");
 		this.cluster.server('e').recover(this.cluster.addresses("bcd"));
 		this.cluster.awaitClients("a");
 		this.cluster.awaitVoters("e");

@@ -57,7 +57,7 @@ class RestoreTests {
 		long micros = System.currentTimeMillis() * 1000;
 		this.cluster.start("ac", "abc");
 		this.cluster.start("b", "abc", backup);
-		this.cluster.awaitWaiting('a', "<b> has a backup to restore, but <a> bootstraps the cluster");
+		this.cluster.awaitWaiting('a', "<b> is configured to restore a backup, but only <a> can restore it");
 		this.cluster.start("a", "abc", backup);
 		this.cluster.awaitVoters("abc");
 		assertThat(this.cluster.has('c', "kept")).isTrue();
@@ -90,7 +90,7 @@ class RestoreTests {
 		Path backup = backup();
 		byte[] whole = Files.readAllBytes(backup);
 		Files.write(backup, Arrays.copyOf(whole, whole.length - 1));
-		assertThatThrownBy(() -> this.cluster.start("a", list, backup)).hasMessageContaining(backup + " is damaged");
+		assertThatThrownBy(() -> this.cluster.start("a", list, backup)).hasMessageContaining(backup + " is corrupt");
 		this.cluster.start("a", "a", backup());
 		this.cluster.awaitVoters("a");
 		assertThat(this.cluster.has('a', "kept")).isTrue();

@@ -55,7 +55,9 @@ class RollingUpgradeTests {
 		this.servers.wipe("c");
 		this.servers.formatLevel = FormatLevel.NEWEST;
 		this.servers.start("c", "abc");
-		this.servers.awaitWaiting('a', "<c> needs a newer release: the cluster uses format level " + NEXT);
+		this.servers.awaitWaiting('a',
+				"<c> needs a newer release to become a voter, because the cluster stores its data in format level "
+						+ NEXT);
 	}
 
 	private int level(char server) {
@@ -99,7 +101,7 @@ class RollingUpgradeTests {
 								.state());
 			}
 			assertThatThrownBy(cluster.first()::start).isInstanceOfSatisfying(ServerStartException.class,
-					(ex) -> assertThat(ex.action()).startsWith("Keep the data"));
+					(ex) -> assertThat(ex.action()).startsWith("Keep the data directory"));
 		}
 	}
 

@@ -71,8 +71,8 @@ class SickServerTests {
 	}
 
 	@ParameterizedTest
-	@CsvSource({ "appendEntries, its disk has not completed a write",
-			"onApply, it has applied no committed log entry" })
+	@CsvSource({ "appendEntries, the disk has not completed a write",
+			"onApply, the state machine has not applied any of the committed log entries" })
 	void leaderThatHangsIsReplacedAndComesBack(String method, String reason) {
 		JRaftClusterServer sick = leaderOf(3);
 		this.faults.hang(sick, method);
@@ -98,7 +98,7 @@ class SickServerTests {
 			client.start();
 			this.faults.hang(sick, "setTermAndVotedFor");
 			TestClient.await(leader.transferLeadership(followers.get(1).address(), Duration.ofSeconds(20)));
-			awaitFailure(sick, "its Raft node has been blocked");
+			awaitFailure(sick, "the Raft node has been blocked");
 			await().until(() -> client.view().status() == ClusterStatus.AVAILABLE);
 			assertThat(client.view().role()).isEqualTo(ClusterRole.CLIENT);
 			ClusterMetadataTemplate metadata = MetadataTemplates.of(client);
@@ -114,7 +114,7 @@ class SickServerTests {
 	@Test
 	void leaderWithADeadlockIsAbandonedAndLeadsAgainAsANewNode() throws InterruptedException {
 		JRaftClusterServer sick = leaderOf(3);
-		Node node = sick.presentNode();
+		Node node = sick.currentNode();
 		ReplicatorGroup replicators = (ReplicatorGroup) ReflectionTestUtils.getField(node, NodeImpl.class,
 				"replicatorGroup");
 		List<PeerId> peers = node.listPeers().stream().filter((peer) -> !peer.equals(node.getLeaderId())).toList();
@@ -147,7 +147,7 @@ class SickServerTests {
 		this.cluster.put("key", "kept");
 		Path directory = this.root.resolve("server-" + server.address().port());
 		Path away = Files.move(directory, this.root.resolve("away"));
-		awaitFailure(server, "stays closed");
+		awaitFailure(server, "remains out of service");
 		assertThat(server.failure()).contains(directory.toString());
 		assertThat(directory).doesNotExist();
 		awaitClosedPort(server);
@@ -168,7 +168,7 @@ class SickServerTests {
 			client.start();
 			await().until(() -> server.view().status() == ClusterStatus.UNAVAILABLE);
 			assertThat(client.view().status()).isEqualTo(ClusterStatus.UNAVAILABLE);
-			assertThat(client.view().detail()).contains("its disk");
+			assertThat(client.view().detail()).contains("the disk");
 		}
 		TestClient.await(CompletableFuture.runAsync(server::stop));
 		assertThat(server.view().status()).isEqualTo(ClusterStatus.STOPPED);
@@ -205,7 +205,7 @@ class SickServerTests {
 			assertThat(client.keepAlive(List.of(lease), Duration.ofSeconds(20)).join())
 				.containsExactly(Duration.ofMinutes(5).toMillis());
 			TestCluster.awaitStatus(follower, ClusterStatus.READ_ONLY);
-			assertThat(follower.view().detail()).contains("its calls to it are not answered");
+			assertThat(follower.view().detail()).contains("its calls to the leader get no response");
 			this.cluster.links().heal();
 			TestCluster.awaitStatus(follower, ClusterStatus.AVAILABLE);
 			assertThat(TestClient.of(follower).keepAlive(lease).hasKeepAlive()).isTrue();
@@ -222,7 +222,7 @@ class SickServerTests {
 		assertThat(TestClient.of(follower)
 			.call(TestClient.get("key", Query.Consistency.LINEARIZABLE).setTimeoutMillis(15_000))
 			.getRefusal()
-			.getMessage()).contains("it waits for changes");
+			.getMessage()).contains("this server is waiting for writes");
 		assertThat(follower.view().status()).isEqualTo(ClusterStatus.READ_ONLY);
 		this.faults.heal();
 		TestCluster.awaitStatus(follower, ClusterStatus.AVAILABLE);
@@ -268,7 +268,7 @@ class SickServerTests {
 
 		damageSnapshots(leader);
 		follower.start();
-		await().untilAsserted(() -> assertThat(log).contains("The snapshot that the leader sends is damaged"));
+		await().untilAsserted(() -> assertThat(log).contains("The snapshot received from the Raft leader is corrupt"));
 		this.cluster.put("key", "new");
 		TestClient.await(leader.takeSnapshot());
 		TestCluster.awaitStatus(follower, ClusterStatus.AVAILABLE);

@@ -73,7 +73,7 @@ class SlowFollowersTests {
 			.build();
 		this.cluster.links().isolate(follower.address());
 		Awaitility.await().atMost(LIMIT).until(() -> {
-			assertThat(((RaftServerService) leader.presentNode()).handlePreVoteRequest(request))
+			assertThat(((RaftServerService) leader.currentNode()).handlePreVoteRequest(request))
 				.isInstanceOfSatisfying(RequestVoteResponse.class, (vote) -> assertThat(vote.getGranted()).isFalse());
 			return !leader.node().listAlivePeers().contains(silent);
 		});

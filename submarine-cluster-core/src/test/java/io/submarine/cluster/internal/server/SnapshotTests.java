@@ -194,7 +194,8 @@ class SnapshotTests {
 			refusal = writeRound(server);
 		}
 		assertThat(bytes(data(server))).isLessThan(MAX_DISK_USAGE);
-		assertThat(refusal.getMessage()).contains("is at its limit", "submarine.cluster.server.snapshot-log-size");
+		assertThat(refusal.getMessage()).contains("has reached its size limit",
+				"submarine.cluster.server.snapshot-log-size");
 		this.snapshotsMayEnd.complete(null);
 		Awaitility.await().atMost(TIMEOUT).until(() -> writeRound(server) == null);
 	}
@@ -218,7 +219,7 @@ class SnapshotTests {
 				.until(slow::view, (view) -> view.revision() == revision || view.status() != ClusterStatus.AVAILABLE);
 			assertThat(bytes(data(slow))).isLessThan(MAX_DISK_USAGE);
 		}
-		assertThat(slow.view().detail()).contains("is at its limit");
+		assertThat(slow.view().detail()).contains("has reached its size limit");
 		this.cluster.put("after", "the limit");
 		this.snapshotsMayEnd.complete(null);
 		TestCluster.awaitStatus(slow, ClusterStatus.AVAILABLE);

@@ -213,7 +213,7 @@ class StartFailureTests {
 	void missingLogFile() throws IOException {
 		runOnce(1);
 		Files.delete(lastLogFile());
-		assertDamaged("is missing: a part of the Raft log");
+		assertDamaged("is missing, so the Raft log is incomplete");
 	}
 
 	@Test
@@ -227,7 +227,7 @@ class StartFailureTests {
 	void damageInTheMiddleOfTheLog() throws IOException {
 		runOnce(20);
 		flip(lastLogFile(), 1_000);
-		assertDamaged(lastLogFile() + " is damaged at offset");
+		assertDamaged(lastLogFile() + " is corrupt at offset");
 	}
 
 	@Test
@@ -242,7 +242,7 @@ class StartFailureTests {
 		runOnce(1);
 		assertThat(lastLogFile()).isNotEqualTo(older);
 		flip(older, 1_000);
-		assertDamaged(older + " is damaged at offset");
+		assertDamaged(older + " is corrupt at offset");
 	}
 
 	@Test
@@ -252,7 +252,7 @@ class StartFailureTests {
 		Map<String, String> properties = CheckedProperties.read(identity);
 		properties.put("format", "99");
 		CheckedProperties.write(identity, properties);
-		assertThat(failure(Problem.WRONG_IDENTITY, this.server)).hasMessageContaining("format '99'");
+		assertThat(failure(Problem.WRONG_IDENTITY, this.server)).hasMessageContaining("format version '99'");
 	}
 
 	private Path lastLogFile() {

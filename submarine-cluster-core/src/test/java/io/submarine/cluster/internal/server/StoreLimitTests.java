@@ -66,8 +66,8 @@ class StoreLimitTests {
 			cluster.servers().get(2).stop();
 			smaller.servers().get(2).start();
 			awaitLimit(cluster.servers().subList(0, 2), 100_000);
-			assertThat(FailureText.of(cluster.put("more", "v").getFailure())).contains("limit 100000",
-					"submarine.cluster.metadata.max-store-size", "delete");
+			assertThat(FailureText.of(cluster.put("more", "v").getFailure())).contains("limit of 100000 bytes",
+					"submarine.cluster.metadata.max-store-size", "Delete entries");
 			assertThat(TestClient.of(cluster.leader()).read("k0")).hasSize(20_000);
 			TestClient.of(cluster.leader()).join("_cluster/interpreters/a", Duration.ofMinutes(1));
 		}
@@ -85,8 +85,8 @@ class StoreLimitTests {
 			smaller.servers().get(2).start();
 			Awaitility.await()
 				.atMost(Duration.ofSeconds(60))
-				.until(() -> String.valueOf(cluster.leader().voters().waitingFor()),
-						(reason) -> reason.contains("needs a larger heap: it has room for a store of 100000 bytes"));
+				.until(() -> String.valueOf(cluster.leader().voters().waitingFor()), (reason) -> reason.contains(
+						"needs a larger heap to become a voter. Its heap can hold a key-value store of 100000 bytes"));
 			assertThat(cluster.put("more", "v").hasPut()).isTrue();
 		}
 	}

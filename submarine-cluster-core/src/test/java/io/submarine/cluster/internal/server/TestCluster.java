@@ -95,7 +95,7 @@ public final class TestCluster implements AutoCloseable {
 	void reject(JRaftClusterServer server) {
 		this.links.isolate(server.address());
 		for (JRaftClusterServer other : this.servers) {
-			Node node = other.presentNode();
+			Node node = other.currentNode();
 			if (other != server && node != null) {
 				JRaftNodes.loseLeader(node, ELECTION_TIMEOUT.dividedBy(4));
 			}

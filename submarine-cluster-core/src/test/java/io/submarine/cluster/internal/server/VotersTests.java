@@ -121,7 +121,7 @@ class VotersTests {
 		try (TestCluster cluster = new TestCluster(this.root, 4, TestCluster.STEADY).start()) {
 			cluster.put("before", "v");
 			JRaftClusterServer leader = cluster.leader();
-			Node node = leader.presentNode();
+			Node node = leader.currentNode();
 			JRaftClusterServer removed = cluster.followers().get(0);
 			cluster.links()
 				.cutWhile((receiver) -> !receiver.equals(removed.address().toString())
@@ -129,16 +129,16 @@ class VotersTests {
 			RequestVoteRequest ofShorterLog = RequestVoteRequest.newBuilder()
 				.setGroupId(TestCluster.NAME)
 				.setServerId(node.getNodeId().getPeerId().toString())
-				.setPeerId(removed.presentNode().getNodeId().getPeerId().toString())
+				.setPeerId(removed.currentNode().getNodeId().getPeerId().toString())
 				.setTerm(100)
 				.setLastLogTerm(leader.view().term())
 				.setLastLogIndex(node.getLastLogIndex())
 				.setPreVote(false)
 				.build();
 			node.removePeer(IdentityFile.read(directory(removed)).peer(), null);
-			Awaitility.await().until(() -> JRaftNodes.hasConfiguration(removed.presentNode(), 3, false));
+			Awaitility.await().until(() -> JRaftNodes.hasConfiguration(removed.currentNode(), 3, false));
 			cluster.links().isolate(leader.address());
-			assertThat(((RaftServerService) removed.presentNode()).handleRequestVoteRequest(ofShorterLog))
+			assertThat(((RaftServerService) removed.currentNode()).handleRequestVoteRequest(ofShorterLog))
 				.as("the vote for a candidate without the beginning of the change")
 				.isEqualTo(RequestVoteResponse.newBuilder().setTerm(100).setGranted(false).build());
 			leader.stop();
@@ -157,11 +157,11 @@ class VotersTests {
 	 */
 	private static void interruptBootstrap(TestCluster cluster) {
 		JRaftClusterServer first = bootstrapping(cluster);
-		cluster.links().cutWhile((receiver) -> JRaftNodes.hasConfiguration(first.presentNode(), 3, true));
+		cluster.links().cutWhile((receiver) -> JRaftNodes.hasConfiguration(first.currentNode(), 3, true));
 		cluster.servers().forEach(JRaftClusterServer::start);
 		Awaitility.await()
 			.atMost(Duration.ofSeconds(30))
-			.until(() -> JRaftNodes.hasConfiguration(first.presentNode(), 3, true) && !first.presentNode().isLeader());
+			.until(() -> JRaftNodes.hasConfiguration(first.currentNode(), 3, true) && !first.currentNode().isLeader());
 	}
 
 	/**
@@ -199,7 +199,7 @@ class VotersTests {
 			awaitPeers(wiped, 3);
 			IdentityFile now = IdentityFile.read(directory(wiped));
 			assertThat(now.id()).isNotEqualTo(before);
-			assertThat(cluster.leader().presentNode().listPeers()).contains(now.peer());
+			assertThat(cluster.leader().currentNode().listPeers()).contains(now.peer());
 			assertThat(TestClient.of(wiped).read("k")).isEqualTo("v");
 		}
 	}

@@ -80,7 +80,8 @@ class ApplyNeverThrowsTests {
 	@Test
 	void theReplyContainsNothingThatDiffersBetweenServers() {
 		Reply reply = apply(this.state, FAULTY).replies().get(0);
-		assertThat(FailureText.of(reply.getFailure())).isEqualTo("the command failed in an unforeseen way");
+		assertThat(FailureText.of(reply.getFailure()))
+			.isEqualTo("an unexpected internal error occurred while the server was executing the command");
 	}
 
 }

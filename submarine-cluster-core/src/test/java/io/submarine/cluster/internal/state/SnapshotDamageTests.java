@@ -88,37 +88,41 @@ class SnapshotDamageTests {
 		int length = "submarine-cluster snapshot 1\n".length();
 		damaged[length] = 0x7f;
 		assertThatExceptionOfType(SnapshotFormatException.class).isThrownBy(() -> Snapshots.read(damaged, "test"))
-			.withMessageContaining("is damaged: block 0 is truncated");
+			.withMessageContaining("is corrupt: block 0 is truncated");
 	}
 
 	@Test
 	void recordsThatDisagreeAreRefusedThoughTheirChecksumsMatch() throws IOException {
-		assertDamaged("its head is not the first record", entry("a"), HEAD, end(2));
-		assertDamaged("its head is not the first record", HEAD, HEAD, end(2));
-		assertDamaged("entry 'a' comes twice", HEAD, entry("a"), entry("a"), end(3));
-		assertDamaged("entry 'a' is bound to no lease", HEAD,
+		assertDamaged("the header record must be the first record and must appear only once", entry("a"), HEAD, end(2));
+		assertDamaged("the header record must be the first record and must appear only once", HEAD, HEAD, end(2));
+		assertDamaged("entry 'a' appears more than once", HEAD, entry("a"), entry("a"), end(3));
+		assertDamaged("entry 'a' is attached to a lease that does not exist", HEAD,
 				SnapshotRecord.newBuilder().setEntry(Entry.newBuilder().setKey("a").setLeaseId(1)), end(2));
-		assertDamaged("lease 1 comes twice", HEAD, lease(1), lease(1), end(3));
-		assertDamaged("a lease has an id that was not assigned yet", HEAD, lease(3), end(2));
-		assertDamaged("session 1 has no lease", HEAD,
+		assertDamaged("lease 1 appears more than once", HEAD, lease(1), lease(1), end(3));
+		assertDamaged("a lease has an ID that the cluster had not assigned yet", HEAD, lease(3), end(2));
+		assertDamaged("session 1 has no corresponding lease", HEAD,
 				SnapshotRecord.newBuilder().setSession(SessionRecord.newBuilder().setId(1)), end(2));
 		CachedReply cached = CachedReply.newBuilder().setNumber(1).build();
-		assertDamaged("result 1 comes twice", HEAD, lease(1), SnapshotRecord.newBuilder()
-			.setSession(SessionRecord.newBuilder().setId(1).addReplies(cached).addReplies(cached)), end(3));
-		assertDamaged("member 'm' has no entry", HEAD, member(), end(2));
-		assertDamaged("member 'm' comes twice", HEAD, entry("m"), member(), member(), end(4));
-		assertDamaged("revision 1 is missing in its feed", HEAD, item(2), end(2));
-		assertDamaged("its feed ends at revision 1, its state at 0", HEAD, item(1), end(2));
-		assertDamaged("its end mark counts 5 records, there were 1", HEAD, end(5));
-		assertDamaged("something follows its end mark", HEAD, end(1), entry("a"));
-		assertDamaged("it is truncated, its end mark is missing", HEAD, entry("a"));
+		assertDamaged("the cached result of request 1 appears more than once", HEAD, lease(1),
+				SnapshotRecord.newBuilder()
+					.setSession(SessionRecord.newBuilder().setId(1).addReplies(cached).addReplies(cached)),
+				end(3));
+		assertDamaged("the status of member 'm' has no corresponding entry", HEAD, member(), end(2));
+		assertDamaged("the status of member 'm' appears more than once", HEAD, entry("m"), member(), member(), end(4));
+		assertDamaged("revision 1 is missing from the change feed", HEAD, item(2), end(2));
+		assertDamaged(
+				"the change feed ends at revision 1, but must end with a complete batch at the snapshot's revision 0",
+				HEAD, item(1), end(2));
+		assertDamaged("the end marker expects 5 records, but the file contains 1", HEAD, end(5));
+		assertDamaged("the file contains records after the end marker", HEAD, end(1), entry("a"));
+		assertDamaged("the file is truncated before the end marker", HEAD, entry("a"));
 	}
 
 	@Test
 	void aRecordOfANewerReleaseIsRefused() throws IOException {
 		byte[] snapshot = Snapshots.file(block(0, HEAD, SnapshotRecord.newBuilder(), end(2)));
 		assertThatExceptionOfType(SnapshotFormatException.class).isThrownBy(() -> Snapshots.read(snapshot, "test"))
-			.withMessageContaining("a newer release wrote it");
+			.withMessageContaining("written by a newer release");
 	}
 
 	@Test
@@ -126,13 +130,13 @@ class SnapshotDamageTests {
 		byte[] payload = { 3, 8, 8, 8 };
 		byte[] snapshot = Snapshots.file(Snapshots.framed(0, payload));
 		assertThatExceptionOfType(SnapshotFormatException.class).isThrownBy(() -> Snapshots.read(snapshot, "test"))
-			.withMessageContaining("is damaged: block 0 holds no valid record");
+			.withMessageContaining("is corrupt: block 0 contains a record that cannot be parsed");
 	}
 
 	private static void assertDamaged(String message, SnapshotRecord.Builder... records) throws IOException {
 		byte[] snapshot = Snapshots.file(block(0, records));
 		assertThatExceptionOfType(SnapshotFormatException.class).isThrownBy(() -> Snapshots.read(snapshot, "test"))
-			.withMessage("is damaged: " + message);
+			.withMessage("is corrupt: " + message);
 	}
 
 	private static SnapshotRecord.Builder entry(String key) {

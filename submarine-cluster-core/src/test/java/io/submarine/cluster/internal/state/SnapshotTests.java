@@ -116,7 +116,7 @@ class SnapshotTests {
 	void ofAnotherClusterIsRefusedByName() {
 		assertThatExceptionOfType(SnapshotFormatException.class)
 			.isThrownBy(() -> Snapshots.read(Snapshots.of(small()), "workbench-server"))
-			.withMessage("belongs to cluster 'test', not to 'workbench-server'");
+			.withMessage("belongs to cluster 'test', but this server belongs to cluster 'workbench-server'");
 	}
 
 	@Test
@@ -124,7 +124,7 @@ class SnapshotTests {
 		byte[] snapshot = Snapshots.of(small());
 		snapshot["submarine-cluster snapshot ".length()] = '2';
 		assertThatExceptionOfType(SnapshotFormatException.class).isThrownBy(() -> Snapshots.read(snapshot, "test"))
-			.withMessageContaining("format version '2', this release reads version 1");
+			.withMessageContaining("format version '2', but this release only supports version 1");
 	}
 
 	@Test
@@ -136,7 +136,8 @@ class SnapshotTests {
 			.state();
 		assertThatExceptionOfType(SnapshotFormatException.class)
 			.isThrownBy(() -> Snapshots.read(Snapshots.of(state), "test"))
-			.withMessage("has format level %s, this release reads levels up to %s", known + 1, known);
+			.withMessage("has format level %s, but this release only supports format levels up to %s", known + 1,
+					known);
 	}
 
 	@Test
@@ -144,7 +145,7 @@ class SnapshotTests {
 		for (String other : List.of("", "\n", "PK\u0003\u0004", "submarine-cluster", "x".repeat(100_000))) {
 			assertThatExceptionOfType(SnapshotFormatException.class)
 				.isThrownBy(() -> Snapshots.read(other.getBytes(StandardCharsets.UTF_8), "test"))
-				.withMessageContaining("not a snapshot of a cluster");
+				.withMessageContaining("not a cluster snapshot");
 		}
 	}
 

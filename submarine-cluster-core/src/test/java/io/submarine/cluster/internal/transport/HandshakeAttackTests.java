@@ -78,7 +78,8 @@ class HandshakeAttackTests {
 				forth.start();
 				Loopback.soon().until(() -> {
 					victim.call(Loopback.request(System.nanoTime()), inbox);
-					return inbox.failures.stream().anyMatch((ex) -> ex.getMessage().contains("no secret in common"));
+					return inbox.failures.stream()
+						.anyMatch((ex) -> ex.getMessage().contains("no shared secret in common"));
 				});
 				forth.join();
 				back.join();
@@ -141,13 +142,14 @@ class HandshakeAttackTests {
 
 	@Test
 	void clientMayNotCallTheMethodsOfServers() throws Exception {
-		assertRefused(new Identity(Loopback.CLUSTER, "python", false), "only servers of the cluster may call this");
+		assertRefused(new Identity(Loopback.CLUSTER, "python", false),
+				"only servers of the cluster may call this method");
 	}
 
 	@Test
 	void clientMayNotClaimToBeAServer() throws Exception {
 		assertRefused(new Identity(Loopback.CLUSTER, "python", true),
-				"the caller did not prove the identity it claims");
+				"the caller is not authenticated for the identity that it claims");
 	}
 
 	private void assertRefused(Identity claimed, String reason) throws Exception {

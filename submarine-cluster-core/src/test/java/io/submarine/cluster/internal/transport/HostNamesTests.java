@@ -30,14 +30,14 @@ class HostNamesTests {
 
 	@Test
 	void nameWithTooFewSpellingsIsAProblem() {
-		assertThat(HostNames.cacheProblem("shop", new JvmCache(30, false))).contains("of shop for 30 s", "6 s or less",
-				"six or more letters");
+		assertThat(HostNames.cacheProblem("shop", new JvmCache(30, false))).contains("of 'shop' for 30 s",
+				"6 s or less", "six or more letters");
 	}
 
 	@Test
 	void cacheThatOutlastsAllSpellingsIsAProblem() {
 		assertThat(HostNames.cacheProblem("shop-cluster", new JvmCache(JvmCache.FOREVER, false)))
-			.contains("for ever", "246 s or less")
+			.contains("forever", "246 s or less")
 			.doesNotContain("letters");
 	}
 

@@ -116,7 +116,7 @@ class LostConnectionTests {
 		connection.call(Loopback.request(1), inbox);
 		Loopback.soon().until(() -> inbox.size() == 1);
 		assertUnsent(inbox.failures, Loopback.address(port));
-		assertThat(inbox.failures.get(0)).hasMessageContaining("has no cluster 'workbench-server'");
+		assertThat(inbox.failures.get(0)).hasMessageContaining("does not belong to cluster 'workbench-server'");
 		assertThat(service.requests).isEmpty();
 	}
 

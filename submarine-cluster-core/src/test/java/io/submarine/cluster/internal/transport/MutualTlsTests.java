@@ -85,7 +85,8 @@ class MutualTlsTests {
 	void serverWithAnotherNameGetsNoCall() {
 		this.servers
 			.set(context(CERTIFICATES.issue((certificate) -> certificate.addSanDnsName("else.example.com")), Tls.NEW));
-		assertThat(failure(settings(CERTIFICATES.client()))).hasMessageContaining("its certificate has another name");
+		assertThat(failure(settings(CERTIFICATES.client())))
+			.hasMessageContaining("certificate does not match the expected host name");
 		assertThat(this.service.requests).isEmpty();
 	}
 
@@ -93,7 +94,7 @@ class MutualTlsTests {
 	void expiredServerGetsNoCall() {
 		this.servers.set(context(CERTIFICATES.issue((certificate) -> certificate.addSanIpAddress("127.0.0.1")
 			.notAfter(Instant.now().minus(Duration.ofDays(1)))), Tls.NEW));
-		assertThat(failure(settings(CERTIFICATES.client()))).hasMessageContaining("its certificate has expired");
+		assertThat(failure(settings(CERTIFICATES.client()))).hasMessageContaining("the peer's certificate has expired");
 		assertThat(this.service.requests).isEmpty();
 	}
 
@@ -108,7 +109,7 @@ class MutualTlsTests {
 	@Test
 	void clientCertificateDoesNotAuthenticateAServer() throws Exception {
 		assertThat(append(CERTIFICATES.client())).returns(Status.Code.PERMISSION_DENIED, Status::getCode)
-			.returns("the caller did not prove the identity it claims", Status::getDescription);
+			.returns("the caller is not authenticated for the identity that it claims", Status::getDescription);
 		// The call was let in, though there is no Raft node.
 		assertThat(append(CERTIFICATES.server()).getCode()).isNotEqualTo(Status.Code.PERMISSION_DENIED);
 	}
@@ -139,7 +140,7 @@ class MutualTlsTests {
 		this.servers.set(context(CERTIFICATES.client(), Tls.NEW));
 		TransportSettings client = Loopback
 			.settings(new MutualTls(() -> context(CERTIFICATES.client(), Tls.NEW), pattern));
-		assertThat(failure(client)).hasMessageContaining("its certificate is not a server's");
+		assertThat(failure(client)).hasMessageContaining("certificate does not contain the name of a server");
 	}
 
 	@Test

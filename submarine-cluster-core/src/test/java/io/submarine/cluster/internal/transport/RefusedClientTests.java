@@ -88,7 +88,7 @@ class RefusedClientTests {
 			.withThrowableThat()
 			.havingCause()
 			.satisfies(notApplied(Reason.NO_QUORUM))
-			.withMessageStartingWith("delete 'a' not applied: all servers reject this process: ")
+			.withMessageStartingWith("delete 'a' was not applied: all servers reject connections from this instance; ")
 			.withMessageContaining(reason)
 			.withMessageContaining("submarine.cluster.security");
 		assertThat(client.view().detail()).contains(reason);
@@ -99,7 +99,7 @@ class RefusedClientTests {
 		List<String> known = new CopyOnWriteArrayList<>(List.of(OLD));
 		ClusterPort port = server(Loopback.ANY_PORT, Loopback.settings(new SharedSecret(() -> known)));
 		RoutedClusterClient client = client(Loopback.CLUSTER, Secrets.settings(NEW), Loopback.address(port));
-		assertRefused(client, "has no secret in common with this process");
+		assertRefused(client, "has no shared secret in common with this instance");
 		known.add(NEW);
 		Loopback.soon().until(() -> get(client).handle((reply, failure) -> failure == null).get());
 	}
@@ -108,7 +108,7 @@ class RefusedClientTests {
 	void otherClusterFailsAtOnce() {
 		ClusterPort port = server(Loopback.ANY_PORT, TransportSettings.DEFAULT);
 		assertRefused(client("workbench-server", TransportSettings.DEFAULT, Loopback.address(port)),
-				"this server has no cluster 'workbench-server'");
+				"the server does not belong to cluster 'workbench-server'");
 	}
 
 	@Test

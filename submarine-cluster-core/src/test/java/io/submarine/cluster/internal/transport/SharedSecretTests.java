@@ -44,7 +44,7 @@ class SharedSecretTests {
 	@Test
 	void wrongSecretIsRefused() {
 		ClusterPort port = this.loopback.port(this.service);
-		assertRefused(port, Secrets.settings(NEW), "has no secret in common with this process");
+		assertRefused(port, Secrets.settings(NEW), "has no shared secret in common with this instance");
 	}
 
 	@Test
@@ -57,7 +57,7 @@ class SharedSecretTests {
 	void serverWithoutSecretGetsNoCall() {
 		ClusterPort port = this.loopback.port(this.service, Loopback.ANY_PORT, TransportSettings.DEFAULT);
 		LinkException failure = failure(port, Secrets.settings(OLD));
-		assertThat(failure).hasMessageContaining("does not use a shared secret");
+		assertThat(failure).hasMessageContaining("does not use shared secret authentication");
 		assertThat(this.service.requests).isEmpty();
 	}
 
@@ -66,7 +66,7 @@ class SharedSecretTests {
 		ClusterPort port = this.loopback.port(this.service);
 		Connection connection = this.loopback.connector("workbench-server", Secrets.settings(OLD))
 			.connect(Loopback.address(port));
-		assertThat(failure(connection)).hasMessageContaining("serves no cluster 'workbench-server'");
+		assertThat(failure(connection)).hasMessageContaining("does not belong to cluster 'workbench-server'");
 		assertThat(Loopback.refused(port)).isPositive();
 	}
 
@@ -79,7 +79,7 @@ class SharedSecretTests {
 		servers.add(NEW);
 		Loopback.ask(this.loopback.connect(Loopback.address(port), Secrets.settings(NEW)));
 		servers.remove(OLD);
-		assertRefused(port, Secrets.settings(OLD), "no secret in common");
+		assertRefused(port, Secrets.settings(OLD), "no shared secret in common");
 		Inbox inbox = new Inbox();
 		before.call(Loopback.request(7), inbox);
 		Loopback.soon().until(() -> inbox.replies.size() == 1);

@@ -75,7 +75,7 @@ class WrongServerTests {
 		wrong.identify(OTHER);
 		wrong.otherServers(List.of(Loopback.address(wrong)));
 		Connection client = this.loopback.connect(Loopback.address(wrong), settings);
-		awaitFailure(client, "leads to the server other:6060");
+		awaitFailure(client, "reached a different server, other:6060");
 		assertThat(this.service.requests).isEmpty();
 		wrong.otherServers(List.of());
 		Loopback.ask(client);
@@ -115,7 +115,7 @@ class WrongServerTests {
 					}
 
 				}));
-		awaitFailure(client, "no such host: stopped.invalid");
+		awaitFailure(client, "cannot resolve the host name stopped.invalid");
 		Loopback.soon().until(() -> attempts.get() > 2);
 		assertThat(lines).noneMatch((line) -> line.contains("resolve"));
 	}

@@ -35,7 +35,8 @@ class SameApplicationTwiceTests {
 		Path second = folder.resolve("second.log");
 		assertThat(OwnedProcess.start(command(folder, "end"), folder, second).awaitEnd(LIMIT))
 			.hasValue(CountingApplication.MORE + 1);
-		assertThat(Files.readString(second)).contains("To keep the data, set submarine.cluster.data-dir");
+		assertThat(Files.readString(second))
+			.contains("To keep the data of this instance, set submarine.cluster.data-dir");
 		first.kill();
 		assertThat(OwnedProcess.start(command(folder, "end"), folder, folder.resolve("third.log")).awaitEnd(LIMIT))
 			.as("starts that are kept")

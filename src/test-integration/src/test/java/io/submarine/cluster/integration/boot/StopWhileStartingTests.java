@@ -27,9 +27,9 @@ class StopWhileStartingTests {
 				"--submarine.cluster.self=" + self, "--submarine.cluster.await-quorum=10m",
 				"--submarine.cluster.data-dir=" + folder.resolve("data")), folder, log);
 		try {
-			await().atMost(LIMIT).until(() -> Files.readString(log).contains("Server " + self));
+			await().atMost(LIMIT).until(() -> Files.readString(log).contains("is server " + self));
 			assertThat(server.terminate(LIMIT)).isTrue();
-			assertThat(log).content().contains("was stopped while it waited for a leader");
+			assertThat(log).content().contains("was stopped while it was waiting for a Raft leader");
 		}
 		finally {
 			server.kill();

@@ -161,7 +161,8 @@ class NotebookPageTests {
 		this.left.awaitText("In the middle of a sentence.");
 		NotebookWindow cluster = new NotebookWindow(chromium, page(1) + "cluster.html");
 		cluster.awaitTextIn("[aria-label=Servers] [data-key='%s']".formatted(servers.address(0)), "Unreachable");
-		cluster.awaitTextIn(".verdict", "2 of 3 voters answer. The cluster tolerates no further failure.");
+		cluster.awaitTextIn(".verdict",
+				"2 of 3 servers are reachable. If one of the reachable servers fails, the cluster loses its quorum.");
 		cluster.awaitTextIn("[aria-label=Locks]", "scheduled-tasks");
 		cluster.takeScreenshot("server-down");
 		cluster.press("Stop interpreter-1");

@@ -62,7 +62,7 @@ record Interpreters(SampleServers servers) {
 		run(other, endless);
 		await(other, endless, (status) -> status.equals("RUNNING"));
 		interpreter.destroyForcibly();
-		assertThat(result(other, endless, "ERROR")).contains("Interpreter 'interpreter-1' ended");
+		assertThat(result(other, endless, "ERROR")).contains("Interpreter 'interpreter-1' stopped during this run");
 
 		String again = create(other, "System.out.println(6 * 7);");
 		run(other, again);

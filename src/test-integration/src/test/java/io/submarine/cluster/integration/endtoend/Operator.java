@@ -55,7 +55,7 @@ record Operator(SampleServers servers) {
 	}
 
 	void takeSnapshot() {
-		assertThat(operate(0, "snapshot", "{}").read("$.outcome")).isEqualTo("a snapshot is on disk");
+		assertThat(operate(0, "snapshot", "{}").read("$.outcome")).isEqualTo("An up-to-date snapshot is on disk.");
 	}
 
 	void sendWrongRequests() {
@@ -64,9 +64,9 @@ record Operator(SampleServers servers) {
 		assertProblem(operate(follower, "transfer-leadership", "{}"), 409, address(leader));
 		assertProblem(operate(leader, "transfer-leadership", "{\"server\":\"10.9.9.9:1\"}"), 404, "not a server");
 		assertProblem(operate(leader, "transfer-leadership", "{\"server\":\"a:b\"}"), 400, "a:b");
-		assertProblem(operate(leader, "expel", "{\"member\":\"nobody\"}"), 404, "no member 'nobody'");
-		assertProblem(operate(leader, "expel", "{}"), 400, "the parameter 'member'");
-		assertProblem(operate(leader, "dance", "{}"), 404, "no operation 'dance'");
+		assertProblem(operate(leader, "expel", "{\"member\":\"nobody\"}"), 404, "No member with the ID 'nobody'");
+		assertProblem(operate(leader, "expel", "{}"), 400, "The parameter 'member'");
+		assertProblem(operate(leader, "dance", "{}"), 404, "Unknown operation 'dance'");
 	}
 
 	private static void assertProblem(Answer answer, int status, String reason) {

@@ -59,7 +59,7 @@ record QuietLog(SampleServers servers) {
 			List<LogLines> before = IntStream.range(0, 3).mapToObj(this::lines).toList();
 			assertThat(this.servers.process(restarted).terminate(LIMIT)).isTrue();
 			assertThat(lines(restarted).after(before.get(restarted)).aboveInfo().lines()).isEmpty();
-			String absence = "Server %s has stopped".formatted(this.servers.address(restarted));
+			String absence = "Server %s has shut down gracefully".formatted(this.servers.address(restarted));
 			int leader = await("the leader says so").atMost(LIMIT)
 				.until(() -> others.stream()
 					.filter((other) -> lines(other).after(before.get(other)).contain(absence))
@@ -69,7 +69,7 @@ record QuietLog(SampleServers servers) {
 			this.servers.restart(restarted);
 			LogLines started = lines(restarted);
 			// Otherwise this line could come during the next check of the leader's log.
-			String back = "Server %s answers again".formatted(this.servers.address(restarted));
+			String back = "Server %s is responding to the Raft leader again".formatted(this.servers.address(restarted));
 			await("the leader says that it is back").atMost(LIMIT)
 				.until(() -> lines(leader).after(before.get(leader)).contain(back) || this.servers.leader() != leader);
 			assertThat(started.after(stopped).ofTheCluster().aboveInfo().lines()).isEmpty();
@@ -85,9 +85,9 @@ record QuietLog(SampleServers servers) {
 	private boolean runsTheTasks(int server) {
 		return lines(server).lines()
 			.stream()
-			.filter((line) -> line.contains("leads election"))
+			.filter((line) -> line.contains("the leader of election"))
 			.reduce((earlier, later) -> later)
-			.filter((last) -> last.contains("This process leads election"))
+			.filter((last) -> last.contains("This instance is now the leader of election"))
 			.isPresent();
 	}
 

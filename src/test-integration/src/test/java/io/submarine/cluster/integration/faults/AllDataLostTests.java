@@ -33,7 +33,7 @@ class AllDataLostTests extends ClusterUnderLoad {
 		Files.write(backup, Arrays.copyOf(whole, whole.length - 1));
 		this.cluster.launch(0);
 		awaitCrash(0, "its start");
-		assertThat(this.cluster.log(0)).contains(backup + " is damaged");
+		assertThat(this.cluster.log(0)).contains(backup + " is corrupt");
 
 		Files.write(backup, whole);
 		this.cluster.launch(0, 1, 2);
@@ -46,12 +46,12 @@ class AllDataLostTests extends ClusterUnderLoad {
 			.mapToLong(MetadataEntry::version)
 			.sum();
 		assertThat(versions).isGreaterThanOrEqualTo(acknowledged);
-		assertThat(this.cluster.log(0)).containsPattern("is restored from .* at revision " + versions + "\\R");
+		assertThat(this.cluster.log(0)).containsPattern("Restoring cluster .* \\(revision " + versions + "\\)\\R");
 
 		this.cluster.wipe(0);
 		this.cluster.launch(0, 1, 2);
 		finishChange(0, 1, 2);
-		assertThat(logs()).containsOnlyOnce("is restored from");
+		assertThat(logs()).containsOnlyOnce("Restoring cluster");
 	}
 
 	@Test

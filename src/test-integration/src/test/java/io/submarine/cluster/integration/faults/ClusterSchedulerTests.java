@@ -28,7 +28,7 @@ import static org.awaitility.Awaitility.await;
 class ClusterSchedulerTests {
 
 	private static final Pattern NOT_RUN = Pattern.compile(
-			"(?:has missed|skips|was interrupted in) its (?:time |run for |\\d+ times from )(\\S+Z)(?: to (\\S+Z))?");
+			"(?:has missed|skips|was interrupted during) its (?:run scheduled for |\\d+ runs scheduled from )(\\S+Z)(?: to (\\S+Z))?");
 
 	@Test
 	@EnabledIf(value = "io.submarine.cluster.integration.faults.ClockWrongTests#libraryIsThereOrMustBe",

@@ -75,7 +75,7 @@ class DeploymentFailuresTests extends DeploymentUnderLoad {
 	void withLastingDisksTheLastVoterWaitsForTheOthers() {
 		begin(3);
 		this.deployment.delete(1, 2);
-		this.deployment.awaitWaiting(3, "most voters are gone");
+		this.deployment.awaitWaiting(3, "too many voters are missing");
 		add(1);
 	}
 
@@ -84,7 +84,7 @@ class DeploymentFailuresTests extends DeploymentUnderLoad {
 		begin(2, EPHEMERAL);
 		int leader = this.deployment.leader();
 		this.deployment.kill(leader);
-		this.deployment.awaitWaiting(3 - leader, "does not answer, and may have the data");
+		this.deployment.awaitWaiting(3 - leader, "An unresponsive instance may hold the latest data");
 		this.deployment.delete(leader);
 		this.deployment.awaitVoters(1);
 		add(3);
@@ -96,7 +96,7 @@ class DeploymentFailuresTests extends DeploymentUnderLoad {
 		begin(2, EPHEMERAL);
 		FileSystemUtils.copyRecursively(this.deployment.dataDirectory(2), this.deployment.dataDirectory(3));
 		this.deployment.start(3);
-		this.deployment.awaitWaiting(3, "have the same server id");
+		this.deployment.awaitWaiting(3, "have the same server ID");
 		awaitProgress();
 		assertThat(this.deployment.awaitVoters(2)).containsExactlyInAnyOrder(1, 2);
 		assertUndisturbed();

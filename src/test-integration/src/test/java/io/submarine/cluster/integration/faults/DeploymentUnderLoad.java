@@ -64,7 +64,7 @@ abstract class DeploymentUnderLoad {
 	 */
 	void assertUndisturbed() throws IOException {
 		assertThat(this.deployment.logged(InstanceMain.DISTURBED)).isEmpty();
-		assertThat(this.deployment.logged("no other instance has taken over")).isEmpty();
+		assertThat(this.deployment.logged("no other instance took over")).isEmpty();
 	}
 
 	/** Also called before a test gives up data. */

@@ -87,7 +87,7 @@ class DeploymentUpdatesTests extends DeploymentUnderLoad {
 		begin(1, EPHEMERAL);
 		this.deployment.set(EPHEMERAL, "never-ready=true");
 		this.deployment.start(2);
-		this.deployment.awaitWaiting(1, "gets a vote when its application has finished starting");
+		this.deployment.awaitWaiting(1, "will be promoted to server when its application has finished starting");
 		this.deployment.delete(2);
 		awaitProgress();
 		assertThat(this.deployment.awaitVoters(1)).containsExactly(1);

@@ -26,10 +26,10 @@ class FirstStartTests extends ClusterUnderLoad {
 		discardCluster();
 		startLoad();
 		this.cluster.launch(0, 1);
-		this.cluster.awaitAnswer(0, "waiting", "waits for <2>:");
+		this.cluster.awaitAnswer(0, "waiting", "waiting for a response from <2>.");
 		this.cluster.list(1, 2);
 		this.cluster.launch(2);
-		this.cluster.awaitAnswer(0, "waiting", "the servers must have the same server list: <2> has <1>, <2>");
+		this.cluster.awaitAnswer(0, "waiting", "the server lists differ: <2> lists <1>, <2>");
 		assertThat(this.load.history().acknowledged()).isZero();
 		this.cluster.list(0, 1, 2);
 		this.cluster.launch(2);
@@ -93,8 +93,8 @@ class FirstStartTests extends ClusterUnderLoad {
 
 		void arm(ServerFaults faults, boolean firstServer) throws IOException {
 			switch (this) {
-				case ID_WRITTEN -> faults.haltAt("Created the identity", 1);
-				case DATA_SET_NOTED -> faults.haltAt("Changed the identity", 1);
+				case ID_WRITTEN -> faults.haltAt("Created the server identity", 1);
+				case DATA_SET_NOTED -> faults.haltAt("Changed the server identity", 1);
 				case FIRST_ENTRY ->
 					faults.haltAt(firstServer ? new CrashPoint(1, false, true) : CrashPoint.CATCHING_UP);
 				case VOTE -> faults.haltAt(new CrashPoint(3, true, true));

@@ -30,9 +30,9 @@ class MajorityLostTests extends ClusterUnderLoad {
 			this.cluster.kill(survivor);
 			this.cluster.wipe(lost);
 			this.cluster.launch(lost);
-			this.cluster.awaitAnswer(lost[0], "waiting", "waits for <%s>:".formatted(survivor));
+			this.cluster.awaitAnswer(lost[0], "waiting", "waiting for a response from <%s>.".formatted(survivor));
 			this.cluster.launch(survivor);
-			this.cluster.awaitAnswer(survivor, "waiting", "call 'recover'");
+			this.cluster.awaitAnswer(survivor, "waiting", "call the 'recover' operation");
 			this.leaders.check();
 			this.cluster.awaitAnswer(survivor, recover(survivor), RECOVERED);
 			finishChange(0, 1, 2);
@@ -56,7 +56,8 @@ class MajorityLostTests extends ClusterUnderLoad {
 		}
 		assertThat(late.get("recovered", Boolean.class)).contains(true);
 		this.cluster.launch(0, 1, 2);
-		this.cluster.awaitAnswer(0, "waiting", "<2> has data from before the recovery");
+		this.cluster.awaitAnswer(0, "waiting",
+				"<2> cannot join this cluster because it holds data from before the recovery");
 		this.cluster.awaitVoters(0);
 		assertThat(List.of(identity(1), identity(2))).isEqualTo(old);
 	}
@@ -67,7 +68,8 @@ class MajorityLostTests extends ClusterUnderLoad {
 			killOthers(0);
 			this.cluster.wipe(1, 2);
 			long dataSet = identity(0).dataSet();
-			this.cluster.faults(0).haltAt((rename == 0) ? "Prepared new files" : "Moved", Math.max(1, rename));
+			this.cluster.faults(0)
+				.haltAt((rename == 0) ? "Prepared the replacement data files" : "Moved", Math.max(1, rename));
 			this.cluster.launch(0);
 			this.cluster.awaitAnswer(0, "recover " + this.cluster.address(1), "are [<1>, <2>]");
 			this.leaders.check();

@@ -33,8 +33,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * Follows {@code docs/kubernetes.md} with processes of the sample. They start and stop in
- * the order of the StatefulSet controller, which knows only their readiness.
+ * Follows {@code docs/statefulset.md} with processes of the sample. They start and stop
+ * in the order of the StatefulSet controller, which knows only their readiness.
  */
 @LongFormOnly
 class PodOrderTests {

@@ -103,7 +103,7 @@ class QuorumLostAndBackTests {
 	private void checkFailures(ClusterMetadataTemplate metadata, String storedKey) {
 		assertThatExceptionOfType(NotAppliedException.class)
 			.isThrownBy(() -> metadata.withTimeout(LONG).put("direct", "x"))
-			.withMessageContaining("half or more of the servers are down")
+			.withMessageMatching("(?s).*[Aa]t least half of the servers are down.*")
 			.returns(Reason.NO_QUORUM, NotAppliedException::reason);
 		assertThatExceptionOfType(ReadFailedException.class)
 			.isThrownBy(() -> metadata.withTimeout(LONG).get(storedKey, String.class));

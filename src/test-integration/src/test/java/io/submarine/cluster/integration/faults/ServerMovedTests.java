@@ -74,7 +74,7 @@ class ServerMovedTests {
 		Files.createFile(this.folder.resolve("hosts"));
 		WorkloadProcess load = startLoad(address);
 		await("a failure").atMost(ClusterProcesses.LIMIT)
-			.until(() -> Files.readString(load.log()).contains("no such host: " + NAME));
+			.until(() -> Files.readString(load.log()).contains("cannot resolve the host name " + NAME));
 		name("127.0.0.2");
 		start(ServerMain.class, address, address, "data");
 		load.awaitProgress();
@@ -87,7 +87,7 @@ class ServerMovedTests {
 		String address = NAME + ":" + FreePorts.next();
 		WorkloadProcess load = startLoad(address);
 		start(ListeningServerMain.class, "", address, "data");
-		awaitLogged("Waiting for unknown names that may belong to this machine: " + NAME);
+		awaitLogged("Waiting for host names that cannot be resolved yet and may belong to this machine: " + NAME);
 		name("127.0.0.2");
 		awaitLogged(ListeningServerMain.LISTENING);
 		load.awaitProgress();
@@ -99,14 +99,14 @@ class ServerMovedTests {
 		String list = "--submarine.server.addr=" + NAME + ":" + FreePorts.next();
 		name("203.0.113.1");
 		OwnedProcess client = start(PlainMain.class, list, "--submarine.cluster.data-dir=data");
-		awaitLogged(PlainMain.class, "Client of cluster");
+		awaitLogged(PlainMain.class, "This instance is a client of cluster");
 
 		name("127.0.0.2");
 
 		assertThat(client.awaitEnd(ClusterProcesses.LIMIT)).hasValue(1);
-		assertThat(log(PlainMain.class)).content().contains("is now an address of this machine");
+		assertThat(log(PlainMain.class)).content().contains("now belongs to this machine");
 		start(PlainMain.class, list, "--submarine.cluster.data-dir=data");
-		awaitLogged(PlainMain.class, "is the only listed address of this machine");
+		awaitLogged(PlainMain.class, "is the only listed address that belongs to this machine");
 	}
 
 	/** Nothing is bound: the start ends before that. */
@@ -114,8 +114,9 @@ class ServerMovedTests {
 	void ownNameThatMeansLoopbackNeedsTheSecurityOfAnOpenPort() throws IOException {
 		name("127.0.1.1");
 		start(ListeningServerMain.class, "", NAME + ",203.0.113.1,203.0.113.2", "data");
-		awaitLogged("listens on all interfaces: its name means loopback on this machine");
-		awaitLogged("Every process that can reach 0.0.0.0:6060 could read and change all data");
+		awaitLogged(
+				"listens on all network interfaces because its host name resolves to a loopback address on this machine");
+		awaitLogged("Anyone who can connect to 0.0.0.0:6060 could read and modify all data");
 	}
 
 	private void awaitLogged(String text) {

@@ -27,7 +27,7 @@ class WrongDiskTests extends ClusterUnderLoad {
 		this.cluster.kill(0);
 		this.cluster.wipe(1);
 		this.cluster.launch(1, 2);
-		this.cluster.awaitAnswer(2, "waiting", "without their data, so they have no vote: <1>");
+		this.cluster.awaitAnswer(2, "waiting", "without their previous data and therefore cannot vote: <1>");
 		await().during(Duration.ofSeconds(3))
 			.atMost(ClusterProcesses.LIMIT)
 			.untilAsserted(() -> assertThatExceptionOfType(ReadFailedException.class)

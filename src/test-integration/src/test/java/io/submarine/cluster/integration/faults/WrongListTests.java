@@ -66,7 +66,8 @@ class WrongListTests extends ClusterUnderLoad {
 		this.cluster.list(0, 1, 2);
 		this.cluster.launch(0, 1, 3, 4);
 		this.cluster.awaitAnswer(0, "waiting",
-				"<3>, <4> left the server list, and will be removed after an answer of <2>");
+				"will remove <3>, <4>, which no responding voter has on its server list. "
+						+ "The removal is waiting for a response from <2>");
 		awaitProgress();
 		int leader = this.cluster.leader();
 		this.cluster.wipe(leader);
@@ -96,7 +97,7 @@ class WrongListTests extends ClusterUnderLoad {
 		this.cluster.list(3, 4, 5);
 		this.cluster.launch(2);
 		awaitCrash(2, "its start");
-		assertThat(this.cluster.log(2)).contains("but the server list names none of them");
+		assertThat(this.cluster.log(2)).contains("contains none of those servers");
 		this.cluster.launch(3, 4, 5);
 		this.cluster.awaitVoters(3, 4, 5);
 		assertThat(this.cluster.client("new").get(this.load.key(0), String.class)).isEmpty();
@@ -122,7 +123,7 @@ class WrongListTests extends ClusterUnderLoad {
 		this.cluster.list(0, 1, 2);
 		for (int server = 0; server < 3; server++) {
 			this.cluster.launch(server);
-			this.cluster.awaitAnswer(server, "waiting", "belong to different clusters");
+			this.cluster.awaitAnswer(server, "waiting", "belongs to different clusters");
 			assertThat(this.cluster.status(server)).isEqualTo("STARTING");
 		}
 		this.cluster.wipe(1, 2);

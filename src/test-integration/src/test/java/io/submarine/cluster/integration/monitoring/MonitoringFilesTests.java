@@ -39,7 +39,7 @@ class MonitoringFilesTests {
 		Set<String> alerts = found("monitoring/alerts.yml", "alert: (\\w+)");
 		assertThat(alerts).hasSizeGreaterThan(10);
 		assertThat(found("monitoring/alerts-test.yml", "alertname: (\\w+)")).isEqualTo(alerts);
-		assertThat(found("operations.md", "`(SubmarineCluster\\w+)`")).isEqualTo(alerts);
+		assertThat(found("monitoring.md", "`(SubmarineCluster\\w+)`")).isEqualTo(alerts);
 	}
 
 	@Test

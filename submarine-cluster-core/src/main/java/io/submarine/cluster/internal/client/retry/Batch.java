@@ -10,22 +10,30 @@ import io.submarine.cluster.internal.protocol.Reply;
 import io.submarine.cluster.internal.protocol.Transaction;
 import org.jspecify.annotations.Nullable;
 
-/** Submissions that are committed together, as one command. */
+/**
+ * A group of submissions that are committed together in a single command.
+ */
 record Batch(List<Submission> submissions, @Nullable CommitMarker marker) {
 
-	/** The highest number in the journal. */
+	/**
+	 * Returns the journal sequence number of the last submission, which is the highest
+	 * number in this batch.
+	 */
 	long lastNumber() {
 		return this.submissions.get(this.submissions.size() - 1).number;
 	}
 
-	/** Each submission alone, in order. */
+	/**
+	 * Splits this batch into batches of one submission each, preserving their order.
+	 */
 	List<Batch> split() {
 		return this.submissions.stream().map((submission) -> new Batch(List.of(submission), this.marker)).toList();
 	}
 
 	String what() {
 		String first = this.submissions.get(0).what;
-		return (this.submissions.size() == 1) ? first : "%s and %s more".formatted(first, this.submissions.size() - 1);
+		return (this.submissions.size() == 1) ? first
+				: "%s (batched with %s more)".formatted(first, this.submissions.size() - 1);
 	}
 
 	Command command() {
@@ -43,7 +51,10 @@ record Batch(List<Submission> submissions, @Nullable CommitMarker marker) {
 			.build();
 	}
 
-	/** The revision of one change; that of the reply if it deleted nothing. */
+	/**
+	 * Returns the revision at which the submission with the given index was applied. For
+	 * a delete that removed nothing, returns the revision of the reply instead.
+	 */
 	long revision(int index, Reply reply) {
 		if (!reply.hasTransaction()) {
 			return reply.getRevision();

@@ -16,23 +16,31 @@ import io.submarine.cluster.internal.protocol.TransactionResult;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The metadata entry that holds the number of the last committed submission of a journal.
- * It changes in the transaction that commits submissions, and only from the value that
- * this process expects. So neither a second process with the same journal nor a late
- * message of an earlier one applies a submission again.
+ * Manages the commit marker: an entry in the key-value store that holds the sequence
+ * number of a journal's last committed submission. The marker is updated in the same
+ * transaction that commits the submissions, and only if it still has the value that this
+ * process expects. This prevents a submission from being applied twice, either by a
+ * second process with the same journal or by a delayed request from an earlier process.
  */
 final class CommitMarker {
 
 	private final String key;
 
-	/** 0 while there is no entry. */
+	/**
+	 * The value that the marker is expected to have, or 0 if the marker entry is not
+	 * expected to exist.
+	 */
 	private long expected;
 
 	CommitMarker(UUID journal) {
 		this.key = Keys.COMMIT_MARKERS + journal;
 	}
 
-	/** Makes a transaction depend on the marker, and advance it. */
+	/**
+	 * Makes a transaction conditional on the expected marker value. On success, the
+	 * transaction advances the marker to the given number. On failure, it reads the
+	 * actual marker.
+	 */
 	void guard(Transaction.Builder transaction, long to) {
 		Compare.Builder compare = Compare.newBuilder().setKey(this.key);
 		transaction.addCompare((this.expected > 0) ? compare.setValue(bytes(this.expected)) : compare.setVersion(0))
@@ -44,7 +52,11 @@ final class CommitMarker {
 		this.expected = to;
 	}
 
-	/** Returns the entry that a transaction found instead of the expected one. */
+	/**
+	 * Returns the actual marker entry from a transaction whose condition failed, or
+	 * {@code null} if there is no marker. The actual value becomes the expected value for
+	 * the next transaction.
+	 */
 	@Nullable Entry found(TransactionResult failed) {
 		OperationResult result = failed.getResults(0);
 		Entry entry = result.getGet().hasEntry() ? result.getGet().getEntry() : null;

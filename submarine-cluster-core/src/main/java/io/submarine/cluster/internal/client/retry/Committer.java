@@ -25,9 +25,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Commits the writes of a queue in their order. While one batch is in flight, the next
- * one fills. A batch that no leader accepted is sent again; a submission that the cluster
- * rejects fails alone.
+ * Commits the writes in the retry queue in order, one batch at a time. New submissions
+ * accumulate for the next batch while a batch is in flight. A batch that no leader
+ * accepted is retried. If the cluster rejects a batch, its submissions are resent
+ * individually, so that only the offending submission fails.
  */
 final class Committer {
 
@@ -36,7 +37,11 @@ final class Committer {
 	private static final Set<Reason> RETRIED = EnumSet.of(Reason.NO_QUORUM, Reason.QUEUE_FULL,
 			Reason.SERVER_UNAVAILABLE);
 
-	/** Longer than any outage that a session survives: its end gives the outcome. */
+	/**
+	 * The timeout for committing a batch. It is deliberately longer than any outage that
+	 * a session can survive, so that the outcome is determined by a response or by the
+	 * end of the session, not by this timeout.
+	 */
 	private static final Duration LIMIT = Duration.ofHours(1);
 
 	private static final long FIRST_PAUSE = Duration.ofMillis(20).toNanos();
@@ -53,7 +58,9 @@ final class Committer {
 
 	private final AtomicLong retried = new AtomicLong();
 
-	/** Has a permit when a pause is to end. */
+	/**
+	 * Signals the commit thread to end its back-off delay early.
+	 */
 	private final Semaphore wakeUp = new Semaphore(0);
 
 	private volatile boolean stopped;
@@ -78,7 +85,9 @@ final class Committer {
 		wake();
 	}
 
-	/** Commits until nothing waits. */
+	/**
+	 * Commits queued writes until no more writes are ready. Runs on the commit thread.
+	 */
 	void run() {
 		for (List<QueuedWrite> next = this.queue.next(); !next.isEmpty(); next = this.queue.next()) {
 			try {
@@ -90,16 +99,23 @@ final class Committer {
 				}
 			}
 			catch (RuntimeException ex) {
-				logger.error("A commit failed unexpectedly; the queue continues", ex);
+				logger.error("An unexpected error occurred while committing writes from the retry queue. The outcome "
+						+ "of these writes is unknown. The queue continues with the next writes.", ex);
 				for (QueuedWrite write : next) {
 					this.queue.done(write);
-					write.fail(new OutcomeUnknownException(write.what + " may be applied, now or later", null, ex));
+					write.fail(new OutcomeUnknownException(write.what
+							+ " may have been applied or may still be applied later: an unexpected error occurred "
+							+ "while the write was being committed", null, ex));
 				}
 			}
 		}
 	}
 
-	/** The client keeps the order from here on: writes behind this one need not wait. */
+	/**
+	 * Passes a direct write on to the client without waiting for the reply. From this
+	 * point, the client's write queue preserves the order, so the writes behind this one
+	 * can proceed.
+	 */
 	private void submit(DirectWrite write) {
 		CompletableFuture<Reply> reply = this.submitter.submit(write.what, write.command, write.remaining());
 		this.queue.done(write);
@@ -117,8 +133,8 @@ final class Committer {
 		ClusterException failure = attempt(batch);
 		for (long pause = FIRST_PAUSE; failure != null && mayRetry(failure); pause = Math.min(MAX_PAUSE, pause * 2)) {
 			if (pause == FIRST_PAUSE) {
-				logger.info("Submissions are waiting. They are sent again until a leader accepts them: {}",
-						failure.getMessage());
+				logger.info("Writes in the retry queue cannot be committed at the moment. They will be retried until "
+						+ "a Raft leader accepts them. Cause: {}", failure.getMessage());
 			}
 			this.retried.incrementAndGet();
 			pause(pause);
@@ -134,7 +150,11 @@ final class Committer {
 				|| (failure instanceof NotAppliedException ex && RETRIED.contains(ex.reason())));
 	}
 
-	/** An interrupted thread can wait neither for an answer nor between two attempts. */
+	/**
+	 * Returns whether the committer must give up because it was stopped or its thread was
+	 * interrupted. An interrupted thread can neither wait for a response nor back off
+	 * between attempts.
+	 */
 	private boolean isEnding() {
 		return this.stopped || Thread.currentThread().isInterrupted();
 	}
@@ -150,7 +170,10 @@ final class Committer {
 		}
 	}
 
-	/** Returns why the batch is not committed; null if it is. */
+	/**
+	 * Makes one attempt to commit a batch. Returns the failure, or {@code null} if the
+	 * batch needs no further attempt.
+	 */
 	private @Nullable ClusterException attempt(Batch batch) {
 		Reply reply;
 		try {
@@ -164,8 +187,9 @@ final class Committer {
 		}
 		catch (InterruptedException ex) {
 			Thread.currentThread().interrupt();
-			return new OutcomeUnknownException(
-					batch.what() + " may be applied, now or later: interrupted while it was committed", null, ex);
+			return new OutcomeUnknownException(batch.what()
+					+ " may have been applied or may still be applied later: the commit thread was interrupted "
+					+ "while waiting for the response", null, ex);
 		}
 		if (this.marker != null) {
 			if (!reply.getTransaction().getSucceeded()) {
@@ -181,7 +205,11 @@ final class Committer {
 		return null;
 	}
 
-	/** Some were committed before, perhaps by an earlier process. */
+	/**
+	 * Handles a commit marker that did not have the expected value. Submissions up to the
+	 * marker's actual value have already been committed, possibly by an earlier process,
+	 * and are only completed. The remaining submissions are committed now.
+	 */
 	private void commitRest(Batch batch, @Nullable Entry found) {
 		List<Submission> rest = new ArrayList<>();
 		for (Submission submission : batch.submissions()) {
@@ -202,14 +230,19 @@ final class Committer {
 		submission.complete(revision);
 	}
 
-	/** The journal need not keep these. If it still does, the marker skips them. */
+	/**
+	 * Records in the journal that the batch has an outcome and no longer needs to be
+	 * kept. A failure is only logged, because the commit marker prevents committed
+	 * submissions from being applied again after a restart.
+	 */
 	private void settled(Batch batch) {
 		if (this.journal != null) {
 			try {
 				this.journal.settled(batch.lastNumber());
 			}
 			catch (IOException ex) {
-				logger.warn("The journal of submissions {} cannot be written", this.journal.file(), ex);
+				logger.warn("Failed to write to the retry queue journal {}. New submissions will be rejected until "
+						+ "this instance is restarted.", this.journal.file(), ex);
 			}
 		}
 	}
@@ -227,16 +260,24 @@ final class Committer {
 		for (Submission submission : batch.submissions()) {
 			submission.fail(left ? notCommitted(submission, failure) : failure);
 			if (submission.recovered && !left) {
-				logger.warn("The cluster rejected a submission of an earlier process: {}", submission.what, failure);
+				logger.warn("The cluster rejected a write that was recovered from the retry queue journal after a "
+						+ "restart. The write has been discarded: {}", submission.what, failure);
 			}
 		}
 	}
 
-	/** The failure of a write that is not committed when the client stops. */
+	/**
+	 * Returns the exception for a write that is still not committed when the client
+	 * stops. A submission in the journal has an unknown outcome, because it is retried at
+	 * the next startup.
+	 */
 	ClusterException notCommitted(QueuedWrite write, ClusterException failure) {
 		return (this.journal == null || write instanceof DirectWrite) ? failure
-				: new OutcomeUnknownException("%s is not committed yet: the journal %s keeps it for the next start"
-					.formatted(write.what, this.journal.file()), null, failure);
+				: new OutcomeUnknownException(
+						("%s was not committed before the cluster client stopped. The write remains in the retry "
+								+ "queue journal %s and will be retried at the next startup.")
+							.formatted(write.what, this.journal.file()),
+						null, failure);
 	}
 
 }

@@ -20,21 +20,24 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The submissions of a retry queue on disk, so that they outlive the process. A
- * submission that was {@linkplain #fsync fsynced} is there when the next process opens
- * the journal.
+ * Stores the submissions of a retry queue on disk so that they survive a restart or
+ * crash. Once {@link #fsync} has returned for a submission, the next process that opens
+ * the journal will find that submission.
  * <p>
- * Callers write to it on their own threads, so it must not be a channel: an interrupt
- * would close it for all.
+ * The journal deliberately does not use a {@code FileChannel}. Application threads write
+ * to it directly, and interrupting one of them would close the channel for all threads.
  * <p>
- * Thread-safe. Lock order: this object (to fsync, and to replace the file), then
- * {@code writing}. So writers do not wait for the disk.
+ * This class is thread-safe. This object's monitor is held to sync or replace the file,
+ * and {@code writing} is held to append to it, so appending does not have to wait for a
+ * sync. When both are needed, this object's monitor is acquired first.
  */
 final class Journal implements AutoCloseable {
 
 	private static final Logger logger = LoggerFactory.getLogger(Journal.class);
 
-	/** A file up to this size is not compacted. */
+	/**
+	 * The file size, in bytes, up to which the journal is never compacted.
+	 */
 	private static final long SMALL = 1 << 20;
 
 	private final Path file;
@@ -68,8 +71,8 @@ final class Journal implements AutoCloseable {
 			this.nextNumber = contents.nextNumber();
 			contents.records().forEach(this::recover);
 			if (contents.torn() > 0) {
-				logger.info("Journal of submissions {}: dropped an incomplete record of {} bytes at the end; its"
-						+ " submission was never acknowledged", file, contents.torn());
+				logger.info("The retry queue journal {} ends with a partially written record of {} bytes, which has "
+						+ "been discarded. No acknowledged submission was lost.", file, contents.torn());
 			}
 		}
 		else {
@@ -85,7 +88,8 @@ final class Journal implements AutoCloseable {
 			this.recovered.removeIf((submission) -> submission.number <= journalled.number());
 			return;
 		}
-		Submission submission = new Submission("submission %s of %s".formatted(journalled.number(), this.file), change,
+		Submission submission = new Submission(
+				"submission %s from journal %s".formatted(journalled.number(), this.file), change,
 				journalled.kind() == JournalRecord.Kind.REPLACEABLE);
 		submission.number = journalled.number();
 		submission.recovered = true;
@@ -93,8 +97,10 @@ final class Journal implements AutoCloseable {
 	}
 
 	/**
-	 * Opens a journal, or creates one and its directory, for this process alone.
-	 * @throws JournalException if it is damaged, in use, or cannot be written
+	 * Opens the journal and locks it for exclusive use by this process. The file and its
+	 * directory are created if they do not exist.
+	 * @throws JournalException if the journal is corrupt, is in use by another process,
+	 * or cannot be written
 	 */
 	static Journal open(Path file) {
 		try {
@@ -120,12 +126,18 @@ final class Journal implements AutoCloseable {
 		return this.file;
 	}
 
-	/** Identifies the journal for as long as its file exists. */
+	/**
+	 * Returns the journal's unique ID, which stays the same for as long as the file
+	 * exists.
+	 */
 	UUID id() {
 		return this.id;
 	}
 
-	/** Submissions to an earlier process that are perhaps not committed yet. */
+	/**
+	 * Returns the submissions that an earlier process left in the journal and that may
+	 * not have been committed yet.
+	 */
 	List<Submission> recovered() {
 		return this.recovered;
 	}
@@ -134,7 +146,10 @@ final class Journal implements AutoCloseable {
 		return this.failure;
 	}
 
-	/** Numbers a submission and writes it. It is on disk after {@link #fsync}. */
+	/**
+	 * Assigns the next sequence number to a submission and appends the submission to the
+	 * file. The submission is durable only after {@link #fsync} has returned.
+	 */
 	void append(Submission submission) throws IOException {
 		synchronized (this.writing) {
 			submission.number = this.nextNumber++;
@@ -143,7 +158,10 @@ final class Journal implements AutoCloseable {
 		}
 	}
 
-	/** Notes that all submissions up to a number have their outcome. */
+	/**
+	 * Appends a record stating that all submissions up to the given sequence number have
+	 * been committed or have failed permanently.
+	 */
 	void settled(long number) throws IOException {
 		synchronized (this.writing) {
 			write(JournalRecord.settled(number));
@@ -164,7 +182,7 @@ final class Journal implements AutoCloseable {
 	private void checkNotFailed() throws IOException {
 		IOException before = this.failure;
 		if (before != null) {
-			throw new IOException("it has failed before", before);
+			throw new IOException("The journal cannot be used because an earlier write to it failed", before);
 		}
 	}
 
@@ -174,8 +192,10 @@ final class Journal implements AutoCloseable {
 	}
 
 	/**
-	 * Returns when a submission is on disk. One call serves all that wait. After a
-	 * failure the next call would succeed without the lost bytes, so it is not made.
+	 * Blocks until the submission with the given sequence number is durable. A single
+	 * sync covers the submissions of all waiting threads. After an I/O failure, the file
+	 * is never synced again, because a second sync could report success even though the
+	 * data has been lost.
 	 */
 	synchronized void fsync(long number) throws IOException {
 		if (this.synced >= number) {
@@ -193,14 +213,20 @@ final class Journal implements AutoCloseable {
 		this.synced = upTo;
 	}
 
-	/** Whether most of the file is no longer needed. */
+	/**
+	 * Returns whether the journal should be compacted, which is the case if the file is
+	 * large and more than half of it is obsolete.
+	 */
 	boolean isLarge(long liveBytes) {
 		synchronized (this.writing) {
 			return this.size > Math.max(SMALL, 2 * liveBytes);
 		}
 	}
 
-	/** Replaces the file by one with the live submissions only. */
+	/**
+	 * Compacts the journal by replacing the file with a new one that contains only the
+	 * outstanding submissions.
+	 */
 	synchronized void compact(Supplier<List<Submission>> live) throws IOException {
 		synchronized (this.writing) {
 			FileOutputStream before = this.out;
@@ -216,7 +242,12 @@ final class Journal implements AutoCloseable {
 		}
 	}
 
-	/** After a crash at any moment either the old or the new file is there, complete. */
+	/**
+	 * Writes a new journal file with the given submissions and returns a stream for
+	 * appending to it. The file is written under a temporary name and then renamed
+	 * atomically, so a crash at any point leaves either the complete old file or the
+	 * complete new file.
+	 */
 	private FileOutputStream begin(List<Submission> live) throws IOException {
 		Path temporary = this.file.resolveSibling(this.file.getFileName() + ".tmp");
 		FileOutputStream begun = new FileOutputStream(temporary.toFile());

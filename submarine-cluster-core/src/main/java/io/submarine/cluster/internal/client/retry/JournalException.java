@@ -4,7 +4,11 @@ import java.nio.file.Path;
 
 import org.jspecify.annotations.Nullable;
 
-/** A journal cannot be opened, and the client does not start. Says why and what to do. */
+/**
+ * Thrown when the retry queue's journal cannot be opened, which prevents the client from
+ * starting. The message describes the problem, and {@link #action()} describes the
+ * remedy.
+ */
 public final class JournalException extends RuntimeException {
 
 	private static final long serialVersionUID = 1L;
@@ -16,27 +20,31 @@ public final class JournalException extends RuntimeException {
 		this.action = action;
 	}
 
-	static JournalException damaged(Path file, long position, String why) {
+	static JournalException corrupt(Path file, long position, String why) {
 		return new JournalException(
-				"the journal of submissions %s is damaged at byte %s: %s".formatted(file, position, why),
-				"Restore the file, or move it away to start without the submissions in it.", null);
+				"the retry queue journal %s is corrupt at byte offset %s: %s".formatted(file, position, why),
+				"Restore the file from a backup. Alternatively, rename the file to start with an empty "
+						+ "journal, in which case the submissions in the file will not be committed.",
+				null);
 	}
 
 	static JournalException inUse(Path file) {
-		return new JournalException("the journal of submissions %s is in use by another process".formatted(file),
-				"Stop the other process, or give each process its own journal (submarine.cluster.retry-queue.journal).",
+		return new JournalException("the retry queue journal %s is in use by another process".formatted(file),
+				"Stop the other process, or set submarine.cluster.retry-queue.journal to a different "
+						+ "directory for each instance.",
 				null);
 	}
 
 	static JournalException unusable(Path file, Exception cause) {
-		return new JournalException("the journal of submissions %s cannot be used: %s".formatted(file, cause),
-				"Make its directory writable, or configure another one (submarine.cluster.retry-queue.journal).",
+		return new JournalException("the retry queue journal %s cannot be opened: %s".formatted(file, cause),
+				"Make the journal's directory writable, or set submarine.cluster.retry-queue.journal to "
+						+ "a different directory.",
 				cause);
 	}
 
 	/**
-	 * What the operator can do.
-	 * @return a sentence
+	 * Returns what the operator can do to fix the problem.
+	 * @return the suggested action, as one or more complete sentences
 	 */
 	public String action() {
 		return this.action;

@@ -12,14 +12,20 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.submarine.cluster.internal.protocol.Operation;
 
 /**
- * The bytes of a journal, big-endian. The file begins with a header: a magic number with
- * the version of the format, the journal's id, the next number, and a CRC-32C of these.
- * Records follow. A record has the length of its payload, its number, its kind, a CRC-32C
- * of these three, the payload (an {@code Operation}), a CRC-32C of all before it, and a
- * last byte that says that all was written.
+ * Encodes and decodes the journal file. All numbers are big-endian.
  * <p>
- * The header of a record has its own checksum, so that a damaged length is not mistaken
- * for an incomplete end of the file.
+ * The file starts with a header that consists of a magic number that includes the format
+ * version, the journal ID, the next sequence number, and a CRC-32C of these fields. The
+ * header is followed by records, each of which consists of:
+ * <ol>
+ * <li>a record header with the payload length, the sequence number, the record kind, and
+ * a CRC-32C of these three fields
+ * <li>the payload, which is a serialized {@code Operation}
+ * <li>a CRC-32C of the record header and the payload
+ * <li>a marker byte that shows that the record was written completely
+ * </ol>
+ * The record header has a separate checksum so that a corrupt length field is not
+ * mistaken for a partially written record at the end of the file.
  */
 final class JournalFormat {
 
@@ -64,13 +70,15 @@ final class JournalFormat {
 	}
 
 	/**
-	 * Reads a journal.
-	 * @throws JournalException if it is damaged; an incomplete last record is no damage
+	 * Parses the contents of a journal file.
+	 * @throws JournalException if the file is corrupt. A partially written last record is
+	 * not treated as corruption
 	 */
 	static Contents read(Path file, ByteBuffer bytes) {
 		if (bytes.remaining() < HEADER || bytes.getLong(0) != MAGIC
 				|| bytes.getInt(HEADER - 4) != crc(bytes, 0, HEADER - 4)) {
-			throw JournalException.damaged(file, 0, "it does not begin with the header of a journal of this version");
+			throw JournalException.corrupt(file, 0,
+					"the file does not start with a valid journal header in the format that this release supports");
 		}
 		UUID id = new UUID(bytes.getLong(8), bytes.getLong(16));
 		long nextNumber = bytes.getLong(24);
@@ -82,7 +90,10 @@ final class JournalFormat {
 		return new Contents(id, nextNumber, records, bytes.remaining());
 	}
 
-	/** Whether the rest is a record that was not written completely. */
+	/**
+	 * Returns whether the remaining bytes are a torn write, that is, a last record that
+	 * was only partially written.
+	 */
 	private static boolean isTorn(Path file, ByteBuffer bytes) {
 		int at = bytes.position();
 		if (bytes.remaining() < RECORD_HEADER) {
@@ -92,7 +103,7 @@ final class JournalFormat {
 			if (isZero(bytes)) {
 				return true;
 			}
-			throw JournalException.damaged(file, at, "the checksum of a record header is wrong");
+			throw JournalException.corrupt(file, at, "the checksum of a record header does not match");
 		}
 		long size = RECORD_HEADER + (long) bytes.getInt(at) + RECORD_END;
 		if (bytes.remaining() < size) {
@@ -101,7 +112,10 @@ final class JournalFormat {
 		return bytes.remaining() == size && bytes.get(at + (int) size - 1) == 0;
 	}
 
-	/** Some file systems extend a file before they write to it. */
+	/**
+	 * Returns whether all remaining bytes are zero. This can happen after a crash,
+	 * because some file systems extend a file before they write the data.
+	 */
 	private static boolean isZero(ByteBuffer bytes) {
 		for (int i = bytes.position(); i < bytes.limit(); i++) {
 			if (bytes.get(i) != 0) {
@@ -118,7 +132,7 @@ final class JournalFormat {
 		JournalRecord.Kind kind = JournalRecord.Kind.of(bytes.get(at + 12));
 		if (kind == null || bytes.getInt(payload + length) != crc(bytes, at, RECORD_HEADER + length)
 				|| bytes.get(payload + length + 4) != WRITTEN) {
-			throw JournalException.damaged(file, at, "the checksum of a record is wrong");
+			throw JournalException.corrupt(file, at, "the checksum of a record does not match");
 		}
 		bytes.position(payload + length + RECORD_END);
 		try {
@@ -126,17 +140,18 @@ final class JournalFormat {
 			return new JournalRecord(kind, bytes.getLong(at + 4), (kind != JournalRecord.Kind.SETTLED) ? change : null);
 		}
 		catch (InvalidProtocolBufferException ex) {
-			throw JournalException.damaged(file, at, "a record is not a submission: " + ex.getMessage());
+			throw JournalException.corrupt(file, at, "a record cannot be parsed as a submission: " + ex.getMessage());
 		}
 	}
 
 	/**
-	 * The contents of a journal.
+	 * The parsed contents of a journal file.
 	 *
-	 * @param id the journal's id
-	 * @param nextNumber the next submission's number when the file was created
-	 * @param records the records in order
-	 * @param torn the size of an incomplete record at the end
+	 * @param id the journal ID
+	 * @param nextNumber the next sequence number at the time the file was created
+	 * @param records the complete records, in file order
+	 * @param torn the size in bytes of a partially written record at the end of the file,
+	 * or 0 if there is none
 	 */
 	record Contents(UUID id, long nextNumber, List<JournalRecord> records, int torn) {
 

@@ -7,12 +7,12 @@ import io.submarine.cluster.internal.protocol.Operation;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One record of a journal.
+ * A single record in the journal.
  *
- * @param kind what it says
- * @param number the submission's number in its journal, from 1; of {@link Kind#SETTLED}
- * the highest number that has its outcome
- * @param change the put or deletion; {@code null} for {@link Kind#SETTLED}
+ * @param kind the type of the record
+ * @param number the sequence number of the submission in its journal, starting at 1. For
+ * {@link Kind#SETTLED}, the number up to which all submissions have an outcome
+ * @param change the put or delete operation, or {@code null} for {@link Kind#SETTLED}
  */
 record JournalRecord(Kind kind, long number, @Nullable Operation change) {
 
@@ -25,19 +25,30 @@ record JournalRecord(Kind kind, long number, @Nullable Operation change) {
 		return new JournalRecord(Kind.SETTLED, number, null);
 	}
 
-	/** What a record says. */
+	/**
+	 * The type of a journal record.
+	 */
 	enum Kind {
 
-		/** A submission that a later one may replace. */
+		/**
+		 * A submission that a later submission for the same key may replace.
+		 */
 		REPLACEABLE(1),
 
-		/** A submission that is committed in any case. */
+		/**
+		 * A submission that is never replaced by a later submission for the same key.
+		 */
 		KEPT(2),
 
-		/** All submissions up to a number have their outcome. */
+		/**
+		 * A checkpoint stating that all submissions up to a sequence number have been
+		 * committed or have failed permanently.
+		 */
 		SETTLED(3);
 
-		/** Stands for the kind in the file. */
+		/**
+		 * The byte that identifies this kind of record in the file.
+		 */
 		final byte code;
 
 		Kind(int code) {

@@ -14,10 +14,14 @@ import io.submarine.cluster.internal.protocol.Operation;
 import io.submarine.cluster.internal.protocol.Reply;
 import io.submarine.cluster.internal.protocol.Transaction;
 
-/** A write in a {@link RetryQueue}. Compared by identity. */
+/**
+ * A write in a {@link RetryQueue}. Queued writes are compared by identity.
+ */
 abstract sealed class QueuedWrite {
 
-	/** The operation and its object, for messages. */
+	/**
+	 * A description of the operation for error messages.
+	 */
 	final String what;
 
 	private QueuedWrite(String what) {
@@ -26,38 +30,61 @@ abstract sealed class QueuedWrite {
 
 	abstract void fail(RuntimeException failure);
 
-	/** A put or a deletion that no caller waits for. */
+	/**
+	 * A put or delete that is committed in the background, without the caller waiting for
+	 * it.
+	 */
 	static final class Submission extends QueuedWrite {
 
-		/** Memory that a submission takes in addition to its bytes. */
+		/**
+		 * The estimated memory overhead of a submission in bytes, in addition to its
+		 * serialized size.
+		 */
 		private static final long OVERHEAD = 256;
 
 		final Operation change;
 
 		final String key;
 
-		/** Whether a later submission to the key makes this one superfluous. */
+		/**
+		 * Whether a later submission for the same key may replace this one.
+		 */
 		final boolean replaceable;
 
-		/** When it entered the queue. Guarded by the lock of {@link SubmissionQueue}. */
+		/**
+		 * The time at which the submission was queued, in nanoseconds on the monotonic
+		 * clock. Guarded by the monitor of the {@link SubmissionQueue}.
+		 */
 		long submittedAt;
 
-		/** The revision of this change, or of the one that has replaced it. */
+		/**
+		 * Completes with the revision at which this submission, or the newer submission
+		 * that replaced it, was committed.
+		 */
 		final CompletableFuture<Long> result = new CompletableFuture<>();
 
 		/**
-		 * This result, and before it those of the submissions that this one has replaced.
-		 * Guarded by the lock of {@link SubmissionQueue} while this one waits.
+		 * The futures to complete when this submission has an outcome: first the futures
+		 * of the submissions that it replaced, then its own. Guarded by the monitor of
+		 * the {@link SubmissionQueue} while this submission is waiting.
 		 */
 		Queue<CompletableFuture<Long>> results = new ArrayDeque<>(1);
 
-		/** The number in the journal; 0 without a journal. */
+		/**
+		 * The sequence number in the journal, or 0 if no journal is configured.
+		 */
 		long number;
 
-		/** Whether an earlier process submitted it. */
+		/**
+		 * Whether this submission was made by an earlier process and recovered from the
+		 * journal.
+		 */
 		boolean recovered;
 
-		/** Whether it may be committed. With a journal, it must be on disk first. */
+		/**
+		 * Whether this submission is ready to be committed. If a journal is configured,
+		 * the submission must be synced to disk first.
+		 */
 		volatile boolean durable = true;
 
 		Submission(String what, Operation change, boolean replaceable) {
@@ -84,7 +111,8 @@ abstract sealed class QueuedWrite {
 	}
 
 	/**
-	 * A write whose caller waits. It must not overtake earlier submissions to its keys.
+	 * A regular write whose caller waits for the result. It is queued only so that it
+	 * does not overtake earlier submissions for the same keys.
 	 */
 	static final class DirectWrite extends QueuedWrite {
 
@@ -109,7 +137,10 @@ abstract sealed class QueuedWrite {
 			this.deadline = this.begin + limit.toNanos();
 		}
 
-		/** All keys of a command. A part that it does not have gives an empty key. */
+		/**
+		 * Returns all keys that a command refers to. Fields that are not set in the
+		 * command contribute an empty string, which never matches a valid key.
+		 */
 		private static Set<String> keys(Command command) {
 			Set<String> keys = new HashSet<>(Set.of(command.getPut().getKey()));
 			keys.add(command.getDelete().getKey());

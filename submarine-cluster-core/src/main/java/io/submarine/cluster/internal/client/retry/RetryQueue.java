@@ -22,12 +22,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The submissions of one run of a client: writes that no caller waits for. A thread of
- * its own commits them in their order, and retries for as long as it takes.
+ * Queues submissions, which are writes that are committed in the background without the
+ * caller waiting. A dedicated thread commits the submissions in order and keeps retrying
+ * until a leader accepts them. The client creates a new queue each time it starts.
  * <p>
- * A submission replaces an earlier one to the same key that is not in flight yet. A
- * direct write waits, within its time limit, for earlier submissions to its keys and for
- * direct writes that wait already. So neither kind overtakes the other.
+ * A replaceable submission replaces an earlier one for the same key, unless the earlier
+ * one is already in flight. A direct write, whose caller waits for the result, is held
+ * back until earlier submissions for its keys and any queued direct writes have been
+ * processed, or until it times out. Submissions and direct writes therefore never
+ * overtake each other.
  */
 public final class RetryQueue {
 
@@ -45,17 +48,21 @@ public final class RetryQueue {
 
 	private final @Nullable Journal journal;
 
-	/** Held while a submission enters queue and journal: both have the same order. */
+	/**
+	 * Held while a submission is added to the queue and to the journal, so that both
+	 * contain the submissions in the same order.
+	 */
 	private final Object order = new Object();
 
 	private final Committer committer;
 
 	/**
-	 * Creates a queue with the submissions that an earlier process left in the journal.
-	 * @param settings its limits
+	 * Creates a retry queue. If a journal is configured, the queue starts with the
+	 * submissions that an earlier process left in the journal.
+	 * @param settings the limits of the queue and the location of the journal
 	 * @param submitter sends writes to the leader
-	 * @param loop ends the waits whose time is up
-	 * @param commitThread runs one task at a time, which may block
+	 * @param loop the event loop that times out waiting direct writes
+	 * @param commitThread a single-threaded executor whose tasks are allowed to block
 	 * @throws JournalException if a journal is configured and cannot be opened
 	 */
 	public RetryQueue(RetryQueueSettings settings, Submitter submitter, Loop loop, Executor commitThread) {
@@ -71,27 +78,31 @@ public final class RetryQueue {
 			this.journal.recovered().forEach(this.queue::append);
 		}
 		if (!this.queue.isEmpty()) {
-			logger.info("Journal of submissions {}: {} submissions of an earlier process will be committed", file,
-					this.queue.submissions().size());
+			logger.info("The retry queue journal {} contains {} pending submissions from before the restart, "
+					+ "which will now be committed", file, this.queue.submissions().size());
 		}
 	}
 
-	/** Starts to commit what an earlier process has left in the journal. */
+	/**
+	 * Starts committing the submissions that were recovered from the journal.
+	 */
 	public void start() {
 		commitSoon();
 	}
 
 	/**
-	 * Adds a submission. With a journal, returns when the submission is on disk.
-	 * @param what the operation and its object, for messages
-	 * @param change a put or a deletion, without a condition
-	 * @param replaceable whether a later submission to the same key makes it superfluous
-	 * @return the revision of the change once it is committed, or of the newer one that
-	 * has replaced it; fails as that one does
-	 * @throws NotAppliedException if a limit would be exceeded, the client is stopping,
-	 * or the journal has failed before
-	 * @throws OutcomeUnknownException if the journal fails now: the change may be applied
-	 * after the next start
+	 * Adds a submission to the queue. If a journal is configured, this method blocks
+	 * until the submission has been synced to disk.
+	 * @param what a description of the operation for error messages
+	 * @param change an unconditional put or delete
+	 * @param replaceable whether a later submission for the same key may replace this one
+	 * @return a future with the revision at which the submission was committed. If a
+	 * newer submission replaces this one, the future completes or fails together with the
+	 * newer submission
+	 * @throws NotAppliedException if a queue limit would be exceeded, the client is
+	 * stopping, or an earlier write to the journal has failed
+	 * @throws OutcomeUnknownException if writing this submission to the journal fails, in
+	 * which case the change may still be applied after the next startup
 	 */
 	public CompletableFuture<Long> enqueue(String what, Operation change, boolean replaceable) {
 		Submission submission = new Submission(what, change, replaceable);
@@ -104,7 +115,8 @@ public final class RetryQueue {
 		for (CompletableFuture<Long> dropped = this.queue
 			.dropOldestResult(submission); dropped != null; dropped = this.queue.dropOldestResult(submission)) {
 			dropped.completeExceptionally(new NotAppliedException(Reason.QUEUE_FULL,
-					"%s not applied: newer submissions have replaced it, and too many callers wait for their result, limit %s (%s)"
+					("%s was not applied: newer submissions for the same key have replaced it, and the number "
+							+ "of replaced submissions that are waiting for a result exceeds the limit of %s (%s)")
 						.formatted(submission.what, this.settings.maxSubmissions(),
 								RetryQueueSettings.MAX_SUBMISSIONS_PROPERTY),
 					null));
@@ -129,13 +141,14 @@ public final class RetryQueue {
 		}
 		catch (IOException ex) {
 			OutcomeUnknownException failure = new OutcomeUnknownException(
-					"%s may be applied after the next start: the journal %s cannot be written: %s"
+					("%s could not be written reliably to the retry queue journal %s. The write may still be "
+							+ "applied after the next startup. Cause: %s")
 						.formatted(submission.what, file.file(), ex.getMessage()),
 					null, ex);
 			if (this.queue.withdraw(submission)) {
 				submission.fail(failure);
 			}
-			// A direct write may have waited for it.
+			// A direct write may have been waiting behind the withdrawn submission.
 			commitSoon();
 			throw failure;
 		}
@@ -145,18 +158,21 @@ public final class RetryQueue {
 		IOException failure = file.failure();
 		if (failure != null) {
 			throw new NotAppliedException(Reason.SERVER_UNAVAILABLE,
-					"%s not applied: the journal %s has failed, restart this process: %s".formatted(submission.what,
-							file.file(), failure.getMessage()),
+					("%s was not applied because an earlier write to the retry queue journal %s failed. Fix "
+							+ "the cause and restart this instance. Cause: %s")
+						.formatted(submission.what, file.file(), failure.getMessage()),
 					failure);
 		}
 	}
 
 	/**
-	 * Submits a write whose caller waits, after all that it must not overtake.
-	 * @param what the operation and its object, for messages
-	 * @param command the write
-	 * @param limit how long to try
-	 * @return the reply; fails with a {@link io.submarine.cluster.ClusterException}
+	 * Sends a write whose caller waits for the result. The write is held back while
+	 * earlier submissions for the same keys, or other direct writes, are still queued.
+	 * @param what a description of the operation for error messages
+	 * @param command the command to send
+	 * @param limit the timeout, which includes the time spent in the queue
+	 * @return a future with the reply, which fails with a
+	 * {@link io.submarine.cluster.ClusterException} if the write fails
 	 */
 	public CompletableFuture<Reply> direct(String what, Command command, Duration limit) {
 		if (this.queue.isEmpty()) {
@@ -166,9 +182,11 @@ public final class RetryQueue {
 		if (!this.queue.addIfBlocked(write)) {
 			return this.submitter.submit(what, command, limit);
 		}
-		this.loop.schedule(() -> failWaiting(write, Reason.NO_QUORUM,
-				"%s not applied within %s ms: earlier submissions to its keys are not committed yet".formatted(what,
-						limit.toMillis())),
+		this.loop.schedule(
+				() -> failWaiting(write, Reason.NO_QUORUM,
+						("%s timed out after %s ms and was not applied: it had to wait for earlier writes in the "
+								+ "retry queue, which are not committed yet")
+							.formatted(what, limit.toMillis())),
 				limit.toNanos());
 		commitSoon();
 		return write.result;
@@ -187,33 +205,39 @@ public final class RetryQueue {
 	}
 
 	/**
-	 * Fails direct writes that wait: the quorum is lost.
-	 * @param loss what is known of the loss
-	 * @param isKnownSince whether the loss was found out after a moment of the monotonic
-	 * clock; a later write goes on waiting
+	 * Fails the queued direct writes because the cluster has lost its quorum.
+	 * @param loss a description of the quorum loss
+	 * @param isKnownSince tests whether the loss has been confirmed since a given time on
+	 * the monotonic clock; a write that started after the last confirmation keeps waiting
 	 */
 	public void quorumLost(String loss, LongPredicate isKnownSince) {
 		for (QueuedWrite waiting : this.queue.waiting()) {
 			if (waiting instanceof DirectWrite write && isKnownSince.test(write.begin)) {
-				failWaiting(write, Reason.NO_QUORUM, "%s not applied: %s".formatted(write.what, loss));
+				failWaiting(write, Reason.NO_QUORUM, "%s was not applied: %s".formatted(write.what, loss));
 			}
 		}
 	}
 
-	/** Retries at once: a leader was found. */
+	/**
+	 * Ends the current back-off delay and retries immediately, because a leader has been
+	 * found.
+	 */
 	public void leaderFound() {
 		this.committer.wake();
 	}
 
 	/**
-	 * What the queue holds now.
-	 * @return a view of this moment
+	 * Returns the current statistics of the queue.
+	 * @return a point-in-time view
 	 */
 	public RetryQueueView view() {
 		return this.queue.view(this.committer.retried());
 	}
 
-	/** Rejects further submissions and waits, within the drain timeout, for the rest. */
+	/**
+	 * Rejects further submissions and waits, up to the drain timeout, for the queued
+	 * writes to be committed.
+	 */
 	public void drain() {
 		this.queue.close();
 		try {
@@ -225,28 +249,31 @@ public final class RetryQueue {
 		this.committer.stop();
 		int left = view().depth();
 		if (left > 0 && this.journal == null) {
-			// Few callers look at the future of a submission.
-			logger.warn(
-					"This process stops with {} submitted changes that are not committed, and may be lost."
-							+ " To keep such changes for the next start, set submarine.cluster.retry-queue.journal",
-					left);
+			// Log a warning, because few callers check the future of a submission.
+			logger.warn("This instance is shutting down with {} submitted changes that are not committed and may "
+					+ "be lost. To keep such changes until the next startup, set "
+					+ "submarine.cluster.retry-queue.journal.", left);
 		}
 	}
 
 	/**
-	 * Fails what still waits, or leaves it to the journal. Writes in flight have failed
-	 * before, with all calls of the client.
+	 * Fails the futures of all writes that are still queued. If a journal is configured,
+	 * the submissions remain in it for the next startup. Writes that were in flight have
+	 * already been failed, together with the client's other pending calls.
 	 */
 	public void close() {
 		for (QueuedWrite write : this.queue.waiting()) {
 			if (this.queue.withdraw(write)) {
 				write.fail(this.committer.notCommitted(write, new NotAppliedException(Reason.SERVER_UNAVAILABLE,
-						"%s not applied: this client was stopped".formatted(write.what), null)));
+						"%s was not applied: the cluster client was stopped".formatted(write.what), null)));
 			}
 		}
 	}
 
-	/** Closes the journal; the commit thread has ended. */
+	/**
+	 * Closes the journal, if there is one. Call this method only after the commit thread
+	 * has stopped.
+	 */
 	public void closeJournal() {
 		if (this.journal == null) {
 			return;
@@ -257,21 +284,26 @@ public final class RetryQueue {
 			}
 		}
 		catch (IOException ex) {
-			logger.warn("The journal of submissions {} was not closed cleanly; no submission is lost",
-					this.journal.file(), ex);
+			logger.warn("Failed to close the retry queue journal {}. No submissions were lost.", this.journal.file(),
+					ex);
 		}
 	}
 
-	/** Sends a write to the leader, again under the same request number if need be. */
+	/**
+	 * Sends writes to the leader and, if necessary, retries them with the same request
+	 * number.
+	 */
 	@FunctionalInterface
 	public interface Submitter {
 
 		/**
-		 * Submits a write. The writes of one thread are applied in their order.
-		 * @param what the operation and its object, for messages
-		 * @param command the write
-		 * @param limit how long to try
-		 * @return the reply; fails with a {@link io.submarine.cluster.ClusterException}
+		 * Sends a write to the leader. Writes from the same thread are applied in the
+		 * order in which they were submitted.
+		 * @param what a description of the operation for error messages
+		 * @param command the command to send
+		 * @param limit how long to keep retrying
+		 * @return a future with the reply, which fails with a
+		 * {@link io.submarine.cluster.ClusterException} if the write fails
 		 */
 		CompletableFuture<Reply> submit(String what, Command command, Duration limit);
 

@@ -6,18 +6,20 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Settings of a retry queue.
+ * The settings of a retry queue.
  *
- * @param maxSubmissions the maximum number of submissions
- * @param maxBytes the maximum of their total size
- * @param drainTimeout how long the stop of the client waits for submissions to be
- * committed
- * @param journal the file that keeps submissions over the end of the process; without it
- * they are in memory only
+ * @param maxSubmissions the maximum number of queued submissions
+ * @param maxBytes the maximum total size of the queued submissions, in bytes
+ * @param drainTimeout how long the client waits during shutdown for queued submissions to
+ * be committed
+ * @param journal the file in which submissions are stored so that they survive a restart,
+ * or {@code null} to keep them only in memory
  */
 public record RetryQueueSettings(int maxSubmissions, long maxBytes, Duration drainTimeout, @Nullable Path journal) {
 
-	/** The defaults. */
+	/**
+	 * The default settings, which do not use a journal.
+	 */
 	public static final RetryQueueSettings DEFAULT = new RetryQueueSettings(10_000,
 			Math.min(16 << 20, Runtime.getRuntime().maxMemory() / 16), Duration.ofSeconds(5), null);
 
@@ -26,19 +28,20 @@ public record RetryQueueSettings(int maxSubmissions, long maxBytes, Duration dra
 	static final String MAX_BYTES_PROPERTY = "submarine.cluster.retry-queue.max-size";
 
 	/**
-	 * Checks the values.
+	 * Validates the settings.
 	 * @throws IllegalArgumentException if a value is out of range
 	 */
 	public RetryQueueSettings {
 		if (maxSubmissions < 1) {
-			throw new IllegalArgumentException("maxSubmissions is %s, must be positive".formatted(maxSubmissions));
+			throw new IllegalArgumentException(
+					"'maxSubmissions' must be positive, but is %s".formatted(maxSubmissions));
 		}
 		if (maxBytes < 1) {
-			throw new IllegalArgumentException("maxSubmissionSize is %s, must be positive".formatted(maxBytes));
+			throw new IllegalArgumentException("'maxSubmissionSize' must be positive, but is %s".formatted(maxBytes));
 		}
 		if (drainTimeout.isNegative()) {
 			throw new IllegalArgumentException(
-					"submissionShutdownTimeout is %s, must not be negative".formatted(drainTimeout));
+					"'submissionShutdownTimeout' must not be negative, but is %s".formatted(drainTimeout));
 		}
 	}
 

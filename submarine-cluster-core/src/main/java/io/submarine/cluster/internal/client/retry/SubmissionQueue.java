@@ -21,9 +21,9 @@ import io.submarine.cluster.internal.concurrent.Clock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The submissions that are not committed yet, in their order, and between them the direct
- * writes that must not overtake them. Guarded by its own lock. No code of others runs
- * under that lock.
+ * An ordered queue of the submissions that are not committed yet, interleaved with the
+ * direct writes that must not overtake them. All state is guarded by this object's
+ * monitor. No callbacks or other external code run while the monitor is held.
  */
 final class SubmissionQueue {
 
@@ -39,10 +39,15 @@ final class SubmissionQueue {
 
 	private final Set<QueuedWrite> inFlight = new LinkedHashSet<>();
 
-	/** Waiting submissions that the next one to their key replaces. */
+	/**
+	 * The waiting submissions that may still be replaced by a newer submission, by key.
+	 */
 	private final Map<String, Submission> replaceable = new HashMap<>();
 
-	/** The number of submissions to each key, waiting or in flight. */
+	/**
+	 * The number of submissions per key, including both waiting submissions and those in
+	 * flight.
+	 */
 	private final Map<String, Integer> counts = new HashMap<>();
 
 	private int depth;
@@ -51,7 +56,10 @@ final class SubmissionQueue {
 
 	private int directWrites;
 
-	/** Results of replaced submissions, which wait for that of a newer one. */
+	/**
+	 * The number of futures that belong to replaced submissions and are waiting for the
+	 * outcome of a newer submission.
+	 */
 	private int replaced;
 
 	private long rejected;
@@ -67,30 +75,35 @@ final class SubmissionQueue {
 		this.settings = settings;
 	}
 
-	/** Costs one volatile read. */
+	/**
+	 * Returns whether no write is waiting or in flight. This costs only one volatile
+	 * read.
+	 */
 	boolean isEmpty() {
 		return this.empty;
 	}
 
 	/**
-	 * Adds a submission. It replaces a waiting one to the same key, and completes the
-	 * results of that one with its own.
-	 * @throws NotAppliedException if a limit would be exceeded; nothing has changed then
+	 * Adds a submission. If it replaces a waiting submission for the same key, the
+	 * futures of the replaced submission complete together with the new submission.
+	 * @throws NotAppliedException if the queue is closed or a limit would be exceeded, in
+	 * which case nothing is added or replaced
 	 */
 	synchronized void add(Submission submission) {
 		if (this.closed) {
 			throw new NotAppliedException(Reason.SERVER_UNAVAILABLE,
-					"%s not applied: this client is stopping".formatted(submission.what), null);
+					"%s was not applied: the cluster client is shutting down".formatted(submission.what), null);
 		}
 		checkLimits(submission, replacedBy(submission));
 		append(submission);
 	}
 
 	/**
-	 * Removes the oldest result that waits for a submission if the queue holds too many
-	 * of replaced ones. Without this, a caller that submits to one key all the time would
-	 * fill the memory during an outage.
-	 * @return a result for the caller to fail; null if all may wait on
+	 * Removes the oldest future attached to the given submission if the queue holds too
+	 * many futures of replaced submissions. Without this limit, a caller that keeps
+	 * submitting to the same key during an outage would exhaust the heap.
+	 * @return the removed future, which the caller must fail, or {@code null} if no
+	 * future has to be removed
 	 */
 	synchronized @Nullable CompletableFuture<Long> dropOldestResult(Submission submission) {
 		if (this.replaced <= this.settings.maxSubmissions() || submission.results.size() == 1
@@ -110,21 +123,26 @@ final class SubmissionQueue {
 		long waitingBytes = this.bytes - ((older != null) ? older.bytes() : 0);
 		String full = null;
 		if (older == null && this.depth >= this.settings.maxSubmissions()) {
-			full = "%s submissions wait, limit %s (%s)".formatted(this.depth, this.settings.maxSubmissions(),
-					RetryQueueSettings.MAX_SUBMISSIONS_PROPERTY);
+			full = "the retry queue already holds %s submissions, and the limit is %s (%s)".formatted(this.depth,
+					this.settings.maxSubmissions(), RetryQueueSettings.MAX_SUBMISSIONS_PROPERTY);
 		}
 		else if (waitingBytes + submission.bytes() > this.settings.maxBytes()) {
-			full = "submissions of %s bytes wait and this one has %s bytes, limit %s (%s)".formatted(waitingBytes,
-					submission.bytes(), this.settings.maxBytes(), RetryQueueSettings.MAX_BYTES_PROPERTY);
+			full = ("the retry queue already holds %s bytes, and adding this submission of %s bytes would "
+					+ "exceed the limit of %s bytes (%s)")
+				.formatted(waitingBytes, submission.bytes(), this.settings.maxBytes(),
+						RetryQueueSettings.MAX_BYTES_PROPERTY);
 		}
 		if (full != null) {
 			this.rejected++;
-			throw new NotAppliedException(Reason.QUEUE_FULL, "%s not applied: %s".formatted(submission.what, full),
+			throw new NotAppliedException(Reason.QUEUE_FULL, "%s was not applied: %s".formatted(submission.what, full),
 					null);
 		}
 	}
 
-	/** Adds a submission whatever the limits, as one that an earlier process has left. */
+	/**
+	 * Adds a submission without checking the limits. Submissions recovered from the
+	 * journal are added this way, because they have already been accepted.
+	 */
 	synchronized void append(Submission submission) {
 		submission.submittedAt = this.clock.nanoTime();
 		Submission older = replacedBy(submission);
@@ -159,9 +177,10 @@ final class SubmissionQueue {
 	}
 
 	/**
-	 * Adds a direct write if it would overtake a submission to one of its keys, or
-	 * another direct write. Submissions before it are no longer replaced.
-	 * @return false if it need not wait
+	 * Queues a direct write if sending it now would overtake a submission for one of its
+	 * keys or another queued direct write. Earlier submissions for its keys can then no
+	 * longer be replaced, because a replacement would be ordered after the direct write.
+	 * @return {@code false} if the write was not queued and can be sent immediately
 	 */
 	synchronized boolean addIfBlocked(DirectWrite write) {
 		boolean blocked = !this.closed
@@ -175,14 +194,22 @@ final class SubmissionQueue {
 		return blocked;
 	}
 
-	/** Starts a commit, unless one runs. It calls {@link #next} until that is empty. */
+	/**
+	 * Marks a commit task as running if writes are waiting and no such task is running
+	 * yet. If this method returns {@code true}, the caller must start a task that calls
+	 * {@link #next} until it returns an empty list.
+	 */
 	synchronized boolean startCommit() {
 		boolean started = !this.committing && !this.waiting.isEmpty();
 		this.committing |= started;
 		return started;
 	}
 
-	/** The next to commit: one direct write, or submissions to different keys. */
+	/**
+	 * Returns the next writes to commit and marks them as in flight. The result is either
+	 * a single direct write or a batch of submissions with distinct keys. It is empty if
+	 * no write is ready.
+	 */
 	synchronized List<QueuedWrite> next() {
 		List<QueuedWrite> next = new ArrayList<>();
 		Set<String> keys = new HashSet<>();
@@ -208,14 +235,18 @@ final class SubmissionQueue {
 		return next;
 	}
 
-	/** Removes a write that was in flight and has its outcome. */
+	/**
+	 * Removes an in-flight write once its outcome is known.
+	 */
 	synchronized void done(QueuedWrite write) {
 		if (this.inFlight.remove(write)) {
 			removed(write);
 		}
 	}
 
-	/** Removes a write that waits; false if it does not. */
+	/**
+	 * Removes a waiting write. Returns {@code false} if the write is no longer waiting.
+	 */
 	synchronized boolean withdraw(QueuedWrite write) {
 		boolean waited = this.waiting.remove(write);
 		if (waited) {
@@ -241,7 +272,9 @@ final class SubmissionQueue {
 		return List.copyOf(this.waiting);
 	}
 
-	/** All submissions in their order, those in flight first. */
+	/**
+	 * Returns all submissions in queue order, starting with those in flight.
+	 */
 	synchronized List<Submission> submissions() {
 		return inOrder().toList();
 	}

@@ -1,18 +1,20 @@
 /**
- * The retry queue: submissions, which are writes that no caller waits for. A
- * {@link io.submarine.cluster.internal.client.retry.RetryQueue} keeps them in order and
- * within limits, and commits them as soon as a leader accepts them, however long that
- * takes.
+ * Implements the retry queue for submissions, which are writes that are committed in the
+ * background without the caller waiting. Start reading at
+ * {@link io.submarine.cluster.internal.client.retry.RetryQueue}. It keeps submissions in
+ * order, enforces the queue limits, and retries the submissions until a leader accepts
+ * them, no matter how long that takes.
  * <ul>
- * <li>{@code SubmissionQueue} holds what is not committed yet; {@code Committer} commits
- * it, a {@code Batch} at a time.</li>
- * <li>{@code Journal}, which is optional, keeps submissions on disk, so that they survive
- * the end of the process. The {@code CommitMarker} in the cluster says which of them are
- * committed, so that none is applied twice.</li>
+ * <li>{@code SubmissionQueue} holds the writes that are not committed yet.
+ * {@code Committer} commits them, one {@code Batch} at a time.</li>
+ * <li>The optional {@code Journal} stores submissions on disk so that they survive a
+ * restart or crash. The {@code CommitMarker} in the key-value store records which of them
+ * have been committed, so that none is applied twice.</li>
  * </ul>
- * Thread-safe. Only the stop of a queue blocks, and {@code enqueue} with a journal.
- * Futures complete on the commit thread or in a later submitter, never while a lock is
- * held. They fail only with a {@link io.submarine.cluster.ClusterException}.
+ * The retry queue is thread-safe. It blocks only during shutdown, and in {@code enqueue}
+ * if a journal is configured. Futures complete on the commit thread or on the thread of a
+ * later submission, and never while a lock is held. They can fail only with a
+ * {@link io.submarine.cluster.ClusterException}.
  */
 @NullMarked
 package io.submarine.cluster.internal.client.retry;

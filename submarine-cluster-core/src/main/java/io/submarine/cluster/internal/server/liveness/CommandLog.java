@@ -4,7 +4,10 @@ import io.submarine.cluster.internal.protocol.Command;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Takes the leader's own commands for the Raft log. */
+/**
+ * Proposes commands that originate on the leader itself, such as lease expirations, to
+ * the Raft log.
+ */
 @FunctionalInterface
 public interface CommandLog {
 
@@ -13,17 +16,22 @@ public interface CommandLog {
 	/**
 	 * Proposes a command.
 	 * @param applied called when the command has been applied
-	 * @param failed called when the command was not applied, or may not have been
+	 * @param failed called when the command was not applied or its outcome is unknown
 	 */
 	void propose(Command command, Runnable applied, Runnable failed);
 
-	/** As {@link #propose}; an exception counts as a failure. */
+	/**
+	 * Like {@link #propose}, but logs any exception and reports it through the
+	 * {@code failed} callback instead of throwing it.
+	 */
 	default void tryPropose(Command.Builder command, Runnable applied, Runnable failed) {
 		try {
 			propose(command.build(), applied, failed);
 		}
 		catch (RuntimeException ex) {
-			logger.error("{} could not be proposed, trying again later", command.getOperationCase(), ex);
+			logger.error(
+					"The Raft leader failed to propose the internal command {}. The command will be retried later.",
+					command.getOperationCase(), ex);
 			failed.run();
 		}
 	}

@@ -10,9 +10,9 @@ import io.submarine.cluster.internal.protocol.Expire;
 import io.submarine.cluster.internal.state.ClusterState;
 
 /**
- * Proposes the deletion of entries whose time to live is over. That is measured in the
- * time of the log, which the next leader continues. So neither an election nor a restart
- * prolongs it.
+ * Proposes the deletion of key-value entries whose time to live has elapsed. The time to
+ * live is measured in log time (see {@link LogClock}), which continues across leader
+ * changes, so neither an election nor a restart extends the lifetime of an entry.
  */
 final class EntryExpiry {
 
@@ -31,8 +31,9 @@ final class EntryExpiry {
 	}
 
 	/**
-	 * Called periodically by the leader. One command deletes a limited number of entries:
-	 * the next one follows at once while more have expired.
+	 * Proposes an expiry command if any entries have expired. Called periodically on the
+	 * leader. Each command deletes a limited number of entries, so the next command is
+	 * proposed immediately if expired entries remain.
 	 */
 	void expire() {
 		ClusterState present = this.state.get();
@@ -45,7 +46,10 @@ final class EntryExpiry {
 		}
 	}
 
-	/** The time until the next entry expires; not positive if one has. */
+	/**
+	 * Returns the nanoseconds until the next entry expires, or a value of zero or less if
+	 * an entry has already expired.
+	 */
 	long nanosUntilDue() {
 		ClusterState present = this.state.get();
 		return TimeUnit.MILLISECONDS

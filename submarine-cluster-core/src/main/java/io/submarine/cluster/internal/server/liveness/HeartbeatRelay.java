@@ -24,19 +24,25 @@ import io.submarine.cluster.internal.protocol.StatusQuery;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends the keep-alive requests of this server's clients to the leader: all that have
- * arrived since the last tick in one message. So the leader receives a few messages a
- * second from each server, however many clients there are.
+ * Forwards the keep-alive requests of this server's clients to the leader. All requests
+ * that have arrived since the last tick are combined into one message, so the leader
+ * receives only a few messages per second from each server, regardless of the number of
+ * clients.
  * <p>
- * While no leader is known, requests wait for half of their callers' time. Otherwise
- * thousands of clients would repeat them and disturb the election. Requests arrive on any
- * thread; one thread calls {@link #tick}.
+ * While no leader is known, each request is held for up to half of its caller's timeout.
+ * If requests were rejected immediately, thousands of clients would retry them and
+ * interfere with the election. Requests can arrive on any thread, and a single thread
+ * calls {@link #tick}.
  */
 final class HeartbeatRelay {
 
 	private static final int TIMEOUT_MILLIS = 1000;
 
-	/** A leader answers within the timeout, if only with a refusal. */
+	/**
+	 * How long to wait for a response before probing the leader over a new connection. A
+	 * reachable leader always responds within the request timeout, even if it only
+	 * rejects the request.
+	 */
 	private static final long PROBE_NANOS = TimeUnit.MILLISECONDS.toNanos(2L * TIMEOUT_MILLIS);
 
 	private final ServerAddress self;
@@ -49,22 +55,32 @@ final class HeartbeatRelay {
 
 	private final Queue<PendingKeepAlive> waiting = new ConcurrentLinkedQueue<>();
 
-	/** Used by the thread that ticks, and closed by another at the end. */
+	/**
+	 * The connection to the leader. It is used by the thread that calls {@link #tick},
+	 * and closed by another thread at shutdown.
+	 */
 	private volatile @Nullable Connection connection;
 
 	private long lastId;
 
-	/** Whether nothing was received since the last request to the present leader. */
+	/**
+	 * Whether a request has been sent to the current leader and no response has been
+	 * received since.
+	 */
 	private volatile boolean unanswered;
 
-	/** Since when that is so, or when the last probe was sent. */
+	/**
+	 * The time at which {@link #unanswered} became {@code true} or the last probe was
+	 * sent, whichever is later.
+	 */
 	private long probedNanos;
 
 	private final AtomicLong answers = new AtomicLong();
 
 	/**
-	 * Creates a relay to whichever server leads.
-	 * @param heartbeats answers the requests that still wait when this server leads
+	 * Creates a relay that forwards requests to the current leader.
+	 * @param heartbeats handles the requests that are still queued when this server
+	 * becomes the leader itself
 	 */
 	HeartbeatRelay(ServerAddress self, Supplier<@Nullable ServerAddress> leader, Consumer<PendingKeepAlive> heartbeats,
 			Function<ServerAddress, Connection> connect) {
@@ -90,7 +106,9 @@ final class HeartbeatRelay {
 		return this.answers.get();
 	}
 
-	/** Sends the requests that wait, if a leader is known. */
+	/**
+	 * Sends the queued requests to the leader, if a leader is known.
+	 */
 	void tick(long nowNanos) {
 		ServerAddress present = this.leader.get();
 		if (present == null || present.equals(this.self)) {
@@ -119,8 +137,10 @@ final class HeartbeatRelay {
 	}
 
 	/**
-	 * Asks a silent leader over a new connection, for which its name is resolved again.
-	 * The clients may all have left, so no request of theirs would show that it answers.
+	 * Sends a status query to an unresponsive leader over a new connection, which
+	 * resolves the leader's host name again. A dedicated probe is needed because all
+	 * clients may have disconnected, in which case no relayed request would reveal that
+	 * the leader is responding again.
 	 */
 	private void probe(ServerAddress server, long nowNanos) {
 		this.probedNanos = nowNanos;
@@ -138,7 +158,7 @@ final class HeartbeatRelay {
 
 				@Override
 				public void onFailure(LinkException failure) {
-					// The next probe follows.
+					// Ignore the failure, because a later tick sends another probe.
 				}
 
 			});
@@ -150,8 +170,8 @@ final class HeartbeatRelay {
 	}
 
 	/**
-	 * Keeps a request for the next tick, when another server may lead, if it has time
-	 * left.
+	 * Queues the request for the next tick, by which time there may be a new leader.
+	 * Rejects the request instead if its deadline has passed.
 	 */
 	private void retry(PendingKeepAlive request, Refusal refusal, long nowNanos) {
 		if (nowNanos - request.deadlineNanos() < 0) {
@@ -163,7 +183,8 @@ final class HeartbeatRelay {
 	}
 
 	/**
-	 * Sends what waits now. A request that fails within the call waits for the next tick.
+	 * Sends the requests that are currently queued. A request that fails and is queued
+	 * again during this call is not resent until the next tick.
 	 */
 	private void send(Connection to) {
 		for (int left = this.waiting.size(); left > 0;) {
@@ -187,7 +208,10 @@ final class HeartbeatRelay {
 		return present;
 	}
 
-	/** Closes the connection to the leader. Requests in flight wait for the next tick. */
+	/**
+	 * Closes the connection to the leader. Requests that are in flight are queued again
+	 * for the next tick.
+	 */
 	void close() {
 		Connection last = this.connection;
 		this.connection = null;
@@ -219,7 +243,8 @@ final class HeartbeatRelay {
 
 		@Override
 		public void onFailure(LinkException failure) {
-			failed(RequestRefusals.noQuorum("the leader does not answer this server: " + failure.getMessage()),
+			failed(RequestRefusals.noQuorum(
+					"this server could not forward the keep-alive request to the leader: " + failure.getMessage()),
 					failure.sent());
 		}
 

@@ -16,18 +16,25 @@ import io.submarine.cluster.internal.server.read.PendingRead;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers keep-alive requests while this server certainly leads.
+ * Handles keep-alive requests on the leader, and responds only after leadership has been
+ * confirmed.
  * <p>
- * An answer promises that the lease lives for its full time from the moment of the
- * request. A later leader keeps that promise, because it gives every lease its full time
- * from its election. So the server answers only after a majority has confirmed that it
- * led after the request. One round confirms all requests of a tick. No clock and no
- * election timeout is involved. Requests arrive on any thread; one thread calls
- * {@link #tick}.
+ * A successful response guarantees that the lease remains valid for its full time to
+ * live, measured from the time of the request. A later leader honors that guarantee,
+ * because it restarts the time to live of every lease when it is elected. This only works
+ * if the later leader is elected after the request, so the server waits until a majority
+ * has confirmed that it was still the leader after the request arrived. The confirmation
+ * does not depend on clocks or on the election timeout.
+ * <p>
+ * One confirmation round covers all requests of a tick. Requests can arrive on any
+ * thread, and a single thread calls {@link #tick}.
  */
 final class Heartbeats {
 
-	/** Other servers wait twice as long for the answer. */
+	/**
+	 * The timeout for confirming leadership. A server that relays keep-alive requests
+	 * waits twice as long for the response.
+	 */
 	private static final long CONFIRMATION_TIMEOUT_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
 	private final Supplier<@Nullable Refusal> notLeading;
@@ -43,12 +50,13 @@ final class Heartbeats {
 	private final Queue<PendingKeepAlive> waiting = new ConcurrentLinkedQueue<>();
 
 	/**
-	 * Answers requests from the given leases.
-	 * @param notLeading why this server cannot answer as the leader; {@code null} if it
-	 * can
-	 * @param confirmLeadership lets a read proceed when a majority has confirmed that
-	 * this server leads
-	 * @param received receives the number of members in each answered request
+	 * Creates a handler that renews the given leases.
+	 * @param notLeading supplies the reason why this server cannot respond as the leader,
+	 * or {@code null} if it can
+	 * @param confirmLeadership lets a read proceed once a majority has confirmed that
+	 * this server is the leader
+	 * @param received receives the number of member heartbeats in each successfully
+	 * handled request
 	 */
 	Heartbeats(Supplier<@Nullable Refusal> notLeading, Consumer<PendingRead> confirmLeadership, Leases leases,
 			MemberTracker members, IntConsumer received) {
@@ -59,7 +67,10 @@ final class Heartbeats {
 		this.received = received;
 	}
 
-	/** Refuses a request, or answers it after the next tick. */
+	/**
+	 * Queues a request to be handled after the next tick, or rejects it immediately if
+	 * this server cannot respond as the leader.
+	 */
 	void take(PendingKeepAlive request) {
 		Refusal refusal = this.notLeading.get();
 		if (refusal != null) {
@@ -74,7 +85,10 @@ final class Heartbeats {
 		return this.waiting.isEmpty();
 	}
 
-	/** Begins to confirm the requests that wait. */
+	/**
+	 * Starts a leadership confirmation for the queued requests, and responds to them when
+	 * it completes.
+	 */
 	void tick(long nowNanos) {
 		List<PendingKeepAlive> all = PendingKeepAlive.takeAll(this.waiting);
 		if (!all.isEmpty()) {
@@ -87,7 +101,8 @@ final class Heartbeats {
 		KeepAlive request = pending.request();
 		List<Long> ttls = this.leases.renew(request.getLeaseIdsList());
 		if (ttls == null) {
-			// A command that this server proposed as leader may still end a lease.
+			// This server has lost leadership and must not confirm a renewal, because an
+			// expiry command that it proposed as the leader may still be committed.
 			Refusal refusal = this.notLeading.get();
 			pending.refuse((refusal != null) ? refusal : RequestRefusals.notLeader(null));
 			return;

@@ -14,24 +14,31 @@ import io.submarine.cluster.internal.state.ClusterState;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides when leases end, on the leader. A renewal only changes a number in memory; the
- * end of a lease goes through the log. A new leader does not know the renewals, so it
- * first gives every lease its full time: an election ends no lease.
+ * Tracks lease deadlines on the leader and expires leases. A renewal only updates a
+ * deadline in memory, whereas an expiration is replicated through the Raft log. A new
+ * leader does not know about earlier renewals, so it restarts the time to live of every
+ * lease. An election therefore never causes a lease to expire.
  * <p>
- * The state machine thread reports changes of leadership, one thread calls
- * {@link #expire}, and renewals come on any thread.
+ * The state machine thread reports leadership changes, a single thread calls
+ * {@link #expire}, and renewals can arrive on any thread.
  */
 final class Leases {
 
-	/** The maximum number of leases that one command ends. */
+	/**
+	 * The maximum number of leases that a single command expires.
+	 */
 	private static final int BATCH = 1000;
 
-	/** Replaces the end of a lease while the command that ends it is in flight. */
+	/**
+	 * A marker that is stored instead of a lease's deadline while the command that
+	 * expires the lease is in flight.
+	 */
 	private static final Long ENDING = Long.MAX_VALUE;
 
 	/**
-	 * Replaces the end of a lease when that command may be committed or not. The lease is
-	 * not renewed, and the command is proposed again.
+	 * A marker that is stored instead of a lease's deadline when it is unknown whether
+	 * the command that expires the lease was committed. Such a lease cannot be renewed,
+	 * and the command is proposed again.
 	 */
 	private static final Long IN_DOUBT = Long.MIN_VALUE;
 
@@ -46,21 +53,26 @@ final class Leases {
 	private final IntConsumer expired;
 
 	/**
-	 * The end of each lease in running time; {@code null} while this server does not
-	 * lead. Each term has a new map, which late answers of an earlier one do not change.
+	 * The deadline of each lease in {@link RunningTime}, keyed by lease ID, or
+	 * {@code null} while this server is not the leader. Each term uses a new map, so that
+	 * late callbacks from an earlier term cannot change the current deadlines.
 	 */
 	private volatile @Nullable Map<Long, Long> ends;
 
 	private volatile boolean endsSoon;
 
-	/** The term in which this server has led last, and its map. */
+	/**
+	 * The last term in which this server was the leader. {@link #lastEnds} holds the
+	 * lease deadlines of that term.
+	 */
 	private long lastTerm;
 
 	private Map<Long, Long> lastEnds = Map.of();
 
 	/**
-	 * Creates one for a server that does not lead.
-	 * @param expired receives the number of leases that a command has ended
+	 * Creates an instance for a server that is not the leader yet.
+	 * @param expired receives the number of leases in each expiry command that has been
+	 * applied
 	 */
 	Leases(Supplier<ClusterState> state, RunningTime time, CommandLog log, IntConsumer expired) {
 		this.state = state;
@@ -70,9 +82,10 @@ final class Leases {
 	}
 
 	/**
-	 * Gives every lease its full time. After a transfer of leadership that has failed,
-	 * the term is the same, and a command that ends leases may still be committed. Those
-	 * leases are not renewed.
+	 * Restarts the time to live of every lease when this server becomes the leader. After
+	 * a failed leadership transfer, this server resumes in the same term, and an expiry
+	 * command that it proposed earlier may still be committed. The leases in such a
+	 * command are not renewed.
 	 */
 	void startLeading(long term) {
 		Map<Long, Long> all = (term == this.lastTerm) ? this.lastEnds : new ConcurrentHashMap<>();
@@ -96,16 +109,18 @@ final class Leases {
 	}
 
 	/**
-	 * Whether a lease has less than a second left. Then even a short pause of this
-	 * process has to be noticed.
+	 * Returns whether any lease expires in less than a second. In that case, the server
+	 * must tick frequently, so that even a short pause of this process is detected and
+	 * not counted against the lease.
 	 */
 	boolean endsSoon() {
 		return this.endsSoon && this.ends != null;
 	}
 
 	/**
-	 * Gives leases their full time. Returns for each its time to live, or 0 if it has
-	 * ended or is being ended; {@code null} if this server does not lead.
+	 * Restarts the time to live of the given leases. Returns the time to live of each
+	 * lease in milliseconds, with 0 for a lease that has expired or is being expired.
+	 * Returns {@code null} if this server is not the leader.
 	 */
 	@Nullable List<Long> renew(List<Long> ids) {
 		Map<Long, Long> all = this.ends;
@@ -118,7 +133,8 @@ final class Leases {
 			return 0;
 		}
 		Long end = all.merge(id, endAfter(ttlMillis), Leases::renewed);
-		// The lease may have ended, and have been removed here, since it was looked up.
+		// Check the state again, because the lease may have expired and been removed
+		// from the map since the lookup above.
 		return (!isEnding(end) && this.state.get().leaseTtlMillis(id) > 0) ? ttlMillis : 0;
 	}
 
@@ -130,7 +146,10 @@ final class Leases {
 		return end.equals(ENDING) || end.equals(IN_DOUBT);
 	}
 
-	/** Ends the leases whose time is over. Called a few times a second. */
+	/**
+	 * Proposes the expiration of all leases whose deadline has passed. Called a few times
+	 * per second.
+	 */
 	void expire() {
 		Map<Long, Long> all = this.ends;
 		if (all == null) {

@@ -16,15 +16,20 @@ import io.submarine.cluster.internal.state.ClusterState;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps leases and members alive as long as their holders send heartbeats. The leader
- * renews leases and tracks members; every other server relays heartbeats to the leader.
+ * Keeps leases and members alive for as long as their holders send heartbeats. The leader
+ * renews leases and tracks members, and all other servers relay heartbeats to the leader.
  */
 public final class Liveness {
 
-	/** How often {@link #tick} has to be called while something waits. */
+	/**
+	 * The interval at which {@link #tick} must be called while work is pending.
+	 */
 	public static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
-	/** How often {@link #tick} has to be called at least. */
+	/**
+	 * The maximum interval between calls to {@link #tick}, which applies while the server
+	 * is idle.
+	 */
 	public static final long IDLE_TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
 	private static final long EXPIRE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
@@ -48,9 +53,10 @@ public final class Liveness {
 	private long expiredNanos = Clock.SYSTEM.nanoTime();
 
 	/**
-	 * Creates one for a server that does not lead.
-	 * @param self this server
-	 * @param reportInterval how often members are reported
+	 * Creates an instance for a server that is not the leader yet.
+	 * @param self the address of this server
+	 * @param reportInterval the interval at which the leader writes member reports to the
+	 * Raft log
 	 */
 	public Liveness(ServerAddress self, Duration reportInterval, Host host) {
 		this.self = self;
@@ -64,7 +70,10 @@ public final class Liveness {
 		this.relay = new HeartbeatRelay(self, host::leader, this.heartbeats::take, host::connect);
 	}
 
-	/** Gives every lease and every member its full time. */
+	/**
+	 * Restarts the timeout of every lease and every member. Called when this server
+	 * becomes the leader.
+	 */
 	public void startLeading(long term) {
 		this.time.raiseUpperBound(Clock.SYSTEM.nanoTime());
 		this.leases.startLeading(term);
@@ -76,17 +85,20 @@ public final class Liveness {
 		this.members.stopLeading();
 	}
 
-	/** The time of a new lease begins. */
+	/**
+	 * Starts the time to live of a newly granted lease.
+	 */
 	public void granted(long lease) {
 		this.time.raiseUpperBound(Clock.SYSTEM.nanoTime());
 		this.leases.renew(List.of(lease));
 	}
 
 	/**
-	 * Takes a keep-alive request.
-	 * @param request of a client, or relayed by another server
-	 * @param answer receives the leader's answer, or a refusal if there is no leader in
-	 * time
+	 * Accepts a keep-alive request, which is handled locally on the leader and relayed to
+	 * the leader otherwise.
+	 * @param request a request that was sent by a client or relayed by another server
+	 * @param answer receives the leader's response, or a rejection if no leader is
+	 * available in time
 	 */
 	public void take(CallRequest request, Consumer<CallReply> answer) {
 		PendingKeepAlive pending = PendingKeepAlive.of(request, answer);
@@ -100,12 +112,14 @@ public final class Liveness {
 	}
 
 	/**
-	 * Sends and confirms the requests that wait, and ends and reports what is due.
-	 * @return the nanoseconds until the next call is needed
+	 * Performs the periodic work: relays or confirms queued keep-alive requests, expires
+	 * leases and entries, and reports member changes.
+	 * @return the nanoseconds until this method must be called again
 	 */
 	public long tick() {
 		long now = Clock.SYSTEM.nanoTime();
-		// The next tick follows up on them: it repeats them, or reports their members.
+		// If there are requests, tick again soon, to retry them or to report the members
+		// that sent them.
 		boolean requests = !this.relay.isEmpty() || !this.heartbeats.isEmpty();
 		this.time.tick(now);
 		this.relay.tick(now);
@@ -125,13 +139,18 @@ public final class Liveness {
 		return delay;
 	}
 
-	/** Whether the leader has not answered the last request that was relayed to it. */
+	/**
+	 * Returns whether this server is still waiting for the leader to respond to a relayed
+	 * request.
+	 */
 	public boolean awaitsLeader() {
 		return this.relay.isUnanswered();
 	}
 
-	/** How many relayed requests a leader has answered. */
-	public long answersOfLeader() {
+	/**
+	 * Returns the total number of responses that the relay has received from leaders.
+	 */
+	public long leaderResponseCount() {
 		return this.relay.answers();
 	}
 
@@ -140,36 +159,55 @@ public final class Liveness {
 		this.relay.close();
 	}
 
-	/** What liveness needs of its server, and reports to it. */
+	/**
+	 * The services that {@link Liveness} needs from its server, and the callbacks through
+	 * which it notifies the server.
+	 */
 	public interface Host extends CommandLog {
 
-		/** The leader, if one is known. */
+		/**
+		 * Returns the address of the leader, or {@code null} if no leader is known.
+		 */
 		@Nullable ServerAddress leader();
 
-		/** Why this server cannot answer as the leader; {@code null} if it can. */
+		/**
+		 * Returns the reason why this server cannot respond as the leader, or
+		 * {@code null} if it can.
+		 */
 		@Nullable Refusal notLeading();
 
-		/** The newest state. */
+		/**
+		 * Returns the latest state that this server has applied.
+		 */
 		ClusterState state();
 
-		/** The time of the log. */
+		/**
+		 * Returns the current log time in milliseconds, as defined by {@link LogClock}.
+		 */
 		long logMillis();
 
 		/**
-		 * Lets a read proceed when a majority has confirmed, after this call, that this
-		 * server leads.
+		 * Lets the read proceed once a majority has confirmed that this server is still
+		 * the leader at some point after this call.
 		 */
 		void confirmLeadership(PendingRead read);
 
 		Connection connect(ServerAddress other);
 
-		/** A request for so many members was answered. */
+		/**
+		 * Records that a keep-alive request with heartbeats for the given number of
+		 * members was handled.
+		 */
 		void heartbeatsReceived(int members);
 
-		/** A command has ended so many leases. */
+		/**
+		 * Records that a command has expired the given number of leases.
+		 */
 		void leasesExpired(int leases);
 
-		/** Has {@link Liveness#tick} called within {@link Liveness#TICK_NANOS}. */
+		/**
+		 * Requests a call to {@link Liveness#tick} within {@link Liveness#TICK_NANOS}.
+		 */
 		void tickSoon();
 
 	}

@@ -5,14 +5,19 @@ import java.util.function.LongSupplier;
 import io.submarine.cluster.internal.concurrent.Clock;
 
 /**
- * The time that log entries carry. Entries with a time to live end by it. Each server
- * continues the time of the last entries by its monotonic clock. So nothing ends early or
- * late when a wall clock is set, or when another server with another wall clock leads.
+ * Provides the <em>log time</em>, which is the timestamp that the leader assigns to log
+ * entries and that determines when key-value entries with a time to live expire. Each
+ * server extrapolates the log time from the most recent log entries with its monotonic
+ * clock. As a result, entries do not expire early or late when a system clock is
+ * adjusted, or when a server with a different system clock becomes the leader.
  * <p>
- * A server that starts does not know how old the entries in its log are. Until it has
- * applied a new one, it adds the time by which the wall clock has advanced since the last
- * entry: if all servers were down, only that clock knows for how long. The wall clock is
- * never taken as the time itself, from which it may differ by any amount. Thread-safe.
+ * A server that has just started does not know how old the entries in its log are. Until
+ * it applies a new log entry, it estimates the elapsed time from how far the system clock
+ * has advanced since the last log entry, because only the system clock can measure a
+ * downtime of all servers. The system time is never used directly as the log time, and
+ * the two can differ by any amount.
+ * <p>
+ * This class is thread-safe.
  */
 public final class LogClock implements LongSupplier {
 
@@ -21,14 +26,21 @@ public final class LogClock implements LongSupplier {
 	private final LongSupplier runningMillis;
 
 	/**
-	 * The time of the log minus the monotonic clock; the minimum while it is not known.
+	 * The log time minus the monotonic clock, or {@link Long#MIN_VALUE} while the offset
+	 * is unknown.
 	 */
 	private long offset = Long.MIN_VALUE;
 
-	/** The wall clock minus the time of the log, at the last entry. */
+	/**
+	 * The leader's system time minus the log time, as recorded in the last applied log
+	 * entry.
+	 */
 	private long wallOffset;
 
-	/** Whether the entries that are applied from now on are new. */
+	/**
+	 * Whether this server has finished replaying old log entries, so that any log entry
+	 * applied from now on has a recent timestamp.
+	 */
 	private boolean caughtUp;
 
 	private boolean appliedNewEntry;
@@ -44,8 +56,9 @@ public final class LogClock implements LongSupplier {
 	}
 
 	/**
-	 * Learns from the time of an applied entry. The entry is some milliseconds old by
-	 * then, so the fastest entry is the most exact.
+	 * Updates the clock from the timestamp of an applied log entry. The timestamp is at
+	 * least a few milliseconds old by then, so the clock keeps the largest offset, which
+	 * comes from the log entry with the shortest delay.
 	 */
 	public synchronized void applied(long millis, long wallOffsetMillis) {
 		this.offset = Math.max(this.offset, millis - this.runningMillis.getAsLong());
@@ -53,19 +66,27 @@ public final class LogClock implements LongSupplier {
 		this.appliedNewEntry = this.caughtUp;
 	}
 
-	/** Learns from the time of a snapshot, which may be of any age. */
+	/**
+	 * Updates the clock from the timestamp of a snapshot. A snapshot can be arbitrarily
+	 * old, so it is not treated as a new log entry.
+	 */
 	public synchronized void loaded(long millis, long wallOffsetMillis) {
 		boolean known = this.appliedNewEntry;
 		applied(millis, wallOffsetMillis);
 		this.appliedNewEntry = known;
 	}
 
-	/** This server has applied all entries that were committed before it started. */
+	/**
+	 * Records that this server has applied all log entries that were committed before it
+	 * started.
+	 */
 	public synchronized void caughtUp() {
 		this.caughtUp = true;
 	}
 
-	/** The time for the next entry, in milliseconds since 1970. */
+	/**
+	 * Returns the timestamp for the next log entry, in milliseconds since the epoch.
+	 */
 	@Override
 	public synchronized long getAsLong() {
 		long continued = (this.offset != Long.MIN_VALUE) ? this.runningMillis.getAsLong() + this.offset

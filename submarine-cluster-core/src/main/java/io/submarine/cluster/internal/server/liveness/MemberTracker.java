@@ -24,23 +24,32 @@ import io.submarine.cluster.internal.state.ClusterState;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks on the leader which members send heartbeats. A heartbeat only changes memory.
- * Reports in the log inform all servers. Once in each interval, a report contains the
- * members that have sent heartbeats since the last one. A member that becomes suspect or
- * recovers is reported at once. If one report cannot hold all members, they take turns,
- * so that the log does not grow with their number. A member is removed by the end of its
- * lease, not here.
+ * Tracks on the leader which members are sending heartbeats. A heartbeat only updates the
+ * leader's memory. The other servers learn about heartbeats through member reports that
+ * the leader writes to the Raft log.
  * <p>
- * Heartbeats come on any thread, one thread calls {@link #tick}, and the state machine
- * thread reports changes of leadership. A heartbeat of an earlier incarnation is ignored,
- * and a late one does not bring a member back.
+ * Once per report interval, the leader reports the members that have sent a heartbeat
+ * since their last report. A member that becomes suspect or recovers is reported
+ * immediately. If the members do not all fit into one report, they take turns, so that
+ * the growth of the log does not depend on the number of members. This class never
+ * removes a member, which only happens when the member's lease ends.
+ * <p>
+ * Heartbeats can arrive on any thread, a single thread calls {@link #tick}, and the state
+ * machine thread reports leadership changes. A heartbeat from an earlier incarnation of a
+ * member (one with a different lease) is ignored, and a late heartbeat does not restore a
+ * removed member.
  */
 final class MemberTracker {
 
-	/** The maximum size of a report. */
+	/**
+	 * The maximum size of a member report, in bytes.
+	 */
 	private static final int REPORT_BYTES = 512 * 1024;
 
-	/** Larger usage data is left out. */
+	/**
+	 * The maximum size of the resource usage data in a heartbeat. Larger usage data is
+	 * omitted from the report.
+	 */
 	private static final int MAX_USAGE_BYTES = 16 * 1024;
 
 	private final Supplier<ClusterState> state;
@@ -55,25 +64,32 @@ final class MemberTracker {
 
 	private final Map<String, Tracked> members = new ConcurrentHashMap<>();
 
-	/** Whether the outcome of a report is not known yet. */
+	/**
+	 * Whether a report has been proposed and its outcome is still pending.
+	 */
 	private volatile boolean reportInFlight;
 
 	private volatile boolean leading;
 
 	private volatile long reportedAt;
 
-	/** Before this time no further member can become suspect. */
+	/**
+	 * The earliest running time at which another member can become suspect.
+	 */
 	private long nextSuspectAt;
 
 	/**
-	 * Whether members were added or have recovered, or a report is incomplete. Only the
-	 * tick resets it: other threads could undo a change by writing what they read.
+	 * Whether the next tick must look for members to report, because members were added
+	 * or have recovered, or because the last report was incomplete. Only {@link #tick}
+	 * resets this flag. Other threads must only ever set it to {@code true}, because a
+	 * read-modify-write could overwrite a concurrent update.
 	 */
 	private volatile boolean changed;
 
 	/**
-	 * Creates one for a server that does not lead.
-	 * @param wallClock the time of heartbeats as users read it, in milliseconds
+	 * Creates a tracker for a server that is not the leader yet.
+	 * @param wallClock supplies the system time in milliseconds, for the heartbeat
+	 * timestamps that are shown to users
 	 */
 	MemberTracker(Supplier<ClusterState> state, RunningTime time, long intervalNanos, LongSupplier wallClock,
 			CommandLog log) {
@@ -84,7 +100,10 @@ final class MemberTracker {
 		this.log = log;
 	}
 
-	/** Gives every member its full time to send a heartbeat. */
+	/**
+	 * Starts tracking members when this server becomes the leader. Every member gets a
+	 * full timeout in which to send its next heartbeat.
+	 */
 	void startLeading() {
 		this.members.clear();
 		this.reportedAt = this.time.now();
@@ -97,7 +116,10 @@ final class MemberTracker {
 		this.members.clear();
 	}
 
-	/** Returns the lease of the member's entry; 0 if there is no such entry. */
+	/**
+	 * Records a heartbeat, and returns the ID of the lease that the member's entry is
+	 * currently attached to, or 0 if the member has no entry.
+	 */
 	long heartbeat(Heartbeat heartbeat) {
 		long lease = heartbeat.getLeaseId();
 		long present = leaseOf(heartbeat.getKey());
@@ -122,7 +144,10 @@ final class MemberTracker {
 		return (entry != null) ? entry.getLeaseId() : 0;
 	}
 
-	/** Reports what is due. */
+	/**
+	 * Proposes a member report if the report interval has elapsed or the state of a
+	 * member has changed.
+	 */
 	void tick() {
 		if (!this.leading || this.reportInFlight) {
 			return;
@@ -139,7 +164,9 @@ final class MemberTracker {
 		}
 	}
 
-	/** The time until {@link #tick} may have something to report. */
+	/**
+	 * Returns the nanoseconds until {@link #tick} may have something to report.
+	 */
 	long nanosUntilDue() {
 		if (!this.leading) {
 			return Long.MAX_VALUE;
@@ -149,7 +176,11 @@ final class MemberTracker {
 				: Math.min(this.nextSuspectAt - now, this.intervalNanos - (now - this.reportedAt));
 	}
 
-	/** First the members whose state has changed, then those with new heartbeats. */
+	/**
+	 * Returns the members to report in order of priority: first the members whose state
+	 * has changed and then, if a periodic report is due, the members with unreported
+	 * heartbeats.
+	 */
 	private List<Tracked> findReportable(long now, boolean due) {
 		List<Tracked> found = new ArrayList<>();
 		List<Tracked> withHeartbeat = new ArrayList<>();
@@ -209,7 +240,10 @@ final class MemberTracker {
 				(key, member) -> (member.lease() == status.getLeaseId()) ? change.apply(member) : member);
 	}
 
-	/** Adds the members that have never sent a heartbeat to this leader. */
+	/**
+	 * Starts tracking the registered members that have not sent a heartbeat to this
+	 * leader yet.
+	 */
 	private void addMissing() {
 		this.changed = true;
 		ClusterState present = this.state.get();
@@ -221,26 +255,37 @@ final class MemberTracker {
 	}
 
 	/**
-	 * What this leader knows of one incarnation of a member.
+	 * The leader's information about one incarnation (registration) of a member.
 	 *
-	 * @param at the running time of the last heartbeat, or of the start of this
-	 * leadership
-	 * @param timeout after which time without a heartbeat the member is suspect
-	 * @param heartbeat whether this leader has received a heartbeat
-	 * @param unreported whether it has received one since the last report
-	 * @param state the state that all servers know
-	 * @param status what is reported
-	 * @param reportedAt the running time of the last report; 0 if there was none
+	 * @param at the running time of the last heartbeat or, if there was none, the running
+	 * time at which this leader started tracking the member
+	 * @param timeout the nanoseconds without a heartbeat after which the member becomes
+	 * suspect
+	 * @param heartbeat whether this leader has received a heartbeat from the member
+	 * @param unreported whether a heartbeat has arrived since the member was last
+	 * reported
+	 * @param state the member's state as last replicated to all servers
+	 * @param status the status to include in the next report
+	 * @param reportedAt the running time at which the member was last reported, or 0 if
+	 * it has not been reported
 	 */
 	private record Tracked(long at, long timeout, boolean heartbeat, boolean unreported, MemberState state,
 			MemberStatus status, long reportedAt) {
 
-		/** Two heartbeats must be missing, the second of them for half an interval. */
+		/**
+		 * Returns the timeout after which a member becomes suspect, which is 2.5
+		 * heartbeat intervals. By then, two heartbeats have been missed, and the second
+		 * one is half an interval overdue.
+		 */
 		private static long timeout(long intervalMillis) {
 			return TimeUnit.MILLISECONDS.toNanos(Math.max(1, intervalMillis)) * 5 / 2;
 		}
 
-		/** As a new leader finds it: with its full time, whatever its state. */
+		/**
+		 * Creates the record for a member that has not sent a heartbeat to this leader
+		 * yet. The member keeps its replicated state and gets a full timeout, even if it
+		 * is already suspect.
+		 */
 		static Tracked from(Member member, long ttlMillis, long now) {
 			MemberStatus status = member.hasStatus() ? member.getStatus()
 					: MemberStatus.newBuilder()
@@ -268,7 +313,11 @@ final class MemberTracker {
 			return this.status.getLeaseId();
 		}
 
-		/** Without a heartbeat, the state stays as it was until the time is over. */
+		/**
+		 * Returns the member's state at the given running time. If this leader has not
+		 * received a heartbeat from the member, the replicated state remains in effect
+		 * until the timeout elapses.
+		 */
 		MemberState stateAt(long now) {
 			if (now - this.at > this.timeout) {
 				return MemberState.MEMBER_STATE_SUSPECT;

@@ -15,26 +15,34 @@ import io.submarine.cluster.internal.protocol.Refusal;
 import io.submarine.cluster.internal.protocol.RequestRefusals;
 
 /**
- * A request to renew leases and to report members, which waits for the leader's answer.
+ * A keep-alive request that is waiting for the leader's response. The request renews
+ * leases and carries member heartbeats.
  *
- * @param id the request's
- * @param request the leases and heartbeats
- * @param deadlineNanos until when a server that does not lead tries to reach the leader
- * @param inDoubt whether a leader that did not answer may have carried it out
- * @param answer receives the answer or a refusal
+ * @param id the ID of the request, which is copied to the response
+ * @param request the leases to renew and the member heartbeats
+ * @param deadlineNanos the time until which a server that is not the leader keeps trying
+ * to reach the leader
+ * @param inDoubt whether the request was sent to a leader that did not respond but may
+ * have processed it
+ * @param answer receives the response or a rejection
  */
 record PendingKeepAlive(long id, KeepAlive request, long deadlineNanos, boolean inDoubt, Consumer<CallReply> answer) {
 
 	private static final long DEFAULT_TIMEOUT_MILLIS = 2000;
 
-	/** Half of the caller's time is for the leader. */
+	/**
+	 * Creates a pending request whose deadline for reaching the leader is half of the
+	 * caller's timeout. The other half is left for the leader to respond.
+	 */
 	static PendingKeepAlive of(CallRequest request, Consumer<CallReply> answer) {
 		long millis = (request.getTimeoutMillis() > 0) ? request.getTimeoutMillis() : DEFAULT_TIMEOUT_MILLIS;
 		return new PendingKeepAlive(request.getId(), request.getKeepAlive(),
 				Clock.SYSTEM.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis) / 2, false, answer);
 	}
 
-	/** Empties a queue. */
+	/**
+	 * Removes and returns all requests in the queue.
+	 */
 	static List<PendingKeepAlive> takeAll(Queue<PendingKeepAlive> queue) {
 		List<PendingKeepAlive> all = new ArrayList<>();
 		for (PendingKeepAlive next = queue.poll(); next != null; next = queue.poll()) {

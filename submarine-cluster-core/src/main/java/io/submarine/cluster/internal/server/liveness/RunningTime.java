@@ -1,9 +1,12 @@
 package io.submarine.cluster.internal.server.liveness;
 
 /**
- * The time for which this process has run, without pauses. During a pause, heartbeats
- * wait in the process's sockets, so a pause must not count against their senders. One
- * thread calls {@link #tick}; the time of the last tick is read by any.
+ * A clock that measures how long this process has been running, excluding pauses such as
+ * long garbage collections. During a pause, heartbeats wait unread in the socket buffers,
+ * so counting the pause would expire the leases of healthy senders.
+ * <p>
+ * A single thread calls {@link #tick}. Any thread can read the time, which is the value
+ * as of the last tick.
  */
 final class RunningTime {
 
@@ -15,12 +18,16 @@ final class RunningTime {
 
 	private long lastTick;
 
-	/** The maximum time until the next tick; more is a pause. */
+	/**
+	 * The maximum amount by which the next tick advances the clock. Any elapsed time
+	 * beyond this amount is treated as a pause.
+	 */
 	private long maxStepNanos;
 
 	/**
-	 * Starts to count at the given moment.
-	 * @param tickNanos how often {@link #tick} is called while the server is not idle
+	 * Creates a clock that starts counting at the given time.
+	 * @param tickNanos the interval at which {@link #tick} is called while the server is
+	 * not idle
 	 */
 	RunningTime(long tickNanos, long nowNanos) {
 		this.tickNanos = tickNanos;
@@ -39,7 +46,10 @@ final class RunningTime {
 		return this.time + Math.min(nowNanos - this.lastTick, this.maxStepNanos);
 	}
 
-	/** An idle server ticks less often, which is no pause. */
+	/**
+	 * Announces the delay until the next tick, so that the longer tick interval of an
+	 * idle server is not mistaken for a pause.
+	 */
 	synchronized void expectTickAfter(long nanos) {
 		this.maxStepNanos = Math.max(4 * this.tickNanos, nanos + this.tickNanos);
 	}
@@ -48,14 +58,20 @@ final class RunningTime {
 		return this.time;
 	}
 
-	/** A time that had not passed at the last tick or {@link #raiseUpperBound}. */
+	/**
+	 * Returns an upper bound for the running time as of the last call to {@link #tick} or
+	 * {@link #raiseUpperBound}. Lease deadlines are calculated from this value, so that
+	 * leases do not expire early.
+	 */
 	long upperBound() {
 		return this.upperBound;
 	}
 
 	/**
-	 * For a lease that begins between the ticks of an idle server. The time itself stays:
-	 * it must not pass while the thread that ticks answers no heartbeats.
+	 * Advances the upper bound to the current running time, for a lease that starts
+	 * between the infrequent ticks of an idle server. The clock itself does not advance,
+	 * because running time must not pass while the tick thread is not processing
+	 * heartbeats.
 	 */
 	synchronized void raiseUpperBound(long nowNanos) {
 		this.upperBound = Math.max(this.upperBound, timeAt(nowNanos));

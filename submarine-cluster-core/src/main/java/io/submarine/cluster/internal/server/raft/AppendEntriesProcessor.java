@@ -16,9 +16,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Passes a leader's entries and heartbeats to a follower's node: on the event loop if
- * that cannot block, otherwise on an executor. Entries keep their order, and heartbeats
- * do not wait behind them. Responses may be out of order, because the leader sorts them.
+ * Passes the AppendEntries requests of a leader (log entries and heartbeats) to the JRaft
+ * node of a follower. A request is handled directly on the network event loop if handling
+ * it cannot block, and on an executor otherwise.
+ * <p>
+ * Requests that carry log entries are handled in arrival order, and heartbeats never
+ * queue behind them. Responses may be sent out of order, because the leader reorders
+ * them.
  */
 final class AppendEntriesProcessor extends NodeRequestProcessor<AppendEntriesRequest> {
 
@@ -28,7 +32,11 @@ final class AppendEntriesProcessor extends NodeRequestProcessor<AppendEntriesReq
 
 	private final Executor inOrder;
 
-	/** The requests that {@link #inOrder} has not finished. */
+	/**
+	 * The number of requests that were submitted to {@link #inOrder} and have not
+	 * finished. While any are unfinished, new log entries must use that executor too, to
+	 * preserve their order.
+	 */
 	private final AtomicInteger unfinished = new AtomicInteger();
 
 	AppendEntriesProcessor(Executor blocking, Executor inOrder) {
@@ -62,7 +70,8 @@ final class AppendEntriesProcessor extends NodeRequestProcessor<AppendEntriesReq
 
 	private static void handle(RaftServerService node, AppendEntriesRequest request, RpcRequestClosure done) {
 		try {
-			// Null means that the entries are answered when they are on disk.
+			// A null response means that JRaft responds later, once the log entries are
+			// on disk.
 			Message response = node.handleAppendEntriesRequest(request, done);
 			if (response != null) {
 				done.sendResponse(response);
@@ -73,8 +82,8 @@ final class AppendEntriesProcessor extends NodeRequestProcessor<AppendEntriesReq
 				own.reportIfError(ex);
 			}
 
-			logger.error("A request of leader {} failed", request.getServerId(), ex);
-			done.run(new Status(RaftError.EINTERNAL, "the request failed"));
+			logger.error("Failed to handle an AppendEntries request from Raft leader {}", request.getServerId(), ex);
+			done.run(new Status(RaftError.EINTERNAL, "the follower failed to handle the AppendEntries request"));
 		}
 	}
 

@@ -8,37 +8,55 @@ import com.alipay.sofa.jraft.entity.PeerId;
 import io.submarine.cluster.internal.concurrent.Loop;
 
 /**
- * Informs followers that an entry is committed, so that their watches and reads see it.
- * JRaft does that with the next entry or heartbeat, which on an idle cluster may be a
- * fifth of an election timeout later.
+ * Notifies followers promptly that a log entry is committed, so that watches and reads on
+ * the followers see the change. JRaft only sends the commit index with the next log entry
+ * or regular heartbeat, which on an idle cluster can take up to a fifth of the election
+ * timeout.
  * <p>
- * After a single entry, the leader sends heartbeats at once. In a series, each entry
- * informs the followers of the one before, and one timer finds the end of the series. So
- * under load no heartbeat is added. Thread-safe.
+ * After an isolated log entry is committed, the leader sends extra heartbeats
+ * immediately. During a series of log entries in quick succession, each log entry already
+ * carries the commit index of the previous one, so a single timer waits for the series to
+ * end and sends the extra heartbeats only then. As a result, no heartbeats are added
+ * under load. This class is thread-safe.
  */
 public final class CommitNotifier {
 
-	/** A pause of this length ends a series of entries. */
+	/**
+	 * A series of log entries is considered finished when no log entry is proposed for
+	 * this long after a commit.
+	 */
 	private static final long PAUSE_NANOS = 1_000_000;
 
-	/** The longer a series lasts, the less often the timer looks for its end. */
+	/**
+	 * The maximum interval at which the timer checks whether a series of log entries has
+	 * finished. The interval doubles up to this value while the series continues.
+	 */
 	private static final long MAX_DELAY_NANOS = 8 * PAUSE_NANOS;
 
 	private final Loop loop;
 
 	private final Followers followers;
 
-	/** The followers that still need a heartbeat, with the committed index. */
+	/**
+	 * The followers that still need an extra heartbeat, each mapped to the commit index
+	 * that the follower has to learn.
+	 */
 	private final Map<PeerId, Long> uninformed = new ConcurrentHashMap<>();
 
-	/** Whether no entry was proposed since the last commit. Guarded by this, as below. */
+	/**
+	 * Whether no log entry has been proposed since the last commit. This field and the
+	 * following fields are guarded by {@code this}.
+	 */
 	private boolean paused = true;
 
 	private long committedNanos;
 
 	private long committedIndex;
 
-	/** Whether the last entry was proposed without a pause before it. */
+	/**
+	 * Whether the last log entry is part of a series, meaning that it was proposed less
+	 * than {@link #PAUSE_NANOS} after the previous commit, or before that commit.
+	 */
 	private boolean inSeries;
 
 	private boolean scheduled;
@@ -51,7 +69,11 @@ public final class CommitNotifier {
 		this.committedNanos = loop.clock().nanoTime() - PAUSE_NANOS;
 	}
 
-	/** An entry is proposed, which informs the followers of all commits so far. */
+	/**
+	 * Records that a log entry is being proposed. Replicating that log entry also sends
+	 * the current commit index to the followers, so pending extra heartbeats are
+	 * canceled.
+	 */
 	public synchronized void proposed() {
 		this.inSeries = !hasPaused();
 		this.paused = false;
@@ -65,7 +87,11 @@ public final class CommitNotifier {
 		return this.paused && this.loop.clock().nanoTime() - this.committedNanos >= PAUSE_NANOS;
 	}
 
-	/** The log is committed up to an index, and no entry is in flight. */
+	/**
+	 * Records that the log is committed up to the given index and that no log entry is in
+	 * flight. The followers are notified immediately, or at the end of the current series
+	 * of log entries.
+	 */
 	public void committed(long index) {
 		synchronized (this) {
 			this.paused = true;
@@ -91,7 +117,8 @@ public final class CommitNotifier {
 	private void checkSeries() {
 		synchronized (this) {
 			this.scheduled = false;
-			// An entry in flight calls committed() again.
+			// If a log entry is in flight, its commit calls committed() again, which
+			// restarts the timer.
 			if (!this.inSeries || !this.paused) {
 				return;
 			}
@@ -110,8 +137,10 @@ public final class CommitNotifier {
 	}
 
 	/**
-	 * Sends the heartbeats that are due. A heartbeat commits only what its follower has
-	 * confirmed, so this is also called after each response to entries.
+	 * Sends the pending extra heartbeats to the followers that have acknowledged the
+	 * committed log entry. A heartbeat can only advance a follower's commit index up to
+	 * the last log entry that the follower has acknowledged, so this method is also
+	 * called after each response to replicated log entries.
 	 */
 	public void sendHeartbeats() {
 		this.uninformed.forEach((follower, index) -> {
@@ -121,12 +150,18 @@ public final class CommitNotifier {
 		});
 	}
 
-	/** The other voters, as their leader knows them. No method blocks or throws. */
+	/**
+	 * The leader's view of the other voters. Implementations must not block or throw
+	 * exceptions.
+	 */
 	public interface Followers {
 
 		List<PeerId> all();
 
-		/** The last log index that a follower has confirmed; negative if unknown. */
+		/**
+		 * Returns the last log index that the follower has acknowledged, or a negative
+		 * value if the index is unknown.
+		 */
 		long confirmedIndex(PeerId follower);
 
 		void sendHeartbeat(PeerId follower);

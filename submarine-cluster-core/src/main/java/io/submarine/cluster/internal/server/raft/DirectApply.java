@@ -23,34 +23,46 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Adds an entry to a leader's log and sends it to the followers, on the caller's thread.
- * {@link NodeImpl#apply} wakes up one thread for the log, which wakes up one for each
- * follower. This calls the private method of that first thread, and then runs what the
- * method has left to the others. While all followers keep up, none of it waits for a disk
- * or for the network.
+ * Appends a log entry to the leader's log and sends it to the followers directly on the
+ * calling thread, which saves two thread handoffs per write.
+ * <p>
+ * {@link NodeImpl#apply} hands the log entry to a JRaft thread that appends it to the
+ * log, and that thread in turn wakes up one thread per follower. This class uses
+ * reflection to call the private method that the first thread would run, and then runs
+ * the replication tasks that the method submits. As long as all followers keep up with
+ * the log, none of these steps waits for disk or network I/O.
  */
 final class DirectApply {
 
 	private static final Logger logger = LoggerFactory.getLogger(DirectApply.class);
 
-	/** The entries that a follower may lack. JRaft also reads the one before them. */
+	/**
+	 * The maximum number of log entries that a follower may lag behind without forcing
+	 * the leader to read from disk. It is one less than the number of log entries in
+	 * memory, because JRaft also reads the log entry that precedes the missing ones.
+	 */
 	private static final int MAX_BEHIND = RaftStorageFactory.ENTRIES_IN_MEMORY - 1;
 
 	/**
-	 * {@code null} if the application uses a version of JRaft that is built differently.
+	 * Reflective access to JRaft's internals, or {@code null} if the application uses a
+	 * JRaft version with different internals.
 	 */
 	private static final @Nullable PrivateApi API = PrivateApi.find();
 
-	/** Set while a thread is in JRaft's method. */
+	/**
+	 * Collects the tasks that JRaft submits to its thread pool. Only set while the
+	 * current thread is calling JRaft from {@link #tryApply}.
+	 */
 	private static final ThreadLocal<@Nullable List<Runnable>> DEFERRED = new ThreadLocal<>();
 
 	private DirectApply() {
 	}
 
 	/**
-	 * Returns false, and does nothing, if the node is locked or does not lead, or if a
-	 * follower is behind. For that follower JRaft would read from disk, even if it is
-	 * down.
+	 * Tries to propose the log entry on the calling thread. Does nothing and returns
+	 * {@code false} if another thread holds the node's lock, if the node is not the
+	 * leader, or if a follower is lagging. JRaft would read log entries from disk for a
+	 * lagging follower, even one that is down, and so block the caller.
 	 */
 	static boolean tryApply(JRaftNode node, Task task) {
 		PrivateApi api = API;
@@ -70,23 +82,24 @@ final class DirectApply {
 				}
 				catch (ReflectiveOperationException ex) {
 					node.reportIfError(ex.getCause());
-					logger.error("An entry could not be added to the Raft log", ex);
+					logger.error("Failed to append a log entry to the Raft log", ex);
 					deferred.add(() -> task.getDone().run(new Status(RaftError.EINTERNAL, "%s", ex.getCause())));
 				}
 			});
 			return taken.get();
 		}
 		finally {
-			// What these tasks submit must go to the pool: a replicator submits its next
-			// step before it has finished the present one.
+			// Stop deferring first, so that any tasks submitted by the deferred tasks go
+			// to the thread pool. A JRaft replicator submits its next step before it has
+			// finished the current step.
 			DEFERRED.remove();
 			deferred.forEach(Runnable::run);
 		}
 	}
 
 	/**
-	 * Whether the node leads, and JRaft may read from disk for a follower. Called under
-	 * the node's lock.
+	 * Returns whether the node is the leader and JRaft may have to read log entries from
+	 * disk for a lagging follower. The caller must hold the node's lock.
 	 */
 	static boolean hasFollowerBehind(JRaftNode node) {
 		try {
@@ -98,8 +111,9 @@ final class DirectApply {
 	}
 
 	/**
-	 * Takes a task for JRaft's pool if this thread is in {@link #tryApply}, which runs it
-	 * after the node is unlocked.
+	 * Intercepts a task that was submitted to JRaft's thread pool if the current thread
+	 * is inside {@link #tryApply}, which runs the task after releasing the node's lock.
+	 * Returns whether the task was intercepted.
 	 */
 	static boolean defer(Runnable task) {
 		List<Runnable> deferred = DEFERRED.get();
@@ -119,7 +133,8 @@ final class DirectApply {
 						open(ReplicatorGroupImpl.class.getDeclaredField("replicatorMap")));
 			}
 			catch (ReflectiveOperationException | RuntimeException ex) {
-				logger.info("Writes are a little slower with this version of JRaft: {}", ex.toString());
+				logger.info("Cannot access the internals of this JRaft version to propose log entries directly. "
+						+ "Writes still work, but are slightly slower. Cause: {}", ex.toString());
 				return null;
 			}
 		}
@@ -129,7 +144,10 @@ final class DirectApply {
 			return member;
 		}
 
-		/** Also counts a new server, which is no voter yet. */
+		/**
+		 * Returns whether all log entries that the followers still need are in memory.
+		 * The check includes new servers that are catching up and are not voters yet.
+		 */
 		boolean followersKeepUp(NodeImpl node) throws ReflectiveOperationException {
 			long oldest = node.getLastLogIndex() - MAX_BEHIND;
 			for (Object replicator : ((Map<?, ?>) this.replicators.get(this.group.get(node))).values()) {

@@ -14,15 +14,18 @@ import com.alipay.sofa.jraft.util.timer.TimerTask;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node's election timer as in the Raft paper (Ongaro and Ousterhout, section 5.2): the
- * election timeout counts from the last message of the leader. JRaft's own timer checks
- * only at the end of fixed rounds whether the leader was silent for long enough, and so
- * notices a lost leader up to one round later.
+ * An election timer that behaves as described in the Raft paper (Ongaro and Ousterhout,
+ * section 5.2): the election timeout is measured from the last message received from the
+ * leader.
+ * <p>
+ * JRaft's built-in timer only checks at the end of fixed periods whether the election
+ * timeout has elapsed, so it detects a failed leader up to one period later.
  */
 final class ElectionTimer implements Timer {
 
 	/**
-	 * JRaft compares whole milliseconds, and a task that runs too early has no effect.
+	 * Extra delay that is added to each election timeout. JRaft compares times in whole
+	 * milliseconds, and ignores a timeout task that runs slightly too early.
 	 */
 	private static final long MARGIN_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
@@ -35,10 +38,10 @@ final class ElectionTimer implements Timer {
 	private volatile @Nullable ElectionTimeout last;
 
 	/**
-	 * Wraps a timer, which still runs the tasks.
-	 * @param timer runs the tasks
-	 * @param startNanos from when the election timeout counts
-	 * @param nanoTime a clock like {@link System#nanoTime}
+	 * Creates an election timer that delegates to the given timer.
+	 * @param timer the timer that runs the tasks
+	 * @param startNanos supplies the time from which the election timeout is measured
+	 * @param nanoTime a monotonic clock such as {@link System#nanoTime}
 	 */
 	ElectionTimer(Timer timer, LongSupplier startNanos, LongSupplier nanoTime) {
 		this.timer = timer;
@@ -55,8 +58,8 @@ final class ElectionTimer implements Timer {
 	}
 
 	/**
-	 * Ends the timeout that runs after this time, unless a leader sends a message until
-	 * then.
+	 * Forces the election timeout to expire after the given delay, unless a message from
+	 * a leader resets the timeout in the meantime.
 	 */
 	void expireAfter(long nanos) {
 		long start = this.startNanos.getAsLong();
@@ -73,7 +76,10 @@ final class ElectionTimer implements Timer {
 		return this.timer.stop();
 	}
 
-	/** Is scheduled again as long as the leader sends messages. */
+	/**
+	 * A single election timeout, which reschedules itself for as long as messages from
+	 * the leader keep arriving.
+	 */
 	private final class ElectionTimeout implements Timeout, TimerTask {
 
 		private final TimerTask task;
@@ -154,15 +160,23 @@ final class ElectionTimer implements Timer {
 	}
 
 	/**
-	 * Makes the timers of all nodes in the process. JRaft finds it by its service file.
+	 * Creates the timers for all JRaft nodes in this JVM. JRaft discovers this factory
+	 * through a service provider file.
 	 */
 	@SPI(priority = 1)
 	public static final class Factory extends DefaultRaftTimerFactory {
 
-		/** JRaft does not say for which node it needs a timer. */
+		/**
+		 * The node that is starting on the current thread. This is needed because JRaft
+		 * does not tell the factory which node a timer is for.
+		 */
 		private static final ThreadLocal<JRaftNode> STARTING = new ThreadLocal<>();
 
-		/** Starts a node, which gets its election timer during that, on this thread. */
+		/**
+		 * Runs the startup of the given node. JRaft requests the election timer on the
+		 * same thread during startup, which lets this factory associate the timer with
+		 * the node.
+		 */
 		static boolean start(JRaftNode node, BooleanSupplier start) {
 			STARTING.set(node);
 			try {
@@ -181,7 +195,9 @@ final class ElectionTimer implements Timer {
 		}
 
 		/**
-		 * JRaft's shared timer has a thread for each core, and wakes two for each task.
+		 * Returns a dedicated single-threaded step-down timer for this library's nodes.
+		 * JRaft's shared timer uses one thread per CPU core and wakes up two threads for
+		 * each task.
 		 */
 		@Override
 		public Timer getStepDownTimer(boolean shared, String name) {
@@ -189,7 +205,10 @@ final class ElectionTimer implements Timer {
 					: super.getStepDownTimer(shared, name);
 		}
 
-		/** JRaft's own timer for one node wakes up each millisecond. */
+		/**
+		 * Creates a timer that sleeps until a task is due. JRaft's default per-node timer
+		 * wakes up every millisecond, even when idle.
+		 */
 		@Override
 		public Timer createTimer(String name) {
 			return new DefaultTimer(1, name);

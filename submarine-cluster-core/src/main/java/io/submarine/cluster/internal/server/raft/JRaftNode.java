@@ -37,22 +37,29 @@ import io.submarine.cluster.internal.server.voters.Voters;
 import org.jspecify.annotations.Nullable;
 
 /**
- * JRaft's node with these changes: elections begin sooner after the loss of the leader
- * and seldom split the vote, a follower without disk space takes no log entries instead
- * of failing, requests that cannot block may run on an event loop, a server votes for a
- * candidate that it does not know yet, and reads stay linearizable while voters are
- * removed.
+ * Extends JRaft's node implementation with the following changes.
+ * <ul>
+ * <li>Elections start sooner after the leader fails, and rarely result in a split
+ * vote.</li>
+ * <li>A follower that has run out of disk space rejects log entries instead of
+ * failing.</li>
+ * <li>Requests that cannot block may be handled on a network event loop.</li>
+ * <li>A server can vote for a candidate that is not in its configuration yet.</li>
+ * <li>Reads remain linearizable while voters are being removed.</li>
+ * </ul>
  */
 final class JRaftNode extends NodeImpl {
 
 	/**
-	 * The node lets another candidate go first at most once in so many election timeouts.
+	 * The minimum time, in election timeouts, between two occasions on which this node
+	 * postpones its own candidacy in favor of another candidate.
 	 */
 	private static final int YIELD_INTERVAL = 3;
 
 	/**
-	 * Each batch of entries takes the node's lock for some microseconds. To wait for that
-	 * is faster than to continue on another thread.
+	 * How long to wait for the node's lock before giving up. Each batch of log entries
+	 * holds the lock for a few microseconds, and waiting that long is faster than handing
+	 * the work to another thread.
 	 */
 	private static final long LOCK_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
@@ -66,16 +73,26 @@ final class JRaftNode extends NodeImpl {
 
 	private volatile long lastContactNanos = this.createdNanos;
 
-	/** The term of the last leader whose message this node has accepted. */
+	/**
+	 * The term of the most recent leader from which this node has accepted a message.
+	 */
 	private volatile long followedTerm;
 
-	/** When it last let another candidate go first; long ago if never. */
+	/**
+	 * The time at which this node last postponed its own candidacy in favor of another
+	 * candidate. The initial value is far in the past.
+	 */
 	private volatile long yieldedNanos = this.createdNanos - TimeUnit.HOURS.toNanos(1);
 
-	/** Whether that candidate also goes first if both have asked for pre-votes. */
+	/**
+	 * Whether the candidate that this node last yielded to has a lower peer ID. If so,
+	 * that candidate takes precedence even when both nodes have requested pre-votes.
+	 */
 	private volatile boolean yieldedToLowerName;
 
-	/** When the process of its leader was found to be down. */
+	/**
+	 * The time at which this node last detected that the leader's process is down.
+	 */
 	private volatile long leaderDownNanos = this.createdNanos;
 
 	private volatile long startedNanos = this.createdNanos;
@@ -88,7 +105,9 @@ final class JRaftNode extends NodeImpl {
 
 	private final ReadWriteLock voting = new ReentrantReadWriteLock();
 
-	/** The last known voters, sorted. */
+	/**
+	 * The last known voters, in sorted order.
+	 */
 	private volatile List<PeerId> voters = List.of();
 
 	private volatile long electionTimeoutNanos;
@@ -115,7 +134,10 @@ final class JRaftNode extends NodeImpl {
 		return created;
 	}
 
-	/** Has the server start again if what was thrown is an {@link Error}. */
+	/**
+	 * Reports the throwable to the server if it is an {@link Error}, which causes the
+	 * server to restart.
+	 */
 	void reportIfError(@Nullable Throwable thrown) {
 		if (thrown instanceof Error) {
 			this.errors.accept(thrown);
@@ -131,14 +153,15 @@ final class JRaftNode extends NodeImpl {
 	}
 
 	/**
-	 * Whether the node leaves elections to others: it waits longer for a leader than they
-	 * do, and becomes a candidate only if none of them leads by then.
+	 * Sets whether this node avoids becoming the leader. If so, the node uses a longer
+	 * election timeout than the other servers, and only becomes a candidate if none of
+	 * them has been elected by then.
 	 */
 	void avoidElections(boolean avoid) {
 		this.avoidsElections = avoid;
 	}
 
-	void holdElections(boolean hold) {
+	void suspendElections(boolean hold) {
 		boolean released = this.holdsElections && !hold;
 		this.holdsElections = hold;
 		if (released && Clock.SYSTEM.nanoTime()
@@ -151,17 +174,27 @@ final class JRaftNode extends NodeImpl {
 		this.storage = storage;
 	}
 
-	/** {@code null} unless the node runs. Called under the node's lock. */
+	/**
+	 * Returns the storage, or {@code null} if the node is not running. The caller must
+	 * hold the node's lock.
+	 */
 	@Nullable RaftStorageFactory storage() {
 		return getNodeState().isActive() ? this.storage : null;
 	}
 
-	/** When the last message of a leader arrived, or when this node was created. */
+	/**
+	 * Returns the time at which the last message from a leader arrived, or the creation
+	 * time of this node if no message has arrived yet.
+	 */
 	long lastContactNanos() {
 		return this.lastContactNanos;
 	}
 
-	/** From when the election timeout counts. */
+	/**
+	 * Returns the time from which the election timeout is measured. This is normally the
+	 * last contact with a leader, but is later if the node is holding or avoiding
+	 * elections, or has yielded to another candidate.
+	 */
 	long timeoutStartNanos() {
 		if (this.holdsElections) {
 			return Clock.SYSTEM.nanoTime();
@@ -172,12 +205,14 @@ final class JRaftNode extends NodeImpl {
 	}
 
 	/**
-	 * The process of the leader is down, so its silence need not last for an election
-	 * timeout. All followers notice that at the same moment. Two candidates at once would
-	 * split the vote and lose an election timeout, so each server has its own delay.
+	 * Starts an election early because the leader's process is known to be down, so there
+	 * is no need to wait for the full election timeout. All followers detect the failure
+	 * at about the same time. Each server therefore waits for a different delay, because
+	 * simultaneous candidates would split the vote and waste an election timeout.
 	 * <p>
-	 * A voter that has just woken up to old messages refuses its vote for a while. So the
-	 * node asks twice more, if nothing has happened by then.
+	 * A voter that has just resumed from a pause and processed stale messages from the
+	 * old leader rejects vote requests for a while. For that reason, this node tries two
+	 * more times unless it hears from a leader first.
 	 */
 	void leaderDown() {
 		this.leaderDownNanos = Clock.SYSTEM.nanoTime();
@@ -187,8 +222,9 @@ final class JRaftNode extends NodeImpl {
 	}
 
 	/**
-	 * Like {@link #leaderDown}, for a node that has no rival. JRaft counts its start as a
-	 * message of a leader.
+	 * Starts an election early like {@link #leaderDown}, but for a restarted node that
+	 * does not compete with other candidates. A short delay after startup is still
+	 * needed, because JRaft treats the startup of a node as contact with a leader.
 	 */
 	void electAfterRestart() {
 		this.leaderDownNanos = Clock.SYSTEM.nanoTime();
@@ -196,11 +232,14 @@ final class JRaftNode extends NodeImpl {
 	}
 
 	/**
-	 * Lets a leader be a candidate again that lost its quorum while it grew from one
-	 * voter to several. After it has stepped down, JRaft still checks the previous
-	 * voters, and gives an only voter a lease that never ends. Its election timeout would
-	 * never pass, and the others cannot be elected if their logs are shorter. A new term
-	 * ends that lease, and is always safe.
+	 * Allows a former leader to become a candidate again if it lost its quorum during a
+	 * membership change from one voter to several voters.
+	 * <p>
+	 * After such a leader steps down, JRaft still checks the old configuration, in which
+	 * the only voter has a leader lease that never expires. The node's election timeout
+	 * would therefore never fire, and the other servers cannot be elected if their logs
+	 * are shorter. This method ends the lease by moving to a new term, which is always
+	 * safe in Raft.
 	 */
 	void endLeaseOfOnlyVoter() {
 		this.writeLock.lock();
@@ -208,8 +247,9 @@ final class JRaftNode extends NodeImpl {
 			RaftStorageFactory present = storage();
 			ConfigurationEntry newest = (present != null) ? present.lastConfiguration() : null;
 			if (newest != null && newest.getOldConf().size() == 1 && getLeaderId() == null) {
-				// Ignored unless this node is still a follower in the term in which it
-				// led.
+				// Simulate a response with a higher term. JRaft ignores the response
+				// unless this node is a follower and is still in the term in which it
+				// was the leader.
 				long term = newest.getId().getTerm();
 				super.handlePreVoteResponse(getServerId(), term,
 						RequestVoteResponse.newBuilder().setTerm(term + 1).setGranted(false).build());
@@ -232,9 +272,10 @@ final class JRaftNode extends NodeImpl {
 	}
 
 	/**
-	 * Whether the last leader was found to be down, and no leader has sent a message
-	 * since. Only for an election timeout: after that its silence says the same, and this
-	 * node may lead by then.
+	 * Returns whether the last leader was detected to be down and no message from any
+	 * leader has arrived since. The result is only {@code true} for one election timeout
+	 * after the detection. After that, the regular election timeout has the same effect,
+	 * and this node may have become the leader itself.
 	 */
 	boolean isLeaderDown() {
 		return this.leaderDownNanos - this.lastContactNanos > 0
@@ -242,23 +283,28 @@ final class JRaftNode extends NodeImpl {
 	}
 
 	/**
-	 * Lets a candidate go first that this node would vote for. Followers lose their
-	 * leader at the same moment. If one became a candidate while the vote for another is
-	 * on its way, the vote would split. This happens only once in a while, so that a
-	 * candidate that receives no votes does not delay the others for ever.
+	 * Handles a pre-vote request and, if the pre-vote is granted, postpones this node's
+	 * own candidacy. All followers lose their leader at the same time, so the vote would
+	 * split if this node became a candidate while another candidate's election is in
+	 * progress.
+	 * <p>
+	 * The node yields at most once per {@link #YIELD_INTERVAL} election timeouts, so that
+	 * a candidate that never receives any votes cannot delay the other servers forever.
 	 */
 	@Override
 	public Message handlePreVoteRequest(RequestVoteRequest request) {
 		Message response = preVote(comparedUpToRemoval(request));
 		if (response instanceof RequestVoteResponse vote && isLeader(false)) {
-			// JRaft counts the leader's lease from its slowest follower, which could so
-			// depose it. A leader without a quorum steps down by itself.
+			// A leader never grants a pre-vote. JRaft measures the leader lease from the
+			// slowest follower, so that follower could otherwise depose a healthy
+			// leader. A leader that has really lost its quorum steps down automatically.
 			return vote.toBuilder().setGranted(false).build();
 		}
 		if (response instanceof RequestVoteResponse vote && !vote.getGranted()
 				&& request.getLastLogTerm() > vote.getTerm()) {
-			// The candidate has entries of a later leader. So the one that this node
-			// trusts has been replaced, and its messages were old.
+			// The candidate's log contains entries from a later term. The leader that
+			// this node follows has therefore been replaced, and the recent messages
+			// from that leader were stale.
 			this.leaderDownNanos = Clock.SYSTEM.nanoTime();
 			response = preVote(request);
 		}
@@ -273,8 +319,10 @@ final class JRaftNode extends NodeImpl {
 	}
 
 	/**
-	 * Two nodes that ask at the same time grant each other's pre-votes, and would split
-	 * the vote. So the one with the higher name ignores the answers that it gets.
+	 * Handles a pre-vote response, and ignores a granted pre-vote if this node has just
+	 * yielded to a candidate with a lower peer ID. Two nodes that request pre-votes
+	 * simultaneously grant each other's requests, and would split the vote if both went
+	 * on to become candidates.
 	 */
 	@Override
 	public void handlePreVoteResponse(PeerId voter, long term, RequestVoteResponse response) {
@@ -297,9 +345,10 @@ final class JRaftNode extends NodeImpl {
 	}
 
 	/**
-	 * Lets a vote in flight end first, unless the disk hangs. A leader that stops is
-	 * asked for its vote by its successor at just this moment, and JRaft would log an
-	 * error because it can no longer store the vote.
+	 * Shuts the node down after waiting for vote requests that are being handled. The
+	 * wait is limited to one election timeout in case the disk hangs. A leader that is
+	 * shutting down receives a vote request from its successor at exactly this point, and
+	 * JRaft would log an error if it could no longer persist the vote.
 	 */
 	@Override
 	public void shutdown() {
@@ -321,14 +370,16 @@ final class JRaftNode extends NodeImpl {
 	}
 
 	/**
-	 * A node that is being removed compares logs only up to the joint configuration of
-	 * that change. The entry that ends the change may have reached nobody else. Then the
-	 * others still need the vote of this node, which has the longest log but cannot be a
-	 * candidate.
+	 * Adjusts a vote request so that a node that is being removed only requires the
+	 * candidate's log to reach the joint configuration of that membership change. The log
+	 * entry that completes the change may not have reached any other server. In that case
+	 * the other servers still need the vote of this node, which has the longest log but
+	 * can no longer be a candidate.
 	 * <p>
-	 * This is safe: the joint configuration is committed, so a candidate that passes has
-	 * it. That candidate also needs a majority of the new voters, and every entry that
-	 * was committed since is on such a majority (Ongaro's dissertation, section 4.3).
+	 * This is safe because the joint configuration is committed, and any candidate that
+	 * passes the check has it. Such a candidate also needs the votes of a majority of the
+	 * new voters, and every log entry that was committed later is stored on a majority of
+	 * the new voters (Ongaro's dissertation, section 4.3).
 	 */
 	private RequestVoteRequest comparedUpToRemoval(RequestVoteRequest request) {
 		RequestVoteRequest.Builder compared = request.toBuilder();
@@ -337,7 +388,9 @@ final class JRaftNode extends NodeImpl {
 			LogId joint = (present != null) ? present.lastChangeWithout(getServerId()) : null;
 			if (present != null && joint != null) {
 				LogId ofCandidate = new LogId(request.getLastLogIndex(), request.getLastLogTerm());
-				// Entries that arrive after this moment are still compared.
+				// Make the candidate's log appear as long as this node's current log.
+				// JRaft still takes log entries into account that arrive after this
+				// point.
 				LogId own = present.lastLogId();
 				if (ofCandidate.compareTo(joint) >= 0 && own.compareTo(ofCandidate) > 0) {
 					compared.setLastLogTerm(own.getTerm()).setLastLogIndex(own.getIndex());
@@ -348,8 +401,8 @@ final class JRaftNode extends NodeImpl {
 	}
 
 	/**
-	 * The newest voters in the log; {@code null} if it has none, or the node does not
-	 * run.
+	 * Returns the voters of the latest configuration in the log, or {@code null} if the
+	 * log contains no configuration or the node is not running.
 	 */
 	@Nullable Voters loggedVoters() {
 		this.readLock.lock();
@@ -365,11 +418,15 @@ final class JRaftNode extends NodeImpl {
 	}
 
 	/**
-	 * JRaft rejects candidates that are not in this node's configuration. But this node
-	 * may have missed the change that added them, and they may need its vote. So another
-	 * voter's name stands for theirs: the log, the term and the present leader are still
-	 * checked. A node without data has no configuration yet, and an empty log; also if it
-	 * knows voters, from an entry that a crash kept from reaching the disk.
+	 * Handles a pre-vote request, including one from a candidate that is not in this
+	 * node's configuration. JRaft rejects such candidates, but this node may have missed
+	 * the membership change that added the candidate, and the candidate may need this
+	 * node's vote. The request is therefore retried with the peer ID of a known voter.
+	 * JRaft still checks the log, the term, and whether the current leader is alive.
+	 * <p>
+	 * A node without data has no configuration yet, and is recognized by its empty log.
+	 * The list of known voters is not a reliable indicator, because it may come from a
+	 * log entry that was lost in a crash before it reached the disk.
 	 */
 	private Message preVote(RequestVoteRequest request) {
 		Message response = super.handlePreVoteRequest(request);
@@ -392,7 +449,9 @@ final class JRaftNode extends NodeImpl {
 		return response;
 	}
 
-	/** False if the node does not run. */
+	/**
+	 * Returns whether the node is running and its log is empty.
+	 */
 	private boolean hasEmptyLog() {
 		this.readLock.lock();
 		try {
@@ -407,7 +466,8 @@ final class JRaftNode extends NodeImpl {
 	public void handleReadIndexRequest(ReadIndexRequest request, RpcResponseClosure<ReadIndexResponse> done) {
 		readLocked(() -> {
 			if (isLeader(false) && !canConfirmReads()) {
-				done.run(new Status(RaftError.EAGAIN, "the voters are changing"));
+				done.run(new Status(RaftError.EAGAIN,
+						"the leader cannot confirm reads while a membership change is in progress"));
 			}
 			else {
 				super.handleReadIndexRequest(request, done);
@@ -416,9 +476,14 @@ final class JRaftNode extends NodeImpl {
 	}
 
 	/**
-	 * JRaft asks only the newest voters, and counts the leader among them even if it is
-	 * being removed. If there is only one, it answers at once, even before a new leader
-	 * knows what is committed. Each leader begins with a configuration entry.
+	 * Returns whether JRaft's ReadIndex implementation is safe to use with the current
+	 * configuration. It is unsafe in two cases.
+	 * <p>
+	 * First, JRaft only contacts the voters of the latest configuration, and counts the
+	 * leader toward their majority even if the leader is being removed. Second, if there
+	 * is only one voter, JRaft responds immediately, even before a new leader knows the
+	 * commit index. Every leader starts its term with a configuration entry, so the
+	 * commit index is known once that log entry is committed.
 	 */
 	private boolean canConfirmReads() {
 		ConfigurationEntry newest = Objects.requireNonNull(this.storage).lastConfiguration();
@@ -427,38 +492,45 @@ final class JRaftNode extends NodeImpl {
 	}
 
 	/**
-	 * Without disk space, the node takes no entries but continues to follow its leader.
-	 * After each heartbeat the leader asks where to continue, and sends no more than
-	 * that.
+	 * Handles an AppendEntries request. A node that has run out of disk space rejects log
+	 * entries but keeps following its leader. After each heartbeat, the leader then sends
+	 * only a probe request to find out where replication should resume, and sends no log
+	 * entries.
 	 */
 	@Override
 	public Message handleAppendEntriesRequest(AppendEntriesRequest request, RpcRequestClosure done) {
-		// A full log still takes the first entry of a leader. Without it nothing would be
-		// committed after a restart, so no snapshot could make room.
+		// Accept the first log entry of a new leader even if the log is full. Otherwise,
+		// nothing could be committed after a restart, and so no snapshot could be taken
+		// to compact the log.
 		boolean full = this.disk.hasNoSpace()
 				|| (request.getPrevLogTerm() == request.getTerm() && this.disk.isLogFull());
-		// A leader would wait without end for a new server that only answers heartbeats.
+		// A new server without disk space rejects heartbeats too. Otherwise, the leader
+		// would wait forever for that server to catch up.
 		if ((full && request.getEntriesCount() > 0)
 				|| (this.disk.hasNoSpace() && !this.voters.contains(getServerId()))) {
 			return noDiskSpace(AppendEntriesResponse.getDefaultInstance());
 		}
 		Message response = super.handleAppendEntriesRequest(request, done);
-		// Null means that the entries are accepted, and answered when they are on disk.
+		// A null response means that the log entries were accepted, and that JRaft
+		// responds once they are on disk.
 		if (response == null
 				|| (response instanceof AppendEntriesResponse answer && answer.getTerm() == request.getTerm())) {
 			this.lastContactNanos = Clock.SYSTEM.nanoTime();
 			this.followedTerm = request.getTerm();
 		}
-		// Only that question has data, which is empty; a heartbeat has none. A negative
-		// answer is sent, because the leader has to know where this log ends.
+		// Reject a successful probe while there is no room, so that the leader sends no
+		// log entries. A probe has an empty data field, whereas a heartbeat has none. A
+		// negative response to a probe is passed on, because the leader needs to know
+		// where this node's log ends.
 		return (full && request.hasData() && response instanceof AppendEntriesResponse answer && answer.getSuccess())
 				? noDiskSpace(AppendEntriesResponse.getDefaultInstance()) : response;
 	}
 
 	/**
-	 * Runs the handler of a leader's request under the node's lock, unless it could
-	 * block. JRaft writes a file for a new term, and reads one for an older entry.
-	 * @return whether it has run
+	 * Runs the handler for an AppendEntries request under the node's lock, unless
+	 * handling the request could block. JRaft writes to disk when the request has a new
+	 * term, and reads from disk when the request refers to an older log entry.
+	 * @return whether the handler was run
 	 */
 	boolean tryWithoutBlocking(AppendEntriesRequest request, Runnable handler) {
 		if (request.getTerm() != this.followedTerm || !tryLock(this.writeLock)) {
@@ -469,7 +541,8 @@ final class JRaftNode extends NodeImpl {
 				return false;
 			}
 			long last = getLastLogIndex();
-			// A heartbeat does not count the entry that is in flight.
+			// The previous log index in a heartbeat does not include a log entry that is
+			// still in flight, so it may be one less than the last index.
 			long oldest = (request.getEntriesCount() == 0) ? last - 1 : last;
 			if (request.getPrevLogIndex() < oldest) {
 				return false;
@@ -496,16 +569,19 @@ final class JRaftNode extends NodeImpl {
 
 	private static Message noDiskSpace(Message response) {
 		return RpcFactoryHelper.responseFactory()
-			.newResponse(response, RaftError.EBUSY.getNumber(), "no disk space is left for it");
+			.newResponse(response, RaftError.EBUSY.getNumber(),
+					"the server does not have enough disk space to store the data");
 	}
 
 	/**
-	 * How much of a snapshot to copy now: the given part, or nothing until there is disk
-	 * space again. The leader's snapshot may be far larger than this server's own state,
-	 * and a write without space would stop the node for good.
+	 * Returns how many bytes of a snapshot may be transferred now: either the requested
+	 * number, or 0 until disk space is available again. The leader's snapshot may be much
+	 * larger than this server's own state, and writing to a full disk would stop the node
+	 * permanently.
 	 */
 	long snapshotBytes(long part) {
-		// JRaft also asks before it sends a part to a follower.
+		// JRaft also calls this throttle on the leader, before sending a snapshot chunk
+		// to a follower.
 		if (isLeader(false)) {
 			this.snapshotPartsSent.incrementAndGet();
 			return part;
@@ -515,14 +591,17 @@ final class JRaftNode extends NodeImpl {
 	}
 
 	/**
-	 * Runs a task that changes nothing under the node's lock. Returns false, and does not
-	 * run it, if the lock stays taken.
+	 * Runs a read-only task under the node's read lock. Returns {@code false} without
+	 * running the task if the lock cannot be acquired within {@link #LOCK_WAIT_NANOS}.
 	 */
 	boolean tryReadLocked(Runnable task) {
 		return tryLocked(this.readLock, task);
 	}
 
-	/** As {@link #tryReadLocked}, for a task that changes something. */
+	/**
+	 * Like {@link #tryReadLocked}, but acquires the write lock, for a task that modifies
+	 * the node.
+	 */
 	boolean tryWriteLocked(Runnable task) {
 		return tryLocked(this.writeLock, task);
 	}
@@ -554,7 +633,10 @@ final class JRaftNode extends NodeImpl {
 		}
 	}
 
-	/** Waits for the node's lock and runs a task that changes nothing. */
+	/**
+	 * Runs a read-only task under the node's read lock, blocking until the lock is
+	 * available.
+	 */
 	void readLocked(Runnable task) {
 		this.readLock.lock();
 		try {

@@ -14,13 +14,17 @@ import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.concurrent.Clock;
 
 /**
- * Notices soon that the process of the leader has died: its machine then refuses
- * connections to the leader's port. A leader that is paused, busy or cut off refuses
- * nothing, and is replaced only after the election timeout.
+ * Detects quickly that the leader's process has died, by checking whether the leader's
+ * host refuses TCP connections to the leader's port. A leader that is paused, overloaded
+ * or partitioned does not refuse connections, so it is only replaced after the regular
+ * election timeout.
  */
 public final class LeaderProbe {
 
-	/** In an election timeout. By then two heartbeats are late. */
+	/**
+	 * The leader is probed when no message has arrived for the election timeout divided
+	 * by this number. By then, the leader's heartbeat is overdue.
+	 */
 	private static final int PROBES = 4;
 
 	private final JRaftNode node;
@@ -38,8 +42,10 @@ public final class LeaderProbe {
 	}
 
 	/**
-	 * Probes another server that leads, if it is silent. Called periodically.
-	 * @return the nanoseconds until it counts as silent; negative if it does
+	 * Probes the given leader in the background if no message has arrived from it
+	 * recently. Called periodically while another server is the leader.
+	 * @return the nanoseconds until the leader is considered unresponsive, or a negative
+	 * value if it already is
 	 */
 	public long check(ServerAddress leader) {
 		long left = this.node.lastContactNanos() + this.silenceNanos - Clock.SYSTEM.nanoTime();
@@ -60,9 +66,13 @@ public final class LeaderProbe {
 		}
 	}
 
-	/** Whether no process listens at an address; false also if that is not certain. */
+	/**
+	 * Returns whether the connection to the address is refused, which shows that no
+	 * process is listening there. Returns {@code false} if the outcome is inconclusive,
+	 * for example after a timeout.
+	 */
 	static boolean refusesConnections(ServerAddress address, int timeoutMillis) {
-		// Like all connections of the cluster, it ignores the proxy settings of the JVM.
+		// Like all cluster connections, the probe ignores the JVM's proxy settings.
 		try (Socket socket = new Socket(Proxy.NO_PROXY)) {
 			socket.connect(new InetSocketAddress(address.host(), address.port()), Math.max(1, timeoutMillis));
 			return false;

@@ -15,8 +15,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Transfers leadership to another server: on demand, and for as long as this server
- * should not lead, because it is short of disk space or was asked to avoid leadership.
+ * Transfers Raft leadership to another server. A transfer is started on request.
+ * Transfers are also attempted automatically for as long as this server should not be the
+ * leader, because it is low on disk space or was asked to avoid leadership.
  */
 public final class LeadershipTransfer {
 
@@ -26,7 +27,10 @@ public final class LeadershipTransfer {
 
 	private static final long MIN_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-	/** If no server should lead, leadership changes only once a minute. */
+	/**
+	 * Limits the exponential backoff between automatic transfers. If every server tries
+	 * to give up leadership, the leader eventually changes only about once a minute.
+	 */
 	private static final int MAX_DOUBLINGS = 5;
 
 	private final ServerAddress self;
@@ -39,7 +43,9 @@ public final class LeadershipTransfer {
 
 	private final Duration timeout;
 
-	/** The last transfer, completed or not. */
+	/**
+	 * The result of the most recent transfer, which may still be in progress.
+	 */
 	private volatile CompletableFuture<Void> last = CompletableFuture.completedFuture(null);
 
 	private volatile boolean avoided;
@@ -49,8 +55,8 @@ public final class LeadershipTransfer {
 	private long attemptNanos;
 
 	/**
-	 * Transfers the leadership of the given node.
-	 * @param timeout how long a transfer may take that this class begins itself
+	 * Creates an instance that transfers leadership away from the given node.
+	 * @param timeout the timeout for the automatic transfers that {@link #check} starts
 	 */
 	public LeadershipTransfer(ServerAddress self, RaftNode node, ServerReports reports, Loop loop, Duration timeout) {
 		this.self = self;
@@ -61,16 +67,17 @@ public final class LeadershipTransfer {
 	}
 
 	/**
-	 * Begins a transfer.
-	 * @param target the next leader; {@code null} for the server that has most of the log
-	 * @param limit how long to try
-	 * @return completes when another server leads, exceptionally with an
-	 * {@link IllegalStateException} if none does in time
+	 * Starts a leadership transfer and retries it until it succeeds or times out.
+	 * @param target the server that should become the leader, or {@code null} for the
+	 * server with the most up-to-date log
+	 * @param limit how long to keep trying
+	 * @return a future that completes when another server is the leader, or fails with an
+	 * {@link IllegalStateException} if no other server takes over in time
 	 */
 	public CompletableFuture<Void> begin(@Nullable ServerAddress target, Duration limit) {
 		CompletableFuture<Void> done = new CompletableFuture<>();
 		this.last = done;
-		attempt(target, done, this.loop.clock().nanoTime() + limit.toNanos(), "no other server has taken over");
+		attempt(target, done, this.loop.clock().nanoTime() + limit.toNanos(), "no other server has become the leader");
 		return done;
 	}
 
@@ -80,25 +87,28 @@ public final class LeadershipTransfer {
 			return;
 		}
 		if (this.loop.clock().nanoTime() - deadline >= 0) {
-			done.completeExceptionally(
-					new IllegalStateException("leadership was not transferred in time: " + lastReason));
+			done.completeExceptionally(new IllegalStateException("the leadership transfer timed out: " + lastReason));
 			return;
 		}
 		Status status = this.node.transferLeadership(target);
 		if (status.getRaftError() == RaftError.EPERM) {
-			// This server does not lead any more.
+			// This server is no longer the leader, so the transfer is complete.
 			done.complete(null);
 			return;
 		}
-		// Other errors pass: the first entry of a new leader is not committed yet, a
-		// transfer is in flight, or no follower has answered yet.
+		// All other errors are transient, so retry. They occur when a new leader's first
+		// log entry is not committed yet, a transfer is already in progress, or no
+		// follower has responded yet.
 		String reason = status.isOk() ? lastReason : String.valueOf(status.getErrorMsg());
 		if (this.loop.schedule(() -> attempt(target, done, deadline, reason), RETRY_NANOS) == Loop.Task.DROPPED) {
-			done.completeExceptionally(new IllegalStateException("the server has stopped"));
+			done.completeExceptionally(
+					new IllegalStateException("this server shut down before the leadership transfer completed"));
 		}
 	}
 
-	/** Another server leads. */
+	/**
+	 * Completes the current transfer. Called when another server has become the leader.
+	 */
 	public void succeeded() {
 		this.last.complete(null);
 	}
@@ -113,11 +123,12 @@ public final class LeadershipTransfer {
 	}
 
 	/**
-	 * Transfers leadership if this server leads and should not. Called periodically by
-	 * one thread, because at first no other server may be able to lead.
+	 * Starts a leadership transfer if this server is the leader but should not be. Called
+	 * periodically, always by the same thread, because no other server may be able to
+	 * take over at the first attempt.
 	 */
 	public void check(long nowNanos, boolean leading) {
-		String reason = (this.reports.disk().problem() != null) ? "is short of disk space"
+		String reason = (this.reports.disk().problem() != null) ? "is low on disk space"
 				: this.avoided ? "was asked to avoid leadership" : null;
 		this.node.peer().avoidElections(reason != null);
 		if (reason == null) {
@@ -136,7 +147,8 @@ public final class LeadershipTransfer {
 		}
 		this.attemptNanos = nowNanos;
 		begin(target(others, others.size() >= alive.size() - 1), this.timeout).exceptionally((ex) -> {
-			logger.warn("This server remains the leader although it {}: {}", reason, ex.getMessage());
+			logger.warn("This server remains the Raft leader although it {}. The leadership transfer will be "
+					+ "retried. Cause: {}", reason, ex.getMessage());
 			return null;
 		});
 	}
@@ -147,8 +159,10 @@ public final class LeadershipTransfer {
 	}
 
 	/**
-	 * First the server that has most of the log, if any other may lead. If that returns
-	 * leadership, it should not lead either, and the others are asked in turn.
+	 * Selects the target of the next automatic transfer. If all other reachable servers
+	 * are eligible, the first attempt returns {@code null}, which selects the server with
+	 * the most up-to-date log. That server may hand leadership back because it should not
+	 * be the leader either, so later attempts try each eligible server in turn.
 	 */
 	private @Nullable ServerAddress target(List<ServerAddress> others, boolean any) {
 		int attempt = this.attempts++;

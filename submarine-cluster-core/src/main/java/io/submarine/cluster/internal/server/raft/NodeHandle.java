@@ -10,18 +10,24 @@ import com.alipay.sofa.jraft.Node;
 import org.jspecify.annotations.Nullable;
 
 /**
- * JRaft's node for code outside the server. Remains valid when the server stops and
- * starts again.
+ * Exposes JRaft's {@link Node} to code outside the server through a proxy that remains
+ * valid when the server restarts.
  */
 public final class NodeHandle {
 
-	/** Methods that would bypass the server. */
-	private static final Set<String> REFUSED = Set.of("apply", "init", "shutdown", "join");
+	/**
+	 * The methods that the proxy rejects, because they would bypass the server's write
+	 * path or lifecycle management.
+	 */
+	private static final Set<String> FORBIDDEN_METHODS = Set.of("apply", "init", "shutdown", "join");
 
 	private NodeHandle() {
 	}
 
-	/** A handle that forwards to the present node, and throws while there is none. */
+	/**
+	 * Returns a proxy that delegates to the current node. Calls on the proxy throw an
+	 * {@link IllegalStateException} while the server is not running.
+	 */
 	public static Node to(Supplier<@Nullable Node> node) {
 		InvocationHandler handler = (proxy, method, arguments) -> {
 			if (method.getDeclaringClass() == Object.class) {
@@ -31,14 +37,15 @@ public final class NodeHandle {
 					default -> "handle to " + node.get();
 				};
 			}
-			if (REFUSED.contains(method.getName())) {
+			if (FORBIDDEN_METHODS.contains(method.getName())) {
 				throw new UnsupportedOperationException(
-						"Node.%s may not be called here: write with the metadata template, start and stop with ClusterServer"
+						("Node.%s must not be called directly, because it would bypass the cluster server. Use "
+								+ "ClusterMetadataTemplate to write data, and ClusterServer to start and stop the server.")
 							.formatted(method.getName()));
 			}
 			Node present = node.get();
 			if (present == null) {
-				throw new IllegalStateException("this server is not running, so it has no Raft node");
+				throw new IllegalStateException("The JRaft node is not available because this server is not running");
 			}
 			try {
 				return method.invoke(present, arguments);

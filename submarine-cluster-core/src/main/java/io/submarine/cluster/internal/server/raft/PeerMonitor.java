@@ -12,8 +12,9 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * Logs on the leader when another server stops or starts to answer, in one line. JRaft
- * would log it with every message that fails. Used by one thread.
+ * Logs a single message on the leader when another server stops responding, and another
+ * when that server responds again. This replaces JRaft's logging, which reports every
+ * failed request. This class must only be used by one thread.
  */
 public final class PeerMonitor {
 
@@ -27,18 +28,23 @@ public final class PeerMonitor {
 
 	private final Predicate<ServerAddress> restarting;
 
-	/** The servers that the last check missed. */
+	/**
+	 * The servers that were unresponsive at the previous check.
+	 */
 	private Set<ServerAddress> missed = Set.of();
 
 	private Set<ServerAddress> silent = Set.of();
 
 	/**
-	 * Monitors all servers except this one.
-	 * @param self this server, which is not monitored: with port 0, JRaft knows it by the
-	 * port of its first run
-	 * @param peers all servers
-	 * @param alive the servers that answer the leader; empty if this server does not lead
-	 * @param restarting whether a server has stopped in order, which is no reason to warn
+	 * Creates a monitor for all servers except this one.
+	 * @param self the address of this server, which is excluded explicitly because, if
+	 * port 0 is configured, JRaft still identifies this server by the port it had when it
+	 * first started
+	 * @param peers supplies all servers
+	 * @param alive supplies the servers that are responding to the leader, or an empty
+	 * list if this server is not the leader
+	 * @param restarting tests whether a server has shut down gracefully, in which case
+	 * its absence is not logged as a warning
 	 */
 	public PeerMonitor(ServerAddress self, Supplier<List<ServerAddress>> peers, Supplier<List<ServerAddress>> alive,
 			Predicate<ServerAddress> restarting) {
@@ -49,8 +55,9 @@ public final class PeerMonitor {
 	}
 
 	/**
-	 * Returns the servers that this check and the one before have missed. One check alone
-	 * may miss a server that is just getting its vote.
+	 * Logs changes in reachability, and returns the servers that were unresponsive at
+	 * both this check and the previous one. Two checks are required because a server that
+	 * is just being promoted to voter can appear unresponsive in a single check.
 	 */
 	public Set<ServerAddress> check() {
 		List<ServerAddress> answering = this.alive.get();
@@ -69,7 +76,7 @@ public final class PeerMonitor {
 				.forEach((server) -> logAbsence(server, answering.size()));
 			before.stream()
 				.filter((server) -> !now.contains(server))
-				.forEach((server) -> logger.info("Server {} answers again", server));
+				.forEach((server) -> logger.info("Server {} is responding to the Raft leader again", server));
 		}
 		this.missed = missing;
 		this.silent = now;
@@ -79,8 +86,9 @@ public final class PeerMonitor {
 	private void logAbsence(ServerAddress server, int answering) {
 		boolean orderly = this.restarting.test(server);
 		logger.atLevel(orderly ? Level.INFO : Level.WARN)
-			.log("Server {} {}; {} of {} servers answer", server, orderly ? "has stopped" : "does not answer",
-					answering, this.peers.get().size());
+			.log("Server {} {}. {} of {} servers are reachable.", server,
+					orderly ? "has shut down gracefully" : "is not responding to the Raft leader", answering,
+					this.peers.get().size());
 	}
 
 }

@@ -27,7 +27,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What JRaft has once per process. */
+/**
+ * Manages the JRaft settings and resources that are global to the JVM, such as system
+ * properties and shared thread pools.
+ */
 public final class RaftEnvironment {
 
 	private static final Logger logger = LoggerFactory.getLogger(RaftEnvironment.class);
@@ -39,9 +42,10 @@ public final class RaftEnvironment {
 	private static final int CLOSURE_QUEUE = 16 * 1024;
 
 	/**
-	 * Warns of each class of JRaft's messages, because an old protobuf has generated
-	 * them. Only servers of the cluster can send these. Warnings of the application's own
-	 * classes are kept.
+	 * The logger that protobuf uses to warn about each of JRaft's message classes,
+	 * because an old protobuf version generated them. Those warnings are filtered out,
+	 * since only the cluster's own servers can send such messages. Warnings about the
+	 * application's own classes are still logged.
 	 */
 	private static final java.util.logging.Logger PROTOBUF_LOGGER = java.util.logging.Logger
 		.getLogger("com.google.protobuf.GeneratedMessage");
@@ -51,30 +55,37 @@ public final class RaftEnvironment {
 	private static boolean filtered;
 
 	/**
-	 * Replaces the threads that JRaft shares between nodes, once a node was abandoned.
+	 * Replacement for the response threads that JRaft shares between nodes. Remains
+	 * {@code null} until a node is abandoned because it failed to stop.
 	 */
 	private static @Nullable FixedThreadsExecutorGroup responseThreads;
 
 	private RaftEnvironment() {
 	}
 
-	/** Prepares the process before other classes of JRaft are loaded. */
+	/**
+	 * Applies the JVM-wide settings. Must be called before other JRaft classes are
+	 * loaded.
+	 */
 	public static synchronized void prepare() {
 		if (!prepared) {
 			prepared = true;
 
 			filterProtobufWarnings();
-			// Otherwise each thread keeps up to 256 buffers of requests, of up to 4 MiB
-			// each.
+			// Disable JRaft's buffer pooling. Otherwise, each thread retains up to 256
+			// request buffers of up to 4 MiB each.
 			System.getProperties().putIfAbsent("jraft.max_collector_size_per_thread", "0");
-			// The slowest part of the start of a node runs while port and files are
-			// opened.
+			// Loading JRaft's message classes is the slowest part of starting a node, so
+			// do it in the background while the server opens its port and files.
 			DaemonThreads.create("submarine-cluster-messages", ProtobufMsgFactory::load).start();
 			loadNodeWithoutSignalHandler();
 		}
 	}
 
-	/** Call it before a message of JRaft is read. */
+	/**
+	 * Suppresses protobuf's warnings about JRaft's message classes. Must be called before
+	 * any JRaft message is parsed.
+	 */
 	public static synchronized void filterProtobufWarnings() {
 		if (!filtered) {
 			filtered = true;
@@ -86,11 +97,13 @@ public final class RaftEnvironment {
 	}
 
 	/**
-	 * When the class of its node is loaded, JRaft takes over the signal SIGUSR2, and then
-	 * writes three files at each signal. On Unix the JVM's Flight Recorder samples
-	 * threads by that signal. It would get no samples, and keep the server busy with
-	 * files. So this restores the earlier handler. It uses reflection because the
-	 * compiler warns of each use of {@code sun.misc}.
+	 * Loads JRaft's node class and then restores the previous SIGUSR2 handler. When that
+	 * class is loaded, JRaft installs its own handler, which writes three files on every
+	 * signal. On Unix, Java Flight Recorder uses SIGUSR2 to sample threads, so a
+	 * recording would contain no samples and would keep the server busy writing files.
+	 * <p>
+	 * This method uses reflection because the compiler warns about every direct use of
+	 * {@code sun.misc}.
 	 */
 	private static void loadNodeWithoutSignalHandler() {
 		try {
@@ -107,13 +120,16 @@ public final class RaftEnvironment {
 			}
 		}
 		catch (ReflectiveOperationException ex) {
-			logger.debug("The handler of SIGUSR2 cannot be changed in this JVM", ex);
+			logger.debug(
+					"Cannot save and restore the SIGUSR2 signal handler in this JVM, so JRaft may replace the handler",
+					ex);
 		}
 	}
 
 	/**
-	 * Gives a group's closures a limited queue. JRaft's own pool has none, and throws in
-	 * the middle of its handlers when all threads are busy.
+	 * Registers a thread pool with a bounded queue for the callbacks (closures) of the
+	 * given Raft group. JRaft's default pool has no queue, so it throws an exception in
+	 * the middle of JRaft's handlers when all threads are busy.
 	 */
 	static void registerClosures(String group) {
 		if (GROUPS.add(group)) {
@@ -122,7 +138,8 @@ public final class RaftEnvironment {
 	}
 
 	/**
-	 * Keeps later nodes from shared threads, which an abandoned node may have blocked.
+	 * Provides new threads for nodes that start later, because an abandoned node may be
+	 * blocking the threads that JRaft shares between nodes.
 	 */
 	static synchronized void replaceSharedThreads() {
 		responseThreads = DefaultFixedThreadsExecutorGroupFactory.INSTANCE.newExecutorGroup(
@@ -132,7 +149,10 @@ public final class RaftEnvironment {
 		Closures.POOL.setCorePoolSize(Closures.POOL.getMaximumPoolSize());
 	}
 
-	/** Has a node share its threads with others, unless one of those was abandoned. */
+	/**
+	 * Configures a node to share timers and threads with the other nodes in this JVM,
+	 * unless a node has been abandoned and may be blocking those threads.
+	 */
 	static synchronized void shareThreads(NodeOptions options) {
 		boolean shared = responseThreads == null;
 		options.setSharedElectionTimer(shared);
@@ -143,9 +163,12 @@ public final class RaftEnvironment {
 	}
 
 	/**
-	 * Registers what peers may request. Changes of voters are not among it.
-	 * @param executor handles requests that may block
-	 * @param inOrder does so for a leader's entries, one request at a time
+	 * Registers the processors for the Raft requests that other servers may send. No
+	 * processors are registered for membership changes, so those cannot be requested
+	 * through JRaft's RPCs.
+	 * @param executor the executor for requests that may block
+	 * @param inOrder the executor for AppendEntries requests with log entries that may
+	 * block, which must run one request at a time
 	 */
 	public static void registerProcessors(RpcServer server, Executor executor, Executor inOrder) {
 		server.registerProcessor(new AppendEntriesProcessor(executor, inOrder));
@@ -157,7 +180,10 @@ public final class RaftEnvironment {
 		server.registerProcessor(new PingRequestProcessor(executor));
 	}
 
-	/** One pool for all groups, because JRaft cannot unregister the pool of a group. */
+	/**
+	 * Holds the callback thread pool. All Raft groups share one pool, because JRaft
+	 * provides no way to unregister the pool of a group.
+	 */
 	private static final class Closures {
 
 		private static final ThreadPoolExecutor POOL = new BoundedPool(new DaemonThreads("raft-closures"),

@@ -40,8 +40,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The server's Raft node. Only {@link #start}, {@link #stop} and {@link #loggedVoters}
- * may block: other methods do not wait while JRaft has locked its node.
+ * The server's facade for its JRaft node. Only {@link #start}, {@link #stop} and
+ * {@link #loggedVoters} may block. The other methods do not block while JRaft holds the
+ * node's lock.
  */
 public final class RaftNode {
 
@@ -69,17 +70,19 @@ public final class RaftNode {
 
 	private volatile boolean abandoned;
 
-	/** Guarded by this object. */
+	/**
+	 * Guarded by {@code this}.
+	 */
 	private boolean stopped;
 
 	/**
-	 * Creates a node that is not started.
-	 * @param group the cluster's name
-	 * @param self this server's name in JRaft, with its id
-	 * @param instances where the instances are, by their ids
-	 * @param disk this server's disk space
-	 * @param blocking runs tasks that wait until JRaft unlocks its node
-	 * @param errors receives an {@link Error} that has left the node in an unknown state
+	 * Creates a node without starting it.
+	 * @param group the name of the cluster, which is used as the Raft group ID
+	 * @param self the JRaft peer ID of this server, which includes the server's ID
+	 * @param instances supplies the addresses of the instances, keyed by ID
+	 * @param disk the monitor for this server's disk space
+	 * @param blocking the executor for tasks that have to wait for the node's lock
+	 * @param errors receives any {@link Error} that has left the node in an unknown state
 	 */
 	public RaftNode(String group, PeerId self, Supplier<Map<Integer, ServerAddress>> instances, DiskMonitor disk,
 			Executor blocking, Consumer<Throwable> errors) {
@@ -94,10 +97,10 @@ public final class RaftNode {
 	}
 
 	/**
-	 * Starts the node. If that fails, nothing of it stays open. Does nothing after
-	 * {@link #stop}.
-	 * @param options {@link RaftSettings#nodeOptions}
-	 * @param storage the storage in the options
+	 * Starts the node. If startup fails, all resources of the node are released. Does
+	 * nothing if {@link #stop} has already been called.
+	 * @param options the options created by {@link RaftSettings#nodeOptions}
+	 * @param storage the same storage factory that the options refer to
 	 */
 	public synchronized void start(NodeOptions options, RaftStorageFactory storage) {
 		if (this.stopped) {
@@ -121,15 +124,15 @@ public final class RaftNode {
 			close();
 		}
 		catch (RuntimeException ex) {
-			logger.debug("A node that did not start could not be stopped completely", ex);
+			logger.debug("Failed to clean up the JRaft node after its startup failed", ex);
 		}
 		throw new ServerStartException(Problem.NODE_REFUSED,
-				"the Raft node did not start: " + ((cause != null) ? cause : "JRaft gives no reason"), cause);
+				"the JRaft node failed to start: " + ((cause != null) ? cause : "JRaft did not report a cause"), cause);
 	}
 
 	/**
-	 * Stops the node, and returns when all its files are closed. Does nothing if it was
-	 * not started.
+	 * Stops the node and blocks until all of its files are closed. Does nothing if the
+	 * node was never started.
 	 */
 	public synchronized void stop() {
 		boolean running = !this.stopped && isStarted();
@@ -148,11 +151,13 @@ public final class RaftNode {
 				ended = true;
 			}
 			catch (InterruptedException ex) {
-				// To return now would leave its files locked.
+				// Keep waiting, because returning now would leave the node's files
+				// locked.
 				interrupted = true;
 			}
 		}
-		// The address of an abandoned node belongs to the next one.
+		// If this node was abandoned, its replacement now uses the address, so the
+		// address must stay registered.
 		if (!this.abandoned) {
 			NodeManager.getInstance().removeAddress(this.node.getServerId().getEndpoint());
 		}
@@ -161,7 +166,10 @@ public final class RaftNode {
 		}
 	}
 
-	/** Waits for a write of the vote that is in flight, and refuses all further ones. */
+	/**
+	 * Waits for any vote that is currently being written to disk, and rejects all later
+	 * attempts to persist a vote.
+	 */
 	public void closeStorage() {
 		RaftStorageFactory present = this.storage;
 		if (present != null) {
@@ -169,20 +177,26 @@ public final class RaftNode {
 		}
 	}
 
-	/** Makes room for another node with the name of this one, which does not stop. */
+	/**
+	 * Abandons a node that fails to stop. Unregisters the node from JRaft, so that a
+	 * replacement can start with the same peer ID.
+	 */
 	public void abandon() {
 		this.abandoned = true;
 		NodeManager.getInstance().remove(this.node);
 		RaftEnvironment.replaceSharedThreads();
 	}
 
-	/** Whether the node has started, and has neither stopped nor failed. */
+	/**
+	 * Returns whether the node has started and has neither stopped nor failed.
+	 */
 	public boolean isActive() {
 		return this.node.getNodeState().isActive();
 	}
 
 	/**
-	 * Whether a thread keeps the node locked for longer than a batch of entries takes.
+	 * Returns whether another thread is holding the node's lock for longer than
+	 * processing a batch of log entries normally takes.
 	 */
 	public boolean isLocked() {
 		return !this.node.tryReadLocked(() -> {
@@ -193,7 +207,9 @@ public final class RaftNode {
 		return this.node.getNodeState() != State.STATE_UNINITIALIZED;
 	}
 
-	/** The last known voters, by their names in JRaft. */
+	/**
+	 * Returns the JRaft peer IDs of the last known voters.
+	 */
 	public List<PeerId> voters() {
 		return this.node.voters();
 	}
@@ -206,30 +222,41 @@ public final class RaftNode {
 		return PeerIds.address(server, this.instances.get());
 	}
 
-	/** Sorted. */
+	/**
+	 * Returns the addresses of the given servers in sorted order.
+	 */
 	public List<ServerAddress> addresses(Collection<PeerId> servers) {
 		return PeerIds.addresses(servers, this.instances.get());
 	}
 
-	/** The name of the voter at an address; {@code null} if there is no voter. */
+	/**
+	 * Returns the JRaft peer ID of the voter at the given address, or {@code null} if no
+	 * voter has that address.
+	 */
 	public @Nullable PeerId voter(ServerAddress address) {
 		return voters().stream().filter((voter) -> address(voter).equals(address)).findAny().orElse(null);
 	}
 
-	/** Whether JRaft's node leads, although this server may not serve clients yet. */
+	/**
+	 * Returns whether the JRaft node is in the leader state. The server may not be ready
+	 * to serve clients yet.
+	 */
 	public boolean isLeader() {
 		return this.node.getNodeState() == State.STATE_LEADER;
 	}
 
 	/**
-	 * The newest voters in the log; {@code null} if it has none, or the node does not
-	 * run.
+	 * Returns the voters of the latest configuration in the log, or {@code null} if the
+	 * log contains no configuration or the node is not running.
 	 */
 	public @Nullable Voters loggedVoters() {
 		return this.node.loggedVoters();
 	}
 
-	/** The last log entry on disk; index 0 if the node is locked or does not run. */
+	/**
+	 * Returns the ID of the last log entry on disk. The returned ID has index 0 if the
+	 * node's lock is unavailable or the node is not running.
+	 */
 	public LogId lastLogId() {
 		AtomicReference<LogId> last = new AtomicReference<>(new LogId());
 		this.node.tryReadLocked(() -> {
@@ -241,25 +268,37 @@ public final class RaftNode {
 		return Objects.requireNonNull(last.get());
 	}
 
-	/** No leader runs, so the node need not wait for an election timeout. */
+	/**
+	 * Starts an election without waiting for the election timeout. Called after a
+	 * restart, when it is known that no leader is running.
+	 */
 	public void electAfterRestart() {
 		this.node.electAfterRestart();
 	}
 
-	/** The node has stepped down because too few voters answered. */
+	/**
+	 * Handles a step-down that was caused by the loss of the quorum, by making sure that
+	 * the node can become a candidate again.
+	 */
 	public void quorumLost() {
 		this.blocking.execute(this.node::endLeaseOfOnlyVoter);
 	}
 
-	/** Sets whether the node does not become a candidate. It still votes for others. */
-	public void holdElections(boolean hold) {
-		this.node.holdElections(hold);
+	/**
+	 * Sets whether the node is prevented from becoming a candidate. The node still votes
+	 * for other candidates.
+	 */
+	public void suspendElections(boolean hold) {
+		this.node.suspendElections(hold);
 	}
 
 	/**
-	 * Changes the voters, as leader. New ones are brought up to date first.
-	 * @param before the voters on which the change is based
-	 * @param done called once, with an error if nothing has changed
+	 * Starts a membership change on the leader. New voters catch up with the log before
+	 * they are added.
+	 * @param before the voters that the caller expects to be the current ones; the change
+	 * is rejected if they are not
+	 * @param done called exactly once, with an error status if the voters were not
+	 * changed
 	 */
 	public void changeVoters(Collection<PeerId> before, Collection<PeerId> after, Closure done) {
 		boolean free = this.node.tryWriteLocked(() -> {
@@ -267,7 +306,8 @@ public final class RaftNode {
 				this.node.changePeers(new Configuration(after), done);
 			}
 			else {
-				done.run(new Status(RaftError.EAGAIN, "the voters have changed meanwhile"));
+				done.run(new Status(RaftError.EAGAIN,
+						"the voters or the leader changed before the membership change could start"));
 			}
 		});
 		if (!free) {
@@ -275,7 +315,9 @@ public final class RaftNode {
 		}
 	}
 
-	/** JRaft's own type. */
+	/**
+	 * Returns the underlying JRaft node.
+	 */
 	public Node node() {
 		return this.node;
 	}
@@ -285,9 +327,10 @@ public final class RaftNode {
 	}
 
 	/**
-	 * Proposes an entry.
-	 * @return true if the node has accepted or refused it; false if JRaft's thread does
-	 * that later, and the entry of a further call could overtake this one
+	 * Proposes a log entry.
+	 * @return {@code true} if the node has already accepted or rejected the log entry, or
+	 * {@code false} if the log entry was queued for a JRaft thread, in which case a log
+	 * entry from a later call could overtake it
 	 */
 	public boolean apply(Task task) {
 		if (DirectApply.tryApply(this.node, task)) {
@@ -298,23 +341,25 @@ public final class RaftNode {
 	}
 
 	/**
-	 * Asks the leader how far the log is committed. The leader sends heartbeats to find
-	 * out whether it still leads.
-	 * @param done called once
+	 * Requests the commit index from the leader, using Raft's ReadIndex protocol. Before
+	 * responding, the leader sends heartbeats to confirm that it is still the leader.
+	 * @param done called exactly once with the result
 	 */
 	public void readIndex(RpcResponseClosure<ReadIndexResponse> done) {
 		whenUnlocked(() -> this.node.handleReadIndexRequest(this.readIndex, done), done);
 	}
 
 	/**
-	 * Has a majority confirm, after this call, that this node leads.
-	 * @param done called once; with a failure also if another node leads
+	 * Asks a majority of voters to confirm that this node is still the leader at some
+	 * point after this call.
+	 * @param done called exactly once, with an error status if the confirmation fails or
+	 * another node is the leader
 	 */
 	public void confirmLeadership(RpcResponseClosure<ReadIndexResponse> done) {
 		whenUnlocked(() -> {
-			// A follower would ask its leader, which does not know the renewals made
-			// here.
-			// Under the lock, this node leads until the question is sent.
+			// A follower would forward the request to its leader, which does not know
+			// about the lease renewals made on this server. Holding the lock ensures
+			// that this node remains the leader until the request has been sent.
 			if (this.node.getNodeState() == State.STATE_LEADER) {
 				this.node.handleReadIndexRequest(this.readIndex, done);
 			}
@@ -325,11 +370,15 @@ public final class RaftNode {
 	}
 
 	/**
-	 * Runs a task under the node's lock: now, or on another thread when the lock is free.
-	 * JRaft holds the lock while it writes a vote to disk or connects to dead peers. The
-	 * callers are the threads that receive what ends this, so they must not wait. A
-	 * heartbeat also needs the lock of its replicator, under which JRaft reads from disk
-	 * for a follower that is behind.
+	 * Runs a task under the node's read lock without blocking the caller. The task runs
+	 * immediately if possible, and otherwise on another thread once the lock is
+	 * available.
+	 * <p>
+	 * JRaft holds the lock while it writes a vote to disk or connects to unreachable
+	 * peers. Callers must not wait for the lock, because they run on the threads that
+	 * receive the messages JRaft is waiting for. The task is also handed off while a
+	 * follower is lagging, because sending a heartbeat requires the lock of that
+	 * follower's replicator, which JRaft holds while it reads log entries from disk.
 	 */
 	private void whenUnlocked(Runnable task, Closure done) {
 		Runnable guarded = () -> {
@@ -356,35 +405,38 @@ public final class RaftNode {
 	}
 
 	/**
-	 * Begins to transfer leadership. The status is EPERM if this node does not lead, and
-	 * EBUSY if a later attempt may succeed.
-	 * @param target the next leader; {@code null} for the server that has most of the log
+	 * Starts a leadership transfer. The returned status is {@code EPERM} if this node is
+	 * not the leader, and {@code EBUSY} if a retry may succeed.
+	 * @param target the server that should become the leader, or {@code null} for the
+	 * server with the most up-to-date log
 	 */
 	Status transferLeadership(@Nullable ServerAddress target) {
 		return switch (this.node.getNodeState()) {
 			case STATE_LEADER -> {
 				PeerId peer = (target != null) ? voter(target) : PeerId.ANY_PEER;
 				if (peer == null) {
-					yield new Status(RaftError.EBUSY, "%s has no vote now", target);
+					yield new Status(RaftError.EBUSY, "server %s is not currently a voter", target);
 				}
 				AtomicReference<Status> begun = new AtomicReference<>(
 						new Status(RaftError.EBUSY, "the Raft node is busy"));
 				this.node.tryWriteLocked(() -> begun.set(this.node.transferLeadershipTo(peer)));
 				yield Objects.requireNonNull(begun.get());
 			}
-			case STATE_TRANSFERRING -> new Status(RaftError.EBUSY, "no other server has taken over yet");
+			case STATE_TRANSFERRING -> new Status(RaftError.EBUSY, "no other server has become the leader yet");
 			default -> new Status(RaftError.EPERM, "this server is not the leader");
 		};
 	}
 
 	/**
-	 * The servers that have answered this leader lately, including itself; empty if this
-	 * node does not lead. While the node is locked, the result is the last one.
+	 * Returns the servers that have recently responded to this leader, including the
+	 * leader itself, or an empty list if this node is not the leader. If the node's lock
+	 * is unavailable, the previous result is returned.
 	 */
 	public List<ServerAddress> alive() {
 		this.node.tryReadLocked(() -> {
 			try {
-				// JRaft counts the start of a replicator as an answer.
+				// Filter out servers that are known to be down, because JRaft treats
+				// starting a replicator as a response from that server.
 				this.alive = addresses(this.node.listAlivePeers()).stream().filter(this.down.negate()).toList();
 			}
 			catch (IllegalStateException ex) {
@@ -394,23 +446,34 @@ public final class RaftNode {
 		return this.alive;
 	}
 
-	/** Whether half or more of the voters cannot be reached, and are not just slow. */
+	/**
+	 * Returns whether at least half of the voters are known to be unreachable, as opposed
+	 * to merely slow.
+	 */
 	boolean isQuorumDown() {
 		List<ServerAddress> voters = addresses(voters());
 		return 2 * voters.stream().filter(this.down).count() >= voters.size();
 	}
 
-	/** Sets what tells this node that a server cannot be reached. */
+	/**
+	 * Sets the predicate that tells this node whether a server is known to be
+	 * unreachable.
+	 */
 	public void setDown(Predicate<ServerAddress> down) {
 		this.down = down;
 	}
 
-	/** Whether JRaft takes this node for the leader, which may not be ready yet. */
-	public boolean leads() {
+	/**
+	 * Returns whether JRaft considers this node the leader, without acquiring the node's
+	 * lock. The server may not be ready to serve clients yet.
+	 */
+	public boolean isLeaderWithoutLocking() {
 		return this.node.isLeader(false);
 	}
 
-	/** How many parts of snapshots this node has sent as leader. */
+	/**
+	 * Returns the number of snapshot chunks that this node has sent as the leader.
+	 */
 	public long snapshotPartsSent() {
 		return this.node.snapshotPartsSent.get();
 	}
@@ -419,23 +482,32 @@ public final class RaftNode {
 		return this.node.getNodeState() == State.STATE_CANDIDATE;
 	}
 
-	/** The last applied log index, including entries that change no state. */
+	/**
+	 * Returns the index of the last applied log entry, including log entries that do not
+	 * change the state.
+	 */
 	public long lastApplied() {
 		return read(this.node::getLastAppliedLogIndex, this.lastApplied);
 	}
 
-	/** The last log index on this server's disk. */
+	/**
+	 * Returns the index of the last log entry on this server's disk.
+	 */
 	public long lastIndex() {
 		return read(this.node::getLastLogIndex, this.lastIndex);
 	}
 
-	/** The last log index that is known to be on a majority of the servers. */
+	/**
+	 * Returns the commit index, which is the last log index known to be stored on a
+	 * majority of servers.
+	 */
 	public long lastCommitted() {
 		return read(this.node::getLastCommittedIndex, this.lastCommitted);
 	}
 
 	/**
-	 * While the node is locked, and after it has stopped, the result is the last one.
+	 * Reads a log index without blocking. Returns the previously read value if the node's
+	 * lock is unavailable or the node has stopped.
 	 */
 	private long read(LongSupplier index, AtomicLong last) {
 		if (!isStarted()) {
@@ -446,13 +518,16 @@ public final class RaftNode {
 				last.set(index.getAsLong());
 			}
 			catch (IllegalStateException ex) {
-				// The node has stopped.
+				// The node has stopped, so keep the previous value.
 			}
 		});
 		return last.get();
 	}
 
-	/** When the last message of a leader arrived, or when this node was created. */
+	/**
+	 * Returns the time at which the last message from a leader arrived, or the creation
+	 * time of this node if no message has arrived yet.
+	 */
 	public long lastContactNanos() {
 		return this.node.lastContactNanos();
 	}

@@ -13,10 +13,15 @@ import io.submarine.cluster.internal.server.storage.DataDirectory;
 import io.submarine.cluster.internal.server.storage.RaftStorageFactory;
 import org.jspecify.annotations.Nullable;
 
-/** JRaft's options, for small amounts of data and few processor cores. */
+/**
+ * Creates the JRaft options, which are tuned for small amounts of data and few CPU cores.
+ */
 public final class RaftSettings {
 
-	/** The election timeouts for which a leader waits for a silent majority. */
+	/**
+	 * The number of election timeouts that a leader waits for an unresponsive majority
+	 * before it steps down.
+	 */
 	public static final int QUORUM_TIMEOUTS = 2;
 
 	private static final int CONNECT_MILLIS = 300;
@@ -28,21 +33,27 @@ public final class RaftSettings {
 	private static final int RING_SIZE = 1024;
 
 	/**
-	 * Heartbeats in an election timeout. JRaft's default of ten keeps an idle leader
-	 * busy. {@link CommitNotifier} sends what followers have to know soon.
+	 * The number of heartbeats per election timeout. JRaft's default of ten causes
+	 * needless load on an idle leader. Fewer heartbeats do not delay commit
+	 * notifications, because {@link CommitNotifier} sends those separately.
 	 */
 	private static final int HEARTBEATS = 5;
 
 	private static final long MAX_LOG_CACHE_BYTES = 64L << 20;
 
 	/**
-	 * For entries that are not applied or not on disk yet. A server takes no more beyond
-	 * it, so it must be well above what a leader, perhaps with a larger heap, leaves
-	 * uncommitted.
+	 * The heap size divided by this number limits the cache of log entries that are not
+	 * yet applied or not yet on disk. A server stops accepting log entries when the cache
+	 * is full, so the limit must be well above the amount that a leader, possibly one
+	 * with a larger heap, can leave uncommitted.
 	 */
 	private static final int HEAP_PER_LOG_CACHE = 4;
 
-	/** For the requests that one follower has not answered, as while it catches up. */
+	/**
+	 * The heap size divided by this number limits the memory for unacknowledged requests
+	 * to a single follower, which accumulate while the follower is catching up, for
+	 * example.
+	 */
 	private static final int HEAP_PER_FOLLOWER = 64;
 
 	private static final int MIN_REQUESTS_IN_FLIGHT = 4;
@@ -53,11 +64,11 @@ public final class RaftSettings {
 	}
 
 	/**
-	 * The options to start a node with.
+	 * Creates the options for starting a node.
 	 * @param maxEntryBytes the maximum size of a log entry
-	 * @param firstVoter the only voter of a new cluster; {@code null} if the voters are
-	 * in the log, or will be received from a leader
-	 * @param machine applies the log
+	 * @param firstVoter the only voter of a cluster that is being bootstrapped, or
+	 * {@code null} if the voters are already in the log or will be received from a leader
+	 * @param machine the state machine that applies the log
 	 */
 	public static NodeOptions nodeOptions(RaftNode node, Duration electionTimeout, long maxEntryBytes,
 			@Nullable PeerId firstVoter, DataDirectory directory, StateMachine machine, RaftStorageFactory storage) {
@@ -65,11 +76,13 @@ public final class RaftSettings {
 		options.setFsm(machine);
 		options.setServiceFactory(storage);
 		options.setInitialConf(new Configuration((firstVoter != null) ? List.of(firstVoter) : List.of()));
-		options.setLogUri(directory.logFolder().toString());
-		options.setRaftMetaUri(directory.metaFolder().toString());
-		options.setSnapshotUri(directory.snapshotFolder().toString());
+		options.setLogUri(directory.logDirectory().toString());
+		options.setRaftMetaUri(directory.metaDirectory().toString());
+		options.setSnapshotUri(directory.snapshotDirectory().toString());
 		options.setElectionTimeoutMs(Math.toIntExact(electionTimeout.toMillis()));
-		// SnapshotPolicy takes snapshots. With a margin, JRaft would skip some of them.
+		// SnapshotPolicy decides when to take snapshots, so disable JRaft's periodic
+		// snapshots. The margin must be 0, or JRaft would skip some of the requested
+		// snapshots.
 		options.setSnapshotIntervalSecs(0);
 		options.setSnapshotLogIndexMargin(0);
 		options.setSnapshotThrottle(node.peer()::snapshotBytes);
@@ -84,34 +97,41 @@ public final class RaftSettings {
 
 	static RaftOptions raftOptions(Duration electionTimeout, long maxEntryBytes, long heap) {
 		RaftOptions options = new RaftOptions();
-		// Spreads candidates over much more than a round trip, and delays elections
-		// little.
+		// The random election delay is much longer than a round trip, which prevents
+		// split votes, but short enough to add little to the failover time.
 		options.setMaxElectionDelayMs(Math.max(50, Math.toIntExact(electionTimeout.toMillis() * 3 / 7)));
 		options.setElectionHeartbeatFactor(HEARTBEATS);
 		options.setSync(true);
-		// Also if a customizer switches the other one off.
+		// Always sync the term and the vote to disk, even if a customizer disables the
+		// general sync option.
 		options.setSyncMeta(true);
-		// JRaft computes its checksum byte by byte, five times for each entry. The log
-		// and the transport have checksums of their own.
+		// JRaft computes its checksum byte by byte, five times per log entry. That
+		// checksum is redundant, because the log files and the transport have their own
+		// checksums.
 		options.setEnableLogEntryChecksum(false);
 		options.setOpenStatistics(false);
 		options.setDisruptorBufferSize(RING_SIZE);
 		options.setMaxLogsInMemoryBytes(Math.min(MAX_LOG_CACHE_BYTES, heap / HEAP_PER_LOG_CACHE));
 		options.setMaxBodySize(Math.toIntExact(Math.max(options.getMaxBodySize(), maxEntryBytes)));
-		// JRaft reads all of these at once, and sends no heartbeat meanwhile.
+		// Limit the requests in flight, because JRaft reads the log entries for all of
+		// them in one go and sends no heartbeats while it does so.
 		long requests = heap / HEAP_PER_FOLLOWER / options.getMaxBodySize();
 		options.setMaxReplicatorInflightMsgs(
 				(int) Math.max(MIN_REQUESTS_IN_FLIGHT, Math.min(MAX_REQUESTS_IN_FLIGHT, requests)));
 		return options;
 	}
 
-	/** Waits longer for a server that is slow than for one that is known to be down. */
+	/**
+	 * Creates options with adaptive timeouts, so that the node waits longer for a server
+	 * that is merely slow than for a server that is known to be down.
+	 */
 	private static NodeOptions withAdaptiveTimeouts(RaftNode node) {
 		return new NodeOptions() {
 
 			/**
-			 * JRaft neither becomes a candidate nor votes within this time after the
-			 * leader's last message.
+			 * Returns the election timeout, which is shortened while the leader is known
+			 * to be down. For this long after the last message from the leader, JRaft
+			 * neither starts an election nor grants votes.
 			 */
 			@Override
 			public int getElectionTimeoutMs() {
@@ -120,12 +140,15 @@ public final class RaftSettings {
 			}
 
 			/**
-			 * A leader steps down unless a majority has answered a request that was sent
-			 * within this time. Each heartbeat waits for the answer to the one before, so
-			 * the time has to cover two round trips, where a follower's timeout covers
-			 * one. Otherwise a leader steps down that its followers still follow. No read
-			 * of this library relies on the lease, but a customizer may have JRaft's own
-			 * reads do so.
+			 * Returns the leader lease timeout. A leader steps down unless a majority has
+			 * responded to a request that was sent within this time.
+			 * <p>
+			 * Each heartbeat is only sent after the response to the previous one, so this
+			 * timeout must cover two round trips, whereas a follower's election timeout
+			 * covers one. With a shorter timeout, a leader would step down while its
+			 * followers are still following it. This library's reads never rely on the
+			 * leader lease. However, a customizer can enable JRaft's lease-based reads,
+			 * in which case the timeout is not extended.
 			 */
 			@Override
 			public int getLeaderLeaseTimeoutMs() {

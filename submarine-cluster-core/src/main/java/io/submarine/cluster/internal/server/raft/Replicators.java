@@ -14,7 +14,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The followers as JRaft's replicators know them, which exist only on a leader. */
+/**
+ * Provides access to the followers through JRaft's replicators, which only exist while
+ * this server is the leader.
+ */
 public final class Replicators implements CommitNotifier.Followers {
 
 	private static final Logger logger = LoggerFactory.getLogger(Replicators.class);
@@ -40,7 +43,8 @@ public final class Replicators implements CommitNotifier.Followers {
 	}
 
 	/**
-	 * The {@link #confirmedIndex} of each follower among some servers.
+	 * Returns the {@link #confirmedIndex} of each follower that is among the given
+	 * servers.
 	 */
 	public List<Long> confirmedIndexes(List<ServerAddress> servers) {
 		return all().stream()
@@ -56,19 +60,22 @@ public final class Replicators implements CommitNotifier.Followers {
 			return;
 		}
 		try {
-			// Without a closure, each call would start another endless chain of
-			// heartbeats.
+			// Pass a closure so that this is a one-off heartbeat. Without a closure,
+			// JRaft would start an additional endless sequence of periodic heartbeats on
+			// each call.
 			present.sendHeartbeat(follower, new RpcResponseClosureAdapter<AppendEntriesResponse>() {
 
 				@Override
 				public void run(Status outcome) {
-					// JRaft's own heartbeats repeat the message, and notice failures.
+					// Ignore the outcome. JRaft's regular heartbeats resend the commit
+					// index and detect failures.
 				}
 
 			});
 		}
 		catch (RuntimeException ex) {
-			logger.debug("{} learns of a commit only with the next heartbeat", follower, ex);
+			logger.debug("Failed to send a commit notification to follower {}. The follower will receive the "
+					+ "commit index with the next regular heartbeat.", follower, ex);
 		}
 	}
 

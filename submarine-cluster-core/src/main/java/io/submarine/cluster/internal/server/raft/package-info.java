@@ -1,14 +1,16 @@
 /**
- * JRaft's node as this project runs it: its options, faster elections, and the transfer
- * of leadership. Start at {@link io.submarine.cluster.internal.server.raft.RaftNode}. Who
- * votes is decided in the package {@code voters}.
+ * Wraps and configures the JRaft node, and adds faster elections and leadership transfer.
+ * Start reading at {@link io.submarine.cluster.internal.server.raft.RaftNode}. The
+ * {@code voters} package decides which servers are voters.
  * <p>
- * While all followers keep up, a write avoids three of JRaft's threads: see
- * {@code DirectApply} for the leader, and {@code AppendEntriesProcessor} for a follower.
+ * As long as all followers keep up with the log, a write bypasses three of JRaft's
+ * threads. See {@code DirectApply} for the leader side and {@code AppendEntriesProcessor}
+ * for the follower side.
  * <p>
- * JRaft locks its node while it writes a vote to disk or connects to a dead peer. No
- * method here waits for that lock, except those that start and stop the node, or read its
- * voters. After a failure, the node has to be started again.
+ * JRaft holds the node's lock while it writes a vote to disk or connects to an
+ * unreachable peer. The methods in this package do not block on that lock, except for
+ * those that start or stop the node or read the voters from the log. A node that has
+ * failed does not recover and has to be restarted.
  */
 @NullMarked
 package io.submarine.cluster.internal.server.raft;

@@ -13,8 +13,9 @@ import io.submarine.cluster.internal.protocol.RequestRefusals;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads that wait until this server has applied a log index or a revision. While none of
- * them can proceed, the thread that applies the log only compares two numbers.
+ * Holds reads until this server has applied a given log index or revision. As long as no
+ * waiting read can proceed, the only overhead for the thread that applies the log is one
+ * comparison of two numbers.
  */
 final class ApplyWaiters {
 
@@ -31,10 +32,10 @@ final class ApplyWaiters {
 	private volatile @Nullable Refusal closed;
 
 	/**
-	 * Creates the waiters for one kind of target: log indexes or revisions.
-	 * @param unit what is counted, for messages
-	 * @param applied whether a target has been applied
-	 * @param executor runs reads that had to wait
+	 * Creates a wait queue for one kind of target, either log indexes or revisions.
+	 * @param unit the name of the kind of target, for use in error messages
+	 * @param applied tests whether a target has been applied
+	 * @param executor the executor that runs the reads that had to wait
 	 */
 	ApplyWaiters(String unit, LongPredicate applied, Executor executor) {
 		this.unit = unit;
@@ -43,8 +44,9 @@ final class ApplyWaiters {
 	}
 
 	/**
-	 * Lets a read proceed when the target has been applied: now, on this thread, or
-	 * later.
+	 * Lets the read proceed once the target has been applied. The read runs immediately
+	 * on the calling thread if the target is already applied, and later on the executor
+	 * otherwise.
 	 */
 	void await(long target, PendingRead read) {
 		if (this.applied.test(target)) {
@@ -55,8 +57,8 @@ final class ApplyWaiters {
 			this.waiters.add(new Waiter(target, read));
 			updateLowest();
 		}
-		// It may have been applied, or this may have been closed, before the waiter was
-		// visible.
+		// Check again, because the target may have been applied or this queue may have
+		// been closed before the new waiter became visible to other threads.
 		Refusal refusal = this.closed;
 		if (refusal != null) {
 			refuseAll(refusal);
@@ -72,7 +74,10 @@ final class ApplyWaiters {
 		}
 	}
 
-	/** Everything up to this number has been applied. */
+	/**
+	 * Releases the reads that are waiting for a target up to and including the given
+	 * number, which has now been applied.
+	 */
 	void advanced(long number) {
 		if (number < this.lowestTarget) {
 			return;
@@ -91,13 +96,18 @@ final class ApplyWaiters {
 		}
 	}
 
-	/** Refuses reads whose callers do not wait any longer. */
+	/**
+	 * Rejects the waiting reads whose deadline has passed.
+	 */
 	void expire(long nowNanos) {
 		remove((waiter) -> waiter.read().isLate(nowNanos)).forEach((waiter) -> waiter.read()
-			.refuse(RequestRefusals.timedOut("%s %s was not applied in time".formatted(this.unit, waiter.target()))));
+			.refuse(RequestRefusals.timedOut(
+					"the read timed out waiting for the server to apply %s %s".formatted(this.unit, waiter.target()))));
 	}
 
-	/** Refuses the reads that wait, and all later ones that would have to. */
+	/**
+	 * Rejects all waiting reads, as well as any future read that would have to wait.
+	 */
 	void close(Refusal refusal) {
 		this.closed = refusal;
 		refuseAll(refusal);

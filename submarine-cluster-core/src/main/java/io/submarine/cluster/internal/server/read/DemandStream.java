@@ -14,9 +14,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A stream that sends a part whenever its reader has requested one. It needs no thread of
- * its own: any thread calls {@link #signal} or {@link #proceed} when the stream may be
- * able to continue. Only one thread at a time sends.
+ * Base class for streams with backpressure, which only send a part when the reader has
+ * requested one. A stream has no dedicated thread. Instead, any thread can call
+ * {@link #signal} or {@link #proceed} when the stream may be able to make progress, and
+ * this class ensures that only one thread sends at a time.
  */
 abstract class DemandStream<T> implements StreamCall {
 
@@ -28,14 +29,19 @@ abstract class DemandStream<T> implements StreamCall {
 
 	private final AtomicInteger signals = new AtomicInteger();
 
-	/** The number of parts that the reader has requested and not received. */
+	/**
+	 * The number of parts that the reader has requested but not yet received.
+	 */
 	private final AtomicLong demand = new AtomicLong();
 
 	private volatile boolean cancelled;
 
 	private volatile @Nullable LinkException failure;
 
-	/** Only the thread that sends uses this. */
+	/**
+	 * Whether the stream has completed or failed. Only accessed by the thread that is
+	 * currently sending.
+	 */
 	private boolean ended;
 
 	DemandStream(StreamReceiver<T> receiver, Executor executor) {
@@ -43,10 +49,16 @@ abstract class DemandStream<T> implements StreamCall {
 		this.executor = executor;
 	}
 
-	/** Makes progress, by {@link #send} or {@link #end}; false if it has to wait. */
+	/**
+	 * Tries to make progress, typically by calling {@link #send} or {@link #end}. Returns
+	 * {@code false} if the stream has to wait for the next signal.
+	 */
 	abstract boolean advance();
 
-	/** The stream has ended, for whatever reason. May be called several times. */
+	/**
+	 * Releases the stream's resources after it has completed, failed or been canceled.
+	 * May be called more than once.
+	 */
 	abstract void closed();
 
 	@Override
@@ -67,19 +79,26 @@ abstract class DemandStream<T> implements StreamCall {
 		signal();
 	}
 
-	/** Fails the stream so that its reader may open it at another server. */
+	/**
+	 * Fails the stream with an error that allows the reader to reopen the stream on
+	 * another server.
+	 */
 	void refuse(Refusal refusal) {
 		fail(new LinkException(refusal.getMessage(), false, null));
 	}
 
-	/** Continues on another thread. */
+	/**
+	 * Resumes sending on the executor, unless another thread is already sending.
+	 */
 	void signal() {
 		if (this.signals.getAndIncrement() == 0) {
 			this.executor.execute(this::run);
 		}
 	}
 
-	/** Continues on this thread, unless another one is sending. */
+	/**
+	 * Resumes sending on the calling thread, unless another thread is already sending.
+	 */
 	void proceed() {
 		if (this.signals.getAndIncrement() == 0) {
 			run();
@@ -93,7 +112,8 @@ abstract class DemandStream<T> implements StreamCall {
 				sendAll();
 			}
 			catch (RuntimeException ex) {
-				logger.error("A stream was closed, because its reader failed to process a part", ex);
+				logger.error("Closing a change feed or scan stream because an exception was thrown while sending data "
+						+ "to its reader", ex);
 				cancel();
 			}
 			seen = this.signals.addAndGet(-seen);

@@ -18,8 +18,9 @@ import io.submarine.cluster.internal.stats.ServerStats;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The readers of the feed at this server. Readers that have read everything are parked.
- * When a new state is published, one task continues all of them.
+ * Manages the change feed streams that are open on this server. A stream that has caught
+ * up with the latest revision is parked. When a new state is published, a single task
+ * resumes all parked streams.
  */
 final class FeedStreams {
 
@@ -28,7 +29,8 @@ final class FeedStreams {
 	private static final long CHUNK_BYTES = 256 * 1024;
 
 	/**
-	 * After so many revisions without an item for it, a reader receives its position.
+	 * The number of revisions without a matching item after which a reader is sent an
+	 * empty chunk, so that the reader learns its current position.
 	 */
 	private static final long MAX_SILENT_REVISIONS = 1000;
 
@@ -49,7 +51,10 @@ final class FeedStreams {
 		this.executor = executor;
 	}
 
-	/** Opens a stream that sends nothing until {@link FeedStream#begin}. */
+	/**
+	 * Opens a stream that does not send anything until {@link FeedStream#begin} is
+	 * called.
+	 */
 	FeedStream open(FeedRequest request, LongSupplier dataSet, StreamReceiver<FeedChunk> receiver) {
 		FeedStream stream = new FeedStream(request, dataSet, receiver);
 		this.open.add(stream);
@@ -63,7 +68,9 @@ final class FeedStreams {
 				all.stream().mapToLong((stream) -> stream.lag(revision)).max().orElse(0));
 	}
 
-	/** A new state was published. */
+	/**
+	 * Resumes the parked streams. Called after a new state has been published.
+	 */
 	void published() {
 		if (!this.parked.isEmpty() && this.waking.compareAndSet(false, true)) {
 			this.executor.execute(this::wake);
@@ -78,18 +85,25 @@ final class FeedStreams {
 		});
 	}
 
-	/** Ends all streams. Their readers continue at other servers. */
+	/**
+	 * Fails all open streams, so that their readers reconnect to other servers.
+	 */
 	void refuseAll(Refusal refusal) {
 		List.copyOf(this.open).forEach((stream) -> stream.refuse(refusal));
 	}
 
-	/** One reader of the feed. Each part is a chunk of changes. */
+	/**
+	 * The stream for one reader of the change feed. Each part of the stream is a chunk of
+	 * changes.
+	 */
 	final class FeedStream extends DemandStream<FeedChunk> {
 
 		private final FeedRequest request;
 
 		/**
-		 * The request without its position. As a message, it would hash by reflection.
+		 * The serialized request without its start position, which is used as the key for
+		 * sharing chunks between readers. It is kept as bytes because protobuf messages
+		 * compute their hash code by reflection.
 		 */
 		private final ByteString filter;
 
@@ -97,14 +111,18 @@ final class FeedStreams {
 
 		private volatile boolean begun;
 
-		/** The first part, for a reader that comes from other data. */
+		/**
+		 * The first chunk to send if the reader's position does not belong to this
+		 * server's data set. The chunk tells the reader that the data has been replaced.
+		 */
 		private volatile @Nullable FeedChunk replaced;
 
 		/** The next revision to read. */
 		private volatile long position;
 
 		/**
-		 * The last revision that the reader knows to have read; -1 before the first part.
+		 * The last revision that the reader has been told it has read up to, or -1 before
+		 * the first chunk is sent.
 		 */
 		private volatile long sentTo = -1;
 
@@ -116,14 +134,20 @@ final class FeedStreams {
 			this.position = request.getFromRevision();
 		}
 
-		/** Whether the requested position is of another data set, or beyond a state. */
+		/**
+		 * Returns whether the requested start position belongs to a different data set or
+		 * is ahead of the given state.
+		 */
 		boolean isUnknownTo(ClusterState state) {
 			long from = this.request.getFromDataSet();
 			return (from != 0 && from != this.dataSet.getAsLong())
 					|| this.request.getFromRevision() > state.revision() + 1;
 		}
 
-		/** This server has applied enough to know which revision is "now". */
+		/**
+		 * Starts sending. Called once this server has applied enough of the log to
+		 * determine the current revision.
+		 */
 		void begin() {
 			ClusterState state = FeedStreams.this.replica.state();
 			if (this.position == 0) {
@@ -162,7 +186,8 @@ final class FeedStreams {
 			}
 			if (state.revision() < this.position) {
 				FeedStreams.this.parked.add(this);
-				// A state that was published just before has not woken this reader.
+				// Check the revision again, because a state that was published just
+				// before this stream was parked did not wake it up.
 				return replica.state().revision() >= this.position;
 			}
 			SharedChunks.Shared shared = FeedStreams.this.chunks.get(this.filter, this.position, () -> read(state));

@@ -7,7 +7,10 @@ import io.submarine.cluster.internal.protocol.Refusal;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A read that waits for a new enough state. It ends once: it proceeds, or is refused. */
+/**
+ * A read that is waiting until the server's state is recent enough. The read completes
+ * only once, either by proceeding or by being rejected.
+ */
 public final class PendingRead {
 
 	private static final Logger logger = LoggerFactory.getLogger(PendingRead.class);
@@ -21,10 +24,12 @@ public final class PendingRead {
 	private final AtomicBoolean ended = new AtomicBoolean();
 
 	/**
-	 * Creates a read that waits until a deadline.
-	 * @param deadlineNanos until when the caller waits, by {@link System#nanoTime}
-	 * @param onReady reads; must not block
-	 * @param onRefused receives the reason if the state does not become new enough
+	 * Creates a read that waits until the given deadline.
+	 * @param deadlineNanos the time at which the caller stops waiting, in terms of
+	 * {@link System#nanoTime}
+	 * @param onReady performs the read, and must not block
+	 * @param onRefused receives the reason if the read is rejected before the state is
+	 * recent enough
 	 */
 	public PendingRead(long deadlineNanos, Runnable onReady, Consumer<Refusal> onRefused) {
 		this.deadlineNanos = deadlineNanos;
@@ -32,7 +37,11 @@ public final class PendingRead {
 		this.onRefused = onRefused;
 	}
 
-	/** A read that, when it proceeds, makes this one wait for something else. */
+	/**
+	 * Returns a new read that represents an earlier waiting stage. When the returned read
+	 * proceeds, this read is passed to the given condition to wait further. When the
+	 * returned read is rejected, this read is rejected too.
+	 */
 	PendingRead thenAwait(Consumer<PendingRead> condition) {
 		return new PendingRead(this.deadlineNanos, () -> condition.accept(this), this::refuse);
 	}
@@ -59,7 +68,7 @@ public final class PendingRead {
 				step.run();
 			}
 			catch (RuntimeException ex) {
-				logger.error("The outcome of a read could not be reported to its caller", ex);
+				logger.error("Failed to deliver the result of a read to its caller", ex);
 			}
 		}
 	}

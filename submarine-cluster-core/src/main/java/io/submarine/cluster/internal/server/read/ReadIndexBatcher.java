@@ -19,16 +19,21 @@ import io.submarine.cluster.internal.protocol.RequestRefusals;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes reads linearizable by Raft's ReadIndex: asks the leader how far the log is
- * committed, then waits until this server has applied that much. The leader answers when
- * a majority has confirmed that it still leads.
+ * Makes reads linearizable with Raft's ReadIndex protocol. The batcher requests the
+ * commit index from the leader, and then waits until this server has applied the log up
+ * to that index. The leader only responds after a majority has confirmed that it is still
+ * the leader.
  * <p>
- * One round of questions is in flight at a time. All reads that wait when it begins share
- * it. A failed round is repeated until the callers of the reads do not wait any longer.
+ * Only one ReadIndex request, called a round, is in flight at a time. All reads that are
+ * waiting when a round starts share that round. A failed round is retried until the
+ * deadlines of its reads have passed.
  */
 final class ReadIndexBatcher {
 
-	/** More reads than this continue on another thread than the one with the answer. */
+	/**
+	 * The maximum number of reads that run directly on the thread that received the
+	 * ReadIndex response. Larger batches are handed to the executor.
+	 */
 	private static final int MAX_INLINE = 64;
 
 	private final Consumer<RpcResponseClosure<ReadIndexResponse>> readIndex;
@@ -45,25 +50,30 @@ final class ReadIndexBatcher {
 
 	private final Deque<PendingRead> waiting = new ArrayDeque<>();
 
-	/** The reads of the round in flight. */
+	/**
+	 * The reads that share the ReadIndex request in flight, or {@code null} if no request
+	 * is in flight.
+	 */
 	private @Nullable List<PendingRead> round;
 
 	private long roundStart;
 
 	private boolean retryScheduled;
 
-	/** The number of rounds that have succeeded. */
+	/**
+	 * The number of ReadIndex requests that have succeeded.
+	 */
 	private long answers;
 
 	private volatile @Nullable Refusal closed;
 
 	/**
-	 * Creates a batcher that shares each round among the waiting reads.
-	 * @param readIndex starts a round; never throws or blocks
-	 * @param applied waits until a log index has been applied here
-	 * @param retry runs a task a few milliseconds later
-	 * @param executor continues large numbers of reads
-	 * @param timeoutNanos after which time without an answer a round is repeated
+	 * Creates a batcher that shares each ReadIndex request among all waiting reads.
+	 * @param readIndex sends a ReadIndex request, and must not throw or block
+	 * @param applied holds reads until this server has applied a log index
+	 * @param retry an executor that runs tasks after a delay of a few milliseconds
+	 * @param executor the executor that runs large batches of reads
+	 * @param timeoutNanos how long to wait for a response before the request is retried
 	 */
 	ReadIndexBatcher(Consumer<RpcResponseClosure<ReadIndexResponse>> readIndex, ApplyWaiters applied, Executor retry,
 			Executor executor, long timeoutNanos) {
@@ -75,7 +85,8 @@ final class ReadIndexBatcher {
 	}
 
 	/**
-	 * Lets a read proceed when it will see everything that was acknowledged before now.
+	 * Lets the read proceed once it is guaranteed to see every write that was
+	 * acknowledged before this call.
 	 */
 	void await(PendingRead read) {
 		synchronized (this.waiting) {
@@ -91,8 +102,9 @@ final class ReadIndexBatcher {
 	}
 
 	/**
-	 * Starts a round if reads wait and none is in flight. The answer may come within the
-	 * call, and signal again: the loop keeps such calls from nesting.
+	 * Starts a round if reads are waiting and no round is in flight. The response can
+	 * arrive synchronously and call this method again, so the loop turns such nested
+	 * calls into iterations to avoid recursion.
 	 */
 	private void signal() {
 		if (this.signals.getAndIncrement() > 0) {
@@ -158,7 +170,8 @@ final class ReadIndexBatcher {
 	}
 
 	/**
-	 * Puts the reads of a failed round first, and begins the next round a little later.
+	 * Puts the reads of a failed round back at the front of the queue, and schedules the
+	 * next round after a short delay.
 	 */
 	private void repeat(List<PendingRead> reads) {
 		for (int i = reads.size() - 1; i >= 0; i--) {
@@ -189,7 +202,10 @@ final class ReadIndexBatcher {
 		}
 	}
 
-	/** Refuses reads whose callers do not wait any longer, and repeats a lost round. */
+	/**
+	 * Rejects the reads whose deadline has passed, and retries the current round if its
+	 * response is overdue.
+	 */
 	void expire(long nowNanos) {
 		List<PendingRead> late;
 		synchronized (this.waiting) {
@@ -202,10 +218,13 @@ final class ReadIndexBatcher {
 			late = Stream.concat(inFlight, this.waiting.stream()).filter((read) -> read.isLate(nowNanos)).toList();
 			this.waiting.removeIf((read) -> read.isLate(nowNanos));
 		}
-		late.forEach((read) -> read.refuse(RequestRefusals.timedOut("no leader with a quorum answered in time")));
+		late.forEach((read) -> read.refuse(
+				RequestRefusals.timedOut("the read timed out waiting for a response from a leader that has a quorum")));
 	}
 
-	/** Refuses the reads that wait now. */
+	/**
+	 * Rejects all reads that are currently queued or part of the round in flight.
+	 */
 	void refuseAll(Refusal refusal) {
 		List<PendingRead> all;
 		synchronized (this.waiting) {
@@ -218,7 +237,9 @@ final class ReadIndexBatcher {
 		all.forEach((read) -> read.refuse(refusal));
 	}
 
-	/** Refuses the reads that wait and all new ones. */
+	/**
+	 * Rejects all waiting reads and all future reads.
+	 */
 	void close(Refusal refusal) {
 		this.closed = refusal;
 		refuseAll(refusal);

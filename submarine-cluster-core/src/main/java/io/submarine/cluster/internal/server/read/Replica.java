@@ -8,8 +8,9 @@ import io.submarine.cluster.internal.protocol.MembersResult;
 import io.submarine.cluster.internal.state.ClusterState;
 
 /**
- * The state that this server has applied. It is immutable and replaced as a whole: by the
- * state machine thread only, while any thread reads it without a lock.
+ * Holds the latest state that this server has applied. The state is immutable and is
+ * replaced as a whole. Only the state machine thread replaces it, and any thread can read
+ * it without locking.
  */
 public final class Replica {
 
@@ -25,7 +26,10 @@ public final class Replica {
 		return this.state;
 	}
 
-	/** All members in a state, which limits the size of a single answer. */
+	/**
+	 * Returns all members in the given state. The members are collected page by page,
+	 * because the state limits the size of a single query result.
+	 */
 	public static List<Member> members(ClusterState state) {
 		List<Member> all = new ArrayList<>();
 		MembersResult page;
@@ -39,15 +43,17 @@ public final class Replica {
 	}
 
 	/**
-	 * The log index of the last applied command or snapshot. JRaft's index may be higher,
-	 * because its own entries change nothing here.
+	 * Returns the log index of the last applied command or loaded snapshot. JRaft's
+	 * applied index can be higher, because JRaft's own log entries, such as configuration
+	 * entries, do not change this state.
 	 */
 	public long appliedIndex() {
 		return this.appliedIndex;
 	}
 
 	/**
-	 * Publishes a state before its index: a thread that sees the index sees the state.
+	 * Publishes a new state and its log index. The state is written first, so a thread
+	 * that sees the new index is guaranteed to see the new state.
 	 */
 	public void publish(ClusterState newState, long index) {
 		this.state = newState;

@@ -14,7 +14,10 @@ import io.submarine.cluster.internal.protocol.StreamReceiver;
 import io.submarine.cluster.internal.state.ClusterState;
 import org.jspecify.annotations.Nullable;
 
-/** The scans at this server. A scan holds its state in memory until it ends. */
+/**
+ * Manages the scans that are open on this server. Each scan reads from one immutable
+ * state, and keeps that state in memory until the scan finishes.
+ */
 final class ScanStreams {
 
 	private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(60);
@@ -27,18 +30,25 @@ final class ScanStreams {
 		this.executor = executor;
 	}
 
-	/** Opens a stream that sends nothing until {@link ScanStream#begin}. */
+	/**
+	 * Opens a stream that does not send anything until {@link ScanStream#begin} is
+	 * called.
+	 */
 	ScanStream open(ScanRequest request, StreamReceiver<ScanPage> receiver) {
 		ScanStream stream = new ScanStream(request, receiver);
 		this.open.add(stream);
 		return stream;
 	}
 
-	/** Ends scans whose readers ask for no more pages. */
+	/**
+	 * Fails the scans whose readers have not requested a page within the idle timeout,
+	 * which releases the states that those scans hold.
+	 */
 	void expire(long nowNanos) {
 		this.open.forEach((stream) -> {
 			if (nowNanos - stream.requestedNanos > IDLE_NANOS) {
-				stream.fail(new LinkException("the scan was closed: no page was requested for 60 s", true, null));
+				stream.fail(new LinkException("the server closed the scan because no page was requested for 60 seconds",
+						true, null));
 			}
 		});
 	}
@@ -47,7 +57,10 @@ final class ScanStreams {
 		List.copyOf(this.open).forEach((stream) -> stream.fail(new LinkException(reason, true, null)));
 	}
 
-	/** Reads all entries or members under a prefix in one state, page by page. */
+	/**
+	 * Streams all entries or members with a given key prefix, page by page, from a single
+	 * state.
+	 */
 	final class ScanStream extends DemandStream<ScanPage> {
 
 		private final ScanRequest request;

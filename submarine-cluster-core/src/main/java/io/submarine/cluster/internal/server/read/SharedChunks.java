@@ -8,23 +8,28 @@ import io.submarine.cluster.internal.protocol.FeedChunk;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The chunks of the feed that were read last. Readers with the same filter and position
- * get the same chunk, which is read and encoded once. A chunk of an older state is as
- * good as a new one, because the feed only grows at its end. Thread-safe.
+ * A cache of recently read change feed chunks. Readers with the same filter and position
+ * receive the same chunk, so the chunk is read and encoded only once. A chunk that was
+ * read from an older state remains valid, because the change feed is append-only. This
+ * class is thread-safe.
  */
 final class SharedChunks {
 
 	private static final int SLOTS = 64;
 
-	/** The largest chunk that is kept, with its filter. This limits the memory. */
+	/**
+	 * The maximum combined size of a cached chunk and its filter, which bounds the memory
+	 * use of the cache.
+	 */
 	private static final int MAX_BYTES = 32 * 1024;
 
 	private final AtomicReferenceArray<@Nullable Shared> slots = new AtomicReferenceArray<>(SLOTS);
 
 	/**
-	 * Returns the chunk that begins at a revision.
-	 * @param filter equal for readers that want the same items
-	 * @param read reads the chunk, up to that revision at least
+	 * Returns the chunk that starts at the given revision, and reads it if it is not
+	 * cached.
+	 * @param filter the cache key, which is equal for readers that select the same items
+	 * @param read reads the chunk, which must cover at least the given revision
 	 */
 	Shared get(ByteString filter, long position, Supplier<FeedChunk> read) {
 		int slot = Math.floorMod(filter.hashCode() + position, SLOTS);
@@ -38,7 +43,9 @@ final class SharedChunks {
 		return shared;
 	}
 
-	/** A chunk, with the filter and the position that it was read for. */
+	/**
+	 * A cached chunk, together with the filter and the position for which it was read.
+	 */
 	static final class Shared {
 
 		private final ByteString filter;
@@ -55,7 +62,10 @@ final class SharedChunks {
 			this.chunk = chunk;
 		}
 
-		/** Encodes the chunk on the first call: readers in this process need no bytes. */
+		/**
+		 * Returns the serialized chunk. The chunk is serialized lazily, because readers
+		 * in the same JVM do not need the bytes.
+		 */
 		byte[] encoded() {
 			byte[] bytes = this.encoded;
 			if (bytes == null) {

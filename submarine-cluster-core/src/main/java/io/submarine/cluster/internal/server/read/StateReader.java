@@ -19,8 +19,8 @@ import io.submarine.cluster.internal.stats.ServerStats;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the state that this server has applied, as soon as it is as new as the read
- * demands.
+ * Serves reads from the state that this server has applied. Each read is delayed until
+ * the state is recent enough for the requested consistency level and minimum revision.
  */
 public final class StateReader {
 
@@ -41,13 +41,14 @@ public final class StateReader {
 	private final ScanStreams scans;
 
 	/**
-	 * Reads from the given replica.
-	 * @param replica the state
-	 * @param node finds out how far the log is committed
-	 * @param retry runs a task a few milliseconds later
-	 * @param executor runs reads that had to wait
-	 * @param streams runs feeds and scans
-	 * @param electionTimeout after which time the node is asked again
+	 * Creates a reader for the given replica.
+	 * @param replica holds the applied state
+	 * @param node the Raft node that is used to obtain the commit index
+	 * @param retry an executor that runs tasks after a delay of a few milliseconds
+	 * @param executor the executor that runs the reads that had to wait
+	 * @param streams the executor that runs change feed streams and scans
+	 * @param electionTimeout how long to wait for a ReadIndex response before the request
+	 * is retried
 	 */
 	public StateReader(Replica replica, RaftNode node, Executor retry, Executor executor, Executor streams,
 			Duration electionTimeout) {
@@ -64,9 +65,11 @@ public final class StateReader {
 	}
 
 	/**
-	 * Lets a read proceed when the state is new enough: now, on this thread, or later.
-	 * @param minRevision a revision that the read must see; 0 for any
-	 * @param refusal why such reads are refused now; {@code null} if they are not
+	 * Lets the read proceed once the state is recent enough, either immediately on the
+	 * calling thread or later on another thread.
+	 * @param minRevision the minimum revision that the read must see, or 0 for no minimum
+	 * @param refusal the reason why the server currently rejects reads of this kind, or
+	 * {@code null} if it accepts them
 	 */
 	public void await(Query.Consistency consistency, long minRevision, @Nullable Refusal refusal, PendingRead read) {
 		if (refusal != null) {
@@ -83,18 +86,20 @@ public final class StateReader {
 	}
 
 	/**
-	 * Lets a read proceed when a majority has confirmed, after this call, that this
-	 * server leads.
+	 * Lets the read proceed once a majority has confirmed that this server is still the
+	 * leader at some point after this call.
 	 */
 	public void awaitLeadership(PendingRead read) {
 		this.confirmations.await(read);
 	}
 
 	/**
-	 * Reads all entries under a prefix at one revision.
-	 * @param deadlineNanos until when the state must be new enough
-	 * @param refusal why such reads are refused now; {@code null} if they are not. Asked
-	 * when the stream is open: from then on, it ends with all others.
+	 * Opens a stream of all entries with a given key prefix, read at a single revision.
+	 * @param deadlineNanos the deadline for the state to become recent enough
+	 * @param refusal supplies the reason why the server currently rejects reads of this
+	 * kind, or {@code null} if it accepts them. The supplier is called after the stream
+	 * has been registered, so the stream is either rejected here or closed later along
+	 * with all other open streams.
 	 */
 	public StreamCall scan(ScanRequest request, StreamReceiver<ScanPage> receiver, long deadlineNanos,
 			Supplier<@Nullable Refusal> refusal) {
@@ -105,34 +110,46 @@ public final class StateReader {
 	}
 
 	/**
-	 * Reads the feed from a revision, or from now.
-	 * @param dataSet the data set of this server
-	 * @param deadlineNanos until when the state must be new enough
-	 * @param refusal as for {@link #scan}
+	 * Opens a change feed stream that starts at the requested revision or, if none is
+	 * requested, with the next change.
+	 * @param dataSet supplies the ID of this server's data set
+	 * @param deadlineNanos the deadline for the state to become recent enough
+	 * @param refusal see {@link #scan}
 	 */
 	public StreamCall feed(FeedRequest request, LongSupplier dataSet, StreamReceiver<FeedChunk> receiver,
 			long deadlineNanos, Supplier<@Nullable Refusal> refusal) {
 		FeedStreams.FeedStream stream = this.feeds.open(request, dataSet, receiver);
-		// "From now" begins after everything that was acknowledged before, on any server.
-		// A position that is not known here may just be ahead of this server.
+		// Two cases require a linearizable read. A stream without a start revision must
+		// start after every write that any server has already acknowledged. A start
+		// position that this server does not know may still be valid if this server is
+		// lagging.
 		Query.Consistency consistency = (request.getFromRevision() == 0 || stream.isUnknownTo(this.replica.state()))
 				? Query.Consistency.LINEARIZABLE : Query.Consistency.LOCAL;
 		await(consistency, 0, refusal.get(), new PendingRead(deadlineNanos, stream::begin, stream::refuse));
 		return stream;
 	}
 
-	/** Whether linearizable reads wait for an answer of the leader. */
+	/**
+	 * Returns whether any linearizable reads are waiting for a ReadIndex response from
+	 * the leader.
+	 */
 	public boolean awaitsLeader() {
 		return !this.reads.isEmpty();
 	}
 
-	/** Whether linearizable reads wait for log entries that the leader has committed. */
+	/**
+	 * Returns whether any linearizable reads are waiting for this server to apply log
+	 * entries that the leader has committed.
+	 */
 	public boolean awaitsEntries() {
 		return !this.indexes.isEmpty();
 	}
 
-	/** How often a leader has answered for linearizable reads. */
-	public long answersOfLeader() {
+	/**
+	 * Returns the total number of successful ReadIndex responses that were received for
+	 * linearizable reads.
+	 */
+	public long leaderResponseCount() {
 		return this.reads.answers();
 	}
 
@@ -140,24 +157,32 @@ public final class StateReader {
 		return this.feeds.stats();
 	}
 
-	/** The replica has a new state. */
+	/**
+	 * Resumes the reads and change feed streams that were waiting for a newer state.
+	 * Called after a new state has been published to the replica.
+	 */
 	public void published() {
 		this.indexes.advanced(this.replica.appliedIndex());
 		this.revisions.advanced(this.replica.state().revision());
 		this.feeds.published();
 	}
 
-	/** More of the log is applied, perhaps by entries that change no state. */
+	/**
+	 * Resumes the reads that were waiting for a log index that JRaft has now applied.
+	 * This also covers log entries that do not change the state, for which no new state
+	 * is published.
+	 */
 	public void advanced() {
-		// The question locks the node.
+		// Reading the applied index acquires the node's lock, so skip it if no reads are
+		// waiting.
 		if (!this.indexes.isEmpty()) {
 			this.indexes.advanced(this.node.lastApplied());
 		}
 	}
 
 	/**
-	 * Ends what has waited too long. Called periodically.
-	 * @return the nanoseconds until the next call is needed
+	 * Fails the reads and scans that have timed out. Called periodically.
+	 * @return the nanoseconds until this method must be called again
 	 */
 	public long tick() {
 		long now = Clock.SYSTEM.nanoTime();
@@ -175,7 +200,8 @@ public final class StateReader {
 	}
 
 	/**
-	 * Refuses the linearizable reads that wait, and sends readers of the feed elsewhere.
+	 * Handles the loss of the quorum. Rejects the waiting linearizable reads, and fails
+	 * the change feed streams so that their readers reconnect to other servers.
 	 */
 	public void quorumLost(Refusal refusal) {
 		this.reads.refuseAll(refusal);
@@ -187,7 +213,10 @@ public final class StateReader {
 		this.confirmations.refuseAll(refusal);
 	}
 
-	/** Refuses everything that waits and all new reads, and ends all streams. */
+	/**
+	 * Rejects all waiting reads and any future read that would have to wait, and fails
+	 * all open streams.
+	 */
 	public void close(Refusal refusal) {
 		this.reads.close(refusal);
 		this.confirmations.close(refusal);

@@ -1,19 +1,22 @@
 /**
- * Reads of the state that this server has applied. Start at
+ * Serves reads from the state that this server has applied. Start reading at
  * {@link io.submarine.cluster.internal.server.read.StateReader}.
  * <p>
- * A <b>linearizable</b> read sees every change that was acknowledged before it began, on
- * any server. {@link io.submarine.cluster.internal.server.read.ReadIndexBatcher} first
- * asks the leader how far the log is committed, and the leader has a majority confirm
- * that it still leads. {@link io.submarine.cluster.internal.server.read.ApplyWaiters}
- * then holds the read back until this server has applied that much. A local read waits
- * for neither.
+ * A <b>linearizable</b> read sees every change that any server acknowledged before the
+ * read started. {@link io.submarine.cluster.internal.server.read.ReadIndexBatcher} first
+ * requests the commit index from the leader, which confirms its leadership with a
+ * majority before responding.
+ * {@link io.submarine.cluster.internal.server.read.ApplyWaiters} then delays the read
+ * until this server has applied the log up to that index. A <b>local</b> read skips both
+ * steps.
  * <p>
- * {@link io.submarine.cluster.internal.server.read.ScanStreams} reads many entries, and
- * {@link io.submarine.cluster.internal.server.read.FeedStreams} the feed of changes.
+ * {@link io.submarine.cluster.internal.server.read.ScanStreams} streams large numbers of
+ * entries, and {@link io.submarine.cluster.internal.server.read.FeedStreams} streams the
+ * change feed.
  * <p>
- * Thread-safe; nothing blocks. A read that had to wait continues on another thread. A
- * read that fails changes nothing, and may be repeated at any server.
+ * The classes in this package are thread-safe and do not block. A read that has to wait
+ * resumes on another thread. A failed read has no side effects, so it can be retried on
+ * any server.
  */
 @NullMarked
 package io.submarine.cluster.internal.server.read;

@@ -15,8 +15,9 @@ import java.util.zip.CRC32C;
 import io.submarine.cluster.internal.file.DurableFile;
 
 /**
- * A text file of {@code name=value} lines, whose last line is a checksum of the others.
- * People can read it, and any damage is detected.
+ * Reads and writes text files of {@code name=value} lines. The last line holds a CRC32C
+ * checksum of the preceding lines, so the file is human-readable and corruption can still
+ * be detected.
  */
 public final class CheckedProperties {
 
@@ -26,7 +27,8 @@ public final class CheckedProperties {
 	}
 
 	/**
-	 * Replaces a file, which is on disk when this returns. Values have no line breaks.
+	 * Atomically replaces the file with the given properties. The new content is durable
+	 * when this method returns. Values must not contain line breaks.
 	 */
 	public static void write(Path file, Map<String, String> properties) throws IOException {
 		DurableFile.write(file, encode(properties));
@@ -41,17 +43,18 @@ public final class CheckedProperties {
 	}
 
 	/**
-	 * Reads a file. Throws a {@link ServerStartException} if it is missing or damaged.
+	 * Reads the properties from a file and verifies the checksum.
+	 * @throws ServerStartException if the file is missing, unreadable or corrupt
 	 */
 	public static Map<String, String> read(Path file) {
 		try {
 			return decode(file, Files.readAllBytes(file));
 		}
 		catch (NoSuchFileException ex) {
-			throw ServerStartException.damaged(file, "is missing", ex);
+			throw ServerStartException.corrupt(file, "is missing", ex);
 		}
 		catch (IOException ex) {
-			throw ServerStartException.damaged(file, "cannot be read: " + ex.getMessage(), ex);
+			throw ServerStartException.corrupt(file, "cannot be read: " + ex.getMessage(), ex);
 		}
 	}
 
@@ -59,7 +62,7 @@ public final class CheckedProperties {
 		String text = text(file, content);
 		int last = text.lastIndexOf(CHECKSUM + "=");
 		if (last < 0 || !text.substring(last).equals(CHECKSUM + "=" + checksum(text.substring(0, last)) + "\n")) {
-			throw ServerStartException.damaged(file, "is damaged: its checksum is wrong", null);
+			throw ServerStartException.corrupt(file, "is corrupt: the checksum does not match the content", null);
 		}
 		Map<String, String> properties = new LinkedHashMap<>();
 		for (String line : text.substring(0, last).lines().toList()) {
@@ -76,7 +79,7 @@ public final class CheckedProperties {
 			return StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(content)).toString();
 		}
 		catch (CharacterCodingException ex) {
-			throw ServerStartException.damaged(file, "is damaged: it does not contain text", ex);
+			throw ServerStartException.corrupt(file, "is corrupt: the content is not valid UTF-8 text", ex);
 		}
 	}
 

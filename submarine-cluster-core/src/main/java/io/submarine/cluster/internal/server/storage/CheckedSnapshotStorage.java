@@ -17,9 +17,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * JRaft's storage of snapshots, which checks the copy of a leader's snapshot before that
- * replaces this server's own. Otherwise a file that was damaged on the leader's disk
- * would destroy the data of each follower that it is sent to.
+ * Extends JRaft's snapshot storage to verify a snapshot received from the Raft leader
+ * before it replaces the local snapshot. Without this check, a file that was corrupted on
+ * the leader's disk would destroy the data of every follower that receives it.
  */
 final class CheckedSnapshotStorage extends LocalSnapshotStorage {
 
@@ -27,7 +27,10 @@ final class CheckedSnapshotStorage extends LocalSnapshotStorage {
 
 	private final RaftOptions options;
 
-	/** JRaft makes one copy at a time, and begins it before it returns the copier. */
+	/**
+	 * The copier of the current snapshot download. JRaft runs one download at a time.
+	 * This is a future because JRaft starts the download before it returns the copier.
+	 */
 	private volatile CompletableFuture<@Nullable SnapshotCopier> copier = new CompletableFuture<>();
 
 	private volatile long loggedIndex;
@@ -51,13 +54,19 @@ final class CheckedSnapshotStorage extends LocalSnapshotStorage {
 		}
 	}
 
-	/** Begins a snapshot of this server's own state. */
+	/**
+	 * Creates a writer for a snapshot of this server's own state, which does not need to
+	 * be verified.
+	 */
 	@Override
 	public SnapshotWriter create() {
 		return super.create(true);
 	}
 
-	/** Begins a copy. */
+	/**
+	 * Creates a writer for a snapshot that is downloaded from the leader. The writer
+	 * verifies the downloaded files when it is closed.
+	 */
 	@Override
 	public @Nullable SnapshotWriter create(boolean fromEmpty) {
 		SnapshotWriter plain = super.create(fromEmpty);
@@ -87,10 +96,12 @@ final class CheckedSnapshotStorage extends LocalSnapshotStorage {
 		}
 
 		/**
-		 * Without an error of the copier, JRaft would take the old snapshot for the copy.
+		 * Rejects a corrupt download. The error must be set on the copier as well as on
+		 * the writer. Otherwise JRaft would consider the download successful and load the
+		 * old local snapshot as if it were the new one.
 		 */
 		private void refuse(String problem) {
-			String error = "the copy of the snapshot is damaged";
+			String error = "the snapshot received from the leader is corrupt";
 			setError(RaftError.EINVAL, error);
 			SnapshotCopier failed = this.owner.join();
 			if (failed != null) {
@@ -98,10 +109,9 @@ final class CheckedSnapshotStorage extends LocalSnapshotStorage {
 			}
 			if (getSnapshotIndex() != CheckedSnapshotStorage.this.loggedIndex) {
 				CheckedSnapshotStorage.this.loggedIndex = getSnapshotIndex();
-				logger
-					.error("The snapshot that the leader sends is damaged, so this server keeps its own and stays behind: {}."
-							+ " Check the disk of the leader, and have it write a new snapshot (operation 'snapshot' of the cluster endpoint)",
-							problem);
+				logger.error("The snapshot received from the Raft leader is corrupt. This server keeps its own "
+						+ "snapshot and cannot catch up. Check the leader's disk, and make the leader write a new "
+						+ "snapshot with the 'snapshot' operation of the cluster endpoint. Cause: {}", problem);
 			}
 		}
 

@@ -22,15 +22,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The directory with a server's files. While it is open, no other server can use it.
+ * The directory that holds a server's files. The directory is locked while it is open, so
+ * no other server can use it.
  * <p>
- * All files are checked before JRaft opens them. JRaft names no cause when a start fails,
- * and cannot repeat it in the same process. It also treats a server without its files as
- * new. Such a server may vote a second time, or elect a leader that lacks acknowledged
- * changes.
+ * This class validates all files before JRaft opens them, for two reasons. First, JRaft
+ * does not report why its startup failed and cannot retry the startup in the same
+ * process. Second, JRaft treats a server whose files are missing as a new server. Such a
+ * server could vote twice in one term, or help elect a leader that lacks acknowledged
+ * writes.
  * <p>
- * A checksum shows that a file is intact, but not that it belongs here. So the vote and
- * the log name the server's id, and a snapshot names its data set.
+ * A checksum proves that a file is intact, but not that the file belongs in this
+ * directory. The vote file and the Raft log therefore record the server ID, and each
+ * snapshot records its data set ID.
  */
 public final class DataDirectory implements AutoCloseable {
 
@@ -62,7 +65,10 @@ public final class DataDirectory implements AutoCloseable {
 
 	private volatile boolean replaced;
 
-	/** What {@link #change} has found or written last. */
+	/**
+	 * The identity that {@link #change} last read or wrote, cached to avoid reading the
+	 * file again.
+	 */
 	private @Nullable IdentityFile stored;
 
 	private volatile Disk usage = Disk.UNKNOWN;
@@ -72,20 +78,24 @@ public final class DataDirectory implements AutoCloseable {
 		this.lock = lock;
 	}
 
-	/** Locks a directory, and creates it if it does not exist. */
+	/**
+	 * Opens and locks a data directory, creating it if necessary. Fails if fewer than
+	 * {@code minFree} bytes of disk space are free.
+	 */
 	public static DataDirectory open(Path root, long minFree) {
 		try {
 			Files.createDirectories(root);
 			long free = Files.getFileStore(root).getUsableSpace();
 			if (free < minFree) {
 				throw ServerStartException.directoryUnusable(root,
-						"%s bytes are free, %s are needed (submarine.cluster.min-free-disk)".formatted(free, minFree),
+						"only %s bytes of disk space are free, but submarine.cluster.min-free-disk requires %s bytes"
+							.formatted(free, minFree),
 						null);
 			}
 			return new DataDirectory(root, lock(root));
 		}
 		catch (IOException ex) {
-			throw ServerStartException.directoryUnusable(root, "it cannot be written: " + ex, ex);
+			throw ServerStartException.directoryUnusable(root, "writing to the directory failed with " + ex, ex);
 		}
 	}
 
@@ -98,7 +108,10 @@ public final class DataDirectory implements AutoCloseable {
 		return lock;
 	}
 
-	/** The last term in the files of a directory; 0 if it cannot be read. */
+	/**
+	 * Returns the Raft term stored in the given data directory, or 0 if the term cannot
+	 * be read.
+	 */
 	public static long term(Path root) {
 		try {
 			return RaftMetaFile.read(root.resolve(META)).term();
@@ -109,48 +122,52 @@ public final class DataDirectory implements AutoCloseable {
 	}
 
 	/**
-	 * Checks all files, or creates those of a new server.
-	 * @param self the server's address in the settings
-	 * @param listed the servers in the settings
-	 * @param byName whether the settings have a DNS name in place of a list
-	 * @param address the server's address, with the port in use
-	 * @param snapshots reads the newest snapshot
-	 * @return the identity by the files
+	 * Validates all files in the directory, or creates the files of a new server if the
+	 * directory has no identity file.
+	 * @param self the configured address of this server
+	 * @param listed the configured server list
+	 * @param dnsDiscovery whether DNS discovery is configured instead of a server list
+	 * @param address the actual address of this server, including the bound port
+	 * @param snapshots the reader for the newest snapshot
+	 * @return the identity of this server according to its files
 	 */
-	public IdentityFile check(String cluster, ServerAddress self, List<ServerAddress> listed, boolean byName,
+	public IdentityFile check(String cluster, ServerAddress self, List<ServerAddress> listed, boolean dnsDiscovery,
 			ServerAddress address, SnapshotFiles snapshots) {
 		try {
 			DataReplacement.complete(this.root);
 			DurableFile.deleteTemporary(this.root.resolve(IdentityFile.NAME));
-			DurableFile.deleteTemporary(metaFolder().resolve(RaftMetaFile.NAME));
-			Files.createDirectories(snapshotFolder());
+			DurableFile.deleteTemporary(metaDirectory().resolve(RaftMetaFile.NAME));
+			Files.createDirectories(snapshotDirectory());
 			if (!Files.exists(this.root.resolve(IdentityFile.NAME))) {
-				return create(IdentityFile.create(cluster, address, byName));
+				return create(IdentityFile.create(cluster, address, dnsDiscovery));
 			}
 			IdentityFile identity = IdentityFile.read(this.root);
-			identity.check(this.root, cluster, self, listed, byName);
-			refuseIfDiverged();
+			identity.check(this.root, cluster, self, listed, dnsDiscovery);
+			failIfDiverged();
 			checkData(identity, snapshots);
 			this.replaced = this.hasData && Files.exists(this.root.resolve(REPLACED));
-			if (byName) {
+			if (dnsDiscovery) {
 				return atStart(identity.at(address));
 			}
 			if (self.port() != 0 && !self.equals(identity.server())) {
 				logger.warn(
-						"The only server of {} has moved from {} to {}. It keeps its entries; leases end, and watches get a gap",
+						"The address of the only server of cluster '{}' has changed from {} to {}. The entries "
+								+ "in the key-value store are kept, but all leases expire and watches report a gap.",
 						cluster, identity.server(), self);
 				return move(identity, self, snapshots);
 			}
 			return identity;
 		}
 		catch (IOException ex) {
-			throw ServerStartException.directoryUnusable(this.root, "it cannot be written: " + ex, ex);
+			throw ServerStartException.directoryUnusable(this.root, "writing to the directory failed with " + ex, ex);
 		}
 	}
 
 	/**
-	 * An instance keeps its id only once it belongs to a cluster. So the directory of a
-	 * first start does no harm in an image.
+	 * Returns the identity to start with under DNS discovery. An instance that does not
+	 * belong to a cluster yet gets a new server ID at every startup. As a result,
+	 * instances do not share an ID if a data directory from an earlier first startup was
+	 * included in a container image.
 	 */
 	private IdentityFile atStart(IdentityFile instance) {
 		if (instance.dataSet() != 0) {
@@ -161,57 +178,69 @@ public final class DataDirectory implements AutoCloseable {
 		return renewed;
 	}
 
-	/** Checks that vote, log and snapshot belong to the identity and to each other. */
+	/**
+	 * Checks that the vote file, the Raft log and the snapshot belong to the given
+	 * identity and are consistent with each other.
+	 */
 	private void checkData(IdentityFile identity, SnapshotFiles snapshots) throws IOException {
 		Path identityFile = this.root.resolve(IdentityFile.NAME);
-		Path voteFile = metaFolder().resolve(RaftMetaFile.NAME);
-		RaftMetaFile vote = RaftMetaFile.read(metaFolder());
+		Path voteFile = metaDirectory().resolve(RaftMetaFile.NAME);
+		RaftMetaFile vote = RaftMetaFile.read(metaDirectory());
 		if (vote.serverId() != identity.id()) {
-			throw ServerStartException.damaged(voteFile, "belongs to the server with id %s, but %s has id %s"
+			throw ServerStartException.corrupt(voteFile, "belongs to the server with ID %s, but %s contains the ID %s"
 				.formatted(vote.serverId(), identityFile, identity.id()), null);
 		}
 		RaftLog log = log();
 		this.lastIndex = log.lastIndex();
 		this.hasData = hasLog();
 		if (this.hasData && identity.dataSet() == 0) {
-			throw ServerStartException.damaged(identityFile,
-					"is that of a server without data, but %s or %s has data".formatted(logFolder(), snapshotFolder()),
+			throw ServerStartException.corrupt(identityFile,
+					"describes a server that has no data, but %s or %s contains data".formatted(logDirectory(),
+							snapshotDirectory()),
 					null);
 		}
-		long term = Math.max(snapshots.check(snapshotFolder(), log.firstIndex(), identity.dataSet()), log.lastTerm());
+		long term = Math.max(snapshots.check(snapshotDirectory(), log.firstIndex(), identity.dataSet()),
+				log.lastTerm());
 		this.lastTerm = term;
 		if (vote.term() < term) {
-			throw ServerStartException.damaged(voteFile,
-					"is older than the data: it has term %s, the data has term %s".formatted(vote.term(), term), null);
+			throw ServerStartException.corrupt(voteFile,
+					"is out of date: the file contains term %s, but the Raft log or the snapshot has reached term %s"
+						.formatted(vote.term(), term),
+					null);
 		}
 	}
 
 	private IdentityFile create(IdentityFile identity) throws IOException {
-		Path vote = metaFolder().resolve(RaftMetaFile.NAME);
-		Path used = SnapshotFiles.newest(snapshotFolder());
-		if (used == null && Files.exists(vote) && RaftMetaFile.read(metaFolder()).term() > 0) {
+		Path vote = metaDirectory().resolve(RaftMetaFile.NAME);
+		Path used = SnapshotFiles.newest(snapshotDirectory());
+		if (used == null && Files.exists(vote) && RaftMetaFile.read(metaDirectory()).term() > 0) {
 			used = vote;
 		}
-		if (used == null && !RaftLog.isUnused(new DiskLogFolder(Files.createDirectories(logFolder())))) {
-			used = logFolder();
+		if (used == null && !RaftLog.isUnused(new DiskLogDirectory(Files.createDirectories(logDirectory())))) {
+			used = logDirectory();
 		}
 		if (used != null) {
-			throw ServerStartException.damaged(this.root.resolve(IdentityFile.NAME),
-					"is missing, but %s belongs to a server that has been part of a cluster".formatted(used), null);
+			throw ServerStartException.corrupt(this.root.resolve(IdentityFile.NAME),
+					"is missing, but %s shows that this server has already been part of a cluster".formatted(used),
+					null);
 		}
-		// An interrupted first start has left an empty log, under another id.
-		Files.deleteIfExists(logFolder().resolve(LogControl.NAME));
+		// An interrupted first startup may have left an empty log with a different
+		// server ID.
+		Files.deleteIfExists(logDirectory().resolve(LogControl.NAME));
 		openLog(identity.id(), true);
-		RaftMetaFile.first(identity.id()).write(Files.createDirectories(metaFolder()));
+		RaftMetaFile.first(identity.id()).write(Files.createDirectories(metaDirectory()));
 		Files.deleteIfExists(this.root.resolve(REPLACED));
 		Files.deleteIfExists(this.root.resolve(DIVERGED));
-		// Written last: from now on, no other file may be missing.
+		// Write the identity file last. Once it exists, any other missing file is an
+		// error.
 		identity.write(this.root);
-		logger.debug("Created the identity {}", identity);
+		logger.debug("Created the server identity {}", identity);
 		return identity;
 	}
 
-	/** The Raft log, which is checked and opened at the first call. */
+	/**
+	 * Returns the Raft log. The first call validates and opens the log.
+	 */
 	synchronized RaftLog log() {
 		RaftLog open = this.log;
 		if (open == null) {
@@ -221,26 +250,29 @@ public final class DataDirectory implements AutoCloseable {
 	}
 
 	private RaftLog openLog(int serverId, boolean create) {
-		if (!Files.isDirectory(logFolder())) {
-			throw ServerStartException.damaged(logFolder(), "is missing: the Raft log", null);
+		if (!Files.isDirectory(logDirectory())) {
+			throw ServerStartException.corrupt(logDirectory(), "is missing, so the Raft log is lost", null);
 		}
 		try {
-			RaftLog opened = RaftLog.open(new DiskLogFolder(logFolder()), serverId, create, RaftLog.FILE_BYTES);
+			RaftLog opened = RaftLog.open(new DiskLogDirectory(logDirectory()), serverId, create, RaftLog.FILE_BYTES);
 			this.log = opened;
 			return opened;
 		}
 		catch (IOException ex) {
-			throw ServerStartException.directoryUnusable(this.root, "its Raft log cannot be opened: " + ex, ex);
+			throw ServerStartException.directoryUnusable(this.root, "opening the Raft log failed with " + ex, ex);
 		}
 	}
 
 	private void requireLocked() {
 		if (!this.lock.isHeld()) {
-			throw new IllegalStateException("the server of %s has stopped".formatted(this.root));
+			throw new IllegalStateException("the server that used data directory %s has stopped".formatted(this.root));
 		}
 	}
 
-	/** Waits for a write to the log that is in flight, and refuses all further ones. */
+	/**
+	 * Closes the Raft log. Waits for a write that is in progress, and rejects all later
+	 * writes.
+	 */
 	public void closeLog() {
 		RaftLog open = this.log;
 		if (open != null) {
@@ -249,14 +281,17 @@ public final class DataDirectory implements AutoCloseable {
 	}
 
 	/**
-	 * Makes the stopped server the only voter of a new data set.
-	 * @param replaces its own data set, and others
-	 * @param withoutLog the state with which it begins if it has no data, and has moved
-	 * none aside
-	 * @return the state that it has found
+	 * Rewrites the files of the stopped server so that it becomes the only voter of a new
+	 * data set. The new data set starts from the server's own data or, if there is none,
+	 * from the data that the server archived after an earlier recovery.
+	 * @param replaces the IDs of the data sets that the new data set replaces, including
+	 * this server's current one
+	 * @param withoutLog supplies the initial state if the server has neither current nor
+	 * archived data
+	 * @return the state from which the new data set was created
 	 */
 	public ClusterState recover(List<Long> replaces, Supplier<ClusterState> withoutLog) {
-		refuseIfDiverged();
+		failIfDiverged();
 		IdentityFile identity = IdentityFile.read(this.root);
 		this.hasData = hasLog();
 		OldDirectory.Replaced kept = this.hasData ? null : OldDirectory.replaced(this.root, identity);
@@ -268,21 +303,27 @@ public final class DataDirectory implements AutoCloseable {
 	}
 
 	/**
-	 * Gives the stopped server a new id, without data, in another data set.
-	 * @param givesUpData whether to do that also if it has data, whose files are kept
+	 * Gives the stopped server a new server ID and empty files so that it can join
+	 * another data set.
+	 * @param discardData whether to proceed even if the server has data, in which case
+	 * the old files are archived
 	 */
-	public void turnTo(long dataSet, List<Long> replaces, boolean givesUpData) {
+	public void switchDataSet(long dataSet, List<Long> replaces, boolean discardData) {
 		this.hasData = hasLog();
-		if (givesUpData || !this.hasData) {
+		if (discardData || !this.hasData) {
 			replace(IdentityFile.read(this.root).renewed().joining(dataSet, replaces), null);
 		}
 	}
 
 	private boolean hasLog() {
-		return !log().isEmpty() || SnapshotFiles.newest(snapshotFolder()) != null;
+		return !log().isEmpty() || SnapshotFiles.newest(snapshotDirectory()) != null;
 	}
 
-	/** A container may get another address at each start, so only one copy is kept. */
+	/**
+	 * Converts the data of a single server whose address has changed into a new data set.
+	 * Only the most recent copy of the old files is kept, because a container may get a
+	 * new address at every startup and the copies would fill the disk.
+	 */
 	private IdentityFile move(IdentityFile identity, ServerAddress self, SnapshotFiles snapshots) throws IOException {
 		IdentityFile moved = identity.moved(self);
 		Path old = replaceFiles(moved, read(identity, snapshots).restored(moved.dataSet(), Clock.SYSTEM.wallMillis()));
@@ -297,18 +338,20 @@ public final class DataDirectory implements AutoCloseable {
 			return LogReplay.read(identity, this, snapshots);
 		}
 		catch (IOException ex) {
-			throw ServerStartException.directoryUnusable(this.root, "it cannot be read: " + ex, ex);
+			throw ServerStartException.directoryUnusable(this.root, "reading the directory failed with " + ex, ex);
 		}
 	}
 
 	private static void logKept(Path old) {
-		logger.info("The earlier files of this server are in {}. Delete them when the cluster works", old);
+		logger.info("The previous data files of this server were archived in {}. You can delete that "
+				+ "directory once the cluster is working.", old);
 	}
 
 	/**
-	 * Replaces all files, and keeps the old ones if they have data. The Raft node must
-	 * not run.
-	 * @param state with which its data set begins; {@code null} if it has no data set
+	 * Replaces all files of the server. The old files are archived if they contain data,
+	 * and deleted otherwise. The Raft node must not be running.
+	 * @param state the initial state of the new data set, or {@code null} to create the
+	 * files of a server without data
 	 */
 	public void replace(IdentityFile identity, @Nullable ClusterState state) {
 		boolean hadData = this.hasData;
@@ -321,11 +364,14 @@ public final class DataDirectory implements AutoCloseable {
 			DataReplacement.delete(old);
 		}
 		catch (IOException ex) {
-			throw ServerStartException.directoryUnusable(this.root, "it cannot be written: " + ex, ex);
+			throw ServerStartException.directoryUnusable(this.root, "writing to the directory failed with " + ex, ex);
 		}
 	}
 
-	/** Returns the folder with the old files. */
+	/**
+	 * Replaces all files of the server and returns the directory to which the old files
+	 * were moved.
+	 */
 	private synchronized Path replaceFiles(IdentityFile identity, @Nullable ClusterState state) {
 		requireLocked();
 		try {
@@ -337,32 +383,42 @@ public final class DataDirectory implements AutoCloseable {
 			return old;
 		}
 		catch (IOException ex) {
-			throw ServerStartException.directoryUnusable(this.root, "it cannot be written: " + ex, ex);
+			throw ServerStartException.directoryUnusable(this.root, "writing to the directory failed with " + ex, ex);
 		}
 	}
 
-	/** Keeps the server from starting with this data again. */
+	/**
+	 * Writes a marker file that records that the state of this server has diverged from
+	 * the majority. The marker prevents the server from starting with this data again.
+	 */
 	public void markDiverged(String reason) throws IOException {
 		DurableFile.write(this.root.resolve(DIVERGED),
-				"The server does not start while this file exists, because %s.\n".formatted(reason)
+				"The server does not start while this file exists. The file was written because %s.\n".formatted(reason)
 					.getBytes(StandardCharsets.UTF_8));
 	}
 
-	private void refuseIfDiverged() {
+	private void failIfDiverged() {
 		Path file = this.root.resolve(DIVERGED);
 		if (Files.exists(file)) {
 			throw new ServerStartException(Problem.DIVERGED,
-					"%s: the state of this server differs from that of the majority".formatted(file), null);
+					"the marker file %s records that the state of this server differs from the state of the majority"
+						.formatted(file),
+					null);
 		}
 	}
 
-	/** Whether a recovery at another server has replaced this data. */
+	/**
+	 * Returns whether the data in this directory is obsolete because the cluster was
+	 * recovered on another server.
+	 */
 	public boolean isReplaced() {
 		return this.replaced;
 	}
 
 	/**
-	 * Remembers that, also for starts at which the recovered cluster cannot be reached.
+	 * Marks the data as obsolete because the cluster was recovered on another server. The
+	 * marker is a file, so it also applies to later startups at which the recovered
+	 * cluster is unreachable.
 	 */
 	public void markReplaced() {
 		this.replaced = true;
@@ -370,7 +426,8 @@ public final class DataDirectory implements AutoCloseable {
 		try {
 			if (!Files.exists(file)) {
 				DurableFile.write(file,
-						"The cluster was recovered without this data. It is not used while this file exists.\n"
+						("The cluster was recovered without the data in this directory. The server does not use "
+								+ "the data while this file exists.\n")
 							.getBytes(StandardCharsets.UTF_8));
 			}
 		}
@@ -379,45 +436,62 @@ public final class DataDirectory implements AutoCloseable {
 		}
 	}
 
-	/** Whether the identity that {@link #check} has found or written is gone. */
+	/**
+	 * Returns whether the identity file that {@link #check} found or created has since
+	 * been deleted or moved.
+	 */
 	public boolean hasVanished() {
 		Path identity = this.root.resolve(IdentityFile.NAME);
-		// A replacement moves it here from its folder, maybe between two of these tests.
+		// A concurrent DataReplacement may move the file from its staging directory into
+		// place between two of these checks, so the final location is checked twice.
 		return Files.notExists(identity)
 				&& Files.notExists(this.root.resolve(DataReplacement.FOLDER).resolve(IdentityFile.NAME))
 				&& Files.notExists(identity);
 	}
 
-	/** Whether {@link #check} has found a log entry or a snapshot. */
+	/**
+	 * Returns whether {@link #check} found a log entry or a snapshot.
+	 */
 	public boolean hasData() {
 		return this.hasData;
 	}
 
-	/** The end of the log that {@link #check} has found. */
+	/**
+	 * Returns the last index of the Raft log at the time of {@link #check}.
+	 */
 	public long lastIndex() {
 		return this.lastIndex;
 	}
 
-	/** The term at the end of the log that {@link #check} has found. */
+	/**
+	 * Returns the last term in the Raft log or the snapshot at the time of
+	 * {@link #check}.
+	 */
 	public long lastTerm() {
 		return this.lastTerm;
 	}
 
-	/** The present beginning of the log; 0 while the log is not open. */
+	/**
+	 * Returns the current first index of the Raft log, or 0 if the log has not been
+	 * opened.
+	 */
 	public long firstIndex() {
 		RaftLog open = this.log;
 		return (open != null) ? open.firstIndex() : 0;
 	}
 
-	/** The present end of the log on disk; 0 while the log is not open. */
+	/**
+	 * Returns the index of the last log entry that is durable on disk, or 0 if the log
+	 * has not been opened.
+	 */
 	public long durableIndex() {
 		RaftLog open = this.log;
 		return (open != null) ? open.lastIndex() : 0;
 	}
 
 	/**
-	 * Notes where the log ends, and deletes what a snapshot has replaced. Called about
-	 * once a second, in the background.
+	 * Records the current end of the Raft log and deletes log files that a snapshot has
+	 * made obsolete. Called about once per second on the background thread.
 	 */
 	public void tidyLog() {
 		RaftLog open = this.log;
@@ -426,43 +500,54 @@ public final class DataDirectory implements AutoCloseable {
 		}
 	}
 
-	/** Stores a changed identity. It is on disk when this returns. */
+	/**
+	 * Stores the given identity if it differs from the stored one. The identity is
+	 * durable when this method returns.
+	 */
 	public void change(IdentityFile identity) {
 		try {
 			if (!identity.equals(this.stored) && !identity.equals(IdentityFile.read(this.root))) {
 				identity.write(this.root);
-				logger.debug("Changed the identity to {}", identity);
+				logger.debug("Changed the server identity to {}", identity);
 			}
 			this.stored = identity;
 		}
 		catch (IOException ex) {
-			throw new UncheckedIOException("the server's identity could not be stored", ex);
+			throw new UncheckedIOException("Failed to write the server's identity file", ex);
 		}
 	}
 
-	/** The sizes that {@link #updateUsage} has read. */
+	/**
+	 * Returns the disk usage that {@link #updateUsage} last measured.
+	 */
 	public Disk usage() {
 		return this.usage;
 	}
 
-	/** Reads the sizes of the files. Called in the background: the disk may be slow. */
+	/**
+	 * Measures the free disk space and the sizes of the Raft log and the newest snapshot.
+	 * Called on the background thread because the disk may be slow.
+	 */
 	public void updateUsage() {
 		try {
 			long free = DiskMonitor.freeSpace(this.root);
-			Path snapshot = SnapshotFiles.newest(snapshotFolder());
+			Path snapshot = SnapshotFiles.newest(snapshotDirectory());
 			Path state = (snapshot != null) ? snapshot.resolve(SnapshotFiles.STATE) : null;
 			this.usage = (state == null) ? new Disk(free, logBytes(), 0, null)
 					: new Disk(free, logBytes(), Files.size(state), Files.getLastModifiedTime(state).toInstant());
 		}
 		catch (NoSuchFileException | UncheckedIOException ex) {
-			logger.trace("A file was deleted while its size was read", ex);
+			logger.trace("A file was deleted while the disk usage was being measured", ex);
 		}
 		catch (IOException | ServerStartException ex) {
-			logger.debug("The sizes of the files at {} cannot be read", this.root, ex);
+			logger.debug("Failed to measure the disk usage of data directory {}", this.root, ex);
 		}
 	}
 
-	/** The size of the log on disk; 0 while it is not open. Never blocks. */
+	/**
+	 * Returns the size of the Raft log on disk in bytes, or 0 if the log has not been
+	 * opened. Never blocks.
+	 */
 	public long logBytes() {
 		RaftLog open = this.log;
 		return (open != null) ? open.bytes() : 0;
@@ -472,19 +557,22 @@ public final class DataDirectory implements AutoCloseable {
 		return this.root;
 	}
 
-	public Path logFolder() {
+	public Path logDirectory() {
 		return this.root.resolve(LOG);
 	}
 
-	public Path metaFolder() {
+	public Path metaDirectory() {
 		return this.root.resolve(META);
 	}
 
-	public Path snapshotFolder() {
+	public Path snapshotDirectory() {
 		return this.root.resolve(SNAPSHOT);
 	}
 
-	/** Closes the log, and unlocks the directory. The Raft node must have stopped. */
+	/**
+	 * Closes the Raft log and unlocks the directory. The Raft node must already be
+	 * stopped.
+	 */
 	@Override
 	public synchronized void close() {
 		closeLog();

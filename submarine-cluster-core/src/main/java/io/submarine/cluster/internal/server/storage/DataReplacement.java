@@ -20,12 +20,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Replaces all files of a server by those of a new data set, in which it is the only
- * voter: for a restore, a recovery, and a single server with a new address.
+ * Replaces all files of a server with the files of a new data set in which that server is
+ * the only voter. Used to restore a backup, to recover a cluster, and to change the
+ * address of a single server.
  * <p>
- * The new files are written to a folder of their own, the identity last. From then on the
- * replacement counts, and a start after a crash completes it. The old files are kept. All
- * this happens within the data directory, which may be a mount point, and stays locked.
+ * The replacement is crash-safe. The new files are first written to a staging directory,
+ * with the identity file last. Writing the identity file commits the replacement: if the
+ * process crashes after that point, the next startup completes it. The old files are
+ * moved to an archive directory. All steps take place inside the data directory, because
+ * the data directory may be a mount point and must stay locked.
  */
 final class DataReplacement {
 
@@ -35,13 +38,18 @@ final class DataReplacement {
 
 	static final String OLD_PREFIX = "before-";
 
-	/** The identity is moved last: while it is in the folder, there is work left. */
+	/**
+	 * The files to move, in order. The identity file comes last, so its presence in the
+	 * staging directory shows that the replacement is unfinished.
+	 */
 	static final List<String> FILES = List.of(DataDirectory.META, DataDirectory.LOG, DataDirectory.SNAPSHOT,
 			IdentityFile.NAME);
 
 	/**
-	 * JRaft gives a vote to a server that lacks less than 1,000 entries. With a lower
-	 * index, writes would wait until new servers have copied the snapshot.
+	 * The log index of the first snapshot of a new data set. JRaft promotes a new server
+	 * to voter when it lags by fewer than 1,000 log entries. With a lower index, an empty
+	 * server would be promoted immediately, and writes would block until that server had
+	 * downloaded the snapshot.
 	 */
 	private static final long FIRST_INDEX = 10_000;
 
@@ -52,8 +60,8 @@ final class DataReplacement {
 	}
 
 	/**
-	 * Writes the new files, and leaves the old ones as they are. Without a state, they
-	 * are those of a new server.
+	 * Writes the new files to the staging directory without touching the old files. If
+	 * {@code state} is {@code null}, writes the files of a new server without data.
 	 */
 	static void prepare(Path root, IdentityFile identity, @Nullable ClusterState state) throws IOException {
 		Path next = root.resolve(FOLDER);
@@ -62,7 +70,8 @@ final class DataReplacement {
 			write(next, identity, state);
 		}
 		finally {
-			// Incomplete files may have filled the disk, which would fail the next start.
+			// Delete incomplete files. They may have filled the disk, which would make
+			// the next startup fail.
 			if (!Files.exists(next.resolve(IdentityFile.NAME))) {
 				delete(next);
 			}
@@ -72,30 +81,32 @@ final class DataReplacement {
 	private static void write(Path next, IdentityFile identity, @Nullable ClusterState state) throws IOException {
 		new RaftMetaFile(identity.id(), (state != null) ? 1 : 0, PeerId.emptyPeer())
 			.write(Files.createDirectories(next.resolve(DataDirectory.META)));
-		LogFolder folder = new DiskLogFolder(Files.createDirectory(next.resolve(DataDirectory.LOG)));
+		LogDirectory folder = new DiskLogDirectory(Files.createDirectory(next.resolve(DataDirectory.LOG)));
 		Path snapshots = Files.createDirectory(next.resolve(DataDirectory.SNAPSHOT));
 		try (RaftLog log = RaftLog.open(folder, identity.id(), true, RaftLog.FILE_BYTES)) {
 			if (state != null) {
-				// From then on, the log shows it if the snapshot is missing.
+				// Start the log after the snapshot index, so that a missing snapshot can
+				// be detected later.
 				log.reset(FIRST_INDEX + 1);
 				new SnapshotFiles(identity.cluster()).writeFirst(state, snapshots, FIRST_INDEX, identity);
 			}
 		}
 		DurableFile.fsync(next);
 		DurableFile.fsync(next.resolve(".."));
-		logger.debug("Prepared new files in {}", next);
+		logger.debug("Prepared the replacement data files in {}", next);
 		identity.write(next);
 	}
 
 	/**
-	 * Moves prepared files into place, and deletes incomplete ones.
-	 * @return the folder with the old files; {@code null} if nothing was prepared
+	 * Moves the staged files into place if they are complete, and deletes them otherwise.
+	 * @return the directory to which the old files were moved, or {@code null} if no
+	 * complete replacement was staged
 	 */
 	static @Nullable Path complete(Path root) throws IOException {
 		Path next = root.resolve(FOLDER);
 		Path old = null;
 		if (Files.exists(next.resolve(IdentityFile.NAME))) {
-			old = Files.createDirectories(oldFolder(root));
+			old = Files.createDirectories(archiveDirectory(root));
 			for (String name : FILES) {
 				if (Files.exists(next.resolve(name))) {
 					move(name, root, old);
@@ -107,8 +118,12 @@ final class DataReplacement {
 		return old;
 	}
 
-	/** Has the same name after a crash. */
-	static Path oldFolder(Path root) throws IOException {
+	/**
+	 * Returns the archive directory for the replaced files. The name is derived from the
+	 * staged identity file, so a replacement that resumes after a crash uses the same
+	 * directory.
+	 */
+	static Path archiveDirectory(Path root) throws IOException {
 		Path next = root.resolve(FOLDER);
 		Instant time = Files.getLastModifiedTime(next.resolve(IdentityFile.NAME)).toInstant();
 		return root.resolve(OLD_PREFIX + TIME.format(time) + "-" + IdentityFile.read(next).id());

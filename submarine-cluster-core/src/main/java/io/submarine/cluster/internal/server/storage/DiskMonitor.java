@@ -14,20 +14,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Monitors the free space of the disk with the data. A Raft node whose disk is full stops
- * for good, and needs free space even to start again. So there are two limits above that:
+ * Monitors the free space on the disk that holds the data directory. A Raft node stops
+ * permanently when its disk fills up, and needs free space even to restart. Two
+ * thresholds prevent that:
  * <ul>
- * <li>Below the first, the server is short of space. It should not lead, and the leader
- * counts it among the servers without space.</li>
- * <li>Below the second, the disk counts as full, and the server takes no more log
- * entries.</li>
+ * <li>Below the higher threshold, the server is low on disk space. It should not be the
+ * leader, and the leader counts it as a server without disk space.</li>
+ * <li>Below the lower threshold, the disk is treated as full and the server stops
+ * accepting log entries.</li>
  * </ul>
- * The space between them lets a cluster elect a leader and end leases while all disks are
- * short. Both limits leave room for a snapshot, which is written before the previous one
- * is deleted.
+ * The margin between the thresholds allows the cluster to elect a leader and expire
+ * leases even when all servers are low on space. Both thresholds include room for one
+ * snapshot, because a new snapshot is written before the previous one is deleted.
  * <p>
- * A log at its {@linkplain SnapshotPolicy limit} is normal for a moment under load. If it
- * stays there, the server counts as one whose disk is full.
+ * Under load, the Raft log may briefly reach its {@linkplain SnapshotPolicy size limit}.
+ * If the log stays at that limit, the server is treated as if its disk were full.
  */
 public final class DiskMonitor {
 
@@ -35,7 +36,10 @@ public final class DiskMonitor {
 
 	private static final long MEGABYTE = 1L << 20;
 
-	/** After this time at its limit, the log counts as a full disk. */
+	/**
+	 * How long the Raft log may stay at its size limit before the server is treated as if
+	 * its disk were full.
+	 */
 	public static final long FULL_LOG_NANOS = TimeUnit.SECONDS.toNanos(5);
 
 	private final Path directory;
@@ -53,19 +57,21 @@ public final class DiskMonitor {
 	private volatile BooleanSupplier logFull = () -> false;
 
 	/**
-	 * When {@link #checkLog} last found room in the log; {@code null} before its first
-	 * call.
+	 * The time at which {@link #checkLog} last found the log below its size limit, or
+	 * {@code null} before the first call.
 	 */
 	private @Nullable Long logRoomNanos;
 
 	private volatile @Nullable String logProblem;
 
 	/**
-	 * Monitors the disk of the given directory.
-	 * @param minFree the free space to keep besides the room for a snapshot; 0 to not
-	 * check it
-	 * @param snapshotBytes the size of a snapshot if it were written now
-	 * @param freeSpace the free bytes at a path, or an {@link UncheckedIOException}
+	 * Creates a monitor for the disk that holds the given directory.
+	 * @param minFree the number of bytes to keep free in addition to the room for a
+	 * snapshot, or 0 to disable the check
+	 * @param snapshotBytes supplies the size that a snapshot of the current state would
+	 * have
+	 * @param freeSpace returns the free bytes at a path, or throws an
+	 * {@link UncheckedIOException}
 	 */
 	public DiskMonitor(Path directory, long minFree, LongSupplier snapshotBytes, ToLongFunction<Path> freeSpace) {
 		this.directory = directory;
@@ -74,10 +80,13 @@ public final class DiskMonitor {
 		this.freeSpace = freeSpace;
 	}
 
-	/** The free space as the operating system reports it. */
+	/**
+	 * Returns the usable disk space in bytes, as reported by the operating system.
+	 */
 	public static long freeSpace(Path directory) {
-		// To find the file store reads the table of all mounts. But only it tells a
-		// failure from a full disk.
+		// Looking up the FileStore is expensive because it reads the mount table.
+		// However, File returns 0 for both an error and a full disk, so use the
+		// FileStore to tell the two apart.
 		long free = directory.toFile().getUsableSpace();
 		try {
 			return (free > 0) ? free : Files.getFileStore(directory).getUsableSpace();
@@ -88,7 +97,8 @@ public final class DiskMonitor {
 	}
 
 	/**
-	 * Reads the free space. Called periodically, by a thread that nothing else delays.
+	 * Measures the free disk space and updates the state of this monitor. Called
+	 * periodically on a dedicated thread, so that other tasks cannot delay the check.
 	 */
 	public synchronized void check() {
 		if (this.minFree == 0) {
@@ -103,56 +113,78 @@ public final class DiskMonitor {
 				this.problem = null;
 			}
 			else if (this.problem == null) {
-				// The text does not change while the problem lasts.
-				this.problem = "%s MB are free at %s, %s MB needed (submarine.cluster.min-free-disk, and room for a snapshot)"
+				// Set the message only once, so that it stays the same while the problem
+				// lasts.
+				this.problem = ("only %s MB of disk space are free at %s, but %s MB are required "
+						+ "(submarine.cluster.min-free-disk plus room for a snapshot)")
 					.formatted(free / MEGABYTE, this.directory, (needed + MEGABYTE - 1) / MEGABYTE);
 			}
 		}
 		catch (UncheckedIOException ex) {
-			logger.debug("The free space at {} cannot be read", this.directory, ex);
+			logger.debug("Failed to determine the free disk space at {}", this.directory, ex);
 		}
 	}
 
-	/** The way back needs a tenth more, so that the state does not alternate. */
+	/**
+	 * Applies hysteresis to a threshold. Once the free space has dropped below the
+	 * threshold, 10% more is required to clear the condition, which prevents flapping.
+	 */
 	private static long limit(long bytes, boolean below) {
 		return below ? bytes + bytes / 10 : bytes;
 	}
 
-	/** Sets the test whether the log is at its limit, which must not block. */
+	/**
+	 * Sets the callback that reports whether the Raft log has reached its size limit. The
+	 * callback must not block.
+	 */
 	public void watchLog(BooleanSupplier isFull) {
 		this.logFull = isFull;
 	}
 
-	/** Notices a log that stays at its limit. Called periodically by one thread. */
+	/**
+	 * Checks whether the Raft log has stayed at its size limit for too long. Must be
+	 * called periodically from a single thread.
+	 */
 	public void checkLog(long nowNanos) {
 		if (this.logRoomNanos == null || !isLogFull()) {
 			this.logRoomNanos = nowNanos;
 			this.logProblem = null;
 		}
 		else if (nowNanos - this.logRoomNanos > FULL_LOG_NANOS) {
-			this.logProblem = ("the Raft log at %s is at its limit, because snapshots are too slow or fail"
-					+ " (submarine.cluster.server.snapshot-log-size)")
+			this.logProblem = ("the Raft log at %s has reached its size limit because snapshots are too slow or are "
+					+ "failing (see submarine.cluster.server.snapshot-log-size)")
 				.formatted(this.directory);
 		}
 	}
 
-	/** Why this server is short of disk space; {@code null} if it is not. */
+	/**
+	 * Returns a description of why this server is low on disk space, or {@code null} if
+	 * it has enough space.
+	 */
 	public @Nullable String problem() {
 		String ofDisk = this.problem;
 		return (ofDisk != null) ? ofDisk : this.logProblem;
 	}
 
-	/** Whether the server takes no log entries, for more than a moment. */
+	/**
+	 * Returns whether the server has stopped accepting log entries, either because the
+	 * disk is full or because the Raft log has stayed at its size limit.
+	 */
 	public boolean isFull() {
 		return this.full || this.logProblem != null;
 	}
 
-	/** Whether the disk has no space for log entries or a leader's snapshot. */
+	/**
+	 * Returns whether the disk is too full to store log entries or a snapshot from the
+	 * leader.
+	 */
 	public boolean hasNoSpace() {
 		return this.full;
 	}
 
-	/** Whether the log is at its limit at this moment. */
+	/**
+	 * Returns whether the Raft log is currently at its size limit, however briefly.
+	 */
 	public boolean isLogFull() {
 		return this.logFull.getAsBoolean();
 	}

@@ -9,7 +9,10 @@ import java.util.Objects;
 import io.submarine.cluster.internal.server.storage.ServerStartException.Problem;
 import org.jspecify.annotations.Nullable;
 
-/** The file that names the environment to which the data of a directory belongs. */
+/**
+ * The file that records which environment ({@code submarine.cluster.environment}) the
+ * data in a data directory belongs to.
+ */
 public final class EnvironmentFile {
 
 	static final String NAME = "environment";
@@ -17,7 +20,10 @@ public final class EnvironmentFile {
 	private EnvironmentFile() {
 	}
 
-	/** Rejects data of another environment. Data without a name takes any. */
+	/**
+	 * Fails if the data belongs to an environment other than the configured one. Data
+	 * without a recorded environment is accepted in any environment.
+	 */
 	public static void check(Path directory, @Nullable String configured) {
 		Path file = directory.resolve(NAME);
 		if (!Files.exists(file)
@@ -26,14 +32,18 @@ public final class EnvironmentFile {
 		}
 		String stored = CheckedProperties.read(file).get(NAME);
 		if (!Objects.equals(stored, configured)) {
-			throw new ServerStartException(
-					Problem.WRONG_ENVIRONMENT, "%s: the data belongs to the environment '%s', but this process %s"
-						.formatted(file, stored, (configured != null) ? "to '%s'".formatted(configured) : "names none"),
+			throw new ServerStartException(Problem.WRONG_ENVIRONMENT,
+					"%s records that the data belongs to the environment '%s', but this instance %s".formatted(file,
+							stored, (configured != null) ? "is configured for '%s'".formatted(configured)
+									: "has no environment configured"),
 					null);
 		}
 	}
 
-	/** Stores the name, once the directory has passed all checks. */
+	/**
+	 * Records the configured environment, or deletes the file if none is configured. Call
+	 * this method only after the data directory has passed all checks.
+	 */
 	public static void write(Path directory, @Nullable String configured) {
 		try {
 			if (configured != null) {
@@ -44,7 +54,7 @@ public final class EnvironmentFile {
 			}
 		}
 		catch (IOException ex) {
-			throw ServerStartException.directoryUnusable(directory, "it cannot be written: " + ex, ex);
+			throw ServerStartException.directoryUnusable(directory, "writing to the directory failed with " + ex, ex);
 		}
 	}
 

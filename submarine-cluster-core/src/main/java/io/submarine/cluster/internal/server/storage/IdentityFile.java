@@ -18,24 +18,29 @@ import io.submarine.cluster.internal.server.storage.ServerStartException.Problem
 import io.submarine.cluster.internal.transport.raft.PeerIds;
 
 /**
- * The file that names the server to which a data directory belongs. It is written after
- * the other files of a new server, and before the first vote or log entry. So a directory
- * without it contains no data, and in one with it no other file may be missing.
+ * The file that identifies the server that owns a data directory. It is written after the
+ * other files of a new server, but before the first vote or log entry. A directory
+ * without this file therefore contains no data, and in a directory with this file, any
+ * other missing file is an error.
  *
- * @param cluster the cluster's name
- * @param server the server's address among its peers; of an instance, the latest one
- * @param instance whether the server finds the others by a DNS name, and is known to them
- * by its id alone
- * @param id a random number, chosen with the directory. A server that has lost its disk
- * has another one, so nobody takes it for the server that voted and acknowledged writes
- * @param dataSet the data set that the data belongs to, or will belong to: a number that
- * was chosen when the cluster was bootstrapped, of that time and of chance; 0 until the
- * server knows it
- * @param replaces the data sets that this one replaces, after recoveries
- * @param voters the last known voters, by their names in JRaft; empty before the server
- * has received them
- * @param removed whether a leader has reported that the server has no vote. The log of a
- * server that was down at its removal never says so
+ * @param cluster the name of the cluster
+ * @param server the address by which the other servers know this server; with DNS
+ * discovery, its most recent address
+ * @param instance whether the server uses DNS discovery, in which case the other servers
+ * identify it only by its ID
+ * @param id the server ID, a random number chosen when the directory is initialized. A
+ * server that has lost its disk gets a new ID, so it cannot be mistaken for the server
+ * that previously voted and acknowledged writes
+ * @param dataSet the ID of the data set that the data belongs to or will belong to, or 0
+ * if not yet known. The ID is generated from the current time and a random number when
+ * the cluster is bootstrapped
+ * @param replaces the IDs of the data sets that this data set has replaced through
+ * recoveries
+ * @param voters the JRaft peer IDs of the last known voters; empty until the server has
+ * received them
+ * @param removed whether a leader has reported that this server is no longer a voter.
+ * This is stored separately because a server that was down when it was removed never
+ * receives the log entry for its removal
  */
 public record IdentityFile(String cluster, ServerAddress server, boolean instance, int id, long dataSet,
 		List<Long> replaces, List<PeerId> voters, boolean removed) {
@@ -45,11 +50,15 @@ public record IdentityFile(String cluster, ServerAddress server, boolean instanc
 	static final String INSTANCE = "instance";
 
 	/**
-	 * The version of the whole directory, raised when older releases could not read it.
+	 * The format version of the whole data directory. Increase it when older releases
+	 * would be unable to read the directory.
 	 */
 	private static final String FORMAT = "1";
 
-	/** The bits of a data set below the time of its beginning, in milliseconds. */
+	/**
+	 * The number of random low-order bits in a data set ID. The remaining bits hold the
+	 * bootstrap time in milliseconds.
+	 */
 	private static final int RANDOM_BITS = 20;
 
 	public IdentityFile {
@@ -57,29 +66,42 @@ public record IdentityFile(String cluster, ServerAddress server, boolean instanc
 		voters = List.copyOf(voters);
 	}
 
-	/** The identity of a server without data. */
+	/**
+	 * Creates the identity of a new server without data, with a random server ID.
+	 */
 	public static IdentityFile create(String cluster, ServerAddress server, boolean instance) {
 		return new IdentityFile(cluster, server, instance, ThreadLocalRandom.current().nextInt(1, Integer.MAX_VALUE), 0,
 				List.of(), List.of(), false);
 	}
 
-	/** A new server without data, in the place of this one. */
+	/**
+	 * Returns the identity of a new server without data that has the same cluster and
+	 * address as this one, but a new server ID.
+	 */
 	IdentityFile renewed() {
 		return create(this.cluster, this.server, this.instance);
 	}
 
-	/** The same instance at its present address. */
+	/**
+	 * Returns a copy of this identity with the given current address. Used with DNS
+	 * discovery, where addresses can change.
+	 */
 	IdentityFile at(ServerAddress address) {
 		return new IdentityFile(this.cluster, address, this.instance, this.id, this.dataSet, this.replaces, this.voters,
 				this.removed);
 	}
 
-	/** This server's name in JRaft. */
+	/**
+	 * Returns the peer ID under which JRaft knows this server.
+	 */
 	public PeerId peer() {
 		return this.instance ? PeerIds.ofInstance(this.id) : PeerIds.of(this.server, this.id);
 	}
 
-	/** Whether it is among the last known voters. */
+	/**
+	 * Returns whether this server is one of the last known voters and has not been
+	 * reported as removed.
+	 */
 	public boolean isVoter() {
 		return !this.removed && this.voters.contains(peer());
 	}
@@ -88,29 +110,42 @@ public record IdentityFile(String cluster, ServerAddress server, boolean instanc
 		return this.voters.equals(List.of(peer()));
 	}
 
-	/** The same server when it joins a cluster. */
+	/**
+	 * Returns a copy of this identity for joining the cluster with the given data set.
+	 */
 	public IdentityFile joining(long joined, List<Long> replaced) {
 		return new IdentityFile(this.cluster, this.server, this.instance, this.id, joined, replaced, this.voters,
 				false);
 	}
 
-	/** A new server that continues this one's data alone, at another address. */
+	/**
+	 * Returns the identity of a new server that takes over this server's data at another
+	 * address, as the only voter of a new data set.
+	 */
 	IdentityFile moved(ServerAddress address) {
 		return create(this.cluster, address, this.instance).joining(0, this.replaces).bootstrapping();
 	}
 
-	/** A new server that continues this one's data alone, and replaces data sets. */
+	/**
+	 * Returns the identity of a new server that takes over this server's data in a
+	 * recovery, as the only voter of a new data set that replaces the given data sets.
+	 */
 	IdentityFile recovered(List<Long> replaced) {
 		return renewed().joining(0, replaced).bootstrapping();
 	}
 
-	/** The same server, which bootstraps a cluster alone. */
+	/**
+	 * Returns a copy of this identity for bootstrapping a cluster, with a new data set ID
+	 * and this server as the only voter.
+	 */
 	public IdentityFile bootstrapping() {
-		// Instances tell the older of two data sets by this number.
+		// The ID starts with a timestamp because DNS discovery compares IDs to decide
+		// which of two data sets is older.
 		long begun = (Clock.SYSTEM.wallMillis() << RANDOM_BITS)
 				+ ThreadLocalRandom.current().nextInt(1, 1 << RANDOM_BITS);
 		for (long replaced : this.replaces) {
-			// The clock of another machine may have been ahead.
+			// Stay above the ID of each replaced data set, which may have been generated
+			// on a machine whose clock was ahead.
 			begun = Math.max(begun, replaced + ThreadLocalRandom.current().nextInt(1, 1 << RANDOM_BITS));
 		}
 		return new IdentityFile(this.cluster, this.server, this.instance, this.id, begun, this.replaces,
@@ -153,7 +188,7 @@ public record IdentityFile(String cluster, ServerAddress server, boolean instanc
 		Map<String, String> properties = CheckedProperties.read(file);
 		String format = properties.getOrDefault("format", "");
 		if (!format.equals(FORMAT)) {
-			throw ServerStartException.wrongIdentity(file, "format", format, FORMAT);
+			throw ServerStartException.wrongIdentity(file, "format version", format, FORMAT);
 		}
 		try {
 			return new IdentityFile(properties.getOrDefault("cluster", ""),
@@ -165,7 +200,7 @@ public record IdentityFile(String cluster, ServerAddress server, boolean instanc
 					Boolean.parseBoolean(properties.get("removed")));
 		}
 		catch (IllegalArgumentException ex) {
-			throw ServerStartException.damaged(file, "is damaged: " + ex.getMessage(), ex);
+			throw ServerStartException.corrupt(file, "is corrupt: " + ex.getMessage(), ex);
 		}
 	}
 
@@ -176,36 +211,39 @@ public record IdentityFile(String cluster, ServerAddress server, boolean instanc
 	private static PeerId voter(String text) {
 		PeerId peer = new PeerId();
 		if (!peer.parse(text)) {
-			throw new IllegalArgumentException("'%s' is not a voter".formatted(text));
+			throw new IllegalArgumentException("'%s' is not a valid peer ID for a voter".formatted(text));
 		}
 		return peer;
 	}
 
 	/**
-	 * JRaft compares addresses as text, so the text must be the same as in the Raft log.
+	 * Parses the stored server address and checks that it formats back to the same text.
+	 * JRaft compares addresses as strings, so the text must match the addresses in the
+	 * Raft log exactly.
 	 */
 	private static ServerAddress address(Path file, String text) {
 		ServerAddress address = ServerAddress.parse(text);
 		if (!address.toString().equals(text)) {
-			throw ServerStartException.wrongIdentity(file, "server", text, address.toString());
+			throw ServerStartException.wrongIdentity(file, "server address", text, address.toString());
 		}
 		return address;
 	}
 
 	/**
-	 * Rejects the data of another cluster or server, and a list that would leave the data
-	 * behind. A single server may change its address.
+	 * Checks this stored identity against the configuration. Fails if the data belongs to
+	 * another cluster or server, or if the configured server list would abandon the
+	 * existing data. The only server of a cluster is allowed to change its address.
 	 */
 	void check(Path directory, String configuredCluster, ServerAddress self, List<ServerAddress> listed,
-			boolean byName) {
+			boolean dnsDiscovery) {
 		Path file = directory.resolve(NAME);
 		if (!this.cluster.equals(configuredCluster)) {
-			throw ServerStartException.wrongIdentity(file, "cluster", this.cluster, configuredCluster);
+			throw ServerStartException.wrongIdentity(file, "cluster name", this.cluster, configuredCluster);
 		}
-		if (this.instance != byName) {
+		if (this.instance != dnsDiscovery) {
 			throw ServerStartException.otherKind(file, this.instance);
 		}
-		if (byName) {
+		if (dnsDiscovery) {
 			return;
 		}
 		if (listed.equals(List.of(self)) && (isOnlyVoter() || (self.port() == 0 && this.dataSet == 0))) {
@@ -214,28 +252,33 @@ public record IdentityFile(String cluster, ServerAddress server, boolean instanc
 		if (!this.server.equals(self) && !isOnlyVoter() && !this.voters.isEmpty()
 				&& Collections.disjoint(listed, PeerIds.addresses(this.voters))) {
 			throw new ServerStartException(Problem.ALL_ADDRESSES_CHANGED,
-					"%s: the data belongs to server %s of the servers %s, but this is %s, and the server list names none of them: %s"
+					("%s records that the data belongs to server %s in a cluster of the servers %s, but this "
+							+ "server is %s and the configured server list %s contains none of those servers")
 						.formatted(file, this.server, PeerIds.addresses(this.voters), self, listed),
 					null);
 		}
 		if (!this.server.equals(self)) {
 			throw (isOnlyVoter() && !listed.contains(this.server))
 					? new ServerStartException(Problem.MOVED_AND_GROWN,
-							"%s: the data belongs to the single server %s, but this is %s of the servers %s"
+							("%s records that the data belongs to the single server %s, but this server is configured "
+									+ "with the new address %s and the server list %s")
 								.formatted(file, this.server, self, listed),
 							null)
-					: ServerStartException.wrongIdentity(file, "server", this.server.toString(), self.toString());
+					: ServerStartException.wrongIdentity(file, "server address", this.server.toString(),
+							self.toString());
 		}
 		if (listed.equals(List.of(self)) && this.dataSet != 0 && this.voters.isEmpty()) {
 			throw new ServerStartException(Problem.NOT_JOINED_YET,
-					"%s: this server was joining a cluster and has no vote yet, but its list names no other server"
+					("%s records that this server was joining a cluster and is not a voter yet, but the "
+							+ "configured server list contains no other server")
 						.formatted(file),
 					null);
 		}
 		if (isVoter() && Collections.disjoint(listed, PeerIds.addresses(this.voters))) {
 			throw new ServerStartException(Problem.NO_VOTER_LISTED,
-					"%s: the cluster has the servers %s, but the server list names none of them: %s".formatted(file,
-							PeerIds.addresses(this.voters), listed),
+					("%s records that the cluster consists of the servers %s, but the configured server list "
+							+ "%s contains none of those servers")
+						.formatted(file, PeerIds.addresses(this.voters), listed),
 					null);
 		}
 	}

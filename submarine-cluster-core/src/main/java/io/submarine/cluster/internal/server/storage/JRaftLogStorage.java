@@ -18,8 +18,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The {@link RaftLog} as JRaft calls it. JRaft stops the node when a call fails, but
- * takes no cause, so the cause is logged here.
+ * Adapts the {@link RaftLog} to JRaft's {@link LogStorage} interface. JRaft stops the
+ * node when a storage call fails, but the interface cannot pass on the cause, so this
+ * class logs it.
  */
 final class JRaftLogStorage implements LogStorage {
 
@@ -36,9 +37,10 @@ final class JRaftLogStorage implements LogStorage {
 	private volatile ConfigurationManager configurations = new ConfigurationManager();
 
 	/**
-	 * Creates one for a log that was just opened.
-	 * @param clock read before each append
-	 * @param written receives that time after the append
+	 * Creates an adapter for a log that was just opened.
+	 * @param clock supplies the start time of each append
+	 * @param written called with the start time after each append, so that the duration
+	 * can be measured
 	 */
 	JRaftLogStorage(RaftLog log, Path folder, LongSupplier clock, LongConsumer written) {
 		this.log = log;
@@ -59,12 +61,18 @@ final class JRaftLogStorage implements LogStorage {
 		return true;
 	}
 
-	/** JRaft's index of the configurations in the log, which it shows only to the log. */
+	/**
+	 * Returns JRaft's index of the configuration entries in the log. It is exposed here
+	 * because JRaft passes it only to the log storage.
+	 */
 	ConfigurationManager configurations() {
 		return this.configurations;
 	}
 
-	/** The last entry on disk, or the end of the snapshot if that is later. */
+	/**
+	 * Returns the ID of the last log entry on disk, or of the last log entry covered by
+	 * the snapshot if that is later.
+	 */
 	LogId lastId() {
 		LogId snapshot = this.configurations.getSnapshot().getId();
 		LogEntry last = getEntry(getLastLogIndex());
@@ -77,8 +85,9 @@ final class JRaftLogStorage implements LogStorage {
 	}
 
 	/**
-	 * 0 if the log is empty, wherever it begins: JRaft rejects a last index without a
-	 * term. It learns the index from the snapshot then.
+	 * Returns the last index, or 0 if the log is empty, even if the empty log starts at a
+	 * higher index. JRaft rejects a last index for which it cannot find a term. For an
+	 * empty log, JRaft takes the index from the snapshot instead.
 	 */
 	@Override
 	public long getLastLogIndex() {
@@ -91,10 +100,8 @@ final class JRaftLogStorage implements LogStorage {
 			return this.log.get(index);
 		}
 		catch (IOException ex) {
-			logger.error(
-					"Entry {} of the Raft log in {} cannot be read: {}. This server stores no more changes until it has started again."
-							+ " Check the disk",
-					index, this.folder, ex.getMessage());
+			logger.error("Failed to read entry {} of the Raft log in {}. This server cannot store any more writes "
+					+ "until it restarts. Check the disk. Cause: {}", index, this.folder, ex.getMessage());
 			return null;
 		}
 	}
@@ -134,7 +141,9 @@ final class JRaftLogStorage implements LogStorage {
 		return succeeds(() -> this.log.reset(nextLogIndex));
 	}
 
-	/** The data directory closes the log, which it has opened. */
+	/**
+	 * Does nothing, because the {@link DataDirectory} owns the log and closes it.
+	 */
 	@Override
 	public void shutdown() {
 	}
@@ -145,10 +154,9 @@ final class JRaftLogStorage implements LogStorage {
 			return true;
 		}
 		catch (IOException | IllegalArgumentException ex) {
-			logger.error(
-					"The Raft log in {} cannot be written: {}. This server stores no more changes until it has started again,"
-							+ " and loses none that it has confirmed. Check the disk and its free space",
-					this.folder, ex.getMessage(), ex);
+			logger.error("Failed to write to the Raft log in {}. This server cannot store any more writes until "
+					+ "it restarts. No writes that it has acknowledged are lost. Check the disk and its free "
+					+ "space. Cause: {}", this.folder, ex.getMessage(), ex);
 			return false;
 		}
 	}

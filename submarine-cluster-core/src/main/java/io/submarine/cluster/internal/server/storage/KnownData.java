@@ -10,9 +10,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The file by which a server without data remembers that its cluster has some. While it
- * exists, the server takes no part in bootstrapping an empty cluster. Loads no class of
- * JRaft.
+ * A marker file with which a server that has no data remembers that other servers of its
+ * cluster do have data. While the file exists, the server does not take part in
+ * bootstrapping an empty cluster. This class does not load any JRaft classes.
  */
 public final class KnownData {
 
@@ -30,22 +30,27 @@ public final class KnownData {
 	public static void remember(Path directory) {
 		try {
 			DurableFile.write(Files.createDirectories(directory).resolve(NAME),
-					"The listed servers had data. No empty cluster is bootstrapped while this file exists.\n"
+					("Servers in the server list were seen to have data. This server does not bootstrap an "
+							+ "empty cluster while this file exists.\n")
 						.getBytes(StandardCharsets.UTF_8));
 		}
 		catch (IOException ex) {
-			logger.warn("{} cannot be written. After a restart, this server may bootstrap an empty cluster: {}",
+			logger.warn(
+					"Failed to write the marker file {}, which records that the cluster has data. After a "
+							+ "restart, this server may bootstrap an empty cluster. Cause: {}",
 					directory.resolve(NAME), ex.toString());
 		}
 	}
 
-	/** The server has the data now. */
+	/**
+	 * Deletes the marker file. Called once this server holds the data itself.
+	 */
 	public static void forget(Path directory) {
 		try {
 			Files.deleteIfExists(directory.resolve(NAME));
 		}
 		catch (IOException ex) {
-			logger.debug("{} cannot be deleted", directory.resolve(NAME), ex);
+			logger.debug("Failed to delete the marker file {}", directory.resolve(NAME), ex);
 		}
 	}
 

@@ -9,12 +9,14 @@ import java.util.Map;
 import java.util.StringJoiner;
 
 /**
- * The file that says which files make up the Raft log. It is replaced as a whole, so a
- * change of the log's files counts completely or not at all.
+ * The control file, which lists the files that make up the Raft log. It is replaced
+ * atomically, so a change to the set of log files takes effect either completely or not
+ * at all.
  *
- * @param serverId the id of the server whose log it is
- * @param firstIndex the index of the first entry; in an empty log, that of the next
- * @param files in their order; at least one
+ * @param serverId the ID of the server that owns the log
+ * @param firstIndex the index of the first log entry or, if the log is empty, of the next
+ * entry to be appended
+ * @param files the log files in order; never empty
  */
 record LogControl(int serverId, long firstIndex, List<Part> files) {
 
@@ -22,10 +24,10 @@ record LogControl(int serverId, long firstIndex, List<Part> files) {
 
 	static final String NEW = "control.new";
 
-	static LogControl read(LogFolder folder) throws IOException {
+	static LogControl read(LogDirectory folder) throws IOException {
 		Path path = folder.path(NAME);
 		byte[] content;
-		try (LogFolder.Handle file = folder.open(NAME)) {
+		try (LogDirectory.Handle file = folder.open(NAME)) {
 			content = new byte[(int) Math.min(file.length(), 16 << 20)];
 			file.read(0, content);
 		}
@@ -41,12 +43,16 @@ record LogControl(int serverId, long firstIndex, List<Part> files) {
 					Long.parseLong(properties.getOrDefault("first-index", "")), files);
 		}
 		catch (NumberFormatException ex) {
-			throw ServerStartException.damaged(path, "is damaged: it does not describe a Raft log", ex);
+			throw ServerStartException.corrupt(path, "is corrupt: the content is not a valid description of a Raft log",
+					ex);
 		}
 	}
 
-	/** Replaces the file, which is on disk when this returns. */
-	void write(LogFolder folder) throws IOException {
+	/**
+	 * Atomically replaces the control file. The new content is durable when this method
+	 * returns.
+	 */
+	void write(LogDirectory folder) throws IOException {
 		StringJoiner parts = new StringJoiner(",");
 		for (Part file : this.files) {
 			parts.add(file.number + ":" + file.end);
@@ -57,7 +63,7 @@ record LogControl(int serverId, long firstIndex, List<Part> files) {
 		properties.put("files", parts.toString());
 		byte[] content = CheckedProperties.encode(properties);
 		folder.delete(NEW);
-		try (LogFolder.Handle file = folder.create(NEW)) {
+		try (LogDirectory.Handle file = folder.create(NEW)) {
 			file.write(0, content, content.length);
 			file.fsync();
 		}
@@ -66,10 +72,10 @@ record LogControl(int serverId, long firstIndex, List<Part> files) {
 	}
 
 	/**
-	 * A log file.
+	 * A log file as listed in the control file.
 	 *
-	 * @param end up to where its frames are on disk. Only in the last file, frames after
-	 * that count too
+	 * @param end the offset up to which the file's frames are known to be durable. Frames
+	 * beyond this offset are part of the log only in the last file
 	 */
 	record Part(long number, long end) {
 	}

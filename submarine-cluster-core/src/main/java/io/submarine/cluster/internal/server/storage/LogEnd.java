@@ -11,9 +11,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The file that says how far the last log file was written, usually a second ago. Without
- * it, a file that has lost its end would look like one that a crash has cut off. It is
- * not fsynced, because an older or missing one does no harm.
+ * The file that records how far the last log file has been written. The recorded offset
+ * is usually about a second old. Without it, a log file that has lost acknowledged data
+ * at its end could not be distinguished from one whose last write was torn by a crash.
+ * This file is not fsynced, because an outdated or missing record is harmless.
  */
 final class LogEnd implements Closeable {
 
@@ -23,22 +24,27 @@ final class LogEnd implements Closeable {
 
 	private static final int BYTES = 2 * Long.BYTES + Integer.BYTES;
 
-	private final LogFolder.Handle file;
+	private final LogDirectory.Handle file;
 
 	private final int serverId;
 
 	private byte[] written = new byte[0];
 
-	/** Replaces the file with an empty one. */
-	LogEnd(LogFolder folder, int serverId) throws IOException {
+	/**
+	 * Creates a new, empty end file, replacing any existing one.
+	 */
+	LogEnd(LogDirectory folder, int serverId) throws IOException {
 		this.serverId = serverId;
 		folder.delete(NAME);
 		this.file = folder.create(NAME);
 	}
 
-	/** The last log file, and up to where it was on disk; zeros if that is not known. */
-	static Part read(LogFolder folder, int serverId) throws IOException {
-		try (LogFolder.Handle file = folder.open(NAME)) {
+	/**
+	 * Returns the number of the last log file and the offset up to which it was durable.
+	 * Both values are 0 if the end file holds no valid record.
+	 */
+	static Part read(LogDirectory folder, int serverId) throws IOException {
+		try (LogDirectory.Handle file = folder.open(NAME)) {
 			byte[] content = new byte[BYTES];
 			if (file.length() == BYTES) {
 				file.read(0, content);
@@ -58,7 +64,7 @@ final class LogEnd implements Closeable {
 			}
 		}
 		catch (IOException ex) {
-			logger.debug("The end of {} could not be noted", last, ex);
+			logger.debug("Failed to record the end offset of Raft log file {}", last, ex);
 		}
 	}
 

@@ -12,29 +12,33 @@ import io.submarine.cluster.internal.server.storage.LogFormat.Stored;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One file of the Raft log: frames, then preallocated zeros. A frame is written only when
- * the one before it is on disk, and is never overwritten. So a crash can tear only the
- * last one.
+ * One file of the Raft log, consisting of frames followed by preallocated zeros. A frame
+ * holds the log entries of one append. A frame is written only after the previous frame
+ * is durable, and is never overwritten, so a crash can tear only the last frame.
  * <p>
- * One thread appends; any thread reads entries.
+ * Only one thread may append. Any thread may read log entries.
  */
 final class LogFile implements Closeable {
 
 	static final String PREFIX = "log-";
 
 	/**
-	 * Space is preallocated with zeros, so that the fsync of a frame changes no length:
-	 * as many bytes as the file has, up to this number.
+	 * The maximum number of bytes to preallocate at a time. Up to this limit, each
+	 * preallocation doubles the file size. The file is extended with zeros in advance so
+	 * that the fsync of a frame does not also have to persist a new file length.
 	 */
 	private static final int MAX_PREALLOCATION = 1 << 20;
 
-	/** Preallocation would cost such a frame more than an fsync of the length. */
+	/**
+	 * The frame size from which no space is preallocated. For such a frame, writing the
+	 * zeros would cost more than fsyncing the new file length.
+	 */
 	private static final int LARGE_FRAME = 64 << 10;
 
 	/**
-	 * After a large frame, this many get no preallocation either. Under load, small and
-	 * large frames alternate, and the large ones would use up the space that was
-	 * preallocated for the small ones.
+	 * The number of frames after a large frame for which preallocation is also skipped.
+	 * Under load, small and large frames alternate, and the large frames would consume
+	 * the space that was preallocated for the small ones.
 	 */
 	private static final int FRAMES_WITHOUT_PREALLOCATION = 16;
 
@@ -42,38 +46,56 @@ final class LogFile implements Closeable {
 
 	private static final int READ_AHEAD = 256 << 10;
 
-	private final LogFolder folder;
+	private final LogDirectory folder;
 
 	private final long number;
 
-	/** Enters the checksums, so that a file of another server or number is never read. */
+	/**
+	 * A value derived from the server ID and the file number that is included in the
+	 * frame checksums. It ensures that frames of another server or another file are never
+	 * accepted.
+	 */
 	private final long salt;
 
-	private final LogFolder.Handle file;
+	private final LogDirectory.Handle file;
 
-	/** Where the frames end. */
+	/**
+	 * The offset at which the last frame ends.
+	 */
 	private long end;
 
-	/** The length of the file that is on disk. */
+	/**
+	 * The file length that is known to be durable, including preallocated space.
+	 */
 	private long syncedLength;
 
-	/** How many small frames must follow before preallocation resumes. */
+	/**
+	 * The number of small frames that must still be appended before preallocation
+	 * resumes.
+	 */
 	private int withoutPreallocation;
 
-	private LogFile(LogFolder folder, int serverId, long number, LogFolder.Handle file) {
+	private LogFile(LogDirectory folder, int serverId, long number, LogDirectory.Handle file) {
 		this.folder = folder;
 		this.number = number;
 		this.salt = LogFormat.salt(serverId, number);
 		this.file = file;
 	}
 
-	/** Opens a file of an earlier run, which is only read. */
-	static LogFile open(LogFolder folder, int serverId, long number) throws IOException {
+	/**
+	 * Opens an existing log file for reading. Files written before a restart are never
+	 * appended to.
+	 */
+	static LogFile open(LogDirectory folder, int serverId, long number) throws IOException {
 		return new LogFile(folder, serverId, number, folder.open(name(number)));
 	}
 
-	/** Creates a file. It is on disk with its frame, if any, but its name is not. */
-	static LogFile create(LogFolder folder, int serverId, long number, @Nullable Frame first) throws IOException {
+	/**
+	 * Creates a log file, optionally with a first frame. The content is durable when this
+	 * method returns, but the caller must fsync the directory to make the file name
+	 * durable.
+	 */
+	static LogFile create(LogDirectory folder, int serverId, long number, @Nullable Frame first) throws IOException {
 		LogFile created = new LogFile(folder, serverId, number, folder.create(name(number)));
 		try {
 			if (first != null) {
@@ -93,7 +115,10 @@ final class LogFile implements Closeable {
 		return PREFIX + number;
 	}
 
-	/** The number in the name of a log file; 0 for any other name. */
+	/**
+	 * Returns the file number contained in the given file name, or 0 if it is not the
+	 * name of a log file.
+	 */
 	static long number(String name) {
 		return name.matches(PREFIX + "[1-9][0-9]{0,17}") ? Long.parseLong(name.substring(PREFIX.length())) : 0;
 	}
@@ -106,7 +131,9 @@ final class LogFile implements Closeable {
 		return this.end;
 	}
 
-	/** Writes a frame at the end. It is on disk when this returns. */
+	/**
+	 * Appends a frame. The frame is durable when this method returns.
+	 */
 	void append(Frame frame) throws IOException {
 		long frameEnd = this.end + frame.length();
 		if (frame.length() >= LARGE_FRAME) {
@@ -137,31 +164,35 @@ final class LogFile implements Closeable {
 			}
 		}
 		catch (IOException ex) {
-			// The disk may still have room for the frame, whose write fails otherwise.
+			// Ignore the failure, because the disk may still have room for the frame
+			// itself. If it does not, writing the frame reports the error.
 			return;
 		}
 		this.file.fsync();
 		this.syncedLength = length;
 	}
 
-	/** Reads an entry, and checks it. */
+	/**
+	 * Reads a log entry and verifies its checksum and index.
+	 */
 	LogEntry read(long index, long offset, int length) throws IOException {
 		byte[] bytes = new byte[length];
 		this.file.read(offset, bytes);
 		LogEntry entry = LogFormat.decodeEntry(bytes, offset);
 		if (entry == null || entry.getId().getIndex() != index) {
-			throw new IOException("%s is damaged at offset %s".formatted(this, offset));
+			throw new IOException("%s is corrupt at offset %s".formatted(this, offset));
 		}
 		return entry;
 	}
 
 	/**
-	 * Reads the frames of an earlier run, and rejects a damaged file. The last frame
-	 * after {@code synced} may not be on disk yet, so the file counts as ending before
-	 * it.
-	 * @param synced up to where the file is known to have been on disk
-	 * @param last whether it is the log's last file, which may continue after that
-	 * @param entries receives each entry
+	 * Reads all frames of an existing file at startup, and fails if the file is corrupt.
+	 * The last frame beyond {@code synced} may exist only in the page cache, so
+	 * {@link #end} is set to the start of that frame.
+	 * @param synced the offset up to which the file is known to have been durable
+	 * @param last whether this is the last file of the log, which may contain frames
+	 * beyond {@code synced}
+	 * @param entries called for each log entry
 	 */
 	void scan(long synced, boolean last, Consumer<Stored> entries) throws IOException {
 		Scanner scanner = new Scanner(this.file.length());
@@ -170,9 +201,10 @@ final class LogFile implements Closeable {
 			List<Stored> frame = scanner.frame(offset);
 			if (frame == null) {
 				if (offset < synced || !scanner.isTornEnd(offset)) {
-					throw damaged((scanner.length < synced)
-							? "ends at offset %s, but was written up to %s".formatted(scanner.length, synced)
-							: "is damaged at offset " + offset);
+					throw corrupt((scanner.length < synced)
+							? "is truncated: the file ends at offset %s but had been written up to offset %s"
+								.formatted(scanner.length, synced)
+							: "is corrupt at offset " + offset);
 				}
 				break;
 			}
@@ -182,14 +214,16 @@ final class LogFile implements Closeable {
 		}
 	}
 
-	/** From now on, no frame of this file counts. */
+	/**
+	 * Marks the file as empty, so that none of its frames are treated as part of the log.
+	 */
 	void abandon() {
 		this.end = 0;
 	}
 
-	ServerStartException damaged(String problem) {
-		return ServerStartException.damaged(this.folder.path(name(this.number)),
-				problem + ": entries of the Raft log are lost", null);
+	ServerStartException corrupt(String problem) {
+		return ServerStartException.corrupt(this.folder.path(name(this.number)),
+				problem + ", so Raft log entries have been lost", null);
 	}
 
 	@Override
@@ -202,7 +236,9 @@ final class LogFile implements Closeable {
 		return this.folder.path(name(this.number)).toString();
 	}
 
-	/** Finds frames in the file, which it reads in large parts. */
+	/**
+	 * Locates the frames in the file, reading ahead in large chunks.
+	 */
 	private final class Scanner {
 
 		private final long length;
@@ -215,7 +251,10 @@ final class LogFile implements Closeable {
 			this.length = length;
 		}
 
-		/** The entries of the intact frame at an offset, if there is one. */
+		/**
+		 * Returns the log entries of the frame at the given offset, or {@code null} if
+		 * there is no intact frame at that offset.
+		 */
 		@Nullable List<Stored> frame(long offset) throws IOException {
 			int frameLength = frameLength(offset);
 			return (frameLength > 0 && offset + frameLength <= this.length)
@@ -227,8 +266,9 @@ final class LogFile implements Closeable {
 		}
 
 		/**
-		 * Whether a crash explains that no intact frame is at an offset: a part of it was
-		 * never written, and no frame follows. Anything else is damage.
+		 * Returns whether the absence of an intact frame at the given offset can be
+		 * explained by a torn write during a crash. That is the case if part of the frame
+		 * was never written and no intact frame follows it. Anything else is corruption.
 		 */
 		boolean isTornEnd(long offset) throws IOException {
 			long frameEnd = offset + Math.max(frameLength(offset), LogFormat.BLOCK);
@@ -257,7 +297,10 @@ final class LogFile implements Closeable {
 			return Arrays.copyOfRange(this.part, at, at + size);
 		}
 
-		/** Reads a range unless it is in the present part, and returns where it is. */
+		/**
+		 * Loads the given range of the file into the read-ahead buffer unless it is
+		 * already there, and returns the position of the range within the buffer.
+		 */
 		private int load(long offset, int size) throws IOException {
 			if (offset < this.partOffset || offset + size > this.partOffset + this.part.length) {
 				this.part = new byte[(int) Math.min(Math.max(size, READ_AHEAD), this.length - offset)];

@@ -18,10 +18,9 @@ import com.alipay.sofa.jraft.entity.PeerId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The bytes of a log file: frames, each with the entries of one append. Numbers are
- * little-endian, checksums are CRC32C.
- *
- * <pre>
+ * Defines the binary format of a log file. A file is a sequence of frames, each of which
+ * holds the log entries of one append. Numbers are little-endian, and checksums are
+ * CRC32C. The following table gives the field sizes in bytes. <pre>
  * frame, padded to 32 bytes                 entry, padded to 8 bytes
  *   4  length, with padding                   4  size, without padding
  *   4  checksum of salt, offset and length    4  checksum of the rest
@@ -30,14 +29,18 @@ import org.jspecify.annotations.Nullable;
  *      entries                                1  type
  *                                                data, or a configuration as text
  * </pre>
- *
- * An entry has its own checksum because it is also read alone. All bytes are combined
- * (XOR) with a fixed random mask. So a block of zeros is one that was never written,
- * whatever the entries contain.
+ * <p>
+ * Each log entry has its own checksum because entries are also read individually. All
+ * bytes are XORed with a fixed pseudorandom mask. As a result, a block of zeros on disk
+ * indicates space that was never written, even if the log entries themselves contain
+ * zeros.
  */
 final class LogFormat {
 
-	/** Frames begin at multiples of this, so a frame's header lies in one disk sector. */
+	/**
+	 * The alignment of frames in bytes. It ensures that a frame header never spans two
+	 * disk sectors.
+	 */
 	static final int BLOCK = 32;
 
 	private static final int FRAME_HEADER = 16;
@@ -49,7 +52,10 @@ final class LogFormat {
 	private LogFormat() {
 	}
 
-	/** The algorithm of {@link Random} is specified, so each JVM has the same mask. */
+	/**
+	 * Generates the XOR mask from a fixed seed. The algorithm of {@link Random} is part
+	 * of the Java specification, so every JVM generates the same mask.
+	 */
 	private static long[] mask() {
 		Random random = new Random(0x5375626d6172696eL);
 		long[] mask = new long[512];
@@ -59,14 +65,17 @@ final class LogFormat {
 		return mask;
 	}
 
-	/** What sets the frames of a file apart from those of all other files. */
+	/**
+	 * Returns the checksum salt that distinguishes the frames of one log file from the
+	 * frames of all other files and servers.
+	 */
 	static long salt(int serverId, long fileNumber) {
 		return ((long) serverId << Integer.SIZE) ^ fileNumber;
 	}
 
 	/**
-	 * Encodes a frame for a place in a file.
-	 * @param buffer used for the frame's bytes if it is large enough
+	 * Encodes log entries as a frame that will be written at the given file offset.
+	 * @param buffer an array that is reused for the encoded bytes if it is large enough
 	 */
 	static Frame encode(List<LogEntry> entries, long salt, long offset, byte[] buffer) {
 		ByteBuffer[] contents = new ByteBuffer[entries.size()];
@@ -98,7 +107,10 @@ final class LogFormat {
 		return new Frame(bytes, length, stored);
 	}
 
-	/** The length of the frame that begins with a block; 0 if no frame begins there. */
+	/**
+	 * Returns the length of the frame that starts with the given block, or 0 if the block
+	 * does not start with a valid frame header.
+	 */
 	static int length(byte[] block, long salt, long offset) {
 		ByteBuffer header = wrap(Arrays.copyOf(block, Long.BYTES));
 		applyMask(header, Long.BYTES, offset);
@@ -107,7 +119,8 @@ final class LogFormat {
 	}
 
 	/**
-	 * The entries of a frame, which share its bytes; {@code null} if it is not intact.
+	 * Decodes the log entries of a frame, or returns {@code null} if the frame is not
+	 * intact. The returned entries are backed by the given array.
 	 */
 	static @Nullable List<Stored> decodeFrame(byte[] bytes, long offset) {
 		ByteBuffer frame = wrap(bytes);
@@ -128,7 +141,10 @@ final class LogFormat {
 		return entries.isEmpty() ? null : entries;
 	}
 
-	/** One entry, which shares the bytes; {@code null} if it is not intact. */
+	/**
+	 * Decodes a single log entry, or returns {@code null} if it is not intact. The
+	 * returned entry is backed by the given array.
+	 */
 	static @Nullable LogEntry decodeEntry(byte[] bytes, long offset) {
 		applyMask(wrap(bytes), bytes.length, offset);
 		return entry(bytes, 0);
@@ -172,12 +188,17 @@ final class LogFormat {
 		return line.toString();
 	}
 
-	/** JRaft expects null for no peers. */
+	/**
+	 * Parses a comma-separated list of peers. Returns {@code null} for an empty list, as
+	 * JRaft expects.
+	 */
 	private static @Nullable List<PeerId> peers(String line) {
 		return line.isEmpty() ? null : Arrays.stream(line.split(",")).map(JRaftUtils::getPeerId).toList();
 	}
 
-	/** Applied twice, the mask restores the bytes. */
+	/**
+	 * XORs the bytes with the mask in place. The same operation both masks and unmasks.
+	 */
 	private static void applyMask(ByteBuffer bytes, int length, long offset) {
 		int word = (int) (offset / Long.BYTES % MASK.length);
 		for (int at = 0; at < length; at += Long.BYTES) {
@@ -204,12 +225,16 @@ final class LogFormat {
 		return ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
 	}
 
-	/** An encoded frame, which is the first {@code length} of the bytes. */
-	@SuppressWarnings("ArrayRecordComponent") // Never compared, and too large to copy.
+	/**
+	 * An encoded frame, stored in the first {@code length} bytes of {@code bytes}.
+	 */
+	@SuppressWarnings("ArrayRecordComponent") // Never compared; too large to copy.
 	record Frame(byte[] bytes, int length, List<Stored> entries) {
 	}
 
-	/** An entry, and where its bytes are in the file. */
+	/**
+	 * A log entry together with its offset and length in the log file.
+	 */
 	record Stored(LogEntry entry, long offset, int length) {
 
 		long index() {

@@ -6,8 +6,9 @@ import io.submarine.cluster.internal.server.storage.LogFormat.Stored;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where consecutive entries of the Raft log are. It uses arrays, because a log has some
- * hundred thousand entries. Not thread-safe.
+ * Maps a contiguous range of Raft log indexes to positions in the log files. Uses
+ * parallel arrays to save memory, because a log can hold several hundred thousand
+ * entries. Not thread-safe.
  */
 final class LogIndex {
 
@@ -21,7 +22,9 @@ final class LogIndex {
 
 	private int[] lengths = new int[0];
 
-	/** Creates an empty one, whose next entry has this index. */
+	/**
+	 * Creates an empty index whose first log entry will have the given log index.
+	 */
 	LogIndex(long first) {
 		this.first = first;
 	}
@@ -30,12 +33,16 @@ final class LogIndex {
 		return this.first;
 	}
 
-	/** One less than the first index if there is no entry. */
+	/**
+	 * Returns the last log index, or {@code first() - 1} if there are no log entries.
+	 */
 	long last() {
 		return this.first + this.size - 1;
 	}
 
-	/** Adds the entry that follows the last one. */
+	/**
+	 * Appends the position of the next log entry.
+	 */
 	void add(LogFile file, Stored entry) {
 		if (this.size == this.files.length) {
 			int capacity = this.size + this.size / 2 + 16;
@@ -52,7 +59,10 @@ final class LogIndex {
 		this.size = (int) Math.max(0, Math.min(this.size, index + 1 - this.first));
 	}
 
-	/** A copy that begins at an index, which is not below the first. */
+	/**
+	 * Returns a copy that starts at the given log index, which must not be less than
+	 * {@link #first}.
+	 */
 	LogIndex from(long index) {
 		LogIndex copy = new LogIndex(index);
 		if (index <= last()) {

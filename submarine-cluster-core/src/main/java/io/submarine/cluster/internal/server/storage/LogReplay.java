@@ -13,8 +13,9 @@ import io.submarine.cluster.internal.state.DefaultLimits;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the state from the files of a stopped server. It applies all entries, because any
- * of them may have been acknowledged by a leader that is lost.
+ * Rebuilds the cluster state from the snapshot and the Raft log of a stopped server. All
+ * log entries are applied, even those not known to be committed, because a leader that
+ * has since been lost may have acknowledged any of them.
  */
 final class LogReplay {
 
@@ -23,7 +24,7 @@ final class LogReplay {
 
 	static ClusterState read(IdentityFile identity, DataDirectory directory, SnapshotFiles snapshots)
 			throws IOException {
-		Path snapshot = SnapshotFiles.newest(directory.snapshotFolder());
+		Path snapshot = SnapshotFiles.newest(directory.snapshotDirectory());
 		ClusterState state = (snapshot != null) ? snapshots.read(snapshot, identity.dataSet())
 				: ClusterState.empty(identity.cluster(), DefaultLimits.limits());
 		RaftLog log = directory.log();
@@ -43,8 +44,9 @@ final class LogReplay {
 		}
 		ClusterState next = ClusterStateMachine.apply(state, CommandBatch.parseFrom(entry.getData())).state();
 		if (next.formatLevel() > FormatLevel.NEWEST) {
-			throw new IOException("the data has format level %s, for which this server needs a newer release"
-				.formatted(next.formatLevel()));
+			throw new IOException(
+					"the data uses format level %s, which requires a newer release than this server is running"
+						.formatted(next.formatLevel()));
 		}
 		return next;
 	}

@@ -16,8 +16,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads the files of a stopped server like a backup: for a cluster whose addresses have
- * all changed, and for an instance that has moved its files aside.
+ * Reads the data directory of a stopped server as if it were a backup. Used to restore a
+ * cluster in which all server addresses have changed and, with DNS discovery, to recover
+ * from files that an instance has archived.
  */
 public final class OldDirectory {
 
@@ -27,10 +28,10 @@ public final class OldDirectory {
 	}
 
 	/**
-	 * The newest files that an instance has moved aside because another one has recovered
-	 * the cluster. They are needed if that one is lost before anybody has copied its
-	 * data.
-	 * @return {@code null} if there are none that can be read
+	 * Finds the newest files that this instance archived because another instance
+	 * recovered the cluster. The archived files are needed if that other instance is lost
+	 * before its data has been replicated.
+	 * @return the archived files, or {@code null} if there are no readable ones
 	 */
 	public static @Nullable Replaced replaced(Path root, IdentityFile identity) {
 		Replaced newest = null;
@@ -43,18 +44,22 @@ public final class OldDirectory {
 					}
 				}
 				catch (ServerStartException ex) {
-					logger.warn("The earlier files in {} are of no use for a recovery, and can be deleted: {}", folder,
-							ex.getMessage());
+					logger.warn(
+							"The archived data files in {} cannot be used for a recovery. You can delete them. Cause: {}",
+							folder, ex.getMessage());
 				}
 			}
 			return newest;
 		}
 		catch (IOException ex) {
-			throw ServerStartException.directoryUnusable(root, "it cannot be read: " + ex, ex);
+			throw ServerStartException.directoryUnusable(root, "reading the directory failed with " + ex, ex);
 		}
 	}
 
-	/** Its last log entry, by which the most complete directory is chosen. */
+	/**
+	 * Returns the ID of the last log entry in the given data directory. The servers
+	 * compare these IDs to choose the most complete directory to restore.
+	 */
 	public static LogId end(Path root, String cluster) {
 		return end(root, cluster, false);
 	}
@@ -62,10 +67,10 @@ public final class OldDirectory {
 	private static LogId end(Path root, String cluster, boolean instance) {
 		return read(root, cluster, instance, (identity, directory, snapshots) -> {
 			RaftLog log = directory.log();
-			Path snapshot = SnapshotFiles.newest(directory.snapshotFolder());
+			Path snapshot = SnapshotFiles.newest(directory.snapshotDirectory());
 			return (snapshot == null || log.lastIndex() > SnapshotFiles.index(snapshot))
 					? new LogId(log.lastIndex(), log.lastTerm()) : new LogId(SnapshotFiles.index(snapshot),
-							snapshots.check(directory.snapshotFolder(), log.firstIndex(), identity.dataSet()));
+							snapshots.check(directory.snapshotDirectory(), log.firstIndex(), identity.dataSet()));
 		});
 	}
 
@@ -75,7 +80,8 @@ public final class OldDirectory {
 
 	private static <T> T read(Path root, String cluster, boolean instance, Reader<T> reader) {
 		try {
-			// First, so that no file is created in any other directory.
+			// Read the identity first, so that no files are created in a directory that
+			// is not a data directory.
 			IdentityFile identity = IdentityFile.read(root);
 			ServerAddress server = identity.server();
 			try (DataDirectory directory = DataDirectory.open(root, 0)) {
@@ -83,7 +89,8 @@ public final class OldDirectory {
 				SnapshotFiles snapshots = new SnapshotFiles(cluster);
 				directory.check(cluster, server, voters, instance, server, snapshots);
 				if (!directory.hasData() || directory.isReplaced()) {
-					throw new IOException("it has no data, or only data from before a recovery");
+					throw new IOException(
+							"the directory contains no data, or only data that a recovery has made obsolete");
 				}
 				return reader.read(identity, directory, snapshots);
 			}
@@ -94,7 +101,10 @@ public final class OldDirectory {
 		}
 	}
 
-	/** Files of a data set that a recovery has replaced, and their last log entry. */
+	/**
+	 * The archived files of a data set that was replaced by a recovery, together with the
+	 * ID of their last log entry.
+	 */
 	public record Replaced(Path folder, long dataSet, LogId end) {
 
 		ClusterState state(String cluster) {

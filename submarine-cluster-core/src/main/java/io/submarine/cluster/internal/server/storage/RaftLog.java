@@ -23,104 +23,140 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The Raft log: entries in {@link LogFile}s, which a {@link LogControl} lists.
+ * The persistent Raft log. The log entries are stored in {@link LogFile}s, which are
+ * listed in a {@link LogControl} file. The design follows these rules:
  * <ul>
- * <li>An append is one write and one fsync.</li>
- * <li>An entry replaces the one with its index and all after it. So to cut the end of the
- * log changes no file.</li>
- * <li>Every other change is a {@link #roll} to a new file.</li>
- * <li>After a failed write or read, no file is changed any more. The kernel may have
- * dropped the data, and a second fsync would report success without it.</li>
+ * <li>An append takes one write and one fsync.</li>
+ * <li>A log entry supersedes any previously written entry with the same or a higher
+ * index. Truncating the end of the log therefore does not modify any file.</li>
+ * <li>Every other modification is performed by a {@link #roll} to a new file.</li>
+ * <li>After a failed read or write, no file is modified again. The kernel may have
+ * discarded the unwritten data, in which case a second fsync would report success
+ * although the data is lost.</li>
  * </ul>
- * Thread-safe. Changes wait for each other. Reads never wait for a change's disk access.
+ * This class is thread-safe. Modifications are serialized, and reads never wait for the
+ * disk I/O of a modification.
  */
 final class RaftLog implements Closeable {
 
 	private static final Logger logger = LoggerFactory.getLogger(RaftLog.class);
 
-	/** Only whole files are deleted, so this much more than the log may stay on disk. */
+	/**
+	 * The size at which the log rolls to a new file. Because only whole files are
+	 * deleted, up to this many bytes of removed log entries may remain on disk.
+	 */
 	static final long FILE_BYTES = 32L << 20;
 
 	/**
-	 * JRaft reads a whole entry to learn its term: on the leader for each round of reads,
-	 * on followers for each heartbeat. Those are the last entries, which stay in memory.
+	 * The number of most recent log entries that are cached in memory. JRaft reads a
+	 * whole entry just to find its term, on the leader for each batch of reads and on
+	 * followers for each heartbeat. These lookups target the last entries of the log.
 	 */
 	static final int RECENT = 8;
 
 	/**
-	 * A start merges a smaller last file into the next, or restarts would pile them up.
+	 * If the last log file is smaller than this at startup, its entries are copied into
+	 * the new file. Every startup creates a new file, so frequent restarts would
+	 * otherwise accumulate many small files.
 	 */
 	private static final int SMALL_FILE = 256 << 10;
 
-	/** A larger frame gets a buffer that is not kept. */
+	/**
+	 * The maximum size of the reusable encoding buffer. A larger frame uses a temporary
+	 * buffer.
+	 */
 	private static final int MAX_BUFFER = 2 << 20;
 
-	private final LogFolder folder;
+	private final LogDirectory folder;
 
 	private final int serverId;
 
 	private final long fileBytes;
 
-	/** The files that the control file lists. The last one is being written. */
+	/**
+	 * The files listed in the control file. Appends go to the last one.
+	 */
 	private final List<LogFile> files = new ArrayList<>();
 
-	/** The files that the last roll has left out, which threads may still read. */
+	/**
+	 * The files that the last roll removed from the log. They stay open because other
+	 * threads may still be reading them.
+	 */
 	private final List<LogFile> obsolete = new ArrayList<>();
 
-	/** The files that nobody reads any more. {@link #tidy} deletes them. */
+	/**
+	 * The removed files that no thread reads anymore. {@link #tidy} deletes them.
+	 */
 	private final List<LogFile> unused = new ArrayList<>();
 
-	/** Held while files are deleted, and taken before the lock of the log. */
+	/**
+	 * The lock that is held while files are deleted. It must be acquired before the
+	 * monitor of this log.
+	 */
 	private final Object deleting = new Object();
 
-	/** Whether there was a roll since the last {@link #tidy}. */
+	/**
+	 * Whether the log has rolled to a new file since the last call to {@link #tidy}.
+	 */
 	private boolean rolled;
 
 	private @Nullable LogEnd end;
 
 	private final NavigableMap<Long, LogEntry> configurations = new TreeMap<>();
 
-	/** The size of the frames in all files that are not deleted yet. */
+	/**
+	 * The total size in bytes of the frames in all files that have not been deleted yet.
+	 */
 	private final AtomicLong bytes = new AtomicLong();
 
 	private long lastFileNumber;
 
 	private byte[] buffer = new byte[0];
 
-	/** Whether a change has begun and not ended, because it has failed. */
+	/**
+	 * Set during each modification and cleared only on success. If the flag is still set
+	 * when the next modification starts, the previous one failed and the log rejects all
+	 * further modifications.
+	 */
 	private boolean changing;
 
 	private volatile boolean unreadable;
 
 	private boolean closed;
 
-	/** Guards the fields below against readers. Never held during disk access. */
+	/**
+	 * Guards the following fields, which are shared with reading threads. Never held
+	 * during disk I/O.
+	 */
 	private final Object memory = new Object();
 
 	private LogIndex index = new LogIndex(1);
 
 	/**
-	 * The entries before the last roll. JRaft reads an entry after it has released its
-	 * lock, and would stop the node if a snapshot had the entry deleted meanwhile.
+	 * The index as it was before the last roll, which keeps recently removed log entries
+	 * readable. JRaft reads a log entry after releasing its own lock, and would stop the
+	 * node if log compaction had removed the entry in the meantime.
 	 */
 	private LogIndex previous = new LogIndex(1);
 
 	private final @Nullable LogEntry[] recent = new LogEntry[RECENT];
 
-	private RaftLog(LogFolder folder, int serverId, long fileBytes) {
+	private RaftLog(LogDirectory folder, int serverId, long fileBytes) {
 		this.folder = folder;
 		this.serverId = serverId;
 		this.fileBytes = fileBytes;
 	}
 
 	/**
-	 * Checks all of a log, and opens it. All its entries are on disk when this returns.
-	 * @param serverId the id of the server to which the log must belong
-	 * @param create whether a folder without a log gets an empty one
-	 * @param fileBytes the size at which the next file begins
-	 * @throws ServerStartException if a file is missing or damaged. Nothing has changed
+	 * Validates the entire log and opens it. All log entries are durable when this method
+	 * returns.
+	 * @param serverId the ID of the server that must own the log
+	 * @param create whether to create an empty log if the directory contains none
+	 * @param fileBytes the file size at which the log rolls to a new file
+	 * @throws ServerStartException if a file is missing or corrupt, in which case no file
+	 * has been modified
 	 */
-	static RaftLog open(LogFolder folder, int serverId, boolean create, long fileBytes) throws IOException {
+	static RaftLog open(LogDirectory folder, int serverId, boolean create, long fileBytes) throws IOException {
 		RaftLog log = new RaftLog(folder, serverId, fileBytes);
 		try {
 			log.start(create);
@@ -143,7 +179,7 @@ final class RaftLog implements Closeable {
 		for (String name : names) {
 			this.lastFileNumber = Math.max(this.lastFileNumber, LogFile.number(name));
 		}
-		List<LogEntry> repeated = takeRepeated();
+		List<LogEntry> repeated = takeEntriesToRewrite();
 		roll(this.index.from(this.index.first()), repeated);
 		retireObsolete();
 		delete(takeUnused());
@@ -158,11 +194,12 @@ final class RaftLog implements Closeable {
 	}
 
 	/**
-	 * Takes the entries that a start writes again out of the index. A killed process may
-	 * have left its last frame in the kernel's memory alone, and JRaft would confirm
-	 * those entries to a leader.
+	 * Removes the log entries that must be rewritten at startup from the index, and
+	 * returns them. If the previous process was killed, its last frame may exist only in
+	 * the page cache. Without the rewrite, JRaft would acknowledge those entries to a
+	 * leader although they are not durable.
 	 */
-	private List<LogEntry> takeRepeated() throws IOException {
+	private List<LogEntry> takeEntriesToRewrite() throws IOException {
 		if (isEmpty()) {
 			return List.of();
 		}
@@ -181,8 +218,11 @@ final class RaftLog implements Closeable {
 		}
 	}
 
-	/** Whether a folder has no log, or one that never had an entry. */
-	static boolean isUnused(LogFolder folder) throws IOException {
+	/**
+	 * Returns whether the directory contains no log, or a log that has never held an
+	 * entry.
+	 */
+	static boolean isUnused(LogDirectory folder) throws IOException {
 		List<String> names = folder.names();
 		if (hasFrames(folder, names)) {
 			return false;
@@ -194,10 +234,10 @@ final class RaftLog implements Closeable {
 		return control.firstIndex() == 1 && control.files().stream().allMatch((part) -> part.end() == 0);
 	}
 
-	private static boolean hasFrames(LogFolder folder, List<String> names) throws IOException {
+	private static boolean hasFrames(LogDirectory folder, List<String> names) throws IOException {
 		for (String name : names) {
 			if (LogFile.number(name) != 0) {
-				try (LogFolder.Handle file = folder.open(name)) {
+				try (LogDirectory.Handle file = folder.open(name)) {
 					if (file.length() > 0) {
 						return true;
 					}
@@ -209,15 +249,15 @@ final class RaftLog implements Closeable {
 
 	private void load(LogControl control, List<String> names) throws IOException {
 		if (control.serverId() != this.serverId) {
-			throw ServerStartException.damaged(this.folder.path(LogControl.NAME),
-					"belongs to the server with id %s, but this one has id %s".formatted(control.serverId(),
+			throw ServerStartException.corrupt(this.folder.path(LogControl.NAME),
+					"belongs to the server with ID %s, but this server has the ID %s".formatted(control.serverId(),
 							this.serverId),
 					null);
 		}
 		Part noted = names.contains(LogEnd.NAME) ? LogEnd.read(this.folder, this.serverId) : new Part(0, 0);
 		if (control.files().stream().allMatch((part) -> part.number() < noted.number())) {
-			throw ServerStartException.damaged(this.folder.path(LogControl.NAME),
-					"is older than the Raft log: it does not list " + LogFile.name(noted.number()), null);
+			throw ServerStartException.corrupt(this.folder.path(LogControl.NAME),
+					"is out of date: it does not list the newer Raft log file " + LogFile.name(noted.number()), null);
 		}
 		for (Part part : control.files()) {
 			if (!names.contains(LogFile.name(part.number()))) {
@@ -231,20 +271,24 @@ final class RaftLog implements Closeable {
 		}
 		long first = control.firstIndex();
 		if (this.index.first() > first) {
-			throw this.files.get(0).damaged("begins at entry %s instead of %s".formatted(this.index.first(), first));
+			throw this.files.get(0)
+				.corrupt("starts at log entry %s instead of log entry %s".formatted(this.index.first(), first));
 		}
 		this.index = this.index.from(first);
 		this.configurations.headMap(first).clear();
 	}
 
-	/** The files may begin anywhere, even with entries that were replaced later. */
+	/**
+	 * Adds a log entry that was read at startup to the index. The files may start at any
+	 * log index, and may contain entries that later entries superseded.
+	 */
 	private void load(LogFile file, Stored stored) {
 		long at = stored.index();
 		if (at < this.index.first() || this.index.last() < this.index.first()) {
 			this.index = new LogIndex(at);
 		}
 		else if (at > this.index.last() + 1) {
-			throw file.damaged("continues at entry %s after entry %s".formatted(at, this.index.last()));
+			throw file.corrupt("has a gap: log entry %s follows log entry %s".formatted(at, this.index.last()));
 		}
 		this.index.removeAfter(at - 1);
 		this.index.add(file, stored);
@@ -257,34 +301,48 @@ final class RaftLog implements Closeable {
 	}
 
 	private ServerStartException missing(String name) {
-		return ServerStartException.damaged(this.folder.path(name), "is missing: a part of the Raft log", null);
+		return ServerStartException.corrupt(this.folder.path(name), "is missing, so the Raft log is incomplete", null);
 	}
 
-	/** The configuration entries that the log had when it was opened, in their order. */
+	/**
+	 * Returns the configuration entries that the log contained when it was opened, in log
+	 * order.
+	 */
 	List<LogEntry> configurations() {
 		return List.copyOf(this.configurations.values());
 	}
 
-	/** The index of the first entry; in an empty log, that of the next. */
+	/**
+	 * Returns the index of the first log entry or, if the log is empty, of the next entry
+	 * to be appended.
+	 */
 	long firstIndex() {
 		synchronized (this.memory) {
 			return this.index.first();
 		}
 	}
 
-	/** The index of the last entry; in an empty log, one less than the first index. */
+	/**
+	 * Returns the index of the last log entry, or {@code firstIndex() - 1} if the log is
+	 * empty.
+	 */
 	long lastIndex() {
 		synchronized (this.memory) {
 			return this.index.last();
 		}
 	}
 
-	/** The size on disk, with the files that wait for their deletion. Never blocks. */
+	/**
+	 * Returns the size of the log on disk in bytes, including files that are waiting to
+	 * be deleted. Never blocks.
+	 */
 	long bytes() {
 		return this.bytes.get();
 	}
 
-	/** The term of the last entry; 0 in an empty log. */
+	/**
+	 * Returns the term of the last log entry, or 0 if the log is empty.
+	 */
 	long lastTerm() throws IOException {
 		LogEntry last = isEmpty() ? null : get(lastIndex());
 		return (last != null) ? last.getId().getTerm() : 0;
@@ -296,7 +354,10 @@ final class RaftLog implements Closeable {
 		}
 	}
 
-	/** An entry of the log, or one that was just removed from its beginning. */
+	/**
+	 * Returns the log entry with the given index, or {@code null} if there is none. An
+	 * entry that was just removed from the start of the log may still be returned.
+	 */
 	@Nullable LogEntry get(long at) throws IOException {
 		Position position;
 		synchronized (this.memory) {
@@ -314,7 +375,8 @@ final class RaftLog implements Closeable {
 		}
 		catch (IOException ex) {
 			synchronized (this.memory) {
-				// The entry was removed meanwhile, and its file deleted.
+				// The read failed only because the entry was removed concurrently and
+				// its file was deleted.
 				if (!position.equals(find(at))) {
 					return null;
 				}
@@ -328,14 +390,17 @@ final class RaftLog implements Closeable {
 		return ((at < this.index.first()) ? this.previous : this.index).find(at);
 	}
 
-	/** Adds entries that follow the last one. They are on disk when this returns. */
+	/**
+	 * Appends log entries, which must directly follow the current last entry. The entries
+	 * are durable when this method returns.
+	 */
 	synchronized void append(List<LogEntry> entries) throws IOException {
 		beginChange();
 		long next = lastIndex() + 1;
 		for (LogEntry entry : entries) {
 			if (entry.getId().getIndex() != next++) {
-				throw new IllegalArgumentException(
-						"entry %s cannot follow entry %s".formatted(entry.getId().getIndex(), next - 2));
+				throw new IllegalArgumentException("log entry %s cannot be appended after log entry %s"
+					.formatted(entry.getId().getIndex(), next - 2));
 			}
 		}
 		if (!entries.isEmpty()) {
@@ -351,14 +416,16 @@ final class RaftLog implements Closeable {
 	}
 
 	/**
-	 * Removes the entries after an index. A restart brings them back unless others were
-	 * appended in their place. Raft allows that, because no leader knows of the removal
-	 * before then.
+	 * Removes the log entries after the given index. The removal is not persisted until
+	 * other entries are appended in their place, so the removed entries reappear if the
+	 * server restarts before then. This is safe in Raft, because no leader learns of the
+	 * removal before the replacement entries are appended.
 	 */
 	synchronized void removeAfter(long at) throws IOException {
 		beginChange();
 		if (at < firstIndex() - 1) {
-			throw new IllegalArgumentException("the log begins at entry %s, not %s".formatted(firstIndex(), at + 1));
+			throw new IllegalArgumentException("the log starts at entry %s, so it cannot be truncated from entry %s"
+				.formatted(firstIndex(), at + 1));
 		}
 		synchronized (this.memory) {
 			this.index.removeAfter(at);
@@ -367,7 +434,10 @@ final class RaftLog implements Closeable {
 		this.changing = false;
 	}
 
-	/** Removes the entries before an index, which may be beyond the end. */
+	/**
+	 * Removes the log entries before the given index. The index may be beyond the end of
+	 * the log.
+	 */
 	synchronized void removeBefore(long at) throws IOException {
 		beginChange();
 		if (at > firstIndex()) {
@@ -376,11 +446,13 @@ final class RaftLog implements Closeable {
 		this.changing = false;
 	}
 
-	/** Removes all entries. The next one has the given index. */
+	/**
+	 * Removes all log entries. The next appended entry must have the given index.
+	 */
 	synchronized void reset(long next) throws IOException {
 		beginChange();
 		if (next < 1) {
-			throw new IllegalArgumentException("a log cannot begin at entry " + next);
+			throw new IllegalArgumentException("the first index of the log must be at least 1, but was " + next);
 		}
 		roll(new LogIndex(next), List.of());
 		this.changing = false;
@@ -388,17 +460,20 @@ final class RaftLog implements Closeable {
 
 	private void beginChange() throws IOException {
 		if (this.closed || this.changing || this.unreadable) {
-			throw new IOException(this.closed ? "it is closed" : "it has failed before");
+			throw new IOException(
+					this.closed ? "the Raft log is closed" : "an earlier read or write of the Raft log failed");
 		}
 		this.changing = true;
 	}
 
 	/**
-	 * Continues in a new file, and leaves out the files before that of the first entry. A
-	 * crash before the control file is replaced has changed nothing. After that, all that
-	 * it lists is on disk.
-	 * @param kept the entries that stay
-	 * @param repeated follow those, and are written to the new file
+	 * Starts a new log file, and removes the files that precede the first retained log
+	 * entry from the log. Replacing the control file is the commit point. A crash before
+	 * that point leaves the log unchanged, and after that point everything that the
+	 * control file lists is durable.
+	 * @param kept the index of the log entries to retain
+	 * @param repeated log entries that follow the retained ones and are rewritten to the
+	 * new file
 	 */
 	private void roll(LogIndex kept, List<LogEntry> repeated) throws IOException {
 		retireObsolete();
@@ -448,9 +523,10 @@ final class RaftLog implements Closeable {
 	}
 
 	/**
-	 * Notes where the log ends, and deletes files that were left out before the last
-	 * call. Called about once a second. Changes do not wait for the deletion, which takes
-	 * milliseconds for each megabyte on some disks.
+	 * Records the current end of the log, and deletes the files that were removed from
+	 * the log before the previous call. Called about once per second. Modifications of
+	 * the log do not wait for the deletion, which takes milliseconds per megabyte on some
+	 * disks.
 	 */
 	void tidy() {
 		synchronized (this.deleting) {
@@ -497,14 +573,15 @@ final class RaftLog implements Closeable {
 			this.folder.delete(name);
 		}
 		catch (IOException ex) {
-			logger.warn("{} is not needed any more, but could not be deleted: {}. The next start tries again",
-					this.folder.path(name), ex.getMessage());
+			logger.warn("Failed to delete the obsolete Raft log file {}. The server will try again at the next "
+					+ "startup. Cause: {}", this.folder.path(name), ex.getMessage());
 		}
 	}
 
 	@Override
 	public void close() {
-		// Nothing is deleted after this, when the folder may have another log.
+		// Wait for a deletion in progress. No file may be deleted after this method
+		// returns, because the directory may then hold a different log.
 		synchronized (this.deleting) {
 			synchronized (this) {
 				this.rolled = false;
@@ -529,7 +606,9 @@ final class RaftLog implements Closeable {
 			file.close();
 		}
 		catch (IOException ex) {
-			logger.debug("{} could not be closed. All that counts was fsynced before", file, ex);
+			logger.debug(
+					"Failed to close Raft log file {}. No data is lost, because all log entries were already fsynced.",
+					file, ex);
 		}
 	}
 

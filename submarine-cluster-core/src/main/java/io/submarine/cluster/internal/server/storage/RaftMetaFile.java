@@ -15,13 +15,15 @@ import com.alipay.sofa.jraft.storage.RaftMetaStorage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The file with the term and the server's vote in it. A server that loses or misreads it
- * could vote twice in a term, and two leaders could be elected. So the file has a
- * checksum, and is on disk before a vote is sent.
+ * The file that stores the current Raft term and this server's vote in that term. A
+ * server that loses or misreads this file could vote twice in one term, which could elect
+ * two leaders. The file therefore has a checksum and is made durable before a vote is
+ * sent.
  *
- * @param serverId the id of the server that has voted
- * @param term the term
- * @param votedFor the candidate, or the empty peer
+ * @param serverId the ID of the server that cast the vote
+ * @param term the current term
+ * @param votedFor the candidate that received the vote, or the empty peer if the server
+ * has not voted
  */
 public record RaftMetaFile(int serverId, long term, PeerId votedFor) {
 
@@ -46,10 +48,10 @@ public record RaftMetaFile(int serverId, long term, PeerId votedFor) {
 			}
 		}
 		catch (IllegalArgumentException ex) {
-			throw ServerStartException.damaged(file,
-					"is damaged: its id or term is not a number, or its vote is not an address", ex);
+			throw ServerStartException.corrupt(file,
+					"is corrupt: the server ID or the term is not a number, or the vote is not a valid address", ex);
 		}
-		throw ServerStartException.damaged(file, "is damaged: its vote is not an address", null);
+		throw ServerStartException.corrupt(file, "is corrupt: the vote is not a valid address", null);
 	}
 
 	static RaftMetaFile first(int serverId) {
@@ -57,9 +59,10 @@ public record RaftMetaFile(int serverId, long term, PeerId votedFor) {
 	}
 
 	/**
-	 * Replaces JRaft's storage of term and vote, which has no checksum, treats a server
-	 * without the file as new, and can run out of memory on a damaged one. Called under
-	 * the node's lock.
+	 * Replaces JRaft's default storage for the term and the vote. The default
+	 * implementation has no checksum, treats a server without the file as new, and can
+	 * run out of memory when it reads a corrupt file. JRaft calls this storage while
+	 * holding the node's lock.
 	 */
 	static final class Storage implements RaftMetaStorage {
 
@@ -116,7 +119,7 @@ public record RaftMetaFile(int serverId, long term, PeerId votedFor) {
 			catch (IOException ex) {
 				if (this.node != null) {
 					this.node.onError(new RaftException(ErrorType.ERROR_TYPE_META, RaftError.EIO,
-							"%s could not be written: %s", this.directory.resolve(NAME), ex));
+							"the term and vote could not be written to %s: %s", this.directory.resolve(NAME), ex));
 				}
 				return false;
 			}

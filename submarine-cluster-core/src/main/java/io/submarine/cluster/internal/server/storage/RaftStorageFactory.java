@@ -15,10 +15,15 @@ import com.alipay.sofa.jraft.storage.RaftMetaStorage;
 import com.alipay.sofa.jraft.storage.SnapshotStorage;
 import org.jspecify.annotations.Nullable;
 
-/** Replaces JRaft's storage of the log, and that of term and vote. */
+/**
+ * Supplies JRaft with this library's storage implementations for the Raft log, the term
+ * and vote, and snapshots.
+ */
 public final class RaftStorageFactory extends DefaultJRaftServiceFactory {
 
-	/** How many of the last entries the log reads without the disk. */
+	/**
+	 * The number of most recent log entries that can be read without disk I/O.
+	 */
 	public static final int ENTRIES_IN_MEMORY = RaftLog.RECENT;
 
 	private final JRaftLogStorage log;
@@ -26,14 +31,16 @@ public final class RaftStorageFactory extends DefaultJRaftServiceFactory {
 	private final RaftMetaFile.Storage votes;
 
 	/**
-	 * Stores in the given directory, and times the appends to the log.
-	 * @param directory has been checked, and stays open while the node runs
-	 * @param clock read before each append to the log
-	 * @param written receives that time after the append
+	 * Creates a factory that stores data in the given directory and measures the duration
+	 * of log appends.
+	 * @param directory a data directory that has been validated and stays open while the
+	 * node runs
+	 * @param clock supplies the start time of each append
+	 * @param written called with the start time after each append
 	 */
 	public RaftStorageFactory(DataDirectory directory, LongSupplier clock, LongConsumer written) {
-		this.log = new JRaftLogStorage(directory.log(), directory.logFolder(), clock, written);
-		this.votes = new RaftMetaFile.Storage(directory.metaFolder());
+		this.log = new JRaftLogStorage(directory.log(), directory.logDirectory(), clock, written);
+		this.votes = new RaftMetaFile.Storage(directory.metaDirectory());
 	}
 
 	@Override
@@ -51,24 +58,30 @@ public final class RaftStorageFactory extends DefaultJRaftServiceFactory {
 		return new CheckedSnapshotStorage(options);
 	}
 
-	/** Waits for a write of the vote that is in flight, and refuses all further ones. */
+	/**
+	 * Closes the storage for the term and vote. Waits for a write that is in progress,
+	 * and rejects all later writes.
+	 */
 	public void closeVotes() {
 		this.votes.shutdown();
 	}
 
 	/**
-	 * The newest configuration in the log or the snapshot; {@code null} at the moment in
-	 * which a snapshot takes it over from the log. Called under the lock of the running
-	 * node.
+	 * Returns the newest Raft configuration in the log or the snapshot. May briefly
+	 * return {@code null} while a new snapshot takes over the configuration from the log.
+	 * The caller must hold the lock of the running node.
 	 */
 	public @Nullable ConfigurationEntry lastConfiguration() {
 		return this.log.configurations().getLastConfiguration();
 	}
 
 	/**
-	 * Finds the joint configuration of a change, if the newest configuration ends that
-	 * change and lacks a server. Called under the lock of the running node.
-	 * @return its entry, or the end of the snapshot that has it; else {@code null}
+	 * Finds the joint configuration of the latest membership change, provided that the
+	 * newest configuration completes that change and does not contain the given server.
+	 * The caller must hold the lock of the running node.
+	 * @return the ID of the joint configuration's log entry, or the last log ID of the
+	 * snapshot that contains the joint configuration, or {@code null} if there is no such
+	 * change
 	 */
 	public @Nullable LogId lastChangeWithout(PeerId server) {
 		ConfigurationEntry newest = lastConfiguration();
@@ -80,12 +93,16 @@ public final class RaftStorageFactory extends DefaultJRaftServiceFactory {
 			return before.isStable() ? null : before.getId();
 		}
 		catch (IllegalArgumentException | ConcurrentModificationException ex) {
-			// A snapshot has the whole change, or takes entries over at this moment.
+			// A snapshot already covers the whole membership change, or the log is being
+			// compacted concurrently.
 			return null;
 		}
 	}
 
-	/** The last entry on disk. Called under the lock of the running node. */
+	/**
+	 * Returns the ID of the last log entry on disk. The caller must hold the lock of the
+	 * running node.
+	 */
 	public LogId lastLogId() {
 		return this.log.lastId();
 	}

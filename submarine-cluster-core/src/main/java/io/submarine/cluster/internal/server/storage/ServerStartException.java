@@ -5,14 +5,20 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Says why a server could not start, and what to do. Nothing of the server stays open.
+ * Thrown when a server cannot start. The message describes the problem, and
+ * {@link #action()} describes the remedy. All resources of the server are released when
+ * its startup fails.
+ * <p>
+ * Callers embed the message in a longer text, so it must be a clause without a final
+ * period.
  */
 public final class ServerStartException extends IllegalStateException {
 
 	private static final long serialVersionUID = 1L;
 
-	private static final String KEEP_AT_NEW_ADDRESSES = "If the old addresses are gone for good, rename the data directory of"
-			+ " each server, and start it with the new list and with submarine.cluster.restore-from set to the renamed directory.";
+	private static final String KEEP_AT_NEW_ADDRESSES = "If the old addresses are permanently unavailable, rename the data directory of each "
+			+ "server. Then start each server with the new server list and with "
+			+ "submarine.cluster.restore-from set to its renamed directory.";
 
 	private final Problem problem;
 
@@ -23,7 +29,7 @@ public final class ServerStartException extends IllegalStateException {
 		this.problem = problem;
 	}
 
-	static ServerStartException damaged(Path file, String problem, @Nullable Throwable cause) {
+	static ServerStartException corrupt(Path file, String problem, @Nullable Throwable cause) {
 		return new ServerStartException(Problem.DAMAGED, "%s %s".formatted(file, problem), cause);
 	}
 
@@ -34,19 +40,23 @@ public final class ServerStartException extends IllegalStateException {
 
 	static ServerStartException wrongIdentity(Path file, String what, String stored, String configured) {
 		return new ServerStartException(Problem.WRONG_IDENTITY,
-				"%s: the data belongs to %s '%s', but this is '%s'".formatted(file, what, stored, configured), null);
-	}
-
-	static ServerStartException otherKind(Path file, boolean ofInstance) {
-		String byName = "a DNS name (dns:)";
-		String byList = "a server list";
-		return new ServerStartException(Problem.OTHER_KIND,
-				"%s: the data was written with %s in submarine.server.addr, but is read with %s".formatted(file,
-						ofInstance ? byName : byList, ofInstance ? byList : byName),
+				"%s records the %s '%s' for the stored data, but this server uses '%s'".formatted(file, what, stored,
+						configured),
 				null);
 	}
 
-	/** The name of the server's cluster; empty if it is not known. */
+	static ServerStartException otherKind(Path file, boolean ofInstance) {
+		String dnsDiscovery = "DNS discovery (dns:)";
+		String byList = "a server list";
+		return new ServerStartException(Problem.OTHER_KIND,
+				"%s records that the data was written with %s, but submarine.server.addr now specifies %s"
+					.formatted(file, ofInstance ? dnsDiscovery : byList, ofInstance ? byList : dnsDiscovery),
+				null);
+	}
+
+	/**
+	 * Returns the name of the server's cluster, or an empty string if it is unknown.
+	 */
 	public String cluster() {
 		return this.cluster;
 	}
@@ -59,96 +69,152 @@ public final class ServerStartException extends IllegalStateException {
 		return this.problem;
 	}
 
-	/** What to do, with the properties of the cluster {@code submarine-server}. */
+	/**
+	 * Returns instructions for fixing the problem. The instructions use the property
+	 * names of the {@code submarine-server} cluster.
+	 */
 	public String action() {
 		return this.problem.action;
 	}
 
-	/** The kinds of problem. */
+	/**
+	 * Returns the message followed by the {@link #action() action}, without a final
+	 * period, so that the text can be embedded in a status detail or a log message.
+	 */
+	public String messageWithAction() {
+		return getMessage() + ". " + action().replaceFirst("\\.$", "");
+	}
+
+	/**
+	 * The reasons why a server can fail to start, each with instructions for the
+	 * operator.
+	 */
 	public enum Problem {
 
-		/** The cluster port is in use, or its address is not one of this machine. */
-		PORT_UNAVAILABLE("Stop what uses the port, or give this server an address of this machine with a free port"
-				+ " in submarine.server.addr. If the machine does not have the listed address, set submarine.cluster.bind-address."),
-
-		/** The data directory is not a directory, not writable, or has no free space. */
-		DIRECTORY_UNUSABLE(
-				"Give this process write access and free space there, or move the directory and set submarine.cluster.data-dir."),
-
-		/** Another server, in this process or another, uses the data directory. */
-		DIRECTORY_LOCKED(
-				"Stop the other server, or give each server a data directory of its own (submarine.cluster.data-dir)."),
-
-		/** The data belongs to another cluster or server, or to a newer release. */
-		WRONG_IDENTITY("Start with the release and the settings that the data was written with (submarine.server.addr,"
-				+ " submarine.cluster.self), or set submarine.cluster.data-dir to another directory. A server with a new address"
-				+ " starts with an empty one, and gets the data from the others."),
+		/**
+		 * The cluster port is already in use, or its address does not belong to this
+		 * machine.
+		 */
+		PORT_UNAVAILABLE("Stop the process that is using the port, or change this server's entry in "
+				+ "submarine.server.addr to an address of this machine with a free port. If the listed "
+				+ "address is not assigned to this machine, set submarine.cluster.bind-address."),
 
 		/**
-		 * The data is that of a server list, and the settings have a DNS name, or the
-		 * reverse.
+		 * The data directory is not a directory, is not writable, or has too little free
+		 * space.
 		 */
-		OTHER_KIND(
-				"Data passes between the two only by a backup. Take one with the earlier setting. Then start with an empty"
-						+ " directory (submarine.cluster.data-dir), and with the backup in submarine.cluster.restore-from."),
+		DIRECTORY_UNUSABLE("Make sure that the application can write to the data directory and that the disk has "
+				+ "enough free space. Alternatively, move the directory and set submarine.cluster.data-dir "
+				+ "to the new location."),
+
+		/**
+		 * Another server, in the same or another process, is using the data directory.
+		 */
+		DIRECTORY_LOCKED("Stop the other server, or set submarine.cluster.data-dir to a separate directory for "
+				+ "each server."),
+
+		/**
+		 * The data belongs to another cluster or server, or was written by a newer
+		 * release.
+		 */
+		WRONG_IDENTITY("Start the server with the release and the settings (submarine.server.addr, "
+				+ "submarine.cluster.self) that were used to write the data, or set "
+				+ "submarine.cluster.data-dir to another directory. If the address of this server has "
+				+ "changed, start it with an empty data directory. It then receives the data from the "
+				+ "other servers."),
+
+		/**
+		 * The data was written with a server list but DNS discovery is now configured, or
+		 * vice versa.
+		 */
+		OTHER_KIND("Switching between a server list and DNS discovery requires a backup. Take a backup with "
+				+ "the previous setting. Then start with an empty data directory "
+				+ "(submarine.cluster.data-dir) and set submarine.cluster.restore-from to the backup."),
 
 		/** The data belongs to another environment. */
-		WRONG_ENVIRONMENT(
-				"Correct submarine.cluster.environment or submarine.cluster.data-dir. To rename the environment,"
-						+ " stop all servers and delete this file on each: the data stays."),
+		WRONG_ENVIRONMENT("Correct submarine.cluster.environment or submarine.cluster.data-dir. To rename the "
+				+ "environment, stop all servers and delete the file 'environment' from each data "
+				+ "directory. The data is preserved."),
 
-		/** No server of the cluster has kept its address. */
+		/**
+		 * The addresses of all servers of the cluster have changed.
+		 */
 		ALL_ADDRESSES_CHANGED("Correct submarine.server.addr. " + KEEP_AT_NEW_ADDRESSES),
 
-		/** A single server would bootstrap an empty cluster in place of one with data. */
-		DATA_KNOWN("Put the data directory of that server here (submarine.cluster.data-dir), or set"
-				+ " submarine.cluster.restore-from to a backup. To begin without the data, delete this directory."),
-
-		/** The server list has no server in common with the cluster. */
-		NO_VOTER_LISTED(
-				"Move a cluster in two steps: list the old and the new servers together in submarine.server.addr, then only the new ones."
-						+ " New servers that were started without the old ones have bootstrapped an empty cluster: move their data directories away first. "
-						+ KEEP_AT_NEW_ADDRESSES),
+		/**
+		 * A single server without data would bootstrap an empty cluster, although the
+		 * cluster is known to have had data.
+		 */
+		DATA_KNOWN("Put that server's data directory at this location (submarine.cluster.data-dir), or set "
+				+ "submarine.cluster.restore-from to a backup. To start a new cluster without the data, "
+				+ "delete this data directory."),
 
 		/**
-		 * Alone, the server would bootstrap an empty cluster beside the one it was
-		 * joining.
+		 * The configured server list contains none of the cluster's current voters.
 		 */
-		NOT_JOINED_YET(
-				"List the other servers again in submarine.server.addr until this one votes. To bootstrap a new cluster instead, empty its data directory."),
-
-		/** A single server has got a new address and other servers at once. */
-		MOVED_AND_GROWN(
-				"Start this server once with only its new address in submarine.server.addr, and add the others afterwards."
-						+ " If it is to join their cluster instead, move its data directory away."),
+		NO_VOTER_LISTED("To move a cluster to new servers, first list both the old and the new servers in "
+				+ "submarine.server.addr, and then list only the new servers. If new servers were already "
+				+ "started without the old ones, they have bootstrapped an empty cluster, so move their "
+				+ "data directories to a backup location first. " + KEEP_AT_NEW_ADDRESSES),
 
 		/**
-		 * The backup to restore is missing, damaged, or not for this cluster or release.
+		 * The server was joining a cluster but now lists only itself, so it would
+		 * bootstrap a second, empty cluster.
 		 */
-		BACKUP_UNUSABLE(
-				"Set submarine.cluster.restore-from to a complete backup of this cluster, or to the data directory"
-						+ " (with the file 'identity') of a stopped server, or remove the property."),
+		NOT_JOINED_YET("Add the other servers back to submarine.server.addr and keep them listed until this "
+				+ "server has become a voter. To bootstrap a new cluster instead, empty this server's data "
+				+ "directory."),
 
-		/** The cluster has been upgraded. */
-		NEWER_FORMAT(
-				"Keep the data, and start the newer release again. Going back needs a backup from before the upgrade."),
+		/**
+		 * The address of a single server was changed and other servers were added at the
+		 * same time.
+		 */
+		MOVED_AND_GROWN("Start this server once with only its new address in submarine.server.addr, and add the "
+				+ "other servers afterward. If this server should join the cluster of the other servers "
+				+ "instead, move its data directory to a backup location."),
 
-		/** The data directory has a file that JRaft would take for one of its own. */
-		FOREIGN_FILE(
-				"Move only this file or folder out of the data directory (submarine.cluster.data-dir). Keep the rest."),
+		/**
+		 * The backup to restore is missing or corrupt, belongs to another cluster, or
+		 * cannot be read by this release.
+		 */
+		BACKUP_UNUSABLE("Set submarine.cluster.restore-from to a complete backup of this cluster or to the data "
+				+ "directory of a stopped server (the directory that contains the file 'identity'). To "
+				+ "start without restoring, remove the property."),
 
-		/** A file is missing or damaged. */
-		DAMAGED("Move the data directory away and start the server without it: the other servers copy the data to it, if a"
-				+ " majority has its data. A server that is alone needs a backup: see submarine.cluster.restore-from."),
+		/**
+		 * The cluster has been upgraded to a data format that this release cannot read.
+		 */
+		NEWER_FORMAT("Keep the data directory and start the newer release again. To downgrade, you need a "
+				+ "backup that was taken before the upgrade."),
 
-		/** The server has found that its state differs from that of the majority. */
+		/**
+		 * The data directory contains an unrelated file that JRaft would mistake for one
+		 * of its own.
+		 */
+		FOREIGN_FILE("Move only the reported file or directory out of the data directory "
+				+ "(submarine.cluster.data-dir). Keep all other files."),
+
+		/**
+		 * A file in the data directory is missing or corrupt.
+		 */
+		DAMAGED("Move the data directory to a backup location and start the server without it. If a majority of the "
+				+ "servers still have their data, they replicate the data to this server. If this is the "
+				+ "only server, restore a backup with submarine.cluster.restore-from."),
+
+		/**
+		 * The server has detected that its state differs from the state of the majority.
+		 */
 		DIVERGED(
-				"Check the memory and the disk of this machine. Then move the data directory away, and keep it: the server"
-						+ " starts without it, and the other servers copy their data to it."),
+				"Check the memory and the disk of this machine. Then move the data directory to a backup location, but "
+						+ "do not delete it. The server then starts without data and receives the data from the "
+						+ "other servers."),
 
-		/** JRaft did not start, for a reason that the checks before did not find. */
-		NODE_REFUSED(
-				"Keep the data directory, and see the log messages of JRaft before this one. Check the options that a ClusterCustomizer has set.");
+		/**
+		 * The JRaft node failed to start for a reason that the preceding checks did not
+		 * detect.
+		 */
+		NODE_REFUSED("Keep the data directory, and look for the cause in the preceding JRaft log messages. If "
+				+ "a ClusterCustomizer changes the JRaft options, check those options.");
 
 		private final String action;
 

@@ -35,15 +35,20 @@ import io.submarine.cluster.internal.state.SnapshotWriter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes and reads the state of the cluster: a file in each of JRaft's snapshot folders,
- * beside its {@link SnapshotManifest}.
+ * Writes and reads snapshots of the cluster state. Each of JRaft's snapshot directories
+ * holds one state file and its {@link SnapshotManifest}.
  */
 public final class SnapshotFiles {
 
-	/** The file's name in a snapshot's folder. */
+	/**
+	 * The name of the state file in a snapshot directory.
+	 */
 	static final String STATE = "state";
 
-	/** The files that JRaft has to copy with a snapshot. */
+	/**
+	 * The names of the files that JRaft must transfer when it sends a snapshot to another
+	 * server.
+	 */
 	public static final List<String> NAMES = List.of(STATE, SnapshotManifest.NAME);
 
 	private static final int BUFFER = 64 * 1024;
@@ -52,7 +57,10 @@ public final class SnapshotFiles {
 
 	private final int newestLevel;
 
-	/** The state that {@link #check} has read, by its folder. */
+	/**
+	 * The state that {@link #check} loaded, keyed by snapshot directory and cached for
+	 * {@link #read}.
+	 */
 	private final Map<Path, ClusterState> checked = new HashMap<>();
 
 	private volatile long bytes;
@@ -61,17 +69,21 @@ public final class SnapshotFiles {
 		this(cluster, FormatLevel.NEWEST);
 	}
 
-	/** Creates one that reads the format levels up to the given one. */
+	/**
+	 * Creates a reader and writer for snapshots that accepts format levels up to
+	 * {@code newestLevel}.
+	 */
 	public SnapshotFiles(String cluster, int newestLevel) {
 		this.cluster = cluster;
 		this.newestLevel = newestLevel;
 	}
 
 	/**
-	 * Writes a state. The files are on disk when this returns.
-	 * @param description what JRaft will write about the snapshot
-	 * @param dataSet that of this server, which the state of a new cluster does not have
-	 * yet
+	 * Writes the state file and the manifest of a snapshot. Both files are durable when
+	 * this method returns.
+	 * @param description the metadata that JRaft will store for the snapshot
+	 * @param dataSet this server's data set ID, passed separately because the state of a
+	 * new cluster does not contain it yet
 	 */
 	public void write(ClusterState state, Path folder, SnapshotMeta description, long dataSet) throws IOException {
 		Path file = folder.resolve(STATE);
@@ -87,7 +99,8 @@ public final class SnapshotFiles {
 	}
 
 	/**
-	 * The checksum of the file that a state would have. Equal states have equal files.
+	 * Computes the checksum that the state file would have for the given state, without
+	 * writing a file. Equal states produce identical files and therefore equal checksums.
 	 */
 	public static int checksum(ClusterState state) {
 		Checksum checksum = newChecksum();
@@ -100,12 +113,19 @@ public final class SnapshotFiles {
 		}
 	}
 
-	/** Not CRC32C, which the blocks contain: checksums of one kind can cancel out. */
+	/**
+	 * Creates the checksum for a whole state file. It deliberately uses CRC32, because
+	 * the blocks in the file embed CRC32C checksums, and nested checksums of the same
+	 * type can cancel each other out.
+	 */
 	private static Checksum newChecksum() {
 		return new CRC32();
 	}
 
-	/** Writes a whole snapshot of JRaft, with which a cluster of one voter begins. */
+	/**
+	 * Writes a complete JRaft snapshot, including JRaft's metadata, that serves as the
+	 * initial state of a cluster with a single voter.
+	 */
 	void writeFirst(ClusterState state, Path snapshots, long index, IdentityFile voter) throws IOException {
 		Path folder = Files.createDirectories(snapshots.resolve(Snapshot.JRAFT_SNAPSHOT_PREFIX + index));
 		LocalSnapshotMetaTable table = new LocalSnapshotMetaTable(new RaftOptions());
@@ -124,7 +144,9 @@ public final class SnapshotFiles {
 		DurableFile.fsync(snapshots);
 	}
 
-	/** Reads a backup, which has the format of a snapshot. */
+	/**
+	 * Reads a backup file, which has the same format as the state file of a snapshot.
+	 */
 	public ClusterState readBackup(Path file) {
 		try (InputStream in = Files.newInputStream(file)) {
 			return SnapshotReader.read(in, this.cluster, this.newestLevel);
@@ -136,35 +158,40 @@ public final class SnapshotFiles {
 	}
 
 	/**
-	 * Reads the newest snapshot before JRaft does, so that damage is found before
-	 * anything is open, and keeps the state for {@link #read}.
-	 * @param snapshots the folder of JRaft's snapshot folders
-	 * @param firstIndex the first index in the log
-	 * @param dataSet the data set to which the snapshot must belong
-	 * @return the last term in the snapshot; 0 if there is none
+	 * Validates and loads the newest snapshot before JRaft does, so that corruption is
+	 * detected before the Raft node starts. The loaded state is cached for {@link #read}.
+	 * @param snapshots the parent directory of JRaft's snapshot directories
+	 * @param firstIndex the first index in the Raft log
+	 * @param dataSet the ID of the data set to which the snapshot must belong
+	 * @return the last term included in the snapshot, or 0 if there is no snapshot
 	 */
 	long check(Path snapshots, long firstIndex, long dataSet) {
 		Path newest = newest(snapshots);
 		if (newest == null) {
 			if (firstIndex > 1) {
-				throw ServerStartException.damaged(snapshots,
-						"has no snapshot, but the log begins at index %s".formatted(firstIndex), null);
+				throw ServerStartException.corrupt(snapshots,
+						"contains no snapshot, but the Raft log starts at index %s, so the earlier data is missing"
+							.formatted(firstIndex),
+						null);
 			}
 			return 0;
 		}
 		SnapshotManifest manifest = SnapshotManifest.read(newest, dataSet);
 		if (index(newest) + 1 < firstIndex) {
-			throw ServerStartException.damaged(newest,
-					"is older than the log, which begins at index %s".formatted(firstIndex), null);
+			throw ServerStartException.corrupt(newest,
+					"is too old for the Raft log, which starts at index %s, so the log entries in between are missing"
+						.formatted(firstIndex),
+					null);
 		}
 		this.checked.put(newest.toAbsolutePath().normalize(), load(newest, manifest));
 		return manifest.description().getLastIncludedTerm();
 	}
 
 	/**
-	 * Reads the state of a snapshot, also of one that a leader has sent.
-	 * @param dataSet the data set to which it must belong
-	 * @throws ServerStartException if a file is damaged, or does not belong there
+	 * Reads the state from a snapshot that was written locally or received from a leader.
+	 * @param dataSet the ID of the data set to which the snapshot must belong
+	 * @throws ServerStartException if a file is corrupt or belongs to another snapshot or
+	 * data set
 	 */
 	public ClusterState read(Path folder, long dataSet) {
 		ClusterState state = this.checked.get(folder.toAbsolutePath().normalize());
@@ -173,9 +200,9 @@ public final class SnapshotFiles {
 	}
 
 	/**
-	 * Compares the files of a copy with its manifest, without keeping its state in
-	 * memory.
-	 * @throws ServerStartException if a file is damaged
+	 * Verifies the files of a downloaded snapshot against its manifest, without loading
+	 * the state into memory.
+	 * @throws ServerStartException if a file is corrupt
 	 */
 	static void checkCopy(Path folder) {
 		SnapshotManifest manifest = SnapshotManifest.readCopy(folder);
@@ -183,15 +210,19 @@ public final class SnapshotFiles {
 		try (CheckedInputStream in = new CheckedInputStream(Files.newInputStream(file), newChecksum())) {
 			in.transferTo(OutputStream.nullOutputStream());
 			if (in.getChecksum().getValue() != manifest.stateChecksum()) {
-				throw ServerStartException.damaged(file, "does not have the checksum in its manifest", null);
+				throw ServerStartException.corrupt(file, "does not match the checksum in the snapshot's manifest",
+						null);
 			}
 		}
 		catch (IOException ex) {
-			throw ServerStartException.damaged(file, "cannot be read: " + ex.getMessage(), ex);
+			throw ServerStartException.corrupt(file, "cannot be read: " + ex.getMessage(), ex);
 		}
 	}
 
-	/** The size of the last snapshot that was written or read; 0 if there was none. */
+	/**
+	 * Returns the size in bytes of the last snapshot that was written or read, or 0 if
+	 * there has been none.
+	 */
 	public long bytes() {
 		return this.bytes;
 	}
@@ -203,9 +234,8 @@ public final class SnapshotFiles {
 				BUFFER)) {
 			ClusterState state = SnapshotReader.read(in, this.cluster, this.newestLevel);
 			if (checksum.getValue() != manifest.stateChecksum()) {
-				throw ServerStartException.damaged(file,
-						"belongs to another snapshot: it does not agree with " + folder.resolve(SnapshotManifest.NAME),
-						null);
+				throw ServerStartException.corrupt(file, "belongs to another snapshot: its checksum does not match "
+						+ folder.resolve(SnapshotManifest.NAME), null);
 			}
 			this.bytes = Files.size(file);
 			return state;
@@ -215,11 +245,15 @@ public final class SnapshotFiles {
 				throw new ServerStartException(Problem.NEWER_FORMAT, "snapshot %s %s".formatted(file, ex.getMessage()),
 						ex);
 			}
-			throw ServerStartException.damaged(file, "is a snapshot that cannot be read: " + ex.getMessage(), ex);
+			String subject = (ex instanceof SnapshotFormatException) ? "it " : "";
+			throw ServerStartException.corrupt(file, "cannot be read as a snapshot: " + subject + ex.getMessage(), ex);
 		}
 	}
 
-	/** The folder of the newest snapshot, if there is one. */
+	/**
+	 * Returns the directory of the newest snapshot, or {@code null} if there is no
+	 * snapshot.
+	 */
 	static @Nullable Path newest(Path snapshots) {
 		try (DirectoryStream<Path> folders = Files.newDirectoryStream(snapshots,
 				Snapshot.JRAFT_SNAPSHOT_PREFIX + "*")) {
@@ -234,7 +268,7 @@ public final class SnapshotFiles {
 			return newest;
 		}
 		catch (IOException ex) {
-			throw ServerStartException.damaged(snapshots, "cannot be read: " + ex.getMessage(), ex);
+			throw ServerStartException.corrupt(snapshots, "cannot be read: " + ex.getMessage(), ex);
 		}
 	}
 
@@ -244,13 +278,16 @@ public final class SnapshotFiles {
 		}
 		catch (NumberFormatException ex) {
 			throw new ServerStartException(Problem.FOREIGN_FILE,
-					folder + " was not written by this server, but its name begins like that of a snapshot", ex);
+					folder + " was not written by this server, but its name starts with the prefix that is reserved "
+							+ "for snapshots",
+					ex);
 		}
 	}
 
 	/**
-	 * Fsyncs a file in parts. Appends to the log would wait while the disk writes a whole
-	 * snapshot at once.
+	 * An output stream that fsyncs the file after every few megabytes. If the whole
+	 * snapshot were flushed at once, appends to the Raft log would have to wait until the
+	 * disk had written all of it.
 	 */
 	private static final class FsyncingStream extends FilterOutputStream {
 

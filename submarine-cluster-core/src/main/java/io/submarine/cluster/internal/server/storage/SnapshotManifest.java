@@ -21,13 +21,15 @@ import com.alipay.sofa.jraft.storage.snapshot.Snapshot;
 import com.google.protobuf.InvalidProtocolBufferException;
 
 /**
- * The file that binds the parts of a snapshot to each other and to their cluster. JRaft's
- * own description decides where the log continues and who votes, but has no checksum. The
- * manifest is copied to other servers with the state.
+ * The file that ties the files of a snapshot to each other and to their data set. JRaft's
+ * own snapshot metadata determines where the log continues and which servers are voters,
+ * but has no checksum, so the manifest holds a checksummed copy. The manifest is sent to
+ * other servers together with the state file.
  *
- * @param dataSet the data set of the server that has written the snapshot
- * @param description the last index and term of the snapshot, and the voters
- * @param stateChecksum the checksum of the whole file with the state
+ * @param dataSet the data set ID of the server that wrote the snapshot
+ * @param description JRaft's metadata: the last index and term included in the snapshot,
+ * and the voters
+ * @param stateChecksum the checksum of the entire state file
  */
 record SnapshotManifest(long dataSet, SnapshotMeta description, long stateChecksum) {
 
@@ -44,27 +46,33 @@ record SnapshotManifest(long dataSet, SnapshotMeta description, long stateChecks
 	}
 
 	/**
-	 * Reads the manifest of a snapshot, and compares it with the data set, the name of
-	 * the folder and JRaft's description.
-	 * @throws ServerStartException if they do not agree
+	 * Reads the manifest of a snapshot and checks it against the expected data set ID,
+	 * the index in the directory name, and JRaft's metadata file.
+	 * @throws ServerStartException if any of them does not match
 	 */
 	static SnapshotManifest read(Path folder, long dataSet) {
 		Path file = folder.resolve(NAME);
 		SnapshotManifest manifest = parse(file);
 		if (manifest.dataSet != dataSet) {
-			throw ServerStartException.damaged(file,
-					"belongs to another cluster: it has data set %s, this server has %s".formatted(manifest.dataSet,
-							dataSet),
+			throw ServerStartException.corrupt(file,
+					("belongs to another cluster: the snapshot has the data set ID %s, but this server has "
+							+ "the data set ID %s")
+						.formatted(manifest.dataSet, dataSet),
 					null);
 		}
 		if (manifest.description.getLastIncludedIndex() != SnapshotFiles.index(folder)) {
-			throw ServerStartException.damaged(file,
-					"belongs to another snapshot: it has index " + manifest.description.getLastIncludedIndex(), null);
+			throw ServerStartException.corrupt(file,
+					"belongs to another snapshot: the directory name does not match the recorded log index "
+							+ manifest.description.getLastIncludedIndex(),
+					null);
 		}
 		return checkDescription(manifest, folder);
 	}
 
-	/** Reads the manifest of a copy whose folder has no name yet. */
+	/**
+	 * Reads the manifest of a downloaded snapshot. The download is still in a temporary
+	 * directory, so the directory name cannot be checked.
+	 */
 	static SnapshotManifest readCopy(Path folder) {
 		return checkDescription(parse(folder.resolve(NAME)), folder);
 	}
@@ -74,11 +82,11 @@ record SnapshotManifest(long dataSet, SnapshotMeta description, long stateChecks
 		Path description = folder.resolve(Snapshot.JRAFT_SNAPSHOT_META_FILE);
 		try (InputStream in = Files.newInputStream(description)) {
 			if (!manifest.agreesWith(ByteBuffer.wrap(in.readNBytes(MAX_DESCRIPTION_BYTES)))) {
-				throw ServerStartException.damaged(description, "is damaged: it does not agree with " + file, null);
+				throw ServerStartException.corrupt(description, "is corrupt: the content does not match " + file, null);
 			}
 		}
 		catch (IOException ex) {
-			throw ServerStartException.damaged(description,
+			throw ServerStartException.corrupt(description,
 					(ex instanceof NoSuchFileException) ? "is missing" : "cannot be read: " + ex.getMessage(), ex);
 		}
 		return manifest;
@@ -92,13 +100,14 @@ record SnapshotManifest(long dataSet, SnapshotMeta description, long stateChecks
 					Long.parseLong(properties.getOrDefault("state-crc32", "")));
 		}
 		catch (IllegalArgumentException | InvalidProtocolBufferException ex) {
-			throw ServerStartException.damaged(file, "is damaged: it does not describe a snapshot", ex);
+			throw ServerStartException.corrupt(file, "is corrupt: the content is not a valid snapshot manifest", ex);
 		}
 	}
 
 	/**
-	 * JRaft's file is the name of a message and the message, each after its length. Its
-	 * own reader allocates whatever length a damaged file claims.
+	 * Returns whether JRaft's metadata file matches this manifest. The file consists of a
+	 * protobuf message name and the message, each prefixed with its length. It is parsed
+	 * here because JRaft's own reader allocates whatever length a corrupt file specifies.
 	 */
 	private boolean agreesWith(ByteBuffer file) {
 		try {

@@ -17,17 +17,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides when to write a snapshot. JRaft then deletes the log before the previous
- * snapshot, so the disk holds at most the log between three snapshots. After a failure
- * the next attempt waits a while, and the log still has everything.
+ * Decides when to write a snapshot. After each snapshot, JRaft deletes the log entries
+ * that the previous snapshot covers, so the disk holds at most two snapshot intervals of
+ * log. A failed snapshot is retried after a delay, and loses nothing because the log
+ * entries are kept.
  * <p>
- * A snapshot contains the whole state and the retained feed. If a large one were written
- * for each {@link Triggers#logBytes()}, the disk would write more for snapshots than for
- * the log. So the log first grows to {@value #LOG_PER_SNAPSHOT} times the size of the
- * last snapshot.
+ * A snapshot contains the entire state, including the retained change feed. If a large
+ * snapshot were written after every {@link Triggers#logBytes()} of log, snapshots would
+ * cause more disk writes than the log itself. The size trigger is therefore at least
+ * {@value #LOG_PER_SNAPSHOT} times the size of the last snapshot.
  * <p>
- * Writes can outrun snapshots and the deletion of files. So the log has a limit, at which
- * the server takes no entries until snapshots have made room.
+ * Writes can arrive faster than snapshots and file deletion free up space. The log
+ * therefore has a size limit, at which the server accepts no log entries until snapshots
+ * have compacted the log.
  */
 public final class SnapshotPolicy {
 
@@ -37,7 +39,11 @@ public final class SnapshotPolicy {
 
 	private static final int LOG_PER_SNAPSHOT = 4;
 
-	/** Two parts are kept, one is written during a snapshot, and one is being deleted. */
+	/**
+	 * The size limit of the log, as a multiple of the log size that triggers a snapshot.
+	 * Two such parts are retained, one is appended while a snapshot is being written, and
+	 * one is waiting to be deleted.
+	 */
 	private static final int PARTS_IN_FULL_LOG = 4;
 
 	private final Triggers triggers;
@@ -56,7 +62,11 @@ public final class SnapshotPolicy {
 
 	private final AtomicBoolean inProgress = new AtomicBoolean();
 
-	/** The limit does not fall with the state, whose log is still on disk then. */
+	/**
+	 * The size of the largest snapshot so far. The size limit of the log is based on this
+	 * value so that it does not drop when the state shrinks, because the log written for
+	 * the larger state is then still on disk.
+	 */
 	private volatile long maxSnapshotBytes;
 
 	private volatile long lastNanos;
@@ -64,10 +74,10 @@ public final class SnapshotPolicy {
 	private volatile long notBeforeNanos;
 
 	/**
-	 * Creates a policy that requests snapshots at the given triggers.
-	 * @param lastBytes the size of the last snapshot
-	 * @param logBytes the size of the log on disk
-	 * @param snapshot has JRaft write a snapshot
+	 * Creates a policy that requests a snapshot whenever one of the given triggers fires.
+	 * @param lastBytes supplies the size of the last snapshot
+	 * @param logBytes supplies the size of the log on disk
+	 * @param snapshot asks JRaft to write a snapshot
 	 */
 	public SnapshotPolicy(Triggers triggers, LongSupplier lastBytes, LongSupplier logBytes, Consumer<Closure> snapshot,
 			Executor background) {
@@ -80,7 +90,10 @@ public final class SnapshotPolicy {
 		this.notBeforeNanos = this.lastNanos;
 	}
 
-	/** Log entries were applied. */
+	/**
+	 * Records that {@code count} log entries with a total of {@code size} bytes were
+	 * applied, and starts a snapshot if a trigger has been reached.
+	 */
 	public void applied(long count, long size) {
 		long entriesNow = this.entries.addAndGet(count);
 		long bytesNow = this.bytes.addAndGet(size);
@@ -93,16 +106,20 @@ public final class SnapshotPolicy {
 		return Math.max(this.triggers.logBytes(), LOG_PER_SNAPSHOT * snapshotBytes);
 	}
 
-	/** Whether the log has reached its limit. */
+	/**
+	 * Returns whether the Raft log has reached its size limit.
+	 */
 	public boolean isLogFull() {
 		long part = bytesBetweenSnapshots(Math.max(this.maxSnapshotBytes, this.lastBytes.getAsLong()));
-		// Only whole files are deleted.
+		// Allow for two extra log files, because only whole files can be deleted.
 		return (this.logBytes.getAsLong() - 2 * RaftLog.FILE_BYTES) / PARTS_IN_FULL_LOG >= part;
 	}
 
 	/**
-	 * Checks the interval and the limit. Called periodically. If nothing was applied
-	 * since the last snapshot, JRaft writes none, but deletes the log up to that one.
+	 * Requests a snapshot if the snapshot interval has elapsed or the log has reached its
+	 * size limit. Called periodically. If nothing has been applied since the last
+	 * snapshot, JRaft does not write a new one, but still deletes the log entries that
+	 * the last snapshot covers.
 	 */
 	public void tick() {
 		if (isLogFull() || (Clock.SYSTEM.nanoTime() - this.lastNanos >= this.triggers.interval().toNanos()
@@ -122,7 +139,10 @@ public final class SnapshotPolicy {
 		}
 	}
 
-	/** What was applied while the snapshot was written counts towards the next one. */
+	/**
+	 * Handles the result of a snapshot. Log entries that were applied while the snapshot
+	 * was being written count toward the next snapshot.
+	 */
 	private void done(Status status, long entriesBefore, long bytesBefore) {
 		long now = Clock.SYSTEM.nanoTime();
 		if (status.isOk()) {
@@ -132,16 +152,20 @@ public final class SnapshotPolicy {
 		}
 		else {
 			this.notBeforeNanos = now + RETRY_NANOS;
-			// With these errors, another snapshot is being written or loaded.
+			// EBUSY and EPERM only mean that another snapshot is being written or
+			// loaded.
 			if (status.getRaftError() != RaftError.EBUSY && status.getRaftError() != RaftError.EPERM) {
-				logger.warn("The snapshot failed and will be tried again, the log grows meanwhile: {}",
-						status.getErrorMsg());
+				logger.warn("Failed to write a snapshot. The server will retry, and the Raft log keeps growing until "
+						+ "a snapshot succeeds. Cause: {}", status.getErrorMsg());
 			}
 		}
 		this.inProgress.set(false);
 	}
 
-	/** Writes a snapshot now, and completes when it is on disk. */
+	/**
+	 * Requests a snapshot immediately. The returned future completes when the snapshot is
+	 * durable.
+	 */
 	public CompletableFuture<Void> take() {
 		CompletableFuture<Void> taken = new CompletableFuture<>();
 		this.background.execute(() -> this.snapshot.accept((status) -> {
@@ -150,30 +174,36 @@ public final class SnapshotPolicy {
 			}
 			else {
 				taken.completeExceptionally(
-						new IllegalStateException("the snapshot was not written: " + status.getErrorMsg()));
+						new IllegalStateException("Failed to write the snapshot: " + status.getErrorMsg()));
 			}
 		}));
 		return taken;
 	}
 
 	/**
-	 * When a snapshot is written: at whichever comes first.
+	 * The conditions that trigger a snapshot. A snapshot is written as soon as any of
+	 * them is met.
 	 *
-	 * @param interval after this time, if anything was applied in it
-	 * @param logBytes after this much was applied, or four times the size of the last
-	 * snapshot if that is more
-	 * @param logEntries after so many log entries were applied
+	 * @param interval the time since the last snapshot, provided that at least one log
+	 * entry was applied in that time
+	 * @param logBytes the number of bytes applied since the last snapshot. Four times the
+	 * size of the last snapshot is used instead if that is larger
+	 * @param logEntries the number of log entries applied since the last snapshot
 	 */
 	public record Triggers(Duration interval, long logBytes, long logEntries) {
 
-		/** Ten minutes, 64 MiB or 100,000 entries. */
+		/**
+		 * The default triggers: 10 minutes, 64 MiB of log, or 100,000 log entries.
+		 */
 		public static final Triggers DEFAULT = new Triggers(Duration.ofMinutes(10), 64L << 20, 100_000);
 
 		public Triggers {
 			if (interval.isNegative() || interval.isZero() || logBytes < 1 || logEntries < 1) {
-				throw new IllegalArgumentException(
-						"these limits must be positive: snapshotInterval %s, snapshotLogSize %s, log entries per snapshot %s"
-							.formatted(interval, logBytes, logEntries));
+				throw new IllegalArgumentException(("The snapshot triggers must all be positive, but "
+						+ "snapshotInterval is %s, "
+						+ "submarine.cluster.server.snapshot-log-size is %s bytes, and the number of log entries "
+						+ "per snapshot is %s")
+					.formatted(interval, logBytes, logEntries));
 			}
 		}
 

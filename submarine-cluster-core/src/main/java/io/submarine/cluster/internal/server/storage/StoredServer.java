@@ -10,18 +10,21 @@ import java.util.stream.Stream;
 import io.submarine.cluster.ServerAddress;
 
 /**
- * The addresses in an {@link IdentityFile}, for a process that does not know yet whether
- * it is a server. Reading them locks nothing and loads no class of JRaft.
+ * The addresses stored in an {@link IdentityFile}, for use by an instance that does not
+ * know yet whether it is a server. Reading them neither locks the data directory nor
+ * loads any JRaft classes.
  *
  * @param directory the data directory
- * @param address the address of the server that wrote it
+ * @param address the address of the server that wrote the data directory
  * @param voters the last known voters
  */
 public record StoredServer(Path directory, ServerAddress address, List<ServerAddress> voters) {
 
 	/**
-	 * Empty if no server with a server list has used the directory. Throws a
-	 * {@link ServerStartException} if the file is damaged.
+	 * Reads the addresses from the identity file in the given directory.
+	 * @return the addresses, or an empty result if the directory has no identity file or
+	 * was written with DNS discovery
+	 * @throws ServerStartException if the identity file is corrupt
 	 */
 	public static Optional<StoredServer> read(Path directory) {
 		Path file = directory.resolve(IdentityFile.NAME);
@@ -33,7 +36,8 @@ public record StoredServer(Path directory, ServerAddress address, List<ServerAdd
 			return Optional.empty();
 		}
 		try {
-			// A voter is host:port:id, with '~' for the colons of an IPv6 address.
+			// A voter is stored as host:port:id. The colons of an IPv6 address are
+			// stored as '~'.
 			List<ServerAddress> voters = Stream.of(properties.getOrDefault("voters", "").split(","))
 				.filter((voter) -> !voter.isEmpty())
 				.map((voter) -> voter.replaceFirst("(:\\d+):\\d+$", "$1"))
@@ -44,11 +48,13 @@ public record StoredServer(Path directory, ServerAddress address, List<ServerAdd
 				.of(new StoredServer(directory, ServerAddress.parse(properties.getOrDefault("server", "")), voters));
 		}
 		catch (IllegalArgumentException ex) {
-			throw ServerStartException.damaged(file, "is damaged: " + ex.getMessage(), ex);
+			throw ServerStartException.corrupt(file, "is corrupt: " + ex.getMessage(), ex);
 		}
 	}
 
-	/** Whether it was the only voter of its cluster. */
+	/**
+	 * Returns whether the server was the only voter of its cluster.
+	 */
 	public boolean wasAlone() {
 		return this.voters.equals(List.of(this.address));
 	}

@@ -1,16 +1,23 @@
 /**
- * A server's files: the data directory with the server's identity, term and vote, the
- * Raft log and snapshots, and the disk they are on. Start at
+ * Manages a server's persistent storage: the data directory, which holds the server's
+ * identity, the Raft term and vote, the Raft log and the snapshots, as well as the free
+ * space on its disk. Start reading at
  * {@link io.submarine.cluster.internal.server.storage.DataDirectory}.
- * {@code DataReplacement} exchanges all of them for a restore or a recovery.
+ * {@code DataReplacement} replaces all of these files during a restore or a recovery.
  * <p>
- * The log is our own. {@code RaftLog} has its rules, {@code LogFile} tells a torn end
- * from damage, and {@code LogFormat} describes the bytes.
+ * This package implements its own Raft log instead of using JRaft's. {@code RaftLog}
+ * describes the design, {@code LogFile} distinguishes a torn write from corruption, and
+ * {@code LogFormat} defines the binary format.
  * <p>
- * Every file is checked before JRaft opens it. If one is damaged or does not belong to
- * the others, the server does not start, and a
+ * The files are opened on the thread that starts the server. After that, JRaft's log
+ * thread appends to the log, any thread may read it, and the server's background thread
+ * writes snapshots and deletes obsolete log files.
+ * <p>
+ * Every file is validated before JRaft opens it. If a file is corrupt or inconsistent
+ * with the other files, the server does not start, and a
  * {@link io.submarine.cluster.internal.server.storage.ServerStartException} names the
- * file and says what to do. Only the torn end that a crash leaves is repaired.
+ * file and describes the remedy. The only defect that is repaired automatically is a torn
+ * write that a crash left at the end of the log.
  */
 @NullMarked
 package io.submarine.cluster.internal.server.storage;

@@ -10,41 +10,65 @@ import io.submarine.cluster.internal.protocol.Overview;
 import io.submarine.cluster.internal.server.storage.IdentityFile;
 import org.jspecify.annotations.Nullable;
 
-/** The output of a {@link VoterStep}. Most are a method of {@link VoterHost}. */
+/**
+ * A side effect that a {@link VoterStep} requests and that the {@link VoterDriver} then
+ * executes. Most actions correspond to a method of {@link VoterHost}, which documents
+ * their effect.
+ */
 sealed interface Action {
 
-	/** The actions without arguments. */
+	/**
+	 * The actions that take no arguments.
+	 */
 	enum Plain implements Action {
 
-		/** Asks the other servers for their reports, and so tells them of a change. */
+		/**
+		 * Requests the reports of the other servers. The request carries this server's
+		 * own report, so it also notifies the other servers of a local change.
+		 */
 		ASK_OTHERS,
 
 		DECIDE_AGAIN, CHECK_BACKUP, REFUSE_EMPTY_START, RESTART_AS_NEW, ELECT_NOW, RETIRE,
 
-		/** As {@link VoteWith}, with the logged voters of the newest state. */
+		/**
+		 * Has the same effect as {@link VoteWith}, but uses the voters that the most
+		 * recent state holds when the action is executed.
+		 */
 		VOTE_WITH_LOGGED,
 
-		/** Stores the identity of the newest state. */
+		/**
+		 * Writes the identity to disk. The identity is taken from the most recent state
+		 * when the action is executed.
+		 */
 		STORE_IDENTITY
 
 	}
 
-	/** Stores a new data set. Followed by {@link Observation.Bootstrapped}. */
+	/**
+	 * Writes a new data set to disk. The driver reports completion with
+	 * {@link Observation.Bootstrapped}.
+	 */
 	record Bootstrap(IdentityFile identity) implements Action {
 	}
 
-	/** Stores an identity and starts the node. Followed by {@link Observation.Joined}. */
+	/**
+	 * Joins an existing cluster by writing the given identity to disk and starting the
+	 * Raft node. The driver reports completion with {@link Observation.Joined}.
+	 */
 	record Join(IdentityFile identity) implements Action {
 	}
 
 	/**
-	 * Followed by {@link Observation.ChangeBegins}, and by
-	 * {@link Observation.ChangeEnded} at once or much later.
+	 * Starts a membership change. The driver first reports
+	 * {@link Observation.ChangeBegins}. It reports {@link Observation.ChangeEnded} when
+	 * the change finishes, which can be immediately or much later.
 	 */
 	record ChangeVoters(List<PeerId> before, List<PeerId> after, Instant since) implements Action {
 	}
 
-	/** Logs a completed change, and tells the other servers. */
+	/**
+	 * Logs a completed membership change and notifies the other servers of it.
+	 */
 	record Announce(List<PeerId> voters) implements Action {
 	}
 
@@ -73,7 +97,10 @@ sealed interface Action {
 			List<ServerAddress> voters) implements Action {
 	}
 
-	/** Updates what operators see. */
+	/**
+	 * Publishes the overview of the servers that operators see in the health details and
+	 * the cluster endpoint.
+	 */
 	record Show(Overview overview) implements Action {
 	}
 
@@ -86,12 +113,18 @@ sealed interface Action {
 	record CancelCopy(List<PeerId> newcomers) implements Action {
 	}
 
-	/** Followed by {@link Observation.RestartBegun}. */
+	/**
+	 * Restarts this instance as the only voter of a new data set that replaces the given
+	 * data sets. The driver then reports {@link Observation.RestartBegun}.
+	 */
 	record Recover(List<Long> replaces) implements Action {
 	}
 
-	/** Followed by {@link Observation.RestartBegun}. */
-	record TurnTo(long dataSet, List<Long> replaces, @Nullable String reason) implements Action {
+	/**
+	 * Restarts this instance without data so that it can join another data set. The
+	 * driver then reports {@link Observation.RestartBegun}.
+	 */
+	record SwitchDataSet(long dataSet, List<Long> replaces, @Nullable String reason) implements Action {
 	}
 
 }

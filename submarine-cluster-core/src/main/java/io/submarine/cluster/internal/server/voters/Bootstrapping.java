@@ -15,21 +15,29 @@ import io.submarine.cluster.internal.protocol.ServerReport;
 import io.submarine.cluster.internal.transport.raft.PeerIds;
 
 /**
- * The rules by which a server without data begins. They only depend on what the servers
- * report.
+ * Decides whether a server without data joins an existing cluster, bootstraps a new
+ * cluster, or waits. These rules apply when a server list is configured, and they depend
+ * only on the reports of the servers.
  * <p>
- * Such a server may be new, or may have lost its disk, and cannot tell which. So it never
- * votes before a cluster has added it: it joins the cluster of the other servers, and
- * bootstraps one only if all listed servers have no data either. One server begins alone,
- * and adds the others in one step.
+ * A server without data cannot tell whether it is new or has lost its disk. If it has
+ * lost its disk, it has also forgotten its votes and acknowledged writes, so it must not
+ * vote until a cluster has added it. The server therefore joins the cluster of the other
+ * servers if there is one. A new cluster is bootstrapped only if none of the listed
+ * servers has data. In that case, one server starts as the only voter and then adds all
+ * other servers in a single membership change.
  * <p>
- * A wrong list must not lead to the data of strangers, nor replace data by nothing. So a
- * server joins only a cluster most of whose voters it lists, and no empty cluster is
- * bootstrapped while a listed server remembers data.
+ * Two rules limit the damage of a wrong server list. To avoid joining an unrelated
+ * cluster, a server joins only if it lists a majority of that cluster's voters or has the
+ * same server list. To avoid replacing existing data with an empty store, no empty
+ * cluster is bootstrapped while any listed server remembers that the cluster had data.
  */
 final class Bootstrapping {
 
-	/** As in an election, so that the first voter has every acknowledged write. */
+	/**
+	 * Orders the servers by the last log entry in the data directory that they restore,
+	 * comparing term and then index as a Raft election does. Choosing the maximum ensures
+	 * that the first voter has every acknowledged write.
+	 */
 	private static final Comparator<ServerReport> BY_RESTORED_LOG = Comparator
 		.comparingLong(ServerReport::getRestoreTerm)
 		.thenComparingLong(ServerReport::getRestoreIndex)
@@ -39,9 +47,9 @@ final class Bootstrapping {
 	}
 
 	/**
-	 * Decides how a server without data begins.
-	 * @param own its report
-	 * @param reports the recent reports of other servers
+	 * Decides whether a server without data joins a cluster, bootstraps one, or waits.
+	 * @param own the report of that server
+	 * @param reports the recent reports of the other servers
 	 */
 	static Start start(ServerReport own, Map<ServerAddress, ServerReport> reports) {
 		List<String> silent = new ArrayList<>(own.getListedList());
@@ -62,21 +70,27 @@ final class Bootstrapping {
 		if (!withData.isEmpty()) {
 			ServerReport stranger = withData.get(0);
 			return new Start.Wait(
-					("%s belongs to a cluster with the voters %s. This server does not join it, because it lists"
-							+ " only half of them or fewer: correct the server list of this server (submarine.server.addr)")
+					("%s belongs to a cluster with the voters %s. This server does not join that cluster, "
+							+ "because the server list of this server contains only half of those voters or fewer. "
+							+ "Correct the server list of this server (submarine.server.addr)")
 						.formatted(stranger.getAddress(), VoterRules.names(voters(stranger))));
 		}
 		if (!silent.isEmpty()) {
 			return new Start.Wait(
-					"this server has no data yet, and waits for %s: the first start of a cluster needs all of its servers"
+					("this server has no data yet and is waiting for a response from %s. A new cluster is "
+							+ "bootstrapped only when all listed servers respond, because an unresponsive server may "
+							+ "already hold data. Start the missing servers, or check the network")
 						.formatted(VoterRules.names(silent)));
 		}
 		return bootstrap(own, others);
 	}
 
 	/**
-	 * Whether a server with data belongs to the cluster that the own list means. One that
-	 * has been given the same list does, also while most voters are still to leave.
+	 * Returns whether another server that has data belongs to the cluster that this
+	 * server is configured for. That is the case if this server lists a majority of the
+	 * other server's voters. It is also the case if both servers have the same server
+	 * list, which covers a migration in which most of the current voters have yet to be
+	 * removed.
 	 */
 	private static boolean isOwnCluster(ServerReport own, ServerReport other) {
 		List<String> voters = voters(other);
@@ -101,17 +115,21 @@ final class Bootstrapping {
 				return new Start.Join(other.getDataSet(), other.getReplacesList());
 			}
 		}
-		return new Start.Wait(
-				"the other servers have data of different clusters: %s. Correct the server list, or stop those with the wrong"
-					.formatted(dataSets.values()) + " data, and move their data directories away");
+		return new Start.Wait(("this server cannot decide which cluster to join, because the listed servers hold data "
+				+ "of different clusters (servers grouped by cluster: %s). Correct the server list "
+				+ "(submarine.server.addr), or stop the servers that hold the wrong data and archive their "
+				+ "data directories")
+			.formatted(dataSets.values()));
 	}
 
 	private static Start bootstrap(ServerReport own, List<ServerReport> others) {
 		for (ServerReport other : others) {
 			if (!other.getListedList().equals(own.getListedList())) {
-				return new Start.Wait("the servers must have the same server list: %s has %s, and this server %s"
-					.formatted(other.getAddress(), VoterRules.names(other.getListedList()),
-							VoterRules.names(own.getListedList())));
+				return new Start.Wait(
+						("the cluster cannot be bootstrapped because the server lists differ: %s lists %s, but "
+								+ "this server lists %s. Set submarine.server.addr to the same value on all servers")
+							.formatted(other.getAddress(), VoterRules.names(other.getListedList()),
+									VoterRules.names(own.getListedList())));
 			}
 		}
 		List<ServerReport> all = Stream.concat(Stream.of(own), others.stream()).toList();
@@ -123,9 +141,11 @@ final class Bootstrapping {
 			.toList();
 		if (restoring.isEmpty() && !knowing.isEmpty()) {
 			return new Start.Wait(
-					("the listed servers had data, as %s saw, but none has any now. No empty cluster is bootstrapped in"
-							+ " its place. Bring the servers with the data back under their names, or restart with a backup or their data"
-							+ " directories in submarine.cluster.restore-from. To begin without the data, stop all servers, and delete their data directories")
+					("none of the listed servers has data, but %s previously saw data in this cluster. To "
+							+ "avoid hiding a loss of data, the servers do not bootstrap an empty cluster. Start the "
+							+ "servers that hold the data at their listed addresses, or restart with "
+							+ "submarine.cluster.restore-from set to a backup or to the old data directories. To start "
+							+ "over without the data, stop all servers and delete their data directories")
 						.formatted(VoterRules.names(knowing)));
 		}
 		String first = own.getListed(0);
@@ -133,39 +153,50 @@ final class Bootstrapping {
 			ServerReport least = Collections.min(restoring, BY_RESTORED_LOG);
 			if (least.getRestoreIndex() == 0) {
 				return new Start.Wait(
-						"other servers restore their data directories, but %s does not: correct or remove submarine.cluster.restore-from there"
+						("the cluster cannot be bootstrapped because other servers are restoring their old data "
+								+ "directories, but %s is configured to restore something that contains no Raft log. "
+								+ "Correct or remove submarine.cluster.restore-from on that server")
 							.formatted(least.getAddress()));
 			}
 			first = Collections.max(restoring, BY_RESTORED_LOG).getAddress();
 		}
 		else if (!restoring.isEmpty() && !restoring.stream().map(ServerReport::getAddress).toList().contains(first)) {
-			return new Start.Wait("%s has a backup to restore, but %s bootstraps the cluster: set restore-from there"
-				.formatted(restoring.get(0).getAddress(), first));
+			return new Start.Wait(
+					("%s is configured to restore a backup, but only %s can restore it, because that server "
+							+ "bootstraps the cluster. Set submarine.cluster.restore-from on %2$s")
+						.formatted(restoring.get(0).getAddress(), first));
 		}
 		return first.equals(own.getAddress()) ? new Start.Bootstrap()
-				: new Start.Wait("%s is bootstrapping the cluster".formatted(first));
+				: new Start.Wait("this server is waiting for %s to bootstrap the cluster".formatted(first));
 	}
 
-	/** How a server without data begins. */
+	/**
+	 * The decision on how a server without data starts.
+	 */
 	sealed interface Start {
 
-		/** As the only voter of a new cluster. */
+		/**
+		 * The server bootstraps a new cluster and is initially its only voter.
+		 */
 		record Bootstrap() implements Start {
 		}
 
 		/**
-		 * As a server that waits for its vote.
+		 * The server joins an existing cluster and waits until the Raft leader adds it as
+		 * a voter.
 		 *
-		 * @param dataSet the data set of the cluster
-		 * @param replaces the data sets that it replaces
+		 * @param dataSet the data set ID of that cluster
+		 * @param replaces the IDs of the data sets that the cluster's data set has
+		 * replaced in recoveries
 		 */
 		record Join(long dataSet, List<Long> replaces) implements Start {
 		}
 
 		/**
-		 * Not yet.
+		 * The server can neither join nor bootstrap a cluster yet.
 		 *
-		 * @param reason what it waits for, and what to do
+		 * @param reason a message for operators that explains what the server is waiting
+		 * for and what to do
 		 */
 		record Wait(String reason) implements Start {
 		}

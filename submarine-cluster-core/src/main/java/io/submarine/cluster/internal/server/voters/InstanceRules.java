@@ -20,26 +20,36 @@ import io.submarine.cluster.internal.transport.raft.PeerIds;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rules by which the leader keeps the voters among instances that come and go. A
- * voter is <i>lost</i> if it has been silent for the heartbeat timeout, <i>leaving</i> if
- * it says so, and else <i>staying</i>. The leader makes the first of these changes that
- * applies:
+ * Decides which membership change the Raft leader makes next with DNS discovery, where
+ * instances can appear and disappear at any time.
+ * <p>
+ * A voter is <i>lost</i> if it has not responded for the heartbeat timeout,
+ * <i>leaving</i> if it reports that it is shutting down, and <i>staying</i> otherwise. A
+ * standby is <i>eligible</i> if it can hold the data and, except as a last resort, its
+ * application has finished starting. The leader makes the first of the following changes
+ * that applies:
  * <ol>
- * <li>It removes a lost voter, if a standby is fit, a voter is leaving, too many vote, or
- * the others tolerate more failures alone, as three of four do. Otherwise that voter
- * stays, because it may return.</li>
- * <li>It removes a leaving voter, unless that is the only one. This waits for no
- * successor to start, because the process may be killed soon, but it
- * {@linkplain #removalCanWait may wait} for the copy to a fit standby. If all instances
- * leave, and their disks last, the voters stay.</li>
- * <li>It adds a fit standby, while too few voters are staying.</li>
- * <li>It removes a staying voter, while too many are staying.</li>
+ * <li>Remove a lost voter if an eligible standby exists, another voter is leaving, there
+ * are more voters than configured, or the removal reduces the quorum (for example, from
+ * three of four voters to two of three). Otherwise the lost voter is kept, because it may
+ * come back.</li>
+ * <li>Remove a leaving voter, unless it is the only voter. The leader does not wait for a
+ * replacement to start, because the leaving process may be killed soon. If an eligible
+ * standby is already running, the leader {@linkplain #removalCanWait may add that standby
+ * first}. If all instances are shutting down and have persistent storage, no voter is
+ * removed.</li>
+ * <li>Promote an eligible standby if fewer voters are staying than configured.</li>
+ * <li>Remove a staying voter if more voters are staying than configured.</li>
  * </ol>
- * Each change concerns one server, and needs answers of a majority before and after it.
+ * Each change adds or removes a single server. The leader starts a change only if a
+ * majority of both the old and the new voters is responding.
  */
 final class InstanceRules {
 
-	/** Instances that are stopped together notice that within this time. */
+	/**
+	 * The longest time that we expect to pass between the first and the last instance
+	 * noticing a shutdown when several instances are stopped together.
+	 */
 	static final Duration STOP_SPREAD = Duration.ofSeconds(1);
 
 	private final InstanceSettings settings;
@@ -61,9 +71,9 @@ final class InstanceRules {
 	private final List<PeerId> staying;
 
 	/**
-	 * Describes a cluster at one moment.
-	 * @param reports the recent reports of all instances, including this one
-	 * @param isLost whether a voter has been silent for too long
+	 * Creates the rules for the state of the cluster at one point in time.
+	 * @param reports the recent reports of all instances, including this instance
+	 * @param isLost tests whether a voter has been unresponsive for the heartbeat timeout
 	 */
 	InstanceRules(InstanceSettings settings, Voters voters, long dataSet, VoterHost.Store store,
 			Collection<ServerReport> reports, Predicate<PeerId> isLost) {
@@ -79,7 +89,11 @@ final class InstanceRules {
 		this.staying = voters((voter) -> !this.lost.contains(voter) && !this.leaving.contains(voter));
 	}
 
-	/** The instances whose Raft nodes run, without those that share an id. */
+	/**
+	 * Returns the reports of the instances whose Raft node is running, keyed by server
+	 * ID. If several of these instances report the same ID, all of them are omitted,
+	 * because the ID no longer identifies one server.
+	 */
 	static Map<Integer, ServerReport> runningById(Collection<ServerReport> reports) {
 		Map<Integer, ServerReport> running = new TreeMap<>();
 		Set<Integer> shared = new TreeSet<>();
@@ -92,7 +106,10 @@ final class InstanceRules {
 		return running;
 	}
 
-	/** Names instances with the same id; {@code null} if there are none. */
+	/**
+	 * Returns a message that names two instances with the same server ID, or {@code null}
+	 * if all IDs are unique. A duplicate ID means that a data directory was copied.
+	 */
 	static @Nullable String copiedDirectory(Collection<ServerReport> reports) {
 		Map<Integer, String> first = new TreeMap<>();
 		for (ServerReport report : reports) {
@@ -105,17 +122,21 @@ final class InstanceRules {
 	}
 
 	static String copiedDirectory(String first, String second) {
-		return ("%s and %s have the same server id, so one has a copy of the data directory of the other:"
-				+ " stop the one with the copy, and start it with an empty directory (submarine.cluster.data-dir)")
+		return ("%s and %s have the same server ID, which means that one of them uses a copy of the "
+				+ "other's data directory. Stop the instance that uses the copy, and restart it with an "
+				+ "empty data directory (submarine.cluster.data-dir)")
 			.formatted(first, second);
 	}
 
 	/**
-	 * Decides what the leader changes next.
-	 * @param leader has to hand leadership over before it is removed
-	 * @param random chooses a standby after a failed attempt, so that one that cannot
-	 * catch up does not keep the others waiting; else {@code null}
-	 * @return the next voters; {@code null} if nothing is to be changed, or not now
+	 * Determines the next membership change.
+	 * @param leader the Raft leader, which must transfer leadership before it can be
+	 * removed
+	 * @param random a random number that selects the standby to promote after a failed
+	 * attempt, so that a standby that cannot catch up does not block the other standbys;
+	 * {@code null} if the last attempt did not fail
+	 * @return the new voters, or {@code null} if no change is needed or none is possible
+	 * now
 	 */
 	@Nullable List<PeerId> next(PeerId leader, @Nullable Integer random) {
 		List<PeerId> before = this.voters.current();
@@ -130,13 +151,14 @@ final class InstanceRules {
 			after.remove(this.lost.get(0));
 		}
 		else if (!this.leaving.isEmpty() && before.size() > 1 && !addsFirst) {
-			if (mayAllReturn()) {
+			if (mayBeFullShutdown()) {
 				return null;
 			}
 			after.remove(firstToLeave(leader));
 		}
 		else if (mayAdd) {
-			// In a rolling update, the latest start is the one that stays.
+			// Prefer the zone with the fewest voters, and then the most recently started
+			// standby, because a rolling update is about to stop the older instances.
 			after.add(PeerIds.of((random != null) ? fit.get(Math.floorMod(random, fit.size()))
 					: Collections.max(fit, Comparator.<ServerReport>comparingLong((standby) -> -votersInZoneOf(standby))
 						.thenComparingLong(ServerReport::getStartedMillis))));
@@ -151,8 +173,13 @@ final class InstanceRules {
 	}
 
 	/**
-	 * The leader goes last, unless the last other voter has begun to stop clearly later.
-	 * That one is killed later, too, and so has more time to hand the data on.
+	 * Selects the leaving voter to remove next. The voter that has been shutting down the
+	 * longest is removed first, and the leader is normally removed last.
+	 * <p>
+	 * There is one exception. If only two voters remain and the other voter started its
+	 * shutdown clearly later than the leader, the leader is removed first. The other
+	 * voter will also be killed later, so it has more time to copy the data to a
+	 * replacement.
 	 */
 	private PeerId firstToLeave(PeerId leader) {
 		PeerId first = Collections.min(this.leaving, Comparator.<PeerId, Boolean>comparing(leader::equals)
@@ -163,19 +190,27 @@ final class InstanceRules {
 	}
 
 	/**
-	 * Whether all instances stop with lasting disks, or it is too early to tell. Any
-	 * majority of the voters can then continue, where a last voter alone might be the one
-	 * that does not return.
+	 * Returns whether the whole cluster may be shutting down with persistent storage. We
+	 * assume so for the first {@link #STOP_SPREAD} of a shutdown, because other instances
+	 * may not have reported their shutdown yet.
+	 * <p>
+	 * In that case the leader does not remove leaving voters, so any majority can restart
+	 * the cluster later. If the leader shrank the cluster to one voter, the restart would
+	 * depend on that single instance coming back.
 	 */
-	private boolean mayAllReturn() {
+	private boolean mayBeFullShutdown() {
 		return !this.settings.ephemeral() && (!hasBeenLeavingFor(STOP_SPREAD)
 				|| this.running.values().stream().allMatch(ServerReport::getLeaving));
 	}
 
 	/**
-	 * Whether a leaving voter keeps its vote during the copy to its successor. Two voters
-	 * would tolerate no failure, and without lasting disks a failed one does not return.
-	 * The others must be a majority, in case it is killed early.
+	 * Returns whether the leader may postpone the removal of a leaving voter until the
+	 * data has been copied to its replacement. Removing the voter first could leave two
+	 * voters, which tolerate no failure, and with ephemeral storage a failed voter never
+	 * comes back.
+	 * <p>
+	 * The staying voters must form a majority on their own, in case the leaving voter is
+	 * killed early. The removal is postponed for at most half of the shutdown timeout.
 	 */
 	boolean removalCanWait() {
 		return this.settings.ephemeral() && this.leaving.size() == 1 && this.staying.size() >= 2 && this.lost.isEmpty()
@@ -191,21 +226,29 @@ final class InstanceRules {
 	}
 
 	/**
-	 * The ids of the leaving instances that may end once they have no vote. A pod that
-	 * stops is not started again after a crash, so former voters keep their data until a
-	 * successor has it. Without a successor they go, because it may be waiting for their
-	 * place.
+	 * Returns the IDs of the leaving instances whose data is not needed, so that they may
+	 * exit as soon as they are no longer voters.
+	 * <p>
+	 * With ephemeral storage, a terminating pod is not restarted after a crash. If no
+	 * voter is staying, former voters therefore keep running as extra copies of the data
+	 * until a standby has received it. If there is no standby that could hold the data,
+	 * the former voters are allowed to exit, because the platform may be waiting for them
+	 * to exit before it starts a replacement.
 	 */
 	List<Integer> dispensable() {
 		boolean handsOver = this.settings.ephemeral() && this.staying.isEmpty()
-				&& standbys().stream().anyMatch((standby) -> lack(standby) == null);
+				&& standbys().stream().anyMatch((standby) -> unmetRequirement(standby) == null);
 		return this.reports.stream()
 			.filter((report) -> report.getLeaving() && !(handsOver && report.getHasData()))
 			.map(ServerReport::getId)
 			.toList();
 	}
 
-	/** The voter to which the leader hands over before its own removal. */
+	/**
+	 * Returns the voter to which the leader transfers leadership before it is removed, or
+	 * {@code null} if no other staying voter is responding. Voters with enough disk space
+	 * are preferred, and then the most recently started voter.
+	 */
 	@Nullable ServerAddress successor(PeerId leader) {
 		return this.staying.stream()
 			.filter((voter) -> isPresent(voter) && !voter.equals(leader))
@@ -216,7 +259,10 @@ final class InstanceRules {
 			.orElse(null);
 	}
 
-	/** Whether a removal is due that must not wait for the copy to a new voter. */
+	/**
+	 * Returns whether a leaving voter must be removed now, even if the leader has to
+	 * cancel a running copy of the data to a new voter.
+	 */
 	boolean isRemovalUrgent() {
 		return !this.leaving.isEmpty() && this.voters.current().size() > 1 && !removalCanWait();
 	}
@@ -233,21 +279,30 @@ final class InstanceRules {
 			.toList();
 	}
 
-	/** Why a standby is not fit for a vote; {@code null} if it is. */
+	/**
+	 * Returns the reason why a standby is not eligible for promotion, or {@code null} if
+	 * it is eligible.
+	 */
 	private @Nullable String obstacle(ServerReport standby) {
-		String lack = lack(standby);
-		// A release that dies at its start must take neither the quorum from the old one,
-		// nor the only copy of the data while a better successor may still come.
+		String lack = unmetRequirement(standby);
+		// A standby whose application is still starting is promoted only as a last
+		// resort. If a new release crashed during startup after its promotion, the old
+		// release could lose its quorum. That standby could also end up with the only
+		// copy of the data, although a healthy replacement might still have appeared.
 		boolean lastResort = this.staying.isEmpty() && (!this.settings.ephemeral() || isHalfOfStopTimeoutOver());
 		return (lack != null || standby.getReady() || lastResort) ? lack
-				: "%s gets a vote when its application has finished starting".formatted(standby.getAddress());
+				: "%s will be promoted to server when its application has finished starting"
+					.formatted(standby.getAddress());
 	}
 
-	private @Nullable String lack(ServerReport standby) {
-		return VoterRules.lack(standby, this.store.formatLevel(), this.store.neededBytes());
+	private @Nullable String unmetRequirement(ServerReport standby) {
+		return VoterRules.unmetRequirement(standby, this.store.formatLevel(), this.store.neededBytes());
 	}
 
-	/** What the leader waits for, and what to do; {@code null} if nothing. */
+	/**
+	 * Returns a message for operators that explains what the leader is waiting for and
+	 * what to do, or {@code null} if there is nothing to report.
+	 */
 	@Nullable String waitingFor(KnownInstances known) {
 		List<String> reasons = new ArrayList<>();
 		String copied = copiedDirectory(this.reports);
@@ -255,7 +310,8 @@ final class InstanceRules {
 			reasons.add(copied);
 		}
 		if (!this.lost.isEmpty()) {
-			reasons.add("the voter %s does not answer: start it, or another instance in its place"
+			reasons.add(("%s did not respond to the Raft leader within the heartbeat timeout. Restart each "
+					+ "unresponsive voter, or start another instance to replace it")
 				.formatted(VoterRules.names(this.lost.stream().map(known::address).toList())));
 		}
 		if (this.staying.size() < this.settings.voters()) {
@@ -266,7 +322,8 @@ final class InstanceRules {
 			.map(ServerReport::getAddress)
 			.toList();
 		if (!foreign.isEmpty()) {
-			reasons.add("%s has data of another cluster: stop it, move its data directory away, and start it again"
+			reasons.add(("%s cannot join this cluster while holding data of another cluster. Stop each such "
+					+ "instance, archive its data directory, and restart it with an empty one")
 				.formatted(VoterRules.names(foreign)));
 		}
 		return reasons.isEmpty() ? null : String.join(". ", reasons);
@@ -276,7 +333,10 @@ final class InstanceRules {
 		return this.voters.all().stream().filter(condition).toList();
 	}
 
-	/** Whether a server answers under this id. */
+	/**
+	 * Returns whether exactly one instance with the given server's ID is responding,
+	 * belongs to this data set, and has a running Raft node.
+	 */
 	boolean isPresent(PeerId server) {
 		return this.running.containsKey(server.getIdx());
 	}

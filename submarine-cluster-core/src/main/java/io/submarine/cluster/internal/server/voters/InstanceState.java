@@ -6,23 +6,31 @@ import com.alipay.sofa.jraft.entity.PeerId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an instance knows beyond the {@link VoterState} of every server. Only
- * {@link InstanceStep} makes the next one.
+ * The state that an instance needs for DNS discovery, in addition to the
+ * {@link VoterState} that every server has. It is immutable, and only
+ * {@link InstanceStep} computes the next state.
  *
- * @param known where the other instances are
- * @param reportedVoters the voters that a leader has reported last
- * @param votersChangedNanos when these or the logged voters last changed, or the start
- * @param leaderNanos when it last knew a leader; {@code null} if it never has
- * @param asksAllNanos since when it asks all instances; {@code null} while it asks only
- * the leader and the voters
- * @param attendance the roll call, while it is complete
- * @param announcement the last instance that was about to begin a data set
- * @param refusal why its Raft node never starts in this run
- * @param restarting whether it is about to start again with other files
- * @param leaving as leader: the ids of the instances that leave, and whose data is not
- * needed
- * @param application how far its process has got
- * @param leavingNanos when its orderly stop began, if it has
+ * @param known the known addresses of the other instances
+ * @param reportedVoters the voters that a Raft leader most recently reported
+ * @param votersChangedNanos when the reported voters or the voters in the local log last
+ * changed; initially the time at which the server started
+ * @param leaderNanos when this instance last knew of a leader, or {@code null} if it has
+ * never known one
+ * @param asksAllNanos since when this instance has been polling all instances, or
+ * {@code null} while it contacts only the leader and the voters
+ * @param attendance the progress of the current {@link RollCall}, or {@code null} while
+ * the roll call is incomplete
+ * @param announcement the most recent announcement by another instance that it is about
+ * to create a data set, if any
+ * @param refusal the reason why the Raft node must not start until the server is
+ * restarted, or {@code null} if there is none
+ * @param restarting whether the server is about to restart with different files in its
+ * data directory
+ * @param leaving on the leader, the IDs of the instances that are shutting down and whose
+ * data is not needed
+ * @param application the lifecycle phase of the application
+ * @param leavingNanos when the graceful shutdown started; meaningful only during a
+ * shutdown
  */
 record InstanceState(KnownInstances known, List<PeerId> reportedVoters, long votersChangedNanos,
 		@Nullable Long leaderNanos, @Nullable Long asksAllNanos, RollCall.@Nullable Attendance attendance,
@@ -34,20 +42,32 @@ record InstanceState(KnownInstances known, List<PeerId> reportedVoters, long vot
 				Application.STARTING, nanos);
 	}
 
-	/** Whether it is about to begin a data set, or is writing it. */
+	/**
+	 * Returns whether this instance has announced that it will create a new data set.
+	 * This remains true while the instance writes that data set to disk.
+	 */
 	boolean begins() {
 		return this.attendance != null && this.attendance.announcedNanos() != null;
 	}
 
-	/** The life of the process, in this order. */
+	/**
+	 * The lifecycle phases of the application, in chronological order. The phase never
+	 * moves backward.
+	 */
 	enum Application {
 
 		STARTING, READY,
 
-		/** An orderly stop has begun. */
+		/**
+		 * A graceful shutdown has started, and the instance is waiting for other
+		 * instances to take over.
+		 */
 		LEAVING,
 
-		/** The cluster no longer needs this instance, or nobody can take over. */
+		/**
+		 * The instance may exit, either because the cluster no longer needs it or because
+		 * no other instance can take over.
+		 */
 		RELEASED;
 
 		boolean isLeaving() {

@@ -24,21 +24,30 @@ import io.submarine.cluster.internal.transport.raft.PeerIds;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The step of a server that finds the others under one DNS name. It applies
- * {@link InstanceRules} as leader, and {@link RollCall} without a leader.
+ * The {@link VoterStep} for DNS discovery. On the Raft leader, it applies
+ * {@link InstanceRules} to choose the voters. When there is no leader, it applies
+ * {@link RollCall} to decide whether to bootstrap or recover the cluster.
  * <p>
- * The leader asks every instance for its report, and its question tells each one who
- * votes, and where. So a cluster with a leader needs no DNS, and a standby has one
- * connection. Only an instance that stays without a leader asks all the others.
+ * The leader polls every instance for its report. Each request carries the leader's own
+ * report, which tells the instance who the voters are and at which addresses they can be
+ * reached. A cluster that has a leader therefore does not depend on DNS, and a standby
+ * needs only one connection. An instance other than the leader polls all other instances
+ * only at startup and when it has been without a leader for some time.
  */
 final class InstanceStep extends VoterStep {
 
-	private static final String STANDBY = "this instance is a standby, and works as a client";
+	private static final String STANDBY = "this instance is a standby and acts as a client until it is promoted to server";
 
-	/** An election is usually over sooner. */
+	/**
+	 * The time within which a Raft election usually completes. After losing its leader,
+	 * an instance waits at least this long before it polls all instances.
+	 */
 	private static final long ELECTION_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-	/** To cancel a copy takes longer than most copies do. */
+	/**
+	 * The minimum time for which a copy of the data to a new voter runs before the leader
+	 * may cancel it. Most copies finish sooner than a cancellation would take effect.
+	 */
 	private static final long SHORT_COPY_NANOS = TimeUnit.SECONDS.toNanos(2);
 
 	private final InstanceSettings settings;
@@ -105,7 +114,9 @@ final class InstanceStep extends VoterStep {
 				this.application = progressed.application();
 				this.leavingNanos = progressed.sinceNanos();
 				if (this.application.isLeaving() && this.asksAllNanos != null) {
-					// Earlier answers do not show an instance that has just started.
+					// Ignore earlier responses when deciding whether this instance may
+					// exit. They would not include an instance that has only just
+					// started.
 					this.asksAllNanos = this.now.nanos();
 				}
 				this.actions.add(Plain.ASK_OTHERS);
@@ -120,12 +131,16 @@ final class InstanceStep extends VoterStep {
 		}
 	}
 
-	/** The node starts later, when no other instance has turned out to have its id. */
+	/**
+	 * Prepares the server without starting the Raft node. The node starts in a later
+	 * decision, after this instance has checked that no other instance uses the same
+	 * server ID.
+	 */
 	@Override
 	void start(VoterHost.Data data) {
 		this.actions.add(new Action.SetVoters(this.identity.voters()));
 		if (dataSet() != 0) {
-			ignoreBackup("this instance belongs to a cluster");
+			ignoreBackup("this instance already belongs to a cluster");
 		}
 		else if (this.run.restores()) {
 			this.actions.add(Plain.CHECK_BACKUP);
@@ -159,7 +174,7 @@ final class InstanceStep extends VoterStep {
 		if (led) {
 			this.attendance = null;
 		}
-		if (turnsToOtherData(survey, reports.values(), led)) {
+		if (switchesDataSet(survey, reports.values(), led)) {
 			return;
 		}
 		String waitingFor = survey.data().nodeStarted() ? null : begin(survey, reports.values(), rollCall);
@@ -170,7 +185,7 @@ final class InstanceStep extends VoterStep {
 			waitingFor = (leader != null) ? follow(leader, survey.answers().own())
 					: led ? null : withoutLeader(survey, rollCall);
 			this.actions.add(new Action.HoldElections(RollCall.isReplaced(dataSet(), reports.values())
-					|| twin(reports.values()) != null || (leader != null && this.role != Role.VOTER)));
+					|| instanceWithSameId(reports.values()) != null || (leader != null && this.role != Role.VOTER)));
 		}
 		if (this.application == Application.LEAVING && mayStop(survey, reports.values(), rollCall, leader, led)) {
 			this.application = Application.RELEASED;
@@ -181,14 +196,22 @@ final class InstanceStep extends VoterStep {
 		this.actions.add(Plain.STORE_IDENTITY);
 	}
 
-	/** An address may have passed to another instance since it has answered. */
+	/**
+	 * Returns the reports that were requested after the given time, including this
+	 * instance's own report. Reports from addresses that are now down are omitted,
+	 * because such an address may have been reassigned to another instance since the
+	 * response.
+	 */
 	static Map<ServerAddress, ServerReport> recent(Survey survey, long sinceNanos) {
 		Map<ServerAddress, ServerReport> reports = survey.answers().since(sinceNanos);
 		survey.down().stream().filter((down) -> !down.equals(survey.answers().self())).forEach(reports::remove);
 		return reports;
 	}
 
-	/** Notes where the instances are, and chooses those to ask. */
+	/**
+	 * Updates the known voters and instance addresses from the reports, and selects the
+	 * instances to stay connected to and poll.
+	 */
 	private void learn(Survey survey, Map<ServerAddress, ServerReport> reports, @Nullable ServerReport leader,
 			boolean led) {
 		long nanos = this.now.nanos();
@@ -232,9 +255,11 @@ final class InstanceStep extends VoterStep {
 	}
 
 	/**
-	 * For how long an instance without a leader asks only the voters. If all instances
-	 * connect to each other, their handshakes take the processors from an election that
-	 * is slow already.
+	 * Returns how long an instance that has lost its leader polls only the voters before
+	 * it starts polling all instances. If a majority of the voters is responding, an
+	 * election is probably in progress, so the instance waits longer. If all instances
+	 * connected to each other at that point, the handshakes would take CPU time away from
+	 * an election that is already slow.
 	 */
 	private long electionNanos(Collection<ServerReport> reports) {
 		Set<Integer> running = InstanceRules.runningById(reports).keySet();
@@ -242,7 +267,11 @@ final class InstanceStep extends VoterStep {
 				? Math.max(ELECTION_NANOS, this.settings.heartbeatTimeout().toNanos()) : ELECTION_NANOS;
 	}
 
-	/** Whether all instances have answered, are down, or have had enough time. */
+	/**
+	 * Returns whether polling all instances has finished. That is the case when every
+	 * instance has either responded or is known to be down, or when the time to wait for
+	 * responses has elapsed.
+	 */
 	private boolean hasAskedAll(Survey survey) {
 		Long since = this.asksAllNanos;
 		if (since == null) {
@@ -259,11 +288,16 @@ final class InstanceStep extends VoterStep {
 	}
 
 	/**
-	 * An instance gives up its data only for a data set that replaces it, or for an older
-	 * one that has a leader: a stopped container of an earlier cluster must not end the
-	 * living data. Without data, it turns to any that has a leader.
+	 * Requests a restart into another data set if that data set takes precedence over the
+	 * local one, and returns whether it did.
+	 * <p>
+	 * An instance that has data discards it only in two cases: the other data set has
+	 * replaced the local one in a recovery, or the other data set is older and has a
+	 * leader. The leader is required so that a leftover container of an earlier cluster
+	 * cannot destroy the live data just by starting. An instance that has neither data
+	 * nor a leader switches to any data set that has a leader.
 	 */
-	private boolean turnsToOtherData(Survey survey, Collection<ServerReport> reports, boolean led) {
+	private boolean switchesDataSet(Survey survey, Collection<ServerReport> reports, boolean led) {
 		if (dataSet() == 0) {
 			return false;
 		}
@@ -271,36 +305,40 @@ final class InstanceStep extends VoterStep {
 		ServerReport other = preferred(reports.stream()
 			.filter((report) -> report.getHasData() && report.getDataSet() != dataSet())
 			.filter((report) -> report.getReplacesList().contains(dataSet())
-					|| (leads(report) && !RollCall.isReplaced(report.getDataSet(), reports)
+					|| (isLeader(report) && !RollCall.isReplaced(report.getDataSet(), reports)
 							&& (report.getDataSet() < dataSet() || (!hasData && !led))))
 			.toList(), reports);
 		if (other != null) {
-			this.actions
-				.add(new Action.TurnTo(other.getDataSet(), other.getReplacesList(),
-						hasData ? "%s has %s".formatted(other.getAddress(), other.getReplacesList().contains(dataSet())
-								? "data that replaces it, after a recovery" : "an older cluster, and leads it")
-								: null));
+			this.actions.add(
+					new Action.SwitchDataSet(other.getDataSet(), other.getReplacesList(), hasData
+							? "%s %s".formatted(other.getAddress(),
+									other.getReplacesList().contains(dataSet())
+											? "holds recovered data that supersedes the data of this instance"
+											: "is the Raft leader of an older cluster, which takes precedence")
+							: null));
 		}
 		return other != null;
 	}
 
-	private static boolean leads(ServerReport report) {
+	private static boolean isLeader(ServerReport report) {
 		return report.getConfirmedVotersCount() > 0;
 	}
 
 	/**
-	 * Of the data sets that are not replaced: the oldest with a leader, else the
-	 * youngest.
+	 * Returns the report of the candidate whose data set this instance should join, or
+	 * {@code null} if there are no candidates. Data sets that no recovery has replaced
+	 * are preferred. Among those, the oldest data set that has a leader wins. If none has
+	 * a leader, the newest data set wins.
 	 */
 	private static @Nullable ServerReport preferred(List<ServerReport> candidates, Collection<ServerReport> reports) {
 		return candidates.stream()
 			.max(Comparator.comparing((ServerReport report) -> !RollCall.isReplaced(report.getDataSet(), reports))
-				.thenComparing(InstanceStep::leads)
-				.thenComparingLong((report) -> leads(report) ? -report.getDataSet() : report.getDataSet()))
+				.thenComparing(InstanceStep::isLeader)
+				.thenComparingLong((report) -> isLeader(report) ? -report.getDataSet() : report.getDataSet()))
 			.orElse(null);
 	}
 
-	private @Nullable ServerReport twin(Collection<ServerReport> reports) {
+	private @Nullable ServerReport instanceWithSameId(Collection<ServerReport> reports) {
 		String self = this.run.address().toString();
 		return reports.stream()
 			.filter((report) -> report.getId() == this.identity.id() && !report.getAddress().equals(self))
@@ -308,24 +346,30 @@ final class InstanceStep extends VoterStep {
 			.orElse(null);
 	}
 
-	/** Starts the Raft node, or returns what it waits for. */
+	/**
+	 * Starts the Raft node if that is safe, joining or creating a data set first if
+	 * necessary. Returns the reason why this instance is still waiting, or {@code null}
+	 * if the node is being started with the existing data set.
+	 */
 	private @Nullable String begin(Survey survey, Collection<ServerReport> reports, RollCall rollCall) {
 		if (dataSet() == 0) {
 			ServerReport member = preferred(reports.stream().filter(ServerReport::getHasData).toList(), reports);
 			if (this.application.isLeaving()) {
-				return "this instance is stopping";
+				return "this instance is shutting down and will not join a cluster";
 			}
 			if (member == null) {
-				return callRoll(survey, rollCall);
+				return advanceRollCall(survey, rollCall);
 			}
 			this.attendance = null;
-			ignoreBackup("it gets the data of other instances");
+			ignoreBackup("this instance receives its data from the other instances");
 			this.actions.add(new Action.Join(this.identity.joining(member.getDataSet(), member.getReplacesList())));
 			return "this instance is joining the cluster";
 		}
-		ServerReport twin = twin(reports);
+		ServerReport twin = instanceWithSameId(reports);
 		if (twin != null && twin.getNodeRunning()) {
-			// For good: the copy lacks what the original has acknowledged since.
+			// Reject the start permanently, even if the other instance stops later. The
+			// copied directory lacks whatever the original has acknowledged since the
+			// copy was made.
 			this.refusal = InstanceRules.copiedDirectory(twin.getAddress(), this.run.address().toString());
 		}
 		if (this.refusal != null) {
@@ -335,10 +379,13 @@ final class InstanceStep extends VoterStep {
 			return InstanceRules.copiedDirectory(twin.getAddress(), this.run.address().toString());
 		}
 		if (!hasAskedAll(survey)) {
-			return "this instance asks the others for their data";
+			return "this instance is checking which data the other instances hold before it starts its Raft node";
 		}
-		// An only voter would lead at once, perhaps beside another cluster. And younger
-		// data would be given up as soon as the voters of this one had elected a leader.
+		// Do not start the node while an unrelated data set is present, in two cases. If
+		// this instance is the only voter, it would become the leader immediately,
+		// possibly alongside another cluster. If the other data set is newer, its
+		// instances would discard their data as soon as this older data set elected a
+		// leader.
 		boolean mayEndOthers = survey.answers().own().getHasData() && leader(reports) == null;
 		List<String> strangers = reports.stream()
 			.filter((report) -> report.getDataSet() != 0 && report.getDataSet() != dataSet()
@@ -350,39 +397,52 @@ final class InstanceStep extends VoterStep {
 		if (!strangers.isEmpty()) {
 			if (!this.settings.ephemeral()
 					&& reports.stream().anyMatch((report) -> report.getHasData() && report.getDataSet() > dataSet())) {
-				// For good: the name leaves out the others whenever they restart.
-				this.refusal = ("the data of this instance and that of %s belong to different clusters: stop the instances"
-						+ " with the wrong data, move their data directories away, and start this instance again")
+				// Reject the start permanently. DNS omits the other instances whenever
+				// they restart, so a later check could miss them and let the older data
+				// win.
+				this.refusal = ("this instance and %s hold data that belongs to different clusters. To protect the newer "
+						+ "data, this instance does not join any cluster until it is restarted. Stop the instances "
+						+ "that hold the wrong data, archive their data directories, and then restart this instance")
 					.formatted(VoterRules.names(strangers));
 				return this.refusal;
 			}
-			return ("the data of this instance and that of %s belong to different clusters: stop the instances with the"
-					+ " wrong data, and move their data directories away; %s")
-				.formatted(VoterRules.names(strangers), callRoll(survey, rollCall));
+			return ("this instance and %s hold data that belongs to different clusters, so this instance "
+					+ "does not start its Raft node. Stop the instances that hold the wrong data, and archive "
+					+ "their data directories. Current state: %s")
+				.formatted(VoterRules.names(strangers), advanceRollCall(survey, rollCall));
 		}
 		String problem = this.identity.isOnlyVoter() ? rollCall.nameProblem() : null;
 		if (problem != null) {
 			return problem;
 		}
-		// No time limit: with a leader, older data would end that of the others.
+		// The first node of a data set waits for slow instances without a timeout. A
+		// slow instance may hold newer data, which it would discard as soon as this
+		// older data set had a leader.
 		boolean isFirst = this.identity.isOnlyVoter() || (mayEndOthers && !this.settings.ephemeral()
 				&& reports.stream().noneMatch((report) -> report.getDataSet() == dataSet() && report.getNodeRunning()));
 		List<ServerAddress> slow = slow(survey, rollCall);
 		if (isFirst && !slow.isEmpty()) {
-			return "this instance begins when these have answered or are stopped: " + VoterRules.names(slow);
+			return "this instance does not start its Raft node yet, because an unresponsive instance may "
+					+ "hold data of another cluster. Startup continues when the following instances respond or "
+					+ "are stopped: " + VoterRules.names(slow);
 		}
 		this.actions.add(new Action.StartNode(null));
 		this.actions.add(Plain.DECIDE_AGAIN);
 		return null;
 	}
 
-	/** The addresses under the name at which a process may run, but none answers. */
+	/**
+	 * Returns the addresses in DNS that are not responding although a process may be
+	 * running there, for example a paused or overloaded one. Addresses to which the last
+	 * connection attempt failed are excluded.
+	 */
 	private static List<ServerAddress> slow(Survey survey, RollCall rollCall) {
 		return rollCall.silent(0).stream().filter((address) -> !survey.absent().contains(address)).toList();
 	}
 
 	/**
-	 * Takes the role that the leader reports, and returns what this instance waits for.
+	 * Adopts the role (voter or standby) that the leader's report implies. Returns the
+	 * reason why this instance is still waiting, or {@code null} if it is not waiting.
 	 */
 	private @Nullable String follow(ServerReport leader, ServerReport own) {
 		if (this.reportedVoters.contains(this.identity.peer())) {
@@ -392,21 +452,24 @@ final class InstanceStep extends VoterStep {
 		if (this.identity.isVoter() && this.role == Role.VOTER) {
 			this.identity = this.identity.withRemoved(true);
 		}
-		String lack = VoterRules.lack(own, leader.getFormatLevelInUse(), leader.getNeededStoreBytes());
+		String lack = VoterRules.unmetRequirement(own, leader.getFormatLevelInUse(), leader.getNeededStoreBytes());
 		if (lack != null && this.role == Role.JOINING) {
-			// Never ready, so that an update halts before it ends the last voter.
+			// This instance cannot hold the data, so it must not become ready. That
+			// halts a rolling update before the update stops the last voter.
 			return lack;
 		}
 		if (leader.getCopying() && !leader.getLeaving() && this.role == Role.JOINING) {
-			// An update would stop the next voter, and leave the data on a single disk.
-			return "this instance becomes ready when the data has been copied to a new voter";
+			// Delay readiness during the copy. Otherwise a rolling update would stop the
+			// next voter and could leave the data on a single disk.
+			return "the Raft leader is copying the data to a new voter. This instance becomes ready when "
+					+ "the copy is complete";
 		}
 		becomeClient(STANDBY, leader, addresses(this.reportedVoters));
 		return null;
 	}
 
 	private @Nullable String withoutLeader(Survey survey, RollCall rollCall) {
-		String reason = (this.asksAllNanos != null) ? callRoll(survey, rollCall) : null;
+		String reason = (this.asksAllNanos != null) ? advanceRollCall(survey, rollCall) : null;
 		if (this.role == Role.CLIENT) {
 			becomeClient((reason != null) ? reason : STANDBY, null, addresses(this.reportedVoters));
 		}
@@ -416,9 +479,13 @@ final class InstanceStep extends VoterStep {
 		return reason;
 	}
 
-	/** Begins a data set if the roll call allows it, and returns what it waits for. */
-	private String callRoll(Survey survey, RollCall rollCall) {
-		String gap = rollCall.gap(this.announcement);
+	/**
+	 * Advances the roll call, and bootstraps or recovers the cluster if the roll call
+	 * allows it and has selected this instance. Returns a message that describes what
+	 * this instance is waiting for.
+	 */
+	private String advanceRollCall(Survey survey, RollCall rollCall) {
+		String gap = rollCall.incompleteReason(this.announcement);
 		if (gap != null) {
 			this.attendance = (this.attendance != null && rollCall.lacksOnlyLookUp()) ? this.attendance.announced(null)
 					: null;
@@ -427,17 +494,20 @@ final class InstanceStep extends VoterStep {
 		RollCall.Attendance present = rollCall.attend(this.attendance);
 		this.attendance = present;
 		if (!rollCall.hasLasted(present)) {
-			return "no instance has a leader: they wait a few seconds for further instances";
+			return "no instance knows of a Raft leader. The instances are waiting a few seconds for further "
+					+ "instances to appear";
 		}
 		if (!rollCall.showsAllLogs()) {
-			return Objects.requireNonNullElse(survey.waitingFor(), "the instances compare their logs");
+			return Objects.requireNonNullElse(survey.waitingFor(),
+					"the instances are comparing their Raft logs to find the most recent data");
 		}
-		ServerReport first = rollCall.withMostOfTheLog();
+		ServerReport first = rollCall.withMostRecentLog();
 		boolean acts = first.equals(survey.answers().own());
 		String delay = delay(rollCall, first, acts);
 		if (delay != null || !acts) {
 			this.attendance = present.announced(null);
-			return (delay != null) ? delay : "%s is about to begin the cluster".formatted(first.getAddress());
+			return (delay != null) ? delay
+					: "%s is about to bootstrap or recover the cluster".formatted(first.getAddress());
 		}
 		Long announced = present.announcedNanos();
 		if (announced == null) {
@@ -452,20 +522,26 @@ final class InstanceStep extends VoterStep {
 				this.actions.add(new Action.Recover(rollCall.dataSets()));
 			}
 		}
-		return "this instance is beginning the cluster";
+		return "this instance is bootstrapping or recovering the cluster";
 	}
 
-	/** Why the instance with most of the log does not begin a data set now. */
+	/**
+	 * Returns the reason why the instance with the most recent log must not create a new
+	 * data set yet, although the roll call is complete. Returns {@code null} if that
+	 * instance may proceed.
+	 */
 	private @Nullable String delay(RollCall rollCall, ServerReport first, boolean isThis) {
 		if (rollCall.canBeElected(first, isThis ? this.voters : Voters.of(peers(first.getVotersList())))) {
-			return "most voters answer, and are electing a leader";
+			return "a majority of the voters is responding, and a Raft leader election is in progress";
 		}
 		if (first.getLeaving() && RollCall.storedDataSet(first) == 0) {
-			return "all instances are stopping";
+			return "no cluster is bootstrapped because all instances are shutting down";
 		}
 		List<String> young = rollCall.inBootstrapDelay();
 		if (!young.isEmpty()) {
-			return "no instance has a leader: they go on when these have run for %s s (submarine.cluster.bootstrap-delay): %s"
+			return ("no instance knows of a Raft leader. Because a cached DNS response could hide a running "
+					+ "cluster, the cluster is bootstrapped or recovered only after the following instances "
+					+ "have been running for %s s (submarine.cluster.bootstrap-delay): %s")
 				.formatted(this.settings.bootstrapDelay().toSeconds(), VoterRules.names(young));
 		}
 		if (rollCall.dataSets().isEmpty()) {
@@ -474,13 +550,18 @@ final class InstanceStep extends VoterStep {
 		if (!this.settings.ephemeral()) {
 			String names = VoterRules
 				.names(addresses(rollCall.missing(lastVoters())).stream().filter(PeerIds::isKnown).toList());
-			return ("most voters are gone%s: start them with their data. If they are gone for good, call 'recover' of the"
-					+ " cluster endpoint at %s. With submarine.cluster.ephemeral=true, that happens by itself")
+			return ("no Raft leader can be elected because too many voters are missing%s. Start the missing "
+					+ "voters with their data. If they are permanently lost, call the 'recover' operation of "
+					+ "the cluster endpoint at %s. Writes that only the missing voters stored are then lost. "
+					+ "With submarine.cluster.ephemeral=true, this recovery happens automatically")
 				.formatted(names.isEmpty() ? "" : " (" + names + ")", first.getAddress());
 		}
-		// The last answer of the DNS may be some seconds old.
+		// Measure up to the last DNS lookup instead of the current time, because the
+		// result of that lookup may be several seconds old.
 		return (this.known.lookedUpNanos() - this.votersChangedNanos >= RollCall.AFTER_CHANGE_NANOS) ? null
-				: "most voters are gone: %s continues without them, when the DNS has had %s s to list new ones"
+				: ("no Raft leader can be elected because too many voters are missing. %s will recover the "
+						+ "cluster without them, but only %s s after the last membership change, because DNS may "
+						+ "not list recently added voters before then")
 					.formatted(first.getAddress(), TimeUnit.NANOSECONDS.toSeconds(RollCall.AFTER_CHANGE_NANOS));
 	}
 
@@ -488,14 +569,20 @@ final class InstanceStep extends VoterStep {
 		return (this.role == Role.VOTER || this.reportedVoters.isEmpty()) ? this.voters.all() : this.reportedVoters;
 	}
 
-	/** Changes the voters, and returns what it waits for. */
+	/**
+	 * Performs the leader's part of a decision by starting or canceling a membership
+	 * change where necessary. Returns a message that describes what the leader is waiting
+	 * for, or {@code null} if there is nothing to report.
+	 */
 	private @Nullable String lead(Survey survey, Collection<ServerReport> reports, RollCall rollCall) {
 		PeerId self = this.identity.peer();
 		InstanceRules rules = rules(survey, reports);
 		this.leaving = rules.dispensable();
 		if (mayChangeVoters()) {
 			long since = lastChangeOrStopNanos(survey);
-			// If there is time, a standby that answers last is not overlooked.
+			// If the removal of a leaving voter can be postponed, wait for the responses
+			// of all instances instead of only the voters. Otherwise the leader could
+			// overlook an eligible standby just because that standby responds last.
 			Collection<ServerAddress> awaited = rules.removalCanWait() ? otherInstances(survey)
 					: this.before.otherVoters();
 			boolean informed = survey.answers().areComplete(awaited, survey.down(), since, this.now.nanos());
@@ -513,21 +600,27 @@ final class InstanceStep extends VoterStep {
 			this.actions.add(new Action.CancelCopy(this.before.newcomers()));
 		}
 		List<ServerAddress> silent = rollCall.silent(KnownInstances.MEMORY_NANOS);
-		String reasons = Stream.of(
-				withAttempt(this.before.newcomers().isEmpty() ? rules.waitingFor(this.known)
-						: "the data is being copied to " + VoterRules.names(addresses(this.before.newcomers()))),
-				(this.known.named() != null) ? rollCall.nameProblem() : null,
-				silent.isEmpty() ? null
-						: "%s is under the name %s, but does not answer. It would keep the instances from beginning or recovering a cluster: take it out of the name"
-							.formatted(VoterRules.names(silent), this.settings.name().host()))
+		String reasons = Stream
+			.of(withAttempt(this.before.newcomers().isEmpty()
+					? rules.waitingFor(this.known)
+					: "the Raft leader is copying the data to " + VoterRules.names(addresses(this.before.newcomers()))),
+					(this.known.named() != null) ? rollCall.nameProblem() : null,
+					silent.isEmpty() ? null
+							: ("DNS lists %s under '%s', but the Raft leader gets no response from there. An "
+									+ "unresponsive address does no harm while the cluster has a leader, but it would block a "
+									+ "bootstrap or a recovery. Remove each such address from DNS")
+								.formatted(VoterRules.names(silent), this.settings.name().host()))
 			.filter(Objects::nonNull)
 			.collect(Collectors.joining(". "));
 		return reasons.isEmpty() ? null : reasons;
 	}
 
 	/**
-	 * When the voters last changed, or one of them began to stop. A voter that has not
-	 * answered since then may be dead, and the removal of another would end the quorum.
+	 * Returns the time of the last membership or leadership change, or the time at which
+	 * a voter last started to shut down, whichever is later. The leader bases the next
+	 * change only on reports requested after that time. A voter that has not responded
+	 * since then may have crashed, in which case removing another voter would lose the
+	 * quorum.
 	 */
 	private long lastChangeOrStopNanos(Survey survey) {
 		return Stream
@@ -540,8 +633,10 @@ final class InstanceStep extends VoterStep {
 	}
 
 	/**
-	 * Instances that are stopped together notice that a moment apart. A hand-over to one
-	 * of them would be a needless election, just when all are busy.
+	 * Returns whether the leader has polled long enough to know which other instances are
+	 * shutting down too. Instances that are stopped together notice the shutdown at
+	 * slightly different times. Transferring leadership to one of them would cause a
+	 * needless election at a time when all instances are busy.
 	 */
 	private boolean knowsWhoElseStops() {
 		return this.asksAllNanos != null && this.now.nanos() - this.asksAllNanos >= InstanceRules.STOP_SPREAD.toNanos();
@@ -553,8 +648,11 @@ final class InstanceStep extends VoterStep {
 	}
 
 	/**
-	 * Whether a leaving instance may end. Its own log does not tell: a standby may be in
-	 * the middle of being added, and a removal may not be committed.
+	 * Returns whether this instance, which is shutting down, may exit. The local log is
+	 * not enough to decide that, because the leader may be in the middle of promoting
+	 * this standby, or the removal of this voter may not be committed yet. The instance
+	 * therefore normally waits until the leader reports it as released, or until it is
+	 * clear that no other instance can take over.
 	 */
 	private boolean mayStop(Survey survey, Collection<ServerReport> reports, RollCall rollCall,
 			@Nullable ServerReport leader, boolean led) {
@@ -565,11 +663,14 @@ final class InstanceStep extends VoterStep {
 				&& leader.getTerm() >= survey.data().term()) {
 			return true;
 		}
-		// Without lasting disks, a replacement that is still starting needs the data.
+		// With ephemeral storage, keep running even if no other instance is visible. A
+		// replacement that is still starting will need the data.
 		if (this.settings.ephemeral() && (led || this.identity.isVoter())) {
 			return false;
 		}
-		// One that is paused, or has only just started, may be the only one that stays.
+		// A voter needs a DNS lookup from after the start of its shutdown, and then a
+		// response from every address. An instance that is paused or has only just
+		// started may be the only one that keeps running.
 		if (this.identity.isVoter() && this.known.lookedUpNanos() - this.leavingNanos < 0) {
 			return false;
 		}

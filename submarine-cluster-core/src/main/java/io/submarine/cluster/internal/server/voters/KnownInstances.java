@@ -19,14 +19,16 @@ import org.pcollections.PSortedMap;
 import org.pcollections.TreePMap;
 
 /**
- * Where the instances are, as far as one of them knows. Immutable.
+ * The addresses of the instances, as far as this instance knows them from DNS and from
+ * reports. Used only with DNS discovery. Immutable.
  *
- * @param named the addresses under the DNS name, sorted; {@code null} before the first
- * look-up has ended
- * @param lookedUpNanos when that look-up began
- * @param contacts the addresses to ask
- * @param addresses where each server id has answered last
- * @param answered as leader: when each voter has answered last, or was first asked
+ * @param named the sorted addresses that DNS lists, or {@code null} until the first
+ * lookup has completed
+ * @param lookedUpNanos when the lookup that returned these addresses started
+ * @param contacts the addresses to poll for reports
+ * @param addresses the last known address of each server ID
+ * @param answered on the leader, the time of the last response of each voter, or the time
+ * at which the leader started to poll a voter that has not responded yet
  */
 record KnownInstances(@Nullable List<ServerAddress> named, long lookedUpNanos,
 		PSortedMap<ServerAddress, Contact> contacts, PSortedMap<Integer, ServerAddress> addresses,
@@ -35,12 +37,17 @@ record KnownInstances(@Nullable List<ServerAddress> named, long lookedUpNanos,
 	static final KnownInstances NONE = new KnownInstances(null, 0, TreePMap.empty(), TreePMap.empty(), Map.of());
 
 	/**
-	 * For how long an address is still asked. A new instance may get it, and find nothing
-	 * but itself in a cached answer of the DNS.
+	 * How long an address is still polled after it was last mentioned or last responded.
+	 * A new instance may be assigned that address and find only itself in a cached DNS
+	 * response. Polling the address lets the new instance learn about the existing
+	 * cluster.
 	 */
 	static final long MEMORY_NANOS = TimeUnit.MINUTES.toNanos(2);
 
-	/** A failure of the DNS does not cancel an answer that is still valid. */
+	/**
+	 * Returns a copy with the result of a DNS lookup. An empty result may be a temporary
+	 * DNS failure, so it does not replace a non-empty result that is still valid.
+	 */
 	KnownInstances lookedUp(List<ServerAddress> found, long begunNanos) {
 		if (found.isEmpty() && this.named != null && !this.named.isEmpty()
 				&& begunNanos - this.lookedUpNanos < RollCall.LOOK_UP_VALID_NANOS) {
@@ -51,7 +58,10 @@ record KnownInstances(@Nullable List<ServerAddress> named, long lookedUpNanos,
 			.with(found, begunNanos);
 	}
 
-	/** Adds addresses that the DNS or another instance has named. */
+	/**
+	 * Returns a copy that also polls the given addresses, which were obtained from DNS or
+	 * from another instance.
+	 */
 	KnownInstances with(Collection<ServerAddress> mentioned, long now) {
 		PSortedMap<ServerAddress, Contact> next = this.contacts;
 		for (ServerAddress address : mentioned) {
@@ -62,9 +72,12 @@ record KnownInstances(@Nullable List<ServerAddress> named, long lookedUpNanos,
 	}
 
 	/**
-	 * Notes who has answered, and forgets what nobody has named for long.
-	 * @param reports the recent reports of all instances, including this one
-	 * @param voters whose addresses are kept however long they are silent
+	 * Returns a copy that records which instances have responded and at which addresses.
+	 * Addresses that have neither responded nor been mentioned for {@link #MEMORY_NANOS}
+	 * are dropped.
+	 * @param reports the recent reports of all instances, including this instance
+	 * @param voters the voters, whose last known addresses are kept no matter how long
+	 * they have been unresponsive
 	 */
 	KnownInstances heard(Map<ServerAddress, ServerReport> reports, Collection<PeerId> voters, long now) {
 		PSortedMap<ServerAddress, Contact> nextContacts = this.contacts;
@@ -83,7 +96,8 @@ record KnownInstances(@Nullable List<ServerAddress> named, long lookedUpNanos,
 				located.put(voter.getIdx(), last);
 			}
 		}
-		// What an instance says itself is newer than what a leader says of it.
+		// Apply the addresses from the leader's overview first, and then overwrite them.
+		// The address that an instance reports itself is more recent.
 		reports.values().forEach((report) -> locateVoters(report.getOverview(), located));
 		Map<Integer, ServerReport> running = InstanceRules.runningById(reports.values());
 		reports.forEach((address, report) -> {
@@ -91,7 +105,8 @@ record KnownInstances(@Nullable List<ServerAddress> named, long lookedUpNanos,
 				located.put(report.getId(), ServerAddress.parse(running.get(report.getId()).getAddress()));
 			}
 			else if (report.getNodeRunning()) {
-				// Two nodes with one id could vote twice in a term.
+				// Several instances use this ID. Make the ID unreachable, because two
+				// Raft nodes with the same ID could vote twice in one term.
 				located.remove(report.getId());
 			}
 		});
@@ -110,7 +125,11 @@ record KnownInstances(@Nullable List<ServerAddress> named, long lookedUpNanos,
 		}
 	}
 
-	/** Notes which voters answer their leader. With none, it forgets all. */
+	/**
+	 * Returns a copy that records when each of the given voters last responded to the
+	 * leader. Passing an empty list, as an instance does when it is not the leader,
+	 * clears all recorded times.
+	 */
 	KnownInstances answered(List<PeerId> voters, ServerReports.Answers answers, Collection<ServerReport> reports,
 			long now) {
 		Map<Integer, ServerReport> running = InstanceRules.runningById(reports);
@@ -131,7 +150,10 @@ record KnownInstances(@Nullable List<ServerAddress> named, long lookedUpNanos,
 		return PeerIds.address(peer, this.addresses);
 	}
 
-	/** The addresses under the name that have not answered for at least some time. */
+	/**
+	 * Returns the addresses in DNS that are not among the responding ones and have been
+	 * unresponsive for at least the given number of nanoseconds.
+	 */
 	List<ServerAddress> silent(Set<ServerAddress> answering, long nanos, long now) {
 		return (this.named == null) ? List.of() : this.named.stream().filter((address) -> {
 			Contact contact = this.contacts.get(address);
@@ -140,10 +162,12 @@ record KnownInstances(@Nullable List<ServerAddress> named, long lookedUpNanos,
 	}
 
 	/**
-	 * One address.
+	 * The timestamps that are kept for one polled address.
 	 *
-	 * @param knownNanos when it was last named, or answered
-	 * @param silentNanos when it last answered, or was first named
+	 * @param knownNanos when the address was last mentioned by DNS or another instance,
+	 * or last responded
+	 * @param silentNanos when the address last responded, or when it was first mentioned
+	 * if it has never responded
 	 */
 	record Contact(long knownNanos, long silentNanos) {
 	}

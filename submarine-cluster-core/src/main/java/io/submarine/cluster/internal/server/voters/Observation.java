@@ -7,72 +7,109 @@ import io.submarine.cluster.internal.protocol.ServerReport;
 import io.submarine.cluster.internal.server.storage.IdentityFile;
 import org.jspecify.annotations.Nullable;
 
-/** The input of a {@link VoterStep}. */
+/**
+ * An event that the {@link VoterDriver} passes to a {@link VoterStep} as input.
+ */
 sealed interface Observation {
 
-	/** The server starts. */
+	/**
+	 * The server is starting with the given data directory.
+	 */
 	record Started(VoterHost.Data data) implements Observation {
 	}
 
-	/** Whether the Raft node leads. */
+	/**
+	 * Reports whether the local Raft node is currently the leader.
+	 */
 	record Leadership(boolean leading) implements Observation {
 	}
 
-	/** The newest voters in the log. */
+	/**
+	 * Reports the voters of the latest configuration in the local Raft log.
+	 */
 	record Logged(Voters voters) implements Observation {
 	}
 
-	/** Another server asks for this server's report. */
+	/**
+	 * Another server has requested this server's report and has sent its own report with
+	 * the request.
+	 */
 	record Asked(ServerReport caller) implements Observation {
 	}
 
-	/** The addresses under the DNS name, as asked for at some moment. */
+	/**
+	 * A DNS lookup that started at {@code begunNanos} has returned the given addresses.
+	 */
 	record LookedUp(List<ServerAddress> addresses, long begunNanos) implements Observation {
 	}
 
-	/** The application has finished starting, or has begun to stop. */
+	/**
+	 * The application has finished starting or has started to shut down.
+	 */
 	record Progressed(InstanceState.Application application, long sinceNanos) implements Observation {
 	}
 
 	/**
-	 * The server is about to start again with other files. Not part of the decision,
-	 * because an action before it may fail, and then the restart would never come.
+	 * The server is about to restart with different files in its data directory, so no
+	 * further decisions are made.
+	 * <p>
+	 * This is a separate observation because the decision that requests the restart must
+	 * not record it. An earlier action of that decision may fail, and the server would
+	 * then wait for a restart that never happens.
 	 */
 	record RestartBegun() implements Observation {
 	}
 
-	/** An {@link Action.Bootstrap} is on disk. */
+	/**
+	 * An {@link Action.Bootstrap} has completed, and the new data set is on disk.
+	 */
 	record Bootstrapped(IdentityFile identity) implements Observation {
 	}
 
-	/** An {@link Action.Join} is on disk, and the node runs. */
+	/**
+	 * An {@link Action.Join} has completed. The new identity is on disk, and the Raft
+	 * node is running.
+	 */
 	record Joined(IdentityFile identity) implements Observation {
 	}
 
-	/** An {@link Action.RememberData} is on disk. */
+	/**
+	 * An {@link Action.RememberData} has completed, and its flag is on disk.
+	 */
 	record DataRemembered(boolean known) implements Observation {
 	}
 
 	/**
-	 * The Raft node is about to be asked for a change. Not part of the decision, because
-	 * an action before it may fail, and then the change would never end.
+	 * The driver is about to submit a membership change to the Raft node.
+	 * <p>
+	 * This is a separate observation because the decision that requests the change must
+	 * not record it as in progress. An earlier action of that decision may fail, and the
+	 * leader would then wait forever for a change that was never submitted.
 	 */
 	record ChangeBegins(Action.ChangeVoters change) implements Observation {
 	}
 
-	/** A change of the voters is complete, or has failed. */
+	/**
+	 * A membership change has finished. The failure is {@code null} if the change
+	 * succeeded.
+	 */
 	record ChangeEnded(Action.ChangeVoters change, @Nullable String failure) implements Observation {
 	}
 
 	/**
-	 * All that a decision depends on.
+	 * A snapshot of all inputs that a decision depends on. This observation triggers the
+	 * decision.
 	 *
-	 * @param down the servers that are known to be down or out of reach
-	 * @param absent those of them that are not just slow to connect
-	 * @param connected how many other servers are connected
-	 * @param unlistedCaller a voter that has asked lately, although it is not listed
-	 * @param waitingFor what the server has waited for so far
-	 * @param random chooses among equal changes
+	 * @param down the servers that are known to be down or unreachable
+	 * @param absent the subset of {@code down} to which a connection attempt has failed,
+	 * as opposed to servers that are only slow to connect
+	 * @param connected the number of other servers that this server is connected to
+	 * @param unlistedCaller the address of a voter that recently requested this server's
+	 * report but is not on this server's list, if any
+	 * @param waitingFor the reason for waiting that the previous decision reported, if
+	 * any
+	 * @param random a random number for choosing among equally suitable membership
+	 * changes
 	 */
 	record Survey(List<ServerAddress> down, List<ServerAddress> absent, ServerReports.Answers answers,
 			VoterHost.Data data, VoterHost.Store store, VoterHost.Status status, int connected,

@@ -21,15 +21,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The table of servers that operators see, and what this server waits for. The leader
- * sends its table to its followers. Instances take the addresses of the voters from it.
- * Changed on one thread.
+ * Builds and holds the overview that operators see: a table of the servers, and a message
+ * that explains what this server is waiting for. The Raft leader sends its overview to
+ * the other servers. With DNS discovery, instances also read the addresses of the voters
+ * from that overview.
+ * <p>
+ * Only the decision thread updates the overview, but any thread may read it.
  */
 final class Overviews {
 
 	private static final Logger logger = LoggerFactory.getLogger(Overviews.class);
 
-	/** A normal start or change is over by then. */
+	/**
+	 * How long a server may wait for the same reason before it logs a warning. A normal
+	 * startup or membership change completes within this time.
+	 */
 	private static final long QUIET_NANOS = TimeUnit.SECONDS.toNanos(5);
 
 	private final String name;
@@ -53,19 +59,28 @@ final class Overviews {
 		return this.current;
 	}
 
-	/** As the last decision has said it. */
+	/**
+	 * Returns the reason for waiting as the last decision reported it, without the hints
+	 * that {@link #show} appends, or {@code null} if there is none.
+	 */
 	@Nullable String waitingFor() {
 		return this.decided;
 	}
 
-	/** Publishes what this server waits for, and logs it once if it lasts. */
+	/**
+	 * Publishes a new overview and the reason why this server is waiting. If the same
+	 * reason persists for longer than expected, it is logged once as a warning.
+	 */
 	void show(Overview next, VoterState state, String wrongNames, long now) {
 		String reason = next.getWaitingFor().isEmpty() ? "" : next.getWaitingFor() + wrongNames;
 		this.decided = next.getWaitingFor().isEmpty() ? null : next.getWaitingFor();
 		List<String> refusals = this.host.rejectedConnections();
-		// A follower shows the reasons of its leader.
+		// A voter that follows a leader shows the leader's reason for waiting, so it
+		// does not add its own rejected connections.
 		if (!refusals.isEmpty() && (state.leading() || !state.hasVote() || this.host.status().leader() == null)) {
-			reason += "%sConnections are rejected (%s): compare the server list, submarine.cluster.security.* and submarine.cluster.environment"
+			reason += ("%sConnections between this server and other servers are rejected (%s). Check that "
+					+ "submarine.server.addr, submarine.cluster.security.* and submarine.cluster.environment "
+					+ "match on all servers")
 				.formatted(reason.isEmpty() ? "" : ". ", String.join("; ", refusals));
 		}
 		if (!reason.equals(this.current.getWaitingFor())) {
@@ -80,7 +95,11 @@ final class Overviews {
 		this.current = next.toBuilder().setWaitingFor(reason).build();
 	}
 
-	/** At each first start, instances wait for most of a heartbeat timeout. */
+	/**
+	 * Returns how long a server may wait before it logs a warning. With DNS discovery,
+	 * this is the heartbeat timeout, because the roll call makes every normal bootstrap
+	 * take two thirds of that timeout.
+	 */
 	private static long quietNanos(VoterState state) {
 		InstanceSettings instance = state.run().instance();
 		return (instance != null) ? instance.heartbeatTimeout().toNanos() : QUIET_NANOS;
@@ -107,7 +126,11 @@ final class Overviews {
 		return overview.build();
 	}
 
-	/** The address of a lost voter may be that of another instance by now. */
+	/**
+	 * Builds the overview for DNS discovery. Voters are matched by server ID instead of
+	 * by address, because the address of a lost voter may have been reassigned to another
+	 * instance. In that case the address appears twice.
+	 */
 	static Overview ofInstances(List<PeerId> voters, KnownInstances known, List<ServerAddress> silent,
 			Map<ServerAddress, ServerReport> reports, long dataSet, @Nullable String waitingFor) {
 		List<ServerSummary.Builder> servers = new ArrayList<>();
@@ -145,7 +168,10 @@ final class Overviews {
 		return report.hasOverview() ? server.setLag(0) : server;
 	}
 
-	/** Adds how many entries each server lacks. */
+	/**
+	 * Returns a copy of the overview with the replication lag of each server, in log
+	 * entries.
+	 */
 	static Overview withLag(Overview overview, Map<ServerAddress, Long> lag) {
 		if (lag.isEmpty()) {
 			return overview;

@@ -12,17 +12,22 @@ import io.submarine.cluster.internal.transport.raft.PeerIds;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rules by which one server continues a cluster whose majority is lost for good.
+ * Decides whether a surviving server may recover a cluster that has permanently lost its
+ * majority. These rules apply when a server list is configured. {@link RollCall} contains
+ * the rules for DNS discovery.
  * <p>
- * The survivor begins a new data set under a new id. Lost servers that return with their
- * disks would be a majority of the old voters, and could elect a second leader. So the
- * new data set names the old one as replaced, and a server with replaced data never votes
- * again once it has learned that.
+ * The surviving server creates a new data set from its own data and takes a new server
+ * ID. If the lost servers came back with their disks, they would form a majority of the
+ * old voters and could elect a second leader. To guard against that, the new data set
+ * records the old data set as replaced. As soon as a server learns that its data set has
+ * been replaced, it never votes with that data again.
  */
 final class Recovery {
 
 	/**
-	 * As in an election. Of equal logs one is chosen, so that two calls cannot both win.
+	 * Orders the servers by how up-to-date their logs are, comparing the last term and
+	 * then the last index as a Raft election does. Ties are broken deterministically, so
+	 * that recovery requests sent to two servers cannot both succeed.
 	 */
 	private static final Comparator<ServerReport> BY_LOG = Comparator.comparingLong(ServerReport::getLastLogTerm)
 		.thenComparingLong(ServerReport::getLastLogIndex)
@@ -33,59 +38,74 @@ final class Recovery {
 	}
 
 	/**
-	 * Decides whether a server may recover the cluster.
-	 * @param own its report
-	 * @param reports the recent reports of all servers, including that one
+	 * Checks whether a server may recover the cluster.
+	 * @param own the report of that server
+	 * @param reports the recent reports of all servers, including that server
 	 * @param lost the voters that the operator has declared lost
-	 * @return why not; {@code null} if it may
+	 * @return the reason why the recovery is rejected, or {@code null} if it is allowed
 	 */
 	static @Nullable String refusal(ServerReport own, VoterRules rules, Collection<ServerReport> reports,
 			Collection<ServerAddress> lost) {
 		if (!own.getHasData()) {
-			return "this server has no data: recover at a server that has, or restore a backup";
+			return "this server has no data from which to recover the cluster. Send the request to a server "
+					+ "that has data, or restore a backup";
 		}
 		ServerReport recovered = replacing(own.getDataSet(), reports);
 		if (recovered != null) {
-			return "the cluster was recovered already, and continues at " + recovered.getAddress();
+			return "the cluster has already been recovered, and %s holds the recovered data"
+				.formatted(recovered.getAddress());
 		}
 		List<ServerReport> survivors = reports.stream()
 			.filter((report) -> report.getHasData() && report.getDataSet() == own.getDataSet())
 			.toList();
 		for (ServerReport survivor : survivors) {
 			if (!survivor.getLeader().isEmpty()) {
-				return "the cluster needs no recovery: %s is its leader".formatted(survivor.getLeader());
+				return "the cluster needs no recovery, because %s is its Raft leader".formatted(survivor.getLeader());
 			}
 			if (lacksLog(survivor)) {
-				return "the log of %s cannot be read now: try again, and see its health. If it crashed before it got any data, stop it"
+				return ("the Raft log of %s cannot be read at the moment, so the server with the most recent "
+						+ "data cannot be determined. Retry the request. If the problem persists, check the health "
+						+ "of that server. If that server crashed before it received any data, stop it")
 					.formatted(survivor.getAddress());
 			}
 		}
 		if (rules.hasQuorum()) {
-			return "the cluster needs no recovery: most voters run with their data, and can elect a leader";
+			return "the cluster needs no recovery, because a majority of the voters is running with its "
+					+ "data and can elect a Raft leader";
 		}
-		String best = withMostOfTheLog(survivors).getAddress();
+		String best = withMostRecentLog(survivors).getAddress();
 		if (!best.equals(own.getAddress())) {
-			return "%s has at least as much of the log as this server: recover there".formatted(best);
+			return ("the Raft log of %s is at least as up-to-date as the log of this server. Send the "
+					+ "recovery request to %1$s instead")
+				.formatted(best);
 		}
 		if (!isListed(own)) {
-			return "this server is not on its own server list: restart it with a list that names it";
+			return "this server is not on its own server list, so it cannot recover the cluster. Add it to "
+					+ "submarine.server.addr, restart it, and retry the request";
 		}
 		List<ServerAddress> missing = PeerIds.addresses(rules.voters((voter) -> !rules.isPresent(voter)));
 		return Set.copyOf(missing).equals(Set.copyOf(lost)) ? null
-				: "'lost' is %s, but the voters that do not run with their data are %s: start those that still have it, and name all others"
+				: ("the 'lost' parameter is %s, but the voters that are unresponsive or have lost their "
+						+ "data are %s. Start the voters that still have their data, and then retry with exactly "
+						+ "the remaining voters in 'lost'")
 					.formatted(lost, missing);
 	}
 
 	/**
-	 * Whether a report should name the end of its log, but does not. A node without a
-	 * leader is locked for a moment whenever it asks for votes.
+	 * Returns whether a report lacks the position of the last log entry although it
+	 * should contain it, because the server has data and knows no leader. This can be
+	 * temporary. A Raft node without a leader holds its lock briefly whenever it requests
+	 * votes, and the position cannot be read during that time.
 	 */
 	static boolean lacksLog(ServerReport report) {
 		return report.getHasData() && report.getLeader().isEmpty() && report.getLastLogIndex() == 0;
 	}
 
-	/** The same server for everyone who has the same reports. */
-	static ServerReport withMostOfTheLog(Collection<ServerReport> reports) {
+	/**
+	 * Returns the report of the server with the most up-to-date log. The choice is
+	 * deterministic, so all servers that see the same reports choose the same server.
+	 */
+	static ServerReport withMostRecentLog(Collection<ServerReport> reports) {
 		return Collections.max(reports, BY_LOG);
 	}
 
@@ -93,7 +113,10 @@ final class Recovery {
 		return report.getListedList().contains(report.getAddress());
 	}
 
-	/** A server whose data replaces a data set; {@code null} if there is none. */
+	/**
+	 * Returns the report of a server whose data set has replaced the given data set in a
+	 * recovery, or {@code null} if there is no such server.
+	 */
 	static @Nullable ServerReport replacing(long dataSet, Collection<ServerReport> reports) {
 		return reports.stream()
 			.filter((report) -> report.getHasData() && report.getReplacesList().contains(dataSet))

@@ -18,29 +18,50 @@ import io.submarine.cluster.internal.transport.raft.PeerIds;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rules by which instances without a leader begin a data set: empty, or from the
- * longest log that is left. No majority can decide that. The rules rest on one
- * assumption: <b>the DNS name lists every instance that is running, at most 40 s
- * late</b>, and each answer is complete for one moment. Of two instances, the one that
- * entered the DNS later then finds the other.
+ * Decides, with DNS discovery, whether instances that have no Raft leader may create a
+ * new data set. The new data set is either a bootstrap, if no instance has data, or a
+ * recovery from the most up-to-date log that is left.
  * <p>
- * A roll call is <i>complete</i> when every address under the name has answered, one of
- * them is this instance, and none has a leader. Once that has lasted, with the same
- * processes, for longer than a lock of earlier data is held, the instance with most of
- * the log acts. It announces that first, because its port is closed while it writes.
+ * No Raft majority exists that could make this decision, so the instances hold a <i>roll
+ * call</i>, in which every address in DNS must respond. The roll call is safe under one
+ * assumption: <b>DNS lists every running instance with a delay of at most 40 seconds</b>,
+ * and each DNS response contains all instances that were running at one point in time.
+ * For any two instances, the one that was added to DNS later then sees the other, so the
+ * two cannot create data sets without knowing of each other.
+ * <p>
+ * A roll call is <i>complete</i> when every address in DNS has responded, one of those
+ * addresses is this instance, and no instance knows of a leader. The roll call must then
+ * stay complete, with the same processes, until no holder can still trust a lock that was
+ * granted by an earlier data set. After that, the instance with the most up-to-date log
+ * creates the data set. That instance first announces its intention to the other
+ * instances, because its port is closed while it writes the data set to disk.
  */
 final class RollCall {
 
-	/** How late the DNS may list an instance. */
+	/**
+	 * The longest delay with which DNS is assumed to list a running instance.
+	 */
 	static final long DNS_DELAY_NANOS = TimeUnit.SECONDS.toNanos(40);
 
-	/** The share of that delay that is not due to caches of the DNS. */
+	/**
+	 * How long the result of a DNS lookup may be used. This is the part of
+	 * {@link #DNS_DELAY_NANOS} that is not attributed to DNS caches.
+	 */
 	static final long LOOK_UP_VALID_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-	/** The name may not list new voters before this time has passed. */
+	/**
+	 * How long an automatic recovery waits after a membership change. Before this time
+	 * has elapsed, DNS may not list the new voters yet, so running voters could be
+	 * mistaken for lost ones.
+	 */
 	static final long AFTER_CHANGE_NANOS = DNS_DELAY_NANOS + TimeUnit.SECONDS.toNanos(5);
 
-	/** The identifier of a data set grows with the time of its beginning. */
+	/**
+	 * Orders the instances by how up-to-date their data is: first by data set, and then
+	 * by the term and index of the last log entry. Data set IDs increase with their
+	 * creation time, so the newest data set ranks highest. The remaining criteria break
+	 * ties deterministically.
+	 */
 	private static final Comparator<ServerReport> BY_LOG = Comparator.comparingLong(RollCall::storedDataSet)
 		.thenComparingLong((report) -> report.getHasData() ? report.getLastLogTerm() : report.getRestoreTerm())
 		.thenComparingLong((report) -> report.getHasData() ? report.getLastLogIndex() : report.getRestoreIndex())
@@ -60,14 +81,19 @@ final class RollCall {
 
 	private final Set<ServerAddress> answering;
 
-	/** Other addresses at which a server calls itself as this instance does. */
+	/**
+	 * The other addresses at which a server responds with this instance's own address as
+	 * its identity.
+	 */
 	private final Set<ServerAddress> doubles = new TreeSet<>();
 
 	private final boolean listed;
 
 	private final long now;
 
-	/** Describes the instances at one moment. */
+	/**
+	 * Creates a roll call from the reports and the DNS result at one point in time.
+	 */
 	RollCall(InstanceSettings settings, KnownInstances known, ServerReports.Answers answers,
 			Map<ServerAddress, ServerReport> reports, long now) {
 		this.settings = settings;
@@ -76,8 +102,10 @@ final class RollCall {
 		this.reports = reports.values();
 		this.now = now;
 		this.answering = new TreeSet<>(reports.keySet());
-		// An instance on several networks may be listed by another address than its own.
-		// But one that claims the address of this instance may be another process.
+		// An instance that is attached to several networks may be listed in DNS under an
+		// address other than the one it reports, so such an alias is treated as
+		// responding. An alias that reports this instance's address is not, because it
+		// may be a different process.
 		answers.aliases().forEach((alias, instance) -> {
 			if (instance.equals(answers.self())) {
 				this.doubles.add(alias);
@@ -89,27 +117,36 @@ final class RollCall {
 		this.listed = known.named() != null && known.named().contains(answers.self());
 	}
 
-	/** What is wrong with the name; {@code null} if it lists this instance. */
+	/**
+	 * Returns a message that describes a problem with the DNS name, or {@code null} if a
+	 * recent lookup lists this instance and no other listed address claims to be this
+	 * instance.
+	 */
 	@Nullable String nameProblem() {
 		String name = this.settings.name().host();
 		List<ServerAddress> named = this.known.named();
 		if (named == null || isLookUpLate()) {
-			return "the DNS has not answered for the name %s yet".formatted(name);
+			return "DNS has not returned a current result for '%s' yet".formatted(name);
 		}
 		if (named.isEmpty()) {
-			return ("the name %s does not resolve: correct submarine.server.addr, or create the headless Service"
-					+ " with publishNotReadyAddresses: true")
+			return ("DNS name '%s' does not resolve to any address, so the instances cannot discover each "
+					+ "other. Correct submarine.server.addr or, on Kubernetes, create a headless Service with "
+					+ "publishNotReadyAddresses: true")
 				.formatted(name);
 		}
 		List<ServerAddress> claiming = named.stream().filter(this.doubles::contains).toList();
 		if (!claiming.isEmpty()) {
-			return ("the name %s lists %s, where a server calls itself %s, as this instance does. Set submarine.cluster.self"
-					+ " of each instance to the address that the name has for it, or give the Service clusterIP: None")
+			return ("DNS name '%s' lists %s, where a server identifies itself as %s, which is the address of "
+					+ "this instance. Every instance must be listed under its own unique address. Set "
+					+ "submarine.cluster.self on each instance to the address that DNS lists for it or, on "
+					+ "Kubernetes, make the Service headless (clusterIP: None)")
 				.formatted(name, VoterRules.names(claiming), this.own.getAddress());
 		}
 		return this.listed ? null
-				: ("the name %s does not list this instance (%s). If that lasts, give the Service clusterIP: None and"
-						+ " publishNotReadyAddresses: true, and check its selector")
+				: ("DNS name '%s' does not list this instance (%s), so other instances may not be able to "
+						+ "discover it. This is normal shortly after startup. If it persists on Kubernetes, set "
+						+ "clusterIP: None and publishNotReadyAddresses: true on the Service, and check the "
+						+ "selector of the Service")
 					.formatted(name, this.own.getAddress());
 	}
 
@@ -118,66 +155,93 @@ final class RollCall {
 	}
 
 	/**
-	 * Whether nothing but a new answer of the DNS is missing. If each takes five seconds,
-	 * as after the timeout of a resolver, that is so for a moment before each one.
+	 * Returns whether the roll call is incomplete only because the last DNS result has
+	 * expired. The caller keeps the progress of the roll call in that case. If every
+	 * lookup takes five seconds, as it does when a resolver times out, the result expires
+	 * briefly before each new result arrives, and restarting the roll call each time
+	 * could prevent it from ever finishing.
 	 */
 	boolean lacksOnlyLookUp() {
 		return this.listed && isLookUpLate() && silent(0).isEmpty() && Objects.equals(obstacle(), nameProblem());
 	}
 
-	/** The addresses under the name that have not answered for at least some time. */
+	/**
+	 * Returns the addresses in DNS that have been unresponsive for at least the given
+	 * number of nanoseconds.
+	 */
 	List<ServerAddress> silent(long nanos) {
 		return this.known.silent(this.answering, nanos, this.now);
 	}
 
-	/** Why the roll call is not complete; {@code null} if it is. */
-	@Nullable String gap(@Nullable Announcement announcement) {
+	/**
+	 * Returns the reason why the roll call is incomplete, or {@code null} if it is
+	 * complete.
+	 */
+	@Nullable String incompleteReason(@Nullable Announcement announcement) {
 		String problem = obstacle();
 		if (problem == null && announcement != null && this.now - announcement.nanos < DNS_DELAY_NANOS) {
-			return "%s is beginning the cluster".formatted(announcement.instance);
+			return "%s is bootstrapping or recovering the cluster".formatted(announcement.instance);
 		}
 		return (problem != null || silent(0).isEmpty()) ? problem
-				: ("%s is under the name %s, but does not answer, and may have the data: start it. If it is gone for good,"
-						+ " or is no instance, take it out of the name (delete its pod, or the Node of a dead machine)")
+				: ("the cluster cannot be bootstrapped or recovered because there is no response from %s, "
+						+ "which DNS lists under '%s'. An unresponsive instance may hold the latest data, so the "
+						+ "cluster waits for it. Start each such instance. If it is permanently lost or does not "
+						+ "belong to this cluster, remove it from DNS by deleting its pod. If its machine has "
+						+ "failed, power the machine off and delete the Node")
 					.formatted(VoterRules.names(silent(0)), this.settings.name().host());
 	}
 
-	/** What also keeps an operator from recovering the cluster. */
+	/**
+	 * Returns a problem that blocks both the roll call and a manual recovery, or
+	 * {@code null} if there is none. Unresponsive addresses are not checked here, because
+	 * an operator can declare them lost.
+	 */
 	private @Nullable String obstacle() {
 		for (ServerReport report : this.reports) {
 			if (!report.getLeader().isEmpty()) {
-				return "%s follows the leader %s: check that this instance can reach it".formatted(report.getAddress(),
-						report.getLeader());
+				return ("%s reports that %s is the Raft leader, but this instance has no contact with that "
+						+ "leader. Check that this instance can connect to %2$s")
+					.formatted(report.getAddress(), report.getLeader());
 			}
 			if (report.getBegins() && !report.equals(this.own)) {
-				return "%s is beginning the cluster".formatted(report.getAddress());
+				return "%s is bootstrapping or recovering the cluster".formatted(report.getAddress());
 			}
 		}
 		String copied = InstanceRules.copiedDirectory(this.reports);
 		return (copied != null) ? copied : nameProblem();
 	}
 
-	/** Continues a complete roll call, or begins one if other processes answer. */
+	/**
+	 * Records that the roll call is complete now. If the same processes are responding as
+	 * in the previous roll call, the waiting period continues. Otherwise, the waiting
+	 * period restarts.
+	 */
 	Attendance attend(@Nullable Attendance before) {
 		List<String> processes = this.reports.stream()
 			.map((report) -> report.getAddress() + " " + report.getStartedMillis())
 			.toList();
-		// After a pause of this process, it does not know what has happened meanwhile.
+		// Also start again if the last check was too long ago. This process may have
+		// been paused, and it cannot know what happened in the meantime.
 		return (before != null && before.processes.equals(processes)
 				&& this.now - before.checkedNanos < ServerReports.VALID_NANOS)
 						? new Attendance(processes, before.sinceNanos, this.now, before.announcedNanos)
 						: new Attendance(processes, this.now, this.now, null);
 	}
 
-	/** A holder trusts its lock for two thirds of the heartbeat timeout. */
+	/**
+	 * Returns whether the roll call has been complete for two thirds of the heartbeat
+	 * timeout. That is how long a holder trusts its lock without a renewal, so no lock of
+	 * an earlier data set is held after this time.
+	 */
 	boolean hasLasted(Attendance attendance) {
 		return this.now - attendance.sinceNanos >= this.settings.heartbeatTimeout().toNanos() * 2 / 3;
 	}
 
 	/**
-	 * The instances that had not run for the bootstrap delay when the name was looked up.
-	 * An old answer may list former owners of their addresses, whose cluster lives on
-	 * elsewhere.
+	 * Returns the addresses of the instances that had been running for less than the
+	 * bootstrap delay at the time of the last DNS lookup. A cached DNS response may
+	 * predate those instances. It would then describe the previous owners of their
+	 * addresses, whose cluster may still be running at other addresses.
 	 */
 	List<String> inBootstrapDelay() {
 		long needed = this.settings.bootstrapDelay().plusNanos(this.now - this.known.lookedUpNanos()).toMillis();
@@ -189,23 +253,37 @@ final class RollCall {
 	}
 
 	/**
-	 * The data set of its log, or of the one that it has moved aside; 0 without either.
+	 * Returns the ID of the data set that an instance has on disk. If the instance has no
+	 * current data, this is the data set of the files that it archived after a recovery.
+	 * Returns 0 if the instance has neither.
 	 */
 	static long storedDataSet(ServerReport report) {
 		return report.getHasData() ? report.getDataSet() : report.getRestoreDataSet();
 	}
 
-	/** Whether all logs can be compared. A node is locked while it asks for votes. */
+	/**
+	 * Returns whether every instance that has data has reported the position of its last
+	 * log entry, so that the logs can be compared. The position is missing while a Raft
+	 * node holds its lock to request votes.
+	 */
 	boolean showsAllLogs() {
 		return this.reports.stream().noneMatch(Recovery::lacksLog);
 	}
 
-	/** The instance that acts: the same for everyone who has the same reports. */
-	ServerReport withMostOfTheLog() {
+	/**
+	 * Returns the report of the instance with the most up-to-date data, which is the
+	 * instance that creates the new data set. The choice is deterministic, so all
+	 * instances that see the same reports choose the same instance.
+	 */
+	ServerReport withMostRecentLog() {
 		return Collections.max(this.reports, BY_LOG);
 	}
 
-	/** The data sets that a new one replaces; empty if nobody has noted one. */
+	/**
+	 * Returns the IDs of the data sets that a new data set would replace. These are all
+	 * data sets that any instance belongs to or has recorded as replaced. The list is
+	 * empty if no instance knows of a data set.
+	 */
 	List<Long> dataSets() {
 		return this.reports.stream()
 			.flatMap((report) -> Stream.concat(Stream.of(report.getDataSet()), report.getReplacesList().stream()))
@@ -215,7 +293,11 @@ final class RollCall {
 			.toList();
 	}
 
-	/** Whether an instance can be elected by the voters in its log. */
+	/**
+	 * Returns whether the given instance could win a normal Raft election, because it is
+	 * a voter of a data set that has not been replaced and a majority of the voters in
+	 * its log is running. No recovery is needed in that case.
+	 */
 	boolean canBeElected(ServerReport candidate, Voters voters) {
 		Map<Integer, ServerReport> running = InstanceRules.runningById(this.reports);
 		return candidate.getHasData() && voters.all().contains(PeerIds.of(candidate))
@@ -225,7 +307,10 @@ final class RollCall {
 				});
 	}
 
-	/** Those of some voters whose Raft nodes do not answer. */
+	/**
+	 * Returns those of the given voters that are not responding or whose Raft node is not
+	 * running.
+	 */
 	List<PeerId> missing(List<PeerId> voters) {
 		Set<Integer> running = InstanceRules.runningById(this.reports).keySet();
 		return voters.stream().filter((voter) -> !running.contains(voter.getIdx())).toList();
@@ -236,14 +321,14 @@ final class RollCall {
 	}
 
 	/**
-	 * Decides whether an operator may recover the cluster at this instance.
-	 * @param lost the addresses under the name that the operator has declared lost
-	 * @return why not; {@code null} if it may
+	 * Checks whether an operator may recover the cluster on this instance.
+	 * @param lost the addresses in DNS that the operator has declared lost
+	 * @return the reason why the recovery is rejected, or {@code null} if it is allowed
 	 */
 	@Nullable String refusal(Voters voters, Collection<ServerAddress> lost) {
 		for (ServerReport report : this.reports) {
 			if (!report.getLeader().isEmpty()) {
-				return "the cluster needs no recovery: %s is its leader".formatted(report.getLeader());
+				return "the cluster needs no recovery, because %s is its Raft leader".formatted(report.getLeader());
 			}
 		}
 		String obstacle = obstacle();
@@ -251,27 +336,35 @@ final class RollCall {
 			return obstacle;
 		}
 		if (!showsAllLogs()) {
-			return "the log of an instance cannot be read now: try again";
+			return "the Raft log of an instance cannot be read at the moment, so the instance with the most "
+					+ "recent data cannot be determined. Retry the request";
 		}
-		if (!withMostOfTheLog().equals(this.own)) {
-			return "%s has at least as much of the log as this instance: recover there"
-				.formatted(withMostOfTheLog().getAddress());
+		if (!withMostRecentLog().equals(this.own)) {
+			return ("the Raft log of %s is at least as up-to-date as the log of this instance. Send the "
+					+ "recovery request to %1$s instead")
+				.formatted(withMostRecentLog().getAddress());
 		}
 		if (canBeElected(this.own, voters)) {
-			return "the cluster needs no recovery: most voters run with their data, and can elect a leader";
+			return "the cluster needs no recovery, because a majority of the voters is running with its "
+					+ "data and can elect a Raft leader";
 		}
 		return Set.copyOf(silent(0)).equals(Set.copyOf(lost)) ? null
-				: "'lost' is %s, but the addresses under the name that do not answer are %s: start those that still have their data, and name all others"
+				: ("the 'lost' parameter is %s, but the unresponsive addresses in DNS are %s. Start the "
+						+ "instances that still have their data, and then retry with exactly the remaining "
+						+ "addresses in 'lost'")
 					.formatted(lost, silent(0));
 	}
 
 	/**
-	 * A roll call that is complete.
+	 * Tracks how long a roll call has been complete.
 	 *
-	 * @param processes those that answer
-	 * @param sinceNanos since when it has been complete with these
-	 * @param checkedNanos when that was last seen
-	 * @param announcedNanos when this instance announced that it begins a data set
+	 * @param processes the responding processes, each identified by its address and start
+	 * time
+	 * @param sinceNanos since when the roll call has been complete with exactly these
+	 * processes
+	 * @param checkedNanos when the roll call was last found to be complete
+	 * @param announcedNanos when this instance announced that it will create a data set,
+	 * or {@code null} if it has not
 	 */
 	record Attendance(List<String> processes, long sinceNanos, long checkedNanos, @Nullable Long announcedNanos) {
 
@@ -281,7 +374,10 @@ final class RollCall {
 
 	}
 
-	/** Another instance was about to begin a data set at this time. */
+	/**
+	 * Records that another instance announced at the given time that it is about to
+	 * create a data set.
+	 */
 	record Announcement(ServerAddress instance, long nanos) {
 	}
 

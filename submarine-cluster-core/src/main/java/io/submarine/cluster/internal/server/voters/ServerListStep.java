@@ -19,15 +19,17 @@ import io.submarine.cluster.internal.transport.raft.PeerIds;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The step of a server with a fixed server list. It applies {@link Bootstrapping},
- * {@link VoterRules} and {@link Recovery}.
+ * The {@link VoterStep} for a server that is configured with a server list. It applies
+ * {@link Bootstrapping} while the server has no data, {@link VoterRules} to change the
+ * voters, and {@link Recovery} to detect that a recovery has replaced the local data.
  */
 final class ServerListStep extends VoterStep {
 
-	static final String REPLACED = "the cluster was recovered without the data of this server. To make it a"
-			+ " server again, stop it, move its data directory away, and start it";
+	static final String REPLACED = "the cluster was recovered without the data of this server, so that data is obsolete and "
+			+ "this server can no longer vote. To rejoin the cluster, stop this server, archive its "
+			+ "data directory, and restart it with an empty one";
 
-	private static final String NO_VOTE = "this server has no vote, and waits until the leader of the other servers adds it";
+	private static final String NO_VOTE = "this server is not a voter yet and is waiting for the Raft leader to add it to the cluster";
 
 	ServerListStep(VoterState state, Moment now) {
 		super(state, now);
@@ -48,8 +50,10 @@ final class ServerListStep extends VoterStep {
 			becomeClient(REPLACED, null);
 		}
 		else if (data.stored()) {
-			ignoreBackup("this server has data");
-			// An only voter would lead at once, perhaps beside another cluster.
+			ignoreBackup("this server already has data");
+			// If this server is the only voter, it would become the leader immediately,
+			// possibly alongside another cluster. In that case resume() starts the node
+			// later, after checking the other listed servers.
 			if (alone || !this.identity.isOnlyVoter()) {
 				this.actions.add(new Action.StartNode(null));
 			}
@@ -59,12 +63,19 @@ final class ServerListStep extends VoterStep {
 					: new Action.Bootstrap(this.identity));
 		}
 		else if (this.run.restores()) {
-			// A damaged backup fails the start, and not the bootstrap much later.
+			// Validate the backup now, so that a corrupt file fails the startup instead
+			// of the bootstrap, which may happen much later.
 			this.actions.add(Plain.CHECK_BACKUP);
 		}
 	}
 
-	/** All listed names may lead to empty servers by now, while the old ones run. */
+	/**
+	 * Records that the cluster has data if the caller is a voter of a bootstrapped
+	 * cluster with the same server list. The listed host names may all resolve to new,
+	 * empty servers while the old servers are still running. A request from an old server
+	 * is then the only evidence that data exists, and it prevents the bootstrap of an
+	 * empty cluster.
+	 */
 	@Override
 	void asked(ServerReport caller) {
 		this.askedByVoter |= dataSet() == 0 && caller.getBootstrapped() && caller.getHasVote()
@@ -111,13 +122,16 @@ final class ServerListStep extends VoterStep {
 	}
 
 	/**
-	 * Connects to the listed servers and the voters, and to those that they name: the
-	 * leader may be the last to get a new list, and a new server may not list the leader.
+	 * Connects to the listed servers and the voters, and also to the servers and voters
+	 * that those servers report. The reported servers are needed while a new server list
+	 * is being rolled out. The leader may be the last server to receive the new list, and
+	 * the list of a new server may not contain the leader.
 	 */
 	private void connectToNamed(Collection<ServerReport> reports) {
 		Set<ServerAddress> near = new TreeSet<>(this.run.listed());
 		near.addAll(this.before.otherVoters());
-		// Most servers name the same ones, so each text is parsed only once.
+		// Most servers report the same addresses. Remove the duplicates first, so that
+		// each address is parsed only once.
 		Set<String> listed = new LinkedHashSet<>();
 		Set<String> voting = new LinkedHashSet<>();
 		for (ServerReport report : reports) {
@@ -134,7 +148,9 @@ final class ServerListStep extends VoterStep {
 	}
 
 	/**
-	 * Keeps the knowledge of the cluster's data on disk until this server has the data.
+	 * Persists the fact that the cluster has data for as long as this server has none
+	 * itself. The flag survives restarts and prevents the bootstrap of an empty cluster.
+	 * It is cleared when this server has received the data.
 	 */
 	private void rememberData(boolean hasData, Collection<ServerReport> reports) {
 		boolean knows = !hasData && (this.knowsData || this.askedByVoter
@@ -144,27 +160,36 @@ final class ServerListStep extends VoterStep {
 		}
 	}
 
-	/** Starts the node of a server without data, or returns what it waits for. */
+	/**
+	 * Carries out the {@link Bootstrapping} decision for a server without data. Returns
+	 * the reason why the server is waiting, or {@code null} if it has already joined a
+	 * cluster and its Raft node is running.
+	 */
 	private @Nullable String begin(Survey survey, Start start) {
 		if (start instanceof Start.Wait wait) {
 			return wait.reason();
 		}
 		if (start instanceof Start.Join join && (dataSet() == 0 || dataSet() == join.dataSet())) {
 			if (!survey.data().nodeStarted()) {
-				ignoreBackup("it gets the data of other listed servers");
+				ignoreBackup("this server receives its data from the other listed servers");
 				this.actions.add(new Action.Join(this.identity.joining(join.dataSet(), join.replaces())));
-				// It takes a role in the next decision, when its node runs.
+				// The server adopts its role in the next decision, when its Raft node is
+				// running.
 				return NO_VOTE;
 			}
 			return null;
 		}
 		if (dataSet() != 0) {
-			// Servers of the other cluster may know the id.
+			// This server had started to join a different data set. Restart with a new
+			// server ID, because the servers of that cluster may know the current ID.
 			this.actions.add(Plain.RESTART_AS_NEW);
-			return "this server starts again";
+			return "this server is restarting with a new server ID, because the cluster that it was joining "
+					+ "no longer exists";
 		}
 		if (survey.unlistedCaller() != null) {
-			return "%s has data and counts this server among its own, but is not in the server list of this server: correct the server lists"
+			return ("this server does not bootstrap a new cluster, because %s already has data and treats "
+					+ "this server as part of its cluster. However, that server is not on the server list of "
+					+ "this server. Correct the server lists (submarine.server.addr)")
 				.formatted(survey.unlistedCaller());
 		}
 		if (this.now.nanos() - this.run.createdNanos() > ServerReports.CALL_NANOS) {
@@ -174,8 +199,13 @@ final class ServerListStep extends VoterStep {
 	}
 
 	/**
-	 * Starts the node of an only voter, or returns what it waits for. It leads at once,
-	 * so no time limit replaces the answer of a server that may have other data.
+	 * Starts the Raft node of a server that was the only voter before its restart.
+	 * Returns the reason why the server is still waiting, or {@code null} if the node is
+	 * running or being started.
+	 * <p>
+	 * A single voter becomes the leader immediately, so the server first checks that no
+	 * other listed server holds data of another cluster. It waits without a timeout for
+	 * every server that may be running but has not responded.
 	 */
 	private @Nullable String resume(Survey survey, VoterRules rules, Map<ServerAddress, ServerReport> reports) {
 		if (survey.data().nodeStarted()) {
@@ -184,10 +214,11 @@ final class ServerListStep extends VoterStep {
 		List<ServerAddress> silent = this.others.stream()
 			.filter((other) -> !reports.containsKey(other) && !survey.absent().contains(other))
 			.toList();
-		String reason = rules.strangers();
+		String reason = rules.foreignDataProblem();
 		if (reason == null && !silent.isEmpty()) {
-			reason = "this server was the only voter, and begins when these listed servers have answered or are stopped: "
-					+ VoterRules.names(silent);
+			reason = "this server was the only voter and does not start its Raft node yet, because an "
+					+ "unresponsive server may hold data of another cluster. Startup continues when the "
+					+ "following listed servers either respond or refuse connections: " + VoterRules.names(silent);
 		}
 		if (reason == null) {
 			this.actions.add(new Action.StartNode(null));
@@ -195,7 +226,11 @@ final class ServerListStep extends VoterStep {
 		return reason;
 	}
 
-	/** Takes the role that the leader reports, and returns what this server waits for. */
+	/**
+	 * Adopts the role (voter, joining or client) that the leader's report implies.
+	 * Returns the reason why this server is waiting, or {@code null} if there is nothing
+	 * to report.
+	 */
 	private @Nullable String follow(Survey survey, @Nullable ServerReport leader, VoterRules rules) {
 		ServerAddress self = this.identity.server();
 		if (leader != null && leader.getConfirmedVotersList().contains(this.identity.peer().toString())) {
@@ -210,14 +245,16 @@ final class ServerListStep extends VoterStep {
 			this.identity = this.identity.withRemoved(true);
 		}
 		if (!this.run.listed().contains(self)) {
-			becomeClient("this server was removed from the cluster. Its process is a client now, and may be stopped",
-					leader);
+			becomeClient("this server was removed from the cluster. The instance now acts as a client and can be "
+					+ "stopped safely", leader);
 			return null;
 		}
 		String ofLeader = (leader != null) ? leader.getOverview().getWaitingFor() : "";
 		String reason = Objects.requireNonNullElse((leader != null) ? rules.obstacle(self) : rules.withoutLeader(),
-				NO_VOTE + (ofLeader.isEmpty() ? "" : ": " + ofLeader));
-		// A client stays one until it serves, so that its process is ready all the time.
+				NO_VOTE + (ofLeader.isEmpty() ? "" : ". The Raft leader reports: " + ofLeader));
+		// A server that acts as a client keeps that role until it can serve requests as
+		// a voter. Switching to JOINING in between would make a ready application report
+		// that it is not ready.
 		if (this.role == Role.CLIENT || unwanted) {
 			becomeClient(reason, leader);
 		}
@@ -228,8 +265,12 @@ final class ServerListStep extends VoterStep {
 	}
 
 	/**
-	 * A server that has not answered yet may have recovered the cluster. But one that is
-	 * not even connected a while after the majority is switched off, and must not delay
+	 * Returns whether this server should keep waiting for outstanding reports before it
+	 * takes part in an election as a candidate. A server that has not responded yet may
+	 * have recovered the cluster, in which case the local data is obsolete.
+	 * <p>
+	 * However, a server that is still not connected half an election timeout after a
+	 * majority has responded is assumed to be powered off. Such a server must not delay
 	 * the election.
 	 */
 	private boolean expectsAnswers(Survey survey, VoterRules rules, Map<ServerAddress, ServerReport> reports) {
@@ -242,15 +283,17 @@ final class ServerListStep extends VoterStep {
 	}
 
 	/**
-	 * If all servers have been restarted, no leader's silence has to be awaited. Only the
-	 * one with most of the log makes use of that, so that the vote does not split.
+	 * Starts an election early after a restart of all servers. No leader can exist in
+	 * that case, so there is no need to wait for the election timeout. Only the server
+	 * with the most up-to-date log starts the early election, which avoids a split vote.
 	 */
 	private void electAfterRestart(Survey survey, Map<ServerAddress, ServerReport> reports) {
 		this.mayElectEarly &= survey.status().leader() == null;
-		// Only a running node without a leader reports its log.
+		// A server reports its last log index only if its Raft node is running and knows
+		// no leader.
 		if (this.mayElectEarly && this.role == Role.VOTER && reports.keySet().containsAll(this.others)
 				&& reports.values().stream().allMatch((report) -> report.getLastLogIndex() > 0)
-				&& Recovery.withMostOfTheLog(reports.values()).equals(survey.answers().own())) {
+				&& Recovery.withMostRecentLog(reports.values()).equals(survey.answers().own())) {
 			this.mayElectEarly = false;
 			this.actions.add(Plain.ELECT_NOW);
 		}
@@ -258,7 +301,8 @@ final class ServerListStep extends VoterStep {
 
 	private void lead(Survey survey, boolean informed) {
 		if (mayChangeVoters()) {
-			// An older report may name a disk that has been replaced since.
+			// Use only reports that were requested after the last change. An older
+			// report may carry the server ID of a disk that has since been replaced.
 			VoterRules rules = this.before.rules(this.voters, survey.store(),
 					survey.answers().since(this.changedNanos));
 			changeTo(informed ? rules.next(this.identity.peer(), survey.random()) : null, null);

@@ -23,21 +23,34 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What the other servers report about themselves, for as long as they answer. The leader
- * asks for it, and every server that knows no leader. Only what is answered at an address
- * counts, and among instances also the question of a leader.
+ * Collects the status reports that the other servers send about themselves, and discards
+ * a report when its server stops responding. The Raft leader polls for reports, and so
+ * does every server that knows no leader.
  * <p>
- * Changes need a majority of servers with disk space, and are refused only without one.
- * The weakest server decides on limits that are equal for all.
+ * A report is trusted only if it is the response to a request that this server sent to
+ * that address. The report that a caller attaches to its own request is not stored. The
+ * exception is a request from the leader with DNS discovery, which is treated like a
+ * response.
+ * <p>
+ * The reports also determine whether the leader accepts writes and which limits apply.
+ * Writes require a majority of the servers to have enough disk space, so a minority of
+ * full disks does not block them as long as the leader's own disk is not full. Limits
+ * that must be the same on all servers are determined by the server with the lowest
+ * capacity.
  */
 public final class ServerReports {
 
 	private static final Logger logger = LoggerFactory.getLogger(ServerReports.class);
 
-	/** For how long a report counts. */
+	/**
+	 * How long a report remains valid after it was requested.
+	 */
 	public static final long VALID_NANOS = TimeUnit.SECONDS.toNanos(3);
 
-	/** Within this time, each server is asked by the leader of its cluster. */
+	/**
+	 * The time within which the Raft leader polls every server of its cluster at least
+	 * once.
+	 */
 	public static final long CALL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
 	private final ServerAddress self;
@@ -54,28 +67,43 @@ public final class ServerReports {
 
 	private final Map<ServerAddress, Received> others = new ConcurrentHashMap<>();
 
-	/** The last answer at each address, however old it is. */
+	/**
+	 * The last response from each address. Unlike the other maps, this map keeps a report
+	 * after it has expired.
+	 */
 	private final Map<ServerAddress, Received> remembered = new ConcurrentHashMap<>();
 
-	/** Answers of servers that have another address than the one that was asked. */
+	/**
+	 * The responses in which a server reported an address other than the one that the
+	 * request was sent to.
+	 */
 	private final Map<ServerAddress, Received> misdirected = new ConcurrentHashMap<>();
 
-	/** Answers of servers with another DNS name in their settings. They count as none. */
+	/**
+	 * The responses of servers that are configured with a different DNS name. These
+	 * servers are treated as not responding.
+	 */
 	private final Map<ServerAddress, Received> otherNames = new ConcurrentHashMap<>();
 
-	/** The last question of a leader. */
+	/**
+	 * The report that a Raft leader sent with its most recent request.
+	 */
 	private volatile @Nullable ServerReport ofLeader;
 
-	/** The last voter that has asked, and is not listed. */
+	/**
+	 * The most recent request from a voter that is not on this server's list.
+	 */
 	private volatile @Nullable Received unlisted;
 
 	private volatile @Nullable String refusal;
 
 	/**
-	 * Creates one without reports of other servers.
-	 * @param disk this server's disk
-	 * @param storeShare the largest store that fits this server's heap, in bytes
-	 * @param identity the part of this server's report that says who it is
+	 * Creates an object that does not hold any reports of other servers yet.
+	 * @param disk the monitor of this server's disk
+	 * @param storeShare the size in bytes of the largest key-value store that fits into
+	 * this server's heap
+	 * @param identity supplies the part of this server's report that identifies the
+	 * server and its role
 	 */
 	public ServerReports(ServerAddress self, DiskMonitor disk, long storeShare, Supplier<ServerReport> identity,
 			Exchange exchange, Clock clock) {
@@ -91,7 +119,9 @@ public final class ServerReports {
 		return this.disk;
 	}
 
-	/** This server's report. */
+	/**
+	 * Builds this server's current report.
+	 */
 	ServerReport own() {
 		String problem = this.disk.problem();
 		return this.identity.get()
@@ -103,15 +133,17 @@ public final class ServerReports {
 	}
 
 	/**
-	 * Asks other servers for their reports.
-	 * @param news runs after each answer that tells of progress
+	 * Requests the reports of the given servers without waiting for the responses.
+	 * @param news called after each response that shows progress, as defined by
+	 * {@link #isNews}
 	 */
 	public void ask(Collection<ServerAddress> servers, Runnable news) {
 		ServerReport own = own();
 		long now = this.clock.nanoTime();
 		for (ServerAddress server : servers) {
 			this.exchange.ask(server, own, (report) -> {
-				// A server that is still checking its files answers with an empty report.
+				// Ignore empty reports, which a server sends while it is still checking
+				// its files.
 				if (!report.getAddress().isEmpty() && receive(server, new Received(report, now), own)) {
 					news.run();
 				}
@@ -119,7 +151,10 @@ public final class ServerReports {
 		}
 	}
 
-	/** Returns whether the report tells of progress. */
+	/**
+	 * Stores a report and returns whether it shows progress since the previous report
+	 * from that address.
+	 */
 	private boolean receive(ServerAddress server, Received received, ServerReport own) {
 		ServerReport report = received.report;
 		Map<ServerAddress, Received> kind = !report.getAddress().equals(server.toString()) ? this.misdirected
@@ -131,28 +166,40 @@ public final class ServerReports {
 	}
 
 	/**
-	 * Takes the question of a leader among instances like an answer, so that standbys
-	 * need not ask.
-	 * @return whether it tells of progress
+	 * Stores the report that the Raft leader sent with its request as if it were a
+	 * response. This is used with DNS discovery, so that standbys do not need to poll the
+	 * leader.
+	 * @return whether the report shows progress since the leader's previous report
 	 */
 	boolean receiveQuestion(ServerReport leader) {
 		return receive(ServerAddress.parse(leader.getAddress()), new Received(leader, this.clock.nanoTime()), own());
 	}
 
-	/** An older copy of a data directory has the same id, so nothing else shows it. */
+	/**
+	 * Returns the newer of two reports from the same address, and logs a warning if the
+	 * server has restarted with a shorter log than it had stored durably. That happens
+	 * when an old copy of its data directory was restored. The copy has the same server
+	 * ID, so the log position is the only way to detect it.
+	 */
 	private static Received noticeOlderCopy(Received before, Received now) {
 		ServerReport report = now.report;
 		if (report.getId() == before.report.getId() && report.getStartedMillis() > before.report.getStartedMillis()
 				&& report.getIndexAtStart() < before.report.getDurableIndex()) {
-			logger
-				.warn("{} was started with an older copy of its data directory: its log ended at {}, but had reached {}."
-						+ " A leader brings it up to date, but an election before that can lose acknowledged writes. Next time, start it empty",
-						report.getAddress(), report.getIndexAtStart(), before.report.getDurableIndex());
+			logger.warn(
+					"Server {} was started with an older copy of its data directory. Its Raft log ended at "
+							+ "index {} at startup, but had previously reached index {}. The Raft leader will bring "
+							+ "the server up to date, but an election before then can lose acknowledged writes. In the "
+							+ "future, start the server with an empty data directory instead of an old copy.",
+					report.getAddress(), report.getIndexAtStart(), before.report.getDurableIndex());
 		}
 		return before.newer(now);
 	}
 
-	/** Answers a server that asks for this server's report. */
+	/**
+	 * Handles a request from another server and returns this server's report. Also
+	 * records the request if it comes from the Raft leader or from a voter that is not on
+	 * this server's list.
+	 */
 	ServerReport answer(ServerReport caller) {
 		ServerReport own = own();
 		if (caller.hasOverview() && caller.getDataSet() == own.getDataSet()) {
@@ -164,20 +211,28 @@ public final class ServerReports {
 		return own;
 	}
 
-	/** Whether a report shows progress since the last answer of its server. */
+	/**
+	 * Returns whether a report shows progress, which means that a field that other
+	 * servers may be waiting for has changed since the last response from that server.
+	 */
 	boolean isNews(ServerAddress server, ServerReport report) {
 		Received last = this.remembered.get(server);
 		return last == null || !progress(last.report).equals(progress(report));
 	}
 
-	/** The parts of a report that other servers wait for. */
+	/**
+	 * Returns the fields of a report whose changes other servers may be waiting for.
+	 */
 	private static List<?> progress(ServerReport report) {
 		return List.of(report.getStartedMillis(), report.getDataSet(), report.getHasData(),
 				report.getLastLogIndex() > 0, report.getConfirmedVotersList(), report.getNodeRunning(),
 				report.getReady(), report.getLeaving(), report.getBegins(), report.getReleasedList());
 	}
 
-	/** The answers that count now, and this server's own report. */
+	/**
+	 * Returns a snapshot of the currently valid responses, together with this server's
+	 * own report.
+	 */
 	Answers answers() {
 		SortedMap<ServerAddress, ServerAddress> aliases = new TreeMap<>();
 		this.misdirected
@@ -185,40 +240,53 @@ public final class ServerReports {
 		return new Answers(this.self, new TreeMap<>(this.others), aliases, own());
 	}
 
-	/** Answers a server that could only connect as a client, because it is not listed. */
+	/**
+	 * Returns this server's report to a server that could connect only as a client
+	 * because it is not on this server's list.
+	 */
 	public ServerReport answerRejected(boolean voter) {
 		return answer(
 				ServerReport.newBuilder().setAddress("another server").setHasData(voter).setHasVote(voter).build());
 	}
 
-	/** The servers as the leader has last described them; {@code null} if it has not. */
+	/**
+	 * Returns the overview that the given leader sent with its last request, or
+	 * {@code null} if no request from that leader is stored.
+	 */
 	@Nullable Overview overviewOf(ServerAddress leader) {
 		ServerReport last = this.ofLeader;
 		return (last != null && last.getAddress().equals(leader.toString())) ? last.getOverview() : null;
 	}
 
 	/**
-	 * Sentences to append to a message, about addresses that lead to other servers.
-	 * @param withAliases whether a server must be listed by its own address
+	 * Returns hints about addresses at which a server with a different address or a
+	 * different DNS name responds. Each hint starts with a period and a space, so the
+	 * result can be appended to another message. The result is empty if there is nothing
+	 * to report.
+	 * @param withAliases whether to report servers that are reached through an address
+	 * other than their own, which is an error only with a server list
 	 */
 	String wrongNames(boolean withAliases) {
 		Stream<String> aliases = this.misdirected.entrySet()
 			.stream()
 			.filter((server) -> withAliases)
-			.map((server) -> ". The server at %s calls itself %s: use the same name in all server lists"
+			.map((server) -> (". The server at %s identifies itself as %s. Use the same address for that server in all "
+					+ "server lists (submarine.server.addr)")
 				.formatted(server.getKey(), server.getValue().report.getAddress()));
 		Stream<String> names = this.otherNames.values()
 			.stream()
 			.map(Received::report)
-			.map((report) -> ". The server at %s has %s in submarine.server.addr: all servers of a cluster need the same setting"
+			.map((report) -> (". The server at %s is ignored because it has %s in submarine.server.addr. All servers "
+					+ "of a cluster must use the same setting")
 				.formatted(report.getAddress(),
 						report.getName().isEmpty() ? "a server list" : "dns:" + report.getName()));
 		return Stream.concat(aliases, names).sorted().collect(Collectors.joining());
 	}
 
 	/**
-	 * The address of a voter that has asked lately, although it is not listed: this
-	 * server belongs to its cluster.
+	 * Returns the address of a voter that recently requested this server's report but is
+	 * not on this server's list, or {@code null} if there is none. Such a request shows
+	 * that an existing cluster expects this server to be part of it.
 	 */
 	@Nullable String unlistedCaller() {
 		Received last = this.unlisted;
@@ -226,53 +294,65 @@ public final class ServerReports {
 	}
 
 	/**
-	 * The reports of all servers, including this one, that were asked for after a moment.
+	 * Returns the reports that were requested after the given time, together with this
+	 * server's own report.
 	 */
 	public Map<ServerAddress, ServerReport> since(long nanos) {
 		return answers().since(nanos);
 	}
 
 	/**
-	 * The minimum of a number in the reports of all servers.
+	 * Returns the minimum of a value across the reports of this server and the given
+	 * servers.
 	 * @param servers the other servers
-	 * @param present replaces the number of servers without a report, so that the result
-	 * exceeds it only if all servers have reported
+	 * @param present the value that is currently in effect. It is used for every server
+	 * that has not reported or is not a voter, so the result can exceed it only if all
+	 * servers have reported as voters
 	 */
 	public long minimum(Collection<ServerAddress> servers, ToLongFunction<ServerReport> number, long present) {
 		long minimum = number.applyAsLong(own());
 		for (ServerAddress server : servers) {
 			Received received = this.others.get(server);
-			// A newcomer at the address of a lost voter must meet the limits, not lower
-			// them.
+			// Ignore servers that are not voters. A new server at the address of a lost
+			// voter must meet the existing limits instead of lowering them.
 			minimum = Math.min(minimum,
 					(received != null && received.report.getHasVote()) ? number.applyAsLong(received.report) : present);
 		}
 		return minimum;
 	}
 
-	/** Whether another server has disk space; true also if it has sent no report. */
+	/**
+	 * Returns whether another server has enough disk space. A server that has not
+	 * reported is assumed to have enough.
+	 */
 	public boolean hasDiskSpace(ServerAddress server) {
 		Received received = this.others.get(server);
 		return received == null || received.report.getDiskProblem().isEmpty();
 	}
 
-	/** Whether neither this server nor one that has reported is short of disk space. */
+	/**
+	 * Returns whether this server and all servers that have reported have enough disk
+	 * space.
+	 */
 	public boolean allHaveDiskSpace() {
 		return this.disk.problem() == null && this.others.keySet().stream().allMatch(this::hasDiskSpace);
 	}
 
 	/**
-	 * Checks whether a majority has disk space. Called periodically.
-	 * @param servers the number of servers
-	 * @param alive the servers that answer this leader, including itself; empty if it
-	 * does not lead. Used only if a disk is short of space.
+	 * Discards expired reports, and updates {@link #refusal()} according to whether a
+	 * majority of the servers has enough disk space. Called periodically.
+	 * @param servers the total number of servers
+	 * @param alive supplies the servers that respond to this leader, including the leader
+	 * itself, or an empty list if this server is not the leader. It is called only if
+	 * some server is low on disk space.
 	 */
 	public void check(int servers, Supplier<List<ServerAddress>> alive) {
 		long now = this.clock.nanoTime();
 		this.others.values().removeIf((received) -> now - received.askedNanos > VALID_NANOS);
 		this.misdirected.values().removeIf((received) -> now - received.askedNanos > VALID_NANOS);
 		this.otherNames.values().removeIf((received) -> now - received.askedNanos > VALID_NANOS);
-		// Instances come and go without end.
+		// With DNS discovery, new addresses keep appearing. Drop old ones so that the
+		// map does not grow without bound.
 		this.remembered.values()
 			.removeIf((received) -> !received.report.getName().isEmpty()
 					&& now - received.askedNanos > KnownInstances.MEMORY_NANOS);
@@ -296,7 +376,9 @@ public final class ServerReports {
 		if (problem != null) {
 			problems.put(this.self.toString(), problem);
 		}
-		return "changes need disk space on %s of %s servers. Free disk space there, then changes continue by themselves: %s"
+		return ("writes are rejected for lack of disk space. Writes need enough disk space on %s of %s "
+				+ "servers, and the disk of the Raft leader must not be full. Writes resume automatically "
+				+ "when you free up disk space on the following servers: %s")
 			.formatted(needed, servers,
 					problems.entrySet()
 						.stream()
@@ -305,14 +387,17 @@ public final class ServerReports {
 	}
 
 	/**
-	 * Why this server, as leader, refuses changes; {@code null} if enough disks have
-	 * space.
+	 * Returns the reason why this server, as the Raft leader, rejects writes, or
+	 * {@code null} if enough servers have disk space.
 	 */
 	public @Nullable String refusal() {
 		return this.refusal;
 	}
 
-	/** Sends this server's report to another one, which answers with its own. */
+	/**
+	 * The transport for reports. It sends this server's report to another server, which
+	 * responds with its own report.
+	 */
 	public interface Exchange {
 
 		void ask(ServerAddress server, ServerReport own, Consumer<ServerReport> answer);
@@ -320,14 +405,18 @@ public final class ServerReports {
 	}
 
 	/**
-	 * The reports at one moment.
+	 * A snapshot of the valid reports at one point in time.
 	 *
-	 * @param aliases addresses that lead to a server with another address
+	 * @param aliases maps each address at which a server with a different address
+	 * responded to the address that this server reported
 	 */
 	record Answers(ServerAddress self, SortedMap<ServerAddress, Received> others,
 			SortedMap<ServerAddress, ServerAddress> aliases, ServerReport own) {
 
-		/** The reports that were asked for after a moment, and this server's own. */
+		/**
+		 * Returns the reports that were requested after the given time, together with
+		 * this server's own report.
+		 */
 		Map<ServerAddress, ServerReport> since(long nanos) {
 			Map<ServerAddress, ServerReport> recent = new TreeMap<>();
 			this.others.forEach((server, received) -> {
@@ -340,8 +429,10 @@ public final class ServerReports {
 		}
 
 		/**
-		 * Whether each server has answered since a moment, is down, or has had enough
-		 * time.
+		 * Returns whether there is no need to wait for more responses. That is the case
+		 * if each of the given servers either has responded to a request sent after
+		 * {@code sinceNanos} or is down, or if {@link #VALID_NANOS} has elapsed since
+		 * that time.
 		 */
 		boolean areComplete(Collection<ServerAddress> servers, Collection<ServerAddress> down, long sinceNanos,
 				long now) {
@@ -355,7 +446,10 @@ public final class ServerReports {
 
 	record Received(ServerReport report, long askedNanos) {
 
-		/** A slow answer must not replace a newer one. */
+		/**
+		 * Returns whichever of the two reports was requested later, so that a delayed
+		 * response does not overwrite a newer one.
+		 */
 		Received newer(Received other) {
 			return (this.askedNanos - other.askedNanos > 0) ? this : other;
 		}

@@ -4,13 +4,19 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Decides for how long a stopping instance waits for others to take over. The time counts
- * anew while it copies the data to a successor, because to end then could lose all
- * entries. Used by the thread that waits.
+ * The deadline until which an instance that is shutting down waits for other instances to
+ * take over. The timeout restarts while the data is being copied to a new voter, because
+ * exiting during the copy could lose all data.
+ * <p>
+ * This class is not thread-safe. Only the waiting thread uses it.
  */
 public final class StopDeadline {
 
-	/** For copies that fail again and again, where no platform ends the process. */
+	/**
+	 * The longest time by which copies can extend the deadline. Without this limit, a
+	 * copy that keeps failing would block the shutdown forever if the platform does not
+	 * kill the process.
+	 */
 	private static final long MAX_EXTENSION_NANOS = TimeUnit.MINUTES.toNanos(5);
 
 	private final long begunNanos;
@@ -24,7 +30,11 @@ public final class StopDeadline {
 		this.timeoutNanos = timeout.toNanos();
 	}
 
-	/** Called periodically, with whether the data is being copied to a new voter. */
+	/**
+	 * Returns whether the deadline has passed. Must be called periodically, with
+	 * {@code copying} indicating whether the data is currently being copied to a new
+	 * voter.
+	 */
 	public boolean hasPassed(long nowNanos, boolean copying) {
 		long waited = nowNanos - this.begunNanos;
 		if (copying) {

@@ -29,33 +29,50 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Asks the other servers for their reports, hands what it observes to {@link VoterStep},
- * and carries out the actions. Thread-safe.
+ * Runs the membership logic of one server. The driver polls the other servers for their
+ * reports, passes its observations to {@link VoterStep}, and executes the resulting
+ * actions. This class is thread-safe.
  * <p>
- * Decisions run on one loop, which may be busy with a snapshot. So a question of another
- * server, or the end of a change, is a step on the thread that brings it.
+ * Decisions run on a single loop, which may be busy writing a snapshot. To avoid waiting
+ * for that loop, other observations are processed on the thread that delivers them.
+ * Examples are a request from another server and the completion of a membership change.
  */
 public final class VoterDriver {
 
 	private static final Logger logger = LoggerFactory.getLogger(VoterDriver.class);
 
-	/** Between two rounds while nothing changes. */
+	/**
+	 * The interval between polling rounds while the cluster is stable.
+	 */
 	private static final long STABLE_NANOS = TimeUnit.MILLISECONDS.toNanos(750);
 
-	/** Between two rounds of a server that waits for a leader or a vote. */
+	/**
+	 * The interval between polling rounds while this server is waiting for a leader or
+	 * for a change of its role.
+	 */
 	private static final long WAITING_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
-	/** All instances may ask each other at once, so a round takes longer with many. */
+	/**
+	 * The time that each known instance adds to the interval at which all instances are
+	 * polled. Without a leader, every instance may poll every other instance, so the
+	 * interval grows with the number of instances to limit the load.
+	 */
 	private static final long NANOS_PER_INSTANCE = TimeUnit.MILLISECONDS.toNanos(20);
 
-	/** The leader asks the standbys less often, but before their reports expire. */
+	/**
+	 * The interval at which the leader polls the standbys. It is longer than the interval
+	 * for voters, but shorter than the time after which a report expires.
+	 */
 	private static final long STANDBYS_NANOS = TimeUnit.SECONDS.toNanos(2);
 
 	private static final long LOOK_UP_NANOS = TimeUnit.SECONDS.toNanos(1);
 
 	private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
-	/** How often a recovery asks for reports, if one of them lacks its log. */
+	/**
+	 * The maximum number of times that a recovery check polls the servers if a report
+	 * lacks the position of the last log entry.
+	 */
 	private static final int RECOVERY_ROUNDS = 5;
 
 	private final Run run;
@@ -75,15 +92,18 @@ public final class VoterDriver {
 	private final Overviews overviews;
 
 	/**
-	 * Held only while a step is computed: JRaft may have locked its node when it takes
-	 * one.
+	 * The lock that guards state transitions. It is held only while a step is computed
+	 * and never while actions are executed. A JRaft callback may run a step while holding
+	 * the lock of the Raft node, so calling JRaft with this lock held could deadlock.
 	 */
 	private final Object stepping = new Object();
 
 	private final AtomicBoolean deciding = new AtomicBoolean();
 
 	/**
-	 * At most once between two ticks, or two servers could ask each other without end.
+	 * The servers that have been polled in reaction to their own request since the last
+	 * tick. Each server is polled back at most once per tick. Otherwise two servers could
+	 * trigger each other's requests endlessly.
 	 */
 	private final Set<ServerAddress> askedBack = ConcurrentHashMap.newKeySet();
 
@@ -92,12 +112,14 @@ public final class VoterDriver {
 	private volatile VoterState state;
 
 	/**
-	 * Other servers already ask while {@link #start} runs, but nothing is decided beside
-	 * it.
+	 * Whether {@link #start} has completed. Requests from other servers are already
+	 * handled during startup, but no decision may run concurrently with it.
 	 */
 	private volatile boolean started;
 
-	/** Something has happened since the last decision began. */
+	/**
+	 * Whether a decision has been requested since the last decision started.
+	 */
 	private volatile boolean undecided;
 
 	private long roundNanos;
@@ -107,10 +129,12 @@ public final class VoterDriver {
 	private long lookUpNanos;
 
 	/**
-	 * Creates a driver that is not started.
-	 * @param knowsData what {@link VoterHost#rememberData} has stored last
-	 * @param loop runs the decisions, which write files, one at a time
-	 * @param blocking runs tasks that wait until JRaft unlocks its node
+	 * Creates a driver that has not been started yet.
+	 * @param knowsData the value that {@link VoterHost#rememberData} last stored
+	 * @param loop the executor for decisions, which write files and must run one at a
+	 * time
+	 * @param blocking the executor for tasks that may block until JRaft releases the lock
+	 * of the Raft node
 	 */
 	public VoterDriver(Run run, IdentityFile identity, boolean knowsData, VoterHost host, ServerReports reports,
 			Executor loop, Executor blocking, Clock clock, RandomGenerator random) {
@@ -122,22 +146,26 @@ public final class VoterDriver {
 		this.blocking = blocking;
 		this.clock = clock;
 		this.random = random;
-		this.overviews = new Overviews(identity.cluster() + " at " + run.address(), host);
+		this.overviews = new Overviews("The server of cluster '" + identity.cluster() + "' at " + run.address(), host);
 		this.roundNanos = run.createdNanos() - STABLE_NANOS;
 		this.askedAllNanos = run.createdNanos() - STANDBYS_NANOS;
 		this.lookUpNanos = run.createdNanos() - STANDBYS_NANOS;
 	}
 
-	/** Starts the Raft node, unless that depends on what other servers report. */
+	/**
+	 * Starts the driver. Also starts the Raft node, unless the reports of other servers
+	 * must be checked first.
+	 */
 	public void start() {
 		step(new Observation.Started(this.host.data()));
 		this.started = true;
 	}
 
 	/**
-	 * Called periodically, by one thread. A voter asks nobody while it knows a leader,
-	 * which decides.
-	 * @return the nanoseconds until the next call is needed
+	 * Polls the other servers and schedules a decision when a round is due. Must be
+	 * called periodically, always by the same thread. A follower does not poll while it
+	 * knows a leader, because the leader makes the membership decisions.
+	 * @return the number of nanoseconds until the next call is needed
 	 */
 	public long tick() {
 		VoterState present = this.state;
@@ -167,7 +195,11 @@ public final class VoterDriver {
 		return stable ? this.roundNanos + STABLE_NANOS - now : 0;
 	}
 
-	/** An instance with a leader asks nobody, and needs no DNS. */
+	/**
+	 * Performs the DNS lookup and the polling of one round with DNS discovery. An
+	 * instance that follows a leader normally does neither, because the leader's requests
+	 * tell it everything that it needs.
+	 */
 	private void askInstances(VoterState present, InstanceState instance, boolean stable, long now) {
 		if (instance.asksAllNanos() != null && now - this.lookUpNanos >= (stable ? STANDBYS_NANOS : LOOK_UP_NANOS)
 				&& this.lookingUp.compareAndSet(false, true)) {
@@ -187,35 +219,48 @@ public final class VoterDriver {
 		}
 	}
 
-	/** A connection to another server is up. A question before that has failed. */
+	/**
+	 * Notifies the driver that a connection to another server has been established. With
+	 * DNS discovery, the driver polls that server immediately, because any request sent
+	 * before the connection was ready has failed.
+	 */
 	public void connected(ServerAddress other) {
 		if (this.run.instance() != null && this.state.others().contains(other)) {
 			this.blocking.execute(() -> this.reports.ask(List.of(other), this::decideSoon));
 		}
 	}
 
-	/** The application has finished starting, so this instance is fit for a vote. */
+	/**
+	 * Notifies the driver that the application has finished starting, which makes this
+	 * instance eligible for promotion to voter.
+	 */
 	public void applicationReady() {
 		step(new Observation.Progressed(InstanceState.Application.READY, this.clock.nanoTime()));
 	}
 
 	/**
-	 * An orderly stop has begun, perhaps before this run. The instance votes until others
-	 * have taken over.
+	 * Notifies the driver that a graceful shutdown started at the given time, which may
+	 * be earlier than the last internal restart of the server. The instance remains a
+	 * voter until other instances have taken over.
 	 */
 	public void applicationStopping(long sinceNanos) {
 		step(new Observation.Progressed(InstanceState.Application.LEAVING, sinceNanos));
 	}
 
-	/** Whether the process may end after {@link #applicationStopping}. */
+	/**
+	 * Returns whether the process may exit after {@link #applicationStopping} has been
+	 * called. Always {@code true} with a server list.
+	 */
 	public boolean mayStop() {
 		InstanceState instance = this.state.instance();
 		return instance == null || instance.application() == InstanceState.Application.RELEASED;
 	}
 
 	/**
-	 * The newest format level that all instances know, or the present one while some do
-	 * not answer. A standby of an older release must remain able to take over.
+	 * Returns the highest format level that all instances support, including the
+	 * standbys, because a standby that runs an older release must remain able to take
+	 * over. Returns the given current level if an instance is not responding or there is
+	 * a problem with the DNS name. With a server list, returns {@link Integer#MAX_VALUE}.
 	 */
 	public int formatLevelOfInstances(int present) {
 		VoterState now = this.state;
@@ -244,8 +289,9 @@ public final class VoterDriver {
 	}
 
 	/**
-	 * Answers another server. What a caller says does not count, so one with news is
-	 * asked in turn.
+	 * Handles a request from another server and returns this server's report. The report
+	 * that the caller sent is generally not stored, because only responses are trusted.
+	 * If that report shows progress, this server therefore polls the caller immediately.
 	 */
 	public ServerReport answer(ServerReport caller) {
 		step(new Observation.Asked(caller));
@@ -263,7 +309,11 @@ public final class VoterDriver {
 		return this.reports.answer(caller);
 	}
 
-	/** The voters or the leader may have changed. */
+	/**
+	 * Schedules a decision because the voters, the leader or a report may have changed.
+	 * If a decision is already pending or running, the request is remembered for a later
+	 * tick.
+	 */
 	public void decideSoon() {
 		this.undecided = true;
 		if (!this.started || this.run.hasFreePort() || !this.deciding.compareAndSet(false, true)) {
@@ -275,13 +325,15 @@ public final class VoterDriver {
 				decide();
 			}
 			catch (ServerStartException ex) {
-				// The node cannot start any more, so nothing is left to decide.
-				this.host.fail("it could not start: %s. %s".formatted(ex.getMessage(), ex.action()));
+				// The Raft node cannot start, so the server fails. The 'deciding' flag
+				// stays set, which prevents further decisions.
+				this.host.fail("the server could not finish starting: " + ex.messageWithAction());
 				return;
 			}
 			catch (RuntimeException ex) {
-				logger.debug("The voters could not be decided", ex);
-				String reason = "it tries again after a failure: " + ((ex.getCause() != null) ? ex.getCause() : ex);
+				logger.debug("Failed to evaluate or apply the cluster membership. The next round will retry.", ex);
+				String reason = "this server failed to update its cluster membership and will retry. Cause: "
+						+ ((ex.getCause() != null) ? ex.getCause() : ex);
 				show(this.overviews.current().toBuilder().setWaitingFor(reason).build());
 			}
 			this.deciding.set(false);
@@ -292,10 +344,12 @@ public final class VoterDriver {
 	}
 
 	private void decide() {
-		// These come first, because this server's own report shows them.
+		// Observe the leadership and the voters first, because this server's own report
+		// in the survey is derived from them.
 		step(new Observation.Leadership(this.host.isLeader()));
 		readVoters();
-		// Read before the reports, which then contain all answers that count.
+		// Read the clock before the reports, so that the survey contains every response
+		// that had arrived by the time of the decision.
 		Moment now = this.clock.now();
 		List<ServerAddress> down = down();
 		List<ServerAddress> absent = this.state.others().stream().filter(this.host::isAbsent).toList();
@@ -311,7 +365,11 @@ public final class VoterDriver {
 			.toList();
 	}
 
-	/** Synchronized, so that older voters do not replace newer ones. */
+	/**
+	 * Reads the latest voters from the Raft log into the state and returns them.
+	 * Synchronized so that a slow thread cannot overwrite newer voters with the older
+	 * ones that it read earlier.
+	 */
 	private synchronized Voters readVoters() {
 		Voters logged = this.host.loggedVoters();
 		if (logged != null) {
@@ -321,8 +379,9 @@ public final class VoterDriver {
 	}
 
 	/**
-	 * Synchronized as above: another thread may have read newer voters since the
-	 * decision.
+	 * Passes the voters of the current state to the host. Another thread may have read
+	 * newer voters since the decision, so this method uses the same monitor as
+	 * {@link #readVoters} to avoid publishing outdated voters.
 	 */
 	private synchronized void voteWithLogged() {
 		VoterState present = this.state;
@@ -360,10 +419,11 @@ public final class VoterDriver {
 					(failure) -> step(new Observation.ChangeEnded(change, failure)));
 		}
 		else if (action instanceof Action.Announce announce) {
-			// JRaft may have locked its node.
+			// Poll on another thread, because JRaft may be holding the lock of the Raft
+			// node on this thread.
 			this.blocking.execute(this::askOthers);
-			logger.info("The voters of {} are now {}", this.state.identity().cluster(),
-					VoterState.addresses(announce.voters(), this.state.instance()));
+			logger.info("A membership change has completed. The voters of cluster '{}' are now {}.",
+					this.state.identity().cluster(), VoterState.addresses(announce.voters(), this.state.instance()));
 		}
 		else if (action instanceof Action.Show show) {
 			show(Overviews.withLag(show.overview(), this.host.replicationLag(this.state.proposed())));
@@ -375,7 +435,7 @@ public final class VoterDriver {
 			this.host.setVoters(set.voters());
 		}
 		else if (action instanceof Action.HoldElections elections) {
-			this.host.holdElections(elections.hold());
+			this.host.suspendElections(elections.hold());
 		}
 		else if (action instanceof Action.Connect connect) {
 			this.host.keepConnected(connect.others());
@@ -406,8 +466,8 @@ public final class VoterDriver {
 			this.host.recover(recover.replaces());
 			step(new Observation.RestartBegun());
 		}
-		else if (action instanceof Action.TurnTo other) {
-			this.host.turnTo(other.dataSet(), other.replaces(), other.reason());
+		else if (action instanceof Action.SwitchDataSet other) {
+			this.host.switchDataSet(other.dataSet(), other.replaces(), other.reason());
 			step(new Observation.RestartBegun());
 		}
 	}
@@ -436,39 +496,53 @@ public final class VoterDriver {
 		return this.state.identity().dataSet();
 	}
 
-	/** The data sets that this one replaces, after recoveries. */
+	/**
+	 * Returns the IDs of the data sets that this server's data set has replaced in
+	 * recoveries.
+	 */
 	public List<Long> replaces() {
 		return this.state.identity().replaces();
 	}
 
 	/**
-	 * Whether this server is a voter, and the change that made it one is complete. Before
-	 * that, the loss of another disk could stop the cluster for good, so this server is
-	 * not ready.
+	 * Returns whether this server is a voter and the membership change that added it has
+	 * completed. The server does not report readiness before then, because the loss of
+	 * another disk during the change could make the cluster permanently unavailable.
 	 */
 	public boolean hasVote() {
 		return this.state.hasVote();
 	}
 
 	/**
-	 * Whether the cluster takes changes. A new one does not before all its servers vote:
-	 * the first voter alone could lose them with its disk. Called by a leader.
+	 * Returns whether the bootstrap is complete, so that the cluster may accept writes. A
+	 * new cluster rejects writes until all listed servers are voters, because writes
+	 * stored only by the first voter would be lost with its disk. Called only on the
+	 * leader.
 	 */
 	public boolean isBootstrapped() {
 		return readVoters().all().size() > 1 || this.run.listed().size() == 1 || this.host.store().bootstrapped();
 	}
 
-	/** As leader: the servers that get the data, and then a vote. */
+	/**
+	 * Returns, on the leader, the servers that are receiving a copy of the data in order
+	 * to become voters.
+	 */
 	public List<PeerId> newcomers() {
 		return this.state.newcomers();
 	}
 
-	/** The other servers that vote, or are about to. */
+	/**
+	 * Returns the addresses of the other servers that are voters or are being added as
+	 * voters.
+	 */
 	public List<ServerAddress> otherVoters() {
 		return this.state.otherVoters();
 	}
 
-	/** The part of this server's report that says who it is, and whom it follows. */
+	/**
+	 * Builds the part of this server's report that describes its identity, its role and
+	 * its leader.
+	 */
 	public ServerReport.Builder report() {
 		VoterState present = this.state;
 		IdentityFile identity = present.identity();
@@ -478,10 +552,12 @@ public final class VoterDriver {
 			.setId(identity.id())
 			.setDataSet(identity.dataSet())
 			.addAllReplaces(identity.replaces())
-			// A restored backup is on disk a moment before its data set is known here.
+			// During a restore, the backup is on disk shortly before the state contains
+			// its data set ID. Do not report data without a data set.
 			.setHasData(identity.dataSet() != 0 && present.hasData(data))
 			.setHasVote(present.hasVote())
-			// The state is empty after a restart until a leader is known.
+			// After a restart, the replicated state is empty until a leader is known, so
+			// also derive the flag from the stored voters.
 			.setBootstrapped(this.host.store().bootstrapped() || (data.stored() && identity.voters().size() > 1))
 			.setKnowsData(present.knowsData() || present.askedByVoter())
 			.setRestores(this.run.restores())
@@ -505,8 +581,9 @@ public final class VoterDriver {
 		}
 		if (this.host.isLeader()) {
 			report.setLeader(this.run.address().toString()).setOverview(this.overviews.current());
-			// Before that, the term and the voters may be those of an earlier time as
-			// leader.
+			// Report the voters only when the server is serving as leader. Until then,
+			// the term and the voters may be left over from an earlier term in which it
+			// was the leader.
 			if (status.leading()) {
 				VoterState leader = this.state;
 				report.addAllConfirmedVoters(VoterStep.texts(leader.confirmed())).addAllReleased(leader.released());
@@ -526,7 +603,10 @@ public final class VoterDriver {
 		return TimeUnit.NANOSECONDS.toMillis(this.clock.nanoTime() - nanos);
 	}
 
-	/** The servers as the leader sees them, or else as this server does. */
+	/**
+	 * Returns the servers of the cluster as the leader last reported them. Falls back to
+	 * this server's own view if no overview from the leader applies.
+	 */
 	public VotersView view() {
 		VoterState present = this.state;
 		if (present.others().isEmpty() && present.instance() == null) {
@@ -542,9 +622,10 @@ public final class VoterDriver {
 	}
 
 	/**
-	 * Checks whether this server may continue the cluster alone. Waits for new reports,
-	 * and for the DNS.
-	 * @return why not; {@code null} if it may
+	 * Checks whether this server may recover the cluster and continue as its only voter.
+	 * Blocks until fresh reports and, with DNS discovery, a fresh DNS result have arrived
+	 * or timed out.
+	 * @return the reason why the recovery is rejected, or {@code null} if it is allowed
 	 */
 	public @Nullable String recoveryRefusal(Collection<ServerAddress> lost) {
 		if (this.host.data().replaced()) {
@@ -552,7 +633,8 @@ public final class VoterDriver {
 		}
 		String diskProblem = this.reports.disk().problem();
 		if (diskProblem != null) {
-			return "a recovery needs disk space for a copy of the data: " + diskProblem;
+			return "this server does not have enough disk space for the copy of the data that a recovery "
+					+ "writes. Free up disk space and retry the request. Disk status: " + diskProblem;
 		}
 		long called = this.clock.nanoTime();
 		lookUp();
@@ -567,7 +649,11 @@ public final class VoterDriver {
 		return recoveryRefusal(lost, recent, called);
 	}
 
-	/** A voter with the last writes may have started since the last look-up. */
+	/**
+	 * Starts a new DNS lookup if DNS discovery is used. A recovery needs a fresh result,
+	 * because a voter that holds the latest writes may have started since the previous
+	 * lookup.
+	 */
 	void lookUp() {
 		if (this.run.instance() != null) {
 			long now = this.clock.nanoTime();
@@ -589,13 +675,16 @@ public final class VoterDriver {
 			boolean informed = hasLookedUpSince(calledNanos);
 			String refusal = rollCall(this.state, answers, recent).refusal(voters, lost);
 			return (refusal != null || informed) ? refusal
-					: "the DNS does not answer, and a voter may just have started: try again";
+					: "the DNS lookup did not complete in time, so a voter that has just started with newer "
+							+ "data could be overlooked. Retry the request";
 		}
 		return Recovery.refusal(Objects.requireNonNull(recent.get(this.run.address())),
 				this.state.rules(voters, this.host.store(), recent), recent.values(), lost);
 	}
 
-	/** The data sets that a recovery at this server replaces. */
+	/**
+	 * Returns the IDs of the data sets that a recovery on this server would replace.
+	 */
 	public List<Long> dataSetsToReplace() {
 		VoterState present = this.state;
 		ServerReports.Answers answers = this.reports.answers();
@@ -614,14 +703,16 @@ public final class VoterDriver {
 	}
 
 	/**
-	 * What is fixed for one run of a server.
+	 * The values that stay constant from the start of a server until it stops or
+	 * restarts.
 	 *
-	 * @param address the server's address, with the port in use
-	 * @param listed the server list, sorted
-	 * @param hasFreePort whether the server takes any free port, and so stays alone
-	 * @param restores whether its settings name a backup to restore
-	 * @param instance {@code null} with a fixed server list; else only this server is
-	 * listed
+	 * @param address the address of the server, with the port that is actually in use
+	 * @param listed the sorted server list
+	 * @param hasFreePort whether the server binds to an arbitrary free port, in which
+	 * case it always remains a single-server cluster
+	 * @param restores whether the server is configured to restore a backup
+	 * @param instance the settings for DNS discovery, or {@code null} with a server list.
+	 * With DNS discovery, {@code listed} contains only this server
 	 */
 	public record Run(ServerAddress address, List<ServerAddress> listed, boolean hasFreePort, boolean restores,
 			Duration electionTimeout, long createdNanos, @Nullable InstanceSettings instance) {

@@ -11,7 +11,11 @@ import io.submarine.cluster.internal.server.storage.IdentityFile;
 import io.submarine.cluster.internal.server.storage.ServerStartException;
 import org.jspecify.annotations.Nullable;
 
-/** The server, as its {@link VoterDriver} needs it. Thread-safe. */
+/**
+ * The operations that a {@link VoterDriver} needs from its server: access to the Raft
+ * node, the data directory, the transport and the server status. Implementations must be
+ * thread-safe.
+ */
 public interface VoterHost {
 
 	Status status();
@@ -20,151 +24,224 @@ public interface VoterHost {
 
 	Store store();
 
-	/** Whether the Raft node leads, although the server may not serve clients yet. */
+	/**
+	 * Returns whether the local Raft node is the leader. This can be true before the
+	 * server is ready to serve clients as leader.
+	 */
 	boolean isLeader();
 
 	/**
-	 * The newest voters in the log; {@code null} if it has none, or the node does not
-	 * run. May block.
+	 * Returns the voters of the latest configuration in the Raft log, or {@code null} if
+	 * the log contains no configuration or the Raft node is not running. May block.
 	 */
 	@Nullable Voters loggedVoters();
 
 	/**
-	 * The last log entry on disk; index 0 if the node is locked, or with a server list
-	 * does not run.
+	 * Returns the term and index of the last log entry on disk. The index is 0 if the
+	 * lock of the Raft node is currently held. With a server list, the index is also 0 if
+	 * the node is not running.
 	 */
 	LogId lastLogId();
 
-	/** How many entries the voters and further servers lack. Only a leader knows it. */
+	/**
+	 * Returns the number of log entries by which each voter and each of the given
+	 * additional servers lags behind. Only the leader has this information.
+	 */
 	Map<ServerAddress, Long> replicationLag(List<PeerId> further);
 
-	/** Whether a server is known to be down or out of reach. */
+	/**
+	 * Returns whether a server is known to be down or unreachable.
+	 */
 	boolean isDown(ServerAddress server);
 
-	/** Like {@link #isDown}, but false for a server that is only slow to connect. */
+	/**
+	 * Returns whether a server is down and the last attempt to connect to it has failed.
+	 * Unlike {@link #isDown}, this method returns {@code false} for a server that is only
+	 * slow to connect.
+	 */
 	boolean isAbsent(ServerAddress server);
 
-	/** How many other servers are connected. */
+	/**
+	 * Returns the number of other servers that this server is connected to.
+	 */
 	int connected();
 
 	List<String> rejectedConnections();
 
 	void keepConnected(List<ServerAddress> others);
 
-	/** The identity is on disk when this returns. */
+	/**
+	 * Writes the identity file. The identity is on disk when this method returns.
+	 */
 	void storeIdentity(IdentityFile identity);
 
-	/** Stores whether the cluster is known to have data that this server lacks. */
+	/**
+	 * Persists whether the cluster is known to have data that this server has not
+	 * received yet.
+	 */
 	void rememberData(boolean known);
 
 	/**
-	 * Stores a new data set, empty or from the backup, and returns the identity of its
-	 * only voter.
+	 * Writes a new data set, which is either empty or restored from the backup. Returns
+	 * this server's identity as the only voter of that data set.
 	 */
 	IdentityFile bootstrap(IdentityFile identity);
 
-	/** Throws if the backup is a damaged file. */
+	/**
+	 * Validates the configured backup file, and throws an exception if the file is
+	 * corrupt.
+	 */
 	void checkBackup();
 
-	/** Logs why the backup is not restored. */
+	/**
+	 * Logs that the configured backup is not restored, with the given reason.
+	 */
 	void ignoreBackup(String reason);
 
 	/**
-	 * The failure of a start that would put an empty cluster in the place of known data.
+	 * Creates the exception that fails the startup if this server would bootstrap an
+	 * empty cluster although the cluster is known to have had data.
 	 */
 	ServerStartException dataIsKnown();
 
 	/**
 	 * Starts the Raft node.
-	 * @param firstVoter this server, if it begins an empty log
+	 * @param firstVoter this server if it bootstraps a cluster with an empty log, or
+	 * {@code null} otherwise
 	 */
 	void startNode(@Nullable PeerId firstVoter);
 
-	/** Tells the Raft node the last known voters. */
+	/**
+	 * Passes the last known voters to the Raft node.
+	 */
 	void setVoters(List<PeerId> voters);
 
-	/** Sets whether the node does not become a candidate. It still votes for others. */
-	void holdElections(boolean hold);
+	/**
+	 * Sets whether the Raft node is prevented from becoming a candidate. The node still
+	 * votes for other candidates.
+	 */
+	void suspendElections(boolean hold);
 
-	/** No leader runs, so the node need not wait for an election timeout. */
+	/**
+	 * Starts an election without waiting for the election timeout. Called when it is
+	 * known that no leader is running.
+	 */
 	void electNow();
 
 	/**
-	 * Changes the voters, as leader. New ones are brought up to date first.
-	 * @param done called once, on any thread, with the failure or {@code null}
+	 * Starts a membership change on the leader. New voters are brought up to date before
+	 * they are added.
+	 * @param done called exactly once, on any thread, with a description of the failure
+	 * or with {@code null} on success
 	 */
 	void changeVoters(List<PeerId> before, List<PeerId> after, Consumer<@Nullable String> done);
 
-	/** Hands leadership over; by default to the voter that has most of the log. */
+	/**
+	 * Transfers Raft leadership to the given server or, if that is {@code null}, to the
+	 * voter with the most up-to-date log.
+	 */
 	void transferLeadership(@Nullable ServerAddress successor);
 
-	/** Looks the DNS name up on another thread, and passes its addresses on, or none. */
+	/**
+	 * Resolves the DNS name on another thread and passes the addresses to the callback.
+	 * The callback receives an empty list if the lookup fails.
+	 */
 	void lookUp(Consumer<List<ServerAddress>> found);
 
-	/** Tells the transport where the instances with these ids are. */
+	/**
+	 * Passes the current address of each server ID to the transport. With DNS discovery,
+	 * Raft identifies servers only by ID.
+	 */
 	void locate(Map<Integer, ServerAddress> addresses);
 
-	/** Lets the change that adds these servers fail soon. */
+	/**
+	 * Makes the running membership change that adds the given servers fail soon, which
+	 * cancels the copy of the data to them.
+	 */
 	void cancelCopy(List<PeerId> newcomers);
 
 	/**
-	 * Starts this instance again under a new id, as the only voter of a new data set.
-	 * That begins with its log, or as a new cluster does if it has none.
+	 * Restarts this instance with a new server ID as the only voter of a new data set
+	 * that replaces the given data sets. The new data set is built from the local log. If
+	 * there is no local log, it starts like a newly bootstrapped cluster.
 	 */
 	void recover(List<Long> replaces);
 
 	/**
-	 * Starts this instance again under a new id, without data, in another data set.
-	 * @param reason why it gives up its data; {@code null} if it has none, and is to stay
-	 * as it is if it has received some meanwhile
+	 * Restarts this instance with a new server ID and without data, so that it can join
+	 * the given data set.
+	 * @param reason the reason why the instance discards its data, or {@code null} if it
+	 * has no data. If the reason is {@code null} but the instance has received data in
+	 * the meantime, the instance keeps that data and its identity
 	 */
-	void turnTo(long dataSet, List<Long> replaces, @Nullable String reason);
+	void switchDataSet(long dataSet, List<Long> replaces, @Nullable String reason);
 
-	/** Stops the Raft node, and stores that a recovery has replaced its data. */
+	/**
+	 * Stops the Raft node and records in the data directory that a recovery has replaced
+	 * its data.
+	 */
 	void retire();
 
-	/** Stops this server, which has no data, and starts it again under a new id. */
+	/**
+	 * Restarts this server, which has no data, with a new server ID.
+	 */
 	void restartAsNew();
 
-	/** Closes the server's port, and starts the server again. */
+	/**
+	 * Reports a failure, which closes the server's port and then restarts the server.
+	 */
 	void fail(String reason);
 
-	/** The server is among these voters. */
+	/**
+	 * Updates the server status to show that this server is one of the given voters.
+	 */
 	void voteWith(List<ServerAddress> voters);
 
-	/** The server refuses all calls, and tells callers where the cluster is. */
+	/**
+	 * Makes the server act as a client. It rejects all client requests and refers the
+	 * callers to the given leader and voters.
+	 */
 	void becomeClient(String reason, @Nullable ServerAddress leader, long term, List<ServerAddress> voters);
 
-	/** Shows in the server's status what it waits for; {@code null} for nothing. */
+	/**
+	 * Sets the reason for waiting that the server status shows, or clears it if the
+	 * reason is {@code null}.
+	 */
 	void waitFor(@Nullable String reason);
 
-	/** Asks for an early call of {@link VoterDriver#tick}. */
+	/**
+	 * Requests that {@link VoterDriver#tick} be called earlier than scheduled.
+	 */
 	void tickSoon();
 
 	/**
-	 * Who leads, as far as the server knows.
+	 * The current Raft leader and term, as far as this server knows them.
 	 *
-	 * @param leading whether the server leads, and serves clients
+	 * @param leading whether this server is the leader and is ready to serve clients
 	 */
 	record Status(boolean leading, @Nullable ServerAddress leader, long term) {
 	}
 
 	/**
-	 * The data directory and the Raft node.
+	 * The state of the data directory and the Raft node.
 	 *
-	 * @param stored whether the directory had data before the node started
-	 * @param replaced whether a recovery at another server has replaced that data
-	 * @param hasEntries whether a log is known to have entries
-	 * @param term that of the last leader that the Raft node has followed
+	 * @param stored whether the data directory contained data before the Raft node
+	 * started
+	 * @param replaced whether a recovery on another server has replaced that data
+	 * @param hasEntries whether the Raft log is known to contain log entries
+	 * @param term the term in which the Raft node last followed a leader or was the
+	 * leader itself
 	 */
 	record Data(boolean stored, boolean replaced, boolean nodeStarted, boolean hasEntries, long term) {
 	}
 
 	/**
-	 * The replicated state, which is empty after a restart until a leader is known.
+	 * A summary of the replicated state. After a restart, that state is empty until a
+	 * leader is known.
 	 *
-	 * @param bootstrapped whether the cluster has begun to take writes
-	 * @param neededBytes the store for which a new voter needs room
+	 * @param bootstrapped whether the cluster has started to accept writes
+	 * @param neededBytes the size in bytes of the key-value store that a new voter must
+	 * be able to hold
 	 */
 	record Store(boolean bootstrapped, int formatLevel, long neededBytes) {
 	}

@@ -17,17 +17,22 @@ import io.submarine.cluster.internal.transport.raft.PeerIds;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rules by which the voters of a cluster change. They only depend on what the servers
- * report. The leader makes the first of these changes that applies:
+ * Decides which membership change the Raft leader makes next when a server list is
+ * configured. The rules depend only on the reports of the servers. The leader makes the
+ * first of the following changes that applies:
  * <ol>
- * <li>It removes a voter whose address answers with another id: its disk was lost.</li>
- * <li>It adds a server that most voters list.</li>
- * <li>It removes a voter that no voter lists, once all listed servers vote and
- * answer.</li>
+ * <li>Remove a voter if a server with a different server ID responds at its address,
+ * which means that the voter has lost its disk.</li>
+ * <li>Add a server that is on the server list of a majority of the voters.</li>
+ * <li>Remove a voter that is not on the server list of any responding voter, but only
+ * when all listed servers are voters and are responding.</li>
  * </ol>
- * So a cluster grows before it shrinks, a single wrong list changes nothing, and a listed
- * server keeps its vote however long it is down. Each change concerns one server, so that
- * the majorities before and after it have a server in common.
+ * As a result, a cluster grows before it shrinks, a wrong list on a single server changes
+ * nothing, and a listed server remains a voter no matter how long it is down.
+ * <p>
+ * Each change adds or removes one server, so that every majority of the old voters
+ * overlaps every majority of the new voters. The exception is a cluster with a single
+ * voter, which adds several servers in one change.
  */
 public final class VoterRules {
 
@@ -41,26 +46,34 @@ public final class VoterRules {
 
 	private final Map<ServerAddress, ServerReport> reports;
 
-	/** What is answered at the address of each voter; an empty report if nothing. */
+	/**
+	 * The report received from the address of each voter, or an empty report if that
+	 * address is not responding.
+	 */
 	private final Map<PeerId, ServerReport> ofVoters = new LinkedHashMap<>();
 
 	private final List<ServerAddress> listed;
 
-	/** Listed servers without a vote. */
+	/**
+	 * The listed servers that are not voters.
+	 */
 	private final List<ServerAddress> missing;
 
 	/**
-	 * Describes a cluster at one moment.
-	 * @param formatLevel the format level in use
-	 * @param reports the recent reports of all servers, including this one
+	 * Creates the rules for the state of the cluster at one point in time, without a heap
+	 * requirement for new voters.
+	 * @param formatLevel the format level that the cluster currently uses
+	 * @param reports the recent reports of all servers, including this server
 	 */
 	VoterRules(Voters voters, long dataSet, int formatLevel, Map<ServerAddress, ServerReport> reports) {
 		this(voters, dataSet, formatLevel, 0, reports);
 	}
 
 	/**
-	 * Describes a cluster whose store is limited by the smallest heap.
-	 * @param storeBytes the store for which a new voter needs room
+	 * Creates the rules for a cluster in which the size of the key-value store is limited
+	 * by the smallest heap among the servers.
+	 * @param storeBytes the size in bytes of the key-value store that a new voter must be
+	 * able to hold
 	 */
 	VoterRules(Voters voters, long dataSet, int formatLevel, long storeBytes,
 			Map<ServerAddress, ServerReport> reports) {
@@ -81,10 +94,12 @@ public final class VoterRules {
 	}
 
 	/**
-	 * Decides what the leader changes next.
-	 * @param leader leaves last, and has to hand leadership over for that
-	 * @param random chooses among servers that may be added
-	 * @return the next voters; {@code null} if nothing is to be changed, or not now
+	 * Determines the next membership change.
+	 * @param leader the Raft leader, which is removed last and must transfer leadership
+	 * before it is removed
+	 * @param random a random number that selects one of the servers that can be added
+	 * @return the new voters, or {@code null} if no change is needed or none is possible
+	 * now
 	 */
 	@Nullable List<PeerId> next(PeerId leader, int random) {
 		List<PeerId> before = this.voters.current();
@@ -97,17 +112,22 @@ public final class VoterRules {
 			after.remove(lost().get(0));
 		}
 		else if (before.size() == 1) {
-			// With two voters, the loss of one disk would stop the cluster for good.
-			// A new cluster needs all its servers; a recovered one needs copies soon.
+			// A single voter adds several servers in one change, because with two voters
+			// the
+			// loss of one disk would make the cluster permanently unavailable. A new
+			// cluster waits for all listed servers. A recovered cluster urgently needs
+			// copies of its data, so it proceeds as soon as two servers can be added.
 			boolean enough = added.size() == this.missing.size() || (added.size() > 1 && !replaced().isEmpty());
 			after.addAll(enough ? added : List.of());
 		}
 		else if (!added.isEmpty()) {
-			// One that cannot catch up must not keep the others waiting for ever.
+			// Choose randomly, so that a server that cannot catch up does not block the
+			// other servers forever.
 			after.add(added.get(Math.floorMod(random, added.size())));
 		}
 		else if (PeerIds.addresses(present()).containsAll(this.listed)) {
-			// The silent ones go first, because each step needs a majority.
+			// Remove unresponsive voters first, because every change needs a responding
+			// majority.
 			unlisted().stream()
 				.min(Comparator.comparing(this::isPresent).thenComparing(leader::equals))
 				.ifPresent(after::remove);
@@ -116,62 +136,86 @@ public final class VoterRules {
 	}
 
 	/**
-	 * Whether most voters may list a server. A silent voter may: a server that is being
-	 * healed must not take itself for a client, because its process would be ready.
+	 * Returns whether a majority of the voters may have the given server on their server
+	 * lists. An unresponsive voter is assumed to list the server. Otherwise a server that
+	 * is rejoining after the loss of its disk could conclude that it is a client, and its
+	 * application would report readiness before the server is a voter again.
 	 */
 	boolean mayList(ServerAddress server) {
 		return this.voters.isQuorum((voter) -> !isPresent(voter) || lists(voter, server));
 	}
 
-	/** Why a server cannot get a vote now; {@code null} if it can. */
+	/**
+	 * Returns the reason why a server cannot be added as a voter now, or {@code null} if
+	 * it can be added.
+	 */
 	@Nullable String obstacle(ServerAddress server) {
 		ServerReport report = this.reports.get(server);
 		if (!this.voters.isQuorum((voter) -> lists(voter, server))) {
 			List<PeerId> others = voters((voter) -> !lists(voter, server));
 			int all = this.voters.all().size();
-			return "%s is on the server list of %s of %s voters: to add it, restart %s with the new list"
+			return ("%s is on the server list of %s of %s voters, but it is added only when a majority lists "
+					+ "it. To add it, restart %s with the new server list")
 				.formatted(server, all - others.size(), all, addresses(others));
 		}
 		if (report == null) {
 			return (this.voters.all().size() == 1 && !replaced().isEmpty())
-					? "%s is missing since the recovery: start it with an empty data directory, never with its old one"
+					? ("%s has not responded since the cluster was recovered. Start that server with an empty "
+							+ "data directory. Never start it with its old data, which could form a second cluster")
 						.formatted(server)
-					: "%s is listed, but does not answer: start it".formatted(server);
+					: ("%s is on the server list but is not responding, so it cannot be added as a voter. Start "
+							+ "that server")
+						.formatted(server);
 		}
 		if (report.getDataSet() != this.dataSet) {
-			return report.getHasData() ? foreignData(report) : "%s has not joined yet".formatted(server);
+			return report.getHasData() ? foreignData(report)
+					: "%s is responding but has not joined the cluster yet".formatted(server);
 		}
 		if (!report.getListedList().contains(server.toString())) {
-			return "%s is not on its own server list: restart it with the new list".formatted(server);
+			return ("%s cannot be added as a voter because it is not on its own server list. Restart that "
+					+ "server with the new server list")
+				.formatted(server);
 		}
-		return lack(report, this.formatLevel, this.storeBytes);
+		return unmetRequirement(report, this.formatLevel, this.storeBytes);
 	}
 
-	/** What a server lacks to hold the data of a cluster; {@code null} if nothing. */
-	static @Nullable String lack(ServerReport report, int formatLevel, long storeBytes) {
+	/**
+	 * Checks whether a server can hold the data of the cluster, which requires a recent
+	 * enough release, enough heap and enough disk space. Returns a message that describes
+	 * the first unmet requirement, or {@code null} if all are met.
+	 */
+	static @Nullable String unmetRequirement(ServerReport report, int formatLevel, long storeBytes) {
 		String server = report.getAddress();
 		if (report.getFormatLevel() < formatLevel) {
-			return "%s needs a newer release: the cluster uses format level %s".formatted(server, formatLevel);
+			return ("%s needs a newer release to become a voter, because the cluster stores its data in "
+					+ "format level %s")
+				.formatted(server, formatLevel);
 		}
 		if (report.getStoreBytes() < storeBytes) {
-			return "%s needs a larger heap: it has room for a store of %s bytes, and the store takes %s. Restart it with a higher -Xmx, or delete entries"
+			return ("%s needs a larger heap to become a voter. Its heap can hold a key-value store of %s "
+					+ "bytes, but the store requires %s bytes. Restart it with a higher -Xmx, or delete entries")
 				.formatted(server, report.getStoreBytes(), storeBytes);
 		}
 		return report.getDiskProblem().isEmpty() ? null
-				: "%s needs disk space: %s".formatted(server, report.getDiskProblem());
+				: "%s needs more disk space to become a voter: %s".formatted(server, report.getDiskProblem());
 	}
 
-	/** What the leader waits for, and what to do; {@code null} if nothing. */
+	/**
+	 * Returns a message for operators that explains what the leader is waiting for and
+	 * what to do, or {@code null} if there is nothing to report.
+	 */
 	@Nullable String waitingFor() {
 		if (!lost().isEmpty()) {
-			return "%s has another disk than before, and gets a new vote".formatted(PeerIds.address(lost().get(0)));
+			return ("%s has restarted with a different data directory, so the Raft leader will remove it and "
+					+ "add it again as a new voter")
+				.formatted(PeerIds.address(lost().get(0)));
 		}
 		if (!this.missing.isEmpty()) {
 			String obstacles = this.missing.stream()
 				.map(this::obstacle)
 				.filter(Objects::nonNull)
 				.collect(Collectors.joining(". "));
-			return obstacles.isEmpty() ? "the data is being copied to " + names(this.missing) : obstacles;
+			return obstacles.isEmpty() ? "the Raft leader is copying the data to " + names(this.missing) : obstacles;
 		}
 		for (PeerId voter : this.voters.all()) {
 			ServerReport report = this.reports.get(PeerIds.address(voter));
@@ -183,11 +227,15 @@ public final class VoterRules {
 		return (leaving != null) ? leaving : upgrading();
 	}
 
-	/** A silent voter counts as an old one. */
+	/**
+	 * Returns a message if only some of the voters support a newer format level, or
+	 * {@code null} otherwise. An unresponsive voter is assumed to run the old release.
+	 */
 	private @Nullable String upgrading() {
 		List<PeerId> old = voters((voter) -> report(voter).getFormatLevel() <= this.formatLevel);
 		return (old.isEmpty() || old.size() == this.ofVoters.size()) ? null
-				: "the upgrade is complete when the new release also runs on %s. Until then, you can go back to the old one"
+				: ("a rolling upgrade is in progress. It is complete when the new release also runs on %s. "
+						+ "Until then, you can roll back to the old release")
 					.formatted(addresses(old));
 	}
 
@@ -195,7 +243,9 @@ public final class VoterRules {
 		for (ServerAddress server : this.listed) {
 			List<PeerId> without = voters((voter) -> isPresent(voter) && !lists(voter, server));
 			if (!without.isEmpty()) {
-				return "%s is not on the server list of %s, but still votes: to remove it, restart %s with the new list, and stop it only afterwards. To keep it, add it to the server list of %2$s"
+				return ("%s is not on the server list of %s, but it is still a voter because other voters list "
+						+ "it. To remove it, restart %s with the new server list, and stop %1$s only after it has "
+						+ "been removed. To keep it, add it to the server list of %2$s")
 					.formatted(server, addresses(without), addresses(voters((voter) -> lists(voter, server))));
 			}
 		}
@@ -203,13 +253,15 @@ public final class VoterRules {
 			return null;
 		}
 		List<PeerId> silent = voters((voter) -> !isPresent(voter) && !unlisted().contains(voter));
-		return "%s left the server list, and will be removed".formatted(addresses(unlisted()))
-				+ (silent.isEmpty() ? "" : " after an answer of " + addresses(silent));
+		return "the Raft leader will remove %s, which no responding voter has on its server list"
+			.formatted(addresses(unlisted()))
+				+ (silent.isEmpty() ? "" : ". The removal is waiting for a response from " + addresses(silent));
 	}
 
 	/**
-	 * Why no leader can be elected, besides servers that are down; {@code null} if not
-	 * known.
+	 * Returns a message that explains why no leader can be elected if some voters are
+	 * running without their data or with the data of another cluster. Returns
+	 * {@code null} if no cause is known other than servers being down.
 	 */
 	@Nullable String withoutLeader() {
 		Predicate<PeerId> mayVote = (voter) -> isPresent(voter) || !this.reports.containsKey(PeerIds.address(voter));
@@ -217,25 +269,32 @@ public final class VoterRules {
 		if (withoutData.isEmpty()) {
 			return null;
 		}
-		String strangers = strangers();
+		String strangers = foreignDataProblem();
 		if (strangers != null) {
 			return strangers;
 		}
-		String reason = "these servers run without their data, so they have no vote: " + addresses(withoutData);
+		String reason = "the following servers are running without their previous data and therefore cannot vote: "
+				+ addresses(withoutData);
 		if (this.voters.isQuorum(mayVote)) {
 			return reason;
 		}
 		boolean bootstrapping = this.voters.current().size() == 1 || this.voters.previous().size() == 1;
-		return reason + ". No majority is left: put their data back, or call 'recover' of the cluster endpoint"
+		return reason + ". The remaining voters are not a majority, so no Raft leader can be elected. Restore "
+				+ "the original data directories of those servers, or call the 'recover' operation of the "
+				+ "cluster endpoint"
 				+ (bootstrapping
-						? ". If this is the first start of the cluster, nothing was stored yet: stop the other servers, move their data directories away, and start them again"
+						? ". If this is the first startup of the cluster, no data has been stored yet. In that "
+								+ "case, stop the other servers, archive their data directories, and restart them with "
+								+ "empty ones"
 						: "");
 	}
 
 	/**
-	 * Names the servers that belong to another cluster; {@code null} if there are none.
+	 * Returns a message that names the servers that hold data of an unrelated cluster, or
+	 * {@code null} if there are none. Data that a recovery of this cluster has replaced
+	 * is not treated as unrelated.
 	 */
-	@Nullable String strangers() {
+	@Nullable String foreignDataProblem() {
 		List<String> strangers = this.reports.values()
 			.stream()
 			.filter((report) -> isForeign(report) && !replaced().contains(report.getDataSet()))
@@ -243,7 +302,9 @@ public final class VoterRules {
 			.sorted()
 			.toList();
 		return strangers.isEmpty() ? null
-				: "the data of this server and that of %s belong to different clusters: correct the server list, or stop the servers with the wrong data, and move their data directories away"
+				: ("this server and %s hold data that belongs to different clusters. Correct the server "
+						+ "list (submarine.server.addr), or stop the servers that hold the wrong data and archive "
+						+ "their data directories")
 					.formatted(names(strangers));
 	}
 
@@ -254,21 +315,29 @@ public final class VoterRules {
 	private String foreignData(ServerReport report) {
 		if (!replaced().contains(report.getDataSet()) && report.getVotersCount() > 1
 				&& !report.getListedList().containsAll(this.listed.stream().map(ServerAddress::toString).toList())) {
-			// Its data may be that of production.
-			return "%s has data of another cluster, whose servers are %s: correct the server list of this cluster (submarine.server.addr)"
+			// The server appears to be part of another working cluster, possibly in
+			// production. Do not advise the operator to discard its data.
+			return ("%s cannot join this cluster because it belongs to another cluster, whose servers are "
+					+ "%s. Correct the server list of this cluster (submarine.server.addr)")
 				.formatted(report.getAddress(), names(report.getListedList()));
 		}
-		return "%s has data %s: stop it, move its data directory away, and start it again".formatted(
-				report.getAddress(),
-				replaced().contains(report.getDataSet()) ? "from before the recovery" : "of another cluster");
+		return ("%s cannot join this cluster because it holds data %s. Stop that server, archive its "
+				+ "data directory, and restart it with an empty one")
+			.formatted(report.getAddress(),
+					replaced().contains(report.getDataSet()) ? "from before the recovery" : "of another cluster");
 	}
 
-	/** The data sets that this one replaces. */
+	/**
+	 * Returns the IDs of the data sets that this cluster's data set has replaced in
+	 * recoveries, as reported by the responding voters.
+	 */
 	private List<Long> replaced() {
 		return present().stream().flatMap((voter) -> report(voter).getReplacesList().stream()).toList();
 	}
 
-	/** The servers that are listed by any voter that answers. */
+	/**
+	 * Returns the union of the server lists of all responding voters.
+	 */
 	List<ServerAddress> listed() {
 		return this.listed;
 	}
@@ -277,7 +346,10 @@ public final class VoterRules {
 		return voters((voter) -> !this.listed.contains(PeerIds.address(voter)));
 	}
 
-	/** Voters at whose address another server of this cluster answers. */
+	/**
+	 * Returns the voters that have lost their disk. Such a voter is recognized because a
+	 * server of this cluster responds at its address with a different server ID.
+	 */
 	private List<PeerId> lost() {
 		return voters((voter) -> report(voter).getDataSet() == this.dataSet && !isPresent(voter));
 	}
@@ -290,12 +362,18 @@ public final class VoterRules {
 		return this.ofVoters.keySet().stream().filter(condition).toList();
 	}
 
-	/** Whether most voters answer. */
+	/**
+	 * Returns whether a majority of the voters is responding with the expected server ID
+	 * and data set.
+	 */
 	boolean hasQuorum() {
 		return this.voters.isQuorum(this::isPresent);
 	}
 
-	/** Whether a server answers under this id. */
+	/**
+	 * Returns whether the given server is responding at its address with the expected
+	 * server ID and with this cluster's data set.
+	 */
 	boolean isPresent(PeerId server) {
 		return report(server).getDataSet() == this.dataSet && report(server).getId() == server.getIdx();
 	}
@@ -318,7 +396,9 @@ public final class VoterRules {
 		return names(PeerIds.addresses(servers));
 	}
 
-	/** Servers as messages name them. */
+	/**
+	 * Formats servers as a comma-separated list for use in messages.
+	 */
 	public static String names(Collection<?> servers) {
 		return servers.stream().map(Object::toString).collect(Collectors.joining(", "));
 	}

@@ -13,29 +13,31 @@ import io.submarine.cluster.internal.transport.raft.PeerIds;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one run of a server knows about the voters. Only {@link VoterStep} makes the next
- * one.
+ * The membership state of a server, which is kept from the start of the server until it
+ * stops or restarts. It is immutable, and only {@link VoterStep} computes the next state.
  *
- * @param run what does not change until the server stops
- * @param voters the newest voters in the log
- * @param others the servers that are asked for reports, sorted
- * @param knowsData whether this server has no data, and has seen that its cluster has
- * some
- * @param askedByVoter whether a voter with the same server list has asked, whose cluster
- * has data
- * @param leading whether the Raft node led when the last decision began
- * @param confirmed as leader: the voters after the last completed change; empty until
- * that is known
- * @param proposed as leader: the voters after the change in flight; empty if there is
- * none
- * @param proposedNanos when that change began
- * @param attempt as leader: the change that it tries
- * @param changedNanos when this server joined, began or ceased to lead, or completed a
- * change
- * @param quorumNanos when most voters had answered for the first time; 0 before
- * @param mayElectEarly whether this run has neither known a leader nor begun an early
- * election
- * @param instance {@code null} with a fixed server list
+ * @param run the values that do not change until the server stops
+ * @param voters the voters of the latest configuration in the local Raft log
+ * @param others the sorted addresses of the servers that are polled for reports
+ * @param knowsData whether this server has no data but has seen that its cluster has data
+ * @param askedByVoter whether a voter of a bootstrapped cluster with the same server list
+ * has requested this server's report, which shows that the cluster has data
+ * @param leading whether the Raft node was the leader when the last decision started
+ * @param confirmed on the leader, the voters after the last completed membership change;
+ * empty until the leader has confirmed them
+ * @param proposed on the leader, the target voters of the membership change in progress;
+ * empty if no change is in progress
+ * @param proposedNanos when the membership change in progress started
+ * @param attempt on the leader, the start time and last failure of the membership change
+ * that it is attempting, if any
+ * @param changedNanos when this server last joined a cluster, gained or lost leadership,
+ * or completed a membership change
+ * @param quorumNanos when a majority of the voters first responded, or 0 if that has not
+ * happened yet
+ * @param mayElectEarly whether the server has neither known a leader nor started an early
+ * election since it started
+ * @param instance the additional state for DNS discovery, or {@code null} with a server
+ * list
  */
 record VoterState(VoterDriver.Run run, IdentityFile identity, Role role, Voters voters, List<ServerAddress> others,
 		boolean knowsData, boolean askedByVoter, boolean leading, List<PeerId> confirmed, List<PeerId> proposed,
@@ -53,7 +55,10 @@ record VoterState(VoterDriver.Run run, IdentityFile identity, Role role, Voters 
 		return this.role == Role.VOTER;
 	}
 
-	/** The other servers that vote, or are about to. */
+	/**
+	 * Returns the addresses of the other servers that are voters or are being added as
+	 * voters.
+	 */
 	List<ServerAddress> otherVoters() {
 		PeerId self = this.identity.peer();
 		return Stream.of(this.proposed, this.confirmed, this.voters.all())
@@ -64,12 +69,19 @@ record VoterState(VoterDriver.Run run, IdentityFile identity, Role role, Voters 
 			.toList();
 	}
 
-	/** As leader: the servers that get the data, and then a vote. */
+	/**
+	 * Returns, on the leader, the servers that are receiving a copy of the data in order
+	 * to become voters.
+	 */
 	List<PeerId> newcomers() {
 		return this.proposed.stream().filter((server) -> !this.voters.all().contains(server)).toList();
 	}
 
-	/** As leader: the leaving instances that neither vote nor are about to. */
+	/**
+	 * Returns, on the leader, the IDs of the instances that are shutting down and may
+	 * exit now. These instances are not voters, are not being added as voters, and hold
+	 * no data that is still needed.
+	 */
 	List<Integer> released() {
 		return (this.instance == null || this.confirmed.isEmpty()) ? List.of()
 				: this.instance.leaving()
@@ -79,21 +91,27 @@ record VoterState(VoterDriver.Run run, IdentityFile identity, Role role, Voters 
 					.toList();
 	}
 
-	/** Where some servers are, sorted. */
+	/**
+	 * Returns the sorted addresses of the given servers. With DNS discovery, the
+	 * addresses are looked up by server ID.
+	 */
 	static List<ServerAddress> addresses(List<PeerId> peers, @Nullable InstanceState instance) {
 		return PeerIds.addresses(peers, (instance != null) ? instance.known().addresses() : Map.of());
 	}
 
 	/**
-	 * Whether the Raft node has a part of the log. Its index is not known while it is
-	 * locked.
+	 * Returns whether this server holds any part of the Raft log. The last log index is
+	 * unavailable while the lock of the Raft node is held, so a running node that knows
+	 * of voters is also treated as having data.
 	 */
 	boolean hasData(VoterHost.Data data) {
 		return data.hasEntries() || (data.nodeStarted() && !this.identity.voters().isEmpty());
 	}
 
 	/**
-	 * The log tells a server that its vote comes or goes before the leader confirms it.
+	 * Returns whether a leader is known and this server's role matches the voters in its
+	 * log. The log shows that the server is being added or removed before the leader
+	 * confirms the change, so a mismatch means that the server should poll more often.
 	 */
 	boolean isStable(VoterHost.Status status) {
 		return status.leader() != null && this.role == (this.identity.isVoter() ? Role.VOTER : Role.CLIENT);
@@ -103,19 +121,30 @@ record VoterState(VoterDriver.Run run, IdentityFile identity, Role role, Voters 
 		return new VoterRules(known, this.identity.dataSet(), store.formatLevel(), store.neededBytes(), reports);
 	}
 
-	/** Since when a leader tries a change, and the last failure, for operators. */
+	/**
+	 * The time at which the leader first attempted the current membership change, and the
+	 * last failure of that change. Both are shown to operators.
+	 */
 	record Attempt(Instant since, String failure) {
 	}
 
 	enum Role {
 
-		/** Has a vote. */
+		/**
+		 * The server is a voter.
+		 */
 		VOTER,
 
-		/** Expects a vote. Its process is not ready before it has one. */
+		/**
+		 * The server is waiting to be added as a voter. Its application does not report
+		 * readiness in this role.
+		 */
 		JOINING,
 
-		/** Expects no vote now. Its process uses the other servers. */
+		/**
+		 * The server does not currently expect to become a voter. Its application acts as
+		 * a client of the other servers.
+		 */
 		CLIENT
 
 	}

@@ -20,13 +20,19 @@ import io.submarine.cluster.internal.server.voters.VoterState.Role;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One step of a server on the way to the right voters: a pure function. This class has
- * what all servers do: it follows the log and the leader, and carries a change through.
- * {@link ServerListStep} and {@link InstanceStep} decide who votes. An object is the
- * working copy of the state during one call of {@link #step}.
+ * The membership logic of a server, written as a pure function. {@link #step} takes a
+ * state and an observation, and returns the next state and the actions to execute. An
+ * object of this class is the mutable working copy of the state during one such call.
  * <p>
- * A server that was removed keeps its files and its Raft node, and only refuses calls.
- * Raft is safe with such a node, so a report that is out of date can do no harm.
+ * This base class contains the logic that does not depend on how servers find each other.
+ * It tracks the voters in the log and the leadership, and it carries out membership
+ * changes. The subclasses {@link ServerListStep} and {@link InstanceStep} decide which
+ * servers should be voters.
+ * <p>
+ * A server that has been removed keeps its files and its running Raft node, and only
+ * rejects client requests. Raft remains safe when a removed node keeps running, so no
+ * harm is done if a server wrongly concludes from an outdated report that it has been
+ * removed.
  */
 abstract sealed class VoterStep permits ServerListStep, InstanceStep {
 
@@ -97,15 +103,23 @@ abstract sealed class VoterStep permits ServerListStep, InstanceStep {
 				step.actions);
 	}
 
-	/** Starts the Raft node, unless that depends on what other servers report. */
+	/**
+	 * Handles the start of the server. Starts the Raft node, unless the reports of other
+	 * servers must be checked first.
+	 */
 	abstract void start(VoterHost.Data data);
 
-	/** Another server asks for this server's report. */
+	/**
+	 * Handles a request from another server for this server's report.
+	 */
 	abstract void asked(ServerReport caller);
 
 	abstract void decide(Survey survey);
 
-	/** That part of the next state. */
+	/**
+	 * Returns the DNS discovery part of the next state, or {@code null} with a server
+	 * list.
+	 */
 	abstract @Nullable InstanceState instance();
 
 	void observe(Observation observation) {
@@ -142,9 +156,9 @@ abstract sealed class VoterStep permits ServerListStep, InstanceStep {
 		}
 	}
 
-	private void leadership(boolean leads) {
-		if (this.leading != leads) {
-			this.leading = leads;
+	private void leadership(boolean leader) {
+		if (this.leading != leader) {
+			this.leading = leader;
 			this.confirmed = List.of();
 			this.attempt = null;
 			changed();
@@ -171,8 +185,9 @@ abstract sealed class VoterStep permits ServerListStep, InstanceStep {
 	}
 
 	/**
-	 * The leader sends entries as soon as this identity is reported, so the node runs
-	 * first.
+	 * Adopts the identity with which this server has joined a cluster. This happens only
+	 * after the Raft node has started, because the leader starts sending log entries as
+	 * soon as this server reports the new identity.
 	 */
 	private void joined(IdentityFile joining) {
 		this.identity = joining;
@@ -196,15 +211,20 @@ abstract sealed class VoterStep permits ServerListStep, InstanceStep {
 	}
 
 	/**
-	 * Tells the others at once: a start or a change has many steps, which must not each
-	 * wait for a round.
+	 * Records a local change and notifies the other servers immediately. A startup or a
+	 * membership change consists of many steps, and it would be slow if each step had to
+	 * wait for the next polling round.
 	 */
 	private void changed() {
 		this.changedNanos = this.now.nanos();
 		this.actions.add(Plain.ASK_OTHERS);
 	}
 
-	/** The newest leader of this data set that knows its voters. */
+	/**
+	 * Returns the report of the leader of this data set, or {@code null} if none has
+	 * reported. Only leaders that have confirmed their voters are considered. If there
+	 * are several, the one with the highest term is returned.
+	 */
 	@Nullable ServerReport leader(Collection<ServerReport> reports) {
 		return reports.stream()
 			.filter((report) -> report.getDataSet() == dataSet() && report.getConfirmedVotersCount() > 0)
@@ -218,7 +238,9 @@ abstract sealed class VoterStep permits ServerListStep, InstanceStep {
 		}
 	}
 
-	/** Keeps connections to these servers, which are those that it asks. */
+	/**
+	 * Sets the servers that this server stays connected to and polls for reports.
+	 */
 	void connect(Set<ServerAddress> servers) {
 		List<ServerAddress> sorted = servers.stream()
 			.filter((server) -> !server.equals(this.identity.server()))
@@ -230,7 +252,11 @@ abstract sealed class VoterStep permits ServerListStep, InstanceStep {
 		}
 	}
 
-	/** Acts as the leader, and returns whether no change of the voters is in flight. */
+	/**
+	 * Applies the voter role to this server, which is the leader, and returns whether it
+	 * may start a membership change. It may do so only if no change is in progress and
+	 * the current voters have been confirmed.
+	 */
 	boolean mayChangeVoters() {
 		this.role = Role.VOTER;
 		this.identity = this.identity.withRemoved(false);
@@ -241,7 +267,9 @@ abstract sealed class VoterStep permits ServerListStep, InstanceStep {
 			return false;
 		}
 		if (!Set.copyOf(this.confirmed).equals(Set.copyOf(present))) {
-			// JRaft confirms the present voters only if no change is in flight.
+			// Confirm the current voters by submitting a change that leaves them as they
+			// are. JRaft accepts such a request only if no other membership change is in
+			// progress.
 			change(present, present);
 			return false;
 		}
@@ -249,9 +277,11 @@ abstract sealed class VoterStep permits ServerListStep, InstanceStep {
 	}
 
 	/**
-	 * Changes the voters, or hands leadership over if this server is to be removed.
-	 * @param next {@code null} if nothing is to be changed
-	 * @param successor {@code null} for the voter that has most of the log
+	 * Starts a membership change. If the change would remove this server, leadership is
+	 * transferred instead, and the next leader performs the removal.
+	 * @param next the new voters, or {@code null} if no change is needed
+	 * @param successor the server to transfer leadership to, or {@code null} for the
+	 * voter with the most up-to-date log
 	 */
 	void changeTo(@Nullable List<PeerId> next, @Nullable ServerAddress successor) {
 		if (next == null) {
@@ -261,15 +291,18 @@ abstract sealed class VoterStep permits ServerListStep, InstanceStep {
 			change(this.voters.current(), next);
 		}
 		else {
-			// If this fails, the next round tries again.
+			// If the transfer fails, the next decision requests it again.
 			this.actions.add(new Action.TransferLeadership(successor));
 		}
 	}
 
-	/** Adds to what the leader waits for since when it has tried. */
+	/**
+	 * Appends the start time and the last failure of the current membership change, if
+	 * there is one, to the leader's reason for waiting.
+	 */
 	@Nullable String withAttempt(@Nullable String waitingFor) {
-		return (waitingFor == null || this.attempt == null) ? waitingFor
-				: waitingFor + " (since %s%s)".formatted(this.attempt.since(), this.attempt.failure());
+		return (waitingFor == null || this.attempt == null) ? waitingFor : waitingFor
+				+ " (membership change in progress since %s%s)".formatted(this.attempt.since(), this.attempt.failure());
 	}
 
 	private void change(List<PeerId> from, List<PeerId> to) {
@@ -283,7 +316,9 @@ abstract sealed class VoterStep permits ServerListStep, InstanceStep {
 		return this.identity.voters().contains(this.identity.peer());
 	}
 
-	/** The leader has confirmed the vote of this server. */
+	/**
+	 * Adopts the voter role after the leader has confirmed that this server is a voter.
+	 */
 	void vote(List<PeerId> peers) {
 		this.role = Role.VOTER;
 		this.identity = this.identity.withRemoved(false);
@@ -317,7 +352,9 @@ abstract sealed class VoterStep permits ServerListStep, InstanceStep {
 		return texts.stream().map(PeerId::parsePeer).toList();
 	}
 
-	/** The next state, and what to do, in this order. */
+	/**
+	 * The result of a step: the next state, and the actions to execute in list order.
+	 */
 	record Result(VoterState state, List<Action> actions) {
 	}
 

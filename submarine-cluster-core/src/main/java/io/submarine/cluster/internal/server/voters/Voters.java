@@ -7,26 +7,35 @@ import java.util.stream.Stream;
 import com.alipay.sofa.jraft.entity.PeerId;
 
 /**
- * The voters of the newest configuration in a server's log, committed or not. Raft acts
- * on these.
+ * The voters of the latest configuration in a server's Raft log. Raft uses this
+ * configuration whether or not it has been committed.
  *
- * @param current the voters; during a change, those after it
- * @param previous during a change, the voters before it; else empty
+ * @param current the voters; during a membership change, the new voters
+ * @param previous the old voters during a membership change (joint consensus), or an
+ * empty list otherwise
  */
 public record Voters(List<PeerId> current, List<PeerId> previous) {
 
-	/** Voters that are not being changed. */
+	/**
+	 * Returns a configuration with the given voters and no membership change in progress.
+	 */
 	public static Voters of(List<PeerId> voters) {
 		return new Voters(voters, List.of());
 	}
 
-	/** All whose vote counts. */
+	/**
+	 * Returns all voters. During a membership change, this is the union of the old and
+	 * the new voters.
+	 */
 	public List<PeerId> all() {
 		return this.previous.isEmpty() ? this.current
 				: Stream.concat(this.current.stream(), this.previous.stream()).distinct().toList();
 	}
 
-	/** A change needs a majority of the voters before it, and of those after it. */
+	/**
+	 * Returns whether the voters that match the predicate form a quorum. During a
+	 * membership change, a quorum requires a majority of both the old and the new voters.
+	 */
 	boolean isQuorum(Predicate<PeerId> agrees) {
 		return isMajority(this.current, agrees) && (this.previous.isEmpty() || isMajority(this.previous, agrees));
 	}

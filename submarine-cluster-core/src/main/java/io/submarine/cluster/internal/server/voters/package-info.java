@@ -1,38 +1,56 @@
 /**
- * Decides who votes. Start at {@code VoterStep}: a pure function from a
- * {@code VoterState}, an {@code Observation} and the time to the next state and a list of
- * {@code Action}s. It applies rules to what the servers report ({@code ServerReports}).
- * Which ones depends on how the servers find each other.
+ * Decides which servers are Raft voters. This includes bootstrapping a cluster, changing
+ * its membership, and recovering it after the loss of a majority.
  * <p>
- * With a <b>server list</b>, a voter has a fixed address, and the list says who is to
- * vote. {@code ServerListStep} applies:
+ * Start reading at {@code VoterStep}. It is a pure function that takes a
+ * {@code VoterState}, an {@code Observation} and the current time, and returns the next
+ * state and a list of {@code Action}s. Its rules are based on the status <i>reports</i>
+ * that the servers exchange ({@code ServerReports}). One pass through these rules is
+ * called a <i>decision</i>.
+ * <p>
+ * Two identifiers appear throughout the package. A <i>server ID</i> is chosen when a data
+ * directory is created, so a server that loses its disk comes back with a different ID. A
+ * <i>data set</i> is the data of one bootstrapped cluster and is identified by its data
+ * set ID. A recovery creates a new data set that <i>replaces</i> the old one.
+ * <p>
+ * The rules depend on how the servers find each other. With a <b>server list</b>, every
+ * voter has a fixed address, and the list specifies which servers should be voters.
+ * {@code ServerListStep} applies the following rules:
  * <ul>
- * <li>{@code Bootstrapping}: whether a server without data joins a cluster, or begins a
- * new one</li>
- * <li>{@code VoterRules}: how the leader changes the voters after a lost disk or a
- * changed server list</li>
- * <li>{@code Recovery}: whether one server may continue after the loss of the
- * majority</li>
+ * <li>{@code Bootstrapping} decides whether a server without data joins an existing
+ * cluster or bootstraps a new one.</li>
+ * <li>{@code VoterRules} decides how the leader changes the voters after a disk was lost
+ * or the server list was changed.</li>
+ * <li>{@code Recovery} decides whether a single server may continue after the majority
+ * has been lost.</li>
  * </ul>
  * <p>
- * Under <b>one DNS name</b>, instances come and go. A voter is known by its id alone, and
- * all other instances are standbys. {@code InstanceStep} notes in {@code KnownInstances}
- * where they are, decides when a stop may end, and applies:
+ * With <b>DNS discovery</b>, instances can appear and disappear at any time. A voter is
+ * identified only by its server ID, and every instance that is not a voter is a standby.
+ * {@code InstanceStep} tracks the addresses of the instances in {@code KnownInstances},
+ * decides when an instance that is shutting down may exit, and applies the following
+ * rules:
  * <ul>
- * <li>{@code InstanceRules}: how the leader replaces voters that are lost or leaving</li>
- * <li>{@code RollCall}: whether instances without a leader begin a data set, empty or
- * from the longest log. That rests on an assumption about the DNS, not on a majority</li>
+ * <li>{@code InstanceRules} decides how the leader replaces voters that are unresponsive
+ * or are shutting down.</li>
+ * <li>{@code RollCall} decides whether instances without a leader may create a new data
+ * set, either empty or from the most up-to-date log. The safety of this decision depends
+ * on an assumption about DNS instead of on a Raft majority.</li>
  * </ul>
  * <p>
- * {@link io.submarine.cluster.internal.server.voters.VoterDriver} makes the observations
- * and carries out the actions. It knows its server only as a
- * {@link io.submarine.cluster.internal.server.voters.VoterHost}, so tests run it against
- * a simulated Raft node. So that a random seed replays such a run, the rules read no
- * clock, draw no random number, and iterate only over ordered collections.
+ * {@link io.submarine.cluster.internal.server.voters.VoterDriver} collects the
+ * observations and executes the actions. It accesses its server only through
+ * {@link io.submarine.cluster.internal.server.voters.VoterHost}, so tests can run it
+ * against a simulated Raft node. To make such a simulation reproducible from a random
+ * seed, the rules never read a clock or generate random numbers themselves, and they
+ * iterate only over ordered collections.
  * <p>
- * Threads: decisions, and all actions that write files, run on one thread. Failures: an
- * action that fails ends its decision, and the next decision tries again. If the Raft
- * node cannot start, the server fails.
+ * <b>Threading:</b> decisions, including all actions that write files, run on a single
+ * thread.
+ * <p>
+ * <b>Failure handling:</b> if an action fails, the remaining actions of that decision are
+ * skipped, and the next decision retries. If the Raft node cannot start, the server
+ * fails.
  */
 @NullMarked
 package io.submarine.cluster.internal.server.voters;

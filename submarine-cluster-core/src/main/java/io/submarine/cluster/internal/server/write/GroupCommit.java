@@ -23,16 +23,20 @@ import io.submarine.cluster.internal.stats.ServerStats;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Turns commands into entries of the Raft log, on the leader. While no entry is in
- * flight, a command is proposed at once, on its caller's thread. Otherwise commands wait,
- * and the next entry takes all of them. Only if the followers are far away, several
- * entries are in flight, spread evenly over the round trip. Between near servers, smaller
- * entries cost more than they gain.
+ * Batches commands into Raft log entries on the leader. If no log entry is in flight, a
+ * command is proposed immediately on the calling thread. Otherwise, commands are queued
+ * and then proposed together in the next log entry.
  * <p>
- * Commands enter the log in the order in which they were submitted: one thread at a time
- * proposes, and the others leave their commands to it. After a refused command, the rest
- * of its flow is refused too, see {@link RefusedFlows}. Nothing blocks, and no callback
- * runs under the lock.
+ * Several log entries are only in flight at the same time if the round trip to the
+ * followers is long, in which case the log entries are spaced evenly over the round trip.
+ * With a short round trip, the overhead of more and smaller log entries would outweigh
+ * the benefit.
+ * <p>
+ * Commands are appended to the log in submission order, because only one thread proposes
+ * at a time and the other threads leave their commands in the queue for that thread. When
+ * a command is rejected, the later commands of the same flow are rejected too (see
+ * {@link RejectedFlows}). Submitting a command never blocks, and callbacks are never
+ * invoked while the lock is held.
  */
 public final class GroupCommit {
 
@@ -48,53 +52,76 @@ public final class GroupCommit {
 
 	private final Queue<PendingCommand> queue = new ArrayDeque<>();
 
-	private final RefusedFlows refusedFlows;
+	private final RejectedFlows rejectedFlows;
 
-	/** The number and size of the commands that wait or are in flight. */
+	/**
+	 * The number of commands that are queued or in flight. {@link #pendingBytes} is their
+	 * total size.
+	 */
 	private int pending;
 
 	private long pendingBytes;
 
-	/** Log entries in flight. */
+	/**
+	 * The number of log entries that have been proposed but have not yet been applied or
+	 * failed.
+	 */
 	private int inFlight;
 
-	/** How many may be in flight. */
+	/**
+	 * The current maximum number of log entries in flight.
+	 */
 	private int window = 1;
 
-	/** The time from one entry to the next. Otherwise a burst would fill the window. */
+	/**
+	 * The minimum time between two proposals while a log entry is in flight. Without this
+	 * spacing, a burst of commands would immediately use up all allowed in-flight log
+	 * entries.
+	 */
 	private long spacingNanos;
 
 	private long proposedNanos;
 
-	/** Whether the loop will propose what waits for that time. */
+	/**
+	 * Whether a task is scheduled on the loop to propose the queued commands once
+	 * {@link #spacingNanos} has elapsed.
+	 */
 	private boolean scheduled;
 
 	/**
-	 * Whether the last entry was left to JRaft's thread. No other follows while it is in
-	 * flight: that one could overtake it, or be accepted after it was refused.
+	 * Whether the last log entry was queued for a JRaft thread instead of being appended
+	 * directly. No further log entry is proposed while such a log entry is in flight,
+	 * because the later log entry could overtake it, or could be accepted after the
+	 * queued one was rejected.
 	 */
 	private boolean queued;
 
 	private boolean proposing;
 
-	/** The term in which this server takes commands; 0 while it does not lead. */
+	/**
+	 * The term in which this server accepts commands, or 0 while it is not the leader.
+	 */
 	private long term;
 
 	private @Nullable Refusal closed;
 
 	/**
-	 * Creates one that refuses commands until {@link #startLeading}.
-	 * @param limits limits of the queue and of log entries
-	 * @param loop proposes the entries that have to wait for their turn
+	 * Creates an instance that rejects commands until {@link #startLeading} is called.
+	 * @param limits the limits for the queue and for log entries
+	 * @param loop the loop that proposes log entries that were delayed to space them
+	 * evenly
 	 */
 	public GroupCommit(Limits limits, Loop loop, Host host) {
 		this.limits = limits;
 		this.loop = loop;
 		this.host = host;
-		this.refusedFlows = new RefusedFlows(host::hasSessionEnded);
+		this.rejectedFlows = new RejectedFlows(host::hasSessionEnded);
 	}
 
-	/** Takes commands from now on. All entries of earlier terms have been applied. */
+	/**
+	 * Starts accepting commands in the given term. Called after all log entries of
+	 * earlier terms have been applied.
+	 */
 	public void startLeading(long newTerm) {
 		synchronized (this.lock) {
 			this.term = newTerm;
@@ -102,8 +129,9 @@ public final class GroupCommit {
 	}
 
 	/**
-	 * Allows one more entry in flight for each millisecond of the round trip to a
-	 * majority, up to the limit.
+	 * Adapts the number of log entries in flight to the round-trip time to a majority.
+	 * One additional log entry is allowed per millisecond of round-trip time, up to
+	 * {@link Limits#maxInFlight()}.
 	 */
 	public void setRoundTrip(long nanos) {
 		synchronized (this.lock) {
@@ -112,7 +140,10 @@ public final class GroupCommit {
 		}
 	}
 
-	/** Refuses the commands that wait, and new ones until this server leads again. */
+	/**
+	 * Rejects all queued commands, and rejects new commands until this server becomes the
+	 * leader again.
+	 */
 	public void stopLeading() {
 		List<PendingCommand> refused;
 		synchronized (this.lock) {
@@ -122,7 +153,9 @@ public final class GroupCommit {
 		refused.forEach((command) -> command.refuse(this.host.notLeader()));
 	}
 
-	/** Refuses the commands that wait and all new ones, for good. */
+	/**
+	 * Rejects all queued commands, and permanently rejects new commands.
+	 */
 	public void close(Refusal refusal) {
 		List<PendingCommand> refused;
 		synchronized (this.lock) {
@@ -133,9 +166,10 @@ public final class GroupCommit {
 	}
 
 	/**
-	 * Submits a command. Its outcome may be reported before this method returns.
-	 * @param command the command
-	 * @param unable why the server takes no changes now; {@code null} if it does
+	 * Submits a command. The outcome may be reported before this method returns.
+	 * @param command the command to propose
+	 * @param unable the reason why the server currently rejects writes, or {@code null}
+	 * if it accepts them
 	 */
 	public void submit(PendingCommand command, @Nullable Refusal unable) {
 		Refusal refusal;
@@ -147,7 +181,7 @@ public final class GroupCommit {
 				this.pendingBytes += command.bytes();
 			}
 			else {
-				this.refusedFlows.add(command, refusal);
+				this.rejectedFlows.add(command, refusal);
 			}
 		}
 		if (refusal != null) {
@@ -158,7 +192,10 @@ public final class GroupCommit {
 		}
 	}
 
-	/** Submits a command of the leader itself. */
+	/**
+	 * Submits a command that originates on the leader itself and does not belong to a
+	 * client's flow.
+	 */
 	public void submit(Command command, Consumer<Reply> onApplied, Consumer<Refusal> onRefused) {
 		submit(new PendingCommand(command, 0, 0, this.loop.clock().nanoTime() + OWN_COMMAND_NANOS, onApplied,
 				onRefused), null);
@@ -171,22 +208,26 @@ public final class GroupCommit {
 		if (this.term == 0 || (command.term() != 0 && command.term() != this.term)) {
 			return this.host.notLeader();
 		}
-		// The limits come first: the rest of a refused flow is sent again, which would
-		// add to the load.
+		// Check the limits before the flow. A client whose flow is rejected resends the
+		// remaining commands, which would add to the overload.
 		if (this.pending >= this.limits.maxPending()) {
-			return RequestRefusals.queueFull(
-					"%s changes are waiting or in flight, which is the limit (submarine.cluster.server.max-pending-writes)"
-						.formatted(this.pending));
+			return RequestRefusals.queueFull(("the leader already has %s pending writes, which is the limit set by "
+					+ "submarine.cluster.server.max-pending-writes")
+				.formatted(this.pending));
 		}
 		if (this.pending > 0 && this.pendingBytes + command.bytes() > this.limits.maxPendingBytes()) {
-			return RequestRefusals.queueFull(("changes of %s bytes are waiting or in flight, the limit is %s"
-					+ " (submarine.cluster.server.max-pending-write-size)")
-				.formatted(this.pendingBytes, this.limits.maxPendingBytes()));
+			return RequestRefusals
+				.queueFull(("the leader already has %s bytes of pending writes, and this write would exceed the "
+						+ "limit of %s bytes" + " set by submarine.cluster.server.max-pending-write-size")
+					.formatted(this.pendingBytes, this.limits.maxPendingBytes()));
 		}
-		return this.refusedFlows.refusal(command);
+		return this.rejectedFlows.refusal(command);
 	}
 
-	/** Proposes entries as long as commands wait and another entry may be in flight. */
+	/**
+	 * Proposes log entries until the queue is empty or no further log entry may be in
+	 * flight.
+	 */
 	private void propose() {
 		List<PendingCommand> late = new ArrayList<>(0);
 		for (;;) {
@@ -197,7 +238,7 @@ public final class GroupCommit {
 				inTerm = this.term;
 			}
 			late.forEach((command) -> command.refuse(RequestRefusals
-				.queueFull("the change waited in the leader's queue for longer than its caller waits")));
+				.queueFull("the caller's timeout elapsed while the write was still waiting in the leader's queue")));
 			late.clear();
 			if (commands.isEmpty()) {
 				return;
@@ -211,8 +252,10 @@ public final class GroupCommit {
 	}
 
 	/**
-	 * Takes the commands of the next entry from the queue, and with them the right to
-	 * propose. Empty if there are none, or if this thread may not propose now.
+	 * Removes the commands for the next log entry from the queue, and gives the calling
+	 * thread the exclusive right to propose. Returns an empty list if no commands are
+	 * queued or the calling thread may not propose now. Commands whose deadline has
+	 * passed are moved to {@code late}.
 	 */
 	private List<PendingCommand> takeBatch(List<PendingCommand> late) {
 		if (this.proposing || this.queue.isEmpty() || this.inFlight >= (this.queued ? 1 : this.window)) {
@@ -290,7 +333,9 @@ public final class GroupCommit {
 		}
 	}
 
-	/** Waits until no entry is in flight, at most for the given time. */
+	/**
+	 * Blocks until no log entry is in flight or the given timeout has elapsed.
+	 */
 	public void awaitIdle(long nanos) throws InterruptedException {
 		long deadline = this.loop.clock().nanoTime() + nanos;
 		synchronized (this.lock) {
@@ -306,7 +351,10 @@ public final class GroupCommit {
 		}
 	}
 
-	/** An entry that this leader has proposed. It ends once: applied, or failed. */
+	/**
+	 * A log entry that this leader has proposed. It completes only once, either as
+	 * applied or as failed.
+	 */
 	public final class LogEntry implements Closure {
 
 		private final CommandBatch content;
@@ -320,18 +368,22 @@ public final class GroupCommit {
 			this.commands = commands;
 		}
 
-		/** What was proposed, so that the leader need not parse its own entry. */
+		/**
+		 * Returns the proposed batch, so that the leader does not have to parse its own
+		 * log entry.
+		 */
 		public CommandBatch content() {
 			return this.content;
 		}
 
 		/**
-		 * Answers the callers. The next entry is proposed before that.
-		 * @param replies one for each command
+		 * Completes the commands after this log entry has been applied. The next log
+		 * entry is proposed before the replies are sent to the callers.
+		 * @param replies one reply for each command, in order
 		 */
 		public void applied(List<Reply> replies) {
 			if (this.ended.compareAndSet(false, true)) {
-				landed();
+				removeFromInFlight();
 				for (int i = 0; i < this.commands.size(); i++) {
 					this.commands.get(i).complete(replies.get(i));
 				}
@@ -339,15 +391,18 @@ public final class GroupCommit {
 			}
 		}
 
-		/** JRaft has refused the entry, or does not know whether it is committed. */
+		/**
+		 * Fails the commands of this log entry. Called when JRaft has rejected the log
+		 * entry or does not know whether it was committed.
+		 */
 		@Override
 		public void run(Status status) {
 			if (this.ended.compareAndSet(false, true)) {
 				Refusal refusal = refusalFor(status);
 				List<PendingCommand> later = removeLaterCommands(refusal);
-				landed();
+				removeFromInFlight();
 				this.commands.forEach((command) -> command.refuse(refusal));
-				later.forEach((command) -> command.refuse(RefusedFlows.forLaterCommands(refusal)));
+				later.forEach((command) -> command.refuse(RejectedFlows.forLaterCommands(refusal)));
 				notifyIfIdle();
 			}
 		}
@@ -355,20 +410,25 @@ public final class GroupCommit {
 		private Refusal refusalFor(Status status) {
 			if (!isCertainlyNotProposed(status)) {
 				return RequestRefusals
-					.outcomeUnknown("proposed, but not known to be committed: " + status.getErrorMsg());
+					.outcomeUnknown("the write was proposed, but the server does not know whether it was committed: "
+							+ status.getErrorMsg());
 			}
-			// JRaft is also busy while it transfers leadership.
+			// JRaft returns EBUSY both when its log is overloaded and during a
+			// leadership transfer. Only the message distinguishes the two cases.
 			return (status.getRaftError() == RaftError.EBUSY
 					&& !String.valueOf(status.getErrorMsg()).contains("leadership"))
 							? RequestRefusals.unavailable(
-									"the disk of the leader does not keep up with its log: " + status.getErrorMsg())
+									"the leader cannot write its Raft log to disk fast enough: " + status.getErrorMsg())
 							: GroupCommit.this.host.notLeader();
 		}
 
-		/** Removes the commands from the queue that follow one of these in its flow. */
+		/**
+		 * Marks the flows of this log entry's commands as rejected, and removes and
+		 * returns the queued commands that belong to those flows.
+		 */
 		private List<PendingCommand> removeLaterCommands(Refusal refusal) {
 			synchronized (GroupCommit.this.lock) {
-				RefusedFlows refused = GroupCommit.this.refusedFlows;
+				RejectedFlows refused = GroupCommit.this.rejectedFlows;
 				this.commands.forEach((command) -> refused.add(command, refusal));
 				List<PendingCommand> later = GroupCommit.this.queue.stream().filter(refused::contains).toList();
 				GroupCommit.this.queue.removeIf(refused::contains);
@@ -377,7 +437,7 @@ public final class GroupCommit {
 			}
 		}
 
-		private void landed() {
+		private void removeFromInFlight() {
 			synchronized (GroupCommit.this.lock) {
 				GroupCommit.this.inFlight--;
 				this.commands.forEach(GroupCommit.this::forget);
@@ -393,9 +453,11 @@ public final class GroupCommit {
 		}
 
 		/**
-		 * Whether the entry never entered the log. JRaft uses EPERM for that and for
-		 * entries whose leader has stepped down, which may yet be committed. Only the
-		 * message tells them apart, and an unknown message counts as the latter.
+		 * Returns whether the status proves that the log entry was never appended to the
+		 * log. JRaft uses {@code EPERM} both for that case and for log entries that were
+		 * appended before the leader stepped down, which may still be committed. Only the
+		 * error message distinguishes the two cases, so an unrecognized message is
+		 * treated as an unknown outcome.
 		 */
 		private static boolean isCertainlyNotProposed(Status status) {
 			if (status.getRaftError() == RaftError.EPERM) {
@@ -408,20 +470,23 @@ public final class GroupCommit {
 	}
 
 	/**
-	 * Limits of the queue and of log entries.
+	 * The limits for the command queue and for log entries.
 	 *
-	 * @param maxPending how many changes may wait or be in flight; further ones are
-	 * refused
-	 * @param maxPendingBytes their total size
-	 * @param maxBatchBytes the size of the changes in one log entry; a larger change has
-	 * an entry of its own
-	 * @param maxInFlight how many log entries may be in flight to distant followers
+	 * @param maxPending the maximum number of writes that are queued or in flight, beyond
+	 * which further writes are rejected
+	 * @param maxPendingBytes the maximum total size of the writes that are queued or in
+	 * flight
+	 * @param maxBatchBytes the maximum total size of the writes in one log entry; a
+	 * single larger write gets its own log entry
+	 * @param maxInFlight the maximum number of log entries in flight when the round trip
+	 * to the followers is long
 	 */
 	public record Limits(int maxPending, long maxPendingBytes, long maxBatchBytes, int maxInFlight) {
 
 		/**
-		 * 10,000 changes, a sixteenth of the heap but at most 64 MiB, 512 KiB in a log
-		 * entry, four entries in flight.
+		 * The default limits: 10,000 pending writes with a total size of one sixteenth of
+		 * the heap (at most 64 MiB), 512 KiB per log entry, and four log entries in
+		 * flight.
 		 */
 		public static final Limits DEFAULT = new Limits(10_000,
 				Math.min(64L << 20, Runtime.getRuntime().maxMemory() / 16), 512L << 10, 4);
@@ -429,35 +494,51 @@ public final class GroupCommit {
 		public Limits {
 			if (maxPending < 1 || maxPendingBytes < 1 || maxBatchBytes < 1 || maxInFlight < 1) {
 				throw new IllegalArgumentException(
-						"these limits must be positive: maxPendingWrites %s, maxPendingWriteSize %s, size of a log entry %s, maxLogEntriesInFlight %s"
+						("All write limits must be positive, but maxPendingWrites is %s, maxPendingWriteSize is "
+								+ "%s, the maximum size of a log entry is %s, and maxLogEntriesInFlight is %s")
 							.formatted(maxPending, maxPendingBytes, maxBatchBytes, maxInFlight));
 			}
 		}
 
 	}
 
-	/** What group commit needs of its server, and reports to it. No method blocks. */
+	/**
+	 * The services that {@link GroupCommit} needs from its server, and the callbacks
+	 * through which it notifies the server. Implementations must not block.
+	 */
 	public interface Host {
 
 		/**
-		 * Hands an entry to the Raft node, and returns whether that has already accepted
-		 * or refused it.
+		 * Proposes a log entry to the Raft node. Returns {@code true} if the node has
+		 * already accepted or rejected the log entry, or {@code false} if the log entry
+		 * was queued for a JRaft thread.
 		 */
 		boolean propose(Task entry);
 
-		/** The time that entries carry. */
+		/**
+		 * Returns the current log time in milliseconds, which is used as the timestamp of
+		 * the next log entry.
+		 */
 		long logMillis();
 
-		/** The refusal while this server does not lead. */
+		/**
+		 * Returns the rejection to send while this server is not the leader.
+		 */
 		Refusal notLeader();
 
-		/** Whether a session has certainly ended. */
+		/**
+		 * Returns whether the given session is known to have expired or been closed.
+		 */
 		boolean hasSessionEnded(long session);
 
-		/** An entry with so many commands is about to be proposed. */
+		/**
+		 * Called just before a log entry with the given number of commands is proposed.
+		 */
 		void proposed(int commands);
 
-		/** All commands have been answered. */
+		/**
+		 * Called when all commands have completed and none are queued or in flight.
+		 */
 		void idle();
 
 	}

@@ -9,16 +9,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A command that waits to be applied. Its outcome is reported once, on a thread that must
- * not block.
+ * A command that is waiting to be applied. The outcome is reported exactly once, through
+ * callbacks that must not block.
  *
- * @param command the command
- * @param term the term in which the caller takes this server for the leader; 0 for any
- * @param flow the caller's flow, within which commands stay in order; 0 for no order
- * @param deadlineNanos until when the caller waits, by {@link System#nanoTime}
- * @param onApplied receives the reply when the command was committed and applied
- * @param onRefused receives the reason when the command was not applied or, if the code
- * is {@code OUTCOME_UNKNOWN}, may be applied
+ * @param command the command to apply
+ * @param term the term in which the caller believes this server to be the leader, or 0 to
+ * accept any term
+ * @param flow the number of the caller's flow, which is a sequence of commands that must
+ * stay in order, or 0 if order does not matter
+ * @param deadlineNanos the time at which the caller stops waiting, in terms of
+ * {@link System#nanoTime}
+ * @param onApplied receives the reply after the command has been committed and applied
+ * @param onRefused receives the reason if the command is rejected. A rejected command was
+ * not applied, unless the code is {@code OUTCOME_UNKNOWN}, in which case it may have been
+ * applied or may still be applied.
  */
 public record PendingCommand(Command command, long term, long flow, long deadlineNanos, Consumer<Reply> onApplied,
 		Consumer<Refusal> onRefused) {
@@ -42,7 +46,7 @@ public record PendingCommand(Command command, long term, long flow, long deadlin
 			receiver.accept(outcome);
 		}
 		catch (RuntimeException ex) {
-			logger.error("The outcome of a command could not be reported to its caller", ex);
+			logger.error("Failed to deliver the result of a write command to its caller", ex);
 		}
 	}
 

@@ -1,13 +1,14 @@
 /**
- * How a write becomes an entry of the Raft log, on the leader.
- * {@link io.submarine.cluster.internal.server.write.GroupCommit} queues commands, packs
- * them into a log entry and proposes it to the Raft node.
- * {@link io.submarine.cluster.internal.server.write.RefusedFlows} keeps the writes of one
- * caller in order when one of them is refused.
+ * Turns writes into Raft log entries on the leader.
+ * {@link io.submarine.cluster.internal.server.write.GroupCommit} queues commands, batches
+ * them into a log entry, and proposes the log entry to the Raft node.
+ * {@link io.submarine.cluster.internal.server.write.RejectedFlows} preserves the order of
+ * a caller's writes when one of the writes is rejected.
  * <p>
- * Thread-safe; nothing blocks. Each command has one outcome: applied, with a reply, or
- * refused. Only the refusal {@code OUTCOME_UNKNOWN} leaves open whether the command is
- * applied.
+ * Commands can be submitted from any thread, and submitting never blocks. Each command
+ * has exactly one outcome: it is either applied and receives a reply, or it is rejected.
+ * A rejected command was not applied, except with the code {@code OUTCOME_UNKNOWN}, which
+ * means that the command may or may not be applied.
  */
 @NullMarked
 package io.submarine.cluster.internal.server.write;

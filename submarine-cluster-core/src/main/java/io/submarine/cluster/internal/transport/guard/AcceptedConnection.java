@@ -14,15 +14,20 @@ import io.submarine.cluster.internal.security.Identity;
 import io.submarine.cluster.internal.stats.ServerStats.ConnectionRefusal;
 import org.jspecify.annotations.Nullable;
 
-/** One connection to the port. Thread-safe. */
+/**
+ * The state of one incoming connection to the cluster port, including the result of its
+ * authentication. This class is thread-safe.
+ */
 public final class AcceptedConnection implements AuthenticationContext {
 
-	/** Where gRPC keeps the connection of a call. */
+	/**
+	 * The gRPC attribute key under which the connection is available to its calls.
+	 */
 	static final Attributes.Key<AcceptedConnection> KEY = Attributes.Key.create("io.submarine.cluster.connection");
 
 	/**
-	 * The addresses of both ends. The remote address alone is not unique if the port is
-	 * bound to several local addresses.
+	 * The remote and local addresses, which together identify a connection. The remote
+	 * address alone is not unique if the port is bound to several local addresses.
 	 */
 	record Ends(@Nullable SocketAddress remote, @Nullable SocketAddress local) {
 
@@ -36,14 +41,21 @@ public final class AcceptedConnection implements AuthenticationContext {
 
 	private volatile boolean called;
 
-	/** Size of the messages that are not complete. Belongs to the event loop. */
+	/**
+	 * The total size in bytes of the partially received messages on this connection.
+	 * Accessed only on the event loop.
+	 */
 	private long incompleteBytes;
 
-	/** The server at the other end, if it sends Raft messages on this connection. */
+	/**
+	 * The address of the remote server if that server sends Raft messages over this
+	 * connection, otherwise {@code null}.
+	 */
 	private volatile @Nullable String peer;
 
 	/**
-	 * Accepts the caller's possible identities; {@code null} until it is authenticated.
+	 * Tests whether the caller may use a given identity in its calls. This field is
+	 * {@code null} until the caller has been authenticated.
 	 */
 	private volatile @Nullable Predicate<Identity> identities;
 
@@ -54,14 +66,14 @@ public final class AcceptedConnection implements AuthenticationContext {
 	}
 
 	/**
-	 * Returns the connection of a call.
-	 * @param call a call that {@link CallGuard} has let in
-	 * @return its connection
+	 * Returns the connection over which a call was received.
+	 * @param call a call that has passed the checks of {@link CallGuard}
+	 * @return the connection of the call
 	 */
 	public static AcceptedConnection of(ServerCall<?, ?> call) {
 		AcceptedConnection connection = call.getAttributes().get(KEY);
 		if (connection == null) {
-			throw new IllegalStateException("a call without a connection");
+			throw new IllegalStateException("The gRPC call is not associated with an accepted connection");
 		}
 		return connection;
 	}
@@ -71,7 +83,7 @@ public final class AcceptedConnection implements AuthenticationContext {
 	}
 
 	/**
-	 * Returns the thread that serves the connection's calls.
+	 * Returns the event loop that handles the calls of this connection.
 	 * @return one of the port's event loops
 	 */
 	public EventLoop loop() {
@@ -106,13 +118,19 @@ public final class AcceptedConnection implements AuthenticationContext {
 		return this.channel.isOpen();
 	}
 
-	/** Before that, the connection cannot be closed. */
+	/**
+	 * Returns whether the channel has been registered with an event loop. The connection
+	 * cannot be closed before then.
+	 */
 	boolean isRegistered() {
 		return this.channel.isRegistered();
 	}
 
-	/** A call was let in, so the connection may stay. */
-	void called() {
+	/**
+	 * Records that a call on this connection has passed all checks, so that the timeout
+	 * for the first call does not close the connection.
+	 */
+	void markCalled() {
 		this.called = true;
 	}
 
@@ -121,8 +139,9 @@ public final class AcceptedConnection implements AuthenticationContext {
 	}
 
 	/**
-	 * Changes the size of the messages that are not complete.
-	 * @return the size now
+	 * Adjusts the total size of the partially received messages by the given number of
+	 * bytes, which can be negative.
+	 * @return the new total in bytes
 	 */
 	long addIncomplete(long bytes) {
 		this.incompleteBytes += bytes;
@@ -130,9 +149,9 @@ public final class AcceptedConnection implements AuthenticationContext {
 	}
 
 	/**
-	 * Makes this the only connection over which a server sends its Raft messages. Closes
-	 * the server's other ones.
-	 * @param headers the headers of a call by that server
+	 * Marks this connection as the one over which the calling server sends its Raft
+	 * messages, and closes that server's previous Raft connections.
+	 * @param headers the headers of a call from that server
 	 */
 	public void becomePeer(Metadata headers) {
 		this.peer = headers.get(CallMetadata.MEMBER);
@@ -152,8 +171,11 @@ public final class AcceptedConnection implements AuthenticationContext {
 		var unused = this.channel.closeFuture().addListener((closed) -> task.run());
 	}
 
-	/** Counts the reason and closes the connection, unless it is closed already. */
-	void refuse(ConnectionRefusal refusal, String reason) {
+	/**
+	 * Counts and logs the rejection, and closes the connection. Does nothing if the
+	 * connection is already closed.
+	 */
+	void reject(ConnectionRefusal refusal, String reason) {
 		if (this.channel.isOpen()) {
 			this.guard.count(refusal, this, reason);
 			close();
@@ -161,8 +183,9 @@ public final class AcceptedConnection implements AuthenticationContext {
 	}
 
 	/**
-	 * Closes at once, from the outermost handler: gRPC would first send a GOAWAY frame,
-	 * and wait up to ten seconds for the other end.
+	 * Closes the connection immediately. The close starts at the handler nearest to the
+	 * socket in order to bypass gRPC, which would first send a GOAWAY frame and wait up
+	 * to ten seconds for the peer.
 	 */
 	public void close() {
 		ChannelHandlerContext outermost = this.channel.pipeline().firstContext();

@@ -15,19 +15,27 @@ import io.submarine.cluster.internal.stats.ServerStats.ConnectionRefusal;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks each call by its headers, before any of its messages is read: the caller is who
- * the connection was authenticated as, belongs to this cluster, and may call the method.
- * Closes the connection of a caller that fails one of these checks. Also refuses calls
- * that are meant for another server.
+ * Authorizes each call based on its headers, before any of its messages are read. The
+ * caller must claim an identity for which the connection was authenticated, must belong
+ * to this cluster and environment, and must be allowed to call the method. If one of
+ * these checks fails, the connection is closed.
+ * <p>
+ * This interceptor also rejects calls that are addressed to a different server.
  */
 final class CallGuard implements ServerInterceptor {
 
-	/** The failures that close the connection. */
+	/**
+	 * The rejection statuses that also close the connection, each mapped to the reason
+	 * under which the rejection is counted.
+	 */
 	private static final Map<Status.Code, ConnectionRefusal> CLOSING = Map.of(Status.Code.PERMISSION_DENIED,
 			ConnectionRefusal.NOT_ALLOWED, Status.Code.FAILED_PRECONDITION, ConnectionRefusal.NOT_ALLOWED,
 			Status.Code.UNAVAILABLE, ConnectionRefusal.TOO_MANY);
 
-	/** This server's address in a cluster, as for {@link PortGuard}. */
+	/**
+	 * Maps a cluster name to this server's address in that cluster. See the constructor
+	 * of {@link PortGuard} for the special values.
+	 */
 	private final Function<String, @Nullable String> members;
 
 	private final Predicate<String> otherServers;
@@ -52,32 +60,37 @@ final class CallGuard implements ServerInterceptor {
 			ServerCallHandler<Q, R> next) {
 		AcceptedConnection connection = call.getAttributes().get(AcceptedConnection.KEY);
 		if (connection == null) {
-			call.close(Status.UNAVAILABLE.withDescription("closing"), new Metadata());
+			call.close(Status.UNAVAILABLE.withDescription("the server is closing the connection"), new Metadata());
 			return new ServerCall.Listener<>() {
 			};
 		}
-		Status objection = check(connection, call, CallMetadata.caller(headers), headers.get(CallMetadata.ENVIRONMENT));
-		if (objection == null && isMisdirected(headers)) {
-			return refuseMisdirected(call, headers);
+		Status violation = check(connection, call, CallMetadata.caller(headers), headers.get(CallMetadata.ENVIRONMENT));
+		if (violation == null && isMisdirected(headers)) {
+			return rejectMisdirected(call, headers);
 		}
-		if (objection == null) {
-			connection.called();
+		if (violation == null) {
+			connection.markCalled();
 			return next.startCall(call, headers);
 		}
-		call.close(objection, new Metadata());
-		ConnectionRefusal refusal = CLOSING.get(objection.getCode());
+		call.close(violation, new Metadata());
+		ConnectionRefusal refusal = CLOSING.get(violation.getCode());
 		if (refusal != null) {
-			// Later, as the status is still being written on this thread.
-			connection.loop().execute(() -> connection.refuse(refusal, withoutNames(objection)));
+			// Close the connection in a later task, because this thread is still writing
+			// the status to the caller.
+			connection.loop().execute(() -> connection.reject(refusal, withoutNames(violation)));
 		}
 		return new ServerCall.Listener<>() {
 		};
 	}
 
 	/**
-	 * After servers have got each other's IP addresses, a name can lead here from a
-	 * cache. Raft knows each server by one name. A client may use any alias, such as that
-	 * of a load balancer, but not the name of another server.
+	 * Returns whether the call is addressed to a different server. This can happen if a
+	 * server receives an IP address that another server had before, while the caller
+	 * still uses a cached DNS record.
+	 * <p>
+	 * Raft identifies each server by exactly one address, so a call from a server must be
+	 * addressed to this server's own address. A client may use any alias, such as the
+	 * address of a load balancer, but not the address of another server.
 	 */
 	private boolean isMisdirected(Metadata headers) {
 		String destination = headers.get(CallMetadata.DESTINATION);
@@ -86,11 +99,16 @@ final class CallGuard implements ServerInterceptor {
 				&& (CallMetadata.PEER.equals(headers.get(CallMetadata.ROLE)) || this.otherServers.test(destination));
 	}
 
-	/** Not counted or logged: the caller closes the connection, and says why. */
-	private <Q> ServerCall.Listener<Q> refuseMisdirected(ServerCall<Q, ?> call, Metadata headers) {
+	/**
+	 * Rejects a call that is addressed to a different server, and tells the caller which
+	 * server it has reached. The rejection is neither counted nor logged here, because
+	 * the caller closes the connection and logs the reason.
+	 */
+	private <Q> ServerCall.Listener<Q> rejectMisdirected(ServerCall<Q, ?> call, Metadata headers) {
 		Metadata trailers = new Metadata();
 		trailers.put(CallMetadata.REACHED, self(headers));
-		call.close(Status.NOT_FOUND.withDescription("the address leads to the server " + self(headers)), trailers);
+		call.close(Status.NOT_FOUND.withDescription("the connection reached a different server, " + self(headers)),
+				trailers);
 		return new ServerCall.Listener<>() {
 		};
 	}
@@ -99,35 +117,45 @@ final class CallGuard implements ServerInterceptor {
 		return Objects.requireNonNullElse(this.members.apply(String.valueOf(headers.get(CallMetadata.CLUSTER))), "");
 	}
 
-	/** For the log, which must not have names that a stranger sent. */
-	private static String withoutNames(Status objection) {
-		return (objection.getCode() == Status.Code.FAILED_PRECONDITION)
-				? "it tried to connect to another cluster or environment" : String.valueOf(objection.getDescription());
+	/**
+	 * Returns the reason for a rejection in a form that is safe to log. The log must not
+	 * contain cluster or environment names that were sent by an untrusted caller.
+	 */
+	private static String withoutNames(Status violation) {
+		return (violation.getCode() == Status.Code.FAILED_PRECONDITION)
+				? "the caller belongs to a different cluster or environment"
+				: String.valueOf(violation.getDescription());
 	}
 
 	private @Nullable Status check(AcceptedConnection connection, ServerCall<?, ?> call, @Nullable Identity caller,
 			@Nullable String ofCaller) {
 		if (caller == null) {
-			return Status.UNAUTHENTICATED.withDescription("a call names its cluster and its member in '%s' and '%s'"
-				.formatted(CallMetadata.CLUSTER.name(), CallMetadata.MEMBER.name()));
+			return Status.UNAUTHENTICATED.withDescription(
+					("every call must specify the cluster name in the '%s' header and the caller's name in "
+							+ "the '%s' header")
+						.formatted(CallMetadata.CLUSTER.name(), CallMetadata.MEMBER.name()));
 		}
 		if (!connection.isAuthenticatedAs(caller)) {
-			return Status.PERMISSION_DENIED.withDescription("the caller did not prove the identity it claims");
+			return Status.PERMISSION_DENIED
+				.withDescription("the caller is not authenticated for the identity that it claims");
 		}
 		if (this.members.apply(caller.cluster()) == null) {
 			return Status.FAILED_PRECONDITION
-				.withDescription("this server has no cluster '%s'".formatted(caller.cluster()));
+				.withDescription("the server does not belong to cluster '%s'".formatted(caller.cluster()));
 		}
 		if (this.environment != null && ofCaller != null && !this.environment.equals(ofCaller)) {
 			return Status.FAILED_PRECONDITION.withDescription(
-					"this server belongs to the environment '%s', and not to '%s' (submarine.cluster.environment)"
+					("the server belongs to environment '%s', but the caller belongs to environment '%s' (see "
+							+ "submarine.cluster.environment)")
 						.formatted(this.environment, ofCaller));
 		}
 		if (!caller.server() && !this.clientService.equals(call.getMethodDescriptor().getServiceName())) {
-			return Status.PERMISSION_DENIED.withDescription("only servers of the cluster may call this");
+			return Status.PERMISSION_DENIED.withDescription("only servers of the cluster may call this method");
 		}
-		if (!connection.hasCalled() && !this.quota.settle(connection, caller.server())) {
-			return Status.UNAVAILABLE.withDescription("too many clients are connected");
+		if (!connection.hasCalled() && !this.quota.classify(connection, caller.server())) {
+			return Status.UNAVAILABLE.withDescription("the server has reached its limit for client connections (see "
+					+ "submarine.cluster.server.max-connections and "
+					+ "submarine.cluster.server.max-connections-per-address)");
 		}
 		return null;
 	}

@@ -5,37 +5,59 @@ import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.security.Identity;
 import org.jspecify.annotations.Nullable;
 
-/** The headers in which each call names its caller. */
+/**
+ * The gRPC headers that identify the caller and the intended destination of each call.
+ */
 public final class CallMetadata {
 
-	/** The cluster that the caller wants to reach. */
+	/**
+	 * The header that contains the name of the cluster that the caller wants to reach.
+	 */
 	static final Metadata.Key<String> CLUSTER = key("submarine-cluster");
 
-	/** A client's name, or a server's {@code host:port}. */
+	/**
+	 * The header that identifies the caller. It contains the name of a client or the
+	 * {@code host:port} address of a server.
+	 */
 	static final Metadata.Key<String> MEMBER = key("submarine-member");
 
-	/** {@link #PEER} for servers, absent for clients. */
+	/**
+	 * The header that contains the caller's role. Servers send {@link #PEER}, and clients
+	 * omit the header.
+	 */
 	static final Metadata.Key<String> ROLE = key("submarine-role");
 
-	/** The address that the caller has connected to, as it knows the server. */
+	/**
+	 * The header that contains the server address that the caller used to connect, before
+	 * name resolution.
+	 */
 	static final Metadata.Key<String> DESTINATION = key("submarine-destination");
 
-	/** In the answer to a call that was meant for another server: the one that got it. */
+	/**
+	 * The trailer that a server adds when it rejects a call that is addressed to a
+	 * different server. It contains the address of the server that actually received the
+	 * call.
+	 */
 	static final Metadata.Key<String> REACHED = key("submarine-reached");
 
-	/** The name of the caller's environment; absent if it has none. */
+	/**
+	 * The header that contains the name of the caller's environment. It is omitted if no
+	 * environment is configured.
+	 */
 	static final Metadata.Key<String> ENVIRONMENT = key("submarine-environment");
 
-	/** The role that may call Raft's methods. */
+	/**
+	 * The role of a server. Only callers with this role may call the Raft methods.
+	 */
 	static final String PEER = "peer";
 
 	private CallMetadata() {
 	}
 
 	/**
-	 * Creates the headers of a call.
-	 * @param caller the identity of this process
-	 * @return headers for one call
+	 * Creates the headers that identify the caller of a call.
+	 * @param caller the identity of this instance
+	 * @return new headers, to be used for a single call
 	 */
 	public static Metadata of(Identity caller) {
 		Metadata metadata = new Metadata();
@@ -48,11 +70,13 @@ public final class CallMetadata {
 	}
 
 	/**
-	 * Creates the headers of a call that no other server of the cluster may take.
-	 * @param caller the identity of this process
-	 * @param destination the server that the call is meant for
-	 * @param environment the name of the caller's environment, if it has one
-	 * @return headers for one call
+	 * Creates the headers for a call that is addressed to a specific server. Any other
+	 * server of the cluster rejects the call.
+	 * @param caller the identity of this instance
+	 * @param destination the address of the intended server
+	 * @param environment the name of the caller's environment, or {@code null} if none is
+	 * configured
+	 * @return new headers, to be used for a single call
 	 */
 	public static Metadata of(Identity caller, ServerAddress destination, @Nullable String environment) {
 		Metadata metadata = of(caller);
@@ -64,15 +88,20 @@ public final class CallMetadata {
 	}
 
 	/**
-	 * Returns the server that has refused a call because it was meant for another one.
-	 * @param trailers the trailers of the call
-	 * @return its address; {@code null} if the call ended for another reason
+	 * Returns the address of the server that rejected a call because the call was
+	 * addressed to a different server.
+	 * @param trailers the trailers of the closed call
+	 * @return the address of the rejecting server, or {@code null} if the call was closed
+	 * for another reason
 	 */
 	public static @Nullable String reached(Metadata trailers) {
 		return trailers.get(REACHED);
 	}
 
-	/** The caller's identity as it claims; {@code null} if a header is missing. */
+	/**
+	 * Returns the identity that the caller claims in the headers, without verifying it.
+	 * Returns {@code null} if a required header is missing.
+	 */
 	static @Nullable Identity caller(Metadata metadata) {
 		String cluster = metadata.get(CLUSTER);
 		String member = metadata.get(MEMBER);

@@ -10,10 +10,13 @@ import io.netty.channel.ChannelPromise;
 import io.submarine.cluster.internal.concurrent.Clock;
 
 /**
- * Counts the bytes of a connection as they are on the wire, and reports when gRPC closes
- * it because its pings are not answered, for example after the other machine lost its
- * power. gRPC does not report that. A live peer answers each ping, so a long time without
- * any data shows it.
+ * Counts the bytes that a connection sends and receives on the wire, and detects
+ * unresponsive peers.
+ * <p>
+ * gRPC closes a connection if the peer does not respond to keepalive pings, for example
+ * because the peer's machine has lost power, but gRPC does not report that reason. A live
+ * peer responds to every ping, so this handler infers the reason if a connection is
+ * closed after a long period without incoming data.
  */
 final class ConnectionMonitor extends ChannelDuplexHandler {
 
@@ -57,7 +60,8 @@ final class ConnectionMonitor extends ChannelDuplexHandler {
 
 	@Override
 	public void close(ChannelHandlerContext context, ChannelPromise promise) {
-		// HTTP/2 closes once more for each call that ends with the connection.
+		// Report only the first close. The HTTP/2 handler closes the channel again for
+		// each call that is terminated along with the connection.
 		if (!this.closing && Clock.SYSTEM.nanoTime() - this.lastReadNanos >= this.silenceNanos) {
 			this.onSilentPeer.run();
 		}

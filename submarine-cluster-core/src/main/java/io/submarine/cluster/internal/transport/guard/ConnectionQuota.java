@@ -8,21 +8,28 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits the number of connections, in total and from one address. The servers of the
- * cluster must be able to connect again during a flood of other connections. So a new
- * connection replaces the one that has waited longest without a call, clients may not use
- * the whole quota, and servers do not count. Thread-safe.
+ * Limits the number of connections, both in total and per IP address. This class is
+ * thread-safe.
+ * <p>
+ * The servers of the cluster must be able to reconnect even during a flood of other
+ * connections, and three rules ensure this. When a limit is reached, a new connection
+ * evicts the oldest connection that has not made a call yet. Clients cannot use the whole
+ * quota. Connections from servers do not count toward the limits.
  *
- * @param <C> a connection
+ * @param <C> the connection type
  */
 final class ConnectionQuota<C> {
 
-	/** One of so many is reserved for new connections. */
+	/**
+	 * The divisor for the share of each limit that clients cannot use. One eighth is
+	 * reserved for new connections that have not made a call yet.
+	 */
 	private static final int RESERVED_SHARE = 8;
 
 	/**
-	 * More than any cluster has. Connections of further servers count like those of
-	 * clients.
+	 * The maximum number of server connections that are exempt from the limits, which is
+	 * more than any cluster needs. Additional server connections are counted as client
+	 * connections.
 	 */
 	private static final int MAX_SERVERS = 64;
 
@@ -30,14 +37,18 @@ final class ConnectionQuota<C> {
 
 	private final int total;
 
-	/** Connections without a call, the oldest first. */
+	/**
+	 * The connections that have not made a call yet, ordered from oldest to newest.
+	 */
 	private final Map<C, InetAddress> waiting = new LinkedHashMap<>();
 
 	private final Map<C, InetAddress> clients = new HashMap<>();
 
 	private final Map<C, InetAddress> servers = new HashMap<>();
 
-	/** Connections by address, without those of servers. */
+	/**
+	 * The number of connections from each IP address, excluding connections from servers.
+	 */
 	private final Map<InetAddress, Integer> counts = new HashMap<>();
 
 	private final Map<InetAddress, Integer> clientCounts = new HashMap<>();
@@ -48,9 +59,9 @@ final class ConnectionQuota<C> {
 	}
 
 	/**
-	 * Adds a new connection.
-	 * @return the connection that has to be closed for it: another one, itself, or
-	 * {@code null}
+	 * Adds a new connection, evicting an older one if a limit has been reached.
+	 * @return the connection that must be closed, which is the evicted connection or, if
+	 * none can be evicted, the new connection; {@code null} if no limit has been reached
 	 */
 	synchronized @Nullable C enter(C connection, InetAddress address) {
 		boolean addressFull = this.counts.getOrDefault(address, 0) >= this.perAddress;
@@ -77,10 +88,12 @@ final class ConnectionQuota<C> {
 	}
 
 	/**
-	 * Counts a connection as a server's or a client's after its first call.
-	 * @return false if there are too many clients
+	 * Classifies a connection as a server or client connection when it makes its first
+	 * call.
+	 * @return {@code false} if the limit for client connections has been reached, so that
+	 * the connection must be rejected
 	 */
-	synchronized boolean settle(C connection, boolean server) {
+	synchronized boolean classify(C connection, boolean server) {
 		InetAddress address = this.waiting.get(connection);
 		if (address == null) {
 			return true;
@@ -104,7 +117,9 @@ final class ConnectionQuota<C> {
 		return limit - Math.min(limit - 1, Math.max(1, limit / RESERVED_SHARE));
 	}
 
-	/** Removes a closed connection. */
+	/**
+	 * Removes a closed or evicted connection and frees its share of the quota.
+	 */
 	synchronized void leave(C connection) {
 		this.servers.remove(connection);
 		decrement(this.counts, this.waiting.remove(connection));

@@ -11,14 +11,19 @@ import io.submarine.cluster.internal.concurrent.Clock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Closes a connection that does not use HTTP/2, or that sends many control frames. These
- * cost the sender nothing, and neither Netty nor gRPC limits them: SETTINGS, PRIORITY,
- * and empty DATA or CONTINUATION frames that are not the last. Reads the frame headers
- * only, and passes all bytes on unchanged. With TLS, it comes after the TLS handler.
+ * Closes a connection that does not use HTTP/2 or that floods the server with control
+ * frames. The counted frames are SETTINGS and PRIORITY frames, and empty DATA or
+ * CONTINUATION frames that do not end their stream or header block. Such frames are cheap
+ * to send, and neither Netty nor gRPC limits them.
+ * <p>
+ * This handler inspects only the frame headers and passes all bytes on unchanged. If TLS
+ * is used, the handler is placed after the TLS handler, so it sees decrypted data.
  */
 final class FrameGuard extends ChannelInboundHandlerAdapter {
 
-	/** The first bytes of each client. */
+	/**
+	 * The HTTP/2 connection preface, which every client must send first.
+	 */
 	private static final byte[] PREFACE = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(StandardCharsets.US_ASCII);
 
 	private static final int HEADER_BYTES = 9;
@@ -35,19 +40,25 @@ final class FrameGuard extends ChannelInboundHandlerAdapter {
 
 	private static final int END_HEADERS = 4;
 
-	private final Consumer<String> refuse;
+	private final Consumer<String> reject;
 
 	private int count;
 
 	private long windowStart = Clock.SYSTEM.nanoTime();
 
-	/** Received bytes of the preface. */
+	/**
+	 * The number of bytes of the connection preface that have been received.
+	 */
 	private int prefaceBytes;
 
-	/** Bytes until the next frame header. */
+	/**
+	 * The number of payload bytes to skip before the next frame header.
+	 */
 	private long skip;
 
-	/** Received bytes of the present frame header. */
+	/**
+	 * The number of bytes of the current frame header that have been received.
+	 */
 	private int headerBytes;
 
 	private int length;
@@ -56,32 +67,35 @@ final class FrameGuard extends ChannelInboundHandlerAdapter {
 
 	private boolean closing;
 
-	/** The consumer closes the connection for the given reason. */
-	FrameGuard(Consumer<String> refuse) {
-		this.refuse = refuse;
+	/**
+	 * Creates a guard that reports a violation by passing the reason to the given
+	 * callback, which must close the connection.
+	 */
+	FrameGuard(Consumer<String> reject) {
+		this.reject = reject;
 	}
 
 	@Override
 	public void channelRead(ChannelHandlerContext context, Object message) {
-		String objection = (!this.closing && message instanceof ByteBuf bytes) ? objection(bytes) : null;
-		if (!this.closing && objection == null) {
+		String violation = (!this.closing && message instanceof ByteBuf bytes) ? violation(bytes) : null;
+		if (!this.closing && violation == null) {
 			context.fireChannelRead(message);
 			return;
 		}
 		ReferenceCountUtil.release(message);
-		if (objection != null) {
+		if (violation != null) {
 			this.closing = true;
-			this.refuse.accept(objection);
+			this.reject.accept(violation);
 		}
 	}
 
-	private @Nullable String objection(ByteBuf bytes) {
+	private @Nullable String violation(ByteBuf bytes) {
 		int at = bytes.readerIndex();
 		int end = bytes.writerIndex();
 		while (at < end) {
 			if (this.prefaceBytes < PREFACE.length) {
 				if (bytes.getByte(at++) != PREFACE[this.prefaceBytes++]) {
-					return "it does not use HTTP/2";
+					return "the caller does not use HTTP/2";
 				}
 			}
 			else if (this.skip > 0) {
@@ -91,15 +105,18 @@ final class FrameGuard extends ChannelInboundHandlerAdapter {
 			}
 			else if (header(bytes.getUnsignedByte(at++)) && ++this.count > PortLimits.CONTROL_FRAMES_PER_WINDOW
 					&& !newWindow()) {
-				return "more than %s control frames".formatted(PortLimits.CONTROL_FRAMES_PER_WINDOW);
+				return "the caller sent more than %s HTTP/2 control frames within %s s"
+					.formatted(PortLimits.CONTROL_FRAMES_PER_WINDOW, PortLimits.WINDOW.toSeconds());
 			}
 		}
 		return null;
 	}
 
 	/**
-	 * Reads a byte of a frame header: three bytes of length, then type, flags and stream.
-	 * @return whether the frame counts as a control frame
+	 * Processes the next byte of a frame header. A header consists of a three-byte
+	 * length, followed by the type, the flags and the stream ID.
+	 * @return {@code true} if this byte identifies the frame as one that counts toward
+	 * the limit for control frames
 	 */
 	private boolean header(int value) {
 		int position = this.headerBytes++;

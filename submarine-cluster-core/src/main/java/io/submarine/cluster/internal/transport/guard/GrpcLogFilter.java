@@ -7,13 +7,17 @@ import java.util.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Drops gRPC's log messages about malformed calls and frames. Each has a stack trace, so
- * a caller could fill the disk with them. Messages of the application's own gRPC servers
- * are kept.
+ * Suppresses the messages that gRPC logs about malformed calls and frames on a cluster
+ * port. Each message includes a stack trace, so a caller could otherwise fill the disk
+ * with log output. The filter recognizes cluster ports by their thread names, so messages
+ * from the application's own gRPC servers are still logged.
  */
 final class GrpcLogFilter {
 
-	/** A logger without a reference could be collected, and its filter with it. */
+	/**
+	 * Strong references to the filtered loggers. Without them, a logger could be garbage
+	 * collected, and its filter would be lost.
+	 */
 	private static final List<Logger> LOGGERS = List.of(Logger.getLogger("io.grpc.netty.NettyServerStream"),
 			Logger.getLogger("io.grpc.netty.NettyServerHandler"),
 			Logger.getLogger("io.grpc.netty.NettyServerTransport.connections"));

@@ -10,25 +10,33 @@ import io.submarine.cluster.internal.stats.ServerStats.ConnectionRefusal;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits the incomplete messages of a call, which are kept in memory: their total size on
- * one connection and on all, and the time until each is complete. Runs on the
+ * Limits the partially received messages of a call, which gRPC buffers in memory. The
+ * guard limits their total size per connection, their total size across all connections,
+ * and the time that a message may take to arrive completely. All methods run on the
  * connection's event loop.
  */
 final class MessageGuard extends ServerStreamTracer {
 
 	/**
-	 * A client with messages like heartbeats is not closed for the large ones of others.
+	 * The size up to which a message is exempt from the limit across all connections. A
+	 * client that sends only small messages, such as heartbeats, is thus not disconnected
+	 * because other clients send large ones.
 	 */
 	private static final int SMALL_BYTES = 16 * 1024;
 
 	private final PortLimits limits;
 
-	/** Of all connections of the port. */
+	/**
+	 * The total size in bytes of the partially received messages on all connections of
+	 * the port.
+	 */
 	private final AtomicLong bytesOfAll;
 
 	private @Nullable AcceptedConnection connection;
 
-	/** Received bytes of the incomplete message. */
+	/**
+	 * The number of bytes of this call's current message that have been received so far.
+	 */
 	private long bytes;
 
 	private int completed;
@@ -54,10 +62,11 @@ final class MessageGuard extends ServerStreamTracer {
 		this.bytes += more;
 		long ofAll = this.bytesOfAll.addAndGet(more);
 		if (from.addIncomplete(more) > this.limits.incompleteBytes()) {
-			refuse(from, "more than %s bytes of incomplete messages".formatted(this.limits.incompleteBytes()));
+			reject(from, "the partially received messages on this connection exceeded the limit of %s bytes"
+				.formatted(this.limits.incompleteBytes()));
 		}
 		else if (ofAll > this.limits.incompleteBytesOfAll() && this.bytes > SMALL_BYTES && !from.isPeer()) {
-			refuse(from, "more than %s bytes of incomplete messages on all connections"
+			reject(from, "the partially received messages on all connections together exceeded the limit of %s bytes"
 				.formatted(this.limits.incompleteBytesOfAll()));
 		}
 		if (this.timeout == null) {
@@ -70,13 +79,16 @@ final class MessageGuard extends ServerStreamTracer {
 	private void onTimeout(int before, AcceptedConnection from) {
 		this.timeout = null;
 		if (this.bytes > 0 && this.completed == before) {
-			refuse(from, "a message that was not complete within " + this.limits.idle());
+			reject(from, "the caller did not finish sending a message within " + this.limits.idle().toMillis() + " ms");
 		}
 	}
 
-	/** Later, when gRPC has handled the bytes that just came. */
-	private void refuse(AcceptedConnection from, String reason) {
-		from.loop().execute(() -> from.refuse(ConnectionRefusal.HOSTILE, reason));
+	/**
+	 * Closes the connection in a later task on the event loop, after gRPC has finished
+	 * processing the bytes that have just arrived.
+	 */
+	private void reject(AcceptedConnection from, String reason) {
+		from.loop().execute(() -> from.reject(ConnectionRefusal.HOSTILE, reason));
 	}
 
 	@Override
@@ -92,7 +104,8 @@ final class MessageGuard extends ServerStreamTracer {
 			this.timeout.cancel(false);
 		}
 		if (this.connection != null && status.getCode() == Status.Code.RESOURCE_EXHAUSTED) {
-			refuse(this.connection, "a message of more than %s bytes".formatted(this.limits.messageBytes()));
+			reject(this.connection, "the caller sent a message that exceeds the maximum size of %s bytes"
+				.formatted(this.limits.messageBytes()));
 		}
 	}
 

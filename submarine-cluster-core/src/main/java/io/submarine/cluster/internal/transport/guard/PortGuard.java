@@ -34,13 +34,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Protects a port. Adds all checks in front of gRPC, which decodes nothing before them,
- * and knows each connection: rejects connections beyond the limits, and closes those that
- * do not authenticate or call in time. Thread-safe.
+ * Protects a cluster port from unauthenticated and misbehaving callers. The guard
+ * installs all checks so that they run before gRPC decodes a message. It also tracks
+ * every connection, rejects connections that exceed the limits, and closes connections
+ * that do not authenticate or make their first call in time. This class is thread-safe.
  */
 public final class PortGuard {
 
-	/** Prefix of the names of a port's threads. */
+	/**
+	 * The name prefix of the event loop threads of a port.
+	 */
 	public static final String THREADS = "submarine-cluster-io";
 
 	private static final int ACCEPT_BATCH = 16;
@@ -71,18 +74,23 @@ public final class PortGuard {
 
 	private final Map<ConnectionRefusal, Long> refused = new ConcurrentHashMap<>();
 
-	/** One for each reason, so that a flood of one does not hide the others. */
+	/**
+	 * One rate-limited log for each rejection reason, so that a flood of rejections for
+	 * one reason does not suppress the warnings for other reasons.
+	 */
 	private final Map<ConnectionRefusal, RateLimitedLog> logs = new ConcurrentHashMap<>();
 
 	private volatile Set<String> otherServers = Set.of();
 
 	/**
-	 * Creates the guard of one port.
-	 * @param limits the limits for callers
-	 * @param silence after this time without any data, a peer counts as silent
-	 * @param security authenticates callers
-	 * @param members this server's address in a cluster, empty while it starts;
-	 * {@code null} if it does not belong to the cluster
+	 * Creates the guard for one port.
+	 * @param limits the limits that apply to callers
+	 * @param silence how long a connection may go without receiving data before the peer
+	 * is considered unresponsive
+	 * @param security the mechanism that authenticates callers
+	 * @param members a function that maps a cluster name to this server's address in that
+	 * cluster. It returns an empty string while the server is starting, and {@code null}
+	 * if the server does not belong to the cluster
 	 */
 	public PortGuard(PortLimits limits, Duration silence, ConnectionSecurity security,
 			Function<String, @Nullable String> members) {
@@ -97,11 +105,12 @@ public final class PortGuard {
 	}
 
 	/**
-	 * Adds all checks to a port.
-	 * @param port the port, not built yet
-	 * @param clientService the name of the service that clients may call; all others are
-	 * for servers only
-	 * @param environment the name of the environment; callers with another are rejected
+	 * Installs all checks and limits on the gRPC server of a port.
+	 * @param port the builder of the gRPC server
+	 * @param clientService the name of the service that clients may call; only servers
+	 * may call the other services
+	 * @param environment the name of this server's environment, or {@code null}; callers
+	 * from a different environment are rejected
 	 */
 	public void protect(NettyServerBuilder port, String clientService, @Nullable String environment) {
 		GrpcLogFilter.install();
@@ -131,8 +140,9 @@ public final class PortGuard {
 	}
 
 	/**
-	 * Names the other servers of the cluster. Calls that are meant for them are refused.
-	 * @param servers replaces the earlier ones
+	 * Sets the addresses of the other servers in the cluster. Calls that are addressed to
+	 * one of those servers are rejected.
+	 * @param servers the addresses, which replace any that were set earlier
 	 */
 	public void otherServers(Collection<ServerAddress> servers) {
 		this.otherServers = servers.stream().map(ServerAddress::toString).collect(Collectors.toSet());
@@ -149,7 +159,10 @@ public final class PortGuard {
 				: attributes;
 	}
 
-	/** Whether a new connection may stay. None of its bytes has been read. */
+	/**
+	 * Decides whether to accept a new connection and, if so, installs its handlers.
+	 * Called before any data has been read from the connection.
+	 */
 	private boolean admit(Channel channel) {
 		if (!(channel.remoteAddress() instanceof InetSocketAddress remote)) {
 			return false;
@@ -158,7 +171,9 @@ public final class PortGuard {
 		AcceptedConnection replaced = this.quota.enter(connection, remote.getAddress());
 		if (replaced != null) {
 			count(ConnectionRefusal.TOO_MANY, replaced,
-					"at most %s from one address and %s in total (submarine.cluster.server.max-connections-per-address, max-connections)"
+					("the limit of %s connections per IP address "
+							+ "(submarine.cluster.server.max-connections-per-address) or %s connections in total "
+							+ "(submarine.cluster.server.max-connections) has been reached")
 						.formatted(this.limits.connectionsPerAddress(), this.limits.connections()));
 			if (replaced == connection) {
 				return false;
@@ -169,7 +184,7 @@ public final class PortGuard {
 			}
 		}
 		this.connections.put(connection.ends(), connection);
-		channel.pipeline().addFirst(new FrameGuard((reason) -> connection.refuse(ConnectionRefusal.HOSTILE, reason)));
+		channel.pipeline().addFirst(new FrameGuard((reason) -> connection.reject(ConnectionRefusal.HOSTILE, reason)));
 		this.security.accept(channel, connection);
 		channel.pipeline()
 			.addFirst(new ConnectionMonitor(this.received, this.sent, this.silence, () -> silent(connection)));
@@ -182,24 +197,30 @@ public final class PortGuard {
 		return true;
 	}
 
-	/** Begins when the connection has its event loop and can be closed. */
+	/**
+	 * Starts the timeouts for authentication and for the first call. Called once the
+	 * connection has been registered with its event loop, because it cannot be closed
+	 * before then.
+	 */
 	private void watch(AcceptedConnection connection, EventLoop loop) {
 		if (this.connections.get(connection.ends()) != connection) {
-			// A newer connection has replaced it before it could be closed.
+			// A newer connection evicted this one before it was registered, when it
+			// could not be closed yet. Close it now.
 			loop.execute(connection::close);
 			return;
 		}
 		if (!connection.isAuthenticated()) {
 			var unused = loop.schedule(() -> {
 				if (!connection.isAuthenticated() && connection.isOpen()) {
-					refuseSlow(connection);
+					rejectSlow(connection);
 				}
 			}, this.limits.handshake().toMillis(), TimeUnit.MILLISECONDS);
 		}
 		var firstCall = loop.schedule(() -> {
 			if (!connection.hasCalled()) {
-				connection.refuse(ConnectionRefusal.HOSTILE,
-						"no valid call within %s ms".formatted(this.limits.firstCall().toMillis()));
+				connection.reject(ConnectionRefusal.HOSTILE,
+						"the caller did not make a valid call within %s ms of connecting"
+							.formatted(this.limits.firstCall().toMillis()));
 			}
 		}, this.limits.firstCall().toMillis(), TimeUnit.MILLISECONDS);
 		connection.onClose(() -> {
@@ -215,38 +236,46 @@ public final class PortGuard {
 
 	private void silent(AcceptedConnection connection) {
 		if (connection.hasCalled()) {
-			count(ConnectionRefusal.SILENT, connection, "no answer for %s ms".formatted(this.silence.toMillis()));
+			count(ConnectionRefusal.SILENT, connection,
+					"the caller sent no data and did not respond to keepalive pings for %s ms"
+						.formatted(this.silence.toMillis()));
 		}
 	}
 
 	/**
-	 * Counts and logs a refused connection.
-	 * @param reason for the log, without any text that the caller sent
+	 * Counts a rejected connection and logs a rate-limited warning.
+	 * @param reason the reason to log, which must not contain any text that the caller
+	 * sent
 	 */
 	void count(ConnectionRefusal refusal, AcceptedConnection connection, String reason) {
 		this.refused.merge(refusal, 1L, Long::sum);
 		Object remote = (connection.ends().remote() instanceof InetSocketAddress address)
 				? address.getAddress().getHostAddress() : connection;
 		this.logs.computeIfAbsent(refusal, (key) -> new RateLimitedLog(log))
-			.warn("Refused a connection from %s: %s".formatted(remote, reason));
+			.warn("Closed a connection from %s to the cluster port because %s".formatted(remote, reason));
 	}
 
 	/**
-	 * A process that starts on a busy machine may miss the limit, and succeeds with its
-	 * next connection. So each case is counted, but only many are a warning.
+	 * Closes a connection that did not authenticate in time. An instance that is starting
+	 * on a busy machine can miss the timeout and then succeed on its next attempt. Every
+	 * occurrence is therefore counted, but the first few are logged only at debug level.
 	 */
-	private void refuseSlow(AcceptedConnection connection) {
-		String reason = "not authenticated within %s ms".formatted(this.limits.handshake().toMillis());
+	private void rejectSlow(AcceptedConnection connection) {
+		String reason = "the caller did not authenticate within %s ms".formatted(this.limits.handshake().toMillis());
 		if (this.slowHandshakes.incrementAndGet() > SLOW_HANDSHAKES_WITHOUT_WARNING) {
-			connection.refuse(ConnectionRefusal.UNPROVEN, reason);
+			connection.reject(ConnectionRefusal.UNPROVEN, reason);
 			return;
 		}
-		log.debug("Refused a connection from {}: {}", connection.ends().remote(), reason);
+		log.debug("Closed a connection from {} to the cluster port because {}", connection.ends().remote(), reason);
 		this.refused.merge(ConnectionRefusal.UNPROVEN, 1L, Long::sum);
 		connection.close();
 	}
 
-	/** If a server has a new connection, its old one is dead. */
+	/**
+	 * Closes all other Raft connections from the same server as the given connection. A
+	 * server reconnects only after it has abandoned its previous connection, so the older
+	 * connections are stale.
+	 */
 	void closeOthersOf(AcceptedConnection survivor) {
 		for (AcceptedConnection other : this.connections.values()) {
 			if (other != survivor && other.isSamePeer(survivor)) {
@@ -256,20 +285,24 @@ public final class PortGuard {
 	}
 
 	/**
-	 * Returns the port's figures.
-	 * @return open connections; refused ones and bytes since the start
+	 * Returns connection and traffic statistics for the port.
+	 * @return the number of open connections, and the totals of rejected connections and
+	 * transferred bytes since the guard was created
 	 */
 	public ServerStats.Port stats() {
 		return new ServerStats.Port(this.connections.size(), this.refused, this.received.sum(), this.sent.sum());
 	}
 
 	/**
-	 * The listening socket. Checks an accepted connection before any byte of it is read,
-	 * and before gRPC adds its own handlers, which would write at once.
+	 * The listening socket. It checks each accepted connection before any data is read
+	 * from it, and before gRPC adds its own handlers, which would immediately write to
+	 * the connection.
 	 */
 	private final class ListeningChannel extends NioServerSocketChannel {
 
-		/** Accepted since the last pause. */
+		/**
+		 * The connections that have been accepted since accepting was last paused.
+		 */
 		private final List<Channel> batch = new ArrayList<>();
 
 		@Override
@@ -291,8 +324,9 @@ public final class PortGuard {
 		}
 
 		/**
-		 * Accepts nothing until the event loops have taken the batch. A flood would
-		 * otherwise fill their queues, and keep them from the messages of other servers.
+		 * Stops accepting connections until the event loops have registered all
+		 * connections of the current batch. Otherwise, a flood of connections would fill
+		 * the task queues of the event loops and delay the messages from other servers.
 		 */
 		private void pause() {
 			config().setAutoRead(false);

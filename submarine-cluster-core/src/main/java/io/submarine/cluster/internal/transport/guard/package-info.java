@@ -1,25 +1,27 @@
 /**
- * The checks on a cluster port. All of them are done before a message is decoded, in this
- * order:
+ * Protects a cluster port from unauthenticated and misbehaving callers. The following
+ * checks run in this order, all before a message is decoded:
  * <ol>
- * <li>{@link io.submarine.cluster.internal.transport.guard.ConnectionQuota}: the number
- * of connections, in total and from one address</li>
- * <li>{@link io.submarine.cluster.internal.security.ConnectionSecurity}: the caller's
- * certificate or secret</li>
- * <li>{@link io.submarine.cluster.internal.transport.guard.FrameGuard}: the protocol, and
- * the number of control frames</li>
- * <li>{@link io.submarine.cluster.internal.transport.guard.CallGuard}: the headers of a
- * call, which name the caller and its cluster</li>
- * <li>{@link io.submarine.cluster.internal.transport.guard.MessageGuard}: the size of
- * messages, and the time until they are complete</li>
+ * <li>{@link io.submarine.cluster.internal.transport.guard.ConnectionQuota} limits the
+ * number of connections, in total and per IP address.</li>
+ * <li>{@link io.submarine.cluster.internal.security.ConnectionSecurity} verifies the
+ * caller's certificate or shared secret.</li>
+ * <li>{@link io.submarine.cluster.internal.transport.guard.FrameGuard} verifies that the
+ * caller uses HTTP/2, and limits the rate of control frames.</li>
+ * <li>{@link io.submarine.cluster.internal.transport.guard.CallGuard} checks the headers
+ * of each call, which identify the caller and its cluster.</li>
+ * <li>{@link io.submarine.cluster.internal.transport.guard.MessageGuard} limits the size
+ * of messages and the time that they may take to arrive.</li>
  * </ol>
- * Start at {@link io.submarine.cluster.internal.transport.guard.PortGuard}, which adds
- * them to a port. The limits are in
+ * <p>
+ * Start reading at {@link io.submarine.cluster.internal.transport.guard.PortGuard}, which
+ * installs the checks on a port. The limits are defined in
  * {@link io.submarine.cluster.internal.transport.guard.PortLimits}.
  * <p>
- * All checks run on the port's event loops and cost a well-behaved caller a few counters.
- * A connection that exceeds a limit is counted, logged at most once a minute for each
- * reason, and closed. No other connection is affected.
+ * All checks run on the port's event loops. For a well-behaved caller, they only update a
+ * few counters. A connection that exceeds a limit is counted and closed, without
+ * affecting other connections. A warning is logged at most once a minute for each
+ * rejection reason.
  */
 @NullMarked
 package io.submarine.cluster.internal.transport.guard;

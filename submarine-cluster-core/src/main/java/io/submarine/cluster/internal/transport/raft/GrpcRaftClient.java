@@ -24,20 +24,23 @@ import io.submarine.cluster.ServerAddress;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends the requests of a Raft node to the other nodes. JRaft creates one for each node,
- * and shuts it down with the node.
+ * The JRaft {@link RpcClient} that sends the requests of a Raft node to the other nodes.
+ * JRaft creates one client for each node and shuts it down together with the node.
  */
 final class GrpcRaftClient implements RpcClient {
 
-	/** {@code null} while the node does not run. */
+	/**
+	 * The transport of the Raft node, or {@code null} while the node is not running.
+	 */
 	private volatile @Nullable RaftTransport transport;
 
 	private volatile @Nullable ReplicatorGroup replicators;
 
 	/**
-	 * The minimum time to wait for a vote or the answer to a heartbeat. JRaft waits half
-	 * of it for a heartbeat, and less for a vote while the leader is known to be down.
-	 * But a slow disk, processor or network still needs its time.
+	 * The election timeout, which is used as the minimum timeout for vote requests and
+	 * heartbeats. JRaft itself waits only half the election timeout for a heartbeat
+	 * response, and uses a shorter timeout for votes while the leader is known to be
+	 * down. Those timeouts can be too short for a peer with a slow disk, CPU or network.
 	 */
 	private volatile long electionTimeoutMillis;
 
@@ -89,12 +92,18 @@ final class GrpcRaftClient implements RpcClient {
 		this.replicators = replicatorGroup;
 	}
 
-	/** JRaft's state of each peer that the node, as leader, replicates its log to. */
+	/**
+	 * Returns JRaft's replicator group, which holds the replication state of each
+	 * follower while the node is the leader.
+	 */
 	@Nullable ReplicatorGroup replicators() {
 		return this.replicators;
 	}
 
-	/** JRaft connects with this method, and holds its node's lock meanwhile. */
+	/**
+	 * Sends a request and waits for the response. JRaft uses this method to connect to a
+	 * peer, and holds the node's lock during the call.
+	 */
 	@Override
 	public Object invokeSync(Endpoint endpoint, Object request, @Nullable InvokeContext context, long timeoutMillis)
 			throws InterruptedException, RemotingException {
@@ -112,7 +121,8 @@ final class GrpcRaftClient implements RpcClient {
 			return response.get(timeoutMillis, TimeUnit.MILLISECONDS);
 		}
 		catch (TimeoutException ex) {
-			throw new InvokeTimeoutException("%s: no answer within %s ms".formatted(endpoint, timeoutMillis), ex);
+			throw new InvokeTimeoutException(
+					"Server %s did not respond within %s ms".formatted(endpoint, timeoutMillis), ex);
 		}
 		catch (ExecutionException ex) {
 			throw (ex.getCause() instanceof RemotingException failure) ? failure : new RemotingException(ex.getCause());
@@ -133,7 +143,8 @@ final class GrpcRaftClient implements RpcClient {
 			long timeoutMillis) throws RemotingException {
 		RaftRequestType type = RaftRequestType.of(request);
 		if (type == null) {
-			throw new RemotingException(request.getClass().getSimpleName() + " is not offered by any cluster port");
+			throw new RemotingException("Requests of type " + request.getClass().getSimpleName()
+					+ " are not supported by the cluster port");
 		}
 		RaftTransport present = this.transport;
 		if (present != null && request instanceof InstallSnapshotRequest snapshot) {
@@ -161,14 +172,19 @@ final class GrpcRaftClient implements RpcClient {
 	private PeerLink link(ServerAddress peer) throws ConnectionFailureException {
 		RaftTransport present = this.transport;
 		if (present != null && present.isSuspended(peer)) {
-			throw new ConnectionFailureException("%s does not catch up".formatted(peer));
+			throw new ConnectionFailureException(
+					"Raft requests to %s are suspended to cancel the server's catch-up with the leader"
+						.formatted(peer));
 		}
 		if (!PeerIds.isKnown(peer)) {
-			throw new ConnectionFailureException("%s has not been found yet".formatted(peer));
+			throw new ConnectionFailureException(
+					"Cannot send a Raft request to %s because the address of that server has not been discovered yet"
+						.formatted(peer));
 		}
 		PeerLink link = (present != null) ? present.link(peer) : null;
 		if (link == null) {
-			throw new ConnectionFailureException("%s: the node does not run".formatted(peer));
+			throw new ConnectionFailureException(
+					"Cannot send a Raft request to %s because the local Raft node is not running".formatted(peer));
 		}
 		return link;
 	}

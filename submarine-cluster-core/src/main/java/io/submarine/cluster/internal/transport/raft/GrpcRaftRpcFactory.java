@@ -9,20 +9,26 @@ import com.alipay.sofa.jraft.util.SPI;
 import org.jspecify.annotations.Nullable;
 
 /**
- * JRaft's transport in this JVM. JRaft finds it by its service file, and prefers it
- * because of its priority. It serves the nodes that have a {@link RaftTransport}, and
- * fails for all others.
+ * Provides the RPC implementation that JRaft uses throughout this JVM. JRaft discovers
+ * the factory through its service provider file and selects it because of its priority.
+ * The factory supports only Raft nodes that have a {@link RaftTransport}. Any other JRaft
+ * node in the same JVM fails to start.
  */
 @SPI(name = "submarine-cluster-grpc", priority = 10)
 public final class GrpcRaftRpcFactory implements RaftRpcFactory {
 
 	private final RpcResponseFactory responses = new RaftResponses();
 
-	/** Called by JRaft. */
+	/**
+	 * Creates the factory. Called by JRaft's service loader.
+	 */
 	public GrpcRaftRpcFactory() {
 	}
 
-	/** Does nothing: {@link RaftRequestType} has all messages. */
+	/**
+	 * Does nothing, because {@link RaftRequestType} already defines how every supported
+	 * message is serialized.
+	 */
 	@Override
 	public void registerProtobufSerializer(String className, Object... arguments) {
 	}
@@ -34,7 +40,8 @@ public final class GrpcRaftRpcFactory implements RaftRpcFactory {
 
 	/**
 	 * {@inheritDoc}
-	 * @throws IllegalStateException always: the server of a node is its cluster port
+	 * @throws IllegalStateException always, because the library's Raft nodes use the
+	 * cluster port as their RPC server
 	 */
 	@Override
 	public RpcServer createRpcServer(Endpoint endpoint, @Nullable ConfigHelper<RpcServer> helper) {

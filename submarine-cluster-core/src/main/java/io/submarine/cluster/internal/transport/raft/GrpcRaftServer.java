@@ -34,9 +34,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Passes requests of other Raft nodes to JRaft's processors, on their executors. Each
- * request gets a response in any case: a leader handles responses in order, and a missing
- * one would block all that follow.
+ * The JRaft {@link RpcServer} that dispatches requests from other Raft nodes to JRaft's
+ * request processors, each on the processor's own executor.
+ * <p>
+ * Every request receives a response, even if it cannot be processed. The leader handles
+ * responses in request order, so a missing response would block all later ones.
  */
 final class GrpcRaftServer implements RpcServer {
 
@@ -48,7 +50,10 @@ final class GrpcRaftServer implements RpcServer {
 
 	private final Map<String, RpcProcessor<?>> processors = new ConcurrentHashMap<>();
 
-	/** The reader of the snapshot that was last offered to each peer. */
+	/**
+	 * For each peer, the JRaft reader ID of the snapshot that was most recently offered
+	 * to that peer.
+	 */
 	private final Map<Endpoint, String> offered = new ConcurrentHashMap<>();
 
 	GrpcRaftServer(ClusterPort port) {
@@ -57,7 +62,9 @@ final class GrpcRaftServer implements RpcServer {
 
 	@Override
 	public void registerConnectionClosedEventListener(ConnectionClosedEventListener listener) {
-		throw new UnsupportedOperationException("processors keep nothing for a connection");
+		throw new UnsupportedOperationException(
+				"Connection listeners are not supported because the request processors keep no state per "
+						+ "connection");
 	}
 
 	@Override
@@ -71,8 +78,9 @@ final class GrpcRaftServer implements RpcServer {
 			.addMethod(RequestListener.method(RaftFrame.HEARTBEATS, (call, headers) -> new StreamHandler(call)));
 		for (RaftRequestType type : RaftRequestType.values()) {
 			if (!type.streamed()) {
-				// To gRPC a stream, which may end without a message. Of other calls it
-				// would log an internal error then.
+				// Register the method as streaming, because a stream may end without a
+				// message. If a unary call ended that way, gRPC would log an internal
+				// error.
 				MethodDescriptor<Message, Message> method = type.method()
 					.toBuilder()
 					.setType(MethodDescriptor.MethodType.BIDI_STREAMING)
@@ -92,18 +100,20 @@ final class GrpcRaftServer implements RpcServer {
 			Consumer<Message> receiver) {
 		RpcProcessor<?> processor = this.processors.get(type.interest());
 		if (processor == null) {
-			receiver.accept(error(type, RaftError.ENOENT, "this port has no Raft node"));
+			receiver.accept(error(type, RaftError.ENOENT, "no Raft node is running on this cluster port"));
 			return;
 		}
 		if (!isForThisCluster(request)) {
-			receiver.accept(error(type, RaftError.ENOENT, "this port has no such Raft group or snapshot"));
+			receiver.accept(error(type, RaftError.ENOENT,
+					"the requested Raft group or snapshot does not exist on this cluster port"));
 			return;
 		}
 		try {
 			processor.executor().execute(() -> handle(type, processor, request, new Context(connection, receiver)));
 		}
 		catch (RejectedExecutionException ex) {
-			receiver.accept(error(type, RaftError.EBUSY, "too many requests are pending"));
+			receiver.accept(error(type, RaftError.EBUSY,
+					"the server is overloaded because too many Raft requests are pending"));
 		}
 		catch (RuntimeException ex) {
 			fail(type, receiver, ex);
@@ -111,15 +121,19 @@ final class GrpcRaftServer implements RpcServer {
 	}
 
 	/**
-	 * Lets the servers of this cluster read a snapshot, whose URI ends with its reader.
+	 * Records that a snapshot has been offered to a peer, which allows the servers of
+	 * this cluster to download its files. The last segment of the snapshot URI is JRaft's
+	 * reader ID.
 	 */
 	void offer(Endpoint peer, String uri) {
 		this.offered.put(peer, uri.substring(uri.lastIndexOf('/') + 1));
 	}
 
 	/**
-	 * JRaft finds nodes and snapshots in tables of the whole JVM. The caller has proved
-	 * only that it is a server of this port's cluster.
+	 * Returns whether a request refers to this cluster's Raft group or to a snapshot that
+	 * this server has offered. JRaft looks up nodes and snapshots in JVM-wide registries,
+	 * but the caller is authenticated only as a server of this port's cluster. Without
+	 * this check, the caller could access another cluster in the same JVM.
 	 */
 	private boolean isForThisCluster(Message request) {
 		if (request instanceof GetFileRequest file) {
@@ -145,7 +159,10 @@ final class GrpcRaftServer implements RpcServer {
 		return (request instanceof InstallSnapshotRequest snapshot) ? snapshot.getGroupId() : null;
 	}
 
-	/** A processor only gets requests of the type that it was registered for. */
+	/**
+	 * Passes a request to its processor. The unchecked cast is safe because a processor
+	 * receives only requests of the type for which it was registered.
+	 */
 	@SuppressWarnings("unchecked")
 	private void handle(RaftRequestType type, RpcProcessor<?> processor, Message request, Context context) {
 		try {
@@ -157,8 +174,10 @@ final class GrpcRaftServer implements RpcServer {
 	}
 
 	private void fail(RaftRequestType type, Consumer<Message> receiver, RuntimeException failure) {
-		log.error("A {} request failed", type, failure);
-		receiver.accept(error(type, RaftError.EINTERNAL, "the request failed"));
+		log.error("Unexpected exception while handling a Raft {} request. The calling server receives an "
+				+ "error response.", type, failure);
+		receiver.accept(error(type, RaftError.EINTERNAL,
+				"the server encountered an internal error while handling the request"));
 	}
 
 	private Message error(RaftRequestType type, RaftError code, String message) {
@@ -177,18 +196,26 @@ final class GrpcRaftServer implements RpcServer {
 
 	@Override
 	public boolean init(@Nullable Void options) {
-		throw new UnsupportedOperationException("the cluster port is started by its owner");
+		throw new UnsupportedOperationException(
+				"JRaft cannot start the cluster port. Use ClusterPort.start() instead.");
 	}
 
 	@Override
 	public void shutdown() {
-		throw new UnsupportedOperationException("the cluster port is closed by its owner");
+		throw new UnsupportedOperationException(
+				"JRaft cannot shut down the cluster port. Use ClusterPort.close() instead.");
 	}
 
-	/** The server's side of a {@link RaftStream}. */
+	/**
+	 * The server side of a {@link RaftStream}.
+	 */
 	private final class StreamHandler extends RequestStreamHandler<RaftFrame, RaftFrame, RaftFrame> {
 
-		/** More requests with entries than a leader sends without an answer. */
+		/**
+		 * The number of requests without a response at which the server stops reading
+		 * from the stream. It is larger than the number of AppendEntries requests that a
+		 * leader keeps in flight.
+		 */
 		private static final int MAX_UNANSWERED = 256;
 
 		private final AcceptedConnection connection;
@@ -212,7 +239,10 @@ final class GrpcRaftServer implements RpcServer {
 
 	}
 
-	/** Handles a request that is a call of its own, like a stream that ends after it. */
+	/**
+	 * Handles a request that is sent as a separate gRPC call. The call is treated as a
+	 * stream that closes after one request.
+	 */
 	private final class CallHandler extends RequestStreamHandler<Message, Message, Message> {
 
 		private final RaftRequestType type;
@@ -238,7 +268,10 @@ final class GrpcRaftServer implements RpcServer {
 
 	}
 
-	/** What JRaft's processors know of a request's origin. */
+	/**
+	 * The request context for JRaft's processors. It provides the caller's address and
+	 * sends the response.
+	 */
 	private record Context(AcceptedConnection connection, Consumer<Message> receiver) implements RpcContext {
 
 		@Override
@@ -248,7 +281,9 @@ final class GrpcRaftServer implements RpcServer {
 
 		@Override
 		public Connection getConnection() {
-			throw new UnsupportedOperationException("processors keep nothing for a connection");
+			throw new UnsupportedOperationException(
+					"Access to the connection is not supported because the request processors keep no state "
+							+ "per connection");
 		}
 
 		@Override

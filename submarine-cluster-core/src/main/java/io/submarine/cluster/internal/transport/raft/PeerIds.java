@@ -10,16 +10,21 @@ import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.protocol.ServerReport;
 
 /**
- * Converts addresses to and from JRaft's form, which has a tilde for each colon of an
- * IPv6 host: JRaft splits the address of a snapshot at the first colon. JRaft compares
- * addresses as text, so every address passes through this class.
+ * Converts between server addresses and JRaft's {@link PeerId}. Each colon in an IPv6
+ * host is replaced with a tilde, because JRaft splits a snapshot address at the first
+ * colon. JRaft compares addresses as strings, so every address must be converted by this
+ * class.
  * <p>
- * An instance, whose address may change, is named by its id alone. Its address is looked
- * up in a table that belongs to one server.
+ * With DNS discovery, the address of a server can change, so its {@code PeerId} contains
+ * only the server ID. Each server maintains its own table that maps those IDs to the
+ * current addresses.
  */
 public final class PeerIds {
 
-	/** No host name begins with this. */
+	/**
+	 * The prefix of a host that contains a server ID instead of a host name. No real host
+	 * name starts with this character.
+	 */
 	private static final String BY_ID = "@";
 
 	private static final String UNKNOWN = "unknown-";
@@ -28,19 +33,21 @@ public final class PeerIds {
 	}
 
 	/**
-	 * Converts an address to JRaft's form.
-	 * @param address the address
-	 * @return the peer at this address, without an id
+	 * Converts an address to a JRaft peer that has no server ID.
+	 * @param address the address of the server
+	 * @return the peer, with an ID of 0
 	 */
 	public static PeerId of(ServerAddress address) {
 		return of(address, 0);
 	}
 
 	/**
-	 * Names a server with its id. To JRaft, another id at the same address is another
-	 * server, which gets none of its messages and has none of its votes.
-	 * @param address the server's address
-	 * @param id the id that was chosen with the server's data directory
+	 * Converts an address and a server ID to a JRaft peer. JRaft treats a different ID at
+	 * the same address as a different server. A server with a new data directory
+	 * therefore does not receive its predecessor's messages and cannot vote in its place.
+	 * @param address the address of the server
+	 * @param id the server ID, which was chosen when the server's data directory was
+	 * created
 	 * @return the peer
 	 */
 	public static PeerId of(ServerAddress address, int id) {
@@ -48,17 +55,20 @@ public final class PeerIds {
 	}
 
 	/**
-	 * Names an instance.
-	 * @param id the id that was chosen with its data directory
-	 * @return the peer, whose endpoint also contains the id
+	 * Creates the JRaft peer for a server with DNS discovery, which is identified by its
+	 * ID alone.
+	 * @param id the server ID, which was chosen when the server's data directory was
+	 * created
+	 * @return the peer, whose endpoint contains the ID in place of a host name
 	 */
 	public static PeerId ofInstance(int id) {
 		return new PeerId(BY_ID + id, 1, id);
 	}
 
 	/**
-	 * Names the server that has sent a report.
-	 * @param report of an instance, or of a server with a server list
+	 * Returns the JRaft peer for the server that sent a report.
+	 * @param report the report of a server that uses either DNS discovery or a server
+	 * list
 	 * @return the peer
 	 */
 	public static PeerId of(ServerReport report) {
@@ -77,47 +87,52 @@ public final class PeerIds {
 	}
 
 	/**
-	 * Returns the address of a peer, which may be an instance.
+	 * Returns the address of a peer. With DNS discovery, the address is looked up by the
+	 * server ID.
 	 * @param peer the peer
-	 * @param instances the addresses of instances by their ids
-	 * @return its address, or one that is not {@linkplain #isKnown known}
+	 * @param instances the addresses found by DNS discovery, keyed by server ID
+	 * @return the address, or a placeholder for which {@link #isKnown} returns
+	 * {@code false} if the ID is not in the map
 	 */
 	public static ServerAddress address(PeerId peer, Map<Integer, ServerAddress> instances) {
 		return address(peer.getEndpoint(), instances);
 	}
 
 	/**
-	 * Tells real addresses from those that only stand for an instance in messages.
+	 * Returns whether an address is real. With DNS discovery, a server whose address has
+	 * not been discovered is represented by a placeholder, which is suitable only for
+	 * messages.
 	 * @param address the address of a peer
-	 * @return false if it is not known where the instance is
+	 * @return {@code false} if the address is a placeholder
 	 */
 	public static boolean isKnown(ServerAddress address) {
 		return address.port() != 0 || !address.host().startsWith(UNKNOWN);
 	}
 
 	/**
-	 * Returns the addresses of peers, which may be instances.
+	 * Returns the addresses of the given peers. With DNS discovery, the addresses are
+	 * looked up by server ID.
 	 * @param peers the peers
-	 * @param instances the addresses of instances by their ids
-	 * @return their addresses, sorted
+	 * @param instances the addresses found by DNS discovery, keyed by server ID
+	 * @return the sorted addresses
 	 */
 	public static List<ServerAddress> addresses(Collection<PeerId> peers, Map<Integer, ServerAddress> instances) {
 		return peers.stream().map((peer) -> address(peer, instances)).sorted().toList();
 	}
 
 	/**
-	 * Returns the addresses of peers of a server list.
+	 * Returns the addresses of peers in a cluster that uses a server list.
 	 * @param peers the peers
-	 * @return their addresses, sorted
+	 * @return the sorted addresses
 	 */
 	public static List<ServerAddress> addresses(Collection<PeerId> peers) {
 		return addresses(peers, Map.of());
 	}
 
 	/**
-	 * Returns the address of a peer.
+	 * Returns the address of a peer in a cluster that uses a server list.
 	 * @param peer the peer
-	 * @return its address
+	 * @return the address of the peer
 	 */
 	public static ServerAddress address(PeerId peer) {
 		return address(peer, Map.of());

@@ -30,24 +30,35 @@ import io.submarine.cluster.internal.transport.TransportSettings;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A Raft node's connection to another node. Entries and ReadIndex requests share a stream
- * that keeps their order. If they were separate calls, HTTP/2 would let small requests
- * overtake large ones, and the other node would reject them. Heartbeats have a stream of
- * their own, so that they do not wait behind entries: each linearizable read needs a
- * round of them. All other requests are separate calls.
+ * The outgoing connection from the local Raft node to one other node.
+ * <p>
+ * AppendEntries and ReadIndex requests share a stream that preserves their order. If they
+ * were sent as separate calls, HTTP/2 would let small requests overtake large ones, and
+ * the follower would reject the out-of-order requests.
+ * <p>
+ * Heartbeats use a dedicated stream so that they are not queued behind log entries,
+ * because every linearizable read waits for a round of heartbeats. All other requests are
+ * sent as separate calls.
  */
 final class PeerLink {
 
 	/**
-	 * The maximum time that JRaft waits for a connection. It holds its node's lock
-	 * meanwhile.
+	 * The maximum time that JRaft waits for the first connection attempt. The time is
+	 * short because JRaft holds the node's lock while it waits.
 	 */
 	static final Duration FIRST_ATTEMPT = Duration.ofMillis(250);
 
-	/** The time that a server may take from opening its port to answering its leader. */
+	/**
+	 * The time that a restarted server is allowed between opening its port and responding
+	 * to the leader.
+	 */
 	private static final Duration START = Duration.ofSeconds(30);
 
-	/** JRaft limits only the number of requests, and one entry may have megabytes. */
+	/**
+	 * The divisor that limits the pending requests of a stream to a fraction of the
+	 * maximum heap size. A size limit is needed because JRaft limits only the number of
+	 * requests, and a single log entry can be several megabytes.
+	 */
 	private static final int HEAP_PER_LINK = 16;
 
 	private final ServerAddress address;
@@ -60,19 +71,29 @@ final class PeerLink {
 
 	private final AtomicBoolean awaited = new AtomicBoolean();
 
-	/** Whether the peer has announced its stop, and has not been connected since. */
+	/**
+	 * Whether the peer has announced a graceful shutdown and has not reconnected since.
+	 */
 	private volatile boolean stopped;
 
 	/**
-	 * When the peer was connected again after that; {@code null} if it was lost since.
+	 * The monotonic time at which the connection was reestablished after the peer's
+	 * graceful shutdown, or {@code null} if the most recent connection did not follow a
+	 * graceful shutdown.
 	 */
 	private volatile @Nullable Long returnedNanos;
 
-	/** Open while the peer rejects this server. Guarded by this. */
+	/**
+	 * A connection to the peer in the client role. It is open only while the peer does
+	 * not recognize this instance as a server. Guarded by {@code this}.
+	 */
 	private @Nullable Connection asClient;
 
-	/** Guarded by this. */
-	private long questions;
+	/**
+	 * The ID of the last request that was sent over the client connection. Guarded by
+	 * {@code this}.
+	 */
+	private long lastRequestId;
 
 	PeerLink(ServerAddress address, EventLoop loop, TransportSettings settings, Identity self, Runnable onConnected) {
 		this.address = address;
@@ -89,7 +110,8 @@ final class PeerLink {
 	}
 
 	boolean isDown() {
-		// A peer that rejects this server still sends its report.
+		// A peer that does not recognize this instance as a server is not considered
+		// down, because its report is still available over a client connection.
 		return this.channel.isDown() && !this.channel.isRejectedAsServer();
 	}
 
@@ -97,17 +119,21 @@ final class PeerLink {
 		return this.channel.hasFailed() && isDown();
 	}
 
-	/** The server that answers at the address, if it is another one. */
+	/**
+	 * Returns the address of the server that was reached instead of the intended peer, or
+	 * {@code null} if no other server was reached.
+	 */
 	@Nullable String wrongServer() {
 		return this.channel.wrongServer();
 	}
 
-	void peerStops() {
+	void onPeerStopping() {
 		this.stopped = true;
 	}
 
 	/**
-	 * Whether the peer has stopped in order, or may still be loading its data after that.
+	 * Returns whether the peer has shut down gracefully and is either still down or
+	 * reconnected so recently that it may still be loading its data.
 	 */
 	boolean isRestarting() {
 		Long returned = this.returnedNanos;
@@ -115,8 +141,8 @@ final class PeerLink {
 	}
 
 	/**
-	 * Why the settings of the two servers do not let them connect; {@code null} if they
-	 * do.
+	 * Describes the configuration mismatch that prevents the two servers from connecting,
+	 * or returns {@code null} if there is none.
 	 */
 	@Nullable String refusal() {
 		return isDown() ? StatusTranslator.refusal(this.address, this.channel.failure()) : null;
@@ -127,15 +153,17 @@ final class PeerLink {
 	}
 
 	/**
-	 * Of the fastest heartbeat, which has waited least for processors, and for no disk.
+	 * Returns the shortest heartbeat round-trip time so far, in nanoseconds. It is the
+	 * best estimate of the network latency, because heartbeats involve no disk I/O and
+	 * the fastest one was delayed least by CPU contention.
 	 */
 	long roundTripNanos() {
 		return this.heartbeats.minRoundTripNanos();
 	}
 
 	/**
-	 * Waits for the first attempt to connect, and only the first time: a dead peer must
-	 * not block JRaft's node again.
+	 * Waits for the result of the first connection attempt. Only the first invocation
+	 * waits, so that a peer that is down does not block the JRaft node repeatedly.
 	 */
 	void awaitFirstAttempt() throws InterruptedException {
 		if (this.awaited.compareAndSet(false, true)) {
@@ -143,7 +171,11 @@ final class PeerLink {
 		}
 	}
 
-	/** Calls the callback once, on the executor unless it cannot block. */
+	/**
+	 * Sends a request to the peer and invokes the callback exactly once. The callback
+	 * runs on the executor, unless it is known not to block, in which case it runs on the
+	 * event loop.
+	 */
 	void invoke(RaftRequestType type, Message request, InvokeCallback callback, Executor executor, long timeoutMillis) {
 		if (!isUp()) {
 			RaftCallbacks.fail(callback, executor, this.address, this.channel.failure());
@@ -161,12 +193,14 @@ final class PeerLink {
 	}
 
 	/**
-	 * Asks for the peer's report as a client, if the peer does not take this server's
-	 * certificate for a server's. So a new or a removed server learns where it stands.
-	 * @return false if this server is not rejected
+	 * Requests the peer's report in the client role if the peer does not accept this
+	 * server's certificate as a server certificate. This allows a server that has not
+	 * been added yet, or that has been removed, to learn its membership status.
+	 * @return {@code false} if the peer has not rejected this server, in which case no
+	 * request is sent
 	 */
-	synchronized boolean askIfRejected(ServerReport own, Supplier<Connection> connect, Consumer<ServerReport> answer,
-			int timeoutMillis) {
+	synchronized boolean requestReportIfRejected(ServerReport own, Supplier<Connection> connect,
+			Consumer<ServerReport> answer, int timeoutMillis) {
 		if (!this.channel.isRejectedAsServer()) {
 			closeClient();
 			return false;
@@ -175,7 +209,7 @@ final class PeerLink {
 			this.asClient = connect.get();
 		}
 		CallRequest request = CallRequest.newBuilder()
-			.setId(++this.questions)
+			.setId(++this.lastRequestId)
 			.setTimeoutMillis(timeoutMillis)
 			.setStatus(StatusQuery.newBuilder().setWithReport(true).setFromVoter(own.getHasData() && own.getHasVote()))
 			.build();
@@ -190,7 +224,8 @@ final class PeerLink {
 
 			@Override
 			public void onFailure(LinkException failure) {
-				// The peer counts as one that does not answer.
+				// Ignore the failure. Without a report, the peer is treated as
+				// unresponsive.
 			}
 
 		});
@@ -234,8 +269,9 @@ final class PeerLink {
 				RaftCallbacks.run(this.executor, () -> this.callback.complete(message, null));
 			}
 			else {
-				RaftCallbacks.fail(this.callback, this.executor, PeerLink.this.address,
-						status.isOk() ? Status.INTERNAL.withDescription("closed without a response") : status);
+				RaftCallbacks.fail(this.callback, this.executor, PeerLink.this.address, status.isOk()
+						? Status.INTERNAL.withDescription("the server closed the call without sending a response")
+						: status);
 			}
 		}
 

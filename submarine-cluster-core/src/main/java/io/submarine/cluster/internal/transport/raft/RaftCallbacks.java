@@ -14,13 +14,17 @@ import io.submarine.cluster.internal.transport.StatusTranslator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs JRaft's callbacks outside the event loops, because they may block. */
+/**
+ * Runs JRaft's response callbacks on executors. The callbacks can block, so they must not
+ * run on an event loop.
+ */
 final class RaftCallbacks {
 
 	private static final Logger log = LoggerFactory.getLogger(RaftCallbacks.class);
 
 	/**
-	 * JRaft's shared threads. They have no queue, and reject tasks when all are busy.
+	 * JRaft's shared thread pool. The pool has no queue and rejects tasks when all of its
+	 * threads are busy.
 	 */
 	static final Executor SHARED = (task) -> {
 		var unused = RpcUtils.runInThread(task);
@@ -30,9 +34,10 @@ final class RaftCallbacks {
 	}
 
 	/**
-	 * Runs a callback on its executor, or on JRaft's shared threads if the executor is
-	 * full: a replicator waits for each of its callbacks. If the shared threads are busy
-	 * too, the callback is dropped, and the node's own timeouts take effect.
+	 * Runs a callback on the given executor. If that executor rejects the callback,
+	 * JRaft's shared pool is used instead, because a replicator stalls until each of its
+	 * callbacks has run. If the shared pool is also saturated, the callback is dropped,
+	 * and the Raft node relies on its own timeouts.
 	 */
 	static void run(Executor executor, Runnable callback) {
 		try {
@@ -48,11 +53,16 @@ final class RaftCallbacks {
 			SHARED.execute(callback);
 		}
 		catch (RejectedExecutionException ex) {
-			log.warn("JRaft's shared threads are all busy: a callback is dropped");
+			log.warn("Dropped a Raft callback because all threads of JRaft's shared pool are busy. "
+					+ "Replication or an election may be delayed until a Raft timeout expires.");
 		}
 	}
 
-	/** JRaft treats any other exception than these as an internal error. */
+	/**
+	 * Completes a callback with the JRaft exception that corresponds to a gRPC status.
+	 * The exception type matters because JRaft treats any other type as an internal
+	 * error.
+	 */
 	static void fail(InvokeCallback callback, Executor executor, ServerAddress address, Status status) {
 		String message = StatusTranslator.describe(address, status);
 		RemotingException failure = switch (status.getCode()) {

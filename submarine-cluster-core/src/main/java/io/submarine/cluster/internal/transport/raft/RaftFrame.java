@@ -12,23 +12,29 @@ import io.grpc.Status;
 import io.submarine.cluster.internal.transport.ProtoMarshaller;
 
 /**
- * A request or a response on one of the two streams between Raft nodes. It ends with a
- * checksum: a damaged frame is not passed to JRaft, and the stream is opened again.
+ * A request or response on one of the two streams between Raft nodes. A serialized frame
+ * ends with a checksum of the message. If the checksum does not match, the frame is not
+ * passed to JRaft, and the stream is reopened.
  *
- * @param number the number of the request, the same in its response
- * @param type the type of the request
- * @param message the request or the response
+ * @param number the sequence number of the request, which is repeated in its response
+ * @param type the request type
+ * @param message the request or response message
  */
 record RaftFrame(long number, RaftRequestType type, Message message) {
 
-	/** The number and the type come before the message. */
+	/**
+	 * The size of the frame header, which precedes the message and contains the sequence
+	 * number and the request type.
+	 */
 	private static final int HEAD_BYTES = Long.BYTES + 1;
 
 	static final Marshaller<RaftFrame> REQUESTS = new FrameMarshaller(true);
 
 	private static final Marshaller<RaftFrame> RESPONSES = new FrameMarshaller(false);
 
-	/** The stream of entries and ReadIndex requests. */
+	/**
+	 * The gRPC method of the stream that carries AppendEntries and ReadIndex requests.
+	 */
 	static final MethodDescriptor<RaftFrame, RaftFrame> ENTRIES = stream("STREAM");
 
 	static final MethodDescriptor<RaftFrame, RaftFrame> HEARTBEATS = stream("HEARTBEATS");
@@ -53,17 +59,25 @@ record RaftFrame(long number, RaftRequestType type, Message message) {
 			return ProtoMarshaller.checked(head, frame.message());
 		}
 
-		/** The entries refer to the received array, as JRaft copies each of them. */
+		/**
+		 * Parses a frame and verifies its checksum. The log entries in the result
+		 * reference the received array instead of copying it, because JRaft copies each
+		 * log entry anyway.
+		 */
 		@Override
 		public RaftFrame parse(InputStream stream) {
 			byte[] bytes = ProtoMarshaller.bytes(stream);
 			RaftRequestType type = (bytes.length >= HEAD_BYTES) ? RaftRequestType.numbered(bytes[Long.BYTES]) : null;
 			if (type == null || !type.streamed()) {
-				throw Status.INVALID_ARGUMENT.withDescription("not a frame of the stream").asRuntimeException();
+				throw Status.INVALID_ARGUMENT
+					.withDescription("the received data is not a valid frame for a Raft stream")
+					.asRuntimeException();
 			}
 			int length = bytes.length - HEAD_BYTES - ProtoMarshaller.CHECKSUM_BYTES;
 			if (length < 0 || !isIntact(bytes, length)) {
-				throw Status.DATA_LOSS.withDescription("a frame was damaged in transit").asRuntimeException();
+				throw Status.DATA_LOSS
+					.withDescription("a Raft frame was corrupted in transit and failed its checksum verification")
+					.asRuntimeException();
 			}
 			Message prototype = this.requests ? type.request() : type.response();
 			Message message = ProtoMarshaller.parse(prototype.getParserForType(), bytes, HEAD_BYTES, length, true);

@@ -23,23 +23,30 @@ import io.submarine.cluster.internal.transport.ProtoMarshaller;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The requests between Raft nodes, with the response to each. These are all requests of
- * JRaft except those of its command line tool, which no port accepts. The names of the
- * constants are method names on the wire, and their numbers identify them in a
- * {@link RaftFrame}.
+ * The types of requests that Raft nodes exchange, each with its response type. They
+ * include all JRaft requests except the administrative requests of JRaft's command-line
+ * tool, which the cluster port does not accept.
+ * <p>
+ * The names and numbers are part of the wire protocol. The name of a constant is its gRPC
+ * method name, and the number identifies the type in a {@link RaftFrame}.
  */
 enum RaftRequestType {
 
 	/**
-	 * New entries, and probes for the follower's position. They must keep their order.
+	 * Replicates log entries, or probes for the end of a follower's log. These requests
+	 * must be delivered in order.
 	 */
 	APPEND_ENTRIES(1, AppendEntriesRequest.getDefaultInstance(), AppendEntriesResponse.getDefaultInstance(), true),
 
-	/** From followers to the leader, many at a time. */
+	/**
+	 * Requests the read index for a linearizable read. Followers send these requests to
+	 * the leader, and many can be in flight at the same time.
+	 */
 	READ_INDEX(2, ReadIndexRequest.getDefaultInstance(), ReadIndexResponse.getDefaultInstance(), true),
 
 	/**
-	 * An {@link AppendEntriesRequest} without entries, which must not wait behind them.
+	 * A heartbeat, which is an {@link AppendEntriesRequest} without log entries. It is a
+	 * separate type so that heartbeats are not queued behind log entries.
 	 */
 	HEARTBEAT(3, AppendEntriesRequest.getDefaultInstance(), AppendEntriesResponse.getDefaultInstance(), true),
 
@@ -54,10 +61,16 @@ enum RaftRequestType {
 
 	PING(8, PingRequest.getDefaultInstance(), ErrorResponse.getDefaultInstance(), false),
 
-	/** Not of JRaft: asks a server what it is, also before its node starts. */
+	/**
+	 * Requests a server's report about its own state. This request is not part of JRaft
+	 * and also works before the server's Raft node has started.
+	 */
 	REPORT(9, ServerReport.getDefaultInstance(), ServerReport.getDefaultInstance(), false),
 
-	/** Not of JRaft: the server with this address is stopping in order. */
+	/**
+	 * Announces that the server with the given address is shutting down gracefully. This
+	 * request is not part of JRaft.
+	 */
 	STOPPING(10, StringValue.getDefaultInstance(), ErrorResponse.getDefaultInstance(), false);
 
 	static final String SERVICE = "submarine.cluster.v1.Raft";
@@ -98,7 +111,10 @@ enum RaftRequestType {
 		return this.response;
 	}
 
-	/** Whether it is sent on a {@link RaftStream}, not as a call of {@link #method()}. */
+	/**
+	 * Returns whether requests of this type are sent on a {@link RaftStream} rather than
+	 * as separate calls of {@link #method()}.
+	 */
 	boolean streamed() {
 		return this.streamed;
 	}
@@ -107,12 +123,18 @@ enum RaftRequestType {
 		return this.method;
 	}
 
-	/** The name under which JRaft registers the processor of the request. */
+	/**
+	 * Returns the key under which JRaft registers the processor for this request type,
+	 * which is the name of the request class.
+	 */
 	String interest() {
 		return this.request.getClass().getName();
 	}
 
-	/** The type of a request; {@code null} if no port accepts it. */
+	/**
+	 * Returns the type of a request, or {@code null} if the cluster port does not support
+	 * the request.
+	 */
 	static @Nullable RaftRequestType of(Object request) {
 		if (request instanceof AppendEntriesRequest entries) {
 			return (entries.getEntriesCount() > 0 || entries.hasData()) ? APPEND_ENTRIES : HEARTBEAT;

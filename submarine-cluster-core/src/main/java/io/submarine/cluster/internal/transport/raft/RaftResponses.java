@@ -8,8 +8,10 @@ import io.submarine.cluster.internal.protocol.ServerReport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Creates error responses. A gRPC method has one response type, so the error is set in a
- * field of that type, and the fields that proto2 requires get default values.
+ * Creates error responses for JRaft. A gRPC method has a single response type, so the
+ * error cannot be sent as a separate message type. It is stored in the error field of the
+ * regular response instead, and the fields that proto2 requires are set to their default
+ * values.
  */
 final class RaftResponses implements RpcResponseFactory {
 
@@ -24,12 +26,14 @@ final class RaftResponses implements RpcResponseFactory {
 			return error.build();
 		}
 		if (parent instanceof ServerReport) {
-			// It names no server, so it counts as no report.
+			// A report has no error field. An empty report identifies no server, so the
+			// caller treats it as missing.
 			return ServerReport.getDefaultInstance();
 		}
 		FieldDescriptor field = parent.getDescriptorForType().findFieldByNumber(ERROR_RESPONSE_NUM);
 		if (field == null) {
-			throw new IllegalArgumentException(parent.getClass().getName() + " has no field for an error");
+			throw new IllegalArgumentException(
+					"Cannot create an error response because " + parent.getClass().getName() + " has no error field");
 		}
 		Message.Builder response = parent.newBuilderForType();
 		for (FieldDescriptor required : parent.getDescriptorForType().getFields()) {

@@ -15,17 +15,25 @@ import io.submarine.cluster.internal.concurrent.Clock;
 import io.submarine.cluster.internal.transport.ReconnectingChannel;
 import io.submarine.cluster.internal.transport.ReconnectingStream;
 
-/** Sends requests to another Raft node in their order. Responses come in any order. */
+/**
+ * A stream that delivers requests to another Raft node in the order in which they were
+ * sent. Responses can arrive in any order.
+ */
 final class RaftStream extends ReconnectingStream<RaftFrame, RaftFrame, Message> {
 
 	private final ServerAddress peer;
 
 	private final AtomicLong numbers = new AtomicLong();
 
-	/** The requests whose callbacks have not returned yet. */
+	/**
+	 * The number of requests whose callbacks have not finished yet.
+	 */
 	private final AtomicInteger unfinished = new AtomicInteger();
 
-	/** Written by the event loop only. */
+	/**
+	 * The shortest round-trip time so far, in nanoseconds. Written only on the event
+	 * loop.
+	 */
 	private volatile long minRoundTripNanos = Long.MAX_VALUE;
 
 	RaftStream(ServerAddress peer, ReconnectingChannel channel, MethodDescriptor<RaftFrame, RaftFrame> method,
@@ -35,14 +43,15 @@ final class RaftStream extends ReconnectingStream<RaftFrame, RaftFrame, Message>
 	}
 
 	/**
-	 * Calls the callback once: on the event loop if it cannot block, otherwise on the
-	 * executor.
+	 * Sends a request and invokes the callback exactly once. The callback runs directly
+	 * on the event loop if JRaft is known not to block while handling the response.
+	 * Otherwise, it runs on the executor.
 	 */
 	void invoke(RaftRequestType type, Message request, InvokeCallback callback, Executor executor, long timeoutMillis) {
 		long number = this.numbers.incrementAndGet();
 		long sentNanos = Clock.SYSTEM.nanoTime();
 		long term = (request instanceof AppendEntriesRequest append) ? append.getTerm() : 0;
-		boolean keepsUp = request instanceof AppendEntriesRequest append && keepsUp(append);
+		boolean isUpToDate = request instanceof AppendEntriesRequest append && isUpToDate(append);
 		this.unfinished.incrementAndGet();
 		InvokeCallback counted = (response, failure) -> {
 			try {
@@ -56,8 +65,11 @@ final class RaftStream extends ReconnectingStream<RaftFrame, RaftFrame, Message>
 			@Override
 			protected void onAnswer(Message response) {
 				noteRoundTrip(Clock.SYSTEM.nanoTime() - sentNanos);
-				// After a rejection, JRaft may lock its node and write a file.
-				if (isAccepted(response, term) && keepsUp && (type == RaftRequestType.HEARTBEAT || isAlone(number))) {
+				// Only successful responses may be handled on the event loop. If the
+				// follower rejected the request, JRaft may lock the node and write a
+				// file.
+				if (isAccepted(response, term) && isUpToDate
+						&& (type == RaftRequestType.HEARTBEAT || isAlone(number))) {
 					counted.complete(response, null);
 				}
 				else {
@@ -79,7 +91,10 @@ final class RaftStream extends ReconnectingStream<RaftFrame, RaftFrame, Message>
 		this.minRoundTripNanos = Math.min(this.minRoundTripNanos, nanos);
 	}
 
-	/** The shortest time until a response so far; the largest long before the first. */
+	/**
+	 * Returns the shortest round-trip time so far in nanoseconds, or
+	 * {@link Long#MAX_VALUE} if no response has been received yet.
+	 */
 	long minRoundTripNanos() {
 		return this.minRoundTripNanos;
 	}
@@ -89,20 +104,26 @@ final class RaftStream extends ReconnectingStream<RaftFrame, RaftFrame, Message>
 	}
 
 	/**
-	 * Whether a request is for a follower that keeps up. For any other, JRaft reads
-	 * entries from disk: after a response, and under a lock that each response needs.
+	 * Returns whether the request shows that the follower is up to date. For a lagging
+	 * follower, JRaft reads log entries from disk after a response, while holding a lock
+	 * that is needed to handle every response from that follower. Such responses must not
+	 * be handled on the event loop.
 	 */
-	private static boolean keepsUp(AppendEntriesRequest request) {
+	private static boolean isUpToDate(AppendEntriesRequest request) {
 		if (request.getEntriesCount() > 0) {
 			return request.getPrevLogIndex() + request.getEntriesCount() >= request.getCommittedIndex();
 		}
-		// A probe has data. A heartbeat does not count the entry that is in flight.
+		// A request with data but no log entries is a probe, so the follower's position
+		// is unknown. The previous log index of a heartbeat excludes the log entry that
+		// is in flight, so allow for a difference of one.
 		return !request.hasData() && request.getPrevLogIndex() + 1 >= request.getCommittedIndex();
 	}
 
 	/**
-	 * Whether no other request is in flight or was sent later. JRaft keeps a response
-	 * that comes too early, and handles it together with the one before.
+	 * Returns whether the given request is the most recent one and no other request is in
+	 * flight. JRaft buffers a response that arrives out of order and processes it
+	 * together with the preceding response. With other requests in flight, a callback
+	 * could therefore also process a response that blocks.
 	 */
 	private boolean isAlone(long number) {
 		return this.unfinished.get() == 1 && this.numbers.get() == number;

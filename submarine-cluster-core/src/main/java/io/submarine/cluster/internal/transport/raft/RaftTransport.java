@@ -38,17 +38,20 @@ import io.submarine.cluster.internal.transport.ClusterPort;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends and receives the messages of one Raft node over a cluster port. Thread-safe.
+ * Sends and receives the messages of one Raft node over a cluster port. This class is
+ * thread-safe.
  * <p>
- * Life cycle: create it before the port starts, register JRaft's processors at its
- * {@link #server()}, start the port, {@link #identify} this server, {@link #attach} the
- * node's options, start the node. It ends with the node.
+ * To set up a transport, create it before the port is started, and register JRaft's
+ * processors with its {@link #server()}. Then start the port, {@link #identify} this
+ * server, {@link #attach} the node's options, and start the node. The transport closes
+ * its connections when the node shuts down.
  */
 public final class RaftTransport {
 
 	/**
-	 * JRaft has one transport for all nodes of a JVM. When it creates the client of a
-	 * node, it passes the node's options only, so they are the key.
+	 * The transport of each Raft node, keyed by the identity of the node's options. JRaft
+	 * uses one RPC factory for all nodes in a JVM and passes only the options when it
+	 * initializes a node's client, so no other key is available.
 	 */
 	private static final Map<RpcOptions, RaftTransport> ATTACHED = Collections.synchronizedMap(new IdentityHashMap<>());
 
@@ -70,7 +73,9 @@ public final class RaftTransport {
 
 	private volatile long suspendedUntilNanos;
 
-	/** {@code null} while the node does not run. */
+	/**
+	 * The RPC client of the Raft node, or {@code null} while the node is not running.
+	 */
 	private volatile @Nullable GrpcRaftClient client;
 
 	private volatile Function<ServerAddress, @Nullable PeerId> voters = PeerIds::of;
@@ -86,20 +91,20 @@ public final class RaftTransport {
 	};
 
 	/**
-	 * Creates the transport of a node.
-	 * @param port the node's cluster port, not started yet
+	 * Creates the transport for a Raft node.
+	 * @param port the node's cluster port, which must not have been started yet
 	 */
 	public RaftTransport(ClusterPort port) {
 		this.port = port;
 		this.server = new GrpcRaftServer(port);
 		this.self = new Identity(port.cluster(), "", true);
-		serve(StringValue.class, this::peerStops, Runnable::run);
+		serve(StringValue.class, this::onPeerStopping, Runnable::run);
 		port.servePeers(this.server.definition(), this::close);
 	}
 
 	/**
-	 * Returns the transport of a node that starts.
-	 * @throws IllegalStateException if the node does not belong to this library
+	 * Returns the transport that was attached to the options of a starting Raft node.
+	 * @throws IllegalStateException if the node was not created by this library
 	 */
 	static RaftTransport of(RpcOptions options) {
 		RaftTransport transport = ATTACHED.get(options);
@@ -111,25 +116,29 @@ public final class RaftTransport {
 
 	static IllegalStateException foreignNode() {
 		return new IllegalStateException(
-				"JRaft uses the transport of Submarine Cluster in this JVM, which supports no other"
-						+ " Raft nodes: run your node in another process, or without Submarine Cluster on the class path");
+				"Cannot start a JRaft node or RPC server that was not created by Submarine Cluster. "
+						+ "JRaft uses one transport for the whole JVM, and the Submarine Cluster transport "
+						+ "supports no other Raft nodes. Run your JRaft node in a separate process, or remove "
+						+ "Submarine Cluster from the class path.");
 	}
 
 	/**
-	 * Returns the server that JRaft's processors are registered at. The port does not
-	 * accept the requests of JRaft's command line tool, so the cluster cannot be changed
-	 * from outside.
-	 * @return JRaft's view of the port, which cannot start or close it
+	 * Returns the RPC server with which JRaft's request processors are registered. The
+	 * port does not accept the requests of JRaft's command-line tool, so that tool cannot
+	 * be used to reconfigure the cluster.
+	 * @return JRaft's view of the cluster port, which cannot be used to start or close
+	 * the port
 	 */
 	public RpcServer server() {
 		return this.server;
 	}
 
 	/**
-	 * Answers other servers that ask for this server's report, also before the node
-	 * starts.
-	 * @param answer makes this server's report from that of the caller
-	 * @param executor runs it
+	 * Registers the handler for report requests from other servers. The handler works
+	 * even before the Raft node has started.
+	 * @param answer a function that receives the caller's report and returns this
+	 * server's report
+	 * @param executor the executor that runs the function
 	 */
 	public void serveReports(UnaryOperator<ServerReport> answer, Executor executor) {
 		serve(ServerReport.class, answer::apply, executor);
@@ -157,8 +166,9 @@ public final class RaftTransport {
 	}
 
 	/**
-	 * Opens the way to other servers, which is possible before the node starts.
-	 * @param address the address of this server, sent to its peers
+	 * Sets this server's address, which is required before connecting to other servers.
+	 * This method can be called before the Raft node has started.
+	 * @param address the address with which this server identifies itself to its peers
 	 */
 	public void identify(ServerAddress address) {
 		this.self = new Identity(this.port.cluster(), address.toString(), true);
@@ -166,10 +176,12 @@ public final class RaftTransport {
 	}
 
 	/**
-	 * Assigns this transport to the node that will be started with these options. The
-	 * node must be started with the same object.
+	 * Associates this transport with the Raft node that will be started with the given
+	 * options. The options are compared by identity, so the node must be started with the
+	 * same object.
 	 * @param options the node's options
-	 * @param voters finds JRaft's name for the voter at an address, if there is one
+	 * @param voters a function that returns the JRaft peer of the voter at an address, or
+	 * {@code null} if there is no such voter
 	 */
 	public void attach(RpcOptions options, Function<ServerAddress, @Nullable PeerId> voters) {
 		this.voters = voters;
@@ -180,10 +192,14 @@ public final class RaftTransport {
 	}
 
 	/**
-	 * Connects to peers before JRaft needs them, because a vote that first has to connect
-	 * is often lost. Closes the connections to servers that have left, which JRaft never
-	 * does. The certificates of these servers are accepted, even if they are not listed.
-	 * @param others the other servers of the cluster
+	 * Maintains connections to exactly the given servers. Connections are opened before
+	 * JRaft needs them, because a vote request that must first establish a connection
+	 * often fails. Connections to servers that have left the cluster are closed, which
+	 * JRaft never does itself.
+	 * <p>
+	 * The certificates of the given servers are also accepted as server certificates,
+	 * even if those servers are not in the configured server list.
+	 * @param others the addresses of the other servers in the cluster
 	 */
 	public void keepConnected(Collection<ServerAddress> others) {
 		this.port.settings().security().acceptServers(others);
@@ -193,48 +209,58 @@ public final class RaftTransport {
 	}
 
 	/**
-	 * Sets where the messages for each instance go. JRaft's replicators keep trying, so
-	 * they continue at a new address by themselves.
-	 * @param addresses by the ids of the instances; replace the earlier ones
+	 * Updates the addresses to which Raft messages are sent with DNS discovery. JRaft's
+	 * replicators retry continuously, so they automatically resume at a server's new
+	 * address.
+	 * @param addresses the addresses keyed by server ID, which replace any that were set
+	 * earlier
 	 */
 	public void locate(Map<Integer, ServerAddress> addresses) {
 		this.instances = addresses;
 	}
 
 	/**
-	 * Returns where the instances are.
-	 * @return their addresses by their ids; empty with a fixed server list
+	 * Returns the server addresses that were found by DNS discovery.
+	 * @return the addresses keyed by server ID, or an empty map if the cluster uses a
+	 * server list
 	 */
 	public Map<Integer, ServerAddress> instances() {
 		return this.instances;
 	}
 
 	/**
-	 * Sets what runs each time that a connection to another server is up.
-	 * @param task must not block, because it runs on an event loop
+	 * Sets a callback that runs each time a connection to another server is established.
+	 * @param task the callback, which receives the server's address. It runs on an event
+	 * loop and must not block
 	 */
 	public void whenConnected(Consumer<ServerAddress> task) {
 		this.onConnected = task;
 	}
 
 	/**
-	 * Returns how many other servers are connected. A server that has stopped is not.
-	 * @return the number
+	 * Returns the number of other servers to which a connection is currently up. Servers
+	 * that have shut down are not counted.
+	 * @return the number of connected servers
 	 */
 	public int connected() {
 		return (int) this.links.values().stream().filter(PeerLink::isUp).count();
 	}
 
 	/**
-	 * Returns the shortest time in which a majority, with this server, can answer
-	 * heartbeats.
-	 * @return nanoseconds; 0 if too few servers have answered one
+	 * Returns the shortest time in which a majority of the servers, including this one,
+	 * can respond to a round of heartbeats.
+	 * @return the time in nanoseconds, or 0 if too few servers have responded to a
+	 * heartbeat so far
 	 */
 	public long quorumRoundTripNanos() {
 		return quorumRoundTripNanos(this.links.values().stream().mapToLong(PeerLink::roundTripNanos));
 	}
 
-	/** A server that has not answered yet has {@link Long#MAX_VALUE}. */
+	/**
+	 * Computes the round-trip time for a majority from the round-trip times to the other
+	 * servers. The value {@link Long#MAX_VALUE} represents a server that has not
+	 * responded yet.
+	 */
 	static long quorumRoundTripNanos(LongStream toOtherServers) {
 		long[] nanos = toOtherServers.sorted().toArray();
 		long needed = (nanos.length > 0) ? nanos[(nanos.length - 1) / 2] : 0;
@@ -242,9 +268,10 @@ public final class RaftTransport {
 	}
 
 	/**
-	 * Returns whether a server is known to be down or out of reach.
-	 * @param peer the server
-	 * @return false also during the first attempt to connect
+	 * Returns whether a server is known to be down or unreachable.
+	 * @param peer the address of the server
+	 * @return {@code true} if the connection is down or the server's address is unknown;
+	 * {@code false} otherwise, including during the first connection attempt
 	 */
 	public boolean isDown(ServerAddress peer) {
 		PeerLink link = this.links.get(peer);
@@ -252,10 +279,11 @@ public final class RaftTransport {
 	}
 
 	/**
-	 * Returns whether a server is down or out of reach, and not just slow.
-	 * @param peer the server
-	 * @return true if the last attempt to connect was refused, or did not reach its
-	 * machine
+	 * Returns whether a server is down or unreachable, as opposed to merely slow. This
+	 * check is stricter than {@link #isDown}.
+	 * @param peer the address of the server
+	 * @return {@code true} if the last connection attempt was refused or did not reach
+	 * the server's machine
 	 */
 	public boolean isAbsent(ServerAddress peer) {
 		PeerLink link = this.links.get(peer);
@@ -263,8 +291,8 @@ public final class RaftTransport {
 	}
 
 	/**
-	 * Tells the connected servers that this one is stopping in order, so that they do not
-	 * warn of its absence. Waits a moment for their answers.
+	 * Notifies the connected servers that this server is shutting down gracefully, so
+	 * that they do not log warnings about its absence. Waits briefly for their responses.
 	 */
 	public void announceStop() {
 		List<PeerLink> peers = List.copyOf(this.links.values());
@@ -279,19 +307,21 @@ public final class RaftTransport {
 		}
 	}
 
-	private Message peerStops(StringValue address) {
+	private Message onPeerStopping(StringValue address) {
 		this.links.forEach((peer, link) -> {
 			if (peer.toString().equals(address.getValue())) {
-				link.peerStops();
+				link.onPeerStopping();
 			}
 		});
 		return ErrorResponse.newBuilder().setErrorCode(0).build();
 	}
 
 	/**
-	 * Returns whether a server is away because of an orderly stop.
-	 * @param peer the server
-	 * @return true from its {@link #announceStop()} until it has had time to start again
+	 * Returns whether a server is unavailable because of a graceful shutdown or the
+	 * restart that follows it.
+	 * @param peer the address of the server
+	 * @return {@code true} from the time the server calls {@link #announceStop()} until
+	 * it has reconnected and has had time to finish starting
 	 */
 	public boolean isRestarting(ServerAddress peer) {
 		PeerLink link = this.links.get(peer);
@@ -299,13 +329,14 @@ public final class RaftTransport {
 	}
 
 	/**
-	 * Lets a new leader start its replicators for voters that are down, too. JRaft would
-	 * log an error for each. Such a replicator keeps trying, like one whose follower
-	 * stops later.
-	 * @param leads whether the node leads; called under the node's lock
+	 * Allows a new leader to start replicators even for voters that are down. Otherwise,
+	 * JRaft would log an error for each of those voters. Such a replicator keeps
+	 * retrying, just as it does if its follower goes down later.
+	 * @param isLeader returns whether the local node is the leader; called while the
+	 * node's lock is held
 	 */
-	public void replicateToAllVoters(BooleanSupplier leads) {
-		this.leading = leads;
+	public void replicateToAllVoters(BooleanSupplier isLeader) {
+		this.leading = isLeader;
 	}
 
 	boolean isAbsentFollower(ServerAddress peer) {
@@ -313,20 +344,23 @@ public final class RaftTransport {
 	}
 
 	/**
-	 * Returns why other servers and this one reject each other, such as for another
-	 * secret.
-	 * @return one text for each such server
+	 * Describes the connections to other servers that are rejected because of a
+	 * configuration mismatch, such as different secrets.
+	 * @return one description for each affected server
 	 */
 	public List<String> refusals() {
 		return this.links.values().stream().map(PeerLink::refusal).filter(Objects::nonNull).sorted().toList();
 	}
 
 	/**
-	 * Asks another server for its report.
-	 * @param peer the server
+	 * Sends this server's report to another server and asynchronously requests that
+	 * server's report.
+	 * @param peer the address of the other server
 	 * @param own the report of this server
-	 * @param answer receives the report of the other server, if it sends one; if the
-	 * address leads to a third server, a report with nothing but the address of that one
+	 * @param answer the callback that receives the other server's report. It is not
+	 * called if the other server does not respond. If the address reaches a different
+	 * server, the callback receives a report that contains only the address of the server
+	 * that was reached
 	 */
 	public void exchange(ServerAddress peer, ServerReport own, Consumer<ServerReport> answer) {
 		PeerLink link = link(peer);
@@ -335,8 +369,9 @@ public final class RaftTransport {
 		if (wrongServer != null) {
 			answer.accept(ServerReport.newBuilder().setAddress(wrongServer).build());
 		}
-		else if (link != null && !link.askIfRejected(own, asClient, answer, REPORT_MILLIS)) {
-			// Without a report, the server counts as one that does not answer.
+		else if (link != null && !link.requestReportIfRejected(own, asClient, answer, REPORT_MILLIS)) {
+			// Failures are ignored. A server whose report does not arrive is treated as
+			// unresponsive.
 			link.invoke(RaftRequestType.REPORT, own, (report, failure) -> {
 				if (report instanceof ServerReport received) {
 					answer.accept(received);
@@ -346,9 +381,10 @@ public final class RaftTransport {
 	}
 
 	/**
-	 * Returns JRaft's state of each peer that the node, as leader, replicates its log to.
-	 * JRaft gives it to its transport only.
-	 * @return {@code null} while the node does not run
+	 * Returns JRaft's replicator group, which holds the replication state of each
+	 * follower while the node is the leader. It is exposed here because JRaft passes it
+	 * only to the transport.
+	 * @return the replicator group, or {@code null} while the node is not running
 	 */
 	public @Nullable ReplicatorGroup replicators() {
 		GrpcRaftClient present = this.client;
@@ -356,8 +392,9 @@ public final class RaftTransport {
 	}
 
 	/**
-	 * Sets what runs each time that JRaft has handled a follower's response to entries.
-	 * @param task must not block, because it may run on an event loop
+	 * Sets a callback that runs each time JRaft has handled a follower's response to an
+	 * AppendEntries request other than a heartbeat.
+	 * @param task the callback, which may run on an event loop and must not block
 	 */
 	public void afterResponseToEntries(Runnable task) {
 		this.afterResponseToEntries = task;
@@ -368,9 +405,10 @@ public final class RaftTransport {
 	}
 
 	/**
-	 * Fails the node's requests to some servers for a while. Reports still pass.
-	 * @param peers replace those of an earlier call
-	 * @param duration for how long
+	 * Makes all of the Raft node's requests to the given servers fail for a limited time.
+	 * Reports are still exchanged.
+	 * @param peers the servers to suspend, which replace those from any earlier call
+	 * @param duration how long the suspension lasts
 	 */
 	public void suspend(Collection<ServerAddress> peers, Duration duration) {
 		this.suspendedUntilNanos = Clock.SYSTEM.nanoTime() + duration.toNanos();
@@ -389,7 +427,10 @@ public final class RaftTransport {
 		this.client = newClient;
 	}
 
-	/** Closes the connections too: a stopped node sends nothing. */
+	/**
+	 * Called when the Raft node has shut down. Also closes the connections to the other
+	 * servers, because a stopped node sends no more requests.
+	 */
 	void stopped(GrpcRaftClient oldClient) {
 		if (this.client == oldClient) {
 			this.client = null;
@@ -402,8 +443,8 @@ public final class RaftTransport {
 	}
 
 	/**
-	 * Returns the link to a peer, and opens it if needed; {@code null} if the port is
-	 * closed.
+	 * Returns the connection to a peer, opening it if necessary. Returns {@code null} if
+	 * the port is closed or the peer's address is unknown.
 	 */
 	@Nullable PeerLink link(ServerAddress peer) {
 		PeerLink link = this.links.get(peer);
@@ -411,7 +452,8 @@ public final class RaftTransport {
 			link = this.links.computeIfAbsent(peer, (key) -> new PeerLink(key, this.port.nextLoop(),
 					this.port.settings(), this.self, () -> connected(key)));
 		}
-		// Read again: the port may have closed while the link was opened.
+		// Check again, because the port may have been closed while the connection was
+		// being opened.
 		if (this.closed) {
 			disconnect(peer);
 			return null;
@@ -426,7 +468,10 @@ public final class RaftTransport {
 		}
 	}
 
-	/** Lets JRaft continue with a peer that was not connected. */
+	/**
+	 * Called when a connection to a peer has been established. Prompts JRaft to start a
+	 * replicator for that peer if the replicator is missing.
+	 */
 	private void connected(ServerAddress peer) {
 		this.onConnected.accept(peer);
 		ReplicatorGroup group = replicators();

@@ -1,15 +1,20 @@
 /**
- * JRaft's messages between the servers of a cluster, over their cluster ports. Start at
- * {@link io.submarine.cluster.internal.transport.raft.RaftTransport}, the transport of
- * one node. JRaft itself finds
- * {@link io.submarine.cluster.internal.transport.raft.GrpcRaftRpcFactory}. The requests
- * are in {@link io.submarine.cluster.internal.transport.raft.RaftRequestType}.
+ * Carries JRaft's messages between the servers of a cluster over their cluster ports.
  * <p>
- * Messages are read and written on the port's event loops. JRaft's own code may block, so
- * it runs on the executor that JRaft names for each request and response. The exceptions
- * are what writes and reads wait for: entries and heartbeats for a follower that keeps
- * up, and its responses. Each request gets one response or one failure: a timeout, a lost
- * connection, or an error of the other node.
+ * Start reading at {@link io.submarine.cluster.internal.transport.raft.RaftTransport},
+ * which is the transport of one Raft node. JRaft's entry point is
+ * {@link io.submarine.cluster.internal.transport.raft.GrpcRaftRpcFactory}, which it loads
+ * as a service provider. The supported requests are listed in
+ * {@link io.submarine.cluster.internal.transport.raft.RaftRequestType}.
+ * <p>
+ * Messages are read and written on the port's event loops. JRaft's code can block, so it
+ * normally runs on the executor that JRaft specifies for each request and response. As an
+ * exception, log entries and heartbeats for an up-to-date follower, and that follower's
+ * responses, are handled directly on the event loop, because the latency of writes and
+ * reads depends on them.
+ * <p>
+ * Every request completes with exactly one response or one failure. A failure is a
+ * timeout, a lost connection, or an error on the other node.
  */
 @NullMarked
 package io.submarine.cluster.internal.transport.raft;

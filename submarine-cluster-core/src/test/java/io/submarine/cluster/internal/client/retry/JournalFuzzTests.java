@@ -34,7 +34,7 @@ class JournalFuzzTests {
 				assertThat(written).containsAll(JournalFormat.read(FILE, ByteBuffer.wrap(input)).records());
 			}
 			catch (JournalException ex) {
-				assertThat(ex.getMessage()).contains("is damaged at byte");
+				assertThat(ex.getMessage()).contains("is corrupt at byte");
 			}
 		});
 	}

@@ -120,8 +120,9 @@ class JournalTests {
 			assertThatExceptionOfType(JournalException.class).as("byte %s", at)
 				.isThrownBy(() -> open(damaged).close())
 				.withMessageContaining(file().toString())
-				.withMessageContaining("is damaged at byte")
-				.satisfies((refused) -> assertThat(refused.action()).startsWith("Restore the file, or move it away"));
+				.withMessageContaining("is corrupt at byte")
+				.satisfies((refused) -> assertThat(refused.action())
+					.startsWith("Restore the file from a backup. Alternatively, rename the file"));
 			assertThat(Files.readAllBytes(file())).as("byte %s", position).isEqualTo(damaged);
 		}
 	}
@@ -161,7 +162,7 @@ class JournalTests {
 		Path notAFolder = Files.writeString(this.folder.resolve("file"), "");
 		assertThatExceptionOfType(JournalException.class)
 			.isThrownBy(() -> Journal.open(notAFolder.resolve("flock.retry-queue")).close())
-			.withMessageContaining("cannot be used");
+			.withMessageContaining("cannot be opened");
 	}
 
 	@Test

@@ -131,8 +131,8 @@ class RetryQueueTests {
 		List<CompletableFuture<Long>> results = IntStream.range(0, 10).mapToObj((i) -> put("a", "" + i)).toList();
 		results.subList(0, 6)
 			.forEach((dropped) -> assertThat(failure(dropped)).satisfies(notApplied(Reason.QUEUE_FULL))
-				.hasMessageContaining("put 'a' not applied: newer submissions have replaced it")
-				.hasMessageContaining("limit 3 (submarine.cluster.retry-queue.max-submissions)"));
+				.hasMessageContaining("put 'a' was not applied: newer submissions for the same key have replaced it")
+				.hasMessageContaining("limit of 3 (submarine.cluster.retry-queue.max-submissions)"));
 		this.cluster.apply();
 		this.cluster.apply();
 		assertThat(results.subList(6, 10)).extracting(CompletableFuture::join).containsOnly(2L);
@@ -208,7 +208,7 @@ class RetryQueueTests {
 	void directWriteThatWaitsTooLongWasNotApplied() {
 		occupy();
 		assertThat(failure(direct("first", "2", Duration.ofMillis(20)))).satisfies(notApplied(Reason.NO_QUORUM))
-			.hasMessageContaining("put 'first' not applied within 20 ms");
+			.hasMessageContaining("put 'first' timed out after 20 ms and was not applied");
 		this.cluster.apply();
 		put("b", "1");
 		this.cluster.apply();
@@ -269,8 +269,8 @@ class RetryQueueTests {
 		occupy();
 		put("a", "1");
 		assertThatNotApplied(Reason.QUEUE_FULL).isThrownBy(() -> put("b", "1"))
-			.withMessageContaining("put 'b' not applied")
-			.withMessageContaining("limit 2 (submarine.cluster.retry-queue.max-submissions)");
+			.withMessageContaining("put 'b' was not applied")
+			.withMessageContaining("limit is 2 (submarine.cluster.retry-queue.max-submissions)");
 		put("a", "2");
 		assertThat(this.queue.view().depth()).isEqualTo(2);
 		assertThat(this.queue.view().rejected()).isEqualTo(1);

@@ -76,7 +76,7 @@ class DataReplacementTests {
 	@ParameterizedTest
 	@MethodSource("moves")
 	void replacementIsCompletedAfterAnyMove(int moves) throws IOException {
-		Path kept = Files.createDirectory(DataReplacement.oldFolder(this.root));
+		Path kept = Files.createDirectory(DataReplacement.archiveDirectory(this.root));
 		for (int move = 0; move < moves; move++) {
 			String name = DataReplacement.FILES.get(move / 2);
 			if (move % 2 == 0) {

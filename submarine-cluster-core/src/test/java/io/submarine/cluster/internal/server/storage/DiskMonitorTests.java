@@ -26,8 +26,8 @@ class DiskMonitorTests {
 		look(100);
 		assertThat(this.disk.problem()).isNull();
 		look(99);
-		assertThat(this.disk.problem()).isEqualTo("99 MB are free at data, 100 MB needed"
-				+ " (submarine.cluster.min-free-disk, and room for a snapshot)");
+		assertThat(this.disk.problem()).isEqualTo("only 99 MB of disk space are free at data, but 100 MB are required"
+				+ " (submarine.cluster.min-free-disk plus room for a snapshot)");
 		assertThat(this.disk.isFull()).isFalse();
 		look(49);
 		assertThat(this.disk.isFull()).isTrue();
@@ -44,7 +44,7 @@ class DiskMonitorTests {
 		assertThat(this.disk.problem()).isNull();
 		this.snapshot.set(160 << 20);
 		look(200);
-		assertThat(this.disk.problem()).contains("200 MB are free", "260 MB needed");
+		assertThat(this.disk.problem()).contains("200 MB of disk space are free", "260 MB are required");
 		assertThat(this.disk.isFull()).isTrue();
 	}
 
@@ -63,7 +63,7 @@ class DiskMonitorTests {
 		assertThat(this.disk.problem()).isNull();
 		assertThat(this.disk.isFull()).isFalse();
 		this.disk.checkLog(5_000_000_001L);
-		assertThat(this.disk.problem()).contains("the Raft log at data is at its limit");
+		assertThat(this.disk.problem()).contains("the Raft log at data has reached its size limit");
 		assertThat(this.disk.isFull()).isTrue();
 		assertThat(this.disk.hasNoSpace()).as("a leader's snapshot would make room").isFalse();
 		this.disk.watchLog(() -> false);

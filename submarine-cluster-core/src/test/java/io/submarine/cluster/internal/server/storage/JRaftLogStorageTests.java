@@ -188,7 +188,7 @@ class JRaftLogStorageTests {
 	void entryThatWouldLeaveAGapIsRefused(CapturedOutput output) throws IOException {
 		append(1, 2, 1);
 		assertThat(this.log.appendEntry(LogModel.entry(4, 1))).isFalse();
-		assertThat(output).contains("entry 4 cannot follow entry 2");
+		assertThat(output).contains("log entry 4 cannot be appended after log entry 2");
 		restart();
 		assertRange(1, 2);
 	}
@@ -197,7 +197,8 @@ class JRaftLogStorageTests {
 	void failedWriteIsLoggedWithItsCauseAndTheRemedy(CapturedOutput output) {
 		this.folder.maxLength = 0;
 		assertThat(this.log.appendEntries(LogModel.entries(1, 3, 1))).isZero();
-		assertThat(output).contains("cannot be written: No space left on device", "Check the disk");
+		assertThat(output).contains("Failed to write to the Raft log", "Cause: No space left on device",
+				"Check the disk");
 		assertThat(this.log.truncatePrefix(2)).isFalse();
 		assertThat(this.log.truncateSuffix(0)).isFalse();
 		assertThat(this.log.reset(2)).isFalse();
@@ -208,7 +209,7 @@ class JRaftLogStorageTests {
 		append(1, 10, 1);
 		this.folder.decayed = true;
 		assertThat(this.log.getEntry(1)).isNull();
-		assertThat(output).contains("Entry 1 of the Raft log", "log-1 is damaged at offset 16");
+		assertThat(output).contains("Failed to read entry 1 of the Raft log", "log-1 is corrupt at offset 16");
 	}
 
 	private static final class Ignored extends StableClosure {

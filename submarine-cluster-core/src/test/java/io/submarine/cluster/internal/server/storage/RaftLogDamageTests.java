@@ -126,7 +126,8 @@ class RaftLogDamageTests {
 	void entriesThatNoListedFileHasAreNamed() throws IOException {
 		this.log.reset(20);
 		this.log.append(LogModel.entries(20, 20, 3));
-		Map.of("1:0,3:0", "begins at entry 20 instead of 2", "1:32,3:0", "continues at entry 20 after entry 3")
+		Map.of("1:0,3:0", "starts at log entry 20 instead of log entry 2", "1:32,3:0",
+				"has a gap: log entry 20 follows log entry 3")
 			.forEach((files, problem) -> assertThatExceptionOfType(ServerStartException.class).isThrownBy(() -> {
 				SimulatedFolder damaged = this.folder.copy();
 				damaged.replace("control", CheckedProperties.encode(
@@ -138,7 +139,7 @@ class RaftLogDamageTests {
 	@Test
 	void entryThatIsDamagedWhileTheLogIsOpenIsNotReturnedAndEndsAllWrites() {
 		this.folder.decayed = true;
-		assertThatIOException().isThrownBy(() -> this.log.get(2)).withMessageContaining("log-1 is damaged at offset");
+		assertThatIOException().isThrownBy(() -> this.log.get(2)).withMessageContaining("log-1 is corrupt at offset");
 		assertThatIOException().isThrownBy(() -> this.log.append(LogModel.entries(13, 13, 2)));
 	}
 

@@ -20,7 +20,7 @@ public final class RaftLogFiles implements AutoCloseable {
 	public RaftLogFiles(Path folder) {
 		try {
 			this.folder = Files.createDirectories(folder);
-			this.log = RaftLog.open(new DiskLogFolder(folder), LogModel.SERVER_ID, true, RaftLog.FILE_BYTES);
+			this.log = RaftLog.open(new DiskLogDirectory(folder), LogModel.SERVER_ID, true, RaftLog.FILE_BYTES);
 		}
 		catch (IOException ex) {
 			throw new UncheckedIOException(ex);

@@ -47,7 +47,7 @@ class RaftLogTests {
 
 	@BeforeEach
 	void open() throws IOException {
-		this.log = RaftLog.open(new DiskLogFolder(this.folder), LogModel.SERVER_ID, true, FILE_BYTES);
+		this.log = RaftLog.open(new DiskLogDirectory(this.folder), LogModel.SERVER_ID, true, FILE_BYTES);
 	}
 
 	@AfterEach
@@ -62,7 +62,7 @@ class RaftLogTests {
 	}
 
 	private List<String> files() throws IOException {
-		return new DiskLogFolder(this.folder).names();
+		return new DiskLogDirectory(this.folder).names();
 	}
 
 	@Test
@@ -266,7 +266,7 @@ class RaftLogTests {
 
 	private List<Path> openFiles() throws IOException {
 		List<Path> open = new ArrayList<>();
-		for (String descriptor : new DiskLogFolder(Path.of("/proc/self/fd")).names()) {
+		for (String descriptor : new DiskLogDirectory(Path.of("/proc/self/fd")).names()) {
 			Path file = Path.of("/proc/self/fd", descriptor);
 			try {
 				open.add(Files.readSymbolicLink(file));
@@ -282,7 +282,7 @@ class RaftLogTests {
 	@Test
 	void smallAndLargeEntriesFollowEachOther() throws IOException {
 		this.log.close();
-		this.log = RaftLog.open(new DiskLogFolder(this.folder), LogModel.SERVER_ID, false, RaftLog.FILE_BYTES);
+		this.log = RaftLog.open(new DiskLogDirectory(this.folder), LogModel.SERVER_ID, false, RaftLog.FILE_BYTES);
 		LogModel model = LogModel.EMPTY;
 		for (int size : new int[] { 0, 100_000, 10, 3 << 20, 10, 1_000_000, 60_000, 70_000, 1 }) {
 			LogEntry entry = LogModel.data(model.last() + 1, size);
@@ -330,7 +330,7 @@ class RaftLogTests {
 			for (String name : List.of("control", "log-1")) {
 				Files.copy(this.folder.resolve(name), copy.resolve(name));
 			}
-			this.log = RaftLog.open(new DiskLogFolder(copy), LogModel.SERVER_ID, false, FILE_BYTES);
+			this.log = RaftLog.open(new DiskLogDirectory(copy), LogModel.SERVER_ID, false, FILE_BYTES);
 			assertThat(LogModel.ofOpened(this.log).entries()).isEqualTo(LogModel.entries(1, 10, 1));
 		}
 		finally {
@@ -342,7 +342,7 @@ class RaftLogTests {
 	@Test
 	void closedLogIsNotChanged() throws IOException {
 		this.log.close();
-		assertThatIOException().isThrownBy(() -> this.log.reset(7)).withMessage("it is closed");
+		assertThatIOException().isThrownBy(() -> this.log.reset(7)).withMessage("the Raft log is closed");
 	}
 
 	/** These files are never written again: they are what servers of 0.1 have on disk. */

@@ -21,7 +21,7 @@ import java.util.function.Consumer;
  * length and name that was not fsynced is either old or new, independently of the others.
  * After a failed fsync, the changes stay readable, but no later fsync writes them.
  */
-final class SimulatedFolder implements LogFolder {
+final class SimulatedFolder implements LogDirectory {
 
 	static final int SECTOR = 512;
 

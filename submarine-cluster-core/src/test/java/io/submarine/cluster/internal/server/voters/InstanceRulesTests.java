@@ -45,7 +45,8 @@ class InstanceRulesTests {
 		this.reports.answer("ab");
 		assertThat(next("abc")).isNull();
 		assertThat(rules("abc").waitingFor(KnownInstances.NONE.heard(earlier.build(), List.of(), 0)))
-			.isEqualTo("the voter c:1 does not answer: start it, or another instance in its place");
+			.isEqualTo("c:1 did not respond to the Raft leader within the heartbeat timeout. "
+					+ "Restart each unresponsive voter, or start another instance to replace it");
 		this.reports.answer("d");
 		assertThat(next("abc")).isEqualTo(peers("ab"));
 	}
@@ -95,8 +96,10 @@ class InstanceRulesTests {
 		this.reports.of('c').setFormatLevel(0);
 		this.reports.of('d').setDiskProblem("1 MB is free");
 		assertThat(next("a")).isNull();
-		assertThat(waitingFor("a")).isEqualTo("b:1 gets a vote when its application has finished starting. "
-				+ "c:1 needs a newer release: the cluster uses format level 1. d:1 needs disk space: 1 MB is free");
+		assertThat(waitingFor("a"))
+			.isEqualTo("b:1 will be promoted to server when its application has finished starting. "
+					+ "c:1 needs a newer release to become a voter, because the cluster stores its data in format level 1. "
+					+ "d:1 needs more disk space to become a voter: 1 MB is free");
 	}
 
 	@Test
@@ -148,8 +151,8 @@ class InstanceRulesTests {
 		this.reports.answer("ab");
 		this.reports.of('c').setId('b');
 		assertThat(next("a")).isNull();
-		assertThat(waitingFor("a")).startsWith("b:1 and c:1 have the same server id")
-			.endsWith("start it with an empty directory (submarine.cluster.data-dir)");
+		assertThat(waitingFor("a")).startsWith("b:1 and c:1 have the same server ID")
+			.endsWith("restart it with an empty data directory (submarine.cluster.data-dir)");
 	}
 
 	@Test
@@ -157,8 +160,8 @@ class InstanceRulesTests {
 		this.reports.answer("a");
 		this.reports.of('b').setDataSet(3);
 		assertThat(next("a")).isNull();
-		assertThat(waitingFor("a"))
-			.isEqualTo("b:1 has data of another cluster: stop it, move its data directory away, and start it again");
+		assertThat(waitingFor("a")).isEqualTo("b:1 cannot join this cluster while holding data of another cluster. "
+				+ "Stop each such instance, archive its data directory, and restart it with an empty one");
 	}
 
 }

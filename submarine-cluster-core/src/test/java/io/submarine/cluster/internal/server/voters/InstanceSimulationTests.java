@@ -153,8 +153,9 @@ class InstanceSimulationTests {
 			voters.subList(1, 3).forEach((voter) -> voter.crash(backOff));
 			platform.cutOff();
 			platform.runSeconds(50, 55);
-			assertThat(Objects.requireNonNull(voters.get(0).server).waitingFor)
-				.startsWith("most voters are gone (%s): start them".formatted(VoterRules.names(gone)));
+			assertThat(Objects.requireNonNull(voters.get(0).server).waitingFor).startsWith(
+					"no Raft leader can be elected because too many voters are missing (%s). Start the missing voters"
+						.formatted(VoterRules.names(gone)));
 		});
 	}
 
@@ -196,7 +197,7 @@ class InstanceSimulationTests {
 			platform.running().forEach((server) -> server.container.pause(pause));
 			earlier.start();
 			platform.runSeconds(20, 30);
-			assertThat(platform.leader().waitingFor).contains("has data of another cluster");
+			assertThat(platform.leader().waitingFor).contains("holding data of another cluster");
 			earlier.delete();
 			platform.settle(() -> true);
 			assertThat(platform.leader().disk.identity.dataSet()).isEqualTo(2);
@@ -452,8 +453,8 @@ class InstanceSimulationTests {
 			copy.disk.log.addAll(original.log);
 			platform.runSeconds(20, 25);
 			assertThat(Objects.requireNonNull(copy.server).data().nodeStarted()).isFalse();
-			assertThat(copy.server.waitingFor).contains("have the same server id");
-			assertThat(platform.leader().waitingFor).contains("have the same server id");
+			assertThat(copy.server.waitingFor).contains("have the same server ID");
+			assertThat(platform.leader().waitingFor).contains("have the same server ID");
 			copy.delete();
 		});
 	}
@@ -467,12 +468,13 @@ class InstanceSimulationTests {
 			platform.runSeconds(15, 16);
 			assertThat(platform.recoveryRefusal(survivor, List.of())).isNull();
 			survivor.container.reachesDns = false;
-			assertThat(platform.recoveryRefusal(survivor, List.of())).startsWith("the DNS does not answer");
+			assertThat(platform.recoveryRefusal(survivor, List.of()))
+				.startsWith("the DNS lookup did not complete in time");
 			platform.cutOff(survivor.container);
 			platform.runUntil("it has started", returning::runs);
 			survivor.container.reachesDns = true;
 			assertThat(platform.recoveryRefusal(survivor, List.of()))
-				.contains("do not answer are [" + returning.address);
+				.contains("unresponsive addresses in DNS are [" + returning.address);
 			platform.cutOff();
 		});
 	}

@@ -39,8 +39,8 @@ class RollCallTests {
 		return new RollCall(InstanceReports.settings(3), this.known, answers, this.reports.build(), this.now);
 	}
 
-	private @Nullable String gap() {
-		return rollCall().gap(null);
+	private @Nullable String incompleteReason() {
+		return rollCall().incompleteReason(null);
 	}
 
 	private @Nullable String refusal(String voters, String lost) {
@@ -49,67 +49,74 @@ class RollCallTests {
 
 	@Test
 	void nameMustHaveListedThisInstanceLately() {
-		assertThat(gap()).isEqualTo("the DNS has not answered for the name shop yet");
+		assertThat(incompleteReason()).isEqualTo("DNS has not returned a current result for 'shop' yet");
 		named("");
-		assertThat(gap()).startsWith("the name shop does not resolve: correct submarine.server.addr");
+		assertThat(incompleteReason()).startsWith("DNS name 'shop' does not resolve")
+			.contains("Correct submarine.server.addr");
 		named("b");
-		assertThat(gap()).startsWith("the name shop does not list this instance (a:1)").contains("clusterIP: None");
+		assertThat(incompleteReason()).startsWith("DNS name 'shop' does not list this instance (a:1)")
+			.contains("clusterIP: None");
 		named("a");
-		assertThat(gap()).isNull();
+		assertThat(incompleteReason()).isNull();
 		pass(11);
-		assertThat(gap()).isEqualTo("the DNS has not answered for the name shop yet");
+		assertThat(incompleteReason()).isEqualTo("DNS has not returned a current result for 'shop' yet");
 	}
 
 	@Test
 	void silentAddressesAreWaitedForAndNamed() {
 		named("abc");
-		assertThat(gap()).startsWith("b:1, c:1 is under the name shop, but does not answer, and may have the data");
+		assertThat(incompleteReason()).contains(
+				"no response from b:1, c:1, which DNS lists under 'shop'. An unresponsive instance may hold the latest data");
 		this.reports.answer("bc");
-		assertThat(gap()).isNull();
+		assertThat(incompleteReason()).isNull();
 	}
 
 	@Test
 	void serverThatClaimsTheAddressOfThisInstanceIsNamed() {
 		named("ax");
 		this.aliases.put(address('x'), address('a'));
-		assertThat(gap()).startsWith("the name shop lists x:1, where a server calls itself a:1, as this instance does");
+		assertThat(incompleteReason()).startsWith(
+				"DNS name 'shop' lists x:1, where a server identifies itself as a:1, which is the address of this instance");
 	}
 
 	@Test
 	void otherInstanceMayBeListedByAnotherAddressThanItsOwn() {
 		named("ay");
 		this.aliases.put(address('y'), address('b'));
-		assertThat(gap()).startsWith("y:1 is under the name");
+		assertThat(incompleteReason()).contains("no response from y:1, which DNS lists");
 		this.reports.answer("b");
-		assertThat(gap()).isNull();
+		assertThat(incompleteReason()).isNull();
 	}
 
 	@Test
 	void leaderOfAnotherInstanceIsNamed() {
 		named("ab");
 		this.reports.of('b').setLeader("c:1");
-		assertThat(gap()).isEqualTo("b:1 follows the leader c:1: check that this instance can reach it");
-		assertThat(refusal("ac", "")).isEqualTo("the cluster needs no recovery: c:1 is its leader");
+		assertThat(incompleteReason())
+			.isEqualTo("b:1 reports that c:1 is the Raft leader, but this instance has no contact with that leader. "
+					+ "Check that this instance can connect to c:1");
+		assertThat(refusal("ac", "")).isEqualTo("the cluster needs no recovery, because c:1 is its Raft leader");
 	}
 
 	@Test
 	void instanceThatBeginsTheClusterIsWaitedForUntilTheDnsMustListIt() {
 		named("a");
 		RollCall.Announcement announcement = new RollCall.Announcement(address('b'), this.now);
-		assertThat(rollCall().gap(announcement)).isEqualTo("b:1 is beginning the cluster");
+		assertThat(rollCall().incompleteReason(announcement))
+			.isEqualTo("b:1 is bootstrapping or recovering the cluster");
 		pass(40);
 		named("a");
-		assertThat(rollCall().gap(announcement)).isNull();
+		assertThat(rollCall().incompleteReason(announcement)).isNull();
 		this.reports.of('c').setBegins(true);
-		assertThat(gap()).isEqualTo("c:1 is beginning the cluster");
+		assertThat(incompleteReason()).isEqualTo("c:1 is bootstrapping or recovering the cluster");
 	}
 
 	@Test
 	void copiedDirectoryKeepsAllFromBeginning() {
 		named("ab");
 		this.reports.of('b').setId('a');
-		assertThat(gap()).startsWith("a:1 and b:1 have the same server id");
-		assertThat(refusal("acd", "")).isEqualTo(gap());
+		assertThat(incompleteReason()).startsWith("a:1 and b:1 have the same server ID");
+		assertThat(refusal("acd", "")).isEqualTo(incompleteReason());
 	}
 
 	@Test
@@ -132,11 +139,11 @@ class RollCallTests {
 	@Test
 	void longestLogOfTheYoungestDataSetActsAndReplacesAll() {
 		this.reports.answer("ab");
-		assertThat(rollCall().withMostOfTheLog().getAddress()).isEqualTo("a:1");
+		assertThat(rollCall().withMostRecentLog().getAddress()).isEqualTo("a:1");
 		this.reports.of('b').setLastLogIndex(11);
-		assertThat(rollCall().withMostOfTheLog().getAddress()).isEqualTo("b:1");
+		assertThat(rollCall().withMostRecentLog().getAddress()).isEqualTo("b:1");
 		this.reports.of('c').setDataSet(9).addReplaces(5).setLastLogIndex(1);
-		assertThat(rollCall().withMostOfTheLog().getAddress()).isEqualTo("c:1");
+		assertThat(rollCall().withMostRecentLog().getAddress()).isEqualTo("c:1");
 		assertThat(rollCall().dataSets()).isEqualTo(List.of(5L, 7L, 9L));
 	}
 
@@ -144,7 +151,8 @@ class RollCallTests {
 	void onlyAVoterOfItsOwnLogCanBeElected() {
 		this.reports.answer("abc");
 		named("abc");
-		assertThat(refusal("abd", "")).startsWith("the cluster needs no recovery: most voters run");
+		assertThat(refusal("abd", ""))
+			.startsWith("the cluster needs no recovery, because a majority of the voters is running");
 		assertThat(refusal("bcd", "")).isNull();
 	}
 
@@ -152,13 +160,15 @@ class RollCallTests {
 	void operatorRecoversAtTheLongestLogAndNamesAllSilentAddresses() {
 		named("abc");
 		this.reports.of('b').setLastLogIndex(0);
-		assertThat(refusal("acd", "c")).isEqualTo("the log of an instance cannot be read now: try again");
+		assertThat(refusal("acd", "c")).isEqualTo("the Raft log of an instance cannot be read at the moment, "
+				+ "so the instance with the most recent data cannot be determined. Retry the request");
 		this.reports.of('b').setLastLogIndex(11);
 		assertThat(refusal("acd", "c"))
-			.isEqualTo("b:1 has at least as much of the log as this instance: recover there");
+			.isEqualTo("the Raft log of b:1 is at least as up-to-date as the log of this instance. "
+					+ "Send the recovery request to b:1 instead");
 		this.reports.of('b').setLastLogIndex(9);
 		assertThat(refusal("acd", ""))
-			.startsWith("'lost' is [], but the addresses under the name that do not answer are [c:1]");
+			.startsWith("the 'lost' parameter is [], but the unresponsive addresses in DNS are [c:1]");
 		assertThat(refusal("acd", "c")).isNull();
 	}
 

@@ -122,7 +122,7 @@ final class SimulatedInstance extends SimulatedNode {
 	}
 
 	@Override
-	public void turnTo(long dataSet, List<Long> replaces, @Nullable String reason) {
+	public void switchDataSet(long dataSet, List<Long> replaces, @Nullable String reason) {
 		mayFail(3);
 		this.container.restartServer(() -> {
 			if (reason != null || this.disk.log.isEmpty()) {

@@ -483,8 +483,8 @@ abstract class SimulatedNode implements VoterHost {
 
 	@Override
 	public void waitFor(@Nullable String reason) {
-		require(reason == null || !reason.startsWith("it tries again after a failure") || reason.contains(INJECTED),
-				() -> this + ": " + reason);
+		require(reason == null || !reason.startsWith("this server failed to update its cluster membership")
+				|| reason.contains(INJECTED), () -> this + ": " + reason);
 		this.waitingFor = reason;
 	}
 
@@ -555,7 +555,7 @@ abstract class SimulatedNode implements VoterHost {
 	}
 
 	@Override
-	public void holdElections(boolean hold) {
+	public void suspendElections(boolean hold) {
 		mayFail(50);
 		this.holdsElections = hold;
 	}

@@ -157,7 +157,7 @@ final class SimulatedServer extends SimulatedNode {
 	}
 
 	@Override
-	public void turnTo(long dataSet, List<Long> replaces, @Nullable String reason) {
+	public void switchDataSet(long dataSet, List<Long> replaces, @Nullable String reason) {
 		throw new UnsupportedOperationException("Only an instance does that");
 	}
 

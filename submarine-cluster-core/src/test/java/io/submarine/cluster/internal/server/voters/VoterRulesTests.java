@@ -74,7 +74,8 @@ class VoterRulesTests {
 	void firstServerOfTheListBootstrapsWhenAllAnswerWithoutData() {
 		report(B, 1, 0, false);
 		assertThat(start(A, 0)).isInstanceOfSatisfying(Start.Wait.class,
-				(wait) -> assertThat(wait.reason()).contains("waits for c:1").doesNotContain("b:1"));
+				(wait) -> assertThat(wait.reason()).contains("is waiting for a response from c:1")
+					.doesNotContain("b:1"));
 		report(C, 1, 0, false);
 		assertThat(start(A, 0)).isEqualTo(new Start.Bootstrap());
 		report(A, 1, 0, false);
@@ -96,7 +97,7 @@ class VoterRulesTests {
 		report(B, 1, 0, false);
 		report(C, 1, 0, false, List.of(B, C));
 		assertThat(start(A, 0)).isInstanceOfSatisfying(Start.Wait.class,
-				(wait) -> assertThat(wait.reason()).contains("c:1 has b:1, c:1", "this server a:1, b:1, c:1"));
+				(wait) -> assertThat(wait.reason()).contains("c:1 lists b:1, c:1", "this server lists a:1, b:1, c:1"));
 	}
 
 	@Test
@@ -110,7 +111,7 @@ class VoterRulesTests {
 		List<ServerAddress> foreign = List.of(C, new ServerAddress("x", 1), new ServerAddress("y", 1));
 		reportVoters(C, foreign, foreign);
 		assertThat(start(A, 0)).isInstanceOfSatisfying(Start.Wait.class, (wait) -> assertThat(wait.reason())
-			.contains("voters c:1, x:1, y:1", "correct the server list of this server"));
+			.contains("voters c:1, x:1, y:1", "Correct the server list of this server"));
 
 		reportVoters(C, foreign, ALL);
 		assertThat(start(A, 0)).as("it has been given the same list").isInstanceOf(Start.Join.class);
@@ -137,8 +138,8 @@ class VoterRulesTests {
 		report(B, 2, 8, true);
 
 		assertThat(new VoterRules(Voters.of(voters(1, 2)), 8, 1, this.reports).waitingFor())
-			.contains("correct the server list of this cluster")
-			.doesNotContain("move");
+			.contains("Correct the server list of this cluster")
+			.doesNotContain("archive", "data directory");
 	}
 
 	@Test
@@ -261,7 +262,8 @@ class VoterRulesTests {
 		report(B, 2, DATA_SET, true, List.of(C));
 		assertThat(next(voters(1, 2, 3))).isNull();
 		assertThat(rules(voters(1, 2, 3)).waitingFor())
-			.isEqualTo("a:1, b:1 left the server list, and will be removed after an answer of c:1");
+			.isEqualTo("the Raft leader will remove a:1, b:1, which no responding voter has on its server list. "
+					+ "The removal is waiting for a response from c:1");
 	}
 
 	@Test

@@ -30,7 +30,7 @@ class ConnectionQuotaTests {
 	private void clients(InetAddress from, int count) {
 		IntStream.range(0, count).forEach((i) -> {
 			assertThat(this.quota.enter(from + " " + i, from)).isNull();
-			assertThat(this.quota.settle(from + " " + i, false)).isTrue();
+			assertThat(this.quota.classify(from + " " + i, false)).isTrue();
 		});
 	}
 
@@ -47,14 +47,14 @@ class ConnectionQuotaTests {
 		for (int i = 0; i < 100; i++) {
 			assertThat(this.quota.enter("flood " + i, HERE)).isNotEqualTo("first");
 		}
-		assertThat(this.quota.settle("first", false)).isTrue();
+		assertThat(this.quota.classify("first", false)).isTrue();
 	}
 
 	@Test
 	void clientsAreNotReplacedAndLeaveRoomForNewConnections() {
 		clients(HERE, 7);
 		assertThat(this.quota.enter("one more", HERE)).isNull();
-		assertThat(this.quota.settle("one more", false)).isFalse();
+		assertThat(this.quota.classify("one more", false)).isFalse();
 		assertThat(this.quota.enter("newcomer", HERE)).isEqualTo("one more");
 	}
 
@@ -65,7 +65,7 @@ class ConnectionQuotaTests {
 		for (int i = 0; i < 5; i++) {
 			this.quota.enter("flood " + i, HERE);
 			this.quota.enter("server " + i, HERE);
-			assertThat(this.quota.settle("server " + i, true)).isTrue();
+			assertThat(this.quota.classify("server " + i, true)).isTrue();
 		}
 		assertThat(this.quota.enter("newcomer", THERE)).isNull();
 	}
@@ -76,9 +76,9 @@ class ConnectionQuotaTests {
 		this.quota.leave(HERE + " 3");
 		this.quota.leave(HERE + " 3");
 		assertThat(this.quota.enter("next", HERE)).isNull();
-		assertThat(this.quota.settle("next", false)).isTrue();
+		assertThat(this.quota.classify("next", false)).isTrue();
 		assertThat(this.quota.enter("one more", HERE)).isNull();
-		assertThat(this.quota.settle("one more", false)).isFalse();
+		assertThat(this.quota.classify("one more", false)).isFalse();
 	}
 
 }

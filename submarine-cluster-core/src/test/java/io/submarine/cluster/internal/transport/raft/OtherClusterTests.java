@@ -19,7 +19,8 @@ class OtherClusterTests {
 			ports.process(RequestVoteRequest.class, (context, request) -> context
 				.sendResponse(RequestVoteResponse.newBuilder().setTerm(9).setGranted(true).build()));
 			assertThat(vote(ports, ports.asked.cluster()).getGranted()).isTrue();
-			assertThat(vote(ports, "other").getErrorResponse().getErrorMsg()).contains("no such Raft group");
+			assertThat(vote(ports, "other").getErrorResponse().getErrorMsg())
+				.contains("Raft group or snapshot does not exist");
 		}
 	}
 

@@ -92,7 +92,7 @@ class PeerAnswersTests {
 		GetLeaderRequest request = GetLeaderRequest.newBuilder().setGroupId("lines").build();
 		assertThatExceptionOfType(RemotingException.class)
 			.isThrownBy(() -> client.invokeSync(this.ports.endpoint(), request, 100))
-			.withMessageContaining("not offered");
+			.withMessageContaining("not supported by the cluster port");
 	}
 
 	@Test

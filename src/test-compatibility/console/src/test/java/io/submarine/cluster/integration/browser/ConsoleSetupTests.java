@@ -123,7 +123,7 @@ class ConsoleSetupTests {
 		assertOnlyBrowsersGetThePage(url);
 		this.application.cluster().metadata().put("secret", "not to be seen");
 		this.window.open(url + "#view=entries&key=secret");
-		this.window.awaitText(".entry", "Values are not shown");
+		this.window.awaitText(".entry", "Values are hidden");
 		this.window.click(".entry", "Replace");
 		saveAndAssertStored("secret");
 		assertThat(post(url + "/submarine-server/snapshot", MediaType.APPLICATION_JSON)).isEqualTo(403);
@@ -140,7 +140,7 @@ class ConsoleSetupTests {
 		this.window.open(url);
 		this.window.click(".view", "Snapshot");
 		this.window.click("dialog", "Write snapshot");
-		this.window.awaitText(".result", "A snapshot is on disk");
+		this.window.awaitText(".result", "An up-to-date snapshot is on disk");
 		HttpServer site = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
 		site.createContext("/", (exchange) -> answer(exchange, 200, "text/html",
 				"<iframe width=1000 height=700 src='%s'></iframe>".formatted(url).getBytes(StandardCharsets.UTF_8)));
@@ -165,7 +165,7 @@ class ConsoleSetupTests {
 		try {
 			this.window.open("http://127.0.0.1:%s/tools/state/".formatted(proxy.getAddress().getPort()));
 			this.window.awaitText("header", "View only");
-			this.window.awaitText("[aria-label=Changes]", "send the request to a server");
+			this.window.awaitText("[aria-label=Changes]", "Send the request to a server");
 			this.window.awaitText("[aria-label=Members]", "1,000", "1 suspect");
 			assertThat(this.window.count(".view button")).isZero();
 			this.window.takeScreenshot("client");
@@ -183,14 +183,14 @@ class ConsoleSetupTests {
 		finally {
 			proxy.stop(0);
 		}
-		this.window.awaitText(".verdict", "No answer", "What follows is from");
+		this.window.awaitText(".verdict", "No response", "The information below was last updated at");
 		this.window.awaitText("tbody", "web-1777");
 	}
 
 	private void saveAndAssertStored(String key) {
 		this.window.type("dialog textarea", "42");
 		this.window.click("dialog", "Save");
-		this.window.awaitText(".result", "is stored as version 2");
+		this.window.awaitText(".result", "was stored as version 2");
 		assertThat(this.application.cluster().metadata().get(key, Integer.class)).contains(42);
 	}
 

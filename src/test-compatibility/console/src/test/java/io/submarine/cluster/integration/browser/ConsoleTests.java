@@ -84,7 +84,7 @@ class ConsoleTests {
 	void overviewShowsServersMembersJobsLocksAndNewChanges() {
 		try (ClusterLock lock = application.cluster().locks().acquire("stock/7")) {
 			open("operator", "");
-			this.window.awaitText(".verdict", "A single server tolerates no failure");
+			this.window.awaitText(".verdict", "only one server, so it cannot tolerate a server failure");
 			this.window.awaitText("[aria-label=Servers]", "Leader", "Reachable");
 			this.window.awaitText("[aria-label=Members]", application.cluster().view().self(), "iB");
 			this.window.awaitText("[aria-label=Jobs]", "sendInvoices", "cron 0 0 2 * * *\n", "importPrices", "Failed",
@@ -112,7 +112,7 @@ class ConsoleTests {
 		this.window.awaitText("header", "Drained");
 		this.window.click(".view", "Undrain");
 		this.window.click("dialog", "Undrain");
-		this.window.awaitText(".result", "This process is in service");
+		this.window.awaitText(".result", "This instance is in service");
 		assertThat(application.cluster().isDrained()).isFalse();
 	}
 
@@ -123,7 +123,8 @@ class ConsoleTests {
 		this.window.type("dialog input", "prices/tea");
 		this.window.type("dialog textarea", "not JSON");
 		this.window.click("dialog", "Save");
-		this.window.awaitText("dialog", "Not done", "not JSON (a text needs quotes)");
+		this.window.awaitText("dialog", "The operation failed",
+				"not valid JSON. Note that a string must be enclosed in double quotes");
 		this.window.type("dialog textarea", "{\"id\": 9007199254740993, \"price\": 1.10, \"name\": \"a, \\\" b\"}");
 		this.window.click("dialog", "Save");
 		this.window.awaitText(".entry pre", "\"id\": 9007199254740993,");
@@ -135,7 +136,7 @@ class ConsoleTests {
 		this.window.takeScreenshot("entry");
 		this.window.click(".entry", "Delete");
 		this.window.click("dialog", "Delete");
-		this.window.awaitText(".entry", "There is no entry prices/tea");
+		this.window.awaitText(".entry", "No entry exists with the key prices/tea");
 		assertThat(metadata.get("prices/tea", byte[].class)).isEmpty();
 	}
 
@@ -148,7 +149,7 @@ class ConsoleTests {
 		metadata.put("limit", 3);
 		this.window.awaitText(".entry pre", "3");
 		this.window.click("dialog", "Save");
-		this.window.awaitText("dialog", "Not done", "was changed in the meantime");
+		this.window.awaitText("dialog", "The operation failed", "was changed in the meantime");
 		assertThat(this.window.find("dialog textarea").getDomProperty("value")).isEqualTo("2");
 		assertThat(stored("limit")).isEqualTo("3");
 	}
@@ -163,7 +164,7 @@ class ConsoleTests {
 					""");
 		this.window.click(".view", "Snapshot");
 		this.window.click("dialog", "Write snapshot");
-		this.window.awaitText("dialog", "may or may not have been done");
+		this.window.awaitText("dialog", "may or may not have been applied");
 	}
 
 	@Test
@@ -172,7 +173,7 @@ class ConsoleTests {
 		open("reader", "view=entries&key=kept");
 		this.window.click(".entry", "Delete");
 		this.window.click("dialog", "Delete");
-		this.window.awaitText("dialog", "Not done", "not allowed");
+		this.window.awaitText("dialog", "The operation failed", "not allowed");
 		assertThat(stored("kept")).isEqualTo("1");
 		this.window.press(Keys.ESCAPE);
 		this.window.dropCookies();
@@ -212,7 +213,7 @@ class ConsoleTests {
 		this.window.takeScreenshot("phone-entry");
 		this.window.click(".entry", "Delete");
 		this.window.click("dialog", "Delete");
-		this.window.awaitText(".result", "is deleted");
+		this.window.awaitText(".result", "was deleted");
 		assertThat(metadata.get(key, byte[].class)).isEmpty();
 	}
 
@@ -279,19 +280,19 @@ class ConsoleTests {
 						return change ? Response.json({ ...await response.json(), ...change }) : response;
 					};
 					""");
-		this.window.awaitText(".verdict", "Degraded", "4 of 5 voters answer", "tolerates 1 failure",
+		this.window.awaitText(".verdict", "Degraded", "4 of 5 servers are reachable", "can tolerate 1 server failure",
 				"Waiting: The data is being copied to d:6060");
 		this.window.awaitText("[data-key='d:6060']", "Standby", "zone north");
-		this.window.awaitText("[data-key='e:6060']", "No vote");
+		this.window.awaitText("[data-key='e:6060']", "Non-voter");
 		this.window.takeScreenshot("degraded");
 		this.window.run(
 				"changes.peers.peers.push({ address: document.querySelector('cluster-console').status.self, voter: true, reachable: false })");
 		this.window.awaitText("[aria-label=Members]", "Unreachable");
 		this.window.run("changes.status = { status: 'READ_ONLY', quorum: { voters: 5, reachable: 2, needed: 3 } }");
-		this.window.awaitText(".verdict", "No quorum", "3 are needed");
+		this.window.awaitText(".verdict", "No quorum", "A quorum requires 3");
 		this.window.click(".view", "Recover");
 		this.window.type("dialog [pattern]", "recover" + Keys.ENTER);
-		this.window.awaitText("dialog", "Not done. Not recovered");
+		this.window.awaitText("dialog", "The operation failed. The recovery request was rejected");
 	}
 
 }

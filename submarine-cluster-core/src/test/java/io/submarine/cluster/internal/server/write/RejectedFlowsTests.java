@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Later commands of a flow do not overtake a refused one, in any term. */
-class RefusedFlowsTests {
+class RejectedFlowsTests {
 
 	private static final long TERM = 3;
 
@@ -37,7 +37,7 @@ class RefusedFlowsTests {
 	private final GroupCommit commits = new GroupCommit(new GroupCommit.Limits(100, 1 << 20, 1 << 16, 1),
 			this.time.newLoop("timer"), new TestHost(this.log::add));
 
-	RefusedFlowsTests() {
+	RejectedFlowsTests() {
 		this.commits.startLeading(TERM);
 	}
 
@@ -123,7 +123,7 @@ class RefusedFlowsTests {
 	}
 
 	@Test
-	void lateCommandOfARefusedFlowIsRefusedAfterTheNextFlowHasBegun() {
+	void lateCommandOfARejectedFlowIsRefusedAfterTheNextFlowHasBegun() {
 		this.commits.submit(command(SESSION, 1, "a"), SHORT_OF_DISK);
 		submit(command(SESSION, 2, "a"));
 		apply();
@@ -163,7 +163,7 @@ class RefusedFlowsTests {
 	@Test
 	void flowsOfEndedSessionsAreForgotten() {
 		Set<Long> ended = new HashSet<>();
-		RefusedFlows flows = new RefusedFlows(ended::contains);
+		RejectedFlows flows = new RejectedFlows(ended::contains);
 		for (long session = 1; session <= 10_000; session++) {
 			flows.add(command(session, 1, "a"), SHORT_OF_DISK);
 			if (session > 10) {
@@ -176,7 +176,7 @@ class RefusedFlowsTests {
 
 	@Test
 	void sessionsThatNeverExistedCannotFillTheHeap() {
-		RefusedFlows flows = new RefusedFlows((session) -> false, 100);
+		RejectedFlows flows = new RejectedFlows((session) -> false, 100);
 		for (long session = 1; session <= 10_000; session++) {
 			flows.add(command(session, 1, "a"), SHORT_OF_DISK);
 		}
@@ -186,7 +186,7 @@ class RefusedFlowsTests {
 
 	@Test
 	void anotherCallerCannotEndTheFlowsOfASession() {
-		RefusedFlows flows = new RefusedFlows((session) -> false);
+		RejectedFlows flows = new RejectedFlows((session) -> false);
 		PendingCommand own = command(1, 1, "a");
 		flows.add(new PendingCommand(own.command().toBuilder().setOwner(9).build(), 0, Long.MAX_VALUE, 0, (reply) -> {
 		}, (refusal) -> {

@@ -13,13 +13,13 @@ import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-class LaneTests {
+class SerialQueueTests {
 
 	@Test
 	void tasksRunInTheirOrderOnWhateverThreads() throws Exception {
 		ExecutorService executor = Executors.newFixedThreadPool(4);
 		try {
-			Lane lane = new Lane(executor, Long.MAX_VALUE);
+			SerialQueue lane = new SerialQueue(executor, Long.MAX_VALUE);
 			List<Integer> done = new ArrayList<>();
 			CountDownLatch last = new CountDownLatch(10_000);
 			IntStream.range(0, 10_000).forEach((i) -> lane.offer(1, () -> {
@@ -37,7 +37,7 @@ class LaneTests {
 	@Test
 	void tasksOverTheLimitAreRejectedUntilOthersAreDone() {
 		Queue<Runnable> threads = new ArrayDeque<>();
-		Lane lane = new Lane(threads::add, 10);
+		SerialQueue lane = new SerialQueue(threads::add, 10);
 		List<String> done = new ArrayList<>();
 		assertThat(lane.offer(50, () -> done.add("large"))).as("alone").isTrue();
 		assertThat(lane.offer(1, () -> done.add("refused"))).isFalse();
@@ -52,7 +52,7 @@ class LaneTests {
 
 	@Test
 	void taskThatThrowsDelaysNoOther() {
-		Lane lane = new Lane(Runnable::run, 10);
+		SerialQueue lane = new SerialQueue(Runnable::run, 10);
 		List<String> done = new ArrayList<>();
 		lane.offer(1, () -> {
 			throw new IllegalArgumentException("as a browser might cause it");
@@ -64,7 +64,7 @@ class LaneTests {
 	@Test
 	void lastTaskReplacesThoseThatWait() {
 		Queue<Runnable> threads = new ArrayDeque<>();
-		Lane lane = new Lane(threads::add, 10);
+		SerialQueue lane = new SerialQueue(threads::add, 10);
 		List<String> done = new ArrayList<>();
 		lane.offer(5, () -> {
 			done.add("in progress");

@@ -29,24 +29,28 @@ import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * TLS 1.3 with a self-signed certificate whose key never leaves this object. It encrypts,
- * but accepts every certificate: a {@link Handshake} has to show that the certificate is
- * that of a member. Thread-safe.
+ * Provides TLS 1.3 with an ephemeral self-signed certificate whose private key never
+ * leaves this object. This class is thread-safe.
+ * <p>
+ * The resulting connections are encrypted but not authenticated, because every
+ * certificate is accepted. A subsequent {@link Handshake} must prove that the certificate
+ * belongs to a peer that knows the shared secret.
  */
-final class ThrowAwayTls {
+final class EphemeralTls {
 
 	private static final int SEQUENCE = 0x30;
 
 	private final SSLContext context;
 
-	ThrowAwayTls() throws GeneralSecurityException {
+	EphemeralTls() throws GeneralSecurityException {
 		KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
 		generator.initialize(new ECGenParameterSpec("secp256r1"));
 		KeyPair keys = generator.generateKeyPair();
 		this.context = SSLContext.getInstance("TLSv1.3");
-		this.context.init(new KeyManager[] { new OnlyKey(keys.getPrivate(), certificate(keys)) },
-				new TrustManager[] { new AnyCertificate() }, null);
-		// No session is resumed, because engines are not told the address of the peer.
+		this.context.init(new KeyManager[] { new SingleKeyManager(keys.getPrivate(), certificate(keys)) },
+				new TrustManager[] { new AcceptAllTrustManager() }, null);
+		// Minimize the session caches. Sessions are never resumed, because the engines
+		// are created without the peer's address.
 		this.context.getServerSessionContext().setSessionCacheSize(1);
 		this.context.getClientSessionContext().setSessionCacheSize(1);
 	}
@@ -59,8 +63,9 @@ final class ThrowAwayTls {
 	}
 
 	/**
-	 * Runs a handshake in memory. The first one of a JVM loads hundreds of classes, which
-	 * on a busy machine takes longer than a connection may.
+	 * Performs a TLS handshake in memory to load the required classes. The first
+	 * handshake in a JVM loads hundreds of classes, which on a busy machine can take
+	 * longer than the handshake timeout of a real connection.
 	 */
 	void warmUp() throws SSLException {
 		List<SSLEngine> ends = List.of(engine(true), engine(false));
@@ -69,7 +74,8 @@ final class ThrowAwayTls {
 		for (SSLEngine end : ends) {
 			end.beginHandshake();
 		}
-		// The client, the server, the client, the server: each reads, then writes.
+		// The client and the server take two turns each, starting with the client. In
+		// each turn, one side reads the pending records and then writes its own.
 		for (int turn = 0; turn < 4; turn++) {
 			SSLEngine end = ends.get(turn % 2);
 			wire.flip();
@@ -78,19 +84,24 @@ final class ThrowAwayTls {
 					task.run();
 				}
 				if (end.getHandshakeStatus() == HandshakeStatus.NEED_WRAP && wire.hasRemaining()) {
-					// Only a record for middleboxes, which the other end does not need.
+					// Discard the output. It is only a middlebox compatibility record,
+					// which the other side does not need.
 					end.wrap(ByteBuffer.allocate(0), ByteBuffer.allocate(wire.capacity()));
 				}
 			}
 			wire.clear();
 			while (end.getHandshakeStatus() == HandshakeStatus.NEED_WRAP
 					&& end.wrap(ByteBuffer.allocate(0), wire).bytesProduced() > 0) {
-				// Each call writes one record.
+				// Each call of wrap() writes one TLS record.
 			}
 		}
 	}
 
-	/** The smallest certificate of RFC 5280. The JDK has no public API to make one. */
+	/**
+	 * Creates a minimal self-signed X.509 certificate as specified in RFC 5280. The
+	 * certificate is encoded manually because the JDK has no public API for creating
+	 * certificates.
+	 */
 	private static X509Certificate certificate(KeyPair keys) throws GeneralSecurityException {
 		byte[] serialNumber = der(0x02, new byte[] { 1 });
 		byte[] ecdsaWithSha256 = der(SEQUENCE, der(0x06, HexFormat.of().parseHex("2a8648ce3d040302")));
@@ -107,7 +118,10 @@ final class ThrowAwayTls {
 			.generateCertificate(new ByteArrayInputStream(signed));
 	}
 
-	/** Encodes a value of less than 64 KiB. */
+	/**
+	 * Returns the DER encoding of a value with the given tag. The concatenated parts must
+	 * be smaller than 64 KiB.
+	 */
 	private static byte[] der(int tag, byte[]... parts) {
 		ByteArrayOutputStream content = new ByteArrayOutputStream();
 		for (byte[] part : parts) {
@@ -132,14 +146,17 @@ final class ThrowAwayTls {
 		return text.getBytes(StandardCharsets.US_ASCII);
 	}
 
-	/** Only the server's side shows a certificate. */
-	private static final class OnlyKey extends X509ExtendedKeyManager {
+	/**
+	 * A key manager that provides the single ephemeral key. Only the server side presents
+	 * a certificate.
+	 */
+	private static final class SingleKeyManager extends X509ExtendedKeyManager {
 
 		private final PrivateKey key;
 
 		private final X509Certificate certificate;
 
-		private OnlyKey(PrivateKey key, X509Certificate certificate) {
+		private SingleKeyManager(PrivateKey key, X509Certificate certificate) {
 			this.key = key;
 			this.certificate = certificate;
 		}
@@ -181,8 +198,11 @@ final class ThrowAwayTls {
 
 	}
 
-	/** TLS still checks that the other end has the key of its certificate. */
-	private static final class AnyCertificate extends X509ExtendedTrustManager {
+	/**
+	 * A trust manager that accepts every certificate. TLS still verifies that the peer
+	 * holds the private key for the certificate that it presents.
+	 */
+	private static final class AcceptAllTrustManager extends X509ExtendedTrustManager {
 
 		@Override
 		public void checkServerTrusted(X509Certificate[] chain, String type, SSLEngine engine) {

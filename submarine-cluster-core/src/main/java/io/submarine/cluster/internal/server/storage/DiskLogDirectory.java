@@ -12,10 +12,13 @@ import io.submarine.cluster.internal.file.DurableFile;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The log's folder on a real disk. An interrupt would close a file channel for all
- * threads. So only {@code fsyncContent} uses one, which only JRaft's log thread calls.
+ * Provides access to the Raft log directory on a real file system.
+ * <p>
+ * Files are accessed through {@link RandomAccessFile}, because interrupting a thread that
+ * uses a file channel closes the channel for all threads. Only {@code fsyncContent} uses
+ * a channel, and only JRaft's log thread calls that method.
  */
-record DiskLogFolder(Path folder) implements LogFolder {
+record DiskLogDirectory(Path folder) implements LogDirectory {
 
 	@Override
 	public Path path(String name) {

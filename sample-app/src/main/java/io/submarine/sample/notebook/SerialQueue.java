@@ -9,12 +9,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs tasks one after the other on shared threads. The size of the queue is limited, so
- * that a slow browser neither fills the memory nor delays others. Thread-safe.
+ * A bounded queue whose tasks run one at a time, in order, on a shared executor. Each
+ * browser has its own queues, so a slow browser cannot exhaust the heap or delay other
+ * browsers. This class is thread-safe.
  */
-final class Lane {
+final class SerialQueue {
 
-	private static final Logger log = LoggerFactory.getLogger(Lane.class);
+	private static final Logger log = LoggerFactory.getLogger(SerialQueue.class);
 
 	private final Executor executor;
 
@@ -27,20 +28,22 @@ final class Lane {
 	private boolean busy;
 
 	/**
-	 * Creates an empty lane.
-	 * @param executor runs the tasks, which may block
-	 * @param limit the maximum weight of all waiting tasks
+	 * Creates an empty queue.
+	 * @param executor the executor for the tasks, which may block
+	 * @param limit the maximum total weight of the tasks that are queued or running
 	 */
-	Lane(Executor executor, long limit) {
+	SerialQueue(Executor executor, long limit) {
 		this.executor = executor;
 		this.limit = limit;
 	}
 
 	/**
-	 * Adds a task, unless the limit is exceeded.
-	 * @param taskWeight the weight of the task; a single task may exceed the limit
-	 * @param task the task; exceptions are logged, and the next task runs
-	 * @return false if the task was rejected
+	 * Adds a task to the queue, unless that would exceed the weight limit.
+	 * @param taskWeight the weight of the task, such as the length of a message. An empty
+	 * queue accepts a task of any weight
+	 * @param task the task to run. If it throws an exception, the exception is logged and
+	 * the next task runs
+	 * @return {@code false} if the task was rejected
 	 */
 	synchronized boolean offer(long taskWeight, Runnable task) {
 		if (this.weight > 0 && this.weight + taskWeight > this.limit) {
@@ -55,7 +58,10 @@ final class Lane {
 		return true;
 	}
 
-	/** Drops the waiting tasks, and runs a last one after the task in progress. */
+	/**
+	 * Discards all queued tasks, and runs the given task after the currently running task
+	 * has finished.
+	 */
 	synchronized void finish(Runnable last) {
 		this.waiting.clear();
 		this.weight = 0;
@@ -68,7 +74,8 @@ final class Lane {
 				task.action().run();
 			}
 			catch (RuntimeException ex) {
-				log.error("A message from or to a browser was lost", ex);
+				log.error("Failed to process a WebSocket message to or from a browser. The message has been dropped.",
+						ex);
 			}
 		}
 	}
