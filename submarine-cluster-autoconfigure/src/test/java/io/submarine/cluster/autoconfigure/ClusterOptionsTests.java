@@ -61,7 +61,7 @@ class ClusterOptionsTests {
 		assertRejected((options) -> options.setMaxLogEntriesInFlight(0), "maxLogEntriesInFlight is 0");
 		assertRejected((options) -> options.setSessionTimeout(Duration.ZERO), "sessionTimeout");
 		assertRejected((options) -> options.setSubmissionShutdownTimeout(Duration.ofSeconds(-1)),
-				"submissionShutdownTimeout is PT-1S");
+				"'submissionShutdownTimeout' must not be negative, but is PT-1S");
 	}
 
 	private static void assertRejected(ClusterCustomizer customizer, String message) {
