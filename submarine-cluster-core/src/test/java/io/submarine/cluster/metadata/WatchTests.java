@@ -144,7 +144,7 @@ class WatchTests {
 			this.client.runStartTasks().join();
 			assertThat(watch.revision()).isOne();
 		}
-		assertThat(output).containsOnlyOnce("keeps trying: too slow");
+		assertThat(output).containsOnlyOnce("increase submarine.cluster.operation-timeout. Cause: too slow");
 	}
 
 	@Test
