@@ -72,8 +72,8 @@ import org.springframework.util.unit.DataSize;
  * starts a leader election. Use the same value on all servers.
  * @param stallTimeout Maximum time for which the disk or an internal thread of a server
  * may be unresponsive. After this time, the server closes the cluster port and restarts
- * within the running application. Defaults to 5 seconds or seven times the election
- * timeout, whichever is longer.
+ * within the running application, unless the other servers cannot work without its disk.
+ * Defaults to 5 seconds or seven times the election timeout, whichever is longer.
  * @param heartbeatInterval Interval at which this instance sends heartbeats to the
  * cluster.
  * @param heartbeatTimeout Time without a heartbeat after which the cluster removes a

@@ -91,7 +91,7 @@ final class EngineSettings {
 				.limits(limits())
 				.snapshots(new SnapshotPolicy.Triggers(this.options.snapshotInterval,
 						positive("server.snapshot-log-size", this.properties.server().snapshotLogSize().toBytes()),
-						SnapshotPolicy.Triggers.DEFAULT.logEntries()))
+						SnapshotPolicy.Triggers.DEFAULT.replayCost()))
 				.writes(writes())
 				.restoreFrom(this.properties.restoreFrom())
 				.minFreeDisk(this.properties.minFreeDisk().toBytes());

@@ -192,13 +192,12 @@ final class ClusterViews {
 			case STARTING, STOPPED -> view(ClusterStatus.STARTING, answer, router,
 					"server %s is starting or shutting down".formatted(server));
 			case UNAVAILABLE -> view(status, answer, router, "server %s is not available".formatted(server));
-			case READ_ONLY -> view(
-					(isLeader || this.settings.readsWithoutQuorum()) ? status : ClusterStatus.UNAVAILABLE, answer,
-					router,
-					isLeader ? "the Raft leader %s is not accepting writes".formatted(server)
-							: ("server %s has no Raft leader because at least half of the servers are down, overloaded "
-									+ "or unreachable; start the missing servers or check the network")
-								.formatted(server));
+			case READ_ONLY -> view((isLeader || this.settings
+				.readsWithoutQuorum()) ? status : ClusterStatus.UNAVAILABLE, answer, router, isLeader
+						? "the Raft leader %s is not accepting writes".formatted(server)
+						: ("server %s has no Raft leader, possibly because at least half of the servers are down, overloaded "
+								+ "or unreachable; start the missing servers or check the network")
+							.formatted(server));
 		};
 	}
 

@@ -112,7 +112,7 @@ public final class JRaftClusterServer implements MonitoredServer {
 	/**
 	 * Guarded by {@code this}.
 	 */
-	private @Nullable Supervisor supervisor;
+	private @Nullable Supervisor<?> supervisor;
 
 	private final AtomicLong restarts = new AtomicLong();
 
@@ -207,8 +207,8 @@ public final class JRaftClusterServer implements MonitoredServer {
 			this.running.set(launcher.start(before, null));
 			this.started = true;
 			reportApplication();
-			this.supervisor = new Supervisor(cluster() + "@" + this.settings.self(), this.running, launcher,
-					this::reportApplication);
+			this.supervisor = new Supervisor<>(cluster() + "@" + this.settings.self(), this.running, launcher,
+					this::reportApplication, Clock.SYSTEM);
 			this.supervisor.start();
 		}
 		finally {

@@ -39,6 +39,7 @@ import io.submarine.cluster.internal.server.write.GroupCommit;
 import io.submarine.cluster.internal.state.ClusterState;
 import io.submarine.cluster.internal.state.ClusterStateMachine;
 import io.submarine.cluster.internal.state.ClusterStateMachine.Applied;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -79,19 +80,31 @@ final class RaftStateMachine extends StateMachineAdapter {
 	 */
 	private long countedRevision;
 
+	private volatile @Nullable Thread thread;
+
 	RaftStateMachine(ServerRuntime server) {
 		this.server = server;
 	}
 
+	/**
+	 * Returns the thread that applies the log and loads snapshots, or {@code null} if it
+	 * has done neither yet.
+	 */
+	@Nullable Thread thread() {
+		return this.thread;
+	}
+
 	@Override
 	public void onApply(Iterator entries) {
+		this.thread = Thread.currentThread();
 		long count = 0;
+		long commands = 0;
 		long bytes = 0;
 		for (; entries.hasNext(); entries.next()) {
 			count++;
 			bytes += entries.getData().remaining();
 			try {
-				apply(entries);
+				commands += apply(entries);
 			}
 			catch (Throwable ex) {
 				// An Error, such as OutOfMemoryError, may be transient, so report it
@@ -106,14 +119,20 @@ final class RaftStateMachine extends StateMachineAdapter {
 				return;
 			}
 		}
-		published(count, bytes);
+		published(count, commands, bytes);
 	}
 
-	private void apply(Iterator entry) throws InvalidProtocolBufferException {
+	/**
+	 * Applies a log entry, and returns the number of its commands. If the commands make
+	 * more changes than that, as transactions and expiring leases can, the number of
+	 * changes is returned instead.
+	 */
+	private long apply(Iterator entry) throws InvalidProtocolBufferException {
 		GroupCommit.LogEntry proposed = (GroupCommit.LogEntry) entry.done();
 		CommandBatch batch = (proposed != null) ? proposed.content()
 				: CommandBatch.parseFrom(entry.getData().duplicate());
-		Applied applied = ClusterStateMachine.apply(this.server.replica.state(), batch);
+		ClusterState before = this.server.replica.state();
+		Applied applied = ClusterStateMachine.apply(before, batch);
 		this.server.clock.applied(applied.state().timeMillis(), applied.state().wallOffsetMillis());
 		applied.faults()
 			.forEach((fault) -> logger
@@ -132,6 +151,7 @@ final class RaftStateMachine extends StateMachineAdapter {
 			appliedAsLeader(applied.replies());
 			proposed.applied(applied.replies());
 		}
+		return Math.max(batch.getCommandsCount(), applied.state().revision() - before.revision());
 	}
 
 	private void appliedAsLeader(List<Reply> replies) {
@@ -161,10 +181,10 @@ final class RaftStateMachine extends StateMachineAdapter {
 		}
 	}
 
-	private void published(long entries, long bytes) {
+	private void published(long entries, long commands, long bytes) {
 		guarded(() -> {
 			this.server.reader.published();
-			this.server.snapshots.applied(entries, bytes);
+			this.server.snapshots.applied(entries, commands, bytes);
 		});
 	}
 
@@ -192,6 +212,7 @@ final class RaftStateMachine extends StateMachineAdapter {
 
 	@Override
 	public boolean onSnapshotLoad(SnapshotReader snapshot) {
+		this.thread = Thread.currentThread();
 		Path folder = Path.of(snapshot.getPath());
 		try {
 
@@ -202,7 +223,7 @@ final class RaftStateMachine extends StateMachineAdapter {
 			this.server.corruption.loaded(loaded, this.server.replica.appliedIndex());
 			this.server.clock.loaded(loaded.timeMillis(), loaded.wallOffsetMillis());
 
-			published(0, 0);
+			published(0, 0, 0);
 			return true;
 		}
 		catch (ServerStartException ex) {

@@ -13,8 +13,10 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiConsumer;
@@ -78,7 +80,7 @@ import org.slf4j.LoggerFactory;
  * directory, and wires the components together. The Raft node is started afterward and
  * drives the {@link RaftStateMachine}.
  */
-final class ServerRuntime {
+final class ServerRuntime implements Supervisor.Server {
 
 	private static final Logger logger = LoggerFactory.getLogger(ServerRuntime.class);
 
@@ -87,6 +89,8 @@ final class ServerRuntime {
 	private static final long DISK_CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
 	private static final long WRITES_BEFORE_STOP_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+	private static final long SNAPSHOT_BEFORE_STOP_NANOS = TimeUnit.SECONDS.toNanos(2);
 
 	private static final long TRANSFER_CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
@@ -121,7 +125,7 @@ final class ServerRuntime {
 
 	final ServerFailure failure = new ServerFailure();
 
-	final Watchdog watchdog;
+	private final Watchdog watchdog;
 
 	/**
 	 * The thread that closes this runtime, or {@code null} if closing has not started.
@@ -226,8 +230,9 @@ final class ServerRuntime {
 				: (identity.isVoter() && !identity.instance()) ? PeerIds.addresses(identity.voters())
 						: settings.peers().stream().sorted().toList();
 		this.status = new StatusTracker(settings, this.address, peers,
-				RaftMetaFile.read(this.directory.metaDirectory()).term(), this.replica, this.node, this.reports,
-				listeners, this.threads.listeners, before, recovering, this.reader::quorumLost);
+				RaftMetaFile.read(this.directory.metaDirectory()).term(), this.replica,
+				new RuntimeStatusHost(this.node, this.reports), Clock.SYSTEM, listeners, this.threads.listeners, before,
+				recovering, this.reader::quorumLost);
 		this.replicators = new Replicators(this.node, this.raft::replicators);
 		CommitNotifier followers = new CommitNotifier(this.threads.timer, this.replicators);
 		this.raft.afterResponseToEntries(followers::sendHeartbeats);
@@ -237,7 +242,7 @@ final class ServerRuntime {
 		this.liveness = new Liveness(this.address, settings.reportInterval(), new RuntimeLivenessHost(this));
 		open.push(this.liveness::close);
 		this.snapshots = new SnapshotPolicy(settings.snapshots(), this.snapshotFiles::bytes, this.directory::logBytes,
-				(done) -> snapshot(done, BATCH_CHECKS), this.threads.background);
+				(done) -> snapshot(done, BATCH_CHECKS), this.threads.background, Clock.SYSTEM);
 		disk.watchLog(this.snapshots::isLogFull);
 		this.corruption = new CorruptionCheck(this.node::voters, this.threads.background, instrumentation);
 		this.transfer = new LeadershipTransfer(this.address, this.node, this.reports, this.threads.timer,
@@ -262,7 +267,8 @@ final class ServerRuntime {
 				new Random());
 		this.stateMachine = new RaftStateMachine(this);
 		this.leaderContact = new LeaderContact(this);
-		this.watchdog = new Watchdog(this);
+		this.watchdog = new Watchdog(settings, new RuntimeWatchdogHost(this, this.stateMachine), Clock.SYSTEM,
+				this.threads.timer, this.port.threads(), this.threads.background);
 	}
 
 	private static ServerAddress bind(ClusterPort port, ServerSettings settings) {
@@ -419,6 +425,7 @@ final class ServerRuntime {
 			.setStartedMillis(this.startedMillis)
 			.setIndexAtStart(this.directory.lastIndex())
 			.setDurableIndex(Math.min(this.replica.appliedIndex(), this.directory.durableIndex()))
+			.setDiskStalled(this.watchdog.isDiskStalled())
 			.setFormatLevel(this.settings.formatLevel())
 			.addAllChecksums(this.corruption.checksums())
 			.build();
@@ -526,11 +533,28 @@ final class ServerRuntime {
 		this.failure.report(reason, null, false);
 	}
 
-	/**
-	 * Takes this runtime out of service after a failure. Rejects all calls and starts
-	 * closing all resources in the background. Never blocks.
-	 */
-	void takeOutOfService(String detail) {
+	@Override
+	public String description() {
+		return "The server of cluster '%s' at %s".formatted(this.settings.cluster(), this.address);
+	}
+
+	@Override
+	public ServerFailure failure() {
+		return this.failure;
+	}
+
+	@Override
+	public @Nullable String checkForStall() {
+		return this.watchdog.check();
+	}
+
+	@Override
+	public void restartFailed(String detail) {
+		this.status.failed(detail);
+	}
+
+	@Override
+	public void takeOutOfService(String detail) {
 		this.status.failed(detail);
 		close(() -> {
 			this.commits.close(RequestRefusals.unavailable(detail));
@@ -546,7 +570,8 @@ final class ServerRuntime {
 	 * and closing all resources. If a component hangs, this method returns after a
 	 * timeout so that the process can exit.
 	 */
-	void stop() {
+	@Override
+	public void stop() {
 		Thread thread = close(() -> {
 			this.commits.close(RequestRefusals.unavailable("this server is stopping"));
 			if (this.status.now().leading() && canBeReplaced()) {
@@ -555,8 +580,10 @@ final class ServerRuntime {
 			this.raft.announceStop();
 			this.status.stopping();
 			this.reader.close(RequestRefusals.unavailable("server %s is stopping".formatted(this.address)));
+			snapshotBeforeStop();
 		});
-		Duration limit = this.settings.stallTimeout().multipliedBy(this.failure.hasHappened() ? 1 : STOP_TIMEOUTS);
+		boolean hanging = this.failure.hasHappened() || this.watchdog.isDiskStalled();
+		Duration limit = this.settings.stallTimeout().multipliedBy(hanging ? 1 : STOP_TIMEOUTS);
 		if (!DaemonThreads.join(thread, limit)) {
 			logger.warn(
 					"The server of cluster '{}' at {} did not stop within {} ms because its disk or one of "
@@ -584,11 +611,8 @@ final class ServerRuntime {
 		return thread;
 	}
 
-	/**
-	 * Returns whether closing has finished, so that a new runtime can use the cluster
-	 * port and the data directory.
-	 */
-	synchronized boolean isClosed() {
+	@Override
+	public synchronized boolean isClosed() {
 		return this.closing != null && !this.closing.isAlive();
 	}
 
@@ -649,6 +673,27 @@ final class ServerRuntime {
 		}
 		catch (CompletionException ex) {
 			logger.info("Leadership could not be transferred before shutdown. Cause: {}", ex.getMessage());
+		}
+	}
+
+	/**
+	 * Writes a snapshot if that is quick and spares the next startup from replaying many
+	 * log entries.
+	 */
+	private void snapshotBeforeStop() {
+		if (this.watchdog.isDiskStalled() || this.reports.disk().hasNoSpace()
+				|| !this.snapshots.isWorthTakingAtShutdown(this.replica.state().snapshotBytes())) {
+			return;
+		}
+		try {
+			this.snapshots.take().get(SNAPSHOT_BEFORE_STOP_NANOS, TimeUnit.NANOSECONDS);
+		}
+		catch (InterruptedException ex) {
+			Thread.currentThread().interrupt();
+		}
+		catch (ExecutionException | TimeoutException ex) {
+			logger.debug("No snapshot was completed before shutdown. The next startup replays the Raft log instead.",
+					ex);
 		}
 	}
 

@@ -32,6 +32,16 @@ final class StallTimer {
 		}
 	}
 
+	/**
+	 * Adds the time elapsed since the previous check, unless the component has no work or
+	 * has made progress, in which case the stall time is reset.
+	 */
+	void observe(long nanos, boolean hasWork, long newPosition) {
+		boolean stalled = hasWork && newPosition == this.position;
+		this.position = newPosition;
+		this.stalledNanos.set(stalled ? nanos() + nanos : 0);
+	}
+
 	long nanos() {
 		return this.stalledNanos.get();
 	}

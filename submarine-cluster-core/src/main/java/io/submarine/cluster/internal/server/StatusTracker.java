@@ -16,10 +16,8 @@ import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.concurrent.Clock;
 import io.submarine.cluster.internal.protocol.Refusal;
 import io.submarine.cluster.internal.protocol.RequestRefusals;
-import io.submarine.cluster.internal.server.raft.RaftNode;
 import io.submarine.cluster.internal.server.raft.RaftSettings;
 import io.submarine.cluster.internal.server.read.Replica;
-import io.submarine.cluster.internal.server.voters.ServerReports;
 import io.submarine.cluster.internal.transport.raft.PeerIds;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -41,9 +39,9 @@ final class StatusTracker {
 
 	private final Replica replica;
 
-	private final RaftNode node;
+	private final Host host;
 
-	private final ServerReports reports;
+	private final Clock clock;
 
 	private final List<BiConsumer<ClusterView, ClusterView>> listeners;
 
@@ -91,6 +89,12 @@ final class StatusTracker {
 	private volatile @Nullable OutOfTouch outOfTouch;
 
 	/**
+	 * The reason why the leader cannot commit writes although it has a quorum, or
+	 * {@code null} if there is no such problem.
+	 */
+	private volatile @Nullable String writesStalled;
+
+	/**
 	 * The last view that was sent to the listeners.
 	 */
 	private ClusterView notified;
@@ -128,9 +132,9 @@ final class StatusTracker {
 	 * The time at which this server last stopped being the leader or, if it has never
 	 * been the leader, at which this tracker was created.
 	 */
-	private volatile long lastLedNanos = Clock.SYSTEM.nanoTime();
+	private volatile long lastLedNanos;
 
-	private final SleepMonitor sleep = new SleepMonitor(Clock.SYSTEM::now);
+	private final SleepMonitor sleep;
 
 	private volatile List<ServerAddress> peers;
 
@@ -143,16 +147,17 @@ final class StatusTracker {
 	 * @param onReadsRejected called when the server starts rejecting linearizable reads
 	 */
 	StatusTracker(ServerSettings settings, ServerAddress self, List<ServerAddress> peers, long term, Replica replica,
-			RaftNode node, ServerReports reports, List<BiConsumer<ClusterView, ClusterView>> listeners,
-			Executor listenerThread, ClusterView notified, @Nullable String recovering,
-			Consumer<Refusal> onReadsRejected) {
+			Host host, Clock clock, List<BiConsumer<ClusterView, ClusterView>> listeners, Executor listenerThread,
+			ClusterView notified, @Nullable String recovering, Consumer<Refusal> onReadsRejected) {
 		this.settings = settings;
 		this.self = self;
 		this.peers = peers;
 		this.term = term;
 		this.replica = replica;
-		this.node = node;
-		this.reports = reports;
+		this.host = host;
+		this.clock = clock;
+		this.lastLedNanos = clock.nanoTime();
+		this.sleep = new SleepMonitor(clock::now);
 		this.listeners = listeners;
 		this.listenerThread = listenerThread;
 		this.notified = notified;
@@ -181,7 +186,7 @@ final class StatusTracker {
 	}
 
 	void follows(PeerId newLeader, long newTerm) {
-		if (!this.node.address(newLeader).equals(this.self)) {
+		if (!this.host.address(newLeader).equals(this.self)) {
 			update(() -> {
 				setLeader(false, null, newTerm);
 				this.followed = newLeader;
@@ -199,7 +204,7 @@ final class StatusTracker {
 	void leaderLost() {
 		update(() -> {
 			if (this.leading) {
-				this.lastLedNanos = Clock.SYSTEM.nanoTime();
+				this.lastLedNanos = this.clock.nanoTime();
 			}
 			setLeader(false, null, this.term);
 		});
@@ -217,7 +222,7 @@ final class StatusTracker {
 	 * space to do so.
 	 */
 	boolean canCatchUp() {
-		return (!this.caughtUp || this.behindNanos != null || this.outOfTouch != null) && !this.reports.disk().isFull();
+		return (!this.caughtUp || this.behindNanos != null || this.outOfTouch != null) && !this.host.isDiskFull();
 	}
 
 	void caughtUp() {
@@ -240,6 +245,14 @@ final class StatusTracker {
 	 */
 	void outOfTouch(ServerAddress with, String reason) {
 		update(() -> this.outOfTouch = new OutOfTouch(with, reason));
+	}
+
+	/**
+	 * Records why the leader cannot commit writes, or clears that reason. Never blocks,
+	 * and takes effect at the next {@link #update()}.
+	 */
+	void writesStalled(@Nullable String reason) {
+		this.writesStalled = reason;
 	}
 
 	void waiting(@Nullable String reason) {
@@ -310,7 +323,7 @@ final class StatusTracker {
 		synchronized (this.lock) {
 			event.run();
 			if (this.followed != null) {
-				ServerAddress address = this.node.address(this.followed);
+				ServerAddress address = this.host.address(this.followed);
 				this.leader = PeerIds.isKnown(address) ? address : null;
 			}
 			before = this.status.linearizableReadRefusal();
@@ -349,17 +362,18 @@ final class StatusTracker {
 			return withoutQuorum();
 		}
 		if (this.leading) {
-			String refusal = this.reports.refusal();
+			String stalled = this.writesStalled;
+			String refusal = (stalled != null) ? stalled : this.host.diskSpaceRefusal();
 			return (refusal != null)
 					? status(ClusterStatus.READ_ONLY, refusal, RequestRefusals.unavailable(refusal), null, null)
 					: available();
 		}
-		if (this.reports.disk().isFull()) {
+		if (this.host.isDiskFull()) {
 			if (this.behindNanos == null) {
-				this.behindNanos = Clock.SYSTEM.nanoTime();
+				this.behindNanos = this.clock.nanoTime();
 			}
-			return behind("this server cannot accept log entries until disk space is available: "
-					+ this.reports.disk().problem());
+			return behind(
+					"this server cannot accept log entries until disk space is available: " + this.host.diskProblem());
 		}
 		OutOfTouch problem = this.outOfTouch;
 		if (problem != null && problem.leader.equals(this.leader)) {
@@ -395,10 +409,13 @@ final class StatusTracker {
 	}
 
 	private ServerStatus withoutQuorum() {
-		String detail = ("there has been no leader for more than %s ms because at least half of the servers are "
-				+ "down, overloaded or unreachable")
-			.formatted(this.settings.quorumLossAfter().toMillis()) + "; "
-				+ Objects.requireNonNullElse(this.waiting, "start the missing servers or check the network");
+		boolean down = this.host.isQuorumDown();
+		String cause = down ? " because at least half of the servers are down or unreachable"
+				: ", possibly because servers are overloaded, unreachable or waiting for their disks";
+		String advice = down ? "start the missing servers or check the network"
+				: "check the CPU load, the disks and the network of the servers";
+		String detail = "there has been no leader for more than %s ms%s; %s".formatted(
+				this.settings.quorumLossAfter().toMillis(), cause, Objects.requireNonNullElse(this.waiting, advice));
 		Refusal refusal = RequestRefusals.noQuorum(detail);
 		return this.settings.localReadsWithoutQuorum() ? status(ClusterStatus.READ_ONLY, detail, refusal, refusal, null)
 				: refusingAll(ClusterStatus.UNAVAILABLE, detail, refusal);
@@ -426,19 +443,19 @@ final class StatusTracker {
 			return TimeUnit.NANOSECONDS.toMillis(this.sleep.sleptWithin(stepDownNanos));
 		}
 		Long behind = this.behindNanos;
-		long awake = Math.max(sinceLeaderNanos(), (behind != null) ? Clock.SYSTEM.nanoTime() - behind : 0);
+		long awake = Math.max(sinceLeaderNanos(), (behind != null) ? this.clock.nanoTime() - behind : 0);
 		return TimeUnit.NANOSECONDS.toMillis(awake + this.sleep.sleptWithin(awake));
 	}
 
 	private long sinceLeaderNanos() {
-		long now = Clock.SYSTEM.nanoTime();
-		return Math.max(0, Math.min(now - this.node.lastContactNanos(), now - this.lastLedNanos));
+		long now = this.clock.nanoTime();
+		return Math.max(0, Math.min(now - this.host.lastContactNanos(), now - this.lastLedNanos));
 	}
 
 	ClusterView view() {
 		ServerStatus now = this.status;
 		ClusterRole role = now.leading() ? ClusterRole.LEADER : now.client() ? ClusterRole.CLIENT
-				: this.node.isCandidate() ? ClusterRole.CANDIDATE : ClusterRole.FOLLOWER;
+				: this.host.isCandidate() ? ClusterRole.CANDIDATE : ClusterRole.FOLLOWER;
 		return new ClusterView(this.settings.cluster(), this.self.toString(), role, now.status(), now.leader(),
 				now.term(), this.replica.state().revision(), this.replica.appliedIndex(), this.peers,
 				Duration.ofMillis(stalenessMillis()), now.detail());
@@ -484,6 +501,45 @@ final class StatusTracker {
 	}
 
 	private record OutOfTouch(ServerAddress leader, String reason) {
+	}
+
+	/**
+	 * The facts that the tracker needs from its server. Implementations must not block.
+	 */
+	interface Host {
+
+		ServerAddress address(PeerId server);
+
+		/**
+		 * Returns the time at which the last message from a leader arrived.
+		 */
+		long lastContactNanos();
+
+		boolean isCandidate();
+
+		/**
+		 * Returns whether the connections to at least half of the voters are down.
+		 */
+		boolean isQuorumDown();
+
+		/**
+		 * Returns whether this server has stopped accepting log entries for lack of
+		 * space.
+		 */
+		boolean isDiskFull();
+
+		/**
+		 * Describes this server's lack of disk space, or returns {@code null} if the
+		 * server has enough space.
+		 */
+		@Nullable String diskProblem();
+
+		/**
+		 * Returns the reason why the leader must reject writes for lack of disk space in
+		 * the cluster, or {@code null} if there is enough space.
+		 */
+		@Nullable String diskSpaceRefusal();
+
 	}
 
 }

@@ -21,8 +21,10 @@ import org.slf4j.LoggerFactory;
  * <p>
  * The supervisor has a dedicated thread for as long as the server is started, because no
  * other thread is reliable when the heap is exhausted or a disk hangs.
+ *
+ * @param <S> the type of the runtime
  */
-final class Supervisor {
+final class Supervisor<S extends Supervisor.Server> {
 
 	private static final Logger logger = LoggerFactory.getLogger(Supervisor.class);
 
@@ -36,11 +38,13 @@ final class Supervisor {
 
 	private static final long CLOSE_CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
-	private final AtomicReference<@Nullable ServerRuntime> running;
+	private final AtomicReference<@Nullable S> running;
 
-	private final UnaryOperator<ServerRuntime> restart;
+	private final UnaryOperator<S> restart;
 
 	private final Runnable onRestarted;
+
+	private final Clock clock;
 
 	private final Thread thread;
 
@@ -49,7 +53,7 @@ final class Supervisor {
 	/**
 	 * The runtime that was most recently taken out of service.
 	 */
-	private @Nullable ServerRuntime failed;
+	private @Nullable S failed;
 
 	/**
 	 * The time at which the failed runtime was found to be closed, or {@code null} while
@@ -59,7 +63,7 @@ final class Supervisor {
 
 	private long pauseNanos;
 
-	private long startedNanos = Clock.SYSTEM.nanoTime();
+	private long startedNanos;
 
 	private String logged = "";
 
@@ -69,11 +73,13 @@ final class Supervisor {
 	 * @param restart takes the failed runtime and starts a new one
 	 * @param onRestarted called after the new runtime has become the current one
 	 */
-	Supervisor(String name, AtomicReference<@Nullable ServerRuntime> running, UnaryOperator<ServerRuntime> restart,
-			Runnable onRestarted) {
+	Supervisor(String name, AtomicReference<@Nullable S> running, UnaryOperator<S> restart, Runnable onRestarted,
+			Clock clock) {
 		this.running = running;
 		this.restart = restart;
 		this.onRestarted = onRestarted;
+		this.clock = clock;
+		this.startedNanos = clock.nanoTime();
 		this.thread = DaemonThreads.create(name + "-supervisor", this::run);
 	}
 
@@ -96,21 +102,31 @@ final class Supervisor {
 
 	private void run() {
 		while (!this.stopped) {
-			long delay = Watchdog.PERIOD_NANOS;
-			try {
-				ServerRuntime server = this.running.get();
-				delay = (server != null) ? supervise(server) : delay;
-			}
-			catch (Throwable ex) {
-				// Keep running. The next iteration retries the step that failed.
-				tryToLog(ex);
-			}
+			long delay = step();
 			// Check the flag again, because waiting for a lock above may have consumed
 			// the unpark permit from stop().
 			if (!this.stopped) {
 				LockSupport.parkNanos(delay);
 			}
 		}
+	}
+
+	/**
+	 * Performs the next supervision step and returns the number of nanoseconds until the
+	 * following call.
+	 */
+	long step() {
+		try {
+			S server = this.running.get();
+			if (server != null) {
+				return supervise(server);
+			}
+		}
+		catch (Throwable ex) {
+			// Keep running. The next step retries what has failed.
+			tryToLog(ex);
+		}
+		return Watchdog.PERIOD_NANOS;
 	}
 
 	private void tryToLog(Throwable thrown) {
@@ -122,48 +138,43 @@ final class Supervisor {
 		}
 	}
 
-	/**
-	 * Performs the next supervision step and returns the number of nanoseconds until the
-	 * following call.
-	 */
-	private long supervise(ServerRuntime server) {
-		server.failure.wakeUp(this.thread);
-		if (!server.failure.hasHappened()) {
-			String stall = server.watchdog.check();
+	private long supervise(S server) {
+		server.failure().wakeUp(this.thread);
+		if (!server.failure().hasHappened()) {
+			String stall = server.checkForStall();
 			if (stall == null) {
 				return Watchdog.PERIOD_NANOS;
 			}
-			server.fail(stall);
+			server.failure().report(stall, null, false);
 		}
 		if (server != this.failed) {
 			takeOutOfService(server);
 		}
-		if (server.failure.isPermanent()) {
+		if (server.failure().isPermanent()) {
 			return MAX_PAUSE_NANOS;
 		}
 		if (!server.isClosed()) {
 			return CLOSE_CHECK_NANOS;
 		}
 		if (this.closedNanos == null) {
-			this.closedNanos = Clock.SYSTEM.nanoTime();
+			this.closedNanos = this.clock.nanoTime();
 		}
-		long left = this.closedNanos + this.pauseNanos - Clock.SYSTEM.nanoTime();
+		long left = this.closedNanos + this.pauseNanos - this.clock.nanoTime();
 		return (left > 0) ? left : startAgain(server);
 	}
 
-	private void takeOutOfService(ServerRuntime server) {
-		String detail = "this server has closed its cluster port because %s. %s".formatted(server.failure.reason(),
-				server.failure.isPermanent() ? "The server will not restart automatically"
-						: "The server will try to restart as soon as its disk and its threads respond");
+	private void takeOutOfService(S server) {
+		String detail = "this server has closed its cluster port because %s. %s".formatted(server.failure().reason(),
+				server.failure().isPermanent() ? "The server will not restart automatically"
+						: "The server will keep trying to restart automatically");
 		server.takeOutOfService(detail);
-		if (Clock.SYSTEM.nanoTime() - this.startedNanos > MAX_PAUSE_NANOS) {
+		if (this.clock.nanoTime() - this.startedNanos > MAX_PAUSE_NANOS) {
 			this.pauseNanos = 0;
 			this.logged = "";
 		}
 		this.failed = server;
 		lengthenPause();
-		logOnce("The server of cluster '%s' at %s has failed: %s".formatted(server.settings.cluster(), server.address,
-				detail), server.failure.cause());
+		logOnce("%s has failed: %s".formatted(server.description(), detail), server.failure().cause());
 	}
 
 	private void lengthenPause() {
@@ -171,8 +182,8 @@ final class Supervisor {
 		this.pauseNanos = Math.min(Math.max(MIN_PAUSE_NANOS, 2 * this.pauseNanos), MAX_PAUSE_NANOS);
 	}
 
-	private long startAgain(ServerRuntime server) {
-		ServerRuntime next;
+	private long startAgain(S server) {
+		S next;
 		try {
 			next = this.restart.apply(server);
 		}
@@ -180,12 +191,12 @@ final class Supervisor {
 			lengthenPause();
 			String detail = "this server remains out of service because it cannot restart: "
 					+ ((ex instanceof ServerStartException refused) ? refused.messageWithAction() : ex);
-			server.status.failed(detail);
-			logOnce("The server of cluster '%s' at %s is still down: %s".formatted(server.settings.cluster(),
-					server.address, detail), (ex instanceof ServerStartException) ? null : ex);
+			server.restartFailed(detail);
+			logOnce("%s is still down: %s".formatted(server.description(), detail),
+					(ex instanceof ServerStartException) ? null : ex);
 			return 0;
 		}
-		this.startedNanos = Clock.SYSTEM.nanoTime();
+		this.startedNanos = this.clock.nanoTime();
 		if (replace(next)) {
 			this.onRestarted.run();
 		}
@@ -195,7 +206,7 @@ final class Supervisor {
 		return 0;
 	}
 
-	private synchronized boolean replace(ServerRuntime next) {
+	private synchronized boolean replace(S next) {
 		if (!this.stopped) {
 			this.running.set(next);
 		}
@@ -207,6 +218,45 @@ final class Supervisor {
 			logger.error(message, cause);
 			this.logged = message;
 		}
+	}
+
+	/**
+	 * A server from one startup to its next shutdown or failure. Only {@link #stop} may
+	 * block.
+	 */
+	interface Server {
+
+		/**
+		 * Returns the words that identify the server at the start of a log message.
+		 */
+		String description();
+
+		ServerFailure failure();
+
+		/**
+		 * Runs the {@link Watchdog}, and returns the reason why the server must be
+		 * restarted, or {@code null} if there is none.
+		 */
+		@Nullable String checkForStall();
+
+		/**
+		 * Rejects all calls and starts closing all resources in the background.
+		 */
+		void takeOutOfService(String detail);
+
+		/**
+		 * Returns whether closing has finished, so that a new runtime can use the cluster
+		 * port and the data directory.
+		 */
+		boolean isClosed();
+
+		/**
+		 * Records why the server could not be restarted, for the health details.
+		 */
+		void restartFailed(String detail);
+
+		void stop();
+
 	}
 
 }

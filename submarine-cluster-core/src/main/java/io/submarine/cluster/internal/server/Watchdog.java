@@ -5,20 +5,33 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 
-import io.submarine.cluster.internal.server.raft.RaftNode;
+import io.submarine.cluster.internal.concurrent.Clock;
 import io.submarine.cluster.internal.server.storage.DiskMonitor;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Detects that a component of a running server is hanging, such as the disk, the state
  * machine, the Raft node or one of the server's threads. Raft itself would not detect
  * this, because heartbeats do not depend on these components.
  * <p>
- * Progress is read on the server's timer thread, because reading it can hang as well.
- * {@link #check} only advances the stall timers and never blocks. Waiting for other
- * servers is not treated as a stall, because those cases are detected elsewhere: a leader
- * without a quorum steps down, and a server without disk space reports that problem.
+ * The watchdog asks for a restart only if the restart helps the cluster:
+ * <ul>
+ * <li>A restart does not repair a disk, and reads and lease renewals need no disk. A
+ * server with a stalled disk therefore leaves only if the other servers demonstrably work
+ * without it. If too many disks are stalled, every server stays in service, and the
+ * leader rejects writes.</li>
+ * <li>A restart does not provide more CPU time, and the restarted server would have to
+ * repeat the slow work. A thread that is using CPU time is therefore considered slow
+ * instead of hung, and so is the whole process while the watchdog itself runs late.</li>
+ * </ul>
+ * Progress is sampled on the server's timer thread, because sampling can hang as well.
+ * {@link #check} evaluates the latest sample, and must always be called by the same
+ * thread.
  */
 final class Watchdog {
 
@@ -28,119 +41,360 @@ final class Watchdog {
 	static final long PERIOD_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
 	/**
-	 * The number of stall timeouts for which the background thread may be unresponsive.
-	 * The limit is high because that thread writes entire snapshots.
+	 * The number of stall timeouts for which slow work may continue without visible
+	 * progress. The limit applies to a thread that is using CPU time, which may be in an
+	 * endless loop, and to the background thread, which writes entire snapshots.
 	 */
-	private static final int BACKGROUND_TIMEOUTS = 60;
+	private static final int SLOW_TIMEOUTS = 60;
 
-	private final ServerRuntime server;
+	/**
+	 * The factor by which a late check counts less than a punctual one. A late check
+	 * still counts, so that a deadlock is also detected under permanent overload.
+	 */
+	private static final int LATE_DISCOUNT = 10;
+
+	private static final Logger logger = LoggerFactory.getLogger(Watchdog.class);
+
+	private final ServerSettings settings;
+
+	private final Host host;
+
+	private final Clock clock;
+
+	private final long timeoutNanos;
+
+	private final AtomicReference<@Nullable Progress> sample = new AtomicReference<>();
 
 	private final List<Part> parts = new ArrayList<>();
 
-	private final List<Runnable> pings = new ArrayList<>();
+	private final Ping timer;
 
-	private final StallTimer timer;
+	private final List<Ping> network = new ArrayList<>();
 
-	private final StallTimer log;
+	private final Ping background;
 
-	private final StallTimer node;
+	/**
+	 * Stalls while the disk completes no write although the other servers work.
+	 */
+	private final Part leftBehind;
 
-	private final StallTimer stateMachine;
+	private final Part node;
 
-	private final StallTimer commits;
+	private final Part stateMachine;
 
-	Watchdog(ServerRuntime server) {
-		this.server = server;
-		Duration timeout = server.settings.stallTimeout();
-		// Register the timer thread first so that it is reported as the cause. If it
-		// hangs, no progress is read and all other components appear to be stalled too.
-		this.timer = watch("the server's timer thread has not responded", timeout);
-		this.log = watch("the disk has not completed a write to " + server.settings.dataDirectory(), timeout);
+	private final Part replication;
+
+	private final StallTimer disk = new StallTimer();
+
+	private final StallTimer uncommitted = new StallTimer();
+
+	private final StallTimer sinceCommit = new StallTimer();
+
+	private final StallTimer sinceLeaderRequest = new StallTimer();
+
+	private long checkedNanos;
+
+	private boolean warned;
+
+	Watchdog(ServerSettings settings, Host host, Clock clock, Executor timer, List<Executor> network,
+			Executor background) {
+		this.settings = settings;
+		this.host = host;
+		this.clock = clock;
+		this.checkedNanos = clock.nanoTime();
+		Duration timeout = settings.stallTimeout();
+		this.timeoutNanos = timeout.toNanos();
+		// If several components time out at the same check, the first one is reported.
+		this.timer = new Ping(timer, watch("the server's timer thread has not responded", timeout));
+		this.leftBehind = watch("the disk has not completed a write to " + settings.dataDirectory(), timeout);
 		this.node = watch("the Raft node has been blocked by the disk or by a deadlock", timeout);
 		this.stateMachine = watch("the state machine has not applied any of the committed log entries", timeout);
-		// Give the leader a longer timeout than the followers. A follower whose disk
-		// hangs then takes itself out of service, and a follower whose log is full
-		// reports that, before the leader considers itself stalled.
+		// Give the followers time to report a stalled disk or a full log before the
+		// leader blames itself.
 		Duration ofFollowers = Duration
-			.ofNanos(Math.max(timeout.toNanos(), DiskMonitor.FULL_LOG_NANOS) + 2 * PERIOD_NANOS);
-		this.commits = watch("the server is the Raft leader but has not committed any of the pending writes",
-				ofFollowers.plus(server.settings.electionTimeout().multipliedBy(2)));
-		server.port.threads()
-			.forEach((thread) -> ping(thread, "a network thread of the cluster port has not responded", timeout));
-		ping(server.threads.background, "the background thread that writes snapshots has not responded",
-				timeout.multipliedBy(BACKGROUND_TIMEOUTS));
+			.ofNanos(Math.max(this.timeoutNanos, DiskMonitor.FULL_LOG_NANOS) + 2 * PERIOD_NANOS);
+		this.replication = watch("the server is the Raft leader but has not committed any of the pending writes",
+				ofFollowers.plus(settings.electionTimeout().multipliedBy(2)));
+		network.forEach((thread) -> this.network
+			.add(new Ping(thread, watch("a network thread of the cluster port has not responded", timeout))));
+		this.background = new Ping(background, watch("the background thread that writes snapshots has not responded",
+				timeout.multipliedBy(SLOW_TIMEOUTS)));
 	}
 
-	private StallTimer watch(String problem, Duration limit) {
-		StallTimer stall = new StallTimer();
-		this.parts.add(new Part(stall, limit.toNanos(),
-				"%s for %s ms (submarine.cluster.stall-timeout)".formatted(problem, limit.toMillis())));
-		return stall;
-	}
-
-	/**
-	 * Monitors a thread by periodically submitting a task that resets the thread's stall
-	 * timer. The ping interval is proportional to the timeout, so a thread with a long
-	 * timeout is woken less often.
-	 */
-	private void ping(Executor thread, String problem, Duration limit) {
-		StallTimer silence = watch(problem, limit);
-		long pauseNanos = limit.toNanos() / BACKGROUND_TIMEOUTS;
-		this.pings.add(() -> {
-			if (silence.nanos() >= pauseNanos) {
-				thread.execute(silence::reset);
-			}
-		});
+	private Part watch(String problem, Duration limit) {
+		Part part = new Part(problem, limit.toNanos());
+		this.parts.add(part);
+		return part;
 	}
 
 	/**
-	 * Advances all stall timers and returns a description of the component that has been
-	 * stalled the longest, or {@code null} if no component has exceeded its timeout.
+	 * Returns the reason why the server must be restarted, or {@code null} if the server
+	 * should stay in service.
 	 */
 	@Nullable String check() {
-		String problem = null;
-		long longest = 0;
+		long now = this.clock.nanoTime();
+		boolean late = now - this.checkedNanos > PERIOD_NANOS + PERIOD_NANOS / 2;
+		this.checkedNanos = now;
+		long elapsed = late ? PERIOD_NANOS / LATE_DISCOUNT : PERIOD_NANOS;
+		this.timer.observe(elapsed);
+		// Without a new sample, nothing is known about the other components.
+		Progress progress = this.sample.getAndSet(null);
+		if (progress != null) {
+			observeDisks(progress, elapsed);
+			observeThreads(progress, elapsed);
+		}
 		for (Part part : this.parts) {
-			long nanos = part.stall.advance(PERIOD_NANOS);
-			if (nanos > part.limitNanos && nanos > longest) {
-				problem = part.problem;
-				longest = nanos;
+			String problem = part.problem();
+			if (problem != null) {
+				return problem;
 			}
 		}
-		this.server.threads.timer.execute(this::readProgress);
-		return problem;
+		if (progress != null) {
+			reportDisks(progress);
+		}
+		boolean probe = progress != null && progress.leader() != null && progress.last() == progress.committed()
+				&& (isDiskStalled() || progress.leader().stalledFollowers() > 0);
+		// Ping the background thread less often, so that it can exit while it is idle.
+		boolean pingBackground = this.background.part.stall.nanos() >= this.timeoutNanos;
+		this.timer.thread.execute(() -> takeSample(probe, pingBackground));
+		return null;
 	}
 
-	private void readProgress() {
-		this.timer.reset();
-		this.pings.forEach(Runnable::run);
-		RaftNode raft = this.server.node;
-		boolean active = raft.isActive();
-		long last = raft.lastIndex();
-		long committed = raft.lastCommitted();
-		long durable = this.server.directory.durableIndex();
-		long applied = Math.max(raft.lastApplied(), this.server.replica.appliedIndex());
-		this.log.update(active && last > durable, durable);
-		this.node.update(active && raft.isLocked(), durable + applied);
-		this.stateMachine.update(active && committed > applied, applied);
-		List<Long> followers = raft.isLeader() ? this.server.replicators.confirmedIndexes(raft.alive()) : List.of();
-		this.commits.update(raft.isLeader() && (last > committed || this.server.commits.stats().waiting() > 0)
-				&& canReplicate(followers), committed + followers.stream().mapToLong(Long::longValue).sum());
+	private void takeSample(boolean probe, boolean pingBackground) {
+		this.timer.respond();
+		this.network.forEach(Ping::send);
+		if (pingBackground) {
+			this.background.send();
+		}
+		this.sample.set(this.host.progress());
+		if (probe) {
+			// Only a write shows whether the disks of the other servers work.
+			this.host.proposeEmptyWrite();
+		}
 	}
 
 	/**
-	 * Returns whether the leader can be expected to make progress with replication. That
-	 * is not the case if a server is low on disk space or a follower needs a snapshot. A
-	 * snapshot transfer shows no progress here, and restarting the leader would only
-	 * start the transfer over.
+	 * Returns whether the disk has not completed a pending write for half of the stall
+	 * timeout. May be called on any thread.
 	 */
-	private boolean canReplicate(List<Long> followers) {
-		long first = this.server.directory.firstIndex();
-		return this.server.reports.allHaveDiskSpace()
-				&& followers.stream().noneMatch((confirmed) -> confirmed >= 0 && confirmed < first && first > 1);
+	boolean isDiskStalled() {
+		return this.disk.nanos() >= this.timeoutNanos / 2;
 	}
 
-	private record Part(StallTimer stall, long limitNanos, String problem) {
+	private void observeDisks(Progress now, long elapsed) {
+		boolean writing = now.writingVote() || now.last() > now.durable();
+		// These timers cannot cause a restart, so they also count late checks in full.
+		this.disk.observe(PERIOD_NANOS, writing, now.durable());
+		this.uncommitted.observe(PERIOD_NANOS, now.last() > now.committed(), now.committed());
+		this.sinceCommit.observe(PERIOD_NANOS, true, now.clusterCommitted());
+		this.sinceLeaderRequest.observe(PERIOD_NANOS, true, now.leaderRequests());
+		// Count only the time during which the other servers work. Disks that pause
+		// together do not stop or resume at exactly the same moment.
+		this.leftBehind.observe(elapsed, writing && othersWork(now), now.durable(), null);
+	}
+
+	/**
+	 * Returns whether the other servers form a working quorum without this server's disk.
+	 */
+	private boolean othersWork(Progress now) {
+		if (now.writingVote()) {
+			// The node is locked and responds to no heartbeats. A leader that keeps
+			// sending them has a quorum without this server.
+			return this.sinceLeaderRequest.nanos() < this.timeoutNanos / 2;
+		}
+		// JRaft accepts no further log entries when too many are waiting for the disk,
+		// so the commit index of a stalled leader may stop although its followers work.
+		boolean allCommitted = now.leader() != null && now.last() == now.committed();
+		return now.clusterCommitted() > now.durable()
+				&& (allCommitted || this.sinceCommit.nanos() < this.timeoutNanos / 2);
+	}
+
+	private void observeThreads(Progress now, long elapsed) {
+		// The state machine and the background thread can be waiting for the disk.
+		boolean diskWorks = !isDiskStalled();
+		boolean applying = now.committed() > now.applied();
+		this.node.observe(elapsed, now.locked() && !now.writingVote(), now.durable() + now.applied(), null);
+		this.stateMachine.observe(elapsed, applying && diskWorks, now.applied(), this.host.stateMachineThread());
+		Leader leader = now.leader();
+		boolean replicating = leader != null && !applying && (now.last() > now.committed() || leader.writesWaiting())
+				&& leader.canReplicate() && leader.workingFollowers() + (diskWorks ? 1 : 0) >= leader.quorum();
+		this.replication.observe(elapsed, replicating, now.committed() + ((leader != null) ? leader.confirmed() : 0),
+				null);
+		this.network.forEach((ping) -> ping.observe(elapsed));
+		this.background.part.observe(elapsed, diskWorks, this.background.responses.get(), null);
+	}
+
+	/**
+	 * Makes stalled disks visible while the server stays in service.
+	 */
+	private void reportDisks(Progress now) {
+		long timeoutMillis = this.settings.stallTimeout().toMillis();
+		int stalled = (now.leader() != null) ? now.leader().stalledFollowers() + (isDiskStalled() ? 1 : 0) : 0;
+		this.host.rejectWrites((stalled > 0 && this.uncommitted.nanos() >= this.timeoutNanos)
+				? ("writes are rejected because too many servers are waiting for their disks, and no write has been "
+						+ "committed for %s ms (submarine.cluster.stall-timeout). Reads still work, and locks remain "
+						+ "held. Check the storage of the servers. Writes resume automatically when the disks respond")
+					.formatted(timeoutMillis)
+				: null);
+		boolean warn = this.disk.nanos() > this.timeoutNanos;
+		if (warn && !this.warned) {
+			logger.warn("The disk has not completed a write to {} for more than {} ms "
+					+ "(submarine.cluster.stall-timeout). The server of cluster '{}' stays in service until the "
+					+ "other servers have shown that they can commit writes without it. Check the storage.",
+					this.settings.dataDirectory(), timeoutMillis, this.settings.cluster());
+		}
+		else if (!warn && this.warned) {
+			logger.info("The disk is completing writes to {} again", this.settings.dataDirectory());
+		}
+		this.warned = warn;
+	}
+
+	/**
+	 * A component whose stall causes a restart.
+	 */
+	private final class Part {
+
+		private final String problem;
+
+		private final long limitNanos;
+
+		private final StallTimer stall = new StallTimer();
+
+		/**
+		 * The part of the stall during which the component's thread has used no CPU time.
+		 */
+		private final StallTimer blocked = new StallTimer();
+
+		Part(String problem, long limitNanos) {
+			this.problem = problem;
+			this.limitNanos = limitNanos;
+		}
+
+		void observe(long elapsed, boolean hasWork, long position, @Nullable Thread thread) {
+			this.stall.observe(elapsed, hasWork, position);
+			boolean stalled = this.stall.nanos() > 0;
+			// Compare whole milliseconds, because a blocked thread may wake up briefly.
+			long cpuMillis = (stalled && thread != null)
+					? TimeUnit.NANOSECONDS.toMillis(Watchdog.this.host.cpuNanos(thread)) : 0;
+			this.blocked.observe(elapsed, stalled, cpuMillis);
+		}
+
+		@Nullable String problem() {
+			long exceeded = (this.blocked.nanos() >= this.limitNanos) ? this.limitNanos
+					: (this.stall.nanos() >= SLOW_TIMEOUTS * this.limitNanos) ? SLOW_TIMEOUTS * this.limitNanos : 0;
+			return (exceeded > 0) ? "%s for %s ms (submarine.cluster.stall-timeout)".formatted(this.problem,
+					TimeUnit.NANOSECONDS.toMillis(exceeded)) : null;
+		}
+
+	}
+
+	/**
+	 * Monitors a thread by submitting tasks to it and counting how many have run.
+	 */
+	private static final class Ping {
+
+		private final Executor thread;
+
+		private final Part part;
+
+		private final AtomicLong responses = new AtomicLong();
+
+		private volatile @Nullable Thread responder;
+
+		Ping(Executor thread, Part part) {
+			this.thread = thread;
+			this.part = part;
+		}
+
+		void send() {
+			this.thread.execute(this::respond);
+		}
+
+		void respond() {
+			this.responder = Thread.currentThread();
+			this.responses.incrementAndGet();
+		}
+
+		void observe(long elapsed) {
+			this.part.observe(elapsed, true, this.responses.get(), this.responder);
+		}
+
+	}
+
+	/**
+	 * A sample of the server's progress.
+	 *
+	 * @param last the last index of the log, including log entries that are not on disk
+	 * yet
+	 * @param durable the last log index on disk
+	 * @param committed the commit index of this server
+	 * @param applied the last applied log index
+	 * @param clusterCommitted the highest commit index that this server has heard of,
+	 * which can be beyond the end of its own log
+	 * @param leaderRequests the number of requests that have arrived from Raft leaders
+	 * @param locked whether the lock of the Raft node is unavailable
+	 * @param writingVote whether the Raft node is writing its term and vote to disk
+	 * @param leader the state of replication, or {@code null} if this server is not the
+	 * leader
+	 */
+	record Progress(long last, long durable, long committed, long applied, long clusterCommitted, long leaderRequests,
+			boolean locked, boolean writingVote, @Nullable Leader leader) {
+
+		/**
+		 * The progress of a server whose Raft node is not running.
+		 */
+		static final Progress NONE = new Progress(0, 0, 0, 0, 0, 0, false, false, null);
+
+	}
+
+	/**
+	 * The part of a sample that exists only on the leader.
+	 *
+	 * @param quorum the number of servers that form a majority
+	 * @param workingFollowers the number of followers that have recently reported a
+	 * working disk
+	 * @param stalledFollowers the number of followers that have recently reported a
+	 * stalled disk
+	 * @param confirmed the sum of the log indexes that the followers have acknowledged
+	 * @param writesWaiting whether any writes are queued or in flight
+	 * @param canReplicate {@code false} if replication is expected to show no progress,
+	 * because a server is low on disk space or a follower needs a snapshot
+	 */
+	record Leader(int quorum, int workingFollowers, int stalledFollowers, long confirmed, boolean writesWaiting,
+			boolean canReplicate) {
+	}
+
+	/**
+	 * The services that the watchdog needs from its server.
+	 */
+	interface Host {
+
+		/**
+		 * Samples the server's progress. Called on the timer thread.
+		 */
+		Progress progress();
+
+		/**
+		 * Proposes a log entry that changes nothing. Called on the timer thread.
+		 */
+		void proposeEmptyWrite();
+
+		/**
+		 * Sets the reason why the leader must reject writes, or clears the reason. Must
+		 * not block.
+		 */
+		void rejectWrites(@Nullable String reason);
+
+		/**
+		 * Returns the thread that applies the log, or {@code null} if it has not run yet.
+		 */
+		@Nullable Thread stateMachineThread();
+
+		/**
+		 * Returns the CPU time that the thread has used, or a constant if it is unknown.
+		 */
+		long cpuNanos(Thread thread);
+
 	}
 
 }

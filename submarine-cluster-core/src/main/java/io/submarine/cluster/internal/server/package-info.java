@@ -25,6 +25,8 @@
  * A {@code ServerFailure} is recorded when one of these threads throws an {@code Error},
  * when the Raft node stops, or when the {@code Watchdog} detects a stall. The
  * {@code Supervisor} then closes the cluster port and starts a new {@code ServerRuntime}.
+ * The watchdog reports a stall only if a restart helps the cluster, which is not the case
+ * if the process is short of CPU time or the disks of the other servers are stalled too.
  * A server that cannot apply a log entry is not restarted, so it never continues with a
  * state that differs from the other servers.
  */

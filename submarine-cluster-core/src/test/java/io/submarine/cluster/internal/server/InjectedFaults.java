@@ -6,6 +6,8 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 
 import com.alipay.sofa.jraft.JRaftServiceFactory;
 import com.alipay.sofa.jraft.StateMachine;
@@ -23,9 +25,17 @@ final class InjectedFaults {
 
 	private final Map<String, CompletableFuture<Void>> hanging = new ConcurrentHashMap<>();
 
+	private volatile boolean computing;
+
 	/** Calls of the method with this name do not return until {@link #heal}. */
 	void hang(JRaftClusterServer server, String method) {
 		this.hanging.put(server.dataDirectory() + " " + method, new CompletableFuture<>());
+	}
+
+	/** Like {@link #hang}, but the calls use a little CPU time while they wait. */
+	void slowDown(JRaftClusterServer server, String method) {
+		this.computing = true;
+		hang(server, method);
 	}
 
 	void heal() {
@@ -56,11 +66,21 @@ final class InjectedFaults {
 		});
 	}
 
+	private static void compute() {
+		for (long begin = System.nanoTime(); System.nanoTime() - begin < TimeUnit.MILLISECONDS.toNanos(20);) {
+			Thread.onSpinWait();
+		}
+		LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(80));
+	}
+
 	private <T> T wrap(String server, Class<T> type, T real) {
 		return type
 			.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] { type }, (proxy, method, arguments) -> {
 				CompletableFuture<Void> gate = this.hanging.get(server + " " + method.getName());
 				if (gate != null) {
+					while (this.computing && !gate.isDone()) {
+						compute();
+					}
 					gate.join();
 				}
 				try {

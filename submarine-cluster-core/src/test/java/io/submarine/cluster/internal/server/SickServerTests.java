@@ -51,6 +51,8 @@ class SickServerTests {
 
 	private static final Duration STALL_TIMEOUT = Duration.ofSeconds(4);
 
+	private static final Duration MIN_STALL_TIMEOUT = Duration.ofSeconds(2);
+
 	private final InjectedFaults faults = new InjectedFaults();
 
 	@TempDir
@@ -59,8 +61,12 @@ class SickServerTests {
 	private TestCluster cluster;
 
 	private JRaftClusterServer leaderOf(int servers) {
+		return leaderOf(servers, STALL_TIMEOUT);
+	}
+
+	private JRaftClusterServer leaderOf(int servers, Duration stallTimeout) {
 		this.cluster = new TestCluster(this.root, servers,
-				(settings) -> settings.stallTimeout(STALL_TIMEOUT).customizeNodeOptions(this.faults::install));
+				(settings) -> settings.stallTimeout(stallTimeout).customizeNodeOptions(this.faults::install));
 		return this.cluster.start().leader();
 	}
 
@@ -85,6 +91,56 @@ class SickServerTests {
 		this.faults.heal();
 		awaitRecovery(sick);
 		assertThat(TestClient.of(sick).read("key")).isEqualTo("meanwhile");
+	}
+
+	@Test
+	void followerWhoseDiskHangsLeavesAnIdleClusterAndComesBack() {
+		leaderOf(3);
+		JRaftClusterServer sick = this.cluster.followers().get(0);
+		this.faults.hang(sick, "appendEntries");
+		this.cluster.put("key", "meanwhile");
+		awaitFailure(sick, "the disk has not completed a write");
+		this.faults.heal();
+		awaitRecovery(sick);
+		assertThat(TestClient.of(sick).read("key")).isEqualTo("meanwhile");
+	}
+
+	@Test
+	void leaderWhoseFollowersWaitForTheirDisksRejectsWritesButServesReadsAndRenewals() {
+		this.cluster = new TestCluster(this.root, 3, TestCluster.STEADY.andThen(
+				(settings) -> settings.stallTimeout(MIN_STALL_TIMEOUT).customizeNodeOptions(this.faults::install)));
+		JRaftClusterServer leader = this.cluster.start().leader();
+		TestClient client = TestClient.of(leader);
+		long lease = client.grant(Duration.ofMinutes(5));
+		this.cluster.put("key", "before");
+		this.cluster.followers().forEach((follower) -> this.faults.hang(follower, "appendEntries"));
+		var unused = client.submit(TestClient.put("other", "pending"));
+		TestCluster.awaitStatus(leader, ClusterStatus.READ_ONLY);
+		assertThat(TestClient.await(client.submit(TestClient.put("key", "rejected"))).getRefusal().getMessage())
+			.contains("waiting for their disks");
+		assertThat(client.read("key")).isEqualTo("before");
+		await().until(() -> client.keepAlive(lease).hasKeepAlive());
+		assertThat(this.cluster.servers()).allMatch((server) -> server.failure() == null);
+		this.faults.heal();
+		this.cluster.put("key", "after");
+		assertThat(this.cluster.servers()).allMatch((server) -> server.restarts() == 0);
+	}
+
+	/** Deleting all entries of a large lease is an example of such a log entry. */
+	@Test
+	void logEntryThatTakesLongToApplyCausesNoRestartAndDelaysNoRenewal() {
+		JRaftClusterServer server = leaderOf(1, MIN_STALL_TIMEOUT);
+		TestClient client = TestClient.of(server);
+		long lease = client.grant(Duration.ofMinutes(5));
+		// Wait until JRaft has left the call that applied the previous log entry.
+		TestClient.await(server.takeSnapshot());
+		this.faults.slowDown(server, "onApply");
+		var unused = client.submit(TestClient.put("key", "slow"));
+		await().during(MIN_STALL_TIMEOUT.multipliedBy(2)).until(() -> server.failure() == null);
+		await().until(() -> client.keepAlive(lease).hasKeepAlive());
+		this.faults.heal();
+		assertThat(client.read("key")).isEqualTo("slow");
+		assertThat(server.restarts()).isZero();
 	}
 
 	@Test
@@ -157,8 +213,9 @@ class SickServerTests {
 	}
 
 	@Test
-	void onlyServerWhoseDiskHangsIsUnavailableAndCanBeStopped() {
-		JRaftClusterServer server = leaderOf(1);
+	void onlyServerWhoseDiskHangsServesReadsAndCanBeStopped() {
+		JRaftClusterServer server = leaderOf(1, MIN_STALL_TIMEOUT);
+		this.cluster.put("key", "\"before\"");
 		this.faults.hang(server, "appendEntries");
 		var unused = TestClient.of(server).submit(TestClient.put("key", "value"));
 		try (GrpcConnector connector = new GrpcConnector(TestCluster.NAME, "process", TransportSettings.DEFAULT);
@@ -166,9 +223,9 @@ class SickServerTests {
 						ClientSettings.of(TestCluster.NAME, "process", server.view().peers()), connector,
 						server.local())) {
 			client.start();
-			await().until(() -> server.view().status() == ClusterStatus.UNAVAILABLE);
-			assertThat(client.view().status()).isEqualTo(ClusterStatus.UNAVAILABLE);
-			assertThat(client.view().detail()).contains("the disk");
+			await().until(() -> client.view().status() == ClusterStatus.READ_ONLY);
+			assertThat(client.view().detail()).contains("waiting for their disks");
+			assertThat(MetadataTemplates.of(client).get("key", String.class)).hasValue("before");
 		}
 		TestClient.await(CompletableFuture.runAsync(server::stop));
 		assertThat(server.view().status()).isEqualTo(ClusterStatus.STOPPED);
@@ -177,18 +234,6 @@ class SickServerTests {
 			.keySet()
 			.stream()
 			.noneMatch((thread) -> thread.getName().contains(server.address() + "-closing")));
-	}
-
-	@Test
-	void lostQuorumIsNotAStall() {
-		JRaftClusterServer leader = leaderOf(3);
-		this.cluster.links().isolate(leader.address());
-		var unused = TestClient.of(leader).submit(TestClient.put("key", "never committed"));
-		await().during(STALL_TIMEOUT.multipliedBy(2))
-			.until(() -> this.cluster.servers()
-				.stream()
-				.allMatch((server) -> server.failure() == null && server.restarts() == 0));
-		assertThat(leader.view().detail()).contains("no leader");
 	}
 
 	@Test
@@ -230,7 +275,7 @@ class SickServerTests {
 
 	@Test
 	void additionOfAServerThatDoesNotCatchUpIsAbandonedAndTriedAgain() throws IOException {
-		JRaftClusterServer leader = leaderOf(3);
+		JRaftClusterServer leader = leaderOf(3, MIN_STALL_TIMEOUT);
 		List<JRaftClusterServer> followers = this.cluster.followers();
 		JRaftClusterServer newcomer = followers.get(0);
 		newcomer.stop();

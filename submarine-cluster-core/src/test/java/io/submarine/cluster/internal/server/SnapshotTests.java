@@ -169,6 +169,30 @@ class SnapshotTests {
 	}
 
 	@Test
+	void gracefulShutdownWritesASnapshotInsteadOfLeavingManyCommandsToReplay() {
+		this.cluster = new TestCluster(this.root, 1).start();
+		JRaftClusterServer server = this.cluster.leader();
+		fill(server, 1000, 10);
+		assertThat(snapshots(data(server))).isZero();
+		server.stop();
+		assertThat(snapshots(data(server))).isOne();
+		this.cluster.start();
+		assertThat(TestClient.of(server).read("fill/7")).hasSize(10);
+	}
+
+	@Test
+	void serverThatHasReplayedManyCommandsWritesASnapshotWithoutFurtherWrites() {
+		List<ServerAddress> address = Addresses.onLoopback(1);
+		this.cluster = new TestCluster(this.root, address, SMALL_LOG, TransportSettings.DEFAULT).start();
+		fill(this.cluster.leader(), 10_000, 10);
+		this.cluster.close();
+		Path data = data(this.cluster.first());
+		assertThat(snapshots(data)).isZero();
+		this.cluster = new TestCluster(this.root, address, TestCluster.STEADY, TransportSettings.DEFAULT).start();
+		Awaitility.await().atMost(TIMEOUT).until(() -> snapshots(data) == 1);
+	}
+
+	@Test
 	void diskUsageIsLimitedUnderEndlessWrites() {
 		this.cluster = new TestCluster(this.root, 1, SMALL_LOG).start();
 		JRaftClusterServer server = this.cluster.leader();

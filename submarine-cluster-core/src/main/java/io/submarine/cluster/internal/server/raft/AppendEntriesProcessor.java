@@ -48,6 +48,10 @@ final class AppendEntriesProcessor extends NodeRequestProcessor<AppendEntriesReq
 	@Override
 	protected @Nullable Message processRequest0(RaftServerService node, AppendEntriesRequest request,
 			RpcRequestClosure done) {
+		if (node instanceof JRaftNode own) {
+			own.leaderRequests.incrementAndGet();
+			own.announcedCommitIndex.accumulateAndGet(request.getCommittedIndex(), Math::max);
+		}
 		Runnable handle = () -> handle(node, request, done);
 		if (request.getEntriesCount() == 0 && !request.hasData()) {
 			if (!tryNow(node, request, handle)) {

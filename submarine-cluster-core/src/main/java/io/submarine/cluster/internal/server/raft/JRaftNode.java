@@ -69,6 +69,10 @@ final class JRaftNode extends NodeImpl {
 
 	final AtomicLong snapshotPartsSent = new AtomicLong();
 
+	final AtomicLong leaderRequests = new AtomicLong();
+
+	final AtomicLong announcedCommitIndex = new AtomicLong();
+
 	private final long createdNanos = Clock.SYSTEM.nanoTime();
 
 	private volatile long lastContactNanos = this.createdNanos;

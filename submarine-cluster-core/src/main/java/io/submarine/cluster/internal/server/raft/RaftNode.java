@@ -203,6 +203,32 @@ public final class RaftNode {
 		});
 	}
 
+	/**
+	 * Returns whether the node is writing its term and vote to disk, which it does while
+	 * holding its lock.
+	 */
+	public boolean isWritingVote() {
+		RaftStorageFactory present = this.storage;
+		return present != null && present.isWritingVote();
+	}
+
+	/**
+	 * Returns the number of AppendEntries requests that have arrived, including those
+	 * that are still waiting for the node's lock.
+	 */
+	public long leaderRequests() {
+		return this.node.leaderRequests.get();
+	}
+
+	/**
+	 * Returns the highest commit index that a leader has sent to this node. Unlike
+	 * {@link #lastCommitted}, this index also advances if the node cannot store the log
+	 * entries.
+	 */
+	public long announcedCommitIndex() {
+		return this.node.announcedCommitIndex.get();
+	}
+
 	public boolean isStarted() {
 		return this.node.getNodeState() != State.STATE_UNINITIALIZED;
 	}
@@ -450,7 +476,7 @@ public final class RaftNode {
 	 * Returns whether at least half of the voters are known to be unreachable, as opposed
 	 * to merely slow.
 	 */
-	boolean isQuorumDown() {
+	public boolean isQuorumDown() {
 		List<ServerAddress> voters = addresses(voters());
 		return 2 * voters.stream().filter(this.down).count() >= voters.size();
 	}

@@ -58,7 +58,10 @@ public final class StateReader {
 				(index) -> replica.appliedIndex() >= index || node.lastApplied() >= index, executor);
 		this.revisions = new ApplyWaiters("revision", (revision) -> replica.state().revision() >= revision, executor);
 		this.reads = new ReadIndexBatcher(node::readIndex, this.indexes, retry, executor, electionTimeout.toNanos());
-		this.confirmations = new ReadIndexBatcher(node::confirmLeadership, this.indexes, retry, executor,
+		// A confirmation does not wait for the state machine. Otherwise, a log entry that
+		// takes long to apply would delay all lease renewals until the leases expire.
+		ApplyWaiters immediately = new ApplyWaiters("log index", (index) -> true, executor);
+		this.confirmations = new ReadIndexBatcher(node::confirmLeadership, immediately, retry, executor,
 				electionTimeout.toNanos());
 		this.feeds = new FeedStreams(replica, streams);
 		this.scans = new ScanStreams(streams);
@@ -87,7 +90,8 @@ public final class StateReader {
 
 	/**
 	 * Lets the read proceed once a majority has confirmed that this server is still the
-	 * leader at some point after this call.
+	 * leader at some point after this call. The state then contains every write that this
+	 * leader has acknowledged, but not necessarily every committed write.
 	 */
 	public void awaitLeadership(PendingRead read) {
 		this.confirmations.await(read);

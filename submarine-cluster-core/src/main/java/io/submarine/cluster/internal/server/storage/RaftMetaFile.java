@@ -74,6 +74,8 @@ public record RaftMetaFile(int serverId, long term, PeerId votedFor) {
 
 		private boolean closed;
 
+		private volatile boolean writing;
+
 		Storage(Path directory) {
 			this.directory = directory;
 		}
@@ -113,6 +115,7 @@ public record RaftMetaFile(int serverId, long term, PeerId votedFor) {
 		@Override
 		public boolean setTermAndVotedFor(long term, PeerId votedFor) {
 			this.meta = new RaftMetaFile(this.meta.serverId, term, votedFor);
+			this.writing = true;
 			try {
 				return write();
 			}
@@ -123,6 +126,13 @@ public record RaftMetaFile(int serverId, long term, PeerId votedFor) {
 				}
 				return false;
 			}
+			finally {
+				this.writing = false;
+			}
+		}
+
+		boolean isWriting() {
+			return this.writing;
 		}
 
 		private synchronized boolean write() throws IOException {

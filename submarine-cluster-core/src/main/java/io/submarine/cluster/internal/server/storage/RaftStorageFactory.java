@@ -59,6 +59,13 @@ public final class RaftStorageFactory extends DefaultJRaftServiceFactory {
 	}
 
 	/**
+	 * Returns whether the term and vote are being written to disk. Never blocks.
+	 */
+	public boolean isWritingVote() {
+		return this.votes.isWriting();
+	}
+
+	/**
 	 * Closes the storage for the term and vote. Waits for a write that is in progress,
 	 * and rejects all later writes.
 	 */

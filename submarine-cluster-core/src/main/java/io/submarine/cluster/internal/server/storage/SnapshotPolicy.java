@@ -27,6 +27,12 @@ import org.slf4j.LoggerFactory;
  * cause more disk writes than the log itself. The size trigger is therefore at least
  * {@value #LOG_PER_SNAPSHOT} times the size of the last snapshot.
  * <p>
+ * A restart loads the snapshot and then replays the log, and replaying takes much longer
+ * per byte. The policy therefore also estimates the <em>replay cost</em> of the log, in
+ * commands, and writes a snapshot when that cost becomes comparable to the cost of
+ * loading the snapshot. To protect the write throughput, such a snapshot is postponed if
+ * the server would otherwise spend more than about 2% of its time writing snapshots.
+ * <p>
  * Writes can arrive faster than snapshots and file deletion free up space. The log
  * therefore has a size limit, at which the server accepts no log entries until snapshots
  * have compacted the log.
@@ -46,6 +52,40 @@ public final class SnapshotPolicy {
 	 */
 	private static final int PARTS_IN_FULL_LOG = 4;
 
+	/**
+	 * The number of snapshot bytes that take about as long to load as one command takes
+	 * to replay in a JVM that has just started.
+	 */
+	private static final int SNAPSHOT_BYTES_PER_COMMAND = 512;
+
+	/**
+	 * The pause after a snapshot during which the replay cost triggers no further
+	 * snapshot, as a multiple of the time that the snapshot took.
+	 */
+	private static final int PAUSE_PER_SNAPSHOT_TIME = 50;
+
+	/**
+	 * The minimum pause. Each snapshot also interrupts the log for several fsyncs, and
+	 * deletes log entries that a lagging follower may still need.
+	 */
+	private static final long MIN_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+	/**
+	 * The maximum pause, which applies after a snapshot had to wait for a stalled disk.
+	 */
+	private static final long MAX_PAUSE_NANOS = TimeUnit.MINUTES.toNanos(2);
+
+	/**
+	 * The size of the largest snapshot that may delay a shutdown.
+	 */
+	private static final long MAX_SHUTDOWN_BYTES = 32L << 20;
+
+	/**
+	 * The factor by which the replay cost that triggers a snapshot is lower at shutdown,
+	 * when it is certain that the log would be replayed.
+	 */
+	private static final int SHUTDOWN_DISCOUNT = 10;
+
 	private final Triggers triggers;
 
 	private final LongSupplier logBytes;
@@ -56,7 +96,9 @@ public final class SnapshotPolicy {
 
 	private final Executor background;
 
-	private final AtomicLong entries = new AtomicLong();
+	private final Clock clock;
+
+	private final AtomicLong replayCost = new AtomicLong();
 
 	private final AtomicLong bytes = new AtomicLong();
 
@@ -73,6 +115,8 @@ public final class SnapshotPolicy {
 
 	private volatile long notBeforeNanos;
 
+	private volatile long pauseEndNanos;
+
 	/**
 	 * Creates a policy that requests a snapshot whenever one of the given triggers fires.
 	 * @param lastBytes supplies the size of the last snapshot
@@ -80,26 +124,41 @@ public final class SnapshotPolicy {
 	 * @param snapshot asks JRaft to write a snapshot
 	 */
 	public SnapshotPolicy(Triggers triggers, LongSupplier lastBytes, LongSupplier logBytes, Consumer<Closure> snapshot,
-			Executor background) {
+			Executor background, Clock clock) {
 		this.triggers = triggers;
 		this.lastBytes = lastBytes;
 		this.logBytes = logBytes;
 		this.snapshot = snapshot;
 		this.background = background;
-		this.lastNanos = Clock.SYSTEM.nanoTime();
+		this.clock = clock;
+		this.lastNanos = clock.nanoTime();
+		this.pauseEndNanos = this.lastNanos;
 		this.notBeforeNanos = this.lastNanos;
 	}
 
 	/**
-	 * Records that {@code count} log entries with a total of {@code size} bytes were
-	 * applied, and starts a snapshot if a trigger has been reached.
+	 * Records that log entries were applied, and starts a snapshot if a trigger has been
+	 * reached. Also called while the log is replayed at startup.
+	 * @param entries the number of log entries, each of which costs about as much to read
+	 * as a command costs to apply
+	 * @param commands the number of commands in those log entries
+	 * @param size the total size of those log entries in bytes
 	 */
-	public void applied(long count, long size) {
-		long entriesNow = this.entries.addAndGet(count);
+	public void applied(long entries, long commands, long size) {
+		this.replayCost.addAndGet(entries + commands);
 		long bytesNow = this.bytes.addAndGet(size);
-		if (entriesNow >= this.triggers.logEntries() || bytesNow >= bytesBetweenSnapshots(this.lastBytes.getAsLong())) {
+		if (isReplayTooLong() || bytesNow >= bytesBetweenSnapshots(this.lastBytes.getAsLong())) {
 			begin();
 		}
+	}
+
+	private boolean isReplayTooLong() {
+		return this.replayCost.get() >= maxReplayCost(this.lastBytes.getAsLong())
+				&& this.clock.nanoTime() - this.pauseEndNanos >= 0;
+	}
+
+	private long maxReplayCost(long snapshotBytes) {
+		return Math.max(this.triggers.replayCost(), snapshotBytes / SNAPSHOT_BYTES_PER_COMMAND);
 	}
 
 	private long bytesBetweenSnapshots(long snapshotBytes) {
@@ -116,25 +175,27 @@ public final class SnapshotPolicy {
 	}
 
 	/**
-	 * Requests a snapshot if the snapshot interval has elapsed or the log has reached its
-	 * size limit. Called periodically. If nothing has been applied since the last
-	 * snapshot, JRaft does not write a new one, but still deletes the log entries that
-	 * the last snapshot covers.
+	 * Requests a snapshot if the snapshot interval has elapsed, the log has reached its
+	 * size limit, or a postponed snapshot has become due. Called periodically. If nothing
+	 * has been applied since the last snapshot, JRaft does not write a new one, but still
+	 * deletes the log entries that the last snapshot covers.
 	 */
 	public void tick() {
-		if (isLogFull() || (Clock.SYSTEM.nanoTime() - this.lastNanos >= this.triggers.interval().toNanos()
-				&& this.entries.get() > 0)) {
+		if (isLogFull() || isReplayTooLong()
+				|| (this.clock.nanoTime() - this.lastNanos >= this.triggers.interval().toNanos()
+						&& this.replayCost.get() > 0)) {
 			begin();
 		}
 	}
 
 	private void begin() {
-		if (Clock.SYSTEM.nanoTime() - this.notBeforeNanos >= 0 && this.inProgress.compareAndSet(false, true)) {
+		if (this.clock.nanoTime() - this.notBeforeNanos >= 0 && this.inProgress.compareAndSet(false, true)) {
 			this.maxSnapshotBytes = Math.max(this.maxSnapshotBytes, this.lastBytes.getAsLong());
 			this.background.execute(() -> {
-				long entriesBefore = this.entries.get();
+				long costBefore = this.replayCost.get();
 				long bytesBefore = this.bytes.get();
-				this.snapshot.accept((status) -> done(status, entriesBefore, bytesBefore));
+				long beginNanos = this.clock.nanoTime();
+				this.snapshot.accept((status) -> done(status, beginNanos, costBefore, bytesBefore));
 			});
 		}
 	}
@@ -143,12 +204,14 @@ public final class SnapshotPolicy {
 	 * Handles the result of a snapshot. Log entries that were applied while the snapshot
 	 * was being written count toward the next snapshot.
 	 */
-	private void done(Status status, long entriesBefore, long bytesBefore) {
-		long now = Clock.SYSTEM.nanoTime();
+	private void done(Status status, long beginNanos, long costBefore, long bytesBefore) {
+		long now = this.clock.nanoTime();
 		if (status.isOk()) {
-			this.entries.addAndGet(-entriesBefore);
+			this.replayCost.addAndGet(-costBefore);
 			this.bytes.addAndGet(-bytesBefore);
 			this.lastNanos = now;
+			this.pauseEndNanos = now + Math.max(MIN_PAUSE_NANOS,
+					Math.min(PAUSE_PER_SNAPSHOT_TIME * (now - beginNanos), MAX_PAUSE_NANOS));
 		}
 		else {
 			this.notBeforeNanos = now + RETRY_NANOS;
@@ -160,6 +223,16 @@ public final class SnapshotPolicy {
 			}
 		}
 		this.inProgress.set(false);
+	}
+
+	/**
+	 * Returns whether a snapshot during a graceful shutdown would be quick and would
+	 * noticeably shorten the next startup.
+	 * @param snapshotBytes the size that a snapshot of the current state would have
+	 */
+	public boolean isWorthTakingAtShutdown(long snapshotBytes) {
+		return snapshotBytes <= MAX_SHUTDOWN_BYTES
+				&& SHUTDOWN_DISCOUNT * this.replayCost.get() >= maxReplayCost(snapshotBytes);
 	}
 
 	/**
@@ -188,22 +261,23 @@ public final class SnapshotPolicy {
 	 * entry was applied in that time
 	 * @param logBytes the number of bytes applied since the last snapshot. Four times the
 	 * size of the last snapshot is used instead if that is larger
-	 * @param logEntries the number of log entries applied since the last snapshot
+	 * @param replayCost the cost of replaying the log since the last snapshot, in
+	 * commands. The cost of loading the last snapshot is used instead if that is higher
 	 */
-	public record Triggers(Duration interval, long logBytes, long logEntries) {
+	public record Triggers(Duration interval, long logBytes, long replayCost) {
 
 		/**
-		 * The default triggers: 10 minutes, 64 MiB of log, or 100,000 log entries.
+		 * The default triggers: 10 minutes, 64 MiB of log, or a replay cost of 10,000.
 		 */
-		public static final Triggers DEFAULT = new Triggers(Duration.ofMinutes(10), 64L << 20, 100_000);
+		public static final Triggers DEFAULT = new Triggers(Duration.ofMinutes(10), 64L << 20, 10_000);
 
 		public Triggers {
-			if (interval.isNegative() || interval.isZero() || logBytes < 1 || logEntries < 1) {
-				throw new IllegalArgumentException(("The snapshot triggers must all be positive, but "
-						+ "snapshotInterval is %s, "
-						+ "submarine.cluster.server.snapshot-log-size is %s bytes, and the number of log entries "
-						+ "per snapshot is %s")
-					.formatted(interval, logBytes, logEntries));
+			if (interval.isNegative() || interval.isZero() || logBytes < 1 || replayCost < 1) {
+				throw new IllegalArgumentException(
+						("The snapshot triggers must all be positive, but " + "snapshotInterval is %s, "
+								+ "submarine.cluster.server.snapshot-log-size is %s bytes, and the replay cost "
+								+ "per snapshot is %s")
+							.formatted(interval, logBytes, replayCost));
 			}
 		}
 

@@ -1,0 +1,91 @@
+package io.submarine.cluster.internal.server;
+
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadMXBean;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+
+import com.alipay.sofa.jraft.entity.PeerId;
+import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.protocol.Command;
+import io.submarine.cluster.internal.protocol.LeaseExpire;
+import io.submarine.cluster.internal.protocol.ServerReport;
+import io.submarine.cluster.internal.server.raft.RaftNode;
+import io.submarine.cluster.internal.server.voters.ServerReports;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Gives the {@link Watchdog} access to the other components of the {@link ServerRuntime}.
+ */
+record RuntimeWatchdogHost(ServerRuntime server, RaftStateMachine stateMachine) implements Watchdog.Host {
+
+	@Override
+	public Watchdog.Progress progress() {
+		RaftNode node = this.server.node;
+		if (!node.isActive()) {
+			return Watchdog.Progress.NONE;
+		}
+		long last = node.lastIndex();
+		long committed = node.lastCommitted();
+		return new Watchdog.Progress(last, this.server.directory.durableIndex(), committed,
+				Math.max(node.lastApplied(), this.server.replica.appliedIndex()),
+				Math.max(committed, node.announcedCommitIndex()), node.leaderRequests(), node.isLocked(),
+				node.isWritingVote(), node.isLeader() ? leader() : null);
+	}
+
+	private Watchdog.Leader leader() {
+		List<PeerId> followers = this.server.replicators.all();
+		Map<ServerAddress, ServerReport> recent = followers.isEmpty() ? Map.of()
+				: this.server.reports.since(this.server.threads.timer.clock().nanoTime() - ServerReports.VALID_NANOS);
+		List<ServerReport> reports = this.server.node.addresses(followers)
+			.stream()
+			.map(recent::get)
+			.filter(Objects::nonNull)
+			.toList();
+		int stalled = (int) reports.stream().filter(ServerReport::getDiskStalled).count();
+		List<Long> confirmed = this.server.replicators.confirmedIndexes(this.server.node.alive());
+		return new Watchdog.Leader((followers.size() + 1) / 2 + 1, reports.size() - stalled, stalled,
+				confirmed.stream().mapToLong(Long::longValue).sum(), this.server.commits.stats().waiting() > 0,
+				canReplicate(confirmed));
+	}
+
+	/**
+	 * Returns whether the leader can be expected to make progress with replication. That
+	 * is not the case if a server is low on disk space or a follower needs a snapshot. A
+	 * snapshot transfer shows no progress here, and restarting the leader would only
+	 * start the transfer over.
+	 */
+	private boolean canReplicate(List<Long> followers) {
+		long first = this.server.directory.firstIndex();
+		return this.server.reports.allHaveDiskSpace()
+				&& followers.stream().noneMatch((confirmed) -> confirmed >= 0 && confirmed < first && first > 1);
+	}
+
+	@Override
+	public void proposeEmptyWrite() {
+		// The outcome is not needed, because the watchdog observes the commit index.
+		this.server.commits.submit(Command.newBuilder().setLeaseExpire(LeaseExpire.getDefaultInstance()).build(),
+				(reply) -> {
+				}, (refusal) -> {
+				});
+	}
+
+	@Override
+	public void rejectWrites(@Nullable String reason) {
+		// The next tick of the server reevaluates the status.
+		this.server.status.writesStalled(reason);
+	}
+
+	@Override
+	public @Nullable Thread stateMachineThread() {
+		return this.stateMachine.thread();
+	}
+
+	@Override
+	public long cpuNanos(Thread thread) {
+		ThreadMXBean threads = ManagementFactory.getThreadMXBean();
+		return threads.isThreadCpuTimeSupported() ? threads.getThreadCpuTime(thread.getId()) : 0;
+	}
+
+}
