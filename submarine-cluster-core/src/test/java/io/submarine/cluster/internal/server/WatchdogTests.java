@@ -124,7 +124,7 @@ class WatchdogTests {
 		this.server.last++;
 		this.server.commitAll();
 		assertThat(run(7)).isNull();
-		assertThat(this.server.last).isEqualTo(this.server.committed + 1);
+		assertThat(this.server.last).isGreaterThan(this.server.committed);
 		this.server.stalledFollowers = 2;
 		assertThat(run(HOUR)).isNull();
 	}

@@ -32,6 +32,9 @@ class SnapshotFailsTests {
 		// A restart begins a new file of the log.
 		assertThat(this.cluster.process(server).terminate(ClusterProcesses.LIMIT)).isTrue();
 		this.cluster.restart(server);
+		// The shutdown may have written a snapshot, and an unchanged state needs no
+		// other.
+		client.put("snapshot/after-restart", "value");
 		this.cluster.awaitCaughtUp(server);
 		this.cluster.process(server).limitFiles(1 << 20);
 		assertThat(this.cluster.snapshot(server)).contains("File too large");
