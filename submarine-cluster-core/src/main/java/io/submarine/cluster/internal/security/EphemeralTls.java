@@ -22,6 +22,7 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLEngineResult.HandshakeStatus;
 import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLParameters;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509ExtendedKeyManager;
 import javax.net.ssl.X509ExtendedTrustManager;
@@ -58,7 +59,10 @@ final class EphemeralTls {
 	SSLEngine engine(boolean connecting) {
 		SSLEngine engine = this.context.createSSLEngine();
 		engine.setUseClientMode(connecting);
-		engine.setEnabledProtocols(new String[] { "TLSv1.3" });
+		SSLParameters parameters = engine.getSSLParameters();
+		parameters.setProtocols(new String[] { "TLSv1.3" });
+		parameters.setAlgorithmConstraints(ExcludedGroups.WITH_SECRET);
+		engine.setSSLParameters(parameters);
 		return engine;
 	}
 

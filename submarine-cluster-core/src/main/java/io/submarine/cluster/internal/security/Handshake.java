@@ -41,8 +41,8 @@ final class Handshake {
 
 	private final byte[] certificate;
 
-	Handshake(Identity self, List<String> secrets, Certificate ofServer) throws GeneralSecurityException {
-		for (String secret : secrets) {
+	Handshake(Identity self, List<KeyExchange.Secret> secrets, Certificate ofServer) throws GeneralSecurityException {
+		for (KeyExchange.Secret secret : secrets) {
 			this.exchanges.add(new KeyExchange(secret));
 		}
 		this.greeting = Greeting.of(self, this.exchanges.stream().map(KeyExchange::share).toList());

@@ -7,6 +7,7 @@ import java.security.InvalidKeyException;
 import java.security.KeyFactory;
 import java.security.MessageDigest;
 import java.security.PrivateKey;
+import java.security.PublicKey;
 import java.security.SecureRandom;
 import java.security.spec.NamedParameterSpec;
 import java.security.spec.XECPrivateKeySpec;
@@ -54,17 +55,13 @@ final class KeyExchange {
 
 	private final byte[] share;
 
-	KeyExchange(String secret) throws GeneralSecurityException {
-		this.secret = secret.getBytes(StandardCharsets.UTF_8);
+	KeyExchange(Secret secret) throws GeneralSecurityException {
+		this.secret = secret.bytes;
 		byte[] random = new byte[SHARE_BYTES];
 		RANDOM.nextBytes(random);
 		this.scalar = KeyFactory.getInstance(CURVE)
 			.generatePrivate(new XECPrivateKeySpec(NamedParameterSpec.X25519, random));
-		// The generator is derived from the secret alone, so computing it takes the same
-		// time for every connection.
-		MessageDigest hash = MessageDigest.getInstance("SHA-256");
-		hash.update("submarine-cluster generator".getBytes(StandardCharsets.US_ASCII));
-		this.share = multiply(mapToCurve(coordinate(hash.digest(this.secret))));
+		this.share = multiply(secret.generator);
 	}
 
 	/**
@@ -81,16 +78,18 @@ final class KeyExchange {
 	 * allow anyone to compute the result of the key agreement
 	 */
 	byte[] key(byte[] otherShare) throws GeneralSecurityException {
-		return hmac(this.secret, multiply(coordinate(otherShare)));
+		return hmac(this.secret, multiply(point(coordinate(otherShare))));
 	}
 
-	private byte[] multiply(BigInteger point) throws GeneralSecurityException {
+	private byte[] multiply(PublicKey point) throws GeneralSecurityException {
 		KeyAgreement agreement = KeyAgreement.getInstance(CURVE);
 		agreement.init(this.scalar);
-		agreement.doPhase(
-				KeyFactory.getInstance(CURVE).generatePublic(new XECPublicKeySpec(NamedParameterSpec.X25519, point)),
-				true);
+		agreement.doPhase(point, true);
 		return agreement.generateSecret();
+	}
+
+	private static PublicKey point(BigInteger u) throws GeneralSecurityException {
+		return KeyFactory.getInstance(CURVE).generatePublic(new XECPublicKeySpec(NamedParameterSpec.X25519, u));
 	}
 
 	/**
@@ -122,6 +121,26 @@ final class KeyExchange {
 			mac.update(part);
 		}
 		return mac.doFinal();
+	}
+
+	/**
+	 * A secret together with the generator that is derived from it. The derivation uses
+	 * {@link BigInteger} arithmetic, which does not run in constant time, so handshakes
+	 * must obtain their secrets from {@link PreparedSecrets}.
+	 */
+	static final class Secret {
+
+		private final byte[] bytes;
+
+		private final PublicKey generator;
+
+		Secret(String text) throws GeneralSecurityException {
+			this.bytes = text.getBytes(StandardCharsets.UTF_8);
+			MessageDigest hash = MessageDigest.getInstance("SHA-256");
+			hash.update("submarine-cluster generator".getBytes(StandardCharsets.US_ASCII));
+			this.generator = point(mapToCurve(coordinate(hash.digest(this.bytes))));
+		}
+
 	}
 
 }

@@ -105,7 +105,7 @@ public final class MutualTls implements ConnectionSecurity {
 
 	@Override
 	public void accept(Channel channel, AuthenticationContext connection) {
-		SslHandler handler = new SslHandler(this.tls.get().accepting(), TlsHandshakes.THREAD);
+		SslHandler handler = new TlsHandler(this.tls.get().accepting(), HandshakeQueue.INCOMING.executorFor(channel));
 		// Disable Netty's handshake timeout, because the cluster port closes connections
 		// that do not authenticate in time.
 		handler.setHandshakeTimeoutMillis(0);
@@ -114,8 +114,8 @@ public final class MutualTls implements ConnectionSecurity {
 
 	@Override
 	public void connect(Channel channel, Identity self, ServerAddress server) {
-		SslHandler handler = new SslHandler(this.tls.get().connecting(server, !this.servers.configured()),
-				TlsHandshakes.THREAD);
+		SslHandler handler = new TlsHandler(this.tls.get().connecting(server, !this.servers.configured()),
+				HandshakeQueue.OUTGOING.executorFor(channel));
 		handler.setHandshakeTimeoutMillis(HANDSHAKE_TIMEOUT.toMillis());
 		// Accept the target's host even if it is not in the server list. Such an address
 		// was supplied by a server that is already authenticated.

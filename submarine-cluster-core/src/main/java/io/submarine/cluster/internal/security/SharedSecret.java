@@ -7,6 +7,7 @@ import java.security.MessageDigest;
 import java.security.cert.Certificate;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -72,25 +73,27 @@ public final class SharedSecret implements ConnectionSecurity {
 
 	private final RateLimitedLog failures = new RateLimitedLog(log);
 
-	private final Supplier<List<String>> secrets;
+	private final PreparedSecrets secrets;
 
 	private final EphemeralTls tls;
 
 	/**
 	 * Creates an instance that obtains its secrets from the given supplier.
-	 * @param secrets supplies between 1 and 8 secrets; called for each new connection
+	 * @param secrets supplies between 1 and 8 secrets; called once by this constructor,
+	 * and for each new connection
 	 * @throws IllegalStateException if the JVM does not support a required cryptographic
 	 * algorithm
 	 */
 	public SharedSecret(Supplier<List<String>> secrets) {
-		this.secrets = secrets;
+		this.secrets = new PreparedSecrets(secrets);
 		try {
 			this.tls = new EphemeralTls();
 			// Load the cryptographic classes now. Otherwise, loading them would count
 			// toward the timeout of the first handshake.
 			this.tls.warmUp();
-			encryption(true);
-			KeyExchange exchange = new KeyExchange("any secret");
+			encryption(true, Runnable::run);
+			// Prepare the initial secrets before a peer can measure how long that takes.
+			KeyExchange exchange = new KeyExchange(this.secrets.get().get(0));
 			exchange.key(exchange.share());
 		}
 		catch (GeneralSecurityException | SSLException ex) {
@@ -103,18 +106,21 @@ public final class SharedSecret implements ConnectionSecurity {
 
 	@Override
 	public void accept(Channel channel, AuthenticationContext connection) {
-		SslHandler encryption = encryption(false);
-		channel.pipeline().addFirst(encryption, new ServerHandler(encryption, connection), new DelayedWrites());
+		Executor computations = HandshakeQueue.INCOMING.executorFor(channel);
+		SslHandler encryption = encryption(false, computations);
+		channel.pipeline()
+			.addFirst(encryption, new ServerHandler(encryption, computations, connection), new DelayedWrites());
 	}
 
 	@Override
 	public void connect(Channel channel, Identity self, ServerAddress server) {
-		SslHandler encryption = encryption(true);
-		channel.pipeline().addFirst(encryption, new ClientHandler(encryption, self, server));
+		Executor computations = HandshakeQueue.OUTGOING.executorFor(channel);
+		SslHandler encryption = encryption(true, computations);
+		channel.pipeline().addFirst(encryption, new ClientHandler(encryption, computations, self, server));
 	}
 
-	private SslHandler encryption(boolean connecting) {
-		SslHandler handler = new SslHandler(this.tls.engine(connecting), TlsHandshakes.THREAD);
+	private SslHandler encryption(boolean connecting, Executor computations) {
+		SslHandler handler = new TlsHandler(this.tls.engine(connecting), computations);
 		// Disable Netty's handshake timeout. Each side applies a single timeout that
 		// covers both the TLS handshake and the exchange of proofs.
 		handler.setHandshakeTimeoutMillis(0);
@@ -122,7 +128,7 @@ public final class SharedSecret implements ConnectionSecurity {
 	}
 
 	private Handshake handshake(Identity self, Certificate ofServer) throws GeneralSecurityException {
-		return new Handshake(self, List.copyOf(this.secrets.get()), ofServer);
+		return new Handshake(self, this.secrets.get(), ofServer);
 	}
 
 	@Override
@@ -151,12 +157,22 @@ public final class SharedSecret implements ConnectionSecurity {
 	}
 
 	/**
+	 * The server's greeting for one client, and the proofs that result from both
+	 * greetings.
+	 */
+	private record Response(Greeting greeting, Proofs proofs) {
+
+	}
+
+	/**
 	 * Base class for both sides of the handshake. The sides take turns: each side sends
 	 * one message and then waits for the peer's response.
 	 */
 	private abstract static class HandshakeHandler extends ByteToMessageDecoder {
 
 		private final SslHandler encryption;
+
+		private final Executor computations;
 
 		/**
 		 * The step that reads the peer's next message, or {@code null} while it is this
@@ -170,8 +186,9 @@ public final class SharedSecret implements ConnectionSecurity {
 		 */
 		boolean ended;
 
-		HandshakeHandler(SslHandler encryption) {
+		HandshakeHandler(SslHandler encryption, Executor computations) {
 			this.encryption = encryption;
+			this.computations = computations;
 		}
 
 		@Override
@@ -192,7 +209,9 @@ public final class SharedSecret implements ConnectionSecurity {
 			if (cause instanceof DecoderException && cause.getCause() instanceof SSLException failure) {
 				onTlsFailure(context, failure);
 			}
-			else if (!this.ended) {
+			else if (!this.ended && !context.isRemoved()) {
+				// After its removal, the handler must not pass failures on, for the same
+				// reason as TlsHandler.
 				context.fireExceptionCaught(cause);
 			}
 		}
@@ -240,11 +259,9 @@ public final class SharedSecret implements ConnectionSecurity {
 		 * loop.
 		 */
 		final <T> void compute(ChannelHandlerContext context, Callable<T> task, Consumer<T> then) {
-			TlsHandshakes.THREAD.execute(() -> {
+			this.computations.execute(() -> {
 				try {
-					if (context.channel().isActive()) {
-						context.executor().execute(continuation(context, task, then));
-					}
+					context.executor().execute(continuation(context, task, then));
 				}
 				catch (RejectedExecutionException ex) {
 					// The event loop has shut down and closed the connection, so the
@@ -298,8 +315,8 @@ public final class SharedSecret implements ConnectionSecurity {
 
 		private final ServerAddress server;
 
-		private ClientHandler(SslHandler encryption, Identity self, ServerAddress server) {
-			super(encryption);
+		private ClientHandler(SslHandler encryption, Executor computations, Identity self, ServerAddress server) {
+			super(encryption, computations);
 			this.self = self;
 			this.server = server;
 		}
@@ -387,18 +404,21 @@ public final class SharedSecret implements ConnectionSecurity {
 
 		private final AuthenticationContext connection;
 
-		private ServerHandler(SslHandler encryption, AuthenticationContext connection) {
-			super(encryption);
+		private ServerHandler(SslHandler encryption, Executor computations, AuthenticationContext connection) {
+			super(encryption, computations);
 			this.connection = connection;
 		}
 
 		@Override
 		void onEncrypted(ChannelHandlerContext context, SSLSession session) {
-			expectGreeting((client) -> compute(context, () -> handshake(SERVER, session.getLocalCertificates()[0]),
-					(handshake) -> compute(context, () -> handshake.withClient(client), (proofs) -> {
-						this.expected = (in) -> readProofs(context, in, client.identity(), proofs);
-						send(context, handshake.greeting().bytes());
-					})));
+			// Use a single computation, because each one has to wait for its turn.
+			expectGreeting((client) -> compute(context, () -> {
+				Handshake handshake = handshake(SERVER, session.getLocalCertificates()[0]);
+				return new Response(handshake.greeting(), handshake.withClient(client));
+			}, (response) -> {
+				this.expected = (in) -> readProofs(context, in, client.identity(), response.proofs());
+				send(context, response.greeting().bytes());
+			}));
 		}
 
 		private void readProofs(ChannelHandlerContext context, ByteBuf in, Identity client, Proofs proofs)

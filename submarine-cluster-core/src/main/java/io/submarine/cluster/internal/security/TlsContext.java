@@ -64,6 +64,7 @@ public record TlsContext(SSLContext context, List<String> protocols, List<String
 			parameters.setCipherSuites(this.ciphers.toArray(String[]::new));
 		}
 		parameters.setApplicationProtocols(HTTP2);
+		parameters.setAlgorithmConstraints(ExcludedGroups.WITH_CERTIFICATES);
 		return parameters;
 	}
 

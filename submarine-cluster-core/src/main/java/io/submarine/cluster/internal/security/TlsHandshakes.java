@@ -1,26 +1,16 @@
 package io.submarine.cluster.internal.security;
 
 import java.io.IOException;
-import java.time.Duration;
-import java.util.concurrent.Executor;
 
 import javax.net.ssl.SSLException;
 
 import io.netty.handler.ssl.SslClosedEngineException;
-import io.submarine.cluster.internal.concurrent.BoundedPool;
 
 /**
  * Utilities that are shared by the handshakes of {@link MutualTls} and
  * {@link SharedSecret}.
  */
 final class TlsHandshakes {
-
-	/**
-	 * The thread that runs the cryptographic computations of handshakes. Each computation
-	 * takes milliseconds, so callers could saturate the event loops if the computations
-	 * ran there.
-	 */
-	static final Executor THREAD = new BoundedPool("submarine-cluster-tls", 1, Duration.ofSeconds(1));
 
 	private TlsHandshakes() {
 	}

@@ -7,9 +7,10 @@
  * authentication.
  * <p>
  * All code runs on the connection's event loop, except for cryptographic computations,
- * which run on a dedicated thread. If authentication fails, the peer receives only a
- * fixed code as the reason, and the connection is closed. Secrets never appear in
- * messages, exceptions or {@code toString} results.
+ * which run on the threads of
+ * {@link io.submarine.cluster.internal.security.HandshakeQueue}. If authentication fails,
+ * the peer receives only a fixed code as the reason, and the connection is closed.
+ * Secrets never appear in messages, exceptions or {@code toString} results.
  */
 @NullMarked
 package io.submarine.cluster.internal.security;

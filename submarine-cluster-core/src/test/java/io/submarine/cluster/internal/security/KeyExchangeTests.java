@@ -3,6 +3,8 @@ package io.submarine.cluster.internal.security;
 import java.math.BigInteger;
 import java.security.GeneralSecurityException;
 import java.security.InvalidKeyException;
+import java.util.ArrayList;
+import java.util.List;
 
 import org.junit.jupiter.api.Test;
 
@@ -25,16 +27,16 @@ class KeyExchangeTests {
 
 	@Test
 	void equalSecretsGiveANewCommonKeyEachTime() throws GeneralSecurityException {
-		KeyExchange client = new KeyExchange(SECRET);
-		KeyExchange server = new KeyExchange(SECRET);
+		KeyExchange client = exchange(SECRET);
+		KeyExchange server = exchange(SECRET);
 		assertThat(client.key(server.share())).isEqualTo(server.key(client.share()))
-			.isNotEqualTo(new KeyExchange(SECRET).key(server.share()));
+			.isNotEqualTo(exchange(SECRET).key(server.share()));
 	}
 
 	@Test
 	void strangerWhoGuessesTheSecretAfterwardsCannotConfirmIt() throws Exception {
-		KeyExchange member = new KeyExchange(SECRET);
-		KeyExchange stranger = new KeyExchange("a wrong guess");
+		KeyExchange member = exchange(SECRET);
+		KeyExchange stranger = exchange("a wrong guess");
 		byte[] key = member.key(stranger.share());
 		var guess = KeyExchange.class.getDeclaredField("secret");
 		guess.setAccessible(true);
@@ -44,12 +46,28 @@ class KeyExchangeTests {
 
 	@Test
 	void shareThatMakesTheKeyPredictableIsRefused() throws GeneralSecurityException {
-		KeyExchange member = new KeyExchange(SECRET);
+		KeyExchange member = exchange(SECRET);
 		byte[] one = new byte[KeyExchange.SHARE_BYTES];
 		one[0] = 1;
 		for (byte[] share : new byte[][] { new byte[KeyExchange.SHARE_BYTES], one }) {
 			assertThatExceptionOfType(InvalidKeyException.class).isThrownBy(() -> member.key(share));
 		}
+	}
+
+	@Test
+	void generatorIsDerivedOnlyOnceForEachSecret() throws GeneralSecurityException {
+		List<String> configured = new ArrayList<>(List.of(SECRET));
+		PreparedSecrets secrets = new PreparedSecrets(() -> configured);
+		KeyExchange.Secret first = secrets.get().get(0);
+		configured.add(0, "the next secret");
+		List<KeyExchange.Secret> both = secrets.get();
+		assertThat(both.get(1)).isSameAs(first);
+		configured.remove(SECRET);
+		assertThat(secrets.get()).singleElement().isSameAs(both.get(0));
+	}
+
+	private static KeyExchange exchange(String secret) throws GeneralSecurityException {
+		return new KeyExchange(new KeyExchange.Secret(secret));
 	}
 
 	private static BigInteger hex(String digits) {

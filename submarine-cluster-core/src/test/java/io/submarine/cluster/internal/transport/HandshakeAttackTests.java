@@ -117,6 +117,25 @@ class HandshakeAttackTests {
 		this.attacked.assertUnharmed();
 	}
 
+	@Test
+	void callerThatSendsTooMuchBeforeItIsAuthenticatedIsDisconnected() throws Exception {
+		Duration never = Duration.ofHours(1);
+		try (AttackedPort patient = new AttackedPort(
+				new TransportSettings(Loopback.limits(never, never, never), SETTINGS.links(), SETTINGS.security()));
+				RawConnection caller = patient.connect()) {
+			// Start a ClientHello of 30,000 bytes, and continue it one byte per record.
+			// TLS accepts these records, so only the limit can close the connection.
+			ByteArrayOutputStream records = new ByteArrayOutputStream();
+			records.writeBytes(new byte[] { 22, 3, 3, 0, 4, 1, 0, 0x75, 0x30 });
+			for (int i = 0; i < 12_000; i++) {
+				records.writeBytes(new byte[] { 22, 3, 3, 0, 1, 0 });
+			}
+			caller.write(records.toByteArray());
+			assertThat(caller.readToEnd()).isEmpty();
+			patient.assertUnharmed();
+		}
+	}
+
 	private Socket connectWithTls() throws Exception {
 		return relayTls().getSocketFactory()
 			.createSocket(InetAddress.getLoopbackAddress(), this.attacked.port().port());

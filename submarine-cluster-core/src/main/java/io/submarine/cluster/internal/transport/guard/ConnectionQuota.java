@@ -2,9 +2,9 @@ package io.submarine.cluster.internal.transport.guard;
 
 import java.net.InetAddress;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.Map;
 
+import io.submarine.cluster.internal.security.FairQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,8 +13,9 @@ import org.jspecify.annotations.Nullable;
  * <p>
  * The servers of the cluster must be able to reconnect even during a flood of other
  * connections, and three rules ensure this. When a limit is reached, a new connection
- * evicts the oldest connection that has not made a call yet. Clients cannot use the whole
- * quota. Connections from servers do not count toward the limits.
+ * evicts a connection that has not made a call yet, namely the oldest one from the source
+ * that has the most such connections. Clients cannot use the whole quota. Connections
+ * from servers do not count toward the limits.
  *
  * @param <C> the connection type
  */
@@ -38,9 +39,15 @@ final class ConnectionQuota<C> {
 	private final int total;
 
 	/**
-	 * The connections that have not made a call yet, ordered from oldest to newest.
+	 * The connections that have not made a call yet.
 	 */
-	private final Map<C, InetAddress> waiting = new LinkedHashMap<>();
+	private final Map<C, InetAddress> waiting = new HashMap<>();
+
+	/**
+	 * The same connections as in {@link #waiting}, grouped by their source and ordered
+	 * from oldest to newest.
+	 */
+	private final FairQueue<C> evictable = new FairQueue<>();
 
 	private final Map<C, InetAddress> clients = new HashMap<>();
 
@@ -67,24 +74,24 @@ final class ConnectionQuota<C> {
 		boolean addressFull = this.counts.getOrDefault(address, 0) >= this.perAddress;
 		C replaced = null;
 		if (addressFull || this.waiting.size() + this.clients.size() >= this.total) {
-			replaced = longestWaiting(addressFull ? address : null);
+			replaced = addressFull ? this.evictable.firstOf(address) : this.evictable.firstOfBusiest();
 			if (replaced == null) {
 				return connection;
 			}
 			leave(replaced);
 		}
 		this.waiting.put(connection, address);
+		this.evictable.addLast(address, connection);
 		this.counts.merge(address, 1, Integer::sum);
 		return replaced;
 	}
 
-	private @Nullable C longestWaiting(@Nullable InetAddress address) {
-		for (Map.Entry<C, InetAddress> connection : this.waiting.entrySet()) {
-			if (address == null || address.equals(connection.getValue())) {
-				return connection.getKey();
-			}
+	private @Nullable InetAddress stopWaiting(C connection) {
+		InetAddress address = this.waiting.remove(connection);
+		if (address != null) {
+			this.evictable.remove(address, connection);
 		}
-		return null;
+		return address;
 	}
 
 	/**
@@ -107,7 +114,7 @@ final class ConnectionQuota<C> {
 				|| this.clients.size() >= forClients(this.total)) {
 			return false;
 		}
-		this.waiting.remove(connection);
+		stopWaiting(connection);
 		this.clients.put(connection, address);
 		this.clientCounts.merge(address, 1, Integer::sum);
 		return true;
@@ -122,7 +129,7 @@ final class ConnectionQuota<C> {
 	 */
 	synchronized void leave(C connection) {
 		this.servers.remove(connection);
-		decrement(this.counts, this.waiting.remove(connection));
+		decrement(this.counts, stopWaiting(connection));
 		InetAddress client = this.clients.remove(connection);
 		decrement(this.counts, client);
 		decrement(this.clientCounts, client);

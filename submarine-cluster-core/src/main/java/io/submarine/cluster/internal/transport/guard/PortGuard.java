@@ -66,6 +66,8 @@ public final class PortGuard {
 
 	private final AtomicLong incompleteBytes = new AtomicLong();
 
+	private final AtomicLong handshakeBytes = new AtomicLong();
+
 	private final AtomicLong slowHandshakes = new AtomicLong();
 
 	private final LongAdder received = new LongAdder();
@@ -187,6 +189,9 @@ public final class PortGuard {
 		channel.pipeline().addFirst(new FrameGuard((reason) -> connection.reject(ConnectionRefusal.HOSTILE, reason)));
 		this.security.accept(channel, connection);
 		channel.pipeline()
+			.addFirst(new HandshakeGuard(connection::isAuthenticated, this.handshakeBytes,
+					(reason) -> connection.reject(ConnectionRefusal.UNPROVEN, reason)));
+		channel.pipeline()
 			.addFirst(new ConnectionMonitor(this.received, this.sent, this.silence, () -> silent(connection)));
 		channel.pipeline().addFirst(new ChannelInitializer<>() {
 			@Override
@@ -210,11 +215,13 @@ public final class PortGuard {
 			return;
 		}
 		if (!connection.isAuthenticated()) {
-			var unused = loop.schedule(() -> {
+			var handshake = loop.schedule(() -> {
 				if (!connection.isAuthenticated() && connection.isOpen()) {
 					rejectSlow(connection);
 				}
 			}, this.limits.handshake().toMillis(), TimeUnit.MILLISECONDS);
+			// A pending timeout would keep every closed connection of a flood in memory.
+			connection.onClose(() -> handshake.cancel(false));
 		}
 		var firstCall = loop.schedule(() -> {
 			if (!connection.hasCalled()) {

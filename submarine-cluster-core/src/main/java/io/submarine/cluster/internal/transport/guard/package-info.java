@@ -4,6 +4,8 @@
  * <ol>
  * <li>{@link io.submarine.cluster.internal.transport.guard.ConnectionQuota} limits the
  * number of connections, in total and per IP address.</li>
+ * <li>{@link io.submarine.cluster.internal.transport.guard.HandshakeGuard} limits the
+ * amount of data that a caller may send before it is authenticated.</li>
  * <li>{@link io.submarine.cluster.internal.security.ConnectionSecurity} verifies the
  * caller's certificate or shared secret.</li>
  * <li>{@link io.submarine.cluster.internal.transport.guard.FrameGuard} verifies that the

@@ -5,6 +5,8 @@ import java.net.UnknownHostException;
 import java.util.stream.IntStream;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -48,6 +50,17 @@ class ConnectionQuotaTests {
 			assertThat(this.quota.enter("flood " + i, HERE)).isNotEqualTo("first");
 		}
 		assertThat(this.quota.classify("first", false)).isTrue();
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "10.0.0.1, 10.0.1.%s", "2001:db8:0:1::1, 2001:db8:0:2::%s", "2001:db8:1::1, 2001:db8:2:%s::1" })
+	void floodFromManyAddressesEvictsNoConnectionFromAnotherNetwork(String member, String flood)
+			throws UnknownHostException {
+		this.quota.enter("first", InetAddress.getByName(member));
+		for (int i = 0; i < 100; i++) {
+			assertThat(this.quota.enter("flood " + i, InetAddress.getByName(flood.formatted(i))))
+				.isEqualTo((i < 15) ? null : "flood " + (i - 15));
+		}
 	}
 
 	@Test
