@@ -291,10 +291,10 @@ record ClusterProperties(@DefaultValue("true") boolean enabled, @DefaultValue("a
 	 * mutual TLS is used if certificates are configured, and otherwise a shared secret if
 	 * one is configured. All instances must use the same method.
 	 * @param secret Shared secrets with which instances authenticate each other. Each
-	 * secret must have at least 16 characters. Two instances can connect if they have at
-	 * least one secret in common.
-	 * @param secretFile File that contains shared secrets, one per line. Changes to the
-	 * file take effect without a restart.
+	 * secret must have at least 16 characters, all from the standard or URL-safe Base64
+	 * alphabet. Two instances can connect if they have at least one secret in common.
+	 * @param secretFile File that contains shared secrets, one per line. Lines that start
+	 * with '#' are comments. Changes to the file take effect without a restart.
 	 * @param ssl Certificates for mutual TLS.
 	 */
 	record Security(@DefaultValue("auto") Mode mode, @DefaultValue List<String> secret, @Nullable Path secretFile,

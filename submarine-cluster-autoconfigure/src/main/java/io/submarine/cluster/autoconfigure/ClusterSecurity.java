@@ -5,6 +5,7 @@ import java.util.List;
 
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.autoconfigure.ClusterProperties.Security.Mode;
+import io.submarine.cluster.internal.concurrent.Clock;
 import io.submarine.cluster.internal.node.ClusterStartException;
 import io.submarine.cluster.internal.security.ConnectionSecurity;
 import io.submarine.cluster.internal.security.MutualTls;
@@ -43,9 +44,11 @@ final class ClusterSecurity {
 		Mode mode = this.properties.mode();
 		boolean certificates = this.properties.ssl().bundle() != null || !this.properties.ssl().serverNames().isEmpty();
 		if (mode == Mode.MTLS || (mode == Mode.AUTO && certificates)) {
+			checkJava(Runtime.version());
 			return new MutualTls(tls(), names(servers, dnsDiscovery));
 		}
 		if (mode == Mode.SECRET || (mode == Mode.AUTO && secret)) {
+			checkJava(Runtime.version());
 			return new SharedSecret(secrets());
 		}
 		if (bind != null && !isLoopback(bind.host())) {
@@ -58,6 +61,20 @@ final class ClusterSecurity {
 					bind, this.name.cluster(), property("mode"));
 		}
 		return ConnectionSecurity.NONE;
+	}
+
+	/**
+	 * Rejects the Java versions that accept a blank ECDSA signature. Both security modes
+	 * rely on signatures to prove that a peer owns the certificate that it presents.
+	 */
+	static void checkJava(Runtime.Version version) {
+		if ((version.feature() == 17 && version.update() < 3) || (version.feature() == 18 && version.update() < 1)) {
+			throw new ClusterStartException(
+					("Cannot authenticate cluster connections on Java %s, because that version accepts forged ECDSA "
+							+ "signatures (CVE-2022-21449). An attacker could impersonate an instance.")
+						.formatted(version),
+					"Update to Java 17.0.3, to Java 18.0.1, or to a later version.");
+		}
 	}
 
 	private BundleTls tls() {
@@ -94,7 +111,8 @@ final class ClusterSecurity {
 
 	private ClusterSecrets secrets() {
 		try {
-			return new ClusterSecrets(this.properties.secret(), this.properties.secretFile());
+			return new ClusterSecrets(property("secret"), this.properties.secret(), this.properties.secretFile(),
+					Clock.SYSTEM::nanoTime);
 		}
 		catch (IllegalArgumentException ex) {
 			throw new ClusterStartException(

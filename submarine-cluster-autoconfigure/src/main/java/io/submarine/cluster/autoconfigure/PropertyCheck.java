@@ -158,9 +158,7 @@ final class PropertyCheck {
 	 */
 	private static String shown(String property, String value, String placeholder) {
 		return (property.endsWith(".secret") && !value.equals(placeholder))
-				? "${...} or $(...). If these characters are part of the secret, use %s-file instead"
-					.formatted(property)
-				: placeholder;
+				? "${...} or $(...). A secret itself must not contain these characters" : placeholder;
 	}
 
 	/**

@@ -36,8 +36,7 @@ class PropertyCheckTests {
 			assertThatExceptionOfType(ClusterStartException.class).isThrownBy(this::bind)
 				.withMessage("The value of " + property.replace("[0]", "") + " contains the unresolved placeholder "
 						+ (property.contains(".secret") && !property.endsWith("-file")
-								? "${...} or $(...). If these characters are part of the secret, use submarine.cluster.security.secret-file instead"
-								: placeholder)
+								? "${...} or $(...). A secret itself must not contain these characters" : placeholder)
 						+ ".")
 				.withNoCause();
 		}

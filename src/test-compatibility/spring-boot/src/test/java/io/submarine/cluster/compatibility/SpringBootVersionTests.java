@@ -46,7 +46,7 @@ class SpringBootVersionTests {
 
 	private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-	private static final String SECRET = "--submarine.cluster.security.secret=words that nobody may see";
+	private static final String SECRET = "--submarine.cluster.security.secret=words-that-nobody-may-see";
 
 	private static final String NAME = "--spring.application.name=shop";
 
@@ -154,9 +154,9 @@ class SpringBootVersionTests {
 	void propertiesAreShownWithoutTheSecret() {
 		assertThat(get("/actuator/configprops/submarine"))
 			.contains("\"heartbeatTimeout\":\"PT9S\"", "\"secret\":[\"******\"]", "\"prefix\":\"submarine.server\"")
-			.doesNotContain("nobody may see");
+			.doesNotContain("nobody-may-see");
 		assertThat(get("/actuator/env/submarine.cluster.security.secret")).contains("******")
-			.doesNotContain("nobody may see");
+			.doesNotContain("nobody-may-see");
 	}
 
 	/** Also finds what no test calls. */
