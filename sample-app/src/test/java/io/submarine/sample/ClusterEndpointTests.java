@@ -66,10 +66,10 @@ class ClusterEndpointTests {
 	}
 
 	@Test
-	void lastChangesAreShownWithoutTheirValues() {
+	void lastChangesAreShownWithoutTheirKeysAndValues() {
 		this.server.put("/api/metadata/endpoint/secret", "\"not to be seen\"");
 		String body = this.server.get(PATH + "/changes?limit=20").body();
-		assertThat(body).contains("endpoint/secret").doesNotContain("not to be seen");
+		assertThat(body).contains("(hidden)").doesNotContain("endpoint/secret", "not to be seen");
 		JsonNode changes = json(this.server.get(PATH + "/changes?limit=1")).get("changes");
 		assertThat(changes).hasSize(1);
 		assertThat(Instant.parse(changes.get(0).get("time").asString())).isAfter(Instant.now().minusSeconds(3600));

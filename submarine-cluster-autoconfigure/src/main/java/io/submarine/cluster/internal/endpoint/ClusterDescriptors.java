@@ -2,6 +2,7 @@ package io.submarine.cluster.internal.endpoint;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -178,8 +179,8 @@ final class ClusterDescriptors {
 	record Leases(long revision, int total, List<ReplicaView.Lease> leases,
 			@Nullable Long next) implements OperationResponseBody {
 
-		static Leases of(ReplicaView replica, long after, int limit) {
-			List<ReplicaView.Lease> leases = replica.leases(after, limit + 1);
+		static Leases of(ReplicaView replica, long after, int limit, NameFilter names) {
+			List<ReplicaView.Lease> leases = replica.leases(after, limit + 1).stream().map(names::apply).toList();
 			boolean more = leases.size() > limit;
 			return new Leases(replica.revision(), replica.leaseCount(), more ? leases.subList(0, limit) : leases,
 					more ? leases.get(limit - 1).id() : null);
@@ -237,18 +238,23 @@ final class ClusterDescriptors {
 
 	/**
 	 * A page of the locks held by any instance. {@code next} is the {@code after}
-	 * parameter for the next page, or {@code null} on the last page.
+	 * parameter for the next page, or {@code null} on the last page. {@code hidden} is
+	 * the number of locks in the cluster whose names are hidden, regardless of the
+	 * selection.
 	 */
-	record Locks(int total, List<Lock> locks, @Nullable String next) implements OperationResponseBody {
-		static Locks of(TicketLocks locks, Selection selection) {
-			List<Lock> all = locks.tickets(selection.prefix(), true)
-				.values()
-				.stream()
-				.map(Lock::of)
+	record Locks(int total, int hidden, List<Lock> locks, @Nullable String next) implements OperationResponseBody {
+		static Locks of(TicketLocks locks, Selection selection, NameFilter names) {
+			// Filter and sort by the displayed names. Otherwise, a caller could find out
+			// a
+			// hidden name one character at a time by varying the selection.
+			Collection<List<Ticket>> queues = locks.tickets(names.hiding() ? "" : selection.prefix(), true).values();
+			int hidden = (int) queues.stream().filter((queue) -> names.hides(queue.get(0))).count();
+			List<Lock> all = queues.stream()
+				.map((queue) -> Lock.of(queue, names))
 				.filter((lock) -> selection.matches(lock.name(), lock.holder()))
 				.toList();
 			Selection.Page<Lock> page = selection.page(all, Lock::name);
-			return new Locks(all.size(), page.items(), page.next());
+			return new Locks(all.size(), hidden, page.items(), page.next());
 		}
 	}
 
@@ -258,9 +264,9 @@ final class ClusterDescriptors {
 	 */
 	record Lock(String name, @Nullable String purpose, String holder, String since, long token, int waiting,
 			List<String> waiters) {
-		static Lock of(List<Ticket> queue) {
+		static Lock of(List<Ticket> queue, NameFilter names) {
 			Ticket first = queue.get(0);
-			return new Lock(first.name(), first.purpose().isEmpty() ? null : first.purpose(), first.holder(),
+			return new Lock(names.lockName(first), first.purpose().isEmpty() ? null : first.purpose(), first.holder(),
 					first.since(), first.token(), queue.size() - 1,
 					queue.stream().skip(1).map(Ticket::holder).toList());
 		}
@@ -278,8 +284,9 @@ final class ClusterDescriptors {
 	record Changes(long firstRevision, long revision,
 			List<ReplicaView.Change> changes) implements OperationResponseBody {
 
-		static Changes of(ReplicaView replica, int limit) {
-			return new Changes(replica.feedFirstRevision(), replica.revision(), replica.recentChanges(limit));
+		static Changes of(ReplicaView replica, int limit, NameFilter names) {
+			return new Changes(replica.feedFirstRevision(), replica.revision(),
+					replica.recentChanges(limit).stream().map(names::apply).toList());
 		}
 
 	}

@@ -39,9 +39,9 @@ import org.springframework.boot.actuate.endpoint.annotation.WriteOperation;
  * {@link Endpoint @Endpoint} for inspecting and administering the clusters that this
  * instance belongs to.
  * <p>
- * Read operations also work without a quorum. They do not expose stored values unless
- * {@link ShowEntries} allows it. Write operations are disabled unless you set
- * {@code management.endpoint.cluster.access=unrestricted}.
+ * Read operations also work without a quorum. They do not expose keys, lock names or
+ * stored values unless {@link ShowEntries} allows it. Write operations are disabled
+ * unless you set {@code management.endpoint.cluster.access=unrestricted}.
  */
 @Endpoint(id = "cluster", defaultAccess = Access.READ_ONLY)
 public class ClusterEndpoint {
@@ -104,12 +104,13 @@ public class ClusterEndpoint {
 			@Nullable String after, @Nullable String prefix, @Nullable String search) {
 		ClusterParts shown = cluster(this.clusters, cluster);
 		Selection selection = Selection.of(prefix, search, after, limit(limit));
+		NameFilter names = new NameFilter(this.showEntries == ShowEntries.NONE);
 		return switch (part) {
 			case "status" -> ClusterDescriptors.Status.of(shown);
 			case "peers" -> ClusterDescriptors.Peers.of(shown);
 			case "members" -> ClusterDescriptors.Members.of(shown, (limit != null) ? selection : selection.unlimited());
 			case "jobs" -> ClusterDescriptors.Jobs.of(shown.cluster(), selection);
-			case "locks" -> ClusterDescriptors.Locks.of(locks(shown), selection);
+			case "locks" -> ClusterDescriptors.Locks.of(locks(shown), selection, names);
 			case "entries" -> {
 				checkEntriesAreShown();
 				yield Entries.list(data(shown), selection, this.showEntries == ShowEntries.VALUES);
@@ -118,10 +119,10 @@ public class ClusterEndpoint {
 				checkEntriesAreShown();
 				yield Entries.tree(data(shown), selection);
 			}
-			case "leases" ->
-				ClusterDescriptors.Leases.of(replica(shown), (after != null) ? leaseId(after) : 0, selection.limit());
+			case "leases" -> ClusterDescriptors.Leases.of(replica(shown), (after != null) ? leaseId(after) : 0,
+					selection.limit(), names);
 			case "queue" -> ClusterDescriptors.Queue.of(shown.cluster().retryQueue());
-			case "changes" -> ClusterDescriptors.Changes.of(data(shown), selection.limit());
+			case "changes" -> ClusterDescriptors.Changes.of(data(shown), selection.limit(), names);
 			case "limits" -> new ClusterDescriptors.Limits(replica(shown).limits());
 			default -> throw new EndpointProblemException(404,
 					("Unknown part '%s'. The available parts are status, peers, members, jobs, locks, "
@@ -419,19 +420,20 @@ public class ClusterEndpoint {
 	}
 
 	/**
-	 * Controls how much of the key-value store the {@code entries} and {@code tree} parts
-	 * of the endpoint expose.
+	 * Controls how much of the key-value store the endpoint exposes.
 	 */
 	public enum ShowEntries {
 
 		/**
 		 * Expose nothing. Requests for {@code entries} and {@code tree} are rejected, as
-		 * are the {@code put} and {@code delete} operations.
+		 * are the {@code put} and {@code delete} operations. The other parts hide keys
+		 * and lock names.
 		 */
 		NONE,
 
 		/**
-		 * Expose the keys, versions and sizes of the entries, but not their values.
+		 * Expose lock names and the keys, versions and sizes of the entries, but not
+		 * their values.
 		 */
 		KEYS,
 

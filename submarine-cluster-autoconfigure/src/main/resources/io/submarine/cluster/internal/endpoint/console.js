@@ -425,6 +425,7 @@ const LISTS = {
 	},
 	locks: {
 		title: 'Locks', empty: 'No locks are held, and no leader elections are active.', key: ({ name }) => name,
+		footnote: (app, { hidden }) => hidden > 0 && note('Lock names are hidden, and a search does not find them. Set ', showEntriesHint('keys'), ' to show them.'),
 		columns: () => [
 			{ title: 'Lock', kind: 'wide', cell: ({ name, purpose }) => [text(name), purpose && badge(visible(purpose).slice(0, 20))] },
 			{ title: 'Holder', cell: ({ holder, since }) => [text(holder), h('small', {}, 'requested ', time(since))] },
@@ -440,6 +441,7 @@ const LISTS = {
 			return { changes: changes.filter((change) => !search || found(change)).reverse().slice(0, limit) };
 		},
 		searchLabel: 'Search the last 1,000 changes',
+		footnote: (app) => app.settings.showEntries === 'NONE' && note('Keys are hidden, and a search does not find them. Set ', showEntriesHint('keys'), ' to show them.'),
 		columns: (app) => [
 			{ title: 'Change', kind: 'wide', cell: (change) => h('div', { class: 'change' }, badge(capitalized(change.kind), CHANGE_TONES[change.kind]), changed(app, change)) },
 			{ title: 'Details', kind: 'wide', cell: ({ details }) => h('small', {},
@@ -464,7 +466,7 @@ function listSection(app, name, preview) {
 		show(remarks, answer.total > 0 && badge(number(answer.total)), list.remark?.(app, answer),
 			preview && (answer.next || (list.load && rows.length === PREVIEW_SIZE)) && h('a', { href: app.link({ view: name }), 'data-key': 'all' }, `More ${name}`));
 		return [rows.length ? table(list.columns(app), rows, list.key) : note(answer.wanted.search || answer.wanted.after ? 'No results found.' : list.empty),
-			!preview && pages.controls(answer.next, () => poller.refresh())];
+			list.footnote?.(app, answer), !preview && pages.controls(answer.next, () => poller.refresh())];
 	});
 	return h('section', { 'aria-label': list.title }, h('div', { class: 'row' }, h('h2', {}, list.title), remarks,
 		!preview && searchBox(app, list.searchLabel ?? `Search ${name}`, () => {

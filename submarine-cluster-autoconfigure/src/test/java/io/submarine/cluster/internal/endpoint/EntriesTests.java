@@ -11,8 +11,11 @@ import io.submarine.cluster.Cluster;
 import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.autoconfigure.ClusterAutoConfiguration;
 import io.submarine.cluster.internal.endpoint.ClusterEndpoint.ShowEntries;
+import io.submarine.cluster.internal.lock.Ticket;
 import io.submarine.cluster.internal.node.ClusterNode;
 import io.submarine.cluster.internal.node.ClusterParts;
+import io.submarine.cluster.lock.ClusterLock;
+import io.submarine.cluster.lock.ClusterLocks;
 import io.submarine.cluster.metadata.ClusterLease;
 import io.submarine.cluster.metadata.ClusterMetadataOperations;
 import io.submarine.cluster.metadata.Transaction;
@@ -25,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.json.JsonMapper;
 
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
@@ -181,6 +185,58 @@ class EntriesTests {
 				"show-entries");
 		assertProblem(closed.look(NAME, "tree", null, null, null, null), 403, "show-entries");
 		assertThat(metadata.get("hidden", Integer.class)).contains(1);
+	}
+
+	@Test
+	void keysAndLockNamesAreHiddenInAllPartsUnlessEntriesAreShown() {
+		List<String> names = List.of("sessions/TOKEN1", "TOKEN2/cart", "TOKEN3");
+		try (ClusterLease lease = metadata.leases().hold(Duration.ofMinutes(5));
+				ClusterLock lock = context.getBean(Cluster.class).locks().acquire("TOKEN4")) {
+			names.forEach((key) -> metadata.put(key, 1, WriteOptions.lease(lease.id())));
+			metadata.put("TOKEN5", 1);
+			metadata.delete("TOKEN5");
+			for (String part : List.of("status", "peers", "members", "jobs", "locks", "entries", "tree", "leases",
+					"queue", "changes", "limits")) {
+				assertThat(json(ShowEntries.NONE, part)).as(part).doesNotContain("TOKEN");
+			}
+			assertThat(json(ShowEntries.NONE, "locks")).contains("(hidden lock %s)".formatted(lock.token()));
+			assertThat(json(ShowEntries.NONE, "changes")).contains("_cluster/locks/(hidden)");
+			assertThat(json(ShowEntries.KEYS, "locks")).contains("TOKEN4");
+			assertThat(json(ShowEntries.KEYS, "leases")).contains(names).contains("TOKEN4");
+			assertThat(json(ShowEntries.KEYS, "changes")).contains(names).contains("TOKEN4", "TOKEN5");
+		}
+	}
+
+	@Test
+	void filtersAndPagesDoNotRevealHiddenLockNames() {
+		ClusterLocks locks = context.getBean(Cluster.class).locks();
+		try (ClusterLock first = locks.acquire("accounts/b"); ClusterLock second = locks.acquire("accounts/a")) {
+			assertThat(hiddenLocks(null, "accounts/", null)).returns(0, ClusterDescriptors.Locks::total)
+				.returns(2, ClusterDescriptors.Locks::hidden);
+			assertThat(hiddenLocks(null, null, "accounts").locks()).isEmpty();
+			assertThat(hiddenLocks("accounts/a", null, null).locks()).isEmpty();
+			ClusterDescriptors.Locks page = hiddenLocks(null, null, null);
+			assertThat(page.next()).doesNotContain("accounts");
+			assertThat(
+					List.of(page.locks().get(0).token(), hiddenLocks(page.next(), null, null).locks().get(0).token()))
+				.containsExactlyInAnyOrder(first.token(), second.token());
+		}
+	}
+
+	@Test
+	void namesOfElectionsAreNotHidden() {
+		Ticket candidate = new Ticket("_cluster/locks/imports/!1-1", 7, "a", "", "election");
+		assertThat(new NameFilter(true).lockName(candidate)).isEqualTo("imports");
+	}
+
+	private static ClusterDescriptors.Locks hiddenLocks(String after, String prefix, String search) {
+		return (ClusterDescriptors.Locks) endpoint(ShowEntries.NONE).look(NAME, "locks", 1, after, prefix, search)
+			.getBody();
+	}
+
+	private static String json(ShowEntries shown, String part) {
+		return JsonMapper.shared()
+			.writeValueAsString(endpoint(shown).look(NAME, part, 1000, null, null, null).getBody());
 	}
 
 	private WebEndpointResponse<Object> put(String key, Long modRevision, String value, String base64) {

@@ -24,7 +24,7 @@ final class Election implements LeaderElection {
 
 	private static final Logger logger = LoggerFactory.getLogger(LeaderElection.class);
 
-	private static final String PURPOSE = "election";
+	static final String PURPOSE = "election";
 
 	private final String name;
 

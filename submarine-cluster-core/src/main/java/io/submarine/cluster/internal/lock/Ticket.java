@@ -55,6 +55,14 @@ public record Ticket(String key, long token, String holder, String since, String
 		return nameOf(this.key);
 	}
 
+	/**
+	 * Returns whether this ticket belongs to a candidate in a leader election.
+	 * @return {@code false} for the ticket of an ordinary lock
+	 */
+	public boolean isCandidacy() {
+		return Election.PURPOSE.equals(this.purpose);
+	}
+
 	static String nameOf(String key) {
 		return key.substring(PREFIX.length(), Math.max(PREFIX.length(), key.indexOf(MARK, PREFIX.length())));
 	}

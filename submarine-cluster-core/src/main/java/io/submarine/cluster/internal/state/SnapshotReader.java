@@ -190,9 +190,11 @@ public final class SnapshotReader {
 
 	private void add(Entry entry) throws SnapshotFormatException {
 		String key = entry.getKey();
-		check(!this.draft.entries.containsKey(key), "entry '" + key + "' appears more than once");
+		// The messages omit the key, because the health endpoint reports them.
+		check(!this.draft.entries.containsKey(key),
+				"the key of the entry with revision " + entry.getModRevision() + " appears more than once");
 		check(entry.getLeaseId() == 0 || this.draft.leases.containsKey(entry.getLeaseId()),
-				"entry '" + key + "' is attached to a lease that does not exist");
+				"the entry with revision " + entry.getModRevision() + " is attached to a lease that does not exist");
 		this.draft.replace(key, null, entry);
 	}
 

@@ -95,8 +95,9 @@ class SnapshotDamageTests {
 	void recordsThatDisagreeAreRefusedThoughTheirChecksumsMatch() throws IOException {
 		assertDamaged("the header record must be the first record and must appear only once", entry("a"), HEAD, end(2));
 		assertDamaged("the header record must be the first record and must appear only once", HEAD, HEAD, end(2));
-		assertDamaged("entry 'a' appears more than once", HEAD, entry("a"), entry("a"), end(3));
-		assertDamaged("entry 'a' is attached to a lease that does not exist", HEAD,
+		assertDamaged("the key of the entry with revision 0 appears more than once", HEAD, entry("a"), entry("a"),
+				end(3));
+		assertDamaged("the entry with revision 0 is attached to a lease that does not exist", HEAD,
 				SnapshotRecord.newBuilder().setEntry(Entry.newBuilder().setKey("a").setLeaseId(1)), end(2));
 		assertDamaged("lease 1 appears more than once", HEAD, lease(1), lease(1), end(3));
 		assertDamaged("a lease has an ID that the cluster had not assigned yet", HEAD, lease(3), end(2));
