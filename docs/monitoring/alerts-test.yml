@@ -455,6 +455,22 @@ tests:
           - exp_labels: {cluster: c, election: imports, severity: warning}
             exp_annotations: {summary: "Leader election imports in cluster c has 0 leaders instead of one"}
 
+  - name: JobOverdue fires while a run is overdue by more than 15 minutes
+    interval: 1m
+    input_series:
+      - {series: 'submarine_cluster_jobs_overdue_seconds{cluster="c",instance="a"}', values: '0+60x20 0x10'}
+    alert_rule_test:
+      - eval_time: 10m
+        alertname: SubmarineClusterJobOverdue
+        exp_alerts: []
+      - eval_time: 18m
+        alertname: SubmarineClusterJobOverdue
+        exp_alerts:
+          - exp_labels: {cluster: c, instance: a, severity: warning}
+            exp_annotations: {summary: "A job of a in cluster c is overdue by more than 15 minutes"}
+      - eval_time: 25m
+        alertname: SubmarineClusterJobOverdue
+        exp_alerts: []
   - name: JobMissed fires when a counter increases or starts above 0, and then resolves
     interval: 1m
     input_series:

@@ -150,6 +150,12 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "Leader election {{ $labels.election }} in cluster {{ $labels.cluster }} has {{ $value }} leaders instead of one"
+      - alert: SubmarineClusterJobOverdue
+        # The threshold is the default of submarine.cluster.jobs.max-delay.
+        expr: submarine_cluster_jobs_overdue_seconds > 900
+        labels: {severity: warning}
+        annotations:
+          summary: "A job of {{ $labels.instance }} in cluster {{ $labels.cluster }} is overdue by more than 15 minutes"
       - alert: SubmarineClusterJobMissed
         # An instance often detects a missed run during startup, before Prometheus has scraped the counter at 0.
         # increase() does not count that run, so the "or" clause also matches a new counter that starts above 0.

@@ -53,8 +53,15 @@ final class HeldLease implements ClusterLease {
 						.formatted(ttl, MIN_TTL));
 		}
 		Moment sentAt = loop.clock().now();
+		return metadataCalls.grant(ttl)
+			.continueWith("The request to grant a lease of " + ttl, metadataCalls.client.ownTasks(),
+					(granted) -> hold(metadataCalls, granted, ttl, loop, sentAt))
+			.map(HeldLease::start);
+	}
+
+	private static CompletableFuture<HeldLease> hold(MetadataCalls metadataCalls, CompletableFuture<Long> granted,
+			Duration ttl, Loop loop, Moment sentAt) {
 		CompletableFuture<HeldLease> held = new CompletableFuture<>();
-		CompletableFuture<Long> granted = metadataCalls.grant(ttl).toFuture(metadataCalls.client.ownTasks());
 		// Compute the deadline only after the grant call, because that call may first
 		// have to start the client.
 		long deadline = loop.clock().nanoTime() + metadataCalls.timeout.toNanos();
@@ -67,7 +74,7 @@ final class HeldLease implements ClusterLease {
 					.thenAccept((at) -> held.complete(new HeldLease(metadataCalls, id, ttl, loop, at)));
 			}
 		});
-		return ReplyReader.ofWrite("The request to grant a lease of " + ttl, held, HeldLease::start);
+		return held;
 	}
 
 	/**
@@ -97,7 +104,7 @@ final class HeldLease implements ClusterLease {
 			this.keeper.start();
 		}
 		else {
-			var unused = this.metadataCalls.revoke(id());
+			var unused = this.metadataCalls.revoke(id()).toFuture(this.metadataCalls.client.callbacks());
 		}
 		return this;
 	}

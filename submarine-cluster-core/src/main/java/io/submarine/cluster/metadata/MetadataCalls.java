@@ -12,7 +12,6 @@ import io.submarine.cluster.RequestId;
 import io.submarine.cluster.internal.client.ClusterClient;
 import io.submarine.cluster.internal.client.ReplyReader;
 import io.submarine.cluster.internal.client.OperationTimeout;
-import io.submarine.cluster.internal.feed.PrefixReader;
 import io.submarine.cluster.internal.observation.ObservedClient;
 import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.Compare;
@@ -148,15 +147,15 @@ final class MetadataCalls {
 
 	/**
 	 * Reads a single page of the entries under a prefix if the options request one, and
-	 * all entries under the prefix otherwise.
+	 * all entries under the prefix otherwise. The reply must be passed to a
+	 * {@link ReplyReader}, which stops its observation.
 	 */
 	CompletableFuture<QueryReply> readPrefix(String what, String prefix, ReadOptions options) {
 		Query query = options.query()
 			.setList(ListQuery.newBuilder().setPrefix(prefix).setLimit(options.limit).setAfter(options.after))
 			.build();
 		return options.isPage() ? this.observed.query(what, query, this.timeout)
-				: new PrefixReader(this.client.scheduler(), this.observed::query, this.observed::scan).read(what, query,
-						this.timeout);
+				: this.observed.listAll(what, query, this.timeout);
 	}
 
 	static boolean isPrefix(String keyOrPrefix) {

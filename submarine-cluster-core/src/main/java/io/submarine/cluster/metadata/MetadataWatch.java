@@ -14,6 +14,7 @@ import java.util.function.Consumer;
 
 import io.submarine.cluster.FeedGap;
 import io.submarine.cluster.ReadFailedException;
+import io.submarine.cluster.internal.client.ReplyReader;
 import io.submarine.cluster.internal.feed.EntryDeleted;
 import io.submarine.cluster.internal.feed.EntryPut;
 import io.submarine.cluster.internal.feed.FeedCursor;
@@ -80,7 +81,13 @@ final class MetadataWatch<T> extends FeedWatch implements Watch {
 	@Override
 	protected @Nullable CompletableFuture<Runnable> readPresent() {
 		Map<String, Long> known = this.present;
-		return (known == null) ? null : this.metadataCalls.readPrefix(this.what, this.keyOrPrefix, ReadOptions.of())
+		if (known == null) {
+			return null;
+		}
+		return ReplyReader
+			.ofRead(this.what, this.metadataCalls.readPrefix(this.what, this.keyOrPrefix, ReadOptions.of()),
+					(found) -> found)
+			.toFuture(this.metadataCalls.client.callbacks())
 			.thenApply((found) -> () -> reportDifferences(known, found));
 	}
 

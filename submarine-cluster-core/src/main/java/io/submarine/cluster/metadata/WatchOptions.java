@@ -62,7 +62,8 @@ public final class WatchOptions {
 	 * listeners share. The listener is still called for one item or batch at a time.
 	 * <p>
 	 * If the executor rejects a task, the watch is closed and a warning is logged. The
-	 * executor must not discard tasks silently.
+	 * executor must not discard tasks silently. If the executor cannot start a thread,
+	 * the listener is called on one of the library's callback threads instead.
 	 * @param executor the executor that calls the listener
 	 * @return the option
 	 */

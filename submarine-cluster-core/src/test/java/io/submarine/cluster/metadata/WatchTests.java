@@ -1,5 +1,6 @@
 package io.submarine.cluster.metadata;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -175,8 +176,44 @@ class WatchTests {
 			await().until(() -> other.values().size() == 10);
 			assertThat(watch.revision()).isGreaterThan(ending.revision());
 		}
+		await().untilAsserted(() -> assertThat(output).contains("rejected a task. The watch is closed"));
 		assertThat(asked).hasValue(1);
-		assertThat(output).contains("rejected a task. The watch is closed");
+	}
+
+	@Test
+	void executorThatBlocksItsCallerDoesNotDelayOtherOperations() {
+		CompletableFuture<Void> blocked = new CompletableFuture<>();
+		CompletableFuture<Void> free = new CompletableFuture<>();
+		Recorder recorder = new Recorder();
+		try (Watch watch = this.metadata.watch("a", Integer.class, recorder, WatchOptions.fromNow(),
+				WatchOptions.executor((task) -> {
+					blocked.complete(null);
+					free.join();
+					task.run();
+				}))) {
+			var unused = this.metadata.async().put("a", 1);
+			assertThat(blocked).succeedsWithin(Duration.ofSeconds(30));
+			assertThat(this.metadata.async().put("b", 1)).succeedsWithin(Duration.ofSeconds(30));
+			free.complete(null);
+			await().until(() -> recorder.values().size() == 1 && watch.revision() > 0);
+		}
+		finally {
+			free.complete(null);
+		}
+	}
+
+	@Test
+	void watchContinuesIfItsExecutorCannotStartAThread() {
+		Recorder recorder = new Recorder();
+		try (Watch watch = this.metadata.watch("a", Integer.class, recorder, WatchOptions.fromNow(),
+				WatchOptions.executor((task) -> {
+					throw new OutOfMemoryError("unable to create native thread");
+				}))) {
+			this.metadata.put("a", 1);
+			this.metadata.put("a", 2);
+			await().until(() -> recorder.values().size() == 2 && watch.revision() > 0);
+		}
+		assertThat(recorder.values()).containsExactly(1, 2);
 	}
 
 	@Test

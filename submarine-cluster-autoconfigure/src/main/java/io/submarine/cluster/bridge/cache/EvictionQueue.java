@@ -106,7 +106,7 @@ final class EvictionQueue {
 				publisher.accept(next);
 				return;
 			}
-			catch (RuntimeException ex) {
+			catch (RuntimeException | Error ex) {
 				logger.atLevel(level)
 					.log("Failed to publish cache evictions. Other instances may serve stale values until a retry "
 							+ "succeeds. Cause: {}", ex.getMessage());

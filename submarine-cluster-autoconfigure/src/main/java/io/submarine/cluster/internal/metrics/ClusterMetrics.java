@@ -85,6 +85,8 @@ public final class ClusterMetrics implements MeterBinder {
 			}
 			Jobs jobs = parts.jobs();
 			if (jobs != null) {
+				meters.time("jobs.overdue",
+						"Time since the oldest run that this instance has not started yet became due", jobs::overdue);
 				// The tag is called "name" because Prometheus uses the label "job" to
 				// identify the scrape target.
 				jobs.observe((job, cause, missed) -> meters.with("name", job)

@@ -110,8 +110,6 @@ class MetricsDocumentationTests {
 				(event) -> {
 				});
 		locks.election("imports");
-		given(client.callbacks()).willReturn((task) -> {
-		});
 		Jobs jobs = new Jobs(client, locks, () -> "a:1", Duration.ofSeconds(5), Duration.ZERO);
 		jobs.add(List.of(new Job("report", new Schedule.Once(Duration.ZERO), InstantSource.system(), (attempt) -> {
 		})));

@@ -24,7 +24,7 @@ final class ClientThread {
 
 	private final Set<Call<?>> calls = ConcurrentHashMap.newKeySet();
 
-	private final AtomicBoolean sweeping = new AtomicBoolean();
+	private final AtomicBoolean sweepPlanned = new AtomicBoolean();
 
 	private volatile boolean callsStopped;
 
@@ -75,8 +75,8 @@ final class ClientThread {
 	}
 
 	private void sweepLater() {
-		if (!this.sweeping.get() && this.sweeping.compareAndSet(false, true)) {
-			schedule(this::sweep, SWEEP_INTERVAL);
+		if (!this.sweepPlanned.get()) {
+			this.loop.scheduleOnce(this.sweepPlanned, this::sweep, SWEEP_INTERVAL);
 		}
 	}
 
@@ -93,9 +93,6 @@ final class ClientThread {
 			}
 		}
 		finally {
-			this.sweeping.set(false);
-			// A call that was added before the flag was cleared did not schedule a
-			// sweep, so check for such calls here.
 			if (!this.calls.isEmpty()) {
 				sweepLater();
 			}

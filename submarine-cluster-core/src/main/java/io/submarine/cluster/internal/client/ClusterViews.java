@@ -95,7 +95,7 @@ final class ClusterViews {
 		try {
 			listener.accept(before, now);
 		}
-		catch (RuntimeException ex) {
+		catch (Throwable ex) {
 			logger.error("A cluster status listener threw an exception while handling the change from {} to {}",
 					before.status(), now.status(), ex);
 		}

@@ -39,9 +39,25 @@ abstract class EngineCall extends Call<CallReply> implements ReplyReceiver {
 	public final void onReply(CallReply reply) {
 		this.thread.execute(() -> {
 			if (complete(reply)) {
-				answered(reply);
+				process(reply);
 			}
 		});
+	}
+
+	/**
+	 * Processes a response, and treats the request as failed if that does not succeed.
+	 * Most components send no further request while one is in flight, so they would
+	 * otherwise stop permanently.
+	 */
+	private void process(CallReply reply) {
+		try {
+			answered(reply);
+		}
+		catch (RuntimeException | Error ex) {
+			failed(new LinkException("the response of server %s could not be processed".formatted(this.server), true,
+					ex), false);
+			throw ex;
+		}
 	}
 
 	@Override

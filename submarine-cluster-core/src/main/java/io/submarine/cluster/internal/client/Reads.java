@@ -136,11 +136,8 @@ final class Reads {
 
 	private void wait(PendingQuery read) {
 		this.waiting.add(read);
-		if (this.retryPlanned.compareAndSet(false, true)) {
-			this.thread.schedule(() -> {
-				this.retryPlanned.set(false);
-				retry();
-			}, this.backOff.pause(this.thread.nanoTime()));
+		if (!this.retryPlanned.get()) {
+			this.thread.loop.scheduleOnce(this.retryPlanned, this::retry, this.backOff.pause(this.thread.nanoTime()));
 		}
 	}
 

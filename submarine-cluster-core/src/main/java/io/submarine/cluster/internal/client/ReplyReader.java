@@ -31,8 +31,16 @@ public final class ReplyReader<P, R> {
 
 	private final Function<? super P, ? extends R> reader;
 
+	private final @Nullable ObservedReply<?> observed;
+
 	private ReplyReader(String what, boolean write, CompletableFuture<P> reply,
 			Function<? super P, ? extends R> reader) {
+		this(what, write, reply, reader, (reply instanceof ObservedReply<P> observed) ? observed : null);
+	}
+
+	private ReplyReader(String what, boolean write, CompletableFuture<P> reply, Function<? super P, ? extends R> reader,
+			@Nullable ObservedReply<?> observed) {
+		this.observed = observed;
 		this.what = what;
 		this.write = write;
 		this.reply = reply;
@@ -74,7 +82,24 @@ public final class ReplyReader<P, R> {
 	 * @return a new reader for the same reply
 	 */
 	public <S> ReplyReader<P, S> map(Function<? super R, ? extends S> next) {
-		return new ReplyReader<>(this.what, this.write, this.reply, this.reader.andThen(next));
+		return new ReplyReader<>(this.what, this.write, this.reply, this.reader.andThen(next), this.observed);
+	}
+
+	/**
+	 * Returns a reader for an operation that continues internally after this reply. The
+	 * returned reader takes over stopping the observation, so that no application code
+	 * runs on the given executor.
+	 * @param what a description of the whole operation for error messages
+	 * @param executor the internal executor on which this reply is converted
+	 * @param rest continues the operation with the future for this reader's result
+	 * @param <S> the type of the result of the whole operation
+	 * @return the reader for the whole operation
+	 */
+	public <S> ReplyReader<S, S> continueWith(String what, Executor executor,
+			Function<CompletableFuture<R>, CompletableFuture<S>> rest) {
+		CompletableFuture<R> first = new ReplyReader<P, R>(this.what, this.write, this.reply, this.reader, null)
+			.toFuture(executor);
+		return new ReplyReader<>(what, this.write, rest.apply(first), Function.identity(), this.observed);
 	}
 
 	/**
@@ -85,7 +110,7 @@ public final class ReplyReader<P, R> {
 	 */
 	public R await() {
 		try {
-			return this.reader.apply(this.reply.get());
+			return this.reader.apply(awaitReply());
 		}
 		catch (InterruptedException ex) {
 			Thread.currentThread().interrupt();
@@ -93,6 +118,21 @@ public final class ReplyReader<P, R> {
 		}
 		catch (ExecutionException ex) {
 			throw withCaller(ex.getCause());
+		}
+	}
+
+	private P awaitReply() throws InterruptedException, ExecutionException {
+		try {
+			return this.reply.get();
+		}
+		finally {
+			stopObservation();
+		}
+	}
+
+	private void stopObservation() {
+		if (this.observed != null) {
+			this.observed.stopObservation();
 		}
 	}
 
@@ -106,6 +146,7 @@ public final class ReplyReader<P, R> {
 		CompletableFuture<R> result = new CompletableFuture<>();
 		var unused = this.reply.whenComplete((value, failure) -> executor.execute(() -> {
 			try {
+				stopObservation();
 				if (failure != null) {
 					result.completeExceptionally(failure);
 				}

@@ -189,12 +189,7 @@ final class WriteDispatcher {
 	}
 
 	private void flushAfter(long pauseNanos) {
-		if (this.flushPlanned.compareAndSet(false, true)) {
-			this.thread.schedule(() -> {
-				this.flushPlanned.set(false);
-				flush();
-			}, pauseNanos);
-		}
+		this.thread.loop.scheduleOnce(this.flushPlanned, this::flush, pauseNanos);
 	}
 
 	/**

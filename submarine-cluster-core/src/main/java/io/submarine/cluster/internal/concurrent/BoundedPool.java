@@ -11,9 +11,12 @@ import java.util.concurrent.TimeUnit;
 /**
  * A thread pool with a limited number of threads, which are started on demand and exit
  * when idle. Unlike a {@link Pool}, it allows its owner to limit the queue size and to
- * handle rejected tasks.
+ * handle rejected tasks. If a thread cannot be started, tasks stay queued until a retry
+ * succeeds.
  */
 public class BoundedPool extends ThreadPoolExecutor {
+
+	private final ThreadStarter starter;
 
 	/**
 	 * Creates a pool with an unbounded queue. This constructor is intended for pools that
@@ -28,12 +31,37 @@ public class BoundedPool extends ThreadPoolExecutor {
 	 * @param onRejected the handler for tasks that are submitted while the queue is full
 	 * or after the pool has been shut down
 	 */
-	@SuppressWarnings("this-escape") // The setter does not call subclass methods.
+	@SuppressWarnings("this-escape") // No subclass method is called during construction.
 	public BoundedPool(ThreadFactory factory, int threads, Duration idle, int queue,
 			RejectedExecutionHandler onRejected) {
 		super(threads, threads, idle.toNanos(), TimeUnit.NANOSECONDS, new LinkedBlockingQueue<>(queue), factory,
 				onRejected);
 		allowCoreThreadTimeOut(true);
+		this.starter = new ThreadStarter((factory instanceof DaemonThreads named) ? named.name() : "the cluster server",
+				ThreadLoop.TIMER, this::startThreads);
+	}
+
+	/**
+	 * Queues the task first and then starts a thread. The inherited method hands the task
+	 * directly to a new thread, and loses the task if that thread fails to start.
+	 */
+	@Override
+	public void execute(Runnable task) {
+		if (isShutdown() || !getQueue().offer(task) || (isShutdown() && remove(task))) {
+			getRejectedExecutionHandler().rejectedExecution(task, this);
+		}
+		else {
+			this.starter.start();
+		}
+	}
+
+	private void startThreads() {
+		// A retry stands in for all starts that were skipped while it was pending, so
+		// one thread may not be enough.
+		int wanted = getQueue().size();
+		while (wanted > 0 && prestartCoreThread()) {
+			wanted--;
+		}
 	}
 
 	/**

@@ -50,6 +50,10 @@ public final class DaemonThreads implements ThreadFactory {
 		return new DaemonThreads(this.name, this.loader);
 	}
 
+	String name() {
+		return this.name;
+	}
+
 	@Override
 	public Thread newThread(Runnable task) {
 		Thread thread = new OwnedThread(this, task);
@@ -95,9 +99,20 @@ public final class DaemonThreads implements ThreadFactory {
 	 * waits for it to finish.
 	 */
 	public static void startNonDaemon(String name, Runnable task) {
-		Thread thread = new Thread(task, name);
-		thread.setDaemon(false);
-		thread.start();
+		start(name, (same) -> {
+			Thread thread = new Thread(same, name);
+			thread.setDaemon(false);
+			return thread;
+		}, task);
+	}
+
+	/**
+	 * Runs a task on a new thread from the given factory. If the JVM cannot create a
+	 * thread, this method returns and the start is retried in the background.
+	 * @param name the purpose of the thread, for the warning about a failed start
+	 */
+	public static void start(String name, ThreadFactory factory, Runnable task) {
+		new ThreadStarter(name, ThreadLoop.TIMER, () -> factory.newThread(task).start()).start();
 	}
 
 	/**

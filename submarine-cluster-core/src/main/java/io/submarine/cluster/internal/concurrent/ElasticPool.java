@@ -38,10 +38,14 @@ final class ElasticPool implements Pool {
 	private Threads threads;
 
 	ElasticPool(String name, int limit, Loop timer) {
+		this(name, limit, timer, new DaemonThreads(name));
+	}
+
+	ElasticPool(String name, int limit, Loop timer, DaemonThreads factory) {
 		this.name = name;
 		this.timer = timer;
 		this.limit = limit;
-		this.threads = new Threads(new DaemonThreads(name));
+		this.threads = new Threads(factory);
 	}
 
 	@Override
@@ -69,6 +73,8 @@ final class ElasticPool implements Pool {
 		private final DaemonThreads factory;
 
 		private final ThreadPoolExecutor pool;
+
+		private final ThreadStarter starter;
 
 		private final Queue<Runnable> waiting = new ArrayDeque<>();
 
@@ -107,6 +113,7 @@ final class ElasticPool implements Pool {
 			this.factory = factory;
 			this.pool = new ThreadPoolExecutor(0, Integer.MAX_VALUE, IDLE_SECONDS, TimeUnit.SECONDS,
 					new SynchronousQueue<>(), factory);
+			this.starter = new ThreadStarter(ElasticPool.this.name, ElasticPool.this.timer, this::startThreads);
 		}
 
 		synchronized void add(Runnable task) {
@@ -114,7 +121,7 @@ final class ElasticPool implements Pool {
 			wake();
 		}
 
-		private void wake() {
+		private synchronized void startThreads() {
 			// One spare thread is enough as long as tasks are short. A large number of
 			// busy threads suggests that tasks are blocking, so several threads are then
 			// started at a time.
@@ -123,6 +130,10 @@ final class ElasticPool implements Pool {
 				this.pool.execute(this::work);
 				this.active++;
 			}
+		}
+
+		private void wake() {
+			this.starter.start();
 			if (this.busy == ElasticPool.this.limit && !this.waiting.isEmpty() && !this.checking && !this.warned) {
 				this.checking = true;
 				long before = this.begun;
@@ -159,8 +170,7 @@ final class ElasticPool implements Pool {
 					task.run();
 				}
 				catch (Throwable ex) {
-					logger.error("A task in the thread pool '{}' threw an unexpected exception", ElasticPool.this.name,
-							ex);
+					tryToLog(ex);
 				}
 				// Clear the interrupt status, so that an interrupt that was meant for
 				// this task does not affect the next task.
@@ -168,6 +178,20 @@ final class ElasticPool implements Pool {
 				synchronized (this) {
 					this.busy--;
 				}
+			}
+		}
+
+		/**
+		 * Logs a failure without ever throwing. A thread that exited here would still be
+		 * counted as active, and a pool with one thread would never run another task.
+		 */
+		private void tryToLog(Throwable failure) {
+			try {
+				logger.error("A task in the thread pool '{}' threw an unexpected exception", ElasticPool.this.name,
+						failure);
+			}
+			catch (Throwable ex) {
+				// Logging failed as well, usually because the heap is still exhausted.
 			}
 		}
 
@@ -181,7 +205,13 @@ final class ElasticPool implements Pool {
 				this.busy++;
 				this.begun++;
 				this.latest = Thread.currentThread();
-				wake();
+				try {
+					wake();
+				}
+				catch (Throwable ex) {
+					// The task has left the queue, so it must run regardless.
+					tryToLog(ex);
+				}
 			}
 			return task;
 		}

@@ -2,6 +2,7 @@ package io.submarine.cluster.internal.concurrent;
 
 import java.time.Duration;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * An event loop that runs tasks one at a time, in the order in which they become due.
@@ -37,6 +38,26 @@ public interface Loop extends Executor {
 	 */
 	default Task schedule(Runnable task, Duration delay) {
 		return schedule(task, delay.toNanos());
+	}
+
+	/**
+	 * Schedules a task unless it is already scheduled. The flag is set from this call
+	 * until the task starts. The flag is also cleared if scheduling fails, because the
+	 * task could otherwise never be scheduled again.
+	 */
+	default void scheduleOnce(AtomicBoolean scheduled, Runnable task, long delayNanos) {
+		if (scheduled.compareAndSet(false, true)) {
+			try {
+				schedule(() -> {
+					scheduled.set(false);
+					task.run();
+				}, delayNanos);
+			}
+			catch (RuntimeException | Error ex) {
+				scheduled.set(false);
+				throw ex;
+			}
+		}
 	}
 
 	/**

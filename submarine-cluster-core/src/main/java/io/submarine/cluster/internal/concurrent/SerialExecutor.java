@@ -6,8 +6,8 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 
 /**
- * Runs tasks on another executor one at a time, in submission order. Tasks must not throw
- * exceptions.
+ * Runs tasks on another executor one at a time, in submission order. If a task throws,
+ * the failure is passed to the underlying executor, and later tasks still run.
  * <p>
  * The thread is returned to the underlying executor after each task, so that thousands of
  * watches can share a few threads fairly. In contrast, Guava's sequential executor
@@ -18,6 +18,11 @@ public final class SerialExecutor implements Executor {
 	private final Executor executor;
 
 	private final Queue<Runnable> waiting = new ArrayDeque<>();
+
+	/**
+	 * Whether a task is running or a call of {@link #runNext} has been submitted.
+	 */
+	private boolean submitted;
 
 	private boolean running;
 
@@ -35,18 +40,22 @@ public final class SerialExecutor implements Executor {
 	public void execute(Runnable task) {
 		synchronized (this.waiting) {
 			this.waiting.add(task);
-			if (this.running) {
+			if (this.submitted) {
 				return;
 			}
-			this.running = true;
+			this.submitted = true;
 		}
 		try {
 			this.executor.execute(this::runNext);
 		}
-		catch (RejectedExecutionException ex) {
+		catch (RuntimeException | Error ex) {
+			// After any failure other than a rejection, the tasks stay queued and run
+			// together with the next task.
 			synchronized (this.waiting) {
-				this.waiting.clear();
-				this.running = false;
+				if (ex instanceof RejectedExecutionException) {
+					this.waiting.clear();
+				}
+				this.submitted = false;
 			}
 			throw ex;
 		}
@@ -55,19 +64,36 @@ public final class SerialExecutor implements Executor {
 	private void runNext() {
 		Runnable task;
 		synchronized (this.waiting) {
-			task = this.waiting.remove();
+			// An executor that threw may have queued the call nevertheless, so surplus
+			// calls are possible.
+			if (this.running) {
+				return;
+			}
+			task = this.waiting.poll();
+			this.running = task != null;
 		}
-		task.run();
+		if (task != null) {
+			try {
+				task.run();
+			}
+			finally {
+				submitNext();
+			}
+		}
+	}
+
+	private void submitNext() {
 		synchronized (this.waiting) {
-			this.running = !this.waiting.isEmpty();
-			if (!this.running) {
+			this.running = false;
+			this.submitted = !this.waiting.isEmpty();
+			if (!this.submitted) {
 				return;
 			}
 		}
 		try {
 			this.executor.execute(this::runNext);
 		}
-		catch (RejectedExecutionException ex) {
+		catch (RejectedExecutionException | OutOfMemoryError ex) {
 			runNext();
 		}
 	}

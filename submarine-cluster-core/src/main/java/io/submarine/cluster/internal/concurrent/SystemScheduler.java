@@ -16,12 +16,6 @@ final class SystemScheduler implements Scheduler {
 
 	private static final Logger logger = LoggerFactory.getLogger(SystemScheduler.class);
 
-	/**
-	 * The timer for delayed tasks, which is shared by all clients in the JVM. It is never
-	 * closed, but its thread exits when idle.
-	 */
-	private final Loop timer = new ThreadLoop("cluster-timer").endingWhenIdle();
-
 	@Override
 	public Clock clock() {
 		return Clock.SYSTEM;
@@ -39,12 +33,12 @@ final class SystemScheduler implements Scheduler {
 
 	@Override
 	public Pool newPool(String name, int maxThreads) {
-		return new ElasticPool(name, maxThreads, this.timer);
+		return new ElasticPool(name, maxThreads, ThreadLoop.TIMER);
 	}
 
 	@Override
 	public Loop.Task schedule(Runnable task, Duration delay, Executor executor) {
-		return this.timer.schedule(() -> {
+		return ThreadLoop.TIMER.schedule(() -> {
 			try {
 				executor.execute(task);
 			}

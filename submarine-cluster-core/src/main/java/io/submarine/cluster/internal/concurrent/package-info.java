@@ -7,7 +7,15 @@
  * loop's {@link io.submarine.cluster.internal.concurrent.Clock}. Code that may block,
  * such as application callbacks, runs on a
  * {@link io.submarine.cluster.internal.concurrent.Pool}. On both, a task that throws an
- * exception is logged and does not affect later tasks.
+ * exception or an {@link java.lang.Error} is logged and does not affect later tasks. A
+ * component whose tasks schedule their successors can use a
+ * {@link io.submarine.cluster.internal.concurrent.RecoveringLoop} to resume its work
+ * after such a failure.
+ * <p>
+ * Threads are started on demand, and the JVM may be unable to create one at that moment.
+ * Submitting a task succeeds nevertheless. The task stays queued while
+ * {@code ThreadStarter} retries from a timer thread, which keeps running for as long as
+ * any client or server runs.
  * <p>
  * Start reading at {@link io.submarine.cluster.internal.concurrent.Scheduler}, which
  * creates loops and pools. Simulation tests replace the scheduler with one that uses no

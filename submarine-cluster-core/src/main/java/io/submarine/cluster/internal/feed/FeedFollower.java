@@ -54,6 +54,8 @@ public final class FeedFollower {
 	/**
 	 * Creates a follower without starting it.
 	 * @param what a description of the reader for log and exception messages
+	 * @param executor the executor for the reader. Submitting a task must not block,
+	 * because engine threads submit the tasks
 	 */
 	public FeedFollower(ClusterClient client, String what, Executor executor, Reader reader) {
 		this.client = client;
@@ -164,10 +166,7 @@ public final class FeedFollower {
 		}
 
 		void readAfter(Duration pause) {
-			// Submit the task from a callback thread, because the reader's executor may
-			// block and the scheduler thread must never block.
-			ClusterClient client = FeedFollower.this.client;
-			client.scheduler().schedule(() -> execute(this::readAgain), pause, client.callbacks());
+			FeedFollower.this.client.scheduler().schedule(this::readAgain, pause, this::execute);
 		}
 
 		void read() {
@@ -183,7 +182,7 @@ public final class FeedFollower {
 			try {
 				read();
 			}
-			catch (RuntimeException ex) {
+			catch (RuntimeException | Error ex) {
 				failed(ex);
 			}
 		}
@@ -281,10 +280,14 @@ public final class FeedFollower {
 
 		@Override
 		public void onEnd(FeedCursor cursor) {
-			FeedFollower.this.reader.onEnd(cursor);
-			this.subscription = null;
-			if (!isOver() && !awaitClientStart()) {
-				restart(MIN_PAUSE);
+			try {
+				FeedFollower.this.reader.onEnd(cursor);
+			}
+			finally {
+				this.subscription = null;
+				if (!isOver() && !awaitClientStart()) {
+					restart(MIN_PAUSE);
+				}
 			}
 		}
 

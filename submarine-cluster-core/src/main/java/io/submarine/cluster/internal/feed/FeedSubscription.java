@@ -1,5 +1,6 @@
 package io.submarine.cluster.internal.feed;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -7,6 +8,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 import io.submarine.cluster.FeedGap;
 import io.submarine.cluster.internal.client.ClusterClient;
+import io.submarine.cluster.internal.concurrent.Scheduler;
 import io.submarine.cluster.internal.concurrent.SerialExecutor;
 import io.submarine.cluster.internal.protocol.FeedChunk;
 import io.submarine.cluster.internal.protocol.FeedRequest;
@@ -28,6 +30,8 @@ import org.slf4j.LoggerFactory;
 public final class FeedSubscription implements AutoCloseable {
 
 	private static final Logger logger = LoggerFactory.getLogger(FeedSubscription.class);
+
+	private static final Duration RETRY = Duration.ofSeconds(2);
 
 	private final FeedListener listener;
 
@@ -89,7 +93,7 @@ public final class FeedSubscription implements AutoCloseable {
 	}
 
 	void start(ClusterClient client, FeedRequest request) {
-		StreamCall opened = client.feed(request, new Receiver());
+		StreamCall opened = client.feed(request, new Receiver(client.scheduler()));
 		this.call = opened;
 		if (isOpen()) {
 			opened.request(1);
@@ -140,7 +144,7 @@ public final class FeedSubscription implements AutoCloseable {
 		}
 	}
 
-	private void handle(FeedChunk chunk) {
+	private void handle(FeedChunk chunk, List<List<FeedItem>> commands) {
 		long dataSet = (chunk.getDataSet() != 0) ? chunk.getDataSet() : this.cursor.dataSet();
 		if (isOpen() && chunk.hasGap()) {
 			FeedGap gap = new FeedGap(chunk.getGap().getFromRevision(), chunk.getGap().getToRevision());
@@ -156,7 +160,7 @@ public final class FeedSubscription implements AutoCloseable {
 				this.cursor = after;
 			}
 		}
-		for (List<FeedItem> items : FeedDecoder.commands(chunk.getItemsList())) {
+		for (List<FeedItem> items : commands) {
 			if (!isOpen()) {
 				return;
 			}
@@ -209,10 +213,38 @@ public final class FeedSubscription implements AutoCloseable {
 
 	private final class Receiver implements StreamReceiver<FeedChunk> {
 
+		private final Scheduler scheduler;
+
+		Receiver(Scheduler scheduler) {
+			this.scheduler = scheduler;
+		}
+
+		/**
+		 * Decodes and handles a chunk. A failure, typically an exhausted heap, is
+		 * retried, because the next chunk is requested only after this one has been
+		 * handled.
+		 */
+		private void decode(FeedChunk chunk) {
+			if (!isOpen()) {
+				return;
+			}
+			List<List<FeedItem>> commands;
+			try {
+				commands = FeedDecoder.commands(chunk.getItemsList());
+			}
+			catch (RuntimeException | Error ex) {
+				this.scheduler.schedule(() -> onNext(chunk), RETRY, Runnable::run);
+				logger.error("Failed to decode the change feed at {}. No changes are delivered until a retry succeeds.",
+						FeedSubscription.this.cursor, ex);
+				return;
+			}
+			handle(chunk, commands);
+		}
+
 		@Override
 		public void onNext(FeedChunk chunk) {
 			try {
-				FeedSubscription.this.executor.execute(() -> handle(chunk));
+				FeedSubscription.this.executor.execute(() -> decode(chunk));
 			}
 			catch (RejectedExecutionException ex) {
 				if (isOpen()) {

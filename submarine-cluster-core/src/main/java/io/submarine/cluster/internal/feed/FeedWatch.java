@@ -3,7 +3,7 @@ package io.submarine.cluster.internal.feed;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
 import io.submarine.cluster.ClusterStatus;
@@ -72,21 +72,40 @@ public abstract class FeedWatch implements FeedFollower.Reader {
 		this.client = client;
 		this.what = what;
 		this.filter = filter;
-		this.follower = new FeedFollower(client, what, (task) -> {
-			try {
-				executor.execute(task);
-			}
-			catch (RejectedExecutionException ex) {
-				if (!isClosed()) {
-					logger.warn("The executor for {} rejected a task. The watch is closed at revision {} and will "
-							+ "receive no further changes. Cause: {}", what, revision(), ex.getMessage());
-				}
-				close();
-				throw ex;
-			}
-		}, this);
+		this.follower = new FeedFollower(client, what, executor.equals(client.watchers()) ? executor
+				: (task) -> client.callbacks().execute(() -> submit(executor, task)), this);
 		this.revision = revision;
 		this.timeout = timeout;
+	}
+
+	/**
+	 * Submits a task to the application's executor. This method runs on a callback
+	 * thread, because an executor with a concurrency limit may block the submitting
+	 * thread. On an engine thread, that would also stop the renewal of leases.
+	 */
+	private void submit(Executor executor, Runnable task) {
+		AtomicBoolean started = new AtomicBoolean();
+		Runnable once = () -> {
+			if (started.compareAndSet(false, true)) {
+				task.run();
+			}
+		};
+		try {
+			executor.execute(once);
+		}
+		catch (OutOfMemoryError ex) {
+			// The executor cannot start a thread, and may or may not have queued the
+			// task.
+			logger.debug("The executor for {} failed, so the listener runs on a callback thread", this.what, ex);
+			once.run();
+		}
+		catch (RuntimeException | Error ex) {
+			if (!isClosed()) {
+				logger.warn("The executor for {} rejected a task. The watch is closed at revision {} and will "
+						+ "receive no further changes. Cause: {}", this.what, revision(), ex.getMessage());
+			}
+			close();
+		}
 	}
 
 	/**

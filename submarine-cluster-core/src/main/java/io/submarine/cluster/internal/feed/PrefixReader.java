@@ -37,7 +37,7 @@ public final class PrefixReader {
 
 	/**
 	 * Creates a reader that sends its queries and scans through the given functions, for
-	 * example to record observations.
+	 * example to prefer the Raft leader.
 	 */
 	public PrefixReader(Scheduler scheduler, QuerySender queries,
 			BiFunction<ScanRequest, StreamReceiver<ScanPage>, StreamCall> scans) {

@@ -39,6 +39,11 @@ public final class Attempt {
 
 	private final CompletableFuture<Optional<Throwable>> ended = new CompletableFuture<>();
 
+	/**
+	 * Whether the attempt has requested the job's lock. Accessed only on the loop.
+	 */
+	private boolean begun;
+
 	Attempt(Jobs jobs, JobTimer timer) {
 		this.jobs = jobs;
 		this.timer = timer;
@@ -76,13 +81,14 @@ public final class Attempt {
 	 */
 	CompletableFuture<Optional<Start>> begin() {
 		this.jobs.loop.execute(() -> {
-			if (!this.timer.isLeader()) {
+			if (this.finished.isDone() || !this.timer.isLeader()) {
 				this.finished.cancel(false);
 				return;
 			}
+			this.begun = true;
 			this.jobs.inFlight(this.finished);
 			var unused = this.jobs.locks
-				.withLock(LOCKS + this.timer.job.name(), Duration.ZERO,
+				.withLock(LOCKS + this.timer.job.name(), Duration.ZERO, this.jobs.loop,
 						(lock) -> this.timer.store.read()
 							.thenComposeAsync((stored) -> storeStart(stored, lock), this.jobs.loop))
 				.whenComplete((stored, failure) -> {
@@ -95,6 +101,17 @@ public final class Attempt {
 				});
 		});
 		return this.started;
+	}
+
+	/**
+	 * Fails this attempt because it could not be dispatched, unless the task scheduler
+	 * has started it nevertheless. If the task scheduler starts it later, it does
+	 * nothing.
+	 */
+	void abandon(Throwable failure) {
+		if (!this.begun) {
+			this.finished.completeExceptionally(failure);
+		}
 	}
 
 	void end(@Nullable Throwable failure) {

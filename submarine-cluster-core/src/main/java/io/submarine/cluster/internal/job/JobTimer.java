@@ -59,6 +59,12 @@ final class JobTimer {
 	 */
 	volatile @Nullable Instant nextRun;
 
+	/**
+	 * The reading of the monotonic clock at which the next run becomes or became due, or
+	 * null if this instance is not waiting to run the job.
+	 */
+	private volatile @Nullable Long dueAt;
+
 	private final Jobs jobs;
 
 	private final Loop loop;
@@ -111,7 +117,44 @@ final class JobTimer {
 	void lead(@Nullable BooleanSupplier holds) {
 		this.leadership = (holds != null) ? new Leadership(now(), holds) : null;
 		this.nextRun = null;
+		this.dueAt = null;
 		read();
+	}
+
+	/**
+	 * Resumes after a step on the loop has thrown. The parameter has the same meaning as
+	 * for {@link #lead}.
+	 */
+	void recover(@Nullable BooleanSupplier holds) {
+		if (Objects.equals(holds, (this.leadership != null) ? this.leadership.holds : null)) {
+			// Schedule a separate step, so that a job whose steps always throw does not
+			// prevent the recovery of the other jobs.
+			this.loop.execute(this::read);
+		}
+		else {
+			lead(holds);
+		}
+	}
+
+	/**
+	 * Returns how long the next run is overdue, or zero. Can be called from any thread.
+	 */
+	Duration overdue() {
+		Long due = this.dueAt;
+		return (due != null) ? Collections.max(List.of(since(due), Duration.ZERO)) : Duration.ZERO;
+	}
+
+	/**
+	 * Records when the next run is due. A run that is already overdue keeps its due time
+	 * when an attempt is retried.
+	 */
+	private void dueIn(@Nullable Duration left) {
+		if (left == null) {
+			this.dueAt = null;
+		}
+		else if (!left.isZero() || overdue().isZero()) {
+			this.dueAt = this.loop.clock().nanoTime() + TimeUnit.NANOSECONDS.convert(left);
+		}
 	}
 
 	/**
@@ -128,8 +171,12 @@ final class JobTimer {
 			this.leadership.hasRun = true;
 		}
 		this.overdue.cancel();
+		this.dueAt = null;
 		Instant next = record.next();
 		if (next != null) {
+			if (this.leadership != null) {
+				dueIn(Duration.between(now(), next));
+			}
 			warnIfOverdue(Duration.between(now(), next),
 					"its previous run has not finished. If that run is stuck, restart this instance");
 		}
@@ -196,6 +243,7 @@ final class JobTimer {
 			this.knownSince = this.loop.clock().nanoTime();
 			this.interruptionReported = false;
 			this.failureReported = false;
+			this.dueAt = null;
 		}
 	}
 
@@ -215,6 +263,7 @@ final class JobTimer {
 		}
 		Duration left = untilDue(record, now);
 		this.nextRun = (left != null) ? now.plus(left) : null;
+		dueIn(left);
 		currentLeadership().sawOwnSchedule |= !hasNewSchedule(record);
 		if (record.isRunning() || isAhead(record, now) || hasNewSchedule(record) || (left != null && left.isZero())) {
 			dispatch();
@@ -233,7 +282,12 @@ final class JobTimer {
 			this.job.dispatcher().accept(attempt);
 		}
 		catch (RuntimeException ex) {
-			attempt.finished.completeExceptionally(ex);
+			attempt.abandon(ex);
+		}
+		catch (Error ex) {
+			// A scheduler that fails to start an additional thread has usually queued the
+			// attempt, and an existing thread may be about to run it.
+			this.loop.schedule(() -> attempt.abandon(ex), RETRY);
 		}
 	}
 

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,6 +19,8 @@ import java.util.stream.Collectors;
 
 import io.submarine.cluster.internal.client.ClusterClient;
 import io.submarine.cluster.internal.concurrent.Loop;
+import io.submarine.cluster.internal.concurrent.RecoveringLoop;
+import io.submarine.cluster.internal.concurrent.Scheduler;
 import io.submarine.cluster.internal.lock.Ticket;
 import io.submarine.cluster.internal.lock.TicketLocks;
 import io.submarine.cluster.lock.LeaderElection;
@@ -88,7 +91,12 @@ public final class Jobs {
 	 */
 	public Jobs(ClusterClient client, TicketLocks locks, Supplier<String> self, Duration timeout, Duration maxDelay) {
 		this.client = client;
-		this.loop = client.scheduler().newLoop("the jobs", client.callbacks());
+		// The loop calls the application's task scheduler and triggers, so it must not
+		// share a thread with lease renewals. The callback threads are not an option
+		// either, because the application can block all of them.
+		Scheduler scheduler = client.scheduler();
+		this.loop = new RecoveringLoop(scheduler.newLoop("the jobs", scheduler.newPool("cluster-jobs", 1)),
+				this::recover);
 		this.locks = locks;
 		this.self = self;
 		this.timeout = timeout;
@@ -145,8 +153,24 @@ public final class Jobs {
 		}
 		lead(null);
 		this.electionName = name;
-		this.election = (name != null)
-				? this.locks.joinElection(name, (event) -> this.loop.execute(() -> changed(event))) : null;
+		this.election = (name != null) ? join(name) : null;
+	}
+
+	private LeaderElection join(String name) {
+		JobWatchdog watchdog = new JobWatchdog(this,
+				this.client.scheduler().newLoop("the job watchdog", this.client.ownTasks()));
+		return this.locks.joinElection(name, (event) -> {
+			this.loop.execute(() -> changed(event));
+			watchdog.leadershipChanged(event);
+		});
+	}
+
+	/**
+	 * Restarts the timers after a step has thrown, because that step may not have
+	 * scheduled its successor.
+	 */
+	private void recover() {
+		this.timers.forEach((timer) -> timer.recover(this.leadership));
 	}
 
 	private void changed(LeadershipEvent event) {
@@ -193,6 +217,15 @@ public final class Jobs {
 	public @Nullable Instant nextRun(Job job) {
 		List<JobTimer> found = timersOf(job);
 		return found.isEmpty() ? null : found.get(0).nextRun;
+	}
+
+	/**
+	 * Returns how long the oldest run that this instance should have started is overdue,
+	 * or zero if no run is overdue. The value does not depend on the job loop, so it
+	 * keeps growing while that loop is stalled.
+	 */
+	public Duration overdue() {
+		return this.timers.stream().map(JobTimer::overdue).max(Comparator.naturalOrder()).orElse(Duration.ZERO);
 	}
 
 	synchronized void missed(String job, Cause cause, int count) {

@@ -38,7 +38,8 @@
  * so the run is later reported as interrupted.</li>
  * </ol>
  * <h2>Threading</h2> All protocol steps run on a single loop and never block. Only {@code
- * Attempt.run} blocks, and it runs on an application thread.
+ * Attempt.run} blocks, and it runs on an application thread. The loop has its own thread.
+ * If that thread stalls, {@code JobWatchdog} withdraws the instance from the election.
  */
 @NullMarked
 package io.submarine.cluster.internal.job;

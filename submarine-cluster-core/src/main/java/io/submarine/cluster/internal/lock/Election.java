@@ -3,6 +3,7 @@ package io.submarine.cluster.internal.lock;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
 import io.submarine.cluster.internal.concurrent.Loop;
@@ -16,9 +17,9 @@ import org.slf4j.LoggerFactory;
  * Implements a leader election by repeatedly queuing for a lock, and notifies a listener
  * when this instance gains or loses that lock.
  * <p>
- * All steps, including the listener calls, run one at a time on the threads reserved for
- * user code. As a result, the lock is released and requested again only after the
- * listener has returned.
+ * All steps, including the listener calls, run one at a time on one loop. As a result,
+ * the lock is released and requested again only after the listener has returned. For the
+ * application's elections, that loop uses the threads reserved for user code.
  */
 final class Election implements LeaderElection {
 
@@ -52,6 +53,12 @@ final class Election implements LeaderElection {
 	 * The last event that was published. Accessed only on the {@code steps} loop.
 	 */
 	private @Nullable LeadershipEvent published;
+
+	/**
+	 * Whether this instance is temporarily unable to act as the election leader. Accessed
+	 * only on the {@code steps} loop.
+	 */
+	private boolean suspended;
 
 	Election(String name, TicketLocks locks, Loop steps, Duration pause, Consumer<LeadershipEvent> listener) {
 		this.name = name;
@@ -116,8 +123,24 @@ final class Election implements LeaderElection {
 		});
 	}
 
+	/**
+	 * Steps down, and does not campaign until the given stage completes. Unlike
+	 * {@link #resign}, this method does not change whether the instance wants to be a
+	 * candidate, so the end of a suspension cannot undo a drain or a shutdown.
+	 */
+	void suspend(CompletionStage<?> until) {
+		this.steps.execute(() -> {
+			this.suspended = true;
+			stepDown();
+			var unused = until.whenCompleteAsync((value, failure) -> {
+				this.suspended = false;
+				campaign();
+			}, this.steps);
+		});
+	}
+
 	private void campaign() {
-		if (!this.candidate || this.waiter != null) {
+		if (!this.candidate || this.suspended || this.waiter != null) {
 			return;
 		}
 		Waiter waiting = this.locks.enqueue(new Waiter(this.name, Waiter.Kind.CANDIDATE, PURPOSE));
@@ -137,12 +160,12 @@ final class Election implements LeaderElection {
 			}
 			this.leadership = lock;
 		}
-		lock.onLost(() -> this.steps.execute(() -> {
+		lock.onLost(() -> {
 			if (this.waiter == waiting) {
 				stepDown();
 				campaign();
 			}
-		}));
+		}, this.steps);
 		if (lock.isHeld()) {
 			logger.info("This instance is now the leader of election '{}' with fencing token {}{}", this.name,
 					lock.token(),

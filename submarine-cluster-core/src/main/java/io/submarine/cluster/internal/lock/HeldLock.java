@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -76,7 +77,11 @@ final class HeldLock implements ClusterLock {
 
 	@Override
 	public void onLost(Runnable task) {
-		var unused = this.lost.thenRunAsync(() -> run(task), this.lockCalls.client.callbacks());
+		onLost(task, this.lockCalls.client.callbacks());
+	}
+
+	void onLost(Runnable task, Executor executor) {
+		var unused = this.lost.thenRunAsync(() -> run(task), executor);
 	}
 
 	void lost() {

@@ -14,6 +14,7 @@ import io.submarine.cluster.RequestId;
 import io.submarine.cluster.internal.client.ClusterClient;
 import io.submarine.cluster.internal.concurrent.BackOff;
 import io.submarine.cluster.internal.concurrent.Loop;
+import io.submarine.cluster.internal.concurrent.RecoveringLoop;
 import io.submarine.cluster.internal.feed.FeedCursor;
 import io.submarine.cluster.internal.feed.PrefixReader;
 import io.submarine.cluster.internal.protocol.Command;
@@ -41,6 +42,15 @@ final class LockCalls implements Executor {
 
 	final Misuse misuse = new Misuse();
 
+	/**
+	 * The view of {@link #loop} for protocol steps, which runs {@link #recovery} after a
+	 * step has failed.
+	 */
+	private final Loop steps;
+
+	private volatile Runnable recovery = () -> {
+	};
+
 	LockCalls(ClusterClient client, Duration timeout) {
 		this(client, timeout, client.scheduler().newLoop("the locks", client.ownTasks()));
 	}
@@ -49,11 +59,16 @@ final class LockCalls implements Executor {
 		this.client = client;
 		this.timeout = timeout;
 		this.loop = loop;
+		this.steps = new RecoveringLoop(loop, () -> this.recovery.run());
+	}
+
+	void afterFailedStep(Runnable recovery) {
+		this.recovery = recovery;
 	}
 
 	@Override
 	public void execute(Runnable step) {
-		this.loop.execute(step);
+		this.steps.execute(step);
 	}
 
 	long nanoTime() {
@@ -96,7 +111,7 @@ final class LockCalls implements Executor {
 		when(put, done, (failure) -> {
 			RequestId request = (failure instanceof OutcomeUnknownException unknown) ? unknown.request() : null;
 			if (request != null) {
-				this.loop.schedule(() -> settle(this.client.resubmit(request, this.timeout), done, failed), PAUSE);
+				this.steps.schedule(() -> settle(this.client.resubmit(request, this.timeout), done, failed), PAUSE);
 			}
 			else {
 				failed.accept(failure);
@@ -132,7 +147,7 @@ final class LockCalls implements Executor {
 	}
 
 	void retry(Runnable step, BackOff backOff) {
-		this.loop.schedule(step, PAUSE.plusNanos(backOff.pause(nanoTime())));
+		this.steps.schedule(step, PAUSE.plusNanos(backOff.pause(nanoTime())));
 	}
 
 	private CompletableFuture<Reply> write(String what, Command.Builder command) {

@@ -31,6 +31,8 @@ final class LockLease {
 
 	static final String REPLACED = "the cluster's data was replaced";
 
+	static final String STEP_FAILED = "an unexpected error interrupted the processing of this instance's locks";
+
 	private static final int RENEWALS = 6;
 
 	/**

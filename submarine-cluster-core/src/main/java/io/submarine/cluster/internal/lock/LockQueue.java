@@ -87,6 +87,19 @@ final class LockQueue {
 		}
 	}
 
+	/**
+	 * Starts over after a protocol step has thrown and the lease has been given up.
+	 */
+	void recover() {
+		this.preparing = false;
+		if (this.turn != null) {
+			leaseLost(this.turn.lease, LockLease.STEP_FAILED);
+		}
+		else {
+			advance();
+		}
+	}
+
 	private @Nullable Waiter first() {
 		for (Iterator<Waiter> all = this.waiters.iterator(); all.hasNext(); all.remove()) {
 			Waiter next = all.next();
@@ -110,7 +123,7 @@ final class LockQueue {
 		}
 		Waiter first = first();
 		if (first == null) {
-			this.locks.forget(this.name);
+			this.locks.forget(this.name, this);
 			return;
 		}
 		this.preparing = true;
@@ -145,7 +158,8 @@ final class LockQueue {
 	private void begin() {
 		this.lockCalls.when(this.locks.lease(), (lease) -> {
 			Waiter first = first();
-			if (first != null && lease.isHeld()) {
+			// After a recovery, two preparations can be in progress at the same time.
+			if (this.turn == null && first != null && lease.isHeld()) {
 				this.turn = new Turn(lease, first);
 				this.turn.put();
 			}

@@ -40,11 +40,11 @@ final class LockedWork<T extends @Nullable Object> {
 
 	private final Function<ClusterLock, ? extends CompletionStage<T>> work;
 
-	LockedWork(TicketLocks locks, LockCalls lockCalls, Waiter waiter, Duration wait,
+	LockedWork(TicketLocks locks, LockCalls lockCalls, Executor callbacks, Waiter waiter, Duration wait,
 			Function<ClusterLock, ? extends CompletionStage<T>> work) {
 		this.locks = locks;
 		this.lockCalls = lockCalls;
-		this.callbacks = lockCalls.client.callbacks();
+		this.callbacks = callbacks;
 		this.wait = wait;
 		this.waiter = waiter;
 		this.work = work;

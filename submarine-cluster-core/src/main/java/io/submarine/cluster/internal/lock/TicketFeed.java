@@ -146,8 +146,9 @@ final class TicketFeed implements FeedFollower.Reader {
 
 	@Override
 	public void onError(Throwable error, FeedCursor cursor) {
-		logger.error("Failed to process a lock release from the change feed. This is a bug in the library. "
-				+ "Please report it.", error);
+		this.loseLease.accept(LockLease.STEP_FAILED);
+		logger.error("Failed to process a lock release from the change feed. This instance gives up its locks, and "
+				+ "waiting callers request their locks again.", error);
 	}
 
 	@Override

@@ -12,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -115,6 +116,19 @@ public final class TicketLocks implements ClusterLocks {
 		this.self = self;
 		this.ttl = ttl;
 		this.events = events;
+		lockCalls.afterFailedStep(this::recover);
+	}
+
+	/**
+	 * Gives up the lease after a protocol step has thrown, for example because the heap
+	 * was exhausted. The step may have left a ticket that nothing will ever delete, which
+	 * would block the lock on all instances for as long as the lease is renewed.
+	 */
+	private void recover() {
+		if (this.lease != null) {
+			this.lease.lose(LockLease.STEP_FAILED);
+		}
+		List.copyOf(this.queues.values()).forEach(LockQueue::recover);
 	}
 
 	@Override
@@ -158,9 +172,20 @@ public final class TicketLocks implements ClusterLocks {
 	@Override
 	public <T extends @Nullable Object> CompletableFuture<T> withLock(String name, Duration wait,
 			Function<ClusterLock, ? extends CompletionStage<T>> work) {
+		return withLock(name, wait, this.lockCalls.client.callbacks(), work);
+	}
+
+	/**
+	 * Variant of {@link #withLock(String, Duration, Function)} for the library's own
+	 * work, which must not wait for the threads that run application code.
+	 * @param executor the executor that starts the work and completes the returned future
+	 */
+	public <T extends @Nullable Object> CompletableFuture<T> withLock(String name, Duration wait, Executor executor,
+			Function<ClusterLock, ? extends CompletionStage<T>> work) {
 		try {
 			long nanos = Math.max(0, TimeUnit.NANOSECONDS.convert(wait));
-			return new LockedWork<T>(this, this.lockCalls, newWaiter(name, nanos, ""), Duration.ofNanos(nanos), work)
+			return new LockedWork<T>(this, this.lockCalls, executor, newWaiter(name, nanos, ""),
+					Duration.ofNanos(nanos), work)
 				.start();
 		}
 		catch (NotAppliedException ex) {
@@ -204,9 +229,22 @@ public final class TicketLocks implements ClusterLocks {
 	}
 
 	void waited(Outcome outcome, long begun) {
+		notifyObserver((observing) -> observing.waited(outcome, this.lockCalls.nanoTime() - begun));
+	}
+
+	/**
+	 * Calls the observer, which runs the application's meter registry. A failure must not
+	 * reach the caller, because a lock that was just granted would never be released.
+	 */
+	private void notifyObserver(Consumer<Observer> call) {
 		Observer observing = this.observer;
 		if (observing != null) {
-			observing.waited(outcome, this.lockCalls.nanoTime() - begun);
+			try {
+				call.accept(observing);
+			}
+			catch (RuntimeException | Error ex) {
+				logger.warn("Failed to update the metrics for locks and elections. The locks are not affected.", ex);
+			}
 		}
 	}
 
@@ -305,8 +343,8 @@ public final class TicketLocks implements ClusterLocks {
 		return this.lockCalls.loop.schedule(step, delay);
 	}
 
-	void forget(String name) {
-		this.queues.remove(name);
+	void forget(String name, LockQueue queue) {
+		this.queues.remove(name, queue);
 	}
 
 	String self() {
@@ -348,18 +386,18 @@ public final class TicketLocks implements ClusterLocks {
 						.formatted(name),
 					null);
 		}
-		return findOrAdd(name, this.events);
+		return findOrAdd(name, this.lockCalls.client.callbacks(), this.events);
 	}
 
 	/**
 	 * Joins an election that the library uses internally.
 	 * @param name the name of the election
 	 * @param listener the consumer of the election's events, which are not published to
-	 * the application
+	 * the application. The consumer must not block
 	 * @return the election
 	 */
 	public LeaderElection joinElection(String name, Consumer<LeadershipEvent> listener) {
-		return findOrAdd(name, listener);
+		return findOrAdd(name, this.lockCalls.client.ownTasks(), listener);
 	}
 
 	/**
@@ -368,27 +406,33 @@ public final class TicketLocks implements ClusterLocks {
 	 */
 	public synchronized void leaveElection(String name) {
 		this.left = CompletableFuture.allOf(this.left, Objects.requireNonNull(this.elections.remove(name)).resign());
-		Observer observing = this.observer;
-		if (observing != null) {
-			observing.electionRemoved(name);
+		notifyObserver((observing) -> observing.electionRemoved(name));
+	}
+
+	/**
+	 * Resigns from an election, and becomes a candidate again when the given stage
+	 * completes. Does nothing if this instance has left the election.
+	 */
+	public void suspendElection(String name, CompletionStage<?> until) {
+		Election election = this.elections.get(name);
+		if (election != null) {
+			election.suspend(until);
 		}
 	}
 
-	private synchronized Election findOrAdd(String name, Consumer<LeadershipEvent> listener) {
-		Election election = this.elections.get(name);
-		if (election == null) {
-			var unused = Ticket.storedName(name);
-			election = new Election(name, this,
-					this.lockCalls.client.scheduler().newLoop("election " + name, this.lockCalls.client.callbacks()),
-					this.ttl.dividedBy(3), listener);
-			this.elections.put(name, election);
-			Observer observing = this.observer;
-			if (observing != null) {
-				observing.electionAdded(name, election);
-			}
-			if (this.candidate) {
-				election.join();
-			}
+	private synchronized Election findOrAdd(String name, Executor executor, Consumer<LeadershipEvent> listener) {
+		Election existing = this.elections.get(name);
+		if (existing != null) {
+			return existing;
+		}
+		var unused = Ticket.storedName(name);
+		Election election = new Election(name, this,
+				this.lockCalls.client.scheduler().newLoop("election " + name, executor), this.ttl.dividedBy(3),
+				listener);
+		this.elections.put(name, election);
+		notifyObserver((observing) -> observing.electionAdded(name, election));
+		if (this.candidate) {
+			election.join();
 		}
 		return election;
 	}

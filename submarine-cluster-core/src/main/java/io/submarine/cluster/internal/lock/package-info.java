@@ -42,7 +42,9 @@
  * <h2>Threading</h2> All protocol steps run one at a time on the {@code LockCalls} loop,
  * which never runs user code and never blocks. Blocking callers wait on the futures of
  * their {@code Waiter}. {@code LockedWork} and {@code Election} attach continuations to
- * those futures, and the continuations run on the threads reserved for user code.
+ * those futures, and the continuations run on the threads reserved for user code. The
+ * library's own locks and elections use internal threads instead. If a protocol step
+ * throws, the instance gives up its lease, because the state of its tickets is unknown.
  */
 @NullMarked
 package io.submarine.cluster.internal.lock;

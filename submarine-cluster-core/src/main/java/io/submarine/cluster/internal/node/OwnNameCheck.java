@@ -46,9 +46,14 @@ public final class OwnNameCheck implements AutoCloseable {
 	}
 
 	private void check() {
-		Optional<ServerAddress> own = this.lookUp.get();
-		if (!this.closed) {
-			own.ifPresentOrElse(this.found, this::start);
+		Optional<ServerAddress> own = Optional.empty();
+		try {
+			own = this.lookUp.get();
+		}
+		finally {
+			if (!this.closed) {
+				own.ifPresentOrElse(this.found, this::start);
+			}
 		}
 	}
 

@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 
@@ -12,23 +11,20 @@ import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationRegistry;
 import io.submarine.cluster.RequestId;
 import io.submarine.cluster.internal.client.ClusterClient;
+import io.submarine.cluster.internal.client.ObservedReply;
+import io.submarine.cluster.internal.feed.PrefixReader;
 import io.submarine.cluster.internal.protocol.Command;
-import io.submarine.cluster.internal.protocol.LinkException;
 import io.submarine.cluster.internal.protocol.Operation;
 import io.submarine.cluster.internal.protocol.Query;
 import io.submarine.cluster.internal.protocol.QueryReply;
 import io.submarine.cluster.internal.protocol.Reply;
-import io.submarine.cluster.internal.protocol.ScanPage;
-import io.submarine.cluster.internal.protocol.ScanRequest;
-import io.submarine.cluster.internal.protocol.StreamCall;
-import io.submarine.cluster.internal.protocol.StreamReceiver;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Wraps a {@link ClusterClient} to record a Micrometer observation for each operation
- * that the application performs. Each method delegates to the {@code ClusterClient}
- * method of the same name. If the registry has no handlers, this wrapper does not
- * allocate any objects.
+ * that the application performs. Each method except {@link #listAll} delegates to the
+ * {@code ClusterClient} method of the same name. If the registry has no handlers, this
+ * wrapper does not allocate any objects.
  */
 public final class ObservedClient {
 
@@ -86,12 +82,14 @@ public final class ObservedClient {
 						() -> this.client.query(what, query, timeout), QueryReply::getRevision);
 	}
 
-	public StreamCall scan(ScanRequest request, StreamReceiver<ScanPage> receiver) {
-		if (this.registry.isNoop()) {
-			return this.client.scan(request, receiver);
-		}
-		ObservedScan scan = new ObservedScan(read("scan", request.getConsistency()), receiver);
-		return scan.endWith(start(scan.observation, () -> this.client.scan(request, scan)));
+	/**
+	 * Reads all results of a list query with a {@link PrefixReader}. One observation
+	 * covers all pages, because further pages are requested on an engine thread.
+	 */
+	public CompletableFuture<QueryReply> listAll(String what, Query query, Duration timeout) {
+		PrefixReader reader = new PrefixReader(this.client);
+		return this.registry.isNoop() ? reader.read(what, query, timeout) : observe(
+				read("list", query.getConsistency()), () -> reader.read(what, query, timeout), QueryReply::getRevision);
 	}
 
 	private Observation read(String operation, Query.Consistency consistency) {
@@ -99,28 +97,14 @@ public final class ObservedClient {
 	}
 
 	/**
-	 * Observes an asynchronous call. The observation is stopped before the returned
-	 * future completes.
+	 * Observes an asynchronous call. The observation is stopped when a
+	 * {@code ReplyReader} reads the returned future.
 	 */
-	private static <R> CompletableFuture<R> observe(Observation observation, Supplier<CompletableFuture<R>> call,
+	private <R> CompletableFuture<R> observe(Observation observation, Supplier<CompletableFuture<R>> call,
 			ToLongFunction<R> revision) {
-		CompletableFuture<R> observed = new CompletableFuture<>();
-		var unused = start(observation, call).whenComplete((answer, failure) -> {
-			// Complete the caller's future even if an observation handler throws an
-			// exception.
-			try {
-				end(observation, (failure == null) ? revision.applyAsLong(answer) : 0, failure);
-			}
-			finally {
-				if (failure != null) {
-					observed.completeExceptionally(failure);
-				}
-				else {
-					observed.complete(answer);
-				}
-			}
-		});
-		return observed;
+		return new ObservedReply<>(start(observation, call),
+				(answer, failure) -> end(observation, (failure == null) ? revision.applyAsLong(answer) : 0, failure),
+				(task) -> this.client.callbacks().execute(task));
 	}
 
 	/**
@@ -144,66 +128,6 @@ public final class ObservedClient {
 			observation.error(failure);
 		}
 		observation.stop();
-	}
-
-	/**
-	 * Wraps the receiver of a scan, and stops the observation when the scan finishes,
-	 * fails or is canceled.
-	 */
-	private static final class ObservedScan implements StreamReceiver<ScanPage> {
-
-		private final Observation observation;
-
-		private final StreamReceiver<ScanPage> receiver;
-
-		private final AtomicBoolean ended = new AtomicBoolean();
-
-		private volatile long revision;
-
-		ObservedScan(Observation observation, StreamReceiver<ScanPage> receiver) {
-			this.observation = observation;
-			this.receiver = receiver;
-		}
-
-		StreamCall endWith(StreamCall pages) {
-			return new StreamCall() {
-				@Override
-				public void request(int parts) {
-					pages.request(parts);
-				}
-
-				@Override
-				public void cancel() {
-					end(null);
-					pages.cancel();
-				}
-			};
-		}
-
-		private void end(@Nullable Throwable failure) {
-			if (this.ended.compareAndSet(false, true)) {
-				ObservedClient.end(this.observation, this.revision, failure);
-			}
-		}
-
-		@Override
-		public void onNext(ScanPage page) {
-			this.revision = page.getRevision();
-			this.receiver.onNext(page);
-		}
-
-		@Override
-		public void onEnd() {
-			end(null);
-			this.receiver.onEnd();
-		}
-
-		@Override
-		public void onFailure(LinkException failure) {
-			end(failure);
-			this.receiver.onFailure(failure);
-		}
-
 	}
 
 }

@@ -373,7 +373,7 @@ public final class MemberRegistration {
 		try {
 			answer = call.get();
 		}
-		catch (RuntimeException ex) {
+		catch (RuntimeException | Error ex) {
 			answer = CompletableFuture.failedFuture(ex);
 		}
 		var unused = answer.whenComplete((value, failure) -> this.loop.execute(() -> onResponse(value, failure, then)));
@@ -390,7 +390,7 @@ public final class MemberRegistration {
 				then.accept(value);
 			}
 		}
-		catch (RuntimeException ex) {
+		catch (RuntimeException | Error ex) {
 			failed(ex);
 		}
 		Runnable end = this.afterCall;

@@ -1,5 +1,7 @@
 package io.submarine.cluster.internal.transport;
 
+import java.util.concurrent.Executor;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.StreamSupport;
 
@@ -9,6 +11,7 @@ import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.EventExecutor;
+import io.submarine.cluster.internal.concurrent.DaemonThreads;
 import io.submarine.cluster.internal.transport.guard.PortGuard;
 
 /**
@@ -28,8 +31,15 @@ final class EventLoops implements AutoCloseable {
 	}
 
 	EventLoops(int threads) {
-		this.group = new MultiThreadIoEventLoopGroup(threads, new DefaultThreadFactory(PortGuard.THREADS, true),
-				NioIoHandler.newFactory());
+		this(threads, new DefaultThreadFactory(PortGuard.THREADS, true));
+	}
+
+	EventLoops(int threads, ThreadFactory factory) {
+		// Netty starts each thread when its event loop is first used, which can be the
+		// connection to a new Raft leader. The event loop queues its tasks until the
+		// thread has started.
+		Executor starter = (loop) -> DaemonThreads.start(PortGuard.THREADS, factory, loop);
+		this.group = new MultiThreadIoEventLoopGroup(threads, starter, NioIoHandler.newFactory());
 	}
 
 	EventLoopGroup group() {

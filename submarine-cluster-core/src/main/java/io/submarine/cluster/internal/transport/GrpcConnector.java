@@ -65,7 +65,17 @@ public final class GrpcConnector implements Connector {
 
 	@Override
 	public void lookUp(ServerAddress name, Consumer<List<ServerAddress>> found) {
-		this.lookUps.execute(() -> found.accept(HostNames.instances(name)));
+		this.lookUps.execute(() -> {
+			// Report a result in any case, because the caller starts no other lookup
+			// until then.
+			List<ServerAddress> instances = List.of();
+			try {
+				instances = HostNames.instances(name);
+			}
+			finally {
+				found.accept(instances);
+			}
+		});
 	}
 
 	@Override

@@ -280,7 +280,7 @@ public final class ReconnectingChannel {
 				}
 			}
 		}
-		catch (RuntimeException ex) {
+		catch (RuntimeException | Error ex) {
 			log.error("Unexpected exception while connecting to server {}. The connection attempt will be retried.",
 					this.server, ex);
 			lost(this.channel, Status.UNAVAILABLE.withCause(ex), null);

@@ -87,12 +87,19 @@ final class ServerNameResolver extends NameResolverProvider {
 			@Override
 			public void start(Listener2 listener) {
 				THREADS.execute(() -> {
-					List<EquivalentAddressGroup> found = lookUp(server);
-					if (found.isEmpty()) {
-						Objects.requireNonNull(args.getArg(ON_UNKNOWN_HOST)).run();
+					// Report a result in any case, because a connection attempt that
+					// waits for its addresses is never retried.
+					List<EquivalentAddressGroup> found = List.of();
+					try {
+						found = lookUp(server);
 					}
-					else {
-						deliver(found, listener);
+					finally {
+						if (found.isEmpty()) {
+							Objects.requireNonNull(args.getArg(ON_UNKNOWN_HOST)).run();
+						}
+						else {
+							deliver(found, listener);
+						}
 					}
 				});
 			}

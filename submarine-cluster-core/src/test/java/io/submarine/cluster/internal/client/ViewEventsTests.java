@@ -90,6 +90,16 @@ class ViewEventsTests {
 	}
 
 	@Test
+	void listenerThatThrowsAnErrorDoesNotAffectTheOthers() {
+		this.client.addListener((earlier, now) -> {
+			throw new NoClassDefFoundError("of the test");
+		});
+		listen();
+		this.client.start();
+		awaitStatus(ClusterStatus.AVAILABLE);
+	}
+
+	@Test
 	void serversThatDoNotAnswerAreNamed() {
 		assertThat(this.client.unreached()).isEqualTo(this.servers.addresses());
 		this.servers.server(1).kill();

@@ -76,6 +76,41 @@ class SerialExecutorTests {
 	}
 
 	@Test
+	void taskThatThrowsDoesNotStopLaterTasks() {
+		Queue<Runnable> thread = new ArrayDeque<>();
+		SerialExecutor serial = new SerialExecutor(thread::add);
+		List<String> ran = new ArrayList<>();
+		serial.execute(() -> {
+			throw new NoClassDefFoundError("of the test");
+		});
+		serial.execute(() -> ran.add("next"));
+		assertThatExceptionOfType(NoClassDefFoundError.class).isThrownBy(thread.remove()::run);
+		thread.remove().run();
+		assertThat(ran).containsExactly("next");
+	}
+
+	@Test
+	void tasksRunOnceAfterTheExecutorHasThrownAnError() {
+		Queue<Runnable> thread = new ArrayDeque<>();
+		AtomicBoolean failing = new AtomicBoolean(true);
+		SerialExecutor serial = new SerialExecutor((task) -> {
+			if (failing.getAndSet(false)) {
+				throw new OutOfMemoryError("unable to create native thread");
+			}
+			thread.add(task);
+		});
+		List<Integer> ran = new ArrayList<>();
+		assertThatExceptionOfType(OutOfMemoryError.class).isThrownBy(() -> serial.execute(() -> ran.add(1)));
+		serial.execute(() -> ran.add(2));
+		for (Runnable next = thread.poll(); next != null; next = thread.poll()) {
+			next.run();
+			// Simulate an executor that had queued the failed call nevertheless.
+			next.run();
+		}
+		assertThat(ran).containsExactly(1, 2);
+	}
+
+	@Test
 	void rejectionIsPassedOnAndTheNextTaskRuns() {
 		AtomicBoolean full = new AtomicBoolean(true);
 		Executor executor = (task) -> {

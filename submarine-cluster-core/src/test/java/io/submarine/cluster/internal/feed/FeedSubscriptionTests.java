@@ -11,12 +11,18 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 import com.google.protobuf.ByteString;
 import io.submarine.cluster.FeedGap;
+import io.submarine.cluster.internal.client.ClusterClient;
 import io.submarine.cluster.internal.client.StateMachineClient;
+import io.submarine.cluster.internal.concurrent.Loop;
+import io.submarine.cluster.internal.concurrent.SimulatedScheduler;
 import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.Delete;
+import io.submarine.cluster.internal.protocol.FeedChunk;
 import io.submarine.cluster.internal.protocol.Operation;
 import io.submarine.cluster.internal.protocol.Put;
 import io.submarine.cluster.internal.protocol.Query;
+import io.submarine.cluster.internal.protocol.StreamCall;
+import io.submarine.cluster.internal.protocol.StreamReceiver;
 import io.submarine.cluster.internal.protocol.Transaction;
 import io.submarine.cluster.internal.state.DefaultLimits;
 import org.junit.jupiter.api.AfterEach;
@@ -24,6 +30,11 @@ import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.mockito.ArgumentMatchers.any;
+import static org.mockito.BDDMockito.given;
+import static org.mockito.Mockito.doThrow;
+import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.spy;
 
 class FeedSubscriptionTests {
 
@@ -51,6 +62,24 @@ class FeedSubscriptionTests {
 		assertThat(recorder.revisions()).containsExactly(1L, 2L, 3L, 4L, 5L, 6L, 7L, 8L, 9L, 10L, 11L, 12L, 13L, 14L,
 				15L);
 		assertThat(recorder.threads).allMatch((name) -> name.startsWith(StateMachineClient.CALLBACK));
+	}
+
+	@Test
+	void chunkThatCannotBeDecodedIsRetried() {
+		SimulatedScheduler time = new SimulatedScheduler();
+		FeedChunk chunk = spy(FeedChunk.newBuilder().setReadTo(7).build());
+		doThrow(new OutOfMemoryError("of the test")).doCallRealMethod().when(chunk).getItemsList();
+		ClusterClient client = mock(ClusterClient.class);
+		given(client.scheduler()).willReturn(time);
+		given(client.feed(any(), any())).willAnswer((call) -> {
+			call.<StreamReceiver<FeedChunk>>getArgument(1).onNext(chunk);
+			return mock(StreamCall.class);
+		});
+		Loop loop = time.newLoop("listener");
+		FeedSubscription subscription = new FeedSubscription(FeedCursor.from(1), new Recorder(), loop, loop);
+		subscription.start(client, ALL.request(FeedCursor.from(1)));
+		time.advance(Duration.ofMinutes(1));
+		assertThat(subscription.cursor().nextRevision()).isEqualTo(8);
 	}
 
 	@Test

@@ -13,6 +13,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
@@ -121,6 +122,32 @@ class TicketLocksTests {
 		assertThat(second.token()).isGreaterThan(first.token());
 		first.close();
 		assertThat(queue("x")).containsExactly("b");
+	}
+
+	@Test
+	void lockIsAcquiredAfterAProtocolStepHasThrown() {
+		AtomicBoolean failed = new AtomicBoolean();
+		// The member ID is read by the step that stores the ticket.
+		TicketLocks failing = new TicketLocks(this.client, () -> {
+			if (!failed.getAndSet(true)) {
+				throw new OutOfMemoryError("of the test");
+			}
+			return "failing";
+		}, Duration.ofHours(1), LONG, (event) -> {
+		});
+		assertThat(failing.acquire("x").isHeld()).isTrue();
+		assertThat(queue("x")).containsExactly("failing");
+	}
+
+	@Test
+	void observerThatThrowsDoesNotLeakALock() {
+		this.a.observe(mock(TicketLocks.Observer.class, (call) -> {
+			throw new IllegalStateException("of the test");
+		}));
+		this.a.acquire("x").close();
+		assertThat(this.a.withLock("x", LONG, (lock) -> CompletableFuture.completedFuture("done")))
+			.succeedsWithin(LONG);
+		assertThat(queue("x")).isEmpty();
 	}
 
 	@Test

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
@@ -18,18 +19,14 @@ import io.micrometer.observation.tck.TestObservationRegistry;
 import io.submarine.cluster.ClusterMember;
 import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.NotAppliedException.Reason;
+import io.submarine.cluster.OutcomeUnknownException;
 import io.submarine.cluster.event.ClusterEventType;
 import io.submarine.cluster.internal.client.ClusterClient;
 import io.submarine.cluster.internal.client.StateMachineClient;
 import io.submarine.cluster.internal.event.ClusterEventTemplate;
 import io.submarine.cluster.internal.metadata.MetadataTemplates;
 import io.submarine.cluster.internal.protocol.Command;
-import io.submarine.cluster.internal.protocol.LinkException;
 import io.submarine.cluster.internal.protocol.Put;
-import io.submarine.cluster.internal.protocol.ScanPage;
-import io.submarine.cluster.internal.protocol.ScanRequest;
-import io.submarine.cluster.internal.protocol.StreamCall;
-import io.submarine.cluster.internal.protocol.StreamReceiver;
 import io.submarine.cluster.metadata.AsyncClusterMetadataOperations;
 import io.submarine.cluster.metadata.ClusterMetadataTemplate;
 import io.submarine.cluster.metadata.JsonMetadataSerializer;
@@ -47,6 +44,8 @@ import static io.micrometer.observation.tck.TestObservationRegistryAssert.assert
 import static io.submarine.cluster.NotApplied.assertThatNotApplied;
 import static io.submarine.cluster.NotApplied.notApplied;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.awaitility.Awaitility.await;
 import static org.mockito.Mockito.mock;
 
 /** Observations of the calls of templates. */
@@ -114,36 +113,51 @@ class ObservedClientTests {
 	}
 
 	@Test
-	void scanIsObservedUntilItsLastPage() throws Exception {
+	void listOfSeveralPagesIsObservedOnce() {
 		for (int i = 0; i < 1_100; i++) {
 			this.plain
 				.apply(Command.newBuilder().setPut(Put.newBuilder().setKey("notes/secret/" + i).setValue(A)).build());
 		}
-		CompletableFuture<Void> end = new CompletableFuture<>();
-		StreamCall pages = new ObservedClient(this.plain, this.registry)
-			.scan(ScanRequest.newBuilder().setPrefix("notes/secret/").build(), new StreamReceiver<>() {
+		assertThat(this.metadata.list("notes/secret/", String.class).entries()).hasSize(1_100);
+		assertRead("list", "LINEARIZABLE");
+	}
 
-				@Override
-				public void onNext(ScanPage page) {
-					assertThat(page.getEntriesCount()).isPositive();
-				}
+	@Test
+	void handlersRunOnlyOnTheCallingThreadAndOnCallbackThreads() {
+		List<String> threads = new CopyOnWriteArrayList<>();
+		recordThreadsOfStops(threads);
+		// Delay each reply until the caller is waiting for it. A reply that has already
+		// arrived is always processed by the caller.
+		Thread caller = Thread.currentThread();
+		this.plain.beforeApply((command) -> await().until(() -> caller.getState() == Thread.State.WAITING));
+		this.metadata.put("notes/7", "a");
+		this.metadata.leases().hold(Duration.ofHours(1));
+		assertThat(threads).containsExactly(caller.getName(), caller.getName());
+		threads.clear();
+		this.metadata.async().put("notes/7", "a").join();
+		assertThat(threads).singleElement().asString().startsWith(StateMachineClient.CALLBACK);
+		this.plain.beforeApply(null);
+	}
 
-				@Override
-				public void onEnd() {
-					end.complete(null);
-				}
+	@Test
+	void observationOfAnInterruptedCallIsStoppedWhenTheReplyArrives() {
+		List<String> threads = new CopyOnWriteArrayList<>();
+		recordThreadsOfStops(threads);
+		CompletableFuture<Void> interrupted = new CompletableFuture<>();
+		this.plain.beforeApply((command) -> interrupted.join());
+		Thread.currentThread().interrupt();
+		assertThatExceptionOfType(OutcomeUnknownException.class).isThrownBy(() -> this.metadata.put("notes/7", "a"));
+		assertThat(Thread.interrupted()).isTrue();
+		interrupted.complete(null);
+		await().untilAsserted(
+				() -> assertThat(threads).singleElement().asString().startsWith(StateMachineClient.CALLBACK));
+	}
 
-				@Override
-				public void onFailure(LinkException failure) {
-					end.completeExceptionally(failure);
-				}
-
-			});
-		pages.request(1);
-		assertThat(this.registry).hasObservationWithNameEqualTo(READ).that().isNotStopped();
-		pages.request(100);
-		end.get(30, TimeUnit.SECONDS);
-		assertRead("scan", "LINEARIZABLE");
+	private void recordThreadsOfStops(List<String> threads) {
+		this.registry.observationConfig().observationFilter((context) -> {
+			threads.add(Thread.currentThread().getName());
+			return context;
+		});
 	}
 
 	private void assertRead(String operation, String consistency) {
@@ -274,7 +288,7 @@ class ObservedClientTests {
 
 	static Stream<Method> calls() {
 		return Stream.of(ObservedClient.class.getDeclaredMethods())
-			.filter((method) -> Modifier.isPublic(method.getModifiers()));
+			.filter((method) -> Modifier.isPublic(method.getModifiers()) && !method.getName().equals("listAll"));
 	}
 
 }

@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
@@ -14,6 +15,7 @@ import io.micrometer.common.KeyValues;
 import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationHandler;
 import io.micrometer.observation.ObservationRegistry;
+import io.submarine.cluster.internal.client.ReplyReader;
 import io.submarine.cluster.internal.client.StateMachineClient;
 import io.submarine.cluster.internal.feed.EventPublished;
 import io.submarine.cluster.internal.protocol.Command;
@@ -58,12 +60,11 @@ class TracingDocumentationTests {
 		});
 		try (StateMachineClient client = new StateMachineClient()) {
 			ObservedClient observed = new ObservedClient(client, registry);
-			observed.query("get", Query.newBuilder().setGet(Get.newBuilder().setKey("a")).build(), LIMIT).join();
-			observed.write("put", Command.newBuilder().setPut(Put.newBuilder().setKey("a")).build(), LIMIT).join();
+			await(observed.query("get", Query.newBuilder().setGet(Get.newBuilder().setKey("a")).build(), LIMIT));
+			await(observed.write("put", Command.newBuilder().setPut(Put.newBuilder().setKey("a")).build(), LIMIT));
 			Event event = Event.newBuilder().setId("1").setType("moved").build();
-			observed
-				.write("publish", Command.newBuilder().setPublish(Publish.newBuilder().setEvent(event)).build(), LIMIT)
-				.join();
+			await(observed.write("publish",
+					Command.newBuilder().setPublish(Publish.newBuilder().setEvent(event)).build(), LIMIT));
 		}
 		EventPublished event = mock(EventPublished.class);
 		given(event.id()).willReturn("1");
@@ -71,6 +72,10 @@ class TracingDocumentationTests {
 		given(event.origin()).willReturn("");
 		ClusterObservations.listen(registry, "submarine-server", "audit", event).start().stop();
 		assertThat(documented()).isEqualTo(this.observed);
+	}
+
+	private static void await(CompletableFuture<?> reply) {
+		ReplyReader.ofRead("call", reply, (value) -> value).await();
 	}
 
 	private static Map<String, String> documented() throws IOException {

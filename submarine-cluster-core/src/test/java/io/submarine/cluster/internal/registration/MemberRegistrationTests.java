@@ -11,11 +11,13 @@ import com.google.protobuf.ByteString;
 import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.NotAppliedException.Reason;
 import io.submarine.cluster.OutcomeUnknownException;
+import io.submarine.cluster.internal.client.ClusterClient;
 import io.submarine.cluster.internal.client.StateMachineClient;
 import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.Delete;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.mockito.AdditionalAnswers;
 
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
@@ -25,6 +27,9 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
+import static org.mockito.ArgumentMatchers.any;
+import static org.mockito.Mockito.doThrow;
+import static org.mockito.Mockito.mock;
 
 @ExtendWith(OutputCaptureExtension.class)
 class MemberRegistrationTests extends RegistrationFixture {
@@ -43,6 +48,19 @@ class MemberRegistrationTests extends RegistrationFixture {
 			assertThat(beat.getIntervalMillis()).isEqualTo(20);
 		});
 		assertThat(this.notifications).containsExactly("registered " + holder());
+	}
+
+	@Test
+	void registrationIsRetriedAfterAnError() {
+		ClusterClient failing = mock(ClusterClient.class, AdditionalAnswers.delegatesTo(this.client));
+		doThrow(new OutOfMemoryError("of the test")).doAnswer(AdditionalAnswers.delegatesTo(this.client))
+			.when(failing)
+			.write(any(), any(), any());
+		MemberRegistration registration = new MemberRegistration(failing, this::fields, SETTINGS, NO_USAGE,
+				(lease, replaced) -> {
+				});
+		this.all.add(registration);
+		assertThat(started(registration).isRegistered()).isTrue();
 	}
 
 	@Test

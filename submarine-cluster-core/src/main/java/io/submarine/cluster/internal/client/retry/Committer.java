@@ -98,7 +98,7 @@ final class Committer {
 					commit(new Batch(next.stream().map(Submission.class::cast).toList(), this.marker));
 				}
 			}
-			catch (RuntimeException ex) {
+			catch (RuntimeException | Error ex) {
 				logger.error("An unexpected error occurred while committing writes from the retry queue. The outcome "
 						+ "of these writes is unknown. The queue continues with the next writes.", ex);
 				for (QueuedWrite write : next) {

@@ -88,6 +88,21 @@ class RetryQueueTests {
 	}
 
 	@Test
+	void queueContinuesAfterAnErrorWhileCommitting() {
+		this.queue = new RetryQueue(new RetryQueueSettings(100, 100_000, Duration.ZERO, null),
+				(what, command, limit) -> {
+					if (what.contains("first")) {
+						throw new OutOfMemoryError("of the test");
+					}
+					return this.cluster.submit(what, command, limit);
+				}, this.timer, this.commitThread);
+		assertThat(failure(put("first", "1"))).isInstanceOf(OutcomeUnknownException.class);
+		CompletableFuture<Long> next = put("next", "1");
+		this.cluster.apply();
+		assertThat(next.join()).isOne();
+	}
+
+	@Test
 	void manyAreCommittedInFewRounds() {
 		occupy();
 		List<CompletableFuture<Long>> results = new ArrayList<>();

@@ -1,0 +1,195 @@
+package io.submarine.cluster.internal.job;
+
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+
+import io.submarine.cluster.internal.client.ClusterClient;
+import io.submarine.cluster.internal.client.StateMachineClient;
+import io.submarine.cluster.internal.concurrent.Loop;
+import io.submarine.cluster.internal.concurrent.Scheduler;
+import io.submarine.cluster.internal.lock.TicketLocks;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+import static org.mockito.AdditionalAnswers.delegatesTo;
+import static org.mockito.ArgumentMatchers.any;
+import static org.mockito.ArgumentMatchers.eq;
+import static org.mockito.Mockito.doReturn;
+import static org.mockito.Mockito.mock;
+
+/**
+ * Tests that jobs keep running when application code throws or blocks on the threads that
+ * the jobs depend on.
+ */
+@ExtendWith(OutputCaptureExtension.class)
+class JobLoopFailureTests {
+
+	private static final Duration LIMIT = Duration.ofSeconds(30);
+
+	private final StateMachineClient cluster = new StateMachineClient();
+
+	private final ExecutorService taskScheduler = Executors.newCachedThreadPool();
+
+	private final CompletableFuture<Void> unblocked = new CompletableFuture<>();
+
+	private final List<Instance> instances = new CopyOnWriteArrayList<>();
+
+	@AfterEach
+	void stop() {
+		this.unblocked.complete(null);
+		for (Instance instance : this.instances) {
+			assertThat(CompletableFuture.allOf(instance.locks.resign(), instance.jobs.runsEnded()))
+				.succeedsWithin(LIMIT);
+			instance.locks.stop();
+		}
+		this.taskScheduler.shutdownNow();
+		this.cluster.stop();
+	}
+
+	@Test
+	void jobRunsWhileTheApplicationBlocksAllCallbackThreads() {
+		Instance instance = new Instance("a");
+		Executor saturated = (task) -> {
+			var unused = this.unblocked.thenRunAsync(task, this.taskScheduler);
+		};
+		doReturn(saturated).when(instance.client).callbacks();
+		instance.start(InstantSource.system(), this.taskScheduler::execute);
+		instance.awaitRuns(2);
+	}
+
+	@Test
+	void jobRunsAfterTheTaskSchedulerHasThrownAnErrorAndQueuedTheAttempt(CapturedOutput output) {
+		List<Runnable> queued = new CopyOnWriteArrayList<>();
+		Instance instance = new Instance("a");
+		instance.start(InstantSource.system(), (attempt) -> {
+			if (queued.isEmpty()) {
+				queued.add(attempt);
+				throw new OutOfMemoryError("unable to create native thread");
+			}
+			// The abandoned attempt must not take the job's lock when it finally runs.
+			this.taskScheduler.execute(() -> {
+				queued.get(0).run();
+				attempt.run();
+			});
+		});
+		instance.awaitRuns(2);
+		assertThat(output).contains("Job 'job' cannot run", "unable to create native thread");
+	}
+
+	@Test
+	void jobRunsAfterAStepOfItsTimerHasThrown() {
+		Instance instance = new Instance("a");
+		AtomicInteger readings = new AtomicInteger();
+		// The first reading is for the start of the leadership, which the second one
+		// retries. The third reading is for setting the timer.
+		instance.start(() -> {
+			int reading = readings.incrementAndGet();
+			if (reading == 1 || reading == 3) {
+				throw new OutOfMemoryError("of the test");
+			}
+			return InstantSource.system().instant();
+		}, this.taskScheduler::execute);
+		instance.awaitRuns(1);
+	}
+
+	@Test
+	void stalledInstanceReportsTheOverdueRunAndResignsUntilItResponds(CapturedOutput output) {
+		Instance stalled = new Instance("stalled");
+		CompletableFuture<Void> blocked = new CompletableFuture<>();
+		stalled.start(InstantSource.system(), (attempt) -> {
+			blocked.complete(null);
+			this.unblocked.join();
+			this.taskScheduler.execute(attempt);
+		});
+		assertThat(blocked).succeedsWithin(LIMIT);
+		Instance healthy = new Instance("healthy");
+		healthy.start(InstantSource.system(), this.taskScheduler::execute);
+		Duration overdue = stalled.jobs.overdue();
+		await().until(() -> stalled.jobs.overdue().compareTo(overdue) > 0);
+		assertThat(healthy.jobs.overdue()).isZero();
+		// The first check may still find the response to a ping from before the stall.
+		await().until(() -> {
+			stalled.checks.take().run();
+			return stalled.checks.isEmpty();
+		});
+		assertThat(output).contains("cannot start its scheduled jobs", "has not responded for 15 s");
+		healthy.awaitRuns(2);
+		this.unblocked.complete(null);
+		await().until(() -> stalled.jobs.overdue().isZero());
+		assertThat(healthy.locks.resign()).succeedsWithin(LIMIT);
+		stalled.awaitRuns(1);
+	}
+
+	@Test
+	void respondingInstanceKeepsTheElection(CapturedOutput output) throws InterruptedException {
+		Instance instance = new Instance("a");
+		instance.start(InstantSource.system(), this.taskScheduler::execute);
+		for (int i = 0; i < 10; i++) {
+			Runnable check = instance.checks.take();
+			CompletableFuture.runAsync(check, instance.jobs.loop).join();
+			assertThat(instance.checks).as("the next check").hasSize(1);
+		}
+		assertThat(output).doesNotContain("cannot start its scheduled jobs");
+	}
+
+	/**
+	 * An instance with one job, whose watchdog performs a check only when the test runs
+	 * it.
+	 */
+	private final class Instance {
+
+		private final BlockingQueue<Runnable> checks = new LinkedBlockingQueue<>();
+
+		private final AtomicInteger runs = new AtomicInteger();
+
+		private final ClusterClient client = mock(ClusterClient.class, delegatesTo(JobLoopFailureTests.this.cluster));
+
+		private final String id;
+
+		private TicketLocks locks;
+
+		private Jobs jobs;
+
+		Instance(String id) {
+			this.id = id;
+			Scheduler scheduler = mock(Scheduler.class, delegatesTo(Scheduler.SYSTEM));
+			doReturn(mock(Loop.class, (call) -> {
+				this.checks.add(call.getArgument(0));
+				return Loop.Task.DROPPED;
+			})).when(scheduler).newLoop(eq("the job watchdog"), any());
+			doReturn(scheduler).when(this.client).scheduler();
+		}
+
+		void start(InstantSource clock, Consumer<Runnable> dispatcher) {
+			this.locks = new TicketLocks(this.client, () -> this.id, Duration.ofHours(1), LIMIT, (event) -> {
+			});
+			this.jobs = new Jobs(this.client, this.locks, () -> this.id, LIMIT, Duration.ofMinutes(15));
+			JobLoopFailureTests.this.instances.add(this);
+			this.locks.joinElections();
+			this.jobs.add(List.of(new Job("job", new Schedule.FixedDelay(Duration.ofMillis(20), Duration.ZERO), clock,
+					(attempt) -> dispatcher.accept(() -> attempt.run(this.runs::incrementAndGet)))));
+		}
+
+		void awaitRuns(int count) {
+			await().atMost(LIMIT).until(() -> this.runs.get() >= count);
+		}
+
+	}
+
+}
