@@ -10,6 +10,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
@@ -134,6 +135,18 @@ class JobLoopFailureTests {
 		await().until(() -> stalled.jobs.overdue().isZero());
 		assertThat(healthy.locks.resign()).succeedsWithin(LIMIT);
 		stalled.awaitRuns(1);
+	}
+
+	@Test
+	void overdueRunKeepsItsDueTimeWhenItsAttemptIsRetried() {
+		Instance instance = new Instance("a");
+		List<Duration> overdue = new CopyOnWriteArrayList<>();
+		instance.start(InstantSource.system(), (attempt) -> {
+			overdue.add(instance.jobs.overdue());
+			throw new RejectedExecutionException("of the test");
+		});
+		await().atMost(LIMIT).until(() -> overdue.size() > 1);
+		assertThat(overdue.get(1)).as("after the delay of one retry").isGreaterThanOrEqualTo(Duration.ofMillis(500));
 	}
 
 	@Test
