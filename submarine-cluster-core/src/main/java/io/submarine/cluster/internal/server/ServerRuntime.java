@@ -202,10 +202,12 @@ final class ServerRuntime {
 		this.raft = new RaftTransport(this.port);
 		RaftEnvironment.registerProcessors(this.raft.server(), this.threads.raft, this.threads.entries);
 		this.port.serve(service);
-		this.address = bind(this.port, settings);
-		this.raft.identify(this.address);
+		// Lock the directory before opening the port. The address may have been read from
+		// the directory, so a directory that is in use would be reported as a busy port.
 		this.directory = DataDirectory.open(settings.dataDirectory(), settings.minFreeDisk());
 		open.addLast(this.directory::close);
+		this.address = bind(this.port, settings);
+		this.raft.identify(this.address);
 		this.snapshotFiles = new SnapshotFiles(settings.cluster(), settings.formatLevel());
 		EnvironmentFile.check(settings.dataDirectory(), transport.environment());
 		IdentityFile identity = this.directory.check(settings.cluster(), settings.self(), settings.peers(),
