@@ -4,6 +4,10 @@
 # Warning: all data is lost if all pods stop before new pods have copied it. If the data must survive that, use the StatefulSet
 # in kubernetes.yml.
 #
+# At shutdown, a pod hands its data to another pod. The JVM must therefore receive SIGTERM, so do not start it through a
+# shell without "exec". The pod also needs its network until the JVM exits, so run the proxy of a service mesh as a
+# native sidecar, or exclude the cluster port from the mesh.
+#
 # To create the shared secret and start the cluster, run:
 #   kubectl create secret generic workbench-cluster --from-literal=secret="$(openssl rand -base64 32)"
 #   kubectl apply -f deployment.yml
@@ -86,19 +90,9 @@ spec:
             # Include the namespace in the name. Otherwise, a reused IP address could connect the clusters of two
             # namespaces, and one of them would lose its data.
             - --submarine.server.addr=dns:workbench-cluster.$(POD_NAMESPACE).svc
-            # Declares that a pod that has disappeared from DNS never returns with its data. The last server then waits
-            # for a replacement before it exits, and the surviving pods recover automatically if most servers are
-            # deleted.
-            - --submarine.cluster.ephemeral=true
-            # Waits for cached DNS responses to expire before creating or recovering a cluster. An outdated response
-            # could hide running pods and cause a second cluster to form.
-            - --submarine.cluster.bootstrap-delay=40s
             # Makes the cluster prefer different nodes when it selects new servers.
             - --submarine.cluster.zone=$(NODE_NAME)
             - --submarine.cluster.security.secret-file=/etc/workbench-cluster/secret
-            # Makes a new pod ready only after it has joined the cluster. All pods are unready while a majority of the
-            # servers is unavailable.
-            - --management.endpoint.health.group.readiness.include=readinessState,submarineCluster
             # How long the last server waits for a replacement before it exits. The rest of
             # terminationGracePeriodSeconds is available for copying the data.
             - --spring.lifecycle.timeout-per-shutdown-phase=75s
@@ -129,11 +123,13 @@ spec:
           startupProbe:
             httpGet: {path: /actuator/health/liveness, port: http}
             periodSeconds: 2
-            failureThreshold: 60
+            failureThreshold: 120
           livenessProbe:
             httpGet: {path: /actuator/health/liveness, port: http}
             periodSeconds: 10
             failureThreshold: 3
+          # A new pod becomes ready only after it has joined the cluster, and it stays ready if the quorum is lost later.
+          # Without this probe, a rollout stops all old pods before a new pod has the data.
           readinessProbe:
             httpGet: {path: /actuator/health/readiness, port: http}
             periodSeconds: 5

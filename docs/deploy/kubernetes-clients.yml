@@ -28,8 +28,6 @@ spec:
             - --submarine.cluster.role=client
             - --sample.allowed-origins=http://workbench-web
             - --submarine.cluster.security.secret-file=/etc/workbench-cluster/secret
-            # Makes the pod unready while it cannot reach the cluster, so that it receives no HTTP requests.
-            - --management.endpoint.health.group.readiness.include=readinessState,submarineCluster
             # The address that this pod publishes in the cluster's member directory, so that other instances can reach
             # it.
             - --submarine.cluster.member.host=$(POD_IP)
@@ -55,7 +53,7 @@ spec:
           startupProbe:
             httpGet: {path: /actuator/health/liveness, port: http}
             periodSeconds: 2
-            failureThreshold: 60
+            failureThreshold: 120
           livenessProbe:
             httpGet: {path: /actuator/health/liveness, port: http}
             periodSeconds: 10

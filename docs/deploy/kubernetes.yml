@@ -81,9 +81,6 @@ spec:
             - --sample.allowed-origins=http://workbench-web
             - --submarine.cluster.bind-address=0.0.0.0
             - --submarine.cluster.security.secret-file=/etc/workbench-cluster/secret
-            # Makes the pod unready while it cannot reach the cluster. The pod then receives no HTTP requests, and a
-            # rolling update waits until the restarted server has rejoined.
-            - --management.endpoint.health.group.readiness.include=readinessState,submarineCluster
           env:
             - name: POD_NAME
               valueFrom:
@@ -107,11 +104,13 @@ spec:
           startupProbe:
             httpGet: {path: /actuator/health/liveness, port: http}
             periodSeconds: 2
-            failureThreshold: 60
+            failureThreshold: 120
           livenessProbe:
             httpGet: {path: /actuator/health/liveness, port: http}
             periodSeconds: 10
             failureThreshold: 3
+          # A server becomes ready only after it has joined the cluster, so a rolling update waits for each restarted
+          # server. The pod stays ready if the quorum is lost later.
           readinessProbe:
             httpGet: {path: /actuator/health/readiness, port: http}
             periodSeconds: 5

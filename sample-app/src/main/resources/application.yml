@@ -65,6 +65,21 @@ management:
           show-details: always
 
 ---
+# On Kubernetes, the readiness probe decides whether a pod receives requests, so it must not fail when the quorum is
+# lost. The readiness state alone is enough there, because it waits until the instance has joined the cluster.
+spring:
+  config:
+    activate:
+      on-cloud-platform: kubernetes
+
+management:
+  endpoint:
+    health:
+      group:
+        readiness:
+          include: readinessState
+
+---
 spring:
   config:
     activate:

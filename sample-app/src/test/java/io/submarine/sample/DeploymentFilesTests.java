@@ -159,8 +159,8 @@ class DeploymentFilesTests {
 		Map<String, Object> deployment = documents("deployment.yml").get(3);
 		Map<String, Object> pod = at(template(deployment), "spec");
 		assertThat(at(at(at(deployment, "spec"), "strategy"), "rollingUpdate")).containsEntry("maxUnavailable", 0);
-		assertThat(arguments(deployment)).contains("--submarine.cluster.ephemeral=true",
-				"--submarine.cluster.bootstrap-delay=40s", "--spring.lifecycle.timeout-per-shutdown-phase=75s");
+		assertThat(arguments(deployment)).contains("--spring.lifecycle.timeout-per-shutdown-phase=75s")
+			.noneMatch((argument) -> argument.contains("submarineCluster"));
 		int pause = (int) at(at(at(container(deployment), "lifecycle"), "preStop"), "sleep").get("seconds");
 		assertThat((int) pod.get("terminationGracePeriodSeconds")).isGreaterThan(pause + 75);
 		assertThat(list(pod, "topologySpreadConstraints").get(0)).containsEntry("topologyKey", "kubernetes.io/hostname")

@@ -24,8 +24,10 @@ import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.ApplicationArguments;
 import org.springframework.boot.LazyInitializationExcludeFilter;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.availability.ApplicationAvailabilityAutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.availability.ApplicationAvailability;
 import org.springframework.boot.context.event.ApplicationReadyEvent;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -53,7 +55,7 @@ import org.springframework.context.annotation.Primary;
  * other cluster is available as the bean named {@code workbenchCluster}. All other bean
  * names contain a dot so that they do not clash with the names of application beans.
  */
-@AutoConfiguration
+@AutoConfiguration(before = ApplicationAvailabilityAutoConfiguration.class)
 @ConditionalOnCluster
 @Import(ClusterPropertiesConfiguration.class)
 public final class ClusterAutoConfiguration {
@@ -139,13 +141,25 @@ public final class ClusterAutoConfiguration {
 
 	@Bean("submarine.clusterFactory")
 	ClusterFactory clusterFactory(ConfigurableApplicationContext context, ClusterCloser closer,
-			ClusterEventListeners listeners) {
-		return new ClusterFactory(context, closer, listeners);
+			ClusterEventListeners listeners, ReadinessProbeCheck probeCheck) {
+		return new ClusterFactory(context, closer, listeners, probeCheck);
+	}
+
+	@Bean("submarine.applicationAvailability")
+	@ConditionalOnMissingBean(ApplicationAvailability.class)
+	ClusterAvailability applicationAvailability(ObjectProvider<ClusterNode> clusters, ReadinessProbeCheck probeCheck) {
+		return new ClusterAvailability(() -> clusters.stream().allMatch(ClusterNode::isReady), probeCheck::probed);
+	}
+
+	@Bean("submarine.readinessProbeCheck")
+	ReadinessProbeCheck readinessProbeCheck() {
+		return new ReadinessProbeCheck();
 	}
 
 	@Bean("submarine.clusterLifecycle")
-	ClusterLifecycle clusterLifecycle(ListableBeanFactory beans, ConfigurableApplicationContext context) {
-		return new ClusterLifecycle(ClusterLifecycle.FIRST, beans, ClusterNode::start, (cluster) -> {
+	ClusterLifecycle clusterLifecycle(ListableBeanFactory beans, ConfigurableApplicationContext context,
+			ClusterFactory factory) {
+		return new ClusterLifecycle(ClusterLifecycle.FIRST, beans, factory::start, (cluster) -> {
 			if (context.isClosed()) {
 				cluster.prepareToClose();
 			}
@@ -157,7 +171,7 @@ public final class ClusterAutoConfiguration {
 	}
 
 	@Bean("submarine.clusterRegistration")
-	ClusterLifecycle clusterRegistration(ListableBeanFactory beans) {
+	ClusterLifecycle clusterRegistration(ListableBeanFactory beans, ReadinessProbeCheck probeCheck) {
 		// Only a SpringApplication calls application runners and then publishes an
 		// ApplicationReadyEvent. We detect it by its ApplicationArguments bean. A
 		// SpringApplication that created a parent context is ignored, because the events
@@ -168,16 +182,19 @@ public final class ClusterAutoConfiguration {
 			if (!announcesReadiness) {
 				cluster.applicationReady();
 			}
-		}, ClusterNode::leave);
+		}, (cluster) -> {
+			probeCheck.check();
+			return cluster.leave();
+		});
 	}
 
 	@Bean("submarine.clusterReadiness")
-	ApplicationListener<ApplicationReadyEvent> clusterReadiness(ListableBeanFactory beans) {
+	ApplicationListener<ApplicationReadyEvent> clusterReadiness(ObjectProvider<ClusterFactory> factory) {
 		return new ApplicationListener<>() {
 
 			@Override
 			public void onApplicationEvent(ApplicationReadyEvent event) {
-				beans.getBeansOfType(ClusterNode.class).values().forEach(ClusterNode::applicationReady);
+				factory.getObject().applicationReady();
 			}
 
 		};

@@ -7,6 +7,10 @@ package io.submarine.cluster.autoconfigure;
  * All beans of this type are called once for each cluster that the instance belongs to,
  * before that cluster starts. You can control their order with {@code @Order} or
  * {@code Ordered}.
+ * <p>
+ * These beans are created before the application's other beans. Avoid dependencies on
+ * beans that are slow to initialize, because the instance cannot join the cluster in the
+ * meantime.
  */
 @FunctionalInterface
 public interface ClusterCustomizer {

@@ -10,6 +10,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 import io.micrometer.observation.ObservationRegistry;
 import io.submarine.cluster.Cluster;
@@ -38,20 +39,25 @@ import io.submarine.cluster.workbench.ShutdownRequest;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.json.JsonMapper;
 
+import org.springframework.beans.factory.BeanFactoryInitializer;
+import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.boot.autoconfigure.AutoConfigurationPackages;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.boot.thread.Threading;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.support.DefaultLifecycleProcessor;
+import org.springframework.core.SpringProperties;
 import org.springframework.core.env.Environment;
+import org.springframework.util.ClassUtils;
 import org.springframework.util.StringUtils;
 
 /**
  * Creates the {@link ClusterNode} for a cluster from the configuration properties and the
- * application's beans.
+ * application's beans, and starts it in the background.
  */
-final class ClusterFactory implements SmartInitializingSingleton {
+final class ClusterFactory implements BeanFactoryInitializer<ListableBeanFactory>, SmartInitializingSingleton {
 
 	private final ConfigurableApplicationContext context;
 
@@ -73,12 +79,22 @@ final class ClusterFactory implements SmartInitializingSingleton {
 
 	private final List<Class<?>> eventTypes;
 
+	private final DeploymentCheck deployment;
+
+	private final ReadinessProbeCheck probeCheck;
+
+	/**
+	 * Whether a missing readiness probe can cause the loss of all data.
+	 */
+	private volatile boolean needsProbe;
+
 	/**
 	 * Names of the clusters for which this factory has created a {@link ClusterNode}.
 	 */
 	private final Set<String> created = ConcurrentHashMap.newKeySet();
 
-	ClusterFactory(ConfigurableApplicationContext context, ClusterCloser closer, ClusterEventListeners listeners) {
+	ClusterFactory(ConfigurableApplicationContext context, ClusterCloser closer, ClusterEventListeners listeners,
+			ReadinessProbeCheck probeCheck) {
 		this.context = context;
 		this.environment = context.getEnvironment();
 		this.closer = closer;
@@ -91,6 +107,9 @@ final class ClusterFactory implements SmartInitializingSingleton {
 		this.serializer = context.getBeanProvider(MetadataSerializer.class)
 			.getIfAvailable(() -> new JsonMetadataSerializer(this.mapper));
 		this.eventTypes = EventTypes.of(context);
+		this.deployment = new DeploymentCheck(this.environment, new Container(Path.of("/")),
+				LocalAddresses.ofThisMachine());
+		this.probeCheck = probeCheck;
 	}
 
 	/**
@@ -115,11 +134,47 @@ final class ClusterFactory implements SmartInitializingSingleton {
 		return builder.build();
 	}
 
+	/**
+	 * Creates the clusters before the application's own singleton beans, which can take a
+	 * long time. Spring calls this method after it has registered all bean
+	 * post-processors, so the customizers and SSL bundles that a cluster needs are
+	 * processed like any other bean.
+	 */
+	@Override
+	public void initialize(ListableBeanFactory beans) {
+		for (String name : beans.getBeanNamesForType(ClusterNode.class, false, false)) {
+			beans.getBean(name);
+		}
+	}
+
 	@Override
 	public void afterSingletonsInstantiated() {
 		new PropertyCheck(this.environment).warnOfUnknownNames();
 		rejectWrappedNodes();
+		this.deployment.checkProbes();
+	}
+
+	/**
+	 * Starts a cluster in its lifecycle phase, when all event listeners exist.
+	 */
+	void start(ClusterNode node) {
 		this.applicationEvents.publishEarly();
+		node.start();
+	}
+
+	/**
+	 * Signals that a {@code SpringApplication} has called its runners.
+	 */
+	void applicationReady() {
+		this.context.getBeansOfType(ClusterNode.class).values().forEach(ClusterNode::applicationReady);
+		if (this.needsProbe && this.context.getBeanNamesForType(ClusterAvailability.class).length > 0
+				&& Platform.hasHealthEndpoint(this::hasClass)) {
+			this.probeCheck.expectProbe(Scheduler.SYSTEM);
+		}
+	}
+
+	private boolean hasClass(String name) {
+		return ClassUtils.isPresent(name, this.context.getClassLoader());
 	}
 
 	/**
@@ -148,6 +203,7 @@ final class ClusterFactory implements SmartInitializingSingleton {
 	ClusterNode create(ClusterName name) {
 		ClusterProperties properties = name.bind(this.environment);
 		ProcessRole processRole = ProcessRoleResolver.roleIn(name, this.environment, properties);
+		this.deployment.rejectUnsupportedPlatform(name, processRole);
 		// OnClusterCondition also checks the libraries, but conditions are not evaluated
 		// at runtime in an AOT-processed application.
 		SupportedLibraries.check();
@@ -172,8 +228,27 @@ final class ClusterFactory implements SmartInitializingSingleton {
 		if (!processRole.server() && properties.role() == Role.AUTO && properties.self() == null) {
 			exitIfListedLater(name, processRole, properties, node);
 		}
+		this.deployment.check(name, processRole, properties, data);
+		if (processRole.dnsDiscovery() && processRole.server() && properties.ephemeral()
+				&& new Platform(this.environment).isKubernetes()) {
+			this.needsProbe = true;
+		}
 		this.created.add(node.name());
+		if (!endsOnRefresh()) {
+			node.startInBackground();
+		}
 		return node;
+	}
+
+	/**
+	 * Returns whether the JVM exits or takes a CRaC checkpoint before the lifecycle beans
+	 * start. No socket or file may be open at that point.
+	 */
+	private static boolean endsOnRefresh() {
+		return Stream
+			.of(DefaultLifecycleProcessor.CHECKPOINT_PROPERTY_NAME, DefaultLifecycleProcessor.EXIT_PROPERTY_NAME)
+			.map(SpringProperties::getProperty)
+			.anyMatch(DefaultLifecycleProcessor.ON_REFRESH_VALUE::equalsIgnoreCase);
 	}
 
 	private Duration stopTimeout() {
@@ -306,6 +381,11 @@ final class ClusterFactory implements SmartInitializingSingleton {
 		@Override
 		public CompletableFuture<Void> listenersPositioned() {
 			return ClusterFactory.this.listeners.positioned(this.name.cluster());
+		}
+
+		@Override
+		public boolean isReadyWhenStarted() {
+			return new Platform(ClusterFactory.this.environment).isReadyWhenStarted(ClusterFactory.this::hasClass);
 		}
 
 		@Override

@@ -41,14 +41,21 @@ final class ClusterFailureAnalyzer implements FailureAnalyzer {
 				unanswered = call;
 			}
 		}
-		return (bean == null || unanswered == null) ? null : new FailureAnalysis(
-				("The bean '%s' could not be created because it calls the cluster during its "
-						+ "initialization, and the cluster was not available. Cause: %s")
-					.formatted(bean, unanswered.getMessage()),
-				"Start the servers configured in submarine.server.addr at the same time as this "
-						+ "instance, and check their logs. If the servers need more time to start, increase "
-						+ "submarine.cluster.operation-timeout. Alternatively, change the bean so that it calls "
-						+ "the cluster after the application has started.",
+		if (unanswered == null) {
+			return null;
+		}
+		String what = (bean != null)
+				? "The bean '%s' could not be created because it calls the cluster during its initialization"
+					.formatted(bean)
+				: "The application failed because it calls the cluster during startup";
+		return new FailureAnalysis(
+				"%s, and the cluster was not available. Cause: %s".formatted(what, unanswered.getMessage()),
+				"The log of this instance names the servers that were missing. Make sure that those servers are "
+						+ "started without waiting for this instance, and that this instance can connect to their "
+						+ "cluster ports. A new cluster needs all servers in submarine.server.addr, and an existing "
+						+ "cluster needs a majority. If the servers need more time to start, increase "
+						+ "submarine.cluster.startup-timeout. If the application should start without the cluster, "
+						+ "catch the ClusterException, or make the call after the application has started.",
 				unanswered);
 	}
 

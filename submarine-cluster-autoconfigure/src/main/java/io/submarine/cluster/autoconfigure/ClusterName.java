@@ -2,12 +2,14 @@ package io.submarine.cluster.autoconfigure;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.bind.PropertySourcesPlaceholdersResolver;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
+import org.springframework.boot.context.properties.source.MapConfigurationPropertySource;
 import org.springframework.core.env.Environment;
 import org.springframework.util.StringUtils;
 
@@ -86,9 +88,10 @@ enum ClusterName {
 
 	/**
 	 * Returns a binder for this cluster's properties. The workbench cluster inherits the
-	 * properties that it does not set from the submarine cluster, with two exceptions. It
-	 * never inherits {@code restore-from}, and it does not inherit {@code self} if that
-	 * address is only valid in the submarine cluster.
+	 * properties that it does not set from the submarine cluster, with three exceptions.
+	 * It never inherits {@code restore-from} or the port in {@code bind-address}, and it
+	 * does not inherit {@code self} if that address is only valid in the submarine
+	 * cluster. The defaults of the {@link Platform} apply last.
 	 */
 	private Binder binder(Environment environment) {
 		List<ConfigurationPropertySource> sources = new ArrayList<>();
@@ -96,9 +99,24 @@ enum ClusterName {
 		if (this == WORKBENCH) {
 			String self = Binder.get(environment).bind(SUBMARINE.property("self"), String.class).orElse("");
 			boolean foreign = SUBMARINE.isWanted(environment) && !isListed(environment, self);
-			sources.addAll(sources.stream().map((source) -> inherited(source, foreign)).toList());
+			List<ConfigurationPropertySource> inherited = sources.stream()
+				.map((source) -> inherited(source, foreign))
+				.toList();
+			sources.add(new MapConfigurationPropertySource(bindHostOfSubmarine(environment)));
+			sources.addAll(inherited);
 		}
+		sources.add(new MapConfigurationPropertySource(new Platform(environment).defaults(this)));
 		return new Binder(sources, new PropertySourcesPlaceholdersResolver(environment));
+	}
+
+	/**
+	 * Returns the bind address that the workbench cluster inherits if the submarine
+	 * cluster's bind address has a port. Two servers cannot listen on the same port.
+	 */
+	private static Map<String, Object> bindHostOfSubmarine(Environment environment) {
+		String bind = Binder.get(environment).bind(SUBMARINE.property("bind-address"), String.class).orElse("");
+		return (InstanceRole.hasPort(bind) && SUBMARINE.isWanted(environment))
+				? Map.of(WORKBENCH.property("bind-address"), bind.strip().replaceAll("^\\[|]?:\\d+$", "")) : Map.of();
 	}
 
 	private static ConfigurationPropertySource inherited(ConfigurationPropertySource source, boolean withoutSelf) {

@@ -35,14 +35,18 @@ import org.springframework.util.unit.DataSize;
  * @param ephemeral Whether an instance permanently loses its data directory when it is
  * removed from DNS, as in a Kubernetes Deployment. If enabled, the remaining instances
  * recover the cluster automatically after a majority of the servers has been removed from
- * DNS, which can lose data. Only applies to DNS discovery.
+ * DNS, which can lose data. Only applies to DNS discovery. On Kubernetes, the default is
+ * true unless the pod belongs to a StatefulSet.
  * @param bootstrapDelay Time for which all instances must have been running before they
  * bootstrap or recover a cluster with DNS discovery. Set it to at least the longest time
  * for which DNS responses are cached. Otherwise, a new instance that reuses the IP
  * address of an earlier instance can mistake an outdated DNS response for a current one.
- * @param bindAddress Host name or IP address, without a port, to which the cluster port
- * is bound. With a server list, defaults to the host of this server's listed address.
- * With DNS discovery, defaults to all network interfaces.
+ * On Kubernetes, the default is 40 seconds.
+ * @param bindAddress Host name or IP address, optionally followed by a port, on which
+ * this server listens. With a server list, defaults to this server's listed address. With
+ * DNS discovery, defaults to all network interfaces. Specify a port only if the port in
+ * 'submarine.server.addr' is forwarded to a different port, as with Docker's published
+ * ports.
  * @param dataDir Directory in which this server stores its data. It must not be shared
  * with another instance. Defaults to a subdirectory of '${user.home}/.submarine-cluster'.
  * @param restoreFrom Backup file, or data directory of a stopped server, from which a new
@@ -63,6 +67,10 @@ import org.springframework.util.unit.DataSize;
  * waiting. With DNS discovery, a server or standby always waits for up to twice the
  * heartbeat timeout plus the bootstrap delay, but that wait does not cause startup to
  * fail.
+ * @param startupTimeout Maximum time for which calls wait for the cluster while the
+ * application is starting, for example in a PostConstruct method or an application
+ * runner. The time is measured from the first such call. With DNS discovery, the
+ * bootstrap delay is added to it. Set to 0 to use only the operation timeout.
  * @param onQuorumLoss Behavior while the cluster has no quorum. With 'degrade', local
  * reads still succeed but may return stale data. With 'refuse', all operations are
  * rejected.
@@ -99,13 +107,13 @@ record ClusterProperties(@DefaultValue("true") boolean enabled, @DefaultValue("a
 		@DefaultValue("0") Duration bootstrapDelay, @Nullable String bindAddress, @Nullable Path dataDir,
 		@Nullable Path restoreFrom, @Nullable String environment, @Nullable String untestedJraftVersion,
 		@DefaultValue("256MB") DataSize minFreeDisk, @DefaultValue("0") Duration awaitQuorum,
-		@DefaultValue("degrade") OnQuorumLoss onQuorumLoss, @DefaultValue("5s") Duration operationTimeout,
-		@DefaultValue("700ms") Duration electionTimeout, @Nullable Duration stallTimeout,
-		@DefaultValue("3s") Duration heartbeatInterval, @DefaultValue("9s") Duration heartbeatTimeout,
-		@DefaultValue List<String> caches, @DefaultValue Member member, @DefaultValue Discovery discovery,
-		@DefaultValue Feed feed, @DefaultValue Server server, @DefaultValue Events events, @DefaultValue Jobs jobs,
-		@DefaultValue Client client, @DefaultValue Metadata metadata, @DefaultValue RetryQueue retryQueue,
-		@DefaultValue Security security) {
+		@DefaultValue("2m") Duration startupTimeout, @DefaultValue("degrade") OnQuorumLoss onQuorumLoss,
+		@DefaultValue("5s") Duration operationTimeout, @DefaultValue("700ms") Duration electionTimeout,
+		@Nullable Duration stallTimeout, @DefaultValue("3s") Duration heartbeatInterval,
+		@DefaultValue("9s") Duration heartbeatTimeout, @DefaultValue List<String> caches, @DefaultValue Member member,
+		@DefaultValue Discovery discovery, @DefaultValue Feed feed, @DefaultValue Server server,
+		@DefaultValue Events events, @DefaultValue Jobs jobs, @DefaultValue Client client,
+		@DefaultValue Metadata metadata, @DefaultValue RetryQueue retryQueue, @DefaultValue Security security) {
 
 	static final String PREFIX = "submarine.cluster";
 

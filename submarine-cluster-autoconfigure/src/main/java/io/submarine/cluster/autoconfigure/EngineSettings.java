@@ -42,6 +42,8 @@ final class EngineSettings {
 
 	private static final DataSize MAX_VALUE_SIZE = DataSize.ofMegabytes(1);
 
+	private static final Duration MAX_STARTUP_TIMEOUT = Duration.ofHours(1);
+
 	private static final ServerAddress EMBEDDED = new ServerAddress("127.0.0.1", 0);
 
 	private final ClusterName name;
@@ -73,7 +75,20 @@ final class EngineSettings {
 		TransportSettings transport = transport();
 		ClientSettings client = client((this.role.self() != null) ? this.role.self().toString() : clientName);
 		return new ClusterNode.Settings(this.role, server, client, transport, this.options.registered, heartbeats(),
-				() -> usage(directory), this.properties.awaitQuorum(), this.properties.jobs().maxDelay());
+				() -> usage(directory), this.properties.awaitQuorum(), startupTimeout(),
+				this.properties.jobs().maxDelay());
+	}
+
+	private Duration startupTimeout() {
+		Duration timeout = this.properties.startupTimeout();
+		if (!timeout.isZero() && (timeout.toSeconds() < 1 || timeout.compareTo(MAX_STARTUP_TIMEOUT) > 0)) {
+			throw new ClusterStartException(
+					"%s is %s, but it must be either 0 or between 1 second and 1 hour."
+						.formatted(this.name.property("startup-timeout"), timeout),
+					"Specify a duration with a unit, such as '2m', or 0 if calls should not wait longer during startup.");
+		}
+		return (this.role.dnsDiscovery() && !timeout.isZero()) ? timeout.plus(this.properties.bootstrapDelay())
+				: timeout;
 	}
 
 	private ServerSettings server(Path directory, Duration stopTimeout) {
@@ -186,13 +201,24 @@ final class EngineSettings {
 	private ServerAddress bind(ServerAddress self) {
 		String bindAddress = this.role.bindAddress();
 		try {
-			return (bindAddress != null) ? new ServerAddress(bindAddress, self.port()) : self;
+			if (bindAddress == null) {
+				return self;
+			}
+			if (!InstanceRole.hasPort(bindAddress)) {
+				return new ServerAddress(bindAddress, self.port());
+			}
+			ServerAddress bind = ServerAddress.parse(bindAddress.strip());
+			if (bind.port() == 0) {
+				throw new IllegalArgumentException(
+						"port 0 is not allowed, because other instances could not know the port");
+			}
+			return bind;
 		}
 		catch (IllegalArgumentException ex) {
 			throw new ClusterStartException(
 					"The value of %s is invalid: %s".formatted(this.name.property("bind-address"), ex.getMessage()),
-					("Specify a host name or IP address without a port and without brackets, such as "
-							+ "'0.0.0.0' or '::'. The port is taken from %s.")
+					("Specify a host name or IP address, such as '0.0.0.0' or '::'. To listen on another port than "
+							+ "the one in %s, append that port, as in '0.0.0.0:6060' or '[::]:6060'.")
 						.formatted(this.name.addressProperty()),
 					ex);
 		}

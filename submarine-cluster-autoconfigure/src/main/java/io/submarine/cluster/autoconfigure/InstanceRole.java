@@ -179,13 +179,6 @@ final class InstanceRole {
 					+ "two clusters, and one of them then loses its data. Use 'dns:{}.<namespace>.svc' instead.",
 					name.addressProperty(), host);
 		}
-		if (CloudPlatform.KUBERNETES.isActive(environment) && role.server()
-				&& !environment.containsProperty(name.property("ephemeral"))) {
-			log.warn("{} is not set, so the cluster assumes that pods have persistent storage. The last "
-					+ "server will not wait for a replacement when it shuts down, so all data is lost if its "
-					+ "storage is deleted with the pod. Set the property to true in a Deployment, or to false "
-					+ "if the pods have persistent volumes.", name.property("ephemeral"));
-		}
 		String cacheProblem = HostNames.cacheProblem(host);
 		if (cacheProblem != null) {
 			log.warn("{}", cacheProblem);

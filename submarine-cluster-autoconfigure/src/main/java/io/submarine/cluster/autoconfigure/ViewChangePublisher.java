@@ -3,9 +3,11 @@ package io.submarine.cluster.autoconfigure;
 import java.util.ArrayDeque;
 import java.util.Objects;
 import java.util.Queue;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 import io.submarine.cluster.ClusterStatusChangedEvent;
 import io.submarine.cluster.ClusterView;
+import io.submarine.cluster.internal.concurrent.DaemonThreads;
 import io.submarine.cluster.internal.stats.LeaderChangedEvent;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -16,8 +18,8 @@ import org.springframework.context.ConfigurableApplicationContext;
 
 /**
  * Publishes leader changes, status changes and member events as Spring application
- * events. A bean can start a cluster while the context is still creating beans. Events
- * from that period are queued and published when all listeners exist.
+ * events. A cluster starts while the context is still creating beans. Events from that
+ * period are queued and published when all listeners exist.
  */
 final class ViewChangePublisher {
 
@@ -30,6 +32,8 @@ final class ViewChangePublisher {
 	 * they have been published. Guarded by {@code this}.
 	 */
 	private @Nullable Queue<Object> early = new ArrayDeque<>();
+
+	private final AtomicBoolean released = new AtomicBoolean();
 
 	ViewChangePublisher(ConfigurableApplicationContext context) {
 		this.context = context;
@@ -56,11 +60,24 @@ final class ViewChangePublisher {
 
 	/**
 	 * Publishes the queued events and stops queuing. Must be called after all singleton
-	 * beans have been created.
+	 * beans have been created. The events are published on a separate thread, like all
+	 * later events, so that a listener that blocks does not delay startup.
 	 */
 	void publishEarly() {
+		if (this.released.compareAndSet(false, true)) {
+			DaemonThreads.create("submarine-cluster-early-events", this::sendEarly).start();
+		}
+	}
+
+	private void sendEarly() {
 		for (Object next = nextEarly(); next != null; next = nextEarly()) {
-			send(next);
+			try {
+				send(next);
+			}
+			catch (Error ex) {
+				// Continue, because all later events would otherwise remain in the queue.
+				logger.error("An application listener failed to handle the cluster event {}", next, ex);
+			}
 		}
 	}
 

@@ -9,7 +9,9 @@
  * from which {@code ClusterFactory} creates a {@code ClusterNode}. The startup and
  * shutdown steps are described in the {@code internal.node} package.
  * {@code ClusterLifecycle} and {@code ClusterCloser} only connect those steps to Spring's
- * lifecycle phases.
+ * lifecycle phases, and {@code ClusterAvailability} connects them to Spring Boot's
+ * readiness state. {@code Platform} provides the defaults for Kubernetes, and
+ * {@code DeploymentCheck} reports mistakes in the deployment.
  * <p>
  * This package only contains wiring. If a property is invalid or a server cannot start,
  * application startup fails with a message that explains how to fix the problem.

@@ -69,12 +69,10 @@ class DnsNameTests {
 	}
 
 	@Test
-	void instanceOnKubernetesIsAskedWhetherItsDiskLasts(CapturedOutput output) {
-		instance("spring.main.cloud-platform=kubernetes", "submarine.cluster.ephemeral=false",
-				"submarine.cluster.await-quorum=1ms")
-			.run((context) -> assertThat(output).doesNotContain("submarine.cluster.ephemeral is not set"));
-		instance("spring.main.cloud-platform=kubernetes", "submarine.cluster.await-quorum=1ms")
-			.run((context) -> assertThat(output).contains("submarine.cluster.ephemeral is not set"));
+	void deploymentIsCheckedOnKubernetes(CapturedOutput output) {
+		instance("spring.main.cloud-platform=kubernetes", "HOSTNAME=shop-7d9c5b6f4-x2k4p",
+				"submarine.cluster.ephemeral=false", "submarine.cluster.await-quorum=1ms")
+			.run((context) -> assertThat(output).contains("submarine.cluster.ephemeral is false"));
 	}
 
 	@ParameterizedTest

@@ -12,6 +12,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 import io.submarine.cluster.Cluster;
+import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.testing.FreePorts;
 import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Tag;
@@ -120,6 +121,14 @@ class StartFailuresTests {
 	}
 
 	@Test
+	void dataDirectoryOfARunningServerInALargerClusterIsReportedInsteadOfItsPort() {
+		runner("submarine.server.addr=%s,127.0.0.1:%s".formatted(this.self, FreePorts.next()),
+				"submarine.cluster.self=" + this.self)
+			.run((running) -> assertThat(fail("submarine.server.addr=127.0.0.1:" + FreePorts.next()).getDescription())
+				.endsWith("is in use by another server"));
+	}
+
+	@Test
 	void singleServerWithANewAddressAndNewServersAtOnce() {
 		runner("submarine.server.addr=" + this.self).run((context) -> assertThat(context).hasNotFailed());
 		String moved = "127.0.0.1:" + FreePorts.next();
@@ -223,8 +232,9 @@ class StartFailuresTests {
 					submarine.server.addr=10.0.0.1:0 | submarine.server.addr contains the address 10.0.0.1:0, but port 0 | Specify a fixed port
 					submarine.cluster.role=client | submarine.cluster.role is 'client', which requires server addresses, but submarine.server.addr is not set | Set
 					submarine.cluster.await-quorum=-1s | The property submarine.cluster.await-quorum is PT-1S | Set submarine.cluster.await-quorum to a positive duration
+					submarine.cluster.startup-timeout=120 | submarine.cluster.startup-timeout is PT0.12S | Specify a duration with a unit
 					submarine.interpreter.group-id=a//b | submarine.interpreter.group-id is 'a//b', which is not a valid member ID | Choose an ID
-					submarine.cluster.bind-address=0.0.0.0:6060 | The value of submarine.cluster.bind-address is invalid: | Specify a host name
+					submarine.cluster.bind-address=0.0.0.0:0 | The value of submarine.cluster.bind-address is invalid: | Specify a host name
 					submarine.cluster.environment=my shop | The configuration of cluster submarine-server is invalid: environment | Correct the property
 					submarine.cluster.security.ssl.server-names=a | Cannot set up mutual TLS for cluster submarine-server | Set
 					submarine.cluster.security.secret=$MY_CLUSTER_SECRET | Cannot set up shared-secret authentication for cluster submarine-server | Configure
@@ -291,13 +301,21 @@ class StartFailuresTests {
 
 	@Test
 	void beanThatUsesAClusterWithoutALeader() {
-		FailureAnalysis analysis = fail(
-				using((cluster) -> cluster.metadata().put("a", "b"), "submarine.server.addr=127.0.0.1:1",
-						"submarine.cluster.role=client", "submarine.cluster.operation-timeout=100ms"));
+		FailureAnalysis analysis = fail(using((cluster) -> cluster.metadata().put("a", "b"),
+				"submarine.server.addr=127.0.0.1:1", "submarine.cluster.role=client",
+				"submarine.cluster.operation-timeout=100ms", "submarine.cluster.startup-timeout=0"));
 
 		assertThat(analysis.getDescription())
 			.startsWith("The bean 'user' could not be created because it calls the cluster during its initialization");
-		assertThat(analysis.getAction()).contains("submarine.cluster.operation-timeout");
+		assertThat(analysis.getAction()).contains("submarine.cluster.startup-timeout");
+	}
+
+	@Test
+	void callOfARunnerThatFindsNoLeaderIsAnalyzed() {
+		FailureAnalysis analysis = analyze(
+				new NotAppliedException(NotAppliedException.Reason.NO_QUORUM, "no leader", null));
+		assertThat(analysis.getDescription())
+			.startsWith("The application failed because it calls the cluster during startup");
 	}
 
 	private ApplicationContextRunner using(Consumer<Cluster> use, String... properties) {

@@ -48,31 +48,31 @@ final class AsyncTemplate implements AsyncClusterMetadataOperations {
 			ReadOptions all = ReadOptions.of(options);
 			MetadataList<T> local = this.metadataCalls.localGet(key, type, all);
 			return (local != null) ? CompletableFuture.completedFuture(reader.apply(local))
-					: this.async.chain(this.metadataCalls.get(key, type, all).map(reader));
+					: this.async.chain(this.metadataCalls.nonBlocking().get(key, type, all).map(reader));
 		});
 	}
 
 	@Override
 	public <T> CompletableFuture<MetadataList<T>> list(String keyOrPrefix, ParameterizedTypeReference<T> type,
 			ReadOptions... options) {
-		return start(() -> this.metadataCalls.list(keyOrPrefix, type, ReadOptions.of(options)));
+		return start(() -> this.metadataCalls.nonBlocking().list(keyOrPrefix, type, ReadOptions.of(options)));
 	}
 
 	@Override
 	public <T> CompletableFuture<MetadataEntry<T>> put(String key, T value, WriteOptions... options) {
-		return start(() -> this.metadataCalls.put(key, value, WriteOptions.of(options)));
+		return start(() -> this.metadataCalls.nonBlocking().put(key, value, WriteOptions.of(options)));
 	}
 
 	@Override
 	public CompletableFuture<Boolean> putIfAbsent(String key, Object value, WriteOptions... options) {
-		return start(() -> this.metadataCalls.putIfAbsent(key, value, options));
+		return start(() -> this.metadataCalls.nonBlocking().putIfAbsent(key, value, options));
 	}
 
 	@Override
 	public <T> CompletableFuture<MetadataEntry<T>> update(String key, ParameterizedTypeReference<T> type,
 			Function<@Nullable T, T> change, WriteOptions... options) {
 		return this.async.start(() -> {
-			Update<T> update = new Update<>(this.metadataCalls, key, type, change,
+			Update<T> update = new Update<>(this.metadataCalls.nonBlocking(), key, type, change,
 					WriteOptions.unconditional("update", options));
 			return this.async.chain(update.begin(), (step) -> next(update, step));
 		});
@@ -86,12 +86,13 @@ final class AsyncTemplate implements AsyncClusterMetadataOperations {
 
 	@Override
 	public CompletableFuture<Boolean> delete(String key, WriteOptions... options) {
-		return start(() -> this.metadataCalls.delete(key, WriteOptions.of(options)));
+		return start(() -> this.metadataCalls.nonBlocking().delete(key, WriteOptions.of(options)));
 	}
 
 	@Override
 	public CompletableFuture<TransactionResult> commit(Transaction transaction) {
-		return start(() -> this.metadataCalls.commit("transaction", transaction).map((applied) -> applied));
+		return start(
+				() -> this.metadataCalls.nonBlocking().commit("transaction", transaction).map((applied) -> applied));
 	}
 
 	@Override

@@ -55,6 +55,9 @@ import org.springframework.core.ParameterizedTypeReference;
  * default), unless you choose a different timeout with {@link #withTimeout}. If the
  * calling thread is interrupted, the call fails and the thread's interrupt status remains
  * set. For non-blocking variants of the operations, use {@link #async()}.
+ * <p>
+ * While the application is starting, a call without an explicit timeout first waits up to
+ * {@code submarine.cluster.startup-timeout} (2 minutes by default) for the cluster.
  */
 public interface ClusterMetadataOperations {
 

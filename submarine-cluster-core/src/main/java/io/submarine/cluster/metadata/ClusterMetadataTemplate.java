@@ -49,29 +49,30 @@ public final class ClusterMetadataTemplate implements ClusterMetadataOperations 
 			ReadOptions... options) {
 		ReadOptions all = ReadOptions.of(options);
 		MetadataList<T> found = this.metadataCalls.localGet(key, type, all);
-		found = (found != null) ? found : this.metadataCalls.get(key, type, all).await();
+		found = (found != null) ? found : this.metadataCalls.blocking(all.local).get(key, type, all).await();
 		return found.first();
 	}
 
 	@Override
 	public <T> MetadataList<T> list(String keyOrPrefix, ParameterizedTypeReference<T> type, ReadOptions... options) {
-		return this.metadataCalls.list(keyOrPrefix, type, ReadOptions.of(options)).await();
+		ReadOptions all = ReadOptions.of(options);
+		return this.metadataCalls.blocking(all.local).list(keyOrPrefix, type, all).await();
 	}
 
 	@Override
 	public <T> MetadataEntry<T> put(String key, T value, WriteOptions... options) {
-		return this.metadataCalls.put(key, value, WriteOptions.of(options)).await();
+		return this.metadataCalls.blocking().put(key, value, WriteOptions.of(options)).await();
 	}
 
 	@Override
 	public boolean putIfAbsent(String key, Object value, WriteOptions... options) {
-		return this.metadataCalls.putIfAbsent(key, value, options).await();
+		return this.metadataCalls.blocking().putIfAbsent(key, value, options).await();
 	}
 
 	@Override
 	public <T> MetadataEntry<T> update(String key, ParameterizedTypeReference<T> type, Function<@Nullable T, T> change,
 			WriteOptions... options) {
-		Update<T> update = new Update<>(this.metadataCalls, key, type, change,
+		Update<T> update = new Update<>(this.metadataCalls.blocking(), key, type, change,
 				WriteOptions.unconditional("update", options));
 		Update.Step<T> step = update.begin().await();
 		MetadataEntry<T> stored = null;
@@ -84,12 +85,12 @@ public final class ClusterMetadataTemplate implements ClusterMetadataOperations 
 
 	@Override
 	public boolean delete(String key, WriteOptions... options) {
-		return this.metadataCalls.delete(key, WriteOptions.of(options)).await();
+		return this.metadataCalls.blocking().delete(key, WriteOptions.of(options)).await();
 	}
 
 	@Override
 	public TransactionResult commit(Transaction transaction) {
-		return this.metadataCalls.commit("transaction", transaction).await();
+		return this.metadataCalls.blocking().commit("transaction", transaction).await();
 	}
 
 	@Override
@@ -111,7 +112,7 @@ public final class ClusterMetadataTemplate implements ClusterMetadataOperations 
 
 	@Override
 	public TransactionResult retry(RequestId request) {
-		return this.metadataCalls.retry(request).await();
+		return this.metadataCalls.blocking().retry(request).await();
 	}
 
 	@Override

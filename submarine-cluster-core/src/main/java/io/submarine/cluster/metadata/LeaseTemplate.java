@@ -13,23 +13,24 @@ record LeaseTemplate(MetadataCalls metadataCalls) implements ClusterLeases {
 	@Override
 	public ClusterLease hold(Duration ttl) {
 		ClusterClient client = this.metadataCalls.client;
-		return HeldLease.grant(this.metadataCalls, ttl, client.scheduler().newLoop("a lease", client.ownTasks()))
+		return HeldLease
+			.grant(this.metadataCalls.blocking(), ttl, client.scheduler().newLoop("a lease", client.ownTasks()))
 			.await();
 	}
 
 	@Override
 	public long grant(Duration ttl) {
-		return this.metadataCalls.grant(ttl).await();
+		return this.metadataCalls.blocking().grant(ttl).await();
 	}
 
 	@Override
 	public Duration keepAlive(long leaseId) {
-		return this.metadataCalls.keepAlive(leaseId).await();
+		return this.metadataCalls.blocking().keepAlive(leaseId).await();
 	}
 
 	@Override
 	public void revoke(long leaseId) {
-		this.metadataCalls.revoke(leaseId).await();
+		this.metadataCalls.blocking().revoke(leaseId).await();
 	}
 
 }

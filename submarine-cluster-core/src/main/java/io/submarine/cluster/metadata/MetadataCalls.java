@@ -10,8 +10,9 @@ import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.NotAppliedException.Reason;
 import io.submarine.cluster.RequestId;
 import io.submarine.cluster.internal.client.ClusterClient;
-import io.submarine.cluster.internal.client.ReplyReader;
 import io.submarine.cluster.internal.client.OperationTimeout;
+import io.submarine.cluster.internal.client.ReplyReader;
+import io.submarine.cluster.internal.client.StartupWait;
 import io.submarine.cluster.internal.feed.PrefixReader;
 import io.submarine.cluster.internal.observation.ObservedClient;
 import io.submarine.cluster.internal.protocol.Command;
@@ -61,7 +62,19 @@ final class MetadataCalls {
 
 	final Duration timeout;
 
+	/**
+	 * Whether the startup timeout applies. It does not apply if the caller has chosen a
+	 * timeout explicitly.
+	 */
+	private final boolean waitsAtStartup;
+
 	MetadataCalls(ClusterClient client, ObservedClient observed, ValueCodec codec, Duration timeout) {
+		this(client, observed, codec, timeout, true);
+	}
+
+	private MetadataCalls(ClusterClient client, ObservedClient observed, ValueCodec codec, Duration timeout,
+			boolean waitsAtStartup) {
+		this.waitsAtStartup = waitsAtStartup;
 		this.client = client;
 		this.observed = observed;
 		this.codec = codec;
@@ -69,7 +82,33 @@ final class MetadataCalls {
 	}
 
 	MetadataCalls withTimeout(Duration newTimeout) {
-		return new MetadataCalls(this.client, this.observed, this.codec, newTimeout);
+		return new MetadataCalls(this.client, this.observed, this.codec, newTimeout, false);
+	}
+
+	StartupWait startupWait() {
+		return this.waitsAtStartup ? this.client.startupWait() : StartupWait.NONE;
+	}
+
+	/**
+	 * Prepares a blocking call. While the application is starting, this method waits for
+	 * the cluster.
+	 */
+	MetadataCalls blocking() {
+		return blocking(false);
+	}
+
+	MetadataCalls blocking(boolean localRead) {
+		startupWait().await(localRead);
+		return this;
+	}
+
+	/**
+	 * Prepares an asynchronous call. While the application is starting, the call gets a
+	 * longer timeout, because the calling thread must not wait for the cluster.
+	 */
+	MetadataCalls nonBlocking() {
+		Duration extended = startupWait().extend(this.timeout);
+		return extended.equals(this.timeout) ? this : withTimeout(extended);
 	}
 
 	long nanoTime() {

@@ -26,8 +26,9 @@ import org.springframework.boot.health.contributor.Status;
  * cluster is starting or read-only, and {@code DOWN} while it is unavailable or stopped.
  * The check makes no network calls, so it always returns immediately.
  * <p>
- * You can use this indicator in a readiness probe. Never use it in a liveness probe,
- * because restarting an instance does not restore a lost quorum.
+ * Do not use this indicator in a probe. In a readiness probe, it would take all instances
+ * out of service when the quorum is lost. In a liveness probe, it would restart them,
+ * which does not restore the quorum.
  */
 public class ClusterHealthIndicator extends AbstractHealthIndicator {
 

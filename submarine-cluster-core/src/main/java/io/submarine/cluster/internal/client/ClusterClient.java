@@ -83,6 +83,14 @@ public interface ClusterClient extends AutoCloseable {
 	void startIfNew();
 
 	/**
+	 * Returns the wait that applies to the application's calls during its startup.
+	 * @return the wait, which has no effect after the application has started
+	 */
+	default StartupWait startupWait() {
+		return StartupWait.NONE;
+	}
+
+	/**
 	 * Stops the client. First waits, up to the drain timeout, for the retry queue to
 	 * become empty. Then closes the session, ends all watches, fails all pending calls
 	 * and closes all connections.

@@ -18,6 +18,10 @@ public final class OperationTimeout {
 	private OperationTimeout() {
 	}
 
+	static Duration limit(Duration timeout) {
+		return (timeout.compareTo(MAX) > 0) ? MAX : timeout;
+	}
+
 	/**
 	 * Validates an operation timeout.
 	 * @param timeout the timeout to validate

@@ -81,8 +81,7 @@ public final class RoutedClusterClient implements ClusterClient {
 
 	private volatile boolean stopped;
 
-	private volatile Runnable afterStartByCall = () -> {
-	};
+	private volatile StartupWait startupWait = StartupWait.NONE;
 
 	private volatile EventEncoder eventEncoder = EventEncoder.NONE;
 
@@ -175,18 +174,17 @@ public final class RoutedClusterClient implements ClusterClient {
 		RunningClient running = this.run;
 		if (running == null && !this.stopped) {
 			running = begin();
-			this.afterStartByCall.run();
 		}
 		return running;
 	}
 
-	/**
-	 * Sets a task that runs when a call has started this client implicitly. The task runs
-	 * on the calling thread, before the call's timeout starts.
-	 * @param task the task to run, which may block
-	 */
-	public void afterStartByCall(Runnable task) {
-		this.afterStartByCall = task;
+	@Override
+	public StartupWait startupWait() {
+		return this.startupWait;
+	}
+
+	public void setStartupWait(StartupWait startupWait) {
+		this.startupWait = startupWait;
 	}
 
 	private synchronized @Nullable RunningClient begin() {

@@ -248,6 +248,7 @@ public final class FeedClusterDirectory implements ClusterDirectory {
 			throw new IllegalArgumentException(
 					"The timeout must be between 1 ms and %s, but is %s".formatted(MAX_WAIT, wait));
 		}
+		this.client.startupWait().await(true);
 		startUnlessStopped();
 		String what = "Could not determine whether member '%s' has joined".formatted(id);
 		this.lock.lock();
@@ -353,6 +354,7 @@ public final class FeedClusterDirectory implements ClusterDirectory {
 	 */
 	private MemberTable table() {
 		if (this.loaded.getCount() > 0) {
+			this.client.startupWait().await(true);
 			startUnlessStopped();
 			awaitLoaded();
 		}

@@ -90,12 +90,17 @@ public final class ClusterEventTemplate implements ClusterEventPublisher {
 
 	@Override
 	public PublishedEvent publish(Object event) {
-		return publish(encode(event, ""));
+		return awaitAndPublish(event, "");
 	}
 
 	@Override
 	public PublishedEvent send(String memberId, Object event) {
-		return publish(encode(event, target(memberId)));
+		return awaitAndPublish(event, target(memberId));
+	}
+
+	private PublishedEvent awaitAndPublish(Object event, String target) {
+		this.client.startupWait().await(false);
+		return publish(encode(event, target));
 	}
 
 	@Override
@@ -118,7 +123,8 @@ public final class ClusterEventTemplate implements ClusterEventPublisher {
 
 	private CompletableFuture<PublishedEvent> submitAsync(Object event, String target) {
 		AsyncCalls async = new AsyncCalls(this.client.callbacks());
-		return async.start(() -> async.chain(write(encode(event, target))));
+		return async.start(() -> async
+			.chain(write(encode(event, target), this.client.startupWait().extend(this.settings.timeout()))));
 	}
 
 	@Override
@@ -135,13 +141,13 @@ public final class ClusterEventTemplate implements ClusterEventPublisher {
 	 * same message after a failure therefore reuses the same event ID.
 	 */
 	PublishedEvent publish(EventMessage message) {
-		return write(message).await();
+		return write(message, this.settings.timeout()).await();
 	}
 
-	private ReplyReader<?, PublishedEvent> write(EventMessage message) {
+	private ReplyReader<?, PublishedEvent> write(EventMessage message, Duration timeout) {
 		String what = "publish '%s' %s".formatted(message.type(), message.id());
 		Command command = Command.newBuilder().setPublish(EventContent.publish(message)).build();
-		return ReplyReader.ofWrite(what, this.observed.write(what, command, this.settings.timeout()),
+		return ReplyReader.ofWrite(what, this.observed.write(what, command, timeout),
 				(reply) -> new PublishedEvent(message.id(), reply.getPublish().getRevision()));
 	}
 

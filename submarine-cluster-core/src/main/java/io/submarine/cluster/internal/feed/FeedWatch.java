@@ -96,6 +96,7 @@ public abstract class FeedWatch implements FeedFollower.Reader {
 	 */
 	protected final void open() {
 		if (!this.client.atStart(this.what, this.follower::start)) {
+			this.client.startupWait().await(false);
 			this.follower.startAndWait();
 		}
 		else if (this.client.isStopped()) {

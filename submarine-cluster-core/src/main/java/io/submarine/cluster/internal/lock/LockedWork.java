@@ -51,13 +51,13 @@ final class LockedWork<T extends @Nullable Object> {
 	}
 
 	CompletableFuture<T> start() {
-		if (this.lockCalls.client.isRunning()) {
+		if (this.lockCalls.client.isRunning() && this.lockCalls.client.startupWait().remaining().isZero()) {
 			await();
 			return this.result;
 		}
 		this.callbacks.execute(() -> {
 			try {
-				this.locks.startClient();
+				this.locks.awaitClient();
 				await();
 			}
 			catch (Throwable ex) {

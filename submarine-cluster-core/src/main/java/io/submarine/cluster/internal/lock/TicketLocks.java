@@ -140,9 +140,7 @@ public final class TicketLocks implements ClusterLocks {
 		long nanos = Math.max(0, TimeUnit.NANOSECONDS.convert(wait));
 		Waiter waiter = newWaiter(name, nanos, purpose);
 		waiter.thread = Thread.currentThread();
-		if (!this.lockCalls.client.isRunning()) {
-			startClient();
-		}
+		awaitClient();
 		long begun = this.lockCalls.nanoTime();
 		Outcome outcome = Outcome.FAILED;
 		try {
@@ -171,6 +169,7 @@ public final class TicketLocks implements ClusterLocks {
 	@Override
 	public Optional<String> holder(String name) {
 		checkMayBlock(name);
+		awaitClient();
 		return read(Ticket.prefixOf(Ticket.storedName(name)), false).findFirst().map(Ticket::holder);
 	}
 
@@ -197,10 +196,12 @@ public final class TicketLocks implements ClusterLocks {
 
 	/**
 	 * Starts the cluster client and the embedded server if they have never been started.
-	 * The first call can therefore block or throw an exception.
+	 * While the application is starting, also waits for the cluster. This method can
+	 * therefore block or throw an exception.
 	 */
-	void startClient() {
+	void awaitClient() {
 		this.lockCalls.client.startIfNew();
+		this.lockCalls.client.startupWait().await(false);
 	}
 
 	void waited(Outcome outcome, long begun) {

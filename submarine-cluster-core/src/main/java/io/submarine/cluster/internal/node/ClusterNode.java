@@ -1,6 +1,8 @@
 package io.submarine.cluster.internal.node;
 
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -9,7 +11,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.locks.LockSupport;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.StreamSupport;
@@ -26,6 +28,7 @@ import io.submarine.cluster.internal.client.ClientSettings;
 import io.submarine.cluster.internal.client.ClusterClient;
 import io.submarine.cluster.internal.client.RoutedClusterClient;
 import io.submarine.cluster.internal.concurrent.Clock;
+import io.submarine.cluster.internal.concurrent.DaemonThreads;
 import io.submarine.cluster.internal.discovery.FeedClusterDirectory;
 import io.submarine.cluster.internal.event.ClusterEventTemplate;
 import io.submarine.cluster.internal.event.EventSource;
@@ -70,6 +73,8 @@ public final class ClusterNode implements EventSource {
 	 */
 	private final Duration bootstrapWait;
 
+	private final StartupTimeout startupTimeout;
+
 	private final @Nullable JRaftClusterServer server;
 
 	private final RoutedClusterClient client;
@@ -87,6 +92,13 @@ public final class ClusterNode implements EventSource {
 	private final Jobs jobs;
 
 	private boolean publishing;
+
+	private volatile boolean applicationReady;
+
+	/**
+	 * Whether {@link #isReady} has ever returned {@code true}.
+	 */
+	private volatile boolean ready;
 
 	/**
 	 * Whether the application has started and is not shutting down. Guarded by the
@@ -116,8 +128,16 @@ public final class ClusterNode implements EventSource {
 		this.client = new RoutedClusterClient(settings.client(), connector,
 				(this.server != null) ? this.server.local() : null);
 		closeLater.accept(this.client);
-		this.client.afterStartByCall(() -> QuorumWait.awaitBootstrap(this.client, this.bootstrapWait));
-		publishViews(this.server, this.client, application);
+		this.startupTimeout = new StartupTimeout(settings.startupTimeout(), this.client, newWaitLog(), Clock.SYSTEM,
+				() -> !this.client.isRefused() && QuorumWait.pause());
+		this.client.setStartupWait(this.startupTimeout);
+		publishViews(this.server, this.client, (before, now) -> {
+			if (this.applicationReady) {
+				// Check now, because the quorum may be lost again before the next probe.
+				checkReadiness();
+			}
+			application.viewChanged(before, now);
+		});
 
 		Registrant self = application.member(this.server);
 		CompletableFuture<Void> accepted = accepted(this.server);
@@ -136,13 +156,20 @@ public final class ClusterNode implements EventSource {
 		this.metadata = application.metadata(this.client);
 	}
 
+	private WaitLog newWaitLog() {
+		// With DNS discovery, the servers are not known in advance. The details of the
+		// view
+		// name the instances that do not respond.
+		return new WaitLog(this.client::view, this.role.dnsDiscovery() ? List::of : this.client::unreached);
+	}
+
 	private static void publishViews(@Nullable JRaftClusterServer server, RoutedClusterClient client,
-			Application application) {
+			BiConsumer<ClusterView, ClusterView> listener) {
 		if (server == null) {
-			client.addListener(application::viewChanged);
+			client.addListener(listener);
 			return;
 		}
-		ServerProcessViews views = new ServerProcessViews(client::view, application::viewChanged);
+		ServerProcessViews views = new ServerProcessViews(client::view, listener);
 		server.addListener(views::serverChanged);
 		client.addListener((before, now) -> views.clientChanged());
 	}
@@ -247,6 +274,23 @@ public final class ClusterNode implements EventSource {
 	}
 
 	/**
+	 * Starts the server and the client on a separate thread and returns immediately, so
+	 * that this instance joins the cluster while the application creates its beans. If
+	 * the attempt fails, {@link #start} or the first call repeats it and throws the
+	 * exception. Closing the components waits for the attempt to finish.
+	 */
+	public void startInBackground() {
+		DaemonThreads.create("submarine-cluster-start", () -> {
+			try {
+				this.client.startIfNew();
+			}
+			catch (RuntimeException ex) {
+				log.debug("Cluster '{}' could not be started in the background. Cause: {}", name(), ex.getMessage());
+			}
+		}).start();
+	}
+
+	/**
 	 * Starts the server, the client and the member directory.
 	 * @throws ClusterStartException if startup is configured to wait for a quorum and the
 	 * cluster does not become available
@@ -264,8 +308,10 @@ public final class ClusterNode implements EventSource {
 		}
 		this.locks.start();
 		Map<String, CompletableFuture<?>> watches = this.client.startAndOpen();
-		this.quorumWait.await(this.client);
-		QuorumWait.awaitBootstrap(this.client, this.bootstrapWait);
+		this.quorumWait.await(this.client, newWaitLog());
+		boolean mustJoin = !this.bootstrapWait.isZero() && this.application.isReadyWhenStarted();
+		QuorumWait.awaitJoin(this::hasJoined, mustJoin ? ChronoUnit.FOREVER.getDuration() : this.bootstrapWait,
+				newWaitLog());
 		awaitWatches(watches);
 		this.members.start();
 		if (!this.publishing) {
@@ -288,10 +334,9 @@ public final class ClusterNode implements EventSource {
 						+ "responds.", watches.keySet(), WATCH_LIMIT.toSeconds());
 				return;
 			}
-			if (QuorumWait.isJvmShuttingDown() || Thread.currentThread().isInterrupted()) {
+			if (!QuorumWait.pause()) {
 				return;
 			}
-			LockSupport.parkNanos(QuorumWait.PERIOD);
 		}
 	}
 
@@ -304,6 +349,7 @@ public final class ClusterNode implements EventSource {
 	 * no longer called. Calls that are waiting for a lock fail.
 	 */
 	public void prepareToClose() {
+		this.startupTimeout.end();
 		this.members.listen(null);
 		this.locks.endWaits();
 	}
@@ -330,9 +376,38 @@ public final class ClusterNode implements EventSource {
 	 * the instance eligible for promotion to server.
 	 */
 	public void applicationReady() {
+		this.startupTimeout.end();
+		this.applicationReady = true;
+		checkReadiness();
 		if (this.server != null) {
 			this.server.applicationReady();
 		}
+	}
+
+	/**
+	 * Returns whether the cluster allows this instance to report readiness. A server or
+	 * standby must first join the cluster, because a rolling update stops the next server
+	 * as soon as this instance is ready. From then on, the result is always {@code true},
+	 * so that a lost quorum does not take the whole application offline. Clients and
+	 * single-instance clusters are always ready.
+	 * <p>
+	 * Do not call this method before the application itself is ready. An instance that
+	 * joined early during a long startup may have lost contact again in the meantime.
+	 */
+	public boolean isReady() {
+		checkReadiness();
+		return this.ready;
+	}
+
+	private void checkReadiness() {
+		if (!this.ready && (this.server == null || this.role.embedded() || hasJoined())) {
+			this.ready = true;
+		}
+	}
+
+	private boolean hasJoined() {
+		return view().status() == ClusterStatus.AVAILABLE
+				&& (this.server == null || !this.server.isStandbyDuringCopy());
 	}
 
 	/**
@@ -357,6 +432,7 @@ public final class ClusterNode implements EventSource {
 	 * jobs have finished
 	 */
 	public CompletableFuture<?> leave() {
+		this.startupTimeout.end();
 		if (this.server != null) {
 			this.server.applicationStopping();
 		}
@@ -461,12 +537,14 @@ public final class ClusterNode implements EventSource {
 	 * @param usage creates a resource usage sampler for each registration
 	 * @param awaitQuorum how long startup waits for a Raft leader before it fails, or
 	 * zero to start without waiting
+	 * @param startupTimeout how long the calls of a starting application wait for the
+	 * cluster
 	 * @param maxJobDelay the longest delay with which a missed run of a job is still
 	 * caught up
 	 */
 	public record Settings(ProcessRole role, @Nullable ServerSettings server, ClientSettings client,
 			TransportSettings transport, boolean registered, HeartbeatSettings heartbeats, Supplier<UsageSampler> usage,
-			Duration awaitQuorum, Duration maxJobDelay) {
+			Duration awaitQuorum, Duration startupTimeout, Duration maxJobDelay) {
 	}
 
 	/**
@@ -504,6 +582,14 @@ public final class ClusterNode implements EventSource {
 		 * their starting positions, so that they receive every event published afterward.
 		 */
 		CompletableFuture<Void> listenersPositioned();
+
+		/**
+		 * Returns whether the platform treats the application as ready as soon as it has
+		 * started, because the application cannot report {@link ClusterNode#isReady}.
+		 * With DNS discovery, startup then does not continue until this instance has
+		 * joined.
+		 */
+		boolean isReadyWhenStarted();
 
 		void viewChanged(ClusterView before, ClusterView now);
 

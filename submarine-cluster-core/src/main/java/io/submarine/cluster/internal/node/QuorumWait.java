@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 
 import io.submarine.cluster.ClusterStatus;
@@ -39,7 +40,7 @@ public final class QuorumWait {
 	 * Throws a {@link ClusterStartException} if the timeout elapses, the servers reject
 	 * this instance, the thread is interrupted, or the JVM shuts down.
 	 */
-	void await(RoutedClusterClient client) {
+	void await(RoutedClusterClient client, WaitLog log) {
 		if (this.limit.isZero()) {
 			return;
 		}
@@ -55,25 +56,37 @@ public final class QuorumWait {
 			if (over || client.isRefused()) {
 				throw failure(client, over ? this.limit : waited);
 			}
+			log.waited(waited);
 			LockSupport.parkNanos(PERIOD);
 		}
 	}
 
 	/**
-	 * Waits up to the given time for the cluster to become available, and then returns
-	 * normally even if it has not.
+	 * Waits up to the given time for this instance to join the cluster, and then returns
+	 * normally even if it has not joined.
 	 * <p>
-	 * With DNS discovery, a bootstrap takes longer than the timeout of a single
-	 * operation, because the instances first wait for each other. Without this wait, an
-	 * application that uses the cluster during startup would fail and exit before any
-	 * cluster could be bootstrapped.
+	 * This wait takes place before the web server starts. Any readiness probe, even one
+	 * that only opens a TCP connection, therefore fails until the wait is over.
 	 */
-	static void awaitBootstrap(RoutedClusterClient client, Duration limit) {
+	static void awaitJoin(BooleanSupplier joined, Duration limit, WaitLog log) {
 		long begun = Clock.SYSTEM.nanoTime();
-		while (client.view().status() != ClusterStatus.AVAILABLE && Clock.SYSTEM.nanoTime() - begun < limit.toNanos()
-				&& !isJvmShuttingDown() && !Thread.currentThread().isInterrupted()) {
-			LockSupport.parkNanos(PERIOD);
+		Duration waited = Duration.ZERO;
+		while (waited.compareTo(limit) < 0 && !joined.getAsBoolean() && pause()) {
+			waited = Duration.ofNanos(Clock.SYSTEM.nanoTime() - begun);
+			log.waited(waited);
 		}
+	}
+
+	/**
+	 * Blocks until the next check is due. Returns {@code false} without blocking if the
+	 * JVM is shutting down or the thread has been interrupted.
+	 */
+	static boolean pause() {
+		if (isJvmShuttingDown() || Thread.currentThread().isInterrupted()) {
+			return false;
+		}
+		LockSupport.parkNanos(PERIOD);
+		return true;
 	}
 
 	/**

@@ -7,20 +7,24 @@
  * <p>
  * <b>Startup</b>
  * <ol>
- * <li>The components are created but not started. If a bean uses the cluster during its
- * own initialization, that call starts the server and the client early.</li>
+ * <li>The components are created before the application's own beans, and
+ * {@code startInBackground} starts the server and the client on a separate thread. Until
+ * {@code applicationReady}, {@code StartupTimeout} lets the application's calls wait for
+ * the cluster.</li>
  * <li>{@code start} is called before the application's own lifecycle beans start. It
- * starts the server and then the client. {@code QuorumWait} waits for a Raft leader if
- * {@code submarine.cluster.await-quorum} is set. With DNS discovery, it also waits for a
- * limited time without that property. Watches that beans have already requested are given
- * ten seconds to open. The member directory then starts to read the members.</li>
+ * starts the server and then the client, unless they are running. {@code QuorumWait}
+ * waits for a Raft leader if {@code submarine.cluster.await-quorum} is set. With DNS
+ * discovery, it also waits for this instance to join without that property. Watches that
+ * beans have already requested are given ten seconds to open. The member directory then
+ * starts to read the members.</li>
  * <li>The cluster event listeners start (see {@code internal.event}), followed by the web
  * server.</li>
  * <li>{@code join} makes the instance a candidate in its leader elections and registers
  * it as a member. The registration waits until the event listeners have their starting
  * positions and the local server has been accepted by its cluster.</li>
  * <li>{@code applicationReady} is called after the application runners. With DNS
- * discovery, the instance is now eligible for promotion to server.</li>
+ * discovery, the instance is now eligible for promotion to server. The instance reports
+ * readiness as soon as {@code isReady} allows it.</li>
  * </ol>
  * <p>
  * <b>Shutdown</b>
@@ -48,9 +52,9 @@
  * ends its registration, waits for its running jobs, and transfers Raft leadership if it
  * is the leader. {@code undrain} puts the instance back into service.
  * <p>
- * <b>Threading and failures:</b> each step runs on the calling thread and may block. If
- * startup fails, an exception is thrown, and the components that were already created are
- * still closed.
+ * <b>Threading and failures:</b> each step except {@code startInBackground} runs on the
+ * calling thread and may block. If startup fails, an exception is thrown, and the
+ * components that were already created are still closed.
  * <p>
  * {@code ServerProcessViews} merges the view changes of the server and the client into
  * one sequence. {@code OwnNameCheck} runs on a dedicated loop and detects that an

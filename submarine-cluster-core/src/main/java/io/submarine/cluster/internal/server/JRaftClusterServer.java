@@ -230,6 +230,16 @@ public final class JRaftClusterServer implements MonitoredServer {
 	}
 
 	/**
+	 * Returns whether this instance is a standby while the Raft leader is copying the
+	 * data to a new voter. If the instance became ready now, a rolling update would stop
+	 * the next voter and could leave the data on a single disk.
+	 */
+	public boolean isStandbyDuringCopy() {
+		ServerRuntime server = this.running.get();
+		return server != null && server.status.now().client() && server.reports.isCopying(server.status.leader());
+	}
+
+	/**
 	 * Signals that a graceful shutdown has started. With DNS discovery, the cluster
 	 * starts replacing this instance as a voter, and {@link #stop} waits for that
 	 * handover.

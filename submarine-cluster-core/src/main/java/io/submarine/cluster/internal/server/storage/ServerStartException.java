@@ -97,7 +97,8 @@ public final class ServerStartException extends IllegalStateException {
 		 */
 		PORT_UNAVAILABLE("Stop the process that is using the port, or change this server's entry in "
 				+ "submarine.server.addr to an address of this machine with a free port. If the listed "
-				+ "address is not assigned to this machine, set submarine.cluster.bind-address."),
+				+ "address is not assigned to this machine, or if its port is forwarded to a different port, set "
+				+ "submarine.cluster.bind-address to the local address and port, such as '0.0.0.0:6060'."),
 
 		/**
 		 * The data directory is not a directory, is not writable, or has too little free

@@ -120,6 +120,17 @@ public final class ServerReports {
 	}
 
 	/**
+	 * Returns whether the last request of the given Raft leader stated that the leader is
+	 * copying the data to a new voter. A leader that is shutting down is ignored, because
+	 * a rolling update has no further voter to stop in that case.
+	 */
+	public boolean isCopying(@Nullable ServerAddress leader) {
+		ServerReport last = this.ofLeader;
+		return leader != null && last != null && last.getAddress().equals(leader.toString()) && last.getCopying()
+				&& !last.getLeaving();
+	}
+
+	/**
 	 * Builds this server's current report.
 	 */
 	ServerReport own() {

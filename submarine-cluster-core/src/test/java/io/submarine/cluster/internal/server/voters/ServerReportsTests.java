@@ -8,6 +8,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.concurrent.Clock;
+import io.submarine.cluster.internal.protocol.Overview;
 import io.submarine.cluster.internal.protocol.ServerReport;
 import io.submarine.cluster.internal.server.storage.DiskMonitor;
 import org.junit.jupiter.api.Test;
@@ -48,6 +49,18 @@ class ServerReportsTests {
 
 	private long minimum(long present) {
 		return this.reports.minimum(List.of(OTHER), ServerReport::getStoreBytes, present);
+	}
+
+	@Test
+	void onlyTheCurrentLeaderIsTreatedAsCopyingUnlessItIsShuttingDown() {
+		ServerReport.Builder leader = report(OTHER, STORE).toBuilder().setOverview(Overview.getDefaultInstance());
+		this.reports.answer(leader.build());
+		assertThat(this.reports.isCopying(OTHER)).isFalse();
+		this.reports.answer(leader.setCopying(true).build());
+		assertThat(this.reports.isCopying(OTHER)).isTrue();
+		assertThat(this.reports.isCopying(SELF)).isFalse();
+		this.reports.answer(leader.setLeaving(true).build());
+		assertThat(this.reports.isCopying(OTHER)).isFalse();
 	}
 
 	/** A server that does not answer may be one of an older release. */
