@@ -48,6 +48,27 @@ jobs:
             src/test-integration/target/faults/**/*.log
             src/**/target/screenshots
 
+  planted-faults:
+    runs-on: ubuntu-latest
+    timeout-minutes: 120
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 17
+          cache: maven
+      - run: .ci/planted-faults
+      - name: Keep the logs
+        if: failure()
+        uses: actions/upload-artifact@v6
+        with:
+          name: planted-faults
+          retention-days: 14
+          path: target/planted-faults
+
   spring-boot:
     runs-on: ubuntu-latest
     timeout-minutes: 20

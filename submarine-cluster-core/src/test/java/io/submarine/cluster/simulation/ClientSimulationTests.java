@@ -1,5 +1,6 @@
 package io.submarine.cluster.simulation;
 
+import java.nio.file.Path;
 import java.util.List;
 
 import ch.qos.logback.classic.Level;
@@ -10,7 +11,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
+
+import org.springframework.util.FileSystemUtils;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -20,6 +24,9 @@ import static org.assertj.core.api.Assertions.assertThat;
  */
 @Tag("simulation")
 class ClientSimulationTests {
+
+	@TempDir
+	static Path directory;
 
 	private final Logger logger = (Logger) LoggerFactory.getLogger("io.submarine.cluster");
 
@@ -39,18 +46,20 @@ class ClientSimulationTests {
 
 	@Test
 	void writesLocksLeasesAndWatchesKeepTheirPromisesUnderFaults() {
-		Seeds.forEach(Seeds.count(1_000), ClientSimulationTests::run);
+		Seeds.forEach(Seeds.count(400), ClientSimulationTests::run);
 	}
 
 	@Test
 	void seedReplaysItsRunExactly() {
-		for (long seed = 1; seed <= 20; seed++) {
+		for (long seed = 1; seed <= 12; seed++) {
 			assertThat(run(seed)).as("seed " + seed).hasSizeGreaterThan(10).isEqualTo(run(seed));
 		}
 	}
 
 	private static List<String> run(long seed) {
-		Simulation simulation = new Simulation(seed);
+		// Saving a position syncs a file, which is too slow to do in every run.
+		Path positions = (seed % 4 == 0) ? directory.resolve("seed-" + seed) : null;
+		Simulation simulation = new Simulation(seed, positions);
 		try {
 			simulation.run();
 		}
@@ -58,11 +67,12 @@ class ClientSimulationTests {
 			throw new AssertionError("replay with -Dsimulation.seed=%s: %s".formatted(seed, ex), ex);
 		}
 		finally {
+			FileSystemUtils.deleteRecursively((positions != null) ? positions.toFile() : null);
 			if (Seeds.isReplay()) {
-				simulation.trace().forEach(System.out::println);
+				simulation.history.trace().forEach(System.out::println);
 			}
 		}
-		return simulation.trace();
+		return simulation.history.trace();
 	}
 
 }

@@ -1,121 +1,345 @@
 package io.submarine.cluster.simulation;
 
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 import io.submarine.cluster.internal.concurrent.SimulatedScheduler;
+import io.submarine.cluster.internal.event.SimulatedEvents;
 import io.submarine.cluster.internal.protocol.Command;
+import io.submarine.cluster.internal.protocol.CommandBatch;
+import io.submarine.cluster.internal.protocol.Configure;
+import io.submarine.cluster.internal.protocol.Deletion;
+import io.submarine.cluster.internal.protocol.Entry;
+import io.submarine.cluster.internal.protocol.FeedItem;
+import io.submarine.cluster.internal.protocol.FeedRequest;
+import io.submarine.cluster.internal.protocol.Keys;
+import io.submarine.cluster.internal.protocol.LeaseResult;
+import io.submarine.cluster.internal.protocol.Reply;
 import io.submarine.cluster.internal.state.ClusterState;
+import io.submarine.cluster.internal.state.ClusterStateMachine;
+import io.submarine.cluster.internal.state.ClusterStateMachine.Applied;
+import io.submarine.cluster.internal.state.DefaultLimits;
+import org.jspecify.annotations.Nullable;
 
-/** What the cluster has really done, and the trace of a run. */
+/**
+ * Records what the cluster has really done, and checks the invariants that the committed
+ * commands must satisfy on their own. The workloads compare their results with this
+ * record.
+ * <p>
+ * The history applies each command again to its own state, which is never trimmed and
+ * never loaded from a snapshot. The results must not differ from the cluster's results.
+ */
 final class History implements SimulatedCluster.Observer {
 
 	static final String PREFIX = "data/";
 
-	/** By data set and revision. */
-	private final Map<Long, NavigableMap<Long, ClusterState>> states = new LinkedHashMap<>();
+	/** The key whose value ends with the number of times that it was updated. */
+	static final String COUNTER = PREFIX + "counter";
 
-	/** The state that each write has made, by its value. */
-	private final Map<String, ClusterState> applied = new HashMap<>();
+	/** How far the log time may drift, because servers apply log entries late. */
+	private static final Duration LOG_TIME_DRIFT = Duration.ofMillis(300);
+
+	private static final FeedRequest EVERYTHING = FeedRequest.newBuilder().addPrefixes("").setEvents(true).build();
+
+	final List<DataSet> dataSets = new ArrayList<>();
+
+	/** Whether no server has had to estimate the log time after a restart. */
+	boolean logTimeIsExact = true;
+
+	/** Is notified of each committed command, so that a fault can follow immediately. */
+	Consumer<Command> onCommit = (command) -> {
+	};
+
+	/** Each applied write and each published event, by its unique ID. */
+	private final Map<String, Write> writes = new HashMap<>();
 
 	private final Set<String> notApplied = new HashSet<>();
 
-	/** The data set that has each ticket, by its key. */
-	private final Map<String, Long> tickets = new HashMap<>();
+	/** The earliest time at which the entry of each write may expire. */
+	private final Map<String, Duration> livesUntil = new HashMap<>();
 
-	/** The data set that has granted each lease. */
-	private final Map<Long, Long> leases = new HashMap<>();
+	private final Map<String, Write> tickets = new HashMap<>();
+
+	private final Map<Long, Lease> leases = new HashMap<>();
 
 	private final List<String> trace = new ArrayList<>();
 
 	private final SimulatedScheduler time;
 
+	private @Nullable AssertionError violation;
+
 	History(SimulatedScheduler time) {
 		this.time = time;
 	}
 
-	static void check(boolean condition, String broken, Object... details) {
+	static void require(boolean condition, String broken, Object... details) {
 		if (!condition) {
 			throw new AssertionError(broken + ": " + List.of(details));
 		}
 	}
 
+	/**
+	 * Records a violation for {@link #failIfViolated}. Throwing immediately would not
+	 * work, because the library catches whatever a callback throws.
+	 */
+	void check(boolean condition, String broken, Object... details) {
+		if (!condition && this.violation == null) {
+			this.violation = new AssertionError(broken + ": " + Arrays.toString(details));
+			note(this.violation.getMessage());
+		}
+	}
+
+	void failIfViolated() {
+		if (this.violation != null) {
+			throw this.violation;
+		}
+	}
+
+	Duration now() {
+		return this.time.elapsed();
+	}
+
 	void note(String event) {
-		this.trace.add(this.time.elapsed().toNanos() / 1000 + " us: " + event);
+		this.trace.add(now().toNanos() / 1000 + " us: " + event);
 	}
 
 	List<String> trace() {
 		return this.trace;
 	}
 
+	DataSet current() {
+		return this.dataSets.get(this.dataSets.size() - 1);
+	}
+
 	@Override
-	public void committed(Command command, ClusterState before, ClusterState after) {
-		this.states.computeIfAbsent(after.dataSet(), (dataSet) -> new TreeMap<>()).put(after.revision(), after);
-		if (command.hasLeaseGrant()) {
-			after.leaseIds().forEach((lease) -> this.leases.put(lease, after.dataSet()));
+	public void installed(ClusterState state) {
+		Configure.Builder keepFeed = Configure.newBuilder().setLimits(DefaultLimits.limits());
+		this.dataSets.add(new DataSet(ClusterStateMachine
+			.apply(state, CommandBatch.newBuilder().addCommands(Command.newBuilder().setConfigure(keepFeed)).build())
+			.state()));
+	}
+
+	@Override
+	public void committed(CommandBatch batch, Applied applied) {
+		DataSet data = current();
+		for (int i = 0; i < batch.getCommandsCount(); i++) {
+			Command command = batch.getCommands(i);
+			ClusterState before = data.state;
+			Applied alone = ClusterStateMachine.apply(before,
+					batch.toBuilder().clearCommands().addCommands(command).build());
+			data.state = alone.state();
+			Reply reply = alone.replies().get(0);
+			check(reply.toByteString().equals(applied.replies().get(i).toByteString()),
+					"a batch or a snapshot changes the result of a command", reply, applied.replies().get(i));
+			if (reply.hasLease() && data.state.leaseCount() > before.leaseCount()) {
+				granted(reply.getLease(), data);
+			}
+			command.getLeaseExpire().getLeaseIdsList().forEach(this::expired);
+			if (data.state.revision() > before.revision()) {
+				data.state.feed(EVERYTHING, before.revision() + 1, 1_000, 1 << 20)
+					.getItemsList()
+					.forEach((item) -> changed(item, data));
+			}
+			this.onCommit.accept(command);
 		}
-		if (!command.hasPut() || after.revision() == before.revision()) {
-			return;
-		}
-		String key = command.getPut().getKey();
-		if (key.startsWith(PREFIX)) {
-			String value = command.getPut().getValue().toStringUtf8();
-			note("applied " + value);
-			check(this.applied.put(value, after) == null, "a write is applied twice", value);
-			check(!this.notApplied.contains(value), "a write is applied that was reported as not applied", value);
-		}
-		else {
-			note("stored " + key);
-			check(this.tickets.put(key, after.dataSet()) == null, "a ticket is stored twice", key);
+		data.trimmedTo = applied.state().feedFirstRevision() - 1;
+	}
+
+	private void granted(LeaseResult result, DataSet data) {
+		Lease lease = new Lease(data, now().plusMillis(result.getTtlMillis()));
+		note("granted lease " + result.getId() + " for " + result.getTtlMillis());
+		check(this.leases.put(result.getId(), lease) == null, "a lease ID is used twice", result.getId());
+	}
+
+	@Override
+	public void renewed(long id, Duration arrival, long ttlMillis) {
+		Lease lease = this.leases.get(id);
+		Duration until = arrival.plusMillis(ttlMillis);
+		if (ttlMillis > 0 && lease != null && until.compareTo(lease.promisedUntil) > 0) {
+			check(!lease.expired || until.compareTo(now()) <= 0, "an expired lease is renewed", id);
+			lease.promisedUntil = until;
 		}
 	}
 
-	/** Returns the state that the write has made. */
-	ClusterState confirmed(String value, long revision) {
-		ClusterState state = this.applied.get(value);
-		check(state != null && state.revision() == revision, "a write is confirmed that was not applied there", value,
-				revision);
-		return state;
+	private void expired(long id) {
+		Lease lease = this.leases.get(id);
+		note("expired lease " + id);
+		lease.expired = true;
+		check(now().compareTo(lease.promisedUntil) >= 0, "a lease expires before the promised time", id,
+				lease.promisedUntil);
+		check(now().compareTo(lease.neededUntil) >= 0, "a lease expires before a lock holder has had time to stop", id,
+				lease.neededUntil);
 	}
 
-	void reportedAsNotApplied(String value) {
-		check(!this.applied.containsKey(value), "a write that was applied is reported as not applied", value);
-		this.notApplied.add(value);
+	private void changed(FeedItem item, DataSet data) {
+		String key = item.hasPut() ? item.getPut().getKey() : item.getDeletion().getKey();
+		Write write = new Write(data, item.getRevision());
+		if (item.hasEvent()) {
+			String id = SimulatedEvents.idOf(item.getEvent());
+			data.events.put(item.getRevision(), id);
+			applied(id, write);
+		}
+		else if (key.startsWith(PREFIX)) {
+			Map<String, Entry> entries = new TreeMap<>(data.entries.lastEntry().getValue());
+			Entry before = item.hasPut() ? entries.put(key, item.getPut()) : entries.remove(key);
+			data.entries.put(item.getRevision(), entries);
+			data.changes.put(item.getRevision(), item.hasPut() ? idOf(item.getPut()) : key);
+			if (item.hasPut()) {
+				stored(item.getPut(), before, write);
+			}
+			else {
+				deleted(before, item.getDeletion().getCause());
+			}
+		}
+		else if (item.hasPut() && key.startsWith(Keys.TICKETS)) {
+			note("stored " + key + " at " + item.getRevision());
+			check(this.tickets.put(key, write) == null, "a ticket is stored twice", key);
+		}
 	}
 
-	/** A lease of replaced data does not count: its holder cannot know at once. */
-	boolean hasEnded(long lease, ClusterState state) {
-		return this.leases.get(lease) == state.dataSet() && state.hasLeaseEnded(lease);
+	private void stored(Entry entry, @Nullable Entry before, Write write) {
+		applied(idOf(entry), write);
+		check(entry.getVersion() == ((before != null) ? before.getVersion() + 1 : 1)
+				&& entry.getCreateRevision() == ((before != null) ? before.getCreateRevision() : write.revision()),
+				"an entry has the wrong version or revision", entry);
+		// A write that was retried across a replacement of the data has read other data.
+		check(!entry.getKey().equals(COUNTER) || this.dataSets.size() > 1
+				|| entry.getValue().toStringUtf8().endsWith(" " + entry.getVersion()), "an update is lost", entry);
 	}
 
-	long dataSetOfTicket(String key) {
+	private void deleted(Entry entry, Deletion.Cause cause) {
+		note("deleted " + idOf(entry) + ": " + cause);
+		Duration until = this.livesUntil.get(idOf(entry));
+		if (cause == Deletion.Cause.EXPIRED) {
+			check(until != null && (!this.logTimeIsExact || now().plus(LOG_TIME_DRIFT).compareTo(until) >= 0),
+					"an entry expires early", entry, until);
+		}
+		else if (cause != Deletion.Cause.DELETED) {
+			check(entry.getLeaseId() != 0 && current().state.hasLeaseEnded(entry.getLeaseId()),
+					"an entry is deleted with a lease that it is not attached to", entry);
+		}
+	}
+
+	private void applied(String id, Write write) {
+		note("applied " + id + " at " + write.revision());
+		check(this.writes.put(id, write) == null, "a write is applied twice", id);
+		check(!this.notApplied.contains(id), "a write is applied that was reported as not applied", id);
+	}
+
+	void mustLive(String id, Duration ttl) {
+		this.livesUntil.put(id, now().plus(ttl));
+	}
+
+	/** Returns where a write was applied, or {@code null} if it was not applied. */
+	@Nullable Write write(String id) {
+		return this.writes.get(id);
+	}
+
+	void reportedAsNotApplied(String id) {
+		check(!this.writes.containsKey(id), "a write that was applied is reported as not applied", id);
+		this.notApplied.add(id);
+	}
+
+	Write ticket(String key) {
 		return this.tickets.get(key);
 	}
 
-	/** Whether the store has had just these entries at a revision, in any data set. */
-	boolean had(Map<String, String> entries, long revision) {
-		for (NavigableMap<Long, ClusterState> revisions : this.states.values()) {
-			Map.Entry<Long, ClusterState> state = revisions.floorEntry(revision);
-			if (state != null && revision <= revisions.lastKey() && entries(state.getValue()).equals(entries)) {
-				return true;
-			}
-		}
-		return false;
+	Lease lease(long id) {
+		return this.leases.get(id);
 	}
 
-	static Map<String, String> entries(ClusterState state) {
-		Map<String, String> entries = new TreeMap<>();
-		state.list(PREFIX, "", 100)
-			.getEntriesList()
-			.forEach((entry) -> entries.put(entry.getKey(), entry.getValue().toStringUtf8()));
-		return entries;
+	/** Ignores the leases of replaced data, whose holders cannot know immediately. */
+	boolean hasEnded(long lease) {
+		return lease(lease).data == current() && current().state.hasLeaseEnded(lease);
+	}
+
+	/** Returns whether any data set had entries at a revision that pass the test. */
+	boolean had(long revision, Predicate<Map<String, Entry>> test) {
+		return this.dataSets.stream().anyMatch((data) -> data.has(revision) && test.test(data.at(revision)));
+	}
+
+	static String idOf(Entry entry) {
+		return idOf(entry.getValue().toByteArray());
+	}
+
+	static String idOf(byte[] value) {
+		return new String(value, StandardCharsets.UTF_8).split(" ", 2)[0];
+	}
+
+	/** Converts entries to the form in which the application sees them. */
+	static Map<String, String> ids(Map<String, Entry> entries) {
+		Map<String, String> ids = new TreeMap<>();
+		entries.forEach((key, entry) -> ids.put(key, idOf(entry)));
+		return ids;
+	}
+
+	record Write(DataSet data, long revision) {
+	}
+
+	/** What the cluster and the application have promised about a lease. */
+	static final class Lease {
+
+		/** The time that a lock holder may still need to stop its work. */
+		Duration neededUntil = Duration.ZERO;
+
+		Duration promisedUntil;
+
+		private final DataSet data;
+
+		private boolean expired;
+
+		private Lease(DataSet data, Duration promisedUntil) {
+			this.data = data;
+			this.promisedUntil = promisedUntil;
+		}
+
+	}
+
+	/** The history of one data set. All maps are keyed by revision. */
+	static final class DataSet {
+
+		final NavigableMap<Long, Map<String, Entry>> entries = new TreeMap<>();
+
+		/** The ID of each stored value, and the key of each deleted entry. */
+		final NavigableMap<Long, String> changes = new TreeMap<>();
+
+		final NavigableMap<Long, String> events = new TreeMap<>();
+
+		ClusterState state;
+
+		/** The last revision that the cluster has dropped from its change feed. */
+		long trimmedTo;
+
+		private DataSet(ClusterState state) {
+			this.state = state;
+			this.entries.put(state.revision(), stored());
+		}
+
+		Map<String, Entry> stored() {
+			Map<String, Entry> stored = new TreeMap<>();
+			this.state.list(PREFIX, "", 100).getEntriesList().forEach((entry) -> stored.put(entry.getKey(), entry));
+			return stored;
+		}
+
+		boolean has(long revision) {
+			return revision >= this.entries.firstKey() && revision <= this.state.revision();
+		}
+
+		Map<String, Entry> at(long revision) {
+			return this.entries.floorEntry(revision).getValue();
+		}
+
 	}
 
 }

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import java.util.regex.Matcher;
@@ -31,7 +32,10 @@ import io.submarine.cluster.internal.job.Jobs;
 import io.submarine.cluster.internal.job.Schedule;
 import io.submarine.cluster.internal.job.SimulatedRun;
 import io.submarine.cluster.internal.lock.TicketLocks;
+import io.submarine.cluster.internal.protocol.Command;
+import io.submarine.cluster.internal.protocol.Entry;
 import io.submarine.cluster.internal.protocol.Keys;
+import io.submarine.cluster.internal.protocol.Put;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
@@ -63,6 +67,12 @@ final class JobSimulation implements AutoCloseable {
 	/** The number of commands that the cluster has committed. */
 	int writes;
 
+	/** Is notified of each committed command, so that a fault can follow immediately. */
+	Consumer<Command> onCommit = (command) -> {
+	};
+
+	private final JobInvariants invariants = new JobInvariants();
+
 	private final List<Start> starts = new ArrayList<>();
 
 	/** By their bytes, since a condition may read a record after each step. */
@@ -91,8 +101,11 @@ final class JobSimulation implements AutoCloseable {
 	JobSimulation(long seed) {
 		this.time = new SimulatedScheduler(seed);
 		this.random = this.time.newRandom();
-		this.cluster = new SimulatedCluster(this.time.newLoop("cluster"), this.time.newRandom(),
-				(command, before, after) -> this.writes++);
+		this.cluster = new SimulatedCluster(this.time, (batch, applied) -> {
+			this.writes += batch.getCommandsCount();
+			this.invariants.committed(applied.state());
+			batch.getCommandsList().forEach(this.onCommit);
+		});
 		this.library.setLevel(Level.OFF);
 		this.logger.setLevel(Level.INFO);
 		this.logger.setAdditive(false);
@@ -133,7 +146,7 @@ final class JobSimulation implements AutoCloseable {
 	}
 
 	void await(String what, Duration limit, BooleanSupplier condition) {
-		History.check(this.time.advance(limit, condition), "not in time", what);
+		History.require(this.time.advance(limit, condition), "not in time", what);
 	}
 
 	Instance start(Duration skew, int threads, List<Task> tasks) {
@@ -204,6 +217,8 @@ final class JobSimulation implements AutoCloseable {
 
 		private final Loop loop = this.scheduler.newLoop("application");
 
+		private final RoutedClusterClient client;
+
 		private final TicketLocks locks;
 
 		private final Jobs jobs;
@@ -218,16 +233,15 @@ final class JobSimulation implements AutoCloseable {
 			this.skew = skew;
 			this.freeThreads = threads;
 			SimulatedCluster servers = JobSimulation.this.cluster;
-			this.network = new SimulatedNetwork(servers, this.loop, JobSimulation.this.time.newLoop("network"),
-					this.scheduler.newRandom());
-			RoutedClusterClient client = new RoutedClusterClient(TestSettings
+			this.network = new SimulatedNetwork(servers, this.loop, JobSimulation.this.time);
+			this.client = new RoutedClusterClient(TestSettings
 				.of(SimulatedCluster.NAME, name, servers.servers.stream().map((server) -> server.address).toList())
-				.sessionTtl(Duration.ofSeconds(9))
+				.sessionTtl(Duration.ofSeconds(this.network.random.nextBoolean() ? 9 : 30))
 				.build(), this.network, null, this.scheduler);
-			this.locks = new TicketLocks(client, () -> name, Duration.ofSeconds(9), LIMIT, (event) -> {
+			this.locks = new TicketLocks(this.client, () -> name, Duration.ofSeconds(9), LIMIT, (event) -> {
 			});
-			this.jobs = new Jobs(client, this.locks, () -> name, LIMIT, Duration.ofMinutes(15));
-			client.start();
+			this.jobs = new Jobs(this.client, this.locks, () -> name, LIMIT, Duration.ofMinutes(15));
+			this.client.start();
 			this.locks.joinElections();
 			this.jobs.add(tasks.stream().map(this::job).toList());
 		}
@@ -236,7 +250,7 @@ final class JobSimulation implements AutoCloseable {
 			return new Job(task.name(), task.schedule(), () -> now().plus(this.skew), (attempt) -> {
 				this.waiting.add(() -> {
 					var unused = SimulatedRun.begin(attempt)
-						.thenAccept((run) -> this.loop.execute(() -> work(task, run.orElse(null))));
+						.whenComplete((run, failure) -> begun(task, run.orElse(null)));
 				});
 				takeThread();
 			});
@@ -249,6 +263,38 @@ final class JobSimulation implements AutoCloseable {
 			}
 		}
 
+		private void begun(Task task, @Nullable SimulatedRun run) {
+			try {
+				if (run != null) {
+					JobSimulation.this.invariants.started(task.name(), run);
+					History.require(!run.planned().isAfter(now().plus(this.skew)), "a run starts early", run);
+				}
+				this.loop.execute(() -> work(task, run));
+			}
+			catch (AssertionError ex) {
+				// The future that has called this method would swallow the error.
+				this.loop.execute(() -> {
+					throw ex;
+				});
+			}
+		}
+
+		/**
+		 * Rewrites the record of a job with the same content but different bytes, as
+		 * another version of the library might. Pending conditional writes then fail.
+		 */
+		void rewriteRecord(String job) {
+			Entry entry = JobSimulation.this.cluster.committed().get(Keys.JOBS + job);
+			if (entry != null) {
+				Put.Builder put = Put.newBuilder()
+					.setKey(entry.getKey())
+					.setValue(entry.getValue().concat(ByteString.copyFromUtf8(" ")))
+					.setExpectedVersion(entry.getVersion());
+				var unused = this.client.write("rewrite",
+						Command.newBuilder().setReservedKeys(true).setPut(put).build(), LIMIT);
+			}
+		}
+
 		private void work(Task task, @Nullable SimulatedRun run) {
 			if (run != null) {
 				JobSimulation.this.starts.add(new Start(task.name(), run.planned(), now(), this.name));
@@ -257,6 +303,7 @@ final class JobSimulation implements AutoCloseable {
 			this.loop.schedule(() -> {
 				if (run != null) {
 					note(this.name + " has run '" + task.name() + "'");
+					JobSimulation.this.invariants.ended(run);
 					run.end();
 				}
 				this.freeThreads++;

@@ -10,7 +10,10 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
+import io.submarine.cluster.internal.job.Schedule;
 import io.submarine.cluster.internal.job.Schedule.Cron;
+import io.submarine.cluster.internal.protocol.Command;
+import io.submarine.cluster.internal.protocol.Keys;
 import io.submarine.cluster.simulation.JobSimulation.Instance;
 import io.submarine.cluster.simulation.JobSimulation.Start;
 import io.submarine.cluster.simulation.JobSimulation.Task;
@@ -22,8 +25,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /**
  * Jobs under random deployments, crashes and pauses, with clocks that are minutes apart.
- * The frequent job runs with a tenth of the selected {@link Seeds}, and the simulation of
- * a whole year runs with a thousandth of them.
+ * The frequent job runs with a tenth of the selected {@link Seeds}, and the other
+ * scenarios run with fewer seeds.
  */
 @Tag("simulation")
 class JobSimulationTests {
@@ -62,6 +65,7 @@ class JobSimulationTests {
 		simulation.await("a record", Duration.ofSeconds(10), () -> simulation.hasRecord("often"));
 		Instant from = simulation.record("often").coveredUntil();
 		simulation.cluster.refusals = simulation.random.nextBoolean() ? simulation.random.nextDouble(0.2) : 0;
+		simulation.onCommit = (command) -> disturbAttempt(simulation, command);
 		for (int step = 0; step < 25; step++) {
 			simulation.advance(upTo(simulation, 4_000));
 			disturb(simulation, start);
@@ -125,6 +129,37 @@ class JobSimulationTests {
 		});
 	}
 
+	@Test
+	void jobsWithAnIntervalNeverRunEarly() {
+		forSeeds(25, (simulation) -> {
+			Duration interval = Duration.ofSeconds(3);
+			Duration work = Duration.ofMillis(700);
+			List<Task> tasks = List.of(new Task("often", new Schedule.FixedRate(interval, Duration.ZERO)),
+					new Task("delay", new Schedule.FixedDelay(interval, Duration.ZERO), () -> work));
+			Runnable start = () -> start(simulation, 0, tasks);
+			Stream.of(start, start).forEach(Runnable::run);
+			simulation.onCommit = (command) -> disturbAttempt(simulation, command);
+			for (int step = 0; step < 15; step++) {
+				simulation.advance(upTo(simulation, 8_000));
+				disturb(simulation, start);
+			}
+			heal(simulation);
+			simulation.advance(Duration.ofSeconds(30));
+			int rateRuns = simulation.starts("often").size();
+			int delayRuns = simulation.starts("delay").size();
+			simulation.advance(Duration.ofSeconds(30));
+			assertThat(simulation.starts("often").size() - rateRuns).as("runs at a fixed rate").isBetween(9, 11);
+			assertThat(simulation.starts("delay").size() - delayRuns).as("runs with a fixed delay").isBetween(7, 9);
+			for (Task task : tasks) {
+				List<Instant> planned = simulation.starts(task.name()).stream().map(Start::planned).sorted().toList();
+				for (int i = 1; i < planned.size(); i++) {
+					assertThat(planned.get(i)).as("a run of " + task.name())
+						.isAfterOrEqualTo(planned.get(i - 1).plus(interval).minusMillis(1));
+				}
+			}
+		});
+	}
+
 	private static void forSeeds(int share, Consumer<JobSimulation> scenario) {
 		Seeds.forEach(Seeds.count(1_000) / share, (seed) -> run(seed, scenario));
 	}
@@ -156,7 +191,7 @@ class JobSimulationTests {
 		Instance instance = simulation.instances
 			.get(simulation.random.nextBoolean() ? 0 : simulation.random.nextInt(simulation.instances.size()));
 		Duration duration = upTo(simulation, simulation.random.nextBoolean() ? 1_500 : 12_000);
-		switch (simulation.random.nextInt(8)) {
+		switch (simulation.random.nextInt(11)) {
 			case 0, 1 -> {
 				var unused = instance.stop();
 				start.run();
@@ -181,6 +216,19 @@ class JobSimulationTests {
 				simulation.note("no server leads for " + duration);
 				simulation.cluster.elect(duration);
 			}
+			case 7 -> {
+				simulation.note("the responses to " + instance.name + " are late for " + duration);
+				instance.network.responses.delay(upTo(simulation, 6_000), duration);
+			}
+			case 8 -> {
+				simulation.note("the disks pause for " + duration);
+				simulation.cluster.pauseDisks(duration);
+			}
+			case 9 -> {
+				simulation.note("a server is partitioned for " + duration);
+				simulation.cluster.isolate(simulation.cluster.servers.get(simulation.random.nextInt(3)), duration,
+						upTo(simulation, 1_000));
+			}
 			default -> {
 				simulation.note("a server is down for " + duration);
 				simulation.cluster.crash(simulation.cluster.servers.get(simulation.random.nextInt(3)), duration,
@@ -189,8 +237,35 @@ class JobSimulationTests {
 		}
 	}
 
+	/**
+	 * Injects faults between the steps of an attempt, which are only milliseconds apart.
+	 * Without such faults, the job's lock hides mistakes in the handling of its record.
+	 */
+	private static void disturbAttempt(JobSimulation simulation, Command command) {
+		boolean locked = command.getPut().getKey().startsWith(Keys.TICKETS + "jobs/");
+		if (!locked || simulation.random.nextInt(4) > 0) {
+			return;
+		}
+		String ticket = command.getPut().getValue().toStringUtf8();
+		Duration duration = upTo(simulation, 8_000).plusSeconds(5);
+		for (Instance instance : simulation.instances) {
+			boolean holder = ticket.contains('"' + instance.name + '"');
+			Runnable fault = switch (simulation.random.nextInt(6) + (holder ? 0 : 6)) {
+				case 0 -> () -> instance.scheduler.pause(duration);
+				case 1, 2 -> () -> instance.network.requests.stall(duration);
+				case 3 -> () -> instance.network.responses.stall(duration);
+				case 6, 7 -> () -> instance.rewriteRecord("often");
+				// The delayed writes of an earlier holder arrive during the attempt.
+				default -> () -> instance.network.stall(Duration.ZERO);
+			};
+			simulation.time.newLoop("fault").schedule(fault, upTo(simulation, 25));
+		}
+	}
+
 	private static void heal(JobSimulation simulation) {
 		simulation.cluster.refusals = 0;
+		simulation.onCommit = (command) -> {
+		};
 		simulation.instances.forEach((instance) -> instance.network.losses = 0);
 	}
 

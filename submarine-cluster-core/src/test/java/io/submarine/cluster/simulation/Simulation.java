@@ -1,83 +1,178 @@
 package io.submarine.cluster.simulation;
 
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 
+import io.submarine.cluster.internal.concurrent.Loop;
 import io.submarine.cluster.internal.concurrent.SimulatedScheduler;
-import io.submarine.cluster.internal.protocol.Reply;
+import io.submarine.cluster.internal.protocol.Entry;
+import io.submarine.cluster.internal.protocol.Keys;
 import io.submarine.cluster.internal.state.ClusterState;
-import io.submarine.cluster.lock.ClusterLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One run: processes work while faults happen, and the invariants are checked after each
- * task. Then the faults end, and everything must work again.
+ * One run of the client simulation. Processes work while faults occur, and the invariants
+ * are checked after each task. Then the faults end, and everything must work again.
  */
 final class Simulation {
 
-	private static final Duration FAULTS = Duration.ofSeconds(20);
+	static final List<String> PROCESSES = List.of("a", "b", "c");
 
-	/** For the longest fault, and then for leases to expire and searches to succeed. */
-	private static final Duration RECOVERY = Duration.ofSeconds(30);
+	private static final Duration FAULTS = Duration.ofSeconds(25);
 
-	/** Far more than a run has: tasks that schedule each other without time passing. */
+	/** Covers the longest fault, and then the expiry of leases and the leader search. */
+	private static final Duration RECOVERY = Duration.ofSeconds(36);
+
+	/** Detects tasks that keep scheduling each other while no time passes. */
 	private static final int MAX_STEPS = 1_000_000;
+
+	final History history;
 
 	private final SimulatedScheduler time;
 
-	private final RandomGenerator random;
+	private final Loop loop;
 
-	private final History history;
+	private final RandomGenerator random;
 
 	private final SimulatedCluster cluster;
 
+	private final @Nullable Path positions;
+
 	private final List<SimulatedProcess> processes = new ArrayList<>();
 
-	/** Each run has only some kinds of faults, so that rare orders of them come up. */
+	/** Each run has only some kinds of faults, so that rare sequences of them occur. */
 	private final List<Fault> faults = new ArrayList<>();
 
 	private @Nullable ClusterState backup;
 
-	/** The last lock whose ticket was found, and where. */
-	private @Nullable ClusterLock checkedLock;
-
-	private @Nullable ClusterState checkedState;
-
 	private int steps;
 
-	Simulation(long seed) {
+	/**
+	 * Prepares a run.
+	 * @param positions an empty directory for the position of the first process's
+	 * listener, or {@code null} to keep all positions in memory
+	 */
+	Simulation(long seed, @Nullable Path positions) {
 		this.time = new SimulatedScheduler(seed);
+		this.loop = this.time.newLoop("faults");
 		this.random = this.time.newRandom();
 		this.history = new History(this.time);
-		this.cluster = new SimulatedCluster(this.time.newLoop("cluster"), this.time.newRandom(), this.history);
-	}
-
-	List<String> trace() {
-		return this.history.trace();
+		this.cluster = new SimulatedCluster(this.time, this.history);
+		this.positions = positions;
 	}
 
 	void run() {
-		for (String name : List.of("a", "b", "c")) {
-			SimulatedProcess process = new SimulatedProcess(name, this.time, this.cluster, this.history);
-			process.network.losses = this.random.nextBoolean() ? this.random.nextDouble(0.15) : 0;
-			this.processes.add(process);
-		}
+		PROCESSES.forEach((name) -> this.processes.add(start(name, null)));
 		this.cluster.refusals = this.random.nextBoolean() ? this.random.nextDouble(0.2) : 0;
-		for (Fault fault : Fault.values()) {
-			if (this.random.nextBoolean()) {
-				this.faults.add(fault);
-			}
+		Stream.of(Fault.values()).filter((fault) -> this.random.nextInt(4) == 0).forEach(this.faults::add);
+		// If a clock is set back and also stands still, no code can measure the time.
+		if (this.faults.contains(Fault.MACHINE_SLEEP)) {
+			this.faults.remove(Fault.CLOCK_STEP);
 		}
+		// A fault is most harmful in the middle of a protocol, between a command and
+		// its response.
+		this.history.onCommit = (command) -> {
+			if (this.random.nextInt(command.hasLeaseExpire() ? 20 : 60) == 0) {
+				this.loop.schedule(this::injectAny, upTo(4));
+			}
+		};
 		while (this.time.elapsed().compareTo(FAULTS) < 0) {
 			anyOf(this.processes).act();
-			if (!this.faults.isEmpty() && this.random.nextInt(20) == 0) {
-				inject(anyOf(this.faults));
+			if (this.random.nextInt(40) == 0) {
+				injectAny();
 			}
-			advance(upTo(400));
+			advance(upTo(250));
 		}
+		recover();
+		checkRecovered();
+	}
+
+	private SimulatedProcess start(String name, @Nullable SimulatedProcess predecessor) {
+		SimulatedProcess process = new SimulatedProcess(name, this.time, this.cluster, this.history,
+				name.equals(PROCESSES.get(0)) ? this.positions : null, predecessor);
+		process.network.losses = (this.random.nextInt(3) == 0) ? this.random.nextDouble(0.15) : 0;
+		return process;
+	}
+
+	private void injectAny() {
+		// In the first second, the servers synchronize their log time.
+		if (!this.faults.isEmpty() && this.time.elapsed().toSeconds() >= 1
+				&& this.time.elapsed().compareTo(FAULTS) < 0) {
+			inject(anyOf(this.faults));
+		}
+	}
+
+	private void inject(Fault fault) {
+		SimulatedProcess process = anyOf(this.processes);
+		SimulatedServer server = (this.cluster.leader != null && this.random.nextBoolean()) ? this.cluster.leader
+				: anyOf(this.cluster.servers);
+		Duration duration = upTo(this.random.nextBoolean() ? 1_500 : 12_000);
+		this.history.note(fault + " " + process.name + " " + server.address + " " + duration);
+		switch (fault) {
+			case ELECTION -> this.cluster.elect(upTo(this.random.nextBoolean() ? 50 : 3_000));
+			case SERVER_CRASH -> this.cluster.crash(server, duration, upTo(2_000));
+			case ALL_SERVERS_CRASH -> this.cluster.crashAll(upTo(2_000));
+			case SERVER_PARTITION -> this.cluster.isolate(server, duration, upTo(1_000));
+			case SERVER_PAUSE -> {
+				server.scheduler.pause(duration);
+				this.cluster.isolate(server, duration.plus(upTo(300)), upTo(1_000));
+			}
+			case SERVER_LAG -> server.lag(duration);
+			case SERVER_CLOCK_STEP -> server.scheduler.stepWallClock(upTo(20_000).minusSeconds(10));
+			case DISK_PAUSE -> this.cluster.pauseDisks(duration.dividedBy(2));
+			case FAILED_TRANSFER -> failTransfer();
+			case OLDER_TERM -> this.cluster.forgetElections(upTo(3_000));
+			case DATA_REPLACED -> {
+				ClusterState present = this.cluster.committed();
+				this.cluster.replaceData(this.backup, upTo(3_000));
+				this.backup = this.random.nextBoolean() ? present : null;
+			}
+			case PROCESS_CRASH -> {
+				process.kill();
+				this.processes.set(this.processes.indexOf(process), start(process.name, process));
+			}
+			case PROCESS_PAUSE -> process.scheduler.pause(duration);
+			case MACHINE_SLEEP -> process.scheduler.sleep(duration);
+			case CLOCK_STEP -> {
+				process.network.stall(duration);
+				process.scheduler.stepWallClock(upTo(12_000).minusSeconds(10));
+			}
+			case NETWORK_STALL -> process.network.stall(duration);
+			case REQUESTS_STALL -> process.network.requests.stall(duration);
+			case RESPONSES_STALL -> process.network.responses.stall(duration);
+			case LATE_RESPONSES -> delayResponses(process.network);
+			case CONNECTION_LOSS -> process.network.breakConnections();
+			case TICKET_DELETED -> process.locks.deleteOwnTickets();
+		}
+		this.history.logTimeIsExact &= this.cluster.servers.stream().allMatch(SimulatedServer::isUp);
+	}
+
+	/** Lets a transfer fail while slow disks keep the leader's log entries in flight. */
+	private void failTransfer() {
+		this.cluster.pauseDisks(upTo(3_000));
+		this.loop.schedule(() -> {
+			if (this.cluster.leader != null) {
+				this.cluster.leader.runtime().failTransfer(upTo(500));
+			}
+		}, upTo(1_500));
+	}
+
+	/**
+	 * Delays responses by up to six seconds, and then blocks the requests. The last
+	 * confirmed renewal is then much older than its response, and no renewal follows.
+	 */
+	private void delayResponses(SimulatedNetwork network) {
+		Duration slow = upTo(3_000);
+		network.responses.delay(this.random.nextBoolean() ? upTo(2_000) : upTo(3_000).plusSeconds(3), slow);
+		this.loop.schedule(() -> network.requests.stall(upTo(3_000).plusSeconds(6)), slow);
+	}
+
+	private void recover() {
 		this.history.note("faults end");
 		this.cluster.refusals = 0;
 		this.processes.forEach((process) -> process.network.losses = 0);
@@ -85,76 +180,48 @@ final class Simulation {
 		if (this.faults.contains(Fault.OLDER_TERM)) {
 			// A client accepts an older term ten seconds after it has looked for a
 			// leader.
-			this.processes.forEach((process) -> {
-				var unused = process.put();
-			});
+			this.processes.forEach((process) -> process.store.put());
 		}
 		advance(RECOVERY.dividedBy(2));
-		checkRecovered();
-	}
-
-	private void inject(Fault fault) {
-		SimulatedProcess process = anyOf(this.processes);
-		Duration duration = upTo(this.random.nextBoolean() ? 1_500 : 12_000);
-		this.history.note(fault + " " + process.name + " " + duration);
-		switch (fault) {
-			case ELECTION -> this.cluster.elect(upTo(3_000));
-			case SERVER_CRASH -> this.cluster.crash(anyOf(this.cluster.servers), duration, upTo(2_000));
-			case PROCESS_PAUSE -> process.scheduler.pause(duration);
-			case MACHINE_SLEEP -> process.scheduler.sleep(duration);
-			case NETWORK_STALL -> process.network.stall(duration);
-			case CONNECTION_LOSS -> process.network.breakConnections();
-			case DOOMED_LEADER -> this.cluster.doomLeader(upTo(1_500), upTo(500));
-			case OLDER_TERM -> this.cluster.forgetElections(upTo(3_000));
-			case TICKET_DELETED -> this.processes.forEach(SimulatedProcess::deleteTicket);
-			case DATA_REPLACED -> {
-				ClusterState present = this.cluster.committed();
-				this.cluster.replaceData(this.backup, upTo(3_000));
-				this.backup = this.random.nextBoolean() ? present : null;
-			}
-		}
 	}
 
 	private void advance(Duration duration) {
 		this.time.advance(duration, () -> {
-			check();
+			this.history.check(++this.steps < MAX_STEPS, "a run does not end");
+			this.processes.forEach(SimulatedProcess::check);
+			this.history.failIfViolated();
 			return false;
 		});
 	}
 
-	private void check() {
-		History.check(++this.steps < MAX_STEPS, "a run does not end");
-		ClusterState state = this.cluster.committed();
-		SimulatedProcess holder = null;
+	private void checkRecovered() {
+		this.processes.forEach(SimulatedProcess::checkRecovered);
+		List<Long> leaders = leaderTokens();
+		this.history.check(leaders.size() == 1, "an election does not have exactly one leader", leaders);
+		this.processes.forEach((process) -> process.locks.releaseAll());
+		// Each process waits for the lock and receives it from the previous process.
 		for (SimulatedProcess process : this.processes) {
-			process.check();
-			ClusterLock lock = process.heldLock();
-			// A lock whose ticket was deleted, or is of replaced data, excludes nobody
-			// until its holder notices.
-			if (lock != null && lock != process.sabotaged
-					&& this.history.dataSetOfTicket(lock.key()) == state.dataSet()) {
-				History.check(holder == null, "a lock has two holders", process.name);
-				if (lock != this.checkedLock || state != this.checkedState) {
-					History.check(state.get(lock.key()) != null, "a lock is held without its ticket", process.name);
-					this.checkedLock = lock;
-					this.checkedState = state;
-				}
-				holder = process;
-			}
+			BooleanSupplier written = process.store.put();
+			process.locks.request("x", true);
+			advance(Duration.ofSeconds(1));
+			this.history.check(written.getAsBoolean(), "a write fails", process.name);
 		}
+		// Losing the Raft leader for a moment must not cost a lock or a leadership.
+		this.cluster.elect(upTo(300));
+		advance(Duration.ofSeconds(5));
+		for (SimulatedProcess process : this.processes) {
+			this.history.check(process.locks.heldTokens().size() == 1, "a lock is not granted in turn", process.name);
+			process.locks.releaseAll();
+			advance(Duration.ofSeconds(1));
+		}
+		this.history.check(leaderTokens().equals(leaders), "leadership is lost without a cause", leaders);
+		List<Entry> tickets = this.cluster.committed().list(Keys.TICKETS + "x", "", 100).getEntriesList();
+		this.history.check(tickets.isEmpty(), "a ticket is left behind", tickets);
+		this.history.failIfViolated();
 	}
 
-	private void checkRecovered() {
-		this.processes.forEach((process) -> process.checkRecovered(this.processes.size()));
-		this.processes.forEach(SimulatedProcess::releaseLock);
-		for (SimulatedProcess process : this.processes) {
-			CompletableFuture<Reply> put = process.put();
-			process.requestLock(true);
-			advance(Duration.ofSeconds(1));
-			History.check(put.isDone() && !put.isCompletedExceptionally(), "a write fails", process.name);
-			History.check(process.heldLock() != null, "a free lock is not granted", process.name);
-			process.releaseLock();
-		}
+	private List<Long> leaderTokens() {
+		return this.processes.stream().map((each) -> each.locks.leaderToken()).filter((token) -> token != 0).toList();
 	}
 
 	private <T> T anyOf(List<T> all) {
@@ -165,11 +232,12 @@ final class Simulation {
 		return Duration.ofMillis(this.random.nextInt(millis));
 	}
 
-	/** Besides these, answers are lost and commands refused all the time. */
+	/** In addition to these faults, responses are lost and commands are rejected. */
 	enum Fault {
 
-		ELECTION, SERVER_CRASH, PROCESS_PAUSE, MACHINE_SLEEP, NETWORK_STALL, CONNECTION_LOSS, DATA_REPLACED,
-		DOOMED_LEADER, OLDER_TERM, TICKET_DELETED
+		ELECTION, SERVER_CRASH, ALL_SERVERS_CRASH, SERVER_PARTITION, SERVER_PAUSE, SERVER_LAG, SERVER_CLOCK_STEP,
+		DISK_PAUSE, FAILED_TRANSFER, OLDER_TERM, DATA_REPLACED, PROCESS_CRASH, PROCESS_PAUSE, MACHINE_SLEEP, CLOCK_STEP,
+		NETWORK_STALL, REQUESTS_STALL, RESPONSES_STALL, LATE_RESPONSES, CONNECTION_LOSS, TICKET_DELETED
 
 	}
 

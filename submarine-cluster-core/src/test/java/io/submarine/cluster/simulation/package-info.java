@@ -1,7 +1,10 @@
 /**
- * Runs several real clients, with their locks, leases, watches and registrations, against
- * the real state machine, on one thread and by a clock that the test moves. Only Raft and
- * the network are simulated. A seed decides everything, so it replays a run exactly.
- * Start at {@code Simulation}.
+ * Runs real clients against the real server code for writes, reads, change feeds, leases
+ * and expiry, on one thread and with a simulated clock. Only Raft and the network are
+ * models. A seed determines all faults and delays, so a run can be replayed exactly.
+ * <p>
+ * Start reading at {@code Simulation}, which injects the faults. Each {@code Workload}
+ * uses one feature and compares its results with the {@code History} of committed
+ * commands. {@code JobSimulation} runs jobs against the same {@code SimulatedCluster}.
  */
 package io.submarine.cluster.simulation;

@@ -3,10 +3,12 @@ package io.submarine.cluster.internal.event;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 import io.submarine.cluster.FeedGap;
 import io.submarine.cluster.event.ClusterEventListener;
@@ -50,7 +52,7 @@ final class ListenerRun implements FeedFollower.Reader {
 
 	private final EventDelivery delivery;
 
-	private final ThreadPoolExecutor executor;
+	private final ExecutorService executor;
 
 	private final StopSignal stop = new StopSignal();
 
@@ -67,20 +69,37 @@ final class ListenerRun implements FeedFollower.Reader {
 
 	ListenerRun(String listener, ClusterEventTemplate events, ListenerPosition position, EventDelivery delivery,
 			Consumer<ListenerRun> ended) {
+		this(listener, events, position, delivery, ended,
+				(terminated) -> newExecutor(listener, events.settings.virtualThreads(), terminated));
+	}
+
+	/**
+	 * Creates a run with a custom executor, so that a simulation can replace the
+	 * listener's thread.
+	 * @param executors creates an executor that runs the given task when it terminates
+	 */
+	ListenerRun(String listener, ClusterEventTemplate events, ListenerPosition position, EventDelivery delivery,
+			Consumer<ListenerRun> ended, Function<Runnable, ExecutorService> executors) {
 		this.listener = listener;
 		this.events = events;
 		this.position = position;
 		this.delivery = delivery;
-		this.executor = new BoundedPool(threads("cluster-listener-" + listener, events.settings.virtualThreads()), 1,
-				IDLE, Integer.MAX_VALUE, new ThreadPoolExecutor.AbortPolicy()) {
-			@Override
-			protected void terminated() {
-				position.save();
-				ended.accept(ListenerRun.this);
-			}
-		};
+		this.executor = executors.apply(() -> {
+			position.save();
+			ended.accept(this);
+		});
 		this.follower = new FeedFollower(events.client, "listener '%s'".formatted(listener),
 				(task) -> execute(() -> readPart(task)), this);
+	}
+
+	private static ExecutorService newExecutor(String listener, boolean virtual, Runnable onTerminated) {
+		return new BoundedPool(threads("cluster-listener-" + listener, virtual), 1, IDLE, Integer.MAX_VALUE,
+				new ThreadPoolExecutor.AbortPolicy()) {
+			@Override
+			protected void terminated() {
+				onTerminated.run();
+			}
+		};
 	}
 
 	private static ThreadFactory threads(String name, boolean virtual) {

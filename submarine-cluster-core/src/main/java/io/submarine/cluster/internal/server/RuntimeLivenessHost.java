@@ -1,6 +1,7 @@
 package io.submarine.cluster.internal.server;
 
 import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.concurrent.Clock;
 import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.Connection;
 import io.submarine.cluster.internal.protocol.Failure;
@@ -14,6 +15,11 @@ import org.jspecify.annotations.Nullable;
  * Gives {@link Liveness} access to the other components of the {@link ServerRuntime}.
  */
 record RuntimeLivenessHost(ServerRuntime server) implements Liveness.Host {
+
+	@Override
+	public Clock clock() {
+		return Clock.SYSTEM;
+	}
 
 	@Override
 	public void propose(Command command, Runnable applied, Runnable failed) {

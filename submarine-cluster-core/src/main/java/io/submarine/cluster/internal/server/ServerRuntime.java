@@ -221,7 +221,7 @@ final class ServerRuntime {
 				this.failure::report);
 		Executor retry = (read) -> this.threads.timer.schedule(read, READ_RETRY_NANOS);
 		this.reader = new StateReader(this.replica, this.node, retry, this.threads.readers, this.threads.streams,
-				settings.electionTimeout());
+				settings.electionTimeout(), Clock.SYSTEM);
 		List<ServerAddress> peers = (settings.self().port() == 0) ? List.of(this.address)
 				: (identity.isVoter() && !identity.instance()) ? PeerIds.addresses(identity.voters())
 						: settings.peers().stream().sorted().toList();

@@ -34,6 +34,8 @@ public final class SimulatedScheduler implements Scheduler, Clock {
 	/** How long the machine has slept, which its monotonic clock has not counted. */
 	private long slept;
 
+	private long wallOffset;
+
 	public SimulatedScheduler() {
 		this(0);
 	}
@@ -102,7 +104,12 @@ public final class SimulatedScheduler implements Scheduler, Clock {
 
 	@Override
 	public long wallMillis() {
-		return WALL_ORIGIN + this.timeline.now / 1_000_000;
+		return WALL_ORIGIN + this.timeline.now / 1_000_000 + this.wallOffset;
+	}
+
+	/** Sets the system clock of this process forward, or back if the step is negative. */
+	public void stepWallClock(Duration step) {
+		this.wallOffset += step.toMillis();
 	}
 
 	/** As a pause, but the monotonic clock of this process stands still meanwhile. */

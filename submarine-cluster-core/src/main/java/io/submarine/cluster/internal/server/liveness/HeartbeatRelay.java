@@ -53,6 +53,8 @@ final class HeartbeatRelay {
 
 	private final Function<ServerAddress, Connection> connect;
 
+	private final Clock clock;
+
 	private final Queue<PendingKeepAlive> waiting = new ConcurrentLinkedQueue<>();
 
 	/**
@@ -83,11 +85,12 @@ final class HeartbeatRelay {
 	 * becomes the leader itself
 	 */
 	HeartbeatRelay(ServerAddress self, Supplier<@Nullable ServerAddress> leader, Consumer<PendingKeepAlive> heartbeats,
-			Function<ServerAddress, Connection> connect) {
+			Function<ServerAddress, Connection> connect, Clock clock) {
 		this.self = self;
 		this.leader = leader;
 		this.heartbeats = heartbeats;
 		this.connect = connect;
+		this.clock = clock;
 	}
 
 	void take(PendingKeepAlive request) {
@@ -250,7 +253,7 @@ final class HeartbeatRelay {
 
 		private void failed(Refusal refusal, boolean inDoubt) {
 			this.packed.callers()
-				.forEach((caller) -> retry(inDoubt ? caller.putInDoubt() : caller, refusal, Clock.SYSTEM.nanoTime()));
+				.forEach((caller) -> retry(inDoubt ? caller.putInDoubt() : caller, refusal, HeartbeatRelay.this.clock.nanoTime()));
 		}
 
 	}

@@ -38,7 +38,9 @@ public final class Liveness {
 
 	private final Host host;
 
-	private final RunningTime time = new RunningTime(TICK_NANOS, Clock.SYSTEM.nanoTime());
+	private final Clock clock;
+
+	private final RunningTime time;
 
 	private final Leases leases;
 
@@ -50,7 +52,7 @@ public final class Liveness {
 
 	private final HeartbeatRelay relay;
 
-	private long expiredNanos = Clock.SYSTEM.nanoTime();
+	private long expiredNanos;
 
 	/**
 	 * Creates an instance for a server that is not the leader yet.
@@ -61,13 +63,16 @@ public final class Liveness {
 	public Liveness(ServerAddress self, Duration reportInterval, Host host) {
 		this.self = self;
 		this.host = host;
+		this.clock = host.clock();
+		this.expiredNanos = this.clock.nanoTime();
+		this.time = new RunningTime(TICK_NANOS, this.expiredNanos);
 		this.leases = new Leases(host::state, this.time, host, host::leasesExpired);
 		this.entries = new EntryExpiry(host::state, host::logMillis, host);
-		this.members = new MemberTracker(host::state, this.time, reportInterval.toNanos(), Clock.SYSTEM::wallMillis,
+		this.members = new MemberTracker(host::state, this.time, reportInterval.toNanos(), this.clock::wallMillis,
 				host);
 		this.heartbeats = new Heartbeats(host::notLeading, host::confirmLeadership, this.leases, this.members,
 				host::heartbeatsReceived);
-		this.relay = new HeartbeatRelay(self, host::leader, this.heartbeats::take, host::connect);
+		this.relay = new HeartbeatRelay(self, host::leader, this.heartbeats::take, host::connect, this.clock);
 	}
 
 	/**
@@ -75,7 +80,7 @@ public final class Liveness {
 	 * becomes the leader.
 	 */
 	public void startLeading(long term) {
-		this.time.raiseUpperBound(Clock.SYSTEM.nanoTime());
+		this.time.raiseUpperBound(this.clock.nanoTime());
 		this.leases.startLeading(term);
 		this.members.startLeading();
 	}
@@ -89,7 +94,7 @@ public final class Liveness {
 	 * Starts the time to live of a newly granted lease.
 	 */
 	public void granted(long lease) {
-		this.time.raiseUpperBound(Clock.SYSTEM.nanoTime());
+		this.time.raiseUpperBound(this.clock.nanoTime());
 		this.leases.renew(List.of(lease));
 	}
 
@@ -101,7 +106,7 @@ public final class Liveness {
 	 * available in time
 	 */
 	public void take(CallRequest request, Consumer<CallReply> answer) {
-		PendingKeepAlive pending = PendingKeepAlive.of(request, answer);
+		PendingKeepAlive pending = PendingKeepAlive.of(request, this.clock, answer);
 		if (request.getKeepAlive().getRelayed() || this.self.equals(this.host.leader())) {
 			this.heartbeats.take(pending);
 		}
@@ -117,7 +122,7 @@ public final class Liveness {
 	 * @return the nanoseconds until this method must be called again
 	 */
 	public long tick() {
-		long now = Clock.SYSTEM.nanoTime();
+		long now = this.clock.nanoTime();
 		// If there are requests, tick again soon, to retry them or to report the members
 		// that sent them.
 		boolean requests = !this.relay.isEmpty() || !this.heartbeats.isEmpty();
@@ -164,6 +169,11 @@ public final class Liveness {
 	 * which it notifies the server.
 	 */
 	public interface Host extends CommandLog {
+
+		/**
+		 * Returns the clock that measures leases and timeouts.
+		 */
+		Clock clock();
 
 		/**
 		 * Returns the address of the leader, or {@code null} if no leader is known.

@@ -49,7 +49,7 @@ public final class LogClock implements LongSupplier {
 		this(Clock.SYSTEM::wallMillis, () -> Clock.SYSTEM.nanoTime() / 1_000_000);
 	}
 
-	LogClock(LongSupplier wallClock, LongSupplier runningMillis) {
+	public LogClock(LongSupplier wallClock, LongSupplier runningMillis) {
 		this.wallClock = wallClock;
 		this.runningMillis = runningMillis;
 

@@ -34,10 +34,10 @@ record PendingKeepAlive(long id, KeepAlive request, long deadlineNanos, boolean 
 	 * Creates a pending request whose deadline for reaching the leader is half of the
 	 * caller's timeout. The other half is left for the leader to respond.
 	 */
-	static PendingKeepAlive of(CallRequest request, Consumer<CallReply> answer) {
+	static PendingKeepAlive of(CallRequest request, Clock clock, Consumer<CallReply> answer) {
 		long millis = (request.getTimeoutMillis() > 0) ? request.getTimeoutMillis() : DEFAULT_TIMEOUT_MILLIS;
 		return new PendingKeepAlive(request.getId(), request.getKeepAlive(),
-				Clock.SYSTEM.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis) / 2, false, answer);
+				clock.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis) / 2, false, answer);
 	}
 
 	/**

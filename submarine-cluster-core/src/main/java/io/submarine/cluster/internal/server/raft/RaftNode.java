@@ -44,7 +44,7 @@ import org.slf4j.LoggerFactory;
  * {@link #loggedVoters} may block. The other methods do not block while JRaft holds the
  * node's lock.
  */
-public final class RaftNode {
+public final class RaftNode implements ReadIndexSource {
 
 	private static final Logger logger = LoggerFactory.getLogger(RaftNode.class);
 
@@ -345,6 +345,7 @@ public final class RaftNode {
 	 * responding, the leader sends heartbeats to confirm that it is still the leader.
 	 * @param done called exactly once with the result
 	 */
+	@Override
 	public void readIndex(RpcResponseClosure<ReadIndexResponse> done) {
 		whenUnlocked(() -> this.node.handleReadIndexRequest(this.readIndex, done), done);
 	}
@@ -355,6 +356,7 @@ public final class RaftNode {
 	 * @param done called exactly once, with an error status if the confirmation fails or
 	 * another node is the leader
 	 */
+	@Override
 	public void confirmLeadership(RpcResponseClosure<ReadIndexResponse> done) {
 		whenUnlocked(() -> {
 			// A follower would forward the request to its leader, which does not know
@@ -486,6 +488,7 @@ public final class RaftNode {
 	 * Returns the index of the last applied log entry, including log entries that do not
 	 * change the state.
 	 */
+	@Override
 	public long lastApplied() {
 		return read(this.node::getLastAppliedLogIndex, this.lastApplied);
 	}

@@ -46,6 +46,8 @@ final class ReadIndexBatcher {
 
 	private final long timeoutNanos;
 
+	private final Clock clock;
+
 	private final AtomicInteger signals = new AtomicInteger();
 
 	private final Deque<PendingRead> waiting = new ArrayDeque<>();
@@ -76,12 +78,13 @@ final class ReadIndexBatcher {
 	 * @param timeoutNanos how long to wait for a response before the request is retried
 	 */
 	ReadIndexBatcher(Consumer<RpcResponseClosure<ReadIndexResponse>> readIndex, ApplyWaiters applied, Executor retry,
-			Executor executor, long timeoutNanos) {
+			Executor executor, long timeoutNanos, Clock clock) {
 		this.readIndex = readIndex;
 		this.applied = applied;
 		this.retry = retry;
 		this.executor = executor;
 		this.timeoutNanos = timeoutNanos;
+		this.clock = clock;
 	}
 
 	/**
@@ -135,7 +138,7 @@ final class ReadIndexBatcher {
 			}
 			List<PendingRead> reads = takeWaiting();
 			this.round = reads;
-			this.roundStart = Clock.SYSTEM.nanoTime();
+			this.roundStart = this.clock.nanoTime();
 			return reads;
 		}
 	}

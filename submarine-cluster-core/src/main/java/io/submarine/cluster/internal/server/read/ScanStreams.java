@@ -24,9 +24,12 @@ final class ScanStreams {
 
 	private final Executor executor;
 
+	private final Clock clock;
+
 	private final Set<ScanStream> open = ConcurrentHashMap.newKeySet();
 
-	ScanStreams(Executor executor) {
+	ScanStreams(Executor executor, Clock clock) {
+		this.clock = clock;
 		this.executor = executor;
 	}
 
@@ -67,7 +70,7 @@ final class ScanStreams {
 
 		private volatile @Nullable ClusterState state;
 
-		private volatile long requestedNanos = Clock.SYSTEM.nanoTime();
+		private volatile long requestedNanos = ScanStreams.this.clock.nanoTime();
 
 		private String after = "";
 
@@ -83,7 +86,7 @@ final class ScanStreams {
 
 		@Override
 		public void request(int parts) {
-			this.requestedNanos = Clock.SYSTEM.nanoTime();
+			this.requestedNanos = ScanStreams.this.clock.nanoTime();
 			super.request(parts);
 		}
 

@@ -14,7 +14,7 @@ import io.submarine.cluster.internal.protocol.ScanPage;
 import io.submarine.cluster.internal.protocol.ScanRequest;
 import io.submarine.cluster.internal.protocol.StreamCall;
 import io.submarine.cluster.internal.protocol.StreamReceiver;
-import io.submarine.cluster.internal.server.raft.RaftNode;
+import io.submarine.cluster.internal.server.raft.ReadIndexSource;
 import io.submarine.cluster.internal.stats.ServerStats;
 import org.jspecify.annotations.Nullable;
 
@@ -26,7 +26,9 @@ public final class StateReader {
 
 	private final Replica replica;
 
-	private final RaftNode node;
+	private final ReadIndexSource node;
+
+	private final Clock clock;
 
 	private final ApplyWaiters indexes;
 
@@ -50,18 +52,19 @@ public final class StateReader {
 	 * @param electionTimeout how long to wait for a ReadIndex response before the request
 	 * is retried
 	 */
-	public StateReader(Replica replica, RaftNode node, Executor retry, Executor executor, Executor streams,
-			Duration electionTimeout) {
+	public StateReader(Replica replica, ReadIndexSource node, Executor retry, Executor executor, Executor streams,
+			Duration electionTimeout, Clock clock) {
 		this.replica = replica;
 		this.node = node;
+		this.clock = clock;
 		this.indexes = new ApplyWaiters("log index",
 				(index) -> replica.appliedIndex() >= index || node.lastApplied() >= index, executor);
 		this.revisions = new ApplyWaiters("revision", (revision) -> replica.state().revision() >= revision, executor);
-		this.reads = new ReadIndexBatcher(node::readIndex, this.indexes, retry, executor, electionTimeout.toNanos());
+		this.reads = new ReadIndexBatcher(node::readIndex, this.indexes, retry, executor, electionTimeout.toNanos(), clock);
 		this.confirmations = new ReadIndexBatcher(node::confirmLeadership, this.indexes, retry, executor,
-				electionTimeout.toNanos());
+				electionTimeout.toNanos(), clock);
 		this.feeds = new FeedStreams(replica, streams);
-		this.scans = new ScanStreams(streams);
+		this.scans = new ScanStreams(streams, clock);
 	}
 
 	/**
@@ -185,7 +188,7 @@ public final class StateReader {
 	 * @return the nanoseconds until this method must be called again
 	 */
 	public long tick() {
-		long now = Clock.SYSTEM.nanoTime();
+		long now = this.clock.nanoTime();
 		this.scans.expire(now);
 		if (this.indexes.isEmpty() && this.revisions.isEmpty() && this.reads.isEmpty()
 				&& this.confirmations.isEmpty()) {

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.concurrent.Clock;
 import io.submarine.cluster.internal.protocol.CallReply;
 import io.submarine.cluster.internal.protocol.CallRequest;
 import io.submarine.cluster.internal.protocol.Connection;
@@ -39,7 +40,7 @@ class HeartbeatRelayTests {
 	private final List<CallReply> answers = new ArrayList<>();
 
 	private final HeartbeatRelay relay = new HeartbeatRelay(SELF, () -> this.leader,
-			(pending) -> pending.complete(renewed(pending.request())), RecordingConnection::new);
+			(pending) -> pending.complete(renewed(pending.request())), RecordingConnection::new, Clock.SYSTEM);
 
 	private void ask(long id, long... leases) {
 		KeepAlive.Builder asked = KeepAlive.newBuilder();
@@ -48,7 +49,7 @@ class HeartbeatRelayTests {
 		}
 		this.relay.take(PendingKeepAlive.of(
 				CallRequest.newBuilder().setId(id).setTimeoutMillis(60_000).setKeepAlive(asked).build(),
-				this.answers::add));
+				Clock.SYSTEM, this.answers::add));
 	}
 
 	private void tick() {

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.concurrent.Clock;
 import io.submarine.cluster.internal.protocol.CallReply;
 import io.submarine.cluster.internal.protocol.CallRequest;
 import io.submarine.cluster.internal.protocol.Command;
@@ -73,7 +74,7 @@ class HeartbeatsTests {
 	private void renew(long id) {
 		this.heartbeats.take(PendingKeepAlive.of(
 				CallRequest.newBuilder().setId(id).setKeepAlive(KeepAlive.newBuilder().addLeaseIds(this.lease)).build(),
-				this.answers::add));
+				Clock.SYSTEM, this.answers::add));
 	}
 
 	private void pass(long millis) {

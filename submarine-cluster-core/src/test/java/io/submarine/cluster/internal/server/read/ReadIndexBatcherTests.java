@@ -10,6 +10,7 @@ import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.rpc.RpcRequests.ReadIndexResponse;
 import com.alipay.sofa.jraft.rpc.RpcResponseClosure;
+import io.submarine.cluster.internal.concurrent.Clock;
 import io.submarine.cluster.internal.protocol.RequestRefusals;
 import org.junit.jupiter.api.Test;
 
@@ -30,7 +31,7 @@ class ReadIndexBatcherTests {
 	private final ApplyWaiters waiters = new ApplyWaiters("log index", (index) -> this.applied >= index, Runnable::run);
 
 	private final ReadIndexBatcher reads = new ReadIndexBatcher(this.rounds::add, this.waiters, this.retries::add,
-			Runnable::run, TIMEOUT);
+			Runnable::run, TIMEOUT, Clock.SYSTEM);
 
 	private void read(String name) {
 		read(name, System.nanoTime() + TimeUnit.MINUTES.toNanos(1));
@@ -71,7 +72,7 @@ class ReadIndexBatcherTests {
 	void manyReadsContinueOnAnotherThread() {
 		List<Runnable> otherThread = new ArrayList<>();
 		ReadIndexBatcher batcher = new ReadIndexBatcher(this.rounds::add, this.waiters, this.retries::add,
-				otherThread::add, TIMEOUT);
+				otherThread::add, TIMEOUT, Clock.SYSTEM);
 		for (int i = 0; i < 66; i++) {
 			String name = "read " + i;
 			batcher.await(new PendingRead(System.nanoTime() + TimeUnit.MINUTES.toNanos(1),
@@ -147,7 +148,7 @@ class ReadIndexBatcherTests {
 		ReadIndexBatcher single = new ReadIndexBatcher((done) -> {
 			done.setResponse(ReadIndexResponse.newBuilder().setIndex(1).setSuccess(true).build());
 			done.run(Status.OK());
-		}, this.waiters, this.retries::add, Runnable::run, TIMEOUT);
+		}, this.waiters, this.retries::add, Runnable::run, TIMEOUT, Clock.SYSTEM);
 		single.await(new PendingRead(Long.MAX_VALUE, () -> {
 			single.await(new PendingRead(Long.MAX_VALUE, () -> order.add("inner"), (refusal) -> {
 			}));
