@@ -132,6 +132,8 @@ final class History implements SimulatedCluster.Observer {
 
 	@Override
 	public void committed(CommandBatch batch, Applied applied) {
+		check(!this.logTimeIsExact || batch.getTimeMillis() <= this.time.wallMillis() + LOG_TIME_DRIFT.toMillis(),
+				"the log time jumps forward, so entries expire early", batch.getTimeMillis());
 		DataSet data = current();
 		for (int i = 0; i < batch.getCommandsCount(); i++) {
 			Command command = batch.getCommands(i);

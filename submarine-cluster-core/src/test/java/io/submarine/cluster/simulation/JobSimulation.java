@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -69,6 +70,10 @@ final class JobSimulation implements AutoCloseable {
 
 	/** Is notified of each committed command, so that a fault can follow immediately. */
 	Consumer<Command> onCommit = (command) -> {
+	};
+
+	/** Is notified of each command before an instance sends it. */
+	BiConsumer<Instance, Command> beforeCommand = (instance, command) -> {
 	};
 
 	private final JobInvariants invariants = new JobInvariants();
@@ -234,6 +239,7 @@ final class JobSimulation implements AutoCloseable {
 			this.freeThreads = threads;
 			SimulatedCluster servers = JobSimulation.this.cluster;
 			this.network = new SimulatedNetwork(servers, this.loop, JobSimulation.this.time);
+			this.network.beforeRequest = (request) -> JobSimulation.this.beforeCommand.accept(this, request.getCommand());
 			this.client = new RoutedClusterClient(TestSettings
 				.of(SimulatedCluster.NAME, name, servers.servers.stream().map((server) -> server.address).toList())
 				.sessionTtl(Duration.ofSeconds(this.network.random.nextBoolean() ? 9 : 30))

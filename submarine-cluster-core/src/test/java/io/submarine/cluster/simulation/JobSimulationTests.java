@@ -65,7 +65,7 @@ class JobSimulationTests {
 		simulation.await("a record", Duration.ofSeconds(10), () -> simulation.hasRecord("often"));
 		Instant from = simulation.record("often").coveredUntil();
 		simulation.cluster.refusals = simulation.random.nextBoolean() ? simulation.random.nextDouble(0.2) : 0;
-		simulation.onCommit = (command) -> disturbAttempt(simulation, command);
+		disturbAttempts(simulation);
 		for (int step = 0; step < 25; step++) {
 			simulation.advance(upTo(simulation, 4_000));
 			disturb(simulation, start);
@@ -138,7 +138,7 @@ class JobSimulationTests {
 					new Task("delay", new Schedule.FixedDelay(interval, Duration.ZERO), () -> work));
 			Runnable start = () -> start(simulation, 0, tasks);
 			Stream.of(start, start).forEach(Runnable::run);
-			simulation.onCommit = (command) -> disturbAttempt(simulation, command);
+			disturbAttempts(simulation);
 			for (int step = 0; step < 15; step++) {
 				simulation.advance(upTo(simulation, 8_000));
 				disturb(simulation, start);
@@ -241,9 +241,37 @@ class JobSimulationTests {
 	 * Injects faults between the steps of an attempt, which are only milliseconds apart.
 	 * Without such faults, the job's lock hides mistakes in the handling of its record.
 	 */
-	private static void disturbAttempt(JobSimulation simulation, Command command) {
+	private static void disturbAttempts(JobSimulation simulation) {
+		simulation.beforeCommand = (instance, command) -> {
+			if (command.hasTransaction()) {
+				disturbRecordWrite(simulation, instance);
+			}
+		};
+		simulation.onCommit = (command) -> {
+			// Delayed writes arrive just after their sender has lost its lock.
+			if (command.hasLeaseExpire() && simulation.random.nextBoolean()) {
+				simulation.instances.forEach((instance) -> instance.network.stall(Duration.ZERO));
+			}
+			disturbAfterLocking(simulation, command);
+		};
+	}
+
+	private static void disturbRecordWrite(JobSimulation simulation, Instance writer) {
+		int choice = simulation.random.nextInt(24);
+		if (choice == 0) {
+			writer.network.requests.stall(Duration.ofSeconds(14));
+		}
+		else if (choice == 1) {
+			writer.network.requests.stall(Duration.ofMillis(50));
+			simulation.instances.stream()
+				.filter((other) -> other != writer && !other.scheduler.isPaused())
+				.forEach((other) -> other.rewriteRecord("often"));
+		}
+	}
+
+	private static void disturbAfterLocking(JobSimulation simulation, Command command) {
 		boolean locked = command.getPut().getKey().startsWith(Keys.TICKETS + "jobs/");
-		if (!locked || simulation.random.nextInt(4) > 0) {
+		if (!locked || simulation.random.nextInt(6) > 0) {
 			return;
 		}
 		String ticket = command.getPut().getValue().toStringUtf8();
@@ -254,7 +282,6 @@ class JobSimulationTests {
 				case 0 -> () -> instance.scheduler.pause(duration);
 				case 1, 2 -> () -> instance.network.requests.stall(duration);
 				case 3 -> () -> instance.network.responses.stall(duration);
-				case 6, 7 -> () -> instance.rewriteRecord("often");
 				// The delayed writes of an earlier holder arrive during the attempt.
 				default -> () -> instance.network.stall(Duration.ZERO);
 			};
@@ -265,6 +292,8 @@ class JobSimulationTests {
 	private static void heal(JobSimulation simulation) {
 		simulation.cluster.refusals = 0;
 		simulation.onCommit = (command) -> {
+		};
+		simulation.beforeCommand = (instance, command) -> {
 		};
 		simulation.instances.forEach((instance) -> instance.network.losses = 0);
 	}

@@ -107,6 +107,10 @@ final class LockWorkload implements Workload {
 		});
 	}
 
+	void releaseHeld() {
+		this.callers.stream().filter(Caller::isHolder).toList().forEach(Caller::end);
+	}
+
 	void releaseAll() {
 		List.copyOf(this.callers).forEach(Caller::end);
 	}

@@ -92,6 +92,7 @@ final class SimulatedConnection implements Connection {
 		if (!open(failure)) {
 			return;
 		}
+		this.network.beforeRequest.accept(request);
 		toServer(this.socket, () -> this.server.runtime().call(request, new ReplyReceiver() {
 
 			@Override

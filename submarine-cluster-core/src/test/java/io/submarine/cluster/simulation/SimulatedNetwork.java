@@ -13,6 +13,7 @@ import java.util.random.RandomGenerator;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.concurrent.Loop;
 import io.submarine.cluster.internal.concurrent.SimulatedScheduler;
+import io.submarine.cluster.internal.protocol.CallRequest;
 import io.submarine.cluster.internal.protocol.Connection;
 import io.submarine.cluster.internal.protocol.Connector;
 
@@ -29,6 +30,10 @@ final class SimulatedNetwork implements Connector {
 
 	/** The share of responses that are lost or that break their connection. */
 	double losses;
+
+	/** Is notified of each request before it is sent, so that a fault can affect it. */
+	Consumer<CallRequest> beforeRequest = (request) -> {
+	};
 
 	private final SimulatedCluster cluster;
 

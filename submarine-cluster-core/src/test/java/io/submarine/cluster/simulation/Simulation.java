@@ -147,9 +147,24 @@ final class Simulation {
 			case RESPONSES_STALL -> process.network.responses.stall(duration);
 			case LATE_RESPONSES -> delayResponses(process.network);
 			case CONNECTION_LOSS -> process.network.breakConnections();
+			case RELEASE_IN_GAP -> releaseInGap();
 			case TICKET_DELETED -> process.locks.deleteOwnTickets();
 		}
 		this.history.logTimeIsExact &= this.cluster.servers.stream().allMatch(SimulatedServer::isUp);
+	}
+
+	/**
+	 * Releases locks while the followers lag, and writes so much that the followers'
+	 * readers find a gap instead of the release. Their leases are renewed throughout.
+	 */
+	private void releaseInGap() {
+		this.cluster.servers.forEach((server) -> server.lag(Duration.ofSeconds(1)));
+		for (SimulatedProcess process : this.processes) {
+			process.loop.execute(process.locks::releaseHeld);
+			for (int i = 1; i <= 10; i++) {
+				process.loop.schedule(process.store::put, Duration.ofMillis(50L * i));
+			}
+		}
 	}
 
 	/** Lets a transfer fail while slow disks keep the leader's log entries in flight. */
@@ -198,6 +213,14 @@ final class Simulation {
 		this.processes.forEach(SimulatedProcess::checkRecovered);
 		List<Long> leaders = leaderTokens();
 		this.history.check(leaders.size() == 1, "an election does not have exactly one leader", leaders);
+		for (String name : List.of("x", "x/y")) {
+			List<Entry> queue = this.cluster.committed().list(Keys.TICKETS + name + "/!", "", 100).getEntriesList();
+			this.history.check(
+					queue.isEmpty() || this.processes.stream()
+						.flatMap((process) -> process.locks.heldTokens().stream())
+						.anyMatch((token) -> queue.stream().anyMatch((ticket) -> ticket.getCreateRevision() == token)),
+					"a lock has waiters but no holder", queue);
+		}
 		this.processes.forEach((process) -> process.locks.releaseAll());
 		// Each process waits for the lock and receives it from the previous process.
 		for (SimulatedProcess process : this.processes) {
@@ -237,7 +260,7 @@ final class Simulation {
 
 		ELECTION, SERVER_CRASH, ALL_SERVERS_CRASH, SERVER_PARTITION, SERVER_PAUSE, SERVER_LAG, SERVER_CLOCK_STEP,
 		DISK_PAUSE, FAILED_TRANSFER, OLDER_TERM, DATA_REPLACED, PROCESS_CRASH, PROCESS_PAUSE, MACHINE_SLEEP, CLOCK_STEP,
-		NETWORK_STALL, REQUESTS_STALL, RESPONSES_STALL, LATE_RESPONSES, CONNECTION_LOSS, TICKET_DELETED
+		NETWORK_STALL, REQUESTS_STALL, RESPONSES_STALL, LATE_RESPONSES, CONNECTION_LOSS, RELEASE_IN_GAP, TICKET_DELETED
 
 	}
 
