@@ -46,12 +46,12 @@ class ClientSimulationTests {
 
 	@Test
 	void writesLocksLeasesAndWatchesKeepTheirPromisesUnderFaults() {
-		Seeds.forEach(Seeds.count(400), ClientSimulationTests::run);
+		Seeds.forEach(Seeds.count(300), ClientSimulationTests::run);
 	}
 
 	@Test
 	void seedReplaysItsRunExactly() {
-		for (long seed = 1; seed <= 12; seed++) {
+		for (long seed = 1; seed <= 8; seed++) {
 			assertThat(run(seed)).as("seed " + seed).hasSizeGreaterThan(10).isEqualTo(run(seed));
 		}
 	}

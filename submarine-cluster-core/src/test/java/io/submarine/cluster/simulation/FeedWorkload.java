@@ -206,10 +206,13 @@ final class FeedWorkload implements Workload {
 			History.DataSet data = this.history.current();
 			this.items.apply(data)
 				.tailMap((this.start.data() == data) ? this.start.revision() : 0, false)
-				.forEach((revision, item) -> this.history.check(
-						this.received.contains(revision + " " + item) || this.gaps.stream()
-							.anyMatch((gap) -> gap.fromRevision() <= revision && revision <= gap.toRevision()),
-						"a reader misses an item without a gap", this.reader, item, revision));
+				.forEach(
+						(revision,
+								item) -> this.history.check(
+										this.received.contains(revision + " " + item) || this.gaps.stream()
+											.anyMatch((gap) -> gap.fromRevision() <= revision
+													&& revision <= gap.toRevision()),
+										"a reader misses an item without a gap", this.reader, item, revision));
 		}
 
 	}

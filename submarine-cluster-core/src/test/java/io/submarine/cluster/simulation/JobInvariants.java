@@ -69,10 +69,9 @@ final class JobInvariants {
 			return;
 		}
 		Duration back = Duration.between(after.coveredUntil(), before.coveredUntil());
-		History.require(
-				(back.toMillis() <= 0 || back.compareTo(MAX_CLOCK_SKEW) > 0) && after.missed() >= before.missed()
-						&& token(after) >= token(before),
-				"the record of a job moves back", before, after);
+		History.require((back.toMillis() <= 0 || back.compareTo(MAX_CLOCK_SKEW) > 0)
+				&& after.missed() >= before.missed() && token(after) >= token(before), "the record of a job moves back",
+				before, after);
 		if (token(after) != token(before)) {
 			History.require(this.tickets.containsKey(token(after)), "a run is recorded without the job's lock", after);
 			this.recorded.add(token(after));

@@ -239,7 +239,8 @@ final class JobSimulation implements AutoCloseable {
 			this.freeThreads = threads;
 			SimulatedCluster servers = JobSimulation.this.cluster;
 			this.network = new SimulatedNetwork(servers, this.loop, JobSimulation.this.time);
-			this.network.beforeRequest = (request) -> JobSimulation.this.beforeCommand.accept(this, request.getCommand());
+			this.network.beforeRequest = (request) -> JobSimulation.this.beforeCommand.accept(this,
+					request.getCommand());
 			this.client = new RoutedClusterClient(TestSettings
 				.of(SimulatedCluster.NAME, name, servers.servers.stream().map((server) -> server.address).toList())
 				.sessionTtl(Duration.ofSeconds(this.network.random.nextBoolean() ? 9 : 30))

@@ -89,14 +89,12 @@ final class LeaseWorkload implements Workload {
 
 	/** Renews a lease just when it expires, so that the renewal races with the expiry. */
 	private void renewLate(long lease, Duration ttl, int renewals) {
-		this.process.loop.schedule(
-				() -> this.process.expect(this.process.client.keepAlive(List.of(lease), SimulatedProcess.LIMIT),
-						(ttls) -> {
-							if (ttls.get(0) > 0 && renewals > 1) {
-								renewLate(lease, ttl, renewals - 1);
-							}
-						}),
-				ttl.minusMillis(200).plus(this.process.upTo(800)));
+		this.process.loop.schedule(() -> this.process
+			.expect(this.process.client.keepAlive(List.of(lease), SimulatedProcess.LIMIT), (ttls) -> {
+				if (ttls.get(0) > 0 && renewals > 1) {
+					renewLate(lease, ttl, renewals - 1);
+				}
+			}), ttl.minusMillis(200).plus(this.process.upTo(800)));
 	}
 
 	private void hold() {
@@ -140,9 +138,8 @@ final class LeaseWorkload implements Workload {
 						|| this.reportedLost != (state.leaseTtlMillis(this.held.id()) > 0 && this.held.isHeld()),
 				"a lease is neither held nor reported as lost", this.process.name);
 		for (long lease : state.leaseIds()) {
-			this.history.check(
-					state.leaseTtlMillis(lease) > LockWorkload.TTL.toMillis()
-							|| this.history.lease(lease).promisedUntil.plusSeconds(10).compareTo(this.history.now()) > 0,
+			this.history.check(state.leaseTtlMillis(lease) > LockWorkload.TTL.toMillis()
+					|| this.history.lease(lease).promisedUntil.plusSeconds(10).compareTo(this.history.now()) > 0,
 					"a lease that is not renewed does not expire", lease);
 		}
 		this.history.check(this.registration.isRegistered(), "a process is not a member", this.process.name);

@@ -206,10 +206,8 @@ final class LockWorkload implements Workload {
 				this.lock = acquired;
 				this.hold = new Hold(acquired.key(), acquired.token());
 				acquired.onLost(() -> this.reportedLost = true);
-				LockWorkload.this.history.check(
-						LockWorkload.this.callers.stream()
-							.noneMatch((other) -> other != this && other.isHolder()
-									&& other.hold.key.equals(acquired.key())),
+				LockWorkload.this.history.check(LockWorkload.this.callers.stream()
+					.noneMatch((other) -> other != this && other.isHolder() && other.hold.key.equals(acquired.key())),
 						"two callers share a ticket", acquired);
 			}
 		}
@@ -227,8 +225,10 @@ final class LockWorkload implements Workload {
 				this.seenLost = true;
 				Loop loop = LockWorkload.this.process.loop;
 				// Two steps, because a pause makes the first step due immediately.
-				loop.schedule(() -> loop.schedule(() -> LockWorkload.this.history.check(this.reportedLost || !isActive(),
-						"the loss of a lock is not reported", this.lock), 1_000_000), 1_000_000);
+				loop.schedule(
+						() -> loop.schedule(() -> LockWorkload.this.history.check(this.reportedLost || !isActive(),
+								"the loss of a lock is not reported", this.lock), 1_000_000),
+						1_000_000);
 			}
 		}
 

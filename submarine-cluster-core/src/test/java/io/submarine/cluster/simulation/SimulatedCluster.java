@@ -150,11 +150,13 @@ final class SimulatedCluster {
 	}
 
 	private void announce() {
-		this.servers.forEach(
-				(server) -> server.followAfter((server == this.leader) ? 0 : this.random.nextLong(40_000_000)));
+		this.servers
+			.forEach((server) -> server.followAfter((server == this.leader) ? 0 : this.random.nextLong(40_000_000)));
 	}
 
-	/** Deposes the leader, and elects a new leader after the given time at the earliest. */
+	/**
+	 * Deposes the leader, and elects a new leader after the given time at the earliest.
+	 */
 	void elect(Duration duration) {
 		this.leader = null;
 		int election = ++this.elections;

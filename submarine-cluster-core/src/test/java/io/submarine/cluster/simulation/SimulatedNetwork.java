@@ -77,7 +77,10 @@ final class SimulatedNetwork implements Connector {
 	@Override
 	public Connection connect(ServerAddress address) {
 		SimulatedConnection connection = new SimulatedConnection(this,
-				this.cluster.servers.stream().filter((server) -> server.address.equals(address)).findAny().orElseThrow());
+				this.cluster.servers.stream()
+					.filter((server) -> server.address.equals(address))
+					.findAny()
+					.orElseThrow());
 		this.connections.add(connection);
 		return connection;
 	}

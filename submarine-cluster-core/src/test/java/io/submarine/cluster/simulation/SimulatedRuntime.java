@@ -315,7 +315,8 @@ final class SimulatedRuntime implements ClusterService, GroupCommit.Host, Livene
 
 	private void respondWithCommitIndex(@Nullable SimulatedServer asked, RpcResponseClosure<ReadIndexResponse> done) {
 		boolean confirmed = asked != null && this.server.isConnected() && this.cluster.isLeader(asked, this.term);
-		done.setResponse(ReadIndexResponse.newBuilder().setSuccess(confirmed).setIndex(this.cluster.log.size()).build());
+		done.setResponse(
+				ReadIndexResponse.newBuilder().setSuccess(confirmed).setIndex(this.cluster.log.size()).build());
 		// A lagging server also receives responses late, when the index is outdated.
 		this.loop.schedule(() -> done.run(Status.OK()),
 				this.random.nextLong(this.server.isLagging() ? 400_000_000 : 3_000_000));

@@ -17,7 +17,8 @@ public record SimulatedRun(Instant planned, ClusterLock lock, Attempt attempt) {
 
 	/** Empty if the job does not start. */
 	public static CompletableFuture<Optional<SimulatedRun>> begin(Attempt attempt) {
-		return attempt.begin().thenApply((start) -> start.map((run) -> new SimulatedRun(run.planned(), run.lock(), attempt)));
+		return attempt.begin()
+			.thenApply((start) -> start.map((run) -> new SimulatedRun(run.planned(), run.lock(), attempt)));
 	}
 
 	public void end() {

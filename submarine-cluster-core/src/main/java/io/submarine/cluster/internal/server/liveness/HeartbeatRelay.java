@@ -253,7 +253,8 @@ final class HeartbeatRelay {
 
 		private void failed(Refusal refusal, boolean inDoubt) {
 			this.packed.callers()
-				.forEach((caller) -> retry(inDoubt ? caller.putInDoubt() : caller, refusal, HeartbeatRelay.this.clock.nanoTime()));
+				.forEach((caller) -> retry(inDoubt ? caller.putInDoubt() : caller, refusal,
+						HeartbeatRelay.this.clock.nanoTime()));
 		}
 
 	}

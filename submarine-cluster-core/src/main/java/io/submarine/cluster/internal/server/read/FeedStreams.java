@@ -1,11 +1,14 @@
 package io.submarine.cluster.internal.server.read;
 
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
 import com.google.protobuf.ByteString;
@@ -40,7 +43,14 @@ final class FeedStreams {
 
 	private final Set<FeedStream> open = ConcurrentHashMap.newKeySet();
 
-	private final Set<FeedStream> parked = ConcurrentHashMap.newKeySet();
+	/**
+	 * The streams that have caught up, from the oldest to the newest. The fixed order
+	 * allows a simulation to be replayed.
+	 */
+	private final Set<FeedStream> parked = new ConcurrentSkipListSet<>(
+			Comparator.comparingLong((stream) -> stream.number));
+
+	private final AtomicLong opened = new AtomicLong();
 
 	private final SharedChunks chunks = new SharedChunks();
 
@@ -97,6 +107,8 @@ final class FeedStreams {
 	 * changes.
 	 */
 	final class FeedStream extends DemandStream<FeedChunk> {
+
+		private final long number = FeedStreams.this.opened.incrementAndGet();
 
 		private final FeedRequest request;
 

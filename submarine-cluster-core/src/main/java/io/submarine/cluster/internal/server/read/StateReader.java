@@ -60,7 +60,8 @@ public final class StateReader {
 		this.indexes = new ApplyWaiters("log index",
 				(index) -> replica.appliedIndex() >= index || node.lastApplied() >= index, executor);
 		this.revisions = new ApplyWaiters("revision", (revision) -> replica.state().revision() >= revision, executor);
-		this.reads = new ReadIndexBatcher(node::readIndex, this.indexes, retry, executor, electionTimeout.toNanos(), clock);
+		this.reads = new ReadIndexBatcher(node::readIndex, this.indexes, retry, executor, electionTimeout.toNanos(),
+				clock);
 		this.confirmations = new ReadIndexBatcher(node::confirmLeadership, this.indexes, retry, executor,
 				electionTimeout.toNanos(), clock);
 		this.feeds = new FeedStreams(replica, streams);

@@ -48,8 +48,8 @@ class HeartbeatRelayTests {
 			asked.addLeaseIds(lease);
 		}
 		this.relay.take(PendingKeepAlive.of(
-				CallRequest.newBuilder().setId(id).setTimeoutMillis(60_000).setKeepAlive(asked).build(),
-				Clock.SYSTEM, this.answers::add));
+				CallRequest.newBuilder().setId(id).setTimeoutMillis(60_000).setKeepAlive(asked).build(), Clock.SYSTEM,
+				this.answers::add));
 	}
 
 	private void tick() {
