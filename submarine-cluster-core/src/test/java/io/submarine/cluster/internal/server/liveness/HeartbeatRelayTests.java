@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.concurrent.Clock;
 import io.submarine.cluster.internal.protocol.CallReply;
 import io.submarine.cluster.internal.protocol.CallRequest;
 import io.submarine.cluster.internal.protocol.Connection;
@@ -39,7 +40,7 @@ class HeartbeatRelayTests {
 	private final List<CallReply> answers = new ArrayList<>();
 
 	private final HeartbeatRelay relay = new HeartbeatRelay(SELF, () -> this.leader,
-			(pending) -> pending.complete(renewed(pending.request())), RecordingConnection::new);
+			(pending) -> pending.complete(renewed(pending.request())), RecordingConnection::new, Clock.SYSTEM);
 
 	private void ask(long id, long... leases) {
 		KeepAlive.Builder asked = KeepAlive.newBuilder();
@@ -47,7 +48,7 @@ class HeartbeatRelayTests {
 			asked.addLeaseIds(lease);
 		}
 		this.relay.take(PendingKeepAlive.of(
-				CallRequest.newBuilder().setId(id).setTimeoutMillis(60_000).setKeepAlive(asked).build(),
+				CallRequest.newBuilder().setId(id).setTimeoutMillis(60_000).setKeepAlive(asked).build(), Clock.SYSTEM,
 				this.answers::add));
 	}
 
