@@ -17,6 +17,7 @@ import io.submarine.cluster.internal.node.ClusterNode;
 import io.submarine.cluster.internal.node.ClusterStartException;
 import io.submarine.cluster.internal.node.ProcessRole;
 import io.submarine.cluster.internal.protocol.Limits;
+import io.submarine.cluster.internal.protocol.LockTrust;
 import io.submarine.cluster.internal.registration.HeartbeatSettings;
 import io.submarine.cluster.internal.registration.UsageSampler;
 import io.submarine.cluster.internal.security.ConnectionSecurity;
@@ -85,7 +86,7 @@ final class EngineSettings {
 				.bind(bind(self))
 				.electionTimeout(this.properties.electionTimeout())
 				.stallTimeout(this.properties.stallTimeout())
-				.recoveryDelay(this.properties.heartbeatTimeout().multipliedBy(2).dividedBy(3))
+				.recoveryDelay(LockTrust.of(this.properties.heartbeatTimeout()))
 				.localReadsWithoutQuorum(this.properties.onQuorumLoss() == OnQuorumLoss.DEGRADE)
 				.reportInterval(this.options.reportInterval)
 				.limits(limits())

@@ -11,6 +11,7 @@ import io.submarine.cluster.internal.concurrent.Moment;
 import io.submarine.cluster.internal.lease.LeaseKeeper;
 import io.submarine.cluster.internal.lease.LeaseKeeper.Loss;
 import io.submarine.cluster.internal.lease.LeaseKeeper.Policy;
+import io.submarine.cluster.internal.protocol.LockTrust;
 
 /**
  * The lease to which all tickets of this instance are attached. The lease is considered
@@ -61,7 +62,7 @@ final class LockLease {
 	LockLease(LockCalls lockCalls, long id, Duration ttl, Moment sentAt, BiConsumer<LockLease, String> onLost) {
 		this.lockCalls = lockCalls;
 		this.id = id;
-		this.trusted = ttl.multipliedBy(2).dividedBy(3);
+		this.trusted = LockTrust.of(ttl);
 		this.onLost = onLost;
 		this.feed = new TicketFeed(lockCalls, Ticket.PREFIX, this::lose);
 		this.keeper = new LeaseKeeper(id, sentAt, new Policy(ttl.dividedBy(RENEWALS), this.trusted, true),

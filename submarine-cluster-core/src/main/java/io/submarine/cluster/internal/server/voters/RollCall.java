@@ -13,6 +13,7 @@ import java.util.stream.Stream;
 
 import com.alipay.sofa.jraft.entity.PeerId;
 import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.protocol.LockTrust;
 import io.submarine.cluster.internal.protocol.ServerReport;
 import io.submarine.cluster.internal.transport.raft.PeerIds;
 import org.jspecify.annotations.Nullable;
@@ -229,12 +230,11 @@ final class RollCall {
 	}
 
 	/**
-	 * Returns whether the roll call has been complete for two thirds of the heartbeat
-	 * timeout. That is how long a holder trusts its lock without a renewal, so no lock of
-	 * an earlier data set is held after this time.
+	 * Returns whether the roll call has been complete for as long as a holder trusts its
+	 * lock without a renewal. No lock of an earlier data set is held after this time.
 	 */
 	boolean hasLasted(Attendance attendance) {
-		return this.now - attendance.sinceNanos >= this.settings.heartbeatTimeout().toNanos() * 2 / 3;
+		return this.now - attendance.sinceNanos >= LockTrust.of(this.settings.heartbeatTimeout()).toNanos();
 	}
 
 	/**
