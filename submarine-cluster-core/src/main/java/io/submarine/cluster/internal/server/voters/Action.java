@@ -93,7 +93,7 @@ sealed interface Action {
 	record VoteWith(List<ServerAddress> voters) implements Action {
 	}
 
-	record BecomeClient(String reason, @Nullable ServerAddress leader, long term,
+	record BecomeClient(Decision reason, @Nullable ServerAddress leader, long term,
 			List<ServerAddress> voters) implements Action {
 	}
 
@@ -101,7 +101,7 @@ sealed interface Action {
 	 * Publishes the overview of the servers that operators see in the health details and
 	 * the cluster endpoint.
 	 */
-	record Show(Overview overview) implements Action {
+	record Show(Overview overview, Decision waitingFor) implements Action {
 	}
 
 	record TransferLeadership(@Nullable ServerAddress successor) implements Action {

@@ -69,18 +69,10 @@ final class Bootstrapping {
 		}
 		if (!withData.isEmpty()) {
 			ServerReport stranger = withData.get(0);
-			return new Start.Wait(
-					("%s belongs to a cluster with the voters %s. This server does not join that cluster, "
-							+ "because the server list of this server contains only half of those voters or fewer. "
-							+ "Correct the server list of this server (submarine.server.addr)")
-						.formatted(stranger.getAddress(), VoterRules.names(voters(stranger))));
+			return new Start.Wait(Reason.OTHER_CLUSTER_LISTED.with(stranger.getAddress(), voters(stranger)));
 		}
 		if (!silent.isEmpty()) {
-			return new Start.Wait(
-					("this server has no data yet and is waiting for a response from %s. A new cluster is "
-							+ "bootstrapped only when all listed servers respond, because an unresponsive server may "
-							+ "already hold data. Start the missing servers, or check the network")
-						.formatted(VoterRules.names(silent)));
+			return new Start.Wait(Reason.SERVERS_UNRESPONSIVE.with(silent));
 		}
 		return bootstrap(own, others);
 	}
@@ -115,21 +107,14 @@ final class Bootstrapping {
 				return new Start.Join(other.getDataSet(), other.getReplacesList());
 			}
 		}
-		return new Start.Wait(("this server cannot decide which cluster to join, because the listed servers hold data "
-				+ "of different clusters (servers grouped by cluster: %s). Correct the server list "
-				+ "(submarine.server.addr), or stop the servers that hold the wrong data and archive their "
-				+ "data directories")
-			.formatted(dataSets.values()));
+		return new Start.Wait(Reason.SEVERAL_CLUSTERS_LISTED.with(dataSets.values().toString()));
 	}
 
 	private static Start bootstrap(ServerReport own, List<ServerReport> others) {
 		for (ServerReport other : others) {
 			if (!other.getListedList().equals(own.getListedList())) {
-				return new Start.Wait(
-						("the cluster cannot be bootstrapped because the server lists differ: %s lists %s, but "
-								+ "this server lists %s. Set submarine.server.addr to the same value on all servers")
-							.formatted(other.getAddress(), VoterRules.names(other.getListedList()),
-									VoterRules.names(own.getListedList())));
+				return new Start.Wait(Reason.SERVER_LISTS_DIFFER.with(other.getAddress(), other.getListedList(),
+						own.getListedList()));
 			}
 		}
 		List<ServerReport> all = Stream.concat(Stream.of(own), others.stream()).toList();
@@ -140,34 +125,21 @@ final class Bootstrapping {
 			.sorted()
 			.toList();
 		if (restoring.isEmpty() && !knowing.isEmpty()) {
-			return new Start.Wait(
-					("none of the listed servers has data, but %s previously saw data in this cluster. To "
-							+ "avoid hiding a loss of data, the servers do not bootstrap an empty cluster. Start the "
-							+ "servers that hold the data at their listed addresses, or restart with "
-							+ "submarine.cluster.restore-from set to a backup or to the old data directories. To start "
-							+ "over without the data, stop all servers and delete their data directories")
-						.formatted(VoterRules.names(knowing)));
+			return new Start.Wait(Reason.DATA_SEEN_BEFORE.with(knowing));
 		}
 		String first = own.getListed(0);
 		if (restoring.stream().anyMatch((report) -> report.getRestoreIndex() > 0)) {
 			ServerReport least = Collections.min(restoring, BY_RESTORED_LOG);
 			if (least.getRestoreIndex() == 0) {
-				return new Start.Wait(
-						("the cluster cannot be bootstrapped because other servers are restoring their old data "
-								+ "directories, but %s is configured to restore something that contains no Raft log. "
-								+ "Correct or remove submarine.cluster.restore-from on that server")
-							.formatted(least.getAddress()));
+				return new Start.Wait(Reason.RESTORE_WITHOUT_LOG.with(least.getAddress()));
 			}
 			first = Collections.max(restoring, BY_RESTORED_LOG).getAddress();
 		}
 		else if (!restoring.isEmpty() && !restoring.stream().map(ServerReport::getAddress).toList().contains(first)) {
-			return new Start.Wait(
-					("%s is configured to restore a backup, but only %s can restore it, because that server "
-							+ "bootstraps the cluster. Set submarine.cluster.restore-from on %2$s")
-						.formatted(restoring.get(0).getAddress(), first));
+			return new Start.Wait(Reason.RESTORE_ON_WRONG_SERVER.with(restoring.get(0).getAddress(), first));
 		}
 		return first.equals(own.getAddress()) ? new Start.Bootstrap()
-				: new Start.Wait("this server is waiting for %s to bootstrap the cluster".formatted(first));
+				: new Start.Wait(Reason.OTHER_SERVER_BOOTSTRAPS.with(first));
 	}
 
 	/**
@@ -195,10 +167,9 @@ final class Bootstrapping {
 		/**
 		 * The server can neither join nor bootstrap a cluster yet.
 		 *
-		 * @param reason a message for operators that explains what the server is waiting
-		 * for and what to do
+		 * @param reason what the server is waiting for
 		 */
-		record Wait(String reason) implements Start {
+		record Wait(Decision reason) implements Start {
 		}
 
 	}

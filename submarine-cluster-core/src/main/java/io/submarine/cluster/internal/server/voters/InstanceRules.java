@@ -7,7 +7,6 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -16,6 +15,7 @@ import java.util.function.Predicate;
 import com.alipay.sofa.jraft.entity.PeerId;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.protocol.ServerReport;
+import io.submarine.cluster.internal.server.voters.Decision.Wait;
 import io.submarine.cluster.internal.transport.raft.PeerIds;
 import org.jspecify.annotations.Nullable;
 
@@ -107,25 +107,18 @@ final class InstanceRules {
 	}
 
 	/**
-	 * Returns a message that names two instances with the same server ID, or {@code null}
-	 * if all IDs are unique. A duplicate ID means that a data directory was copied.
+	 * Checks that all server IDs are unique. A duplicate ID means that a data directory
+	 * was copied.
 	 */
-	static @Nullable String copiedDirectory(Collection<ServerReport> reports) {
+	static Decision checkServerIds(Collection<ServerReport> reports) {
 		Map<Integer, String> first = new TreeMap<>();
 		for (ServerReport report : reports) {
 			String other = first.put(report.getId(), report.getAddress());
 			if (other != null) {
-				return copiedDirectory(other, report.getAddress());
+				return Reason.SERVER_ID_SHARED.with(other, report.getAddress());
 			}
 		}
-		return null;
-	}
-
-	static String copiedDirectory(String first, String second) {
-		return ("%s and %s have the same server ID, which means that one of them uses a copy of the "
-				+ "other's data directory. Stop the instance that uses the copy, and restart it with an "
-				+ "empty data directory (submarine.cluster.data-dir)")
-			.formatted(first, second);
+		return Decision.PROCEED;
 	}
 
 	/**
@@ -141,7 +134,7 @@ final class InstanceRules {
 	@Nullable List<PeerId> next(PeerId leader, @Nullable Integer random) {
 		List<PeerId> before = this.voters.current();
 		List<PeerId> after = new ArrayList<>(before);
-		List<ServerReport> fit = standbys().stream().filter((standby) -> obstacle(standby) == null).toList();
+		List<ServerReport> fit = standbys().stream().filter((standby) -> mayPromote(standby).proceeds()).toList();
 		int wanted = this.settings.voters();
 		boolean lowersQuorum = (before.size() - this.lost.size()) / 2 < before.size() / 2;
 		boolean mayAdd = this.staying.size() < wanted && !fit.isEmpty();
@@ -237,7 +230,7 @@ final class InstanceRules {
 	 */
 	List<Integer> dispensable() {
 		boolean handsOver = this.settings.ephemeral() && this.staying.isEmpty()
-				&& standbys().stream().anyMatch((standby) -> unmetRequirement(standby) == null);
+				&& standbys().stream().anyMatch((standby) -> canHoldData(standby).proceeds());
 		return this.reports.stream()
 			.filter((report) -> report.getLeaving() && !(handsOver && report.getHasData()))
 			.map(ServerReport::getId)
@@ -280,53 +273,45 @@ final class InstanceRules {
 	}
 
 	/**
-	 * Returns the reason why a standby is not eligible for promotion, or {@code null} if
-	 * it is eligible.
+	 * Checks whether a standby is eligible for promotion.
 	 */
-	private @Nullable String obstacle(ServerReport standby) {
-		String lack = unmetRequirement(standby);
+	private Decision mayPromote(ServerReport standby) {
+		if (canHoldData(standby) instanceof Wait lack) {
+			return lack;
+		}
 		// A standby whose application is still starting is promoted only as a last
 		// resort. If a new release crashed during startup after its promotion, the old
 		// release could lose its quorum. That standby could also end up with the only
 		// copy of the data, although a healthy replacement might still have appeared.
 		boolean lastResort = this.staying.isEmpty() && (!this.settings.ephemeral() || isHalfOfStopTimeoutOver());
-		return (lack != null || standby.getReady() || lastResort) ? lack
-				: "%s will be promoted to server when its application has finished starting"
-					.formatted(standby.getAddress());
+		return (standby.getReady() || lastResort) ? Decision.PROCEED
+				: Reason.APPLICATION_STARTING.with(standby.getAddress());
 	}
 
-	private @Nullable String unmetRequirement(ServerReport standby) {
-		return VoterRules.unmetRequirement(standby, this.store.formatLevel(), this.store.neededBytes());
+	private Decision canHoldData(ServerReport standby) {
+		return VoterRules.canHoldData(standby, this.store.formatLevel(), this.store.neededBytes());
 	}
 
 	/**
-	 * Returns a message for operators that explains what the leader is waiting for and
-	 * what to do, or {@code null} if there is nothing to report.
+	 * Returns everything that the leader is waiting for.
 	 */
-	@Nullable String waitingFor(KnownInstances known) {
-		List<String> reasons = new ArrayList<>();
-		String copied = copiedDirectory(this.reports);
-		if (copied != null) {
-			reasons.add(copied);
-		}
+	Decision waitingFor(KnownInstances known) {
+		List<Decision> reasons = new ArrayList<>();
+		reasons.add(checkServerIds(this.reports));
 		if (!this.lost.isEmpty()) {
-			reasons.add(("%s did not respond to the Raft leader within the heartbeat timeout. Restart each "
-					+ "unresponsive voter, or start another instance to replace it")
-				.formatted(VoterRules.names(this.lost.stream().map(known::address).toList())));
+			reasons.add(Reason.VOTERS_LOST.with(this.lost.stream().map(known::address).toList()));
 		}
 		if (this.staying.size() < this.settings.voters()) {
-			standbys().stream().map(this::obstacle).filter(Objects::nonNull).limit(3).forEach(reasons::add);
+			standbys().stream().map(this::mayPromote).filter(Wait.class::isInstance).limit(3).forEach(reasons::add);
 		}
 		List<String> foreign = this.reports.stream()
 			.filter((report) -> report.getHasData() && report.getDataSet() != this.dataSet)
 			.map(ServerReport::getAddress)
 			.toList();
 		if (!foreign.isEmpty()) {
-			reasons.add(("%s cannot join this cluster while holding data of another cluster. Stop each such "
-					+ "instance, archive its data directory, and restart it with an empty one")
-				.formatted(VoterRules.names(foreign)));
+			reasons.add(Reason.INSTANCES_WITH_OTHER_DATA.with(foreign));
 		}
-		return reasons.isEmpty() ? null : String.join(". ", reasons);
+		return Decision.all(reasons);
 	}
 
 	private List<PeerId> voters(Predicate<PeerId> condition) {

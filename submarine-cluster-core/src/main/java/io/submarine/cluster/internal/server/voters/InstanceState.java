@@ -3,6 +3,7 @@ package io.submarine.cluster.internal.server.voters;
 import java.util.List;
 
 import com.alipay.sofa.jraft.entity.PeerId;
+import io.submarine.cluster.internal.server.voters.Decision.Wait;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,8 +35,8 @@ import org.jspecify.annotations.Nullable;
  */
 record InstanceState(KnownInstances known, List<PeerId> reportedVoters, long votersChangedNanos,
 		@Nullable Long leaderNanos, @Nullable Long asksAllNanos, RollCall.@Nullable Attendance attendance,
-		RollCall.@Nullable Announcement announcement, @Nullable String refusal, boolean restarting,
-		List<Integer> leaving, Application application, long leavingNanos) {
+		RollCall.@Nullable Announcement announcement, @Nullable Wait refusal, boolean restarting, List<Integer> leaving,
+		Application application, long leavingNanos) {
 
 	static InstanceState initial(long nanos) {
 		return new InstanceState(KnownInstances.NONE, List.of(), nanos, null, nanos, null, null, null, false, List.of(),

@@ -8,7 +8,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import com.alipay.sofa.jraft.entity.PeerId;
@@ -16,6 +15,7 @@ import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.concurrent.Moment;
 import io.submarine.cluster.internal.protocol.ServerReport;
 import io.submarine.cluster.internal.server.voters.Action.Plain;
+import io.submarine.cluster.internal.server.voters.Decision.Wait;
 import io.submarine.cluster.internal.server.voters.InstanceState.Application;
 import io.submarine.cluster.internal.server.voters.Observation.Survey;
 import io.submarine.cluster.internal.server.voters.ServerReports.Received;
@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class InstanceStep extends VoterStep {
 
-	private static final String STANDBY = "this instance is a standby and acts as a client until it is promoted to server";
+	private static final Decision STANDBY = Reason.STANDBY.with();
 
 	/**
 	 * The time within which a Raft election usually completes. After losing its leader,
@@ -66,7 +66,7 @@ final class InstanceStep extends VoterStep {
 
 	private RollCall.@Nullable Announcement announcement;
 
-	private @Nullable String refusal;
+	private @Nullable Wait refusal;
 
 	private boolean restarting;
 
@@ -177,13 +177,14 @@ final class InstanceStep extends VoterStep {
 		if (switchesDataSet(survey, reports.values(), led)) {
 			return;
 		}
-		String waitingFor = survey.data().nodeStarted() ? null : begin(survey, reports.values(), rollCall);
+		Decision waitingFor = survey.data().nodeStarted() ? Decision.PROCEED
+				: begin(survey, reports.values(), rollCall);
 		if (this.leading) {
 			waitingFor = lead(survey, reports.values(), rollCall);
 		}
 		else if (survey.data().nodeStarted()) {
 			waitingFor = (leader != null) ? follow(leader, survey.answers().own())
-					: led ? null : withoutLeader(survey, rollCall);
+					: led ? Decision.PROCEED : withoutLeader(survey, rollCall);
 			this.actions.add(new Action.HoldElections(RollCall.isReplaced(dataSet(), reports.values())
 					|| instanceWithSameId(reports.values()) != null || (leader != null && this.role != Role.VOTER)));
 		}
@@ -192,7 +193,7 @@ final class InstanceStep extends VoterStep {
 		}
 		List<PeerId> shown = (leader != null && !this.leading) ? this.reportedVoters : lastVoters();
 		this.actions.add(new Action.Show(
-				Overviews.ofInstances(shown, this.known, rollCall.silent(0), reports, dataSet(), waitingFor)));
+				Overviews.ofInstances(shown, this.known, rollCall.silent(0), reports, dataSet()), waitingFor));
 		this.actions.add(Plain.STORE_IDENTITY);
 	}
 
@@ -348,14 +349,13 @@ final class InstanceStep extends VoterStep {
 
 	/**
 	 * Starts the Raft node if that is safe, joining or creating a data set first if
-	 * necessary. Returns the reason why this instance is still waiting, or {@code null}
-	 * if the node is being started with the existing data set.
+	 * necessary. Proceeds if the node is being started with the existing data set.
 	 */
-	private @Nullable String begin(Survey survey, Collection<ServerReport> reports, RollCall rollCall) {
+	private Decision begin(Survey survey, Collection<ServerReport> reports, RollCall rollCall) {
 		if (dataSet() == 0) {
 			ServerReport member = preferred(reports.stream().filter(ServerReport::getHasData).toList(), reports);
 			if (this.application.isLeaving()) {
-				return "this instance is shutting down and will not join a cluster";
+				return Reason.SHUTTING_DOWN.with();
 			}
 			if (member == null) {
 				return advanceRollCall(survey, rollCall);
@@ -363,23 +363,23 @@ final class InstanceStep extends VoterStep {
 			this.attendance = null;
 			ignoreBackup("this instance receives its data from the other instances");
 			this.actions.add(new Action.Join(this.identity.joining(member.getDataSet(), member.getReplacesList())));
-			return "this instance is joining the cluster";
+			return Reason.JOINING_CLUSTER.with();
 		}
 		ServerReport twin = instanceWithSameId(reports);
 		if (twin != null && twin.getNodeRunning()) {
 			// Reject the start permanently, even if the other instance stops later. The
 			// copied directory lacks whatever the original has acknowledged since the
 			// copy was made.
-			this.refusal = InstanceRules.copiedDirectory(twin.getAddress(), this.run.address().toString());
+			this.refusal = Reason.SERVER_ID_SHARED.with(twin.getAddress(), this.run.address().toString());
 		}
 		if (this.refusal != null) {
 			return this.refusal;
 		}
 		if (twin != null) {
-			return InstanceRules.copiedDirectory(twin.getAddress(), this.run.address().toString());
+			return Reason.SERVER_ID_SHARED.with(twin.getAddress(), this.run.address().toString());
 		}
 		if (!hasAskedAll(survey)) {
-			return "this instance is checking which data the other instances hold before it starts its Raft node";
+			return Reason.CHECKING_OTHER_INSTANCES.with();
 		}
 		// Do not start the node while an unrelated data set is present, in two cases. If
 		// this instance is the only voter, it would become the leader immediately,
@@ -400,19 +400,12 @@ final class InstanceStep extends VoterStep {
 				// Reject the start permanently. DNS omits the other instances whenever
 				// they restart, so a later check could miss them and let the older data
 				// win.
-				this.refusal = ("this instance and %s hold data that belongs to different clusters. To protect the newer "
-						+ "data, this instance does not join any cluster until it is restarted. Stop the instances "
-						+ "that hold the wrong data, archive their data directories, and then restart this instance")
-					.formatted(VoterRules.names(strangers));
+				this.refusal = Reason.NEWER_DATA_PROTECTED.with(strangers);
 				return this.refusal;
 			}
-			return ("this instance and %s hold data that belongs to different clusters, so this instance "
-					+ "does not start its Raft node. Stop the instances that hold the wrong data, and archive "
-					+ "their data directories. Current state: %s")
-				.formatted(VoterRules.names(strangers), advanceRollCall(survey, rollCall));
+			return Reason.DATA_SETS_CONFLICT.with(strangers, advanceRollCall(survey, rollCall));
 		}
-		String problem = this.identity.isOnlyVoter() ? rollCall.nameProblem() : null;
-		if (problem != null) {
+		if (this.identity.isOnlyVoter() && rollCall.checkName() instanceof Wait problem) {
 			return problem;
 		}
 		// The first node of a data set waits for slow instances without a timeout. A
@@ -422,13 +415,11 @@ final class InstanceStep extends VoterStep {
 				&& reports.stream().noneMatch((report) -> report.getDataSet() == dataSet() && report.getNodeRunning()));
 		List<ServerAddress> slow = slow(survey, rollCall);
 		if (isFirst && !slow.isEmpty()) {
-			return "this instance does not start its Raft node yet, because an unresponsive instance may "
-					+ "hold data of another cluster. Startup continues when the following instances respond or "
-					+ "are stopped: " + VoterRules.names(slow);
+			return Reason.INSTANCES_SLOW.with(slow);
 		}
 		this.actions.add(new Action.StartNode(null));
 		this.actions.add(Plain.DECIDE_AGAIN);
-		return null;
+		return Decision.PROCEED;
 	}
 
 	/**
@@ -441,19 +432,18 @@ final class InstanceStep extends VoterStep {
 	}
 
 	/**
-	 * Adopts the role (voter or standby) that the leader's report implies. Returns the
-	 * reason why this instance is still waiting, or {@code null} if it is not waiting.
+	 * Adopts the role (voter or standby) that the leader's report implies.
 	 */
-	private @Nullable String follow(ServerReport leader, ServerReport own) {
+	private Decision follow(ServerReport leader, ServerReport own) {
 		if (this.reportedVoters.contains(this.identity.peer())) {
 			vote(isLoggedVoter() ? this.identity.voters() : this.reportedVoters);
-			return null;
+			return Decision.PROCEED;
 		}
 		if (this.identity.isVoter() && this.role == Role.VOTER) {
 			this.identity = this.identity.withRemoved(true);
 		}
-		String lack = VoterRules.unmetRequirement(own, leader.getFormatLevelInUse(), leader.getNeededStoreBytes());
-		if (lack != null && this.role == Role.JOINING) {
+		Decision lack = VoterRules.canHoldData(own, leader.getFormatLevelInUse(), leader.getNeededStoreBytes());
+		if (!lack.proceeds() && this.role == Role.JOINING) {
 			// This instance cannot hold the data, so it must not become ready. That
 			// halts a rolling update before the update stops the last voter.
 			return lack;
@@ -461,17 +451,16 @@ final class InstanceStep extends VoterStep {
 		if (leader.getCopying() && !leader.getLeaving() && this.role == Role.JOINING) {
 			// Delay readiness during the copy. Otherwise a rolling update would stop the
 			// next voter and could leave the data on a single disk.
-			return "the Raft leader is copying the data to a new voter. This instance becomes ready when "
-					+ "the copy is complete";
+			return Reason.READY_AFTER_COPY.with();
 		}
 		becomeClient(STANDBY, leader, addresses(this.reportedVoters));
-		return null;
+		return Decision.PROCEED;
 	}
 
-	private @Nullable String withoutLeader(Survey survey, RollCall rollCall) {
-		String reason = (this.asksAllNanos != null) ? advanceRollCall(survey, rollCall) : null;
+	private Decision withoutLeader(Survey survey, RollCall rollCall) {
+		Decision reason = (this.asksAllNanos != null) ? advanceRollCall(survey, rollCall) : Decision.PROCEED;
 		if (this.role == Role.CLIENT) {
-			becomeClient((reason != null) ? reason : STANDBY, null, addresses(this.reportedVoters));
+			becomeClient(reason.then(() -> STANDBY), null, addresses(this.reportedVoters));
 		}
 		else if (this.role == Role.VOTER) {
 			voteWith(this.identity.voters());
@@ -481,12 +470,11 @@ final class InstanceStep extends VoterStep {
 
 	/**
 	 * Advances the roll call, and bootstraps or recovers the cluster if the roll call
-	 * allows it and has selected this instance. Returns a message that describes what
-	 * this instance is waiting for.
+	 * allows it and has selected this instance. Returns what this instance is waiting
+	 * for.
 	 */
-	private String advanceRollCall(Survey survey, RollCall rollCall) {
-		String gap = rollCall.incompleteReason(this.announcement);
-		if (gap != null) {
+	private Decision advanceRollCall(Survey survey, RollCall rollCall) {
+		if (rollCall.checkComplete(this.announcement) instanceof Wait gap) {
 			this.attendance = (this.attendance != null && rollCall.lacksOnlyLookUp()) ? this.attendance.announced(null)
 					: null;
 			return gap;
@@ -494,20 +482,17 @@ final class InstanceStep extends VoterStep {
 		RollCall.Attendance present = rollCall.attend(this.attendance);
 		this.attendance = present;
 		if (!rollCall.hasLasted(present)) {
-			return "no instance knows of a Raft leader. The instances are waiting a few seconds for further "
-					+ "instances to appear";
+			return Reason.ROLL_CALL_RUNNING.with();
 		}
 		if (!rollCall.showsAllLogs()) {
-			return Objects.requireNonNullElse(survey.waitingFor(),
-					"the instances are comparing their Raft logs to find the most recent data");
+			return survey.waitingFor().then(Reason.COMPARING_LOGS::with);
 		}
 		ServerReport first = rollCall.withMostRecentLog();
 		boolean acts = first.equals(survey.answers().own());
-		String delay = delay(rollCall, first, acts);
-		if (delay != null || !acts) {
+		Decision delay = mayCreateDataSet(rollCall, first, acts);
+		if (!delay.proceeds() || !acts) {
 			this.attendance = present.announced(null);
-			return (delay != null) ? delay
-					: "%s is about to bootstrap or recover the cluster".formatted(first.getAddress());
+			return delay.then(() -> Reason.OTHER_INSTANCE_SELECTED.with(first.getAddress()));
 		}
 		Long announced = present.announcedNanos();
 		if (announced == null) {
@@ -522,47 +507,38 @@ final class InstanceStep extends VoterStep {
 				this.actions.add(new Action.Recover(rollCall.dataSets()));
 			}
 		}
-		return "this instance is bootstrapping or recovering the cluster";
+		return Reason.CREATING_DATA_SET.with();
 	}
 
 	/**
-	 * Returns the reason why the instance with the most recent log must not create a new
-	 * data set yet, although the roll call is complete. Returns {@code null} if that
-	 * instance may proceed.
+	 * Checks whether the instance with the most recent log may create a new data set,
+	 * given that the roll call is complete.
 	 */
-	private @Nullable String delay(RollCall rollCall, ServerReport first, boolean isThis) {
+	private Decision mayCreateDataSet(RollCall rollCall, ServerReport first, boolean isThis) {
 		if (rollCall.canBeElected(first, isThis ? this.voters : Voters.of(peers(first.getVotersList())))) {
-			return "a majority of the voters is responding, and a Raft leader election is in progress";
+			return Reason.ELECTION_RUNNING.with();
 		}
 		if (first.getLeaving() && RollCall.storedDataSet(first) == 0) {
-			return "no cluster is bootstrapped because all instances are shutting down";
+			return Reason.ALL_SHUTTING_DOWN.with();
 		}
 		List<String> young = rollCall.inBootstrapDelay();
 		if (!young.isEmpty()) {
-			return ("no instance knows of a Raft leader. Because a cached DNS response could hide a running "
-					+ "cluster, the cluster is bootstrapped or recovered only after the following instances "
-					+ "have been running for %s s (submarine.cluster.bootstrap-delay): %s")
-				.formatted(this.settings.bootstrapDelay().toSeconds(), VoterRules.names(young));
+			return Reason.BOOTSTRAP_DELAY.with(this.settings.bootstrapDelay().toSeconds(), young);
 		}
 		if (rollCall.dataSets().isEmpty()) {
-			return null;
+			return Decision.PROCEED;
 		}
 		if (!this.settings.ephemeral()) {
-			String names = VoterRules
-				.names(addresses(rollCall.missing(lastVoters())).stream().filter(PeerIds::isKnown).toList());
-			return ("no Raft leader can be elected because too many voters are missing%s. Start the missing "
-					+ "voters with their data. If they are permanently lost, call the 'recover' operation of "
-					+ "the cluster endpoint at %s. Writes that only the missing voters stored are then lost. "
-					+ "With submarine.cluster.ephemeral=true, this recovery happens automatically")
-				.formatted(names.isEmpty() ? "" : " (" + names + ")", first.getAddress());
+			List<ServerAddress> missing = addresses(rollCall.missing(lastVoters())).stream()
+				.filter(PeerIds::isKnown)
+				.toList();
+			return Reason.VOTERS_MISSING.with(missing, first.getAddress());
 		}
 		// Measure up to the last DNS lookup instead of the current time, because the
 		// result of that lookup may be several seconds old.
-		return (this.known.lookedUpNanos() - this.votersChangedNanos >= RollCall.AFTER_CHANGE_NANOS) ? null
-				: ("no Raft leader can be elected because too many voters are missing. %s will recover the "
-						+ "cluster without them, but only %s s after the last membership change, because DNS may "
-						+ "not list recently added voters before then")
-					.formatted(first.getAddress(), TimeUnit.NANOSECONDS.toSeconds(RollCall.AFTER_CHANGE_NANOS));
+		return (this.known.lookedUpNanos() - this.votersChangedNanos >= RollCall.AFTER_CHANGE_NANOS) ? Decision.PROCEED
+				: Reason.VOTERS_CHANGED_RECENTLY.with(first.getAddress(),
+						TimeUnit.NANOSECONDS.toSeconds(RollCall.AFTER_CHANGE_NANOS));
 	}
 
 	private List<PeerId> lastVoters() {
@@ -571,10 +547,9 @@ final class InstanceStep extends VoterStep {
 
 	/**
 	 * Performs the leader's part of a decision by starting or canceling a membership
-	 * change where necessary. Returns a message that describes what the leader is waiting
-	 * for, or {@code null} if there is nothing to report.
+	 * change where necessary. Returns what the leader is waiting for.
 	 */
-	private @Nullable String lead(Survey survey, Collection<ServerReport> reports, RollCall rollCall) {
+	private Decision lead(Survey survey, Collection<ServerReport> reports, RollCall rollCall) {
 		PeerId self = this.identity.peer();
 		InstanceRules rules = rules(survey, reports);
 		this.leaving = rules.dispensable();
@@ -588,7 +563,7 @@ final class InstanceStep extends VoterStep {
 			boolean informed = survey.answers().areComplete(awaited, survey.down(), since, this.now.nanos());
 			Map<ServerAddress, ServerReport> sinceChange = recent(survey, since);
 			sinceChange.values().retainAll(reports);
-			boolean failed = this.attempt != null && !this.attempt.failure().isEmpty();
+			boolean failed = this.attempt != null && this.attempt.failure() != null;
 			List<PeerId> next = informed
 					? rules(survey, sinceChange.values()).next(self, failed ? survey.random() : null) : null;
 			if (next == null || next.contains(self) || knowsWhoElseStops()) {
@@ -600,19 +575,11 @@ final class InstanceStep extends VoterStep {
 			this.actions.add(new Action.CancelCopy(this.before.newcomers()));
 		}
 		List<ServerAddress> silent = rollCall.silent(KnownInstances.MEMORY_NANOS);
-		String reasons = Stream
-			.of(withAttempt(this.before.newcomers().isEmpty()
-					? rules.waitingFor(this.known)
-					: "the Raft leader is copying the data to " + VoterRules.names(addresses(this.before.newcomers()))),
-					(this.known.named() != null) ? rollCall.nameProblem() : null,
-					silent.isEmpty() ? null
-							: ("DNS lists %s under '%s', but the Raft leader gets no response from there. An "
-									+ "unresponsive address does no harm while the cluster has a leader, but it would block a "
-									+ "bootstrap or a recovery. Remove each such address from DNS")
-								.formatted(VoterRules.names(silent), this.settings.name().host()))
-			.filter(Objects::nonNull)
-			.collect(Collectors.joining(". "));
-		return reasons.isEmpty() ? null : reasons;
+		Decision change = this.before.newcomers().isEmpty() ? rules.waitingFor(this.known)
+				: Reason.COPYING_DATA.with(addresses(this.before.newcomers()));
+		return Decision.all(List.of(withAttempt(change),
+				(this.known.named() != null) ? rollCall.checkName() : Decision.PROCEED, silent.isEmpty()
+						? Decision.PROCEED : Reason.LEADER_GETS_NO_RESPONSE.with(silent, this.settings.name().host())));
 	}
 
 	/**

@@ -106,14 +106,13 @@ sealed interface Observation {
 	 * @param connected the number of other servers that this server is connected to
 	 * @param unlistedCaller the address of a voter that recently requested this server's
 	 * report but is not on this server's list, if any
-	 * @param waitingFor the reason for waiting that the previous decision reported, if
-	 * any
+	 * @param waitingFor what the previous decision was waiting for
 	 * @param random a random number for choosing among equally suitable membership
 	 * changes
 	 */
 	record Survey(List<ServerAddress> down, List<ServerAddress> absent, ServerReports.Answers answers,
 			VoterHost.Data data, VoterHost.Store store, VoterHost.Status status, int connected,
-			@Nullable String unlistedCaller, @Nullable String waitingFor, int random) implements Observation {
+			@Nullable String unlistedCaller, Decision waitingFor, int random) implements Observation {
 	}
 
 }

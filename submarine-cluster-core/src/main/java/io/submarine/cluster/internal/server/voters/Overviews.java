@@ -16,7 +16,6 @@ import io.submarine.cluster.internal.protocol.ServerReport;
 import io.submarine.cluster.internal.protocol.ServerSummary;
 import io.submarine.cluster.internal.stats.VotersView;
 import io.submarine.cluster.internal.transport.raft.PeerIds;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -48,7 +47,7 @@ final class Overviews {
 
 	private boolean warned;
 
-	private @Nullable String decided;
+	private volatile Decision decided = Decision.PROCEED;
 
 	Overviews(String name, VoterHost host) {
 		this.name = name;
@@ -60,10 +59,9 @@ final class Overviews {
 	}
 
 	/**
-	 * Returns the reason for waiting as the last decision reported it, without the hints
-	 * that {@link #show} appends, or {@code null} if there is none.
+	 * Returns what the last decision was waiting for.
 	 */
-	@Nullable String waitingFor() {
+	Decision waitingFor() {
 		return this.decided;
 	}
 
@@ -71,9 +69,9 @@ final class Overviews {
 	 * Publishes a new overview and the reason why this server is waiting. If the same
 	 * reason persists for longer than expected, it is logged once as a warning.
 	 */
-	void show(Overview next, VoterState state, String wrongNames, long now) {
-		String reason = next.getWaitingFor().isEmpty() ? "" : next.getWaitingFor() + wrongNames;
-		this.decided = next.getWaitingFor().isEmpty() ? null : next.getWaitingFor();
+	void show(Overview next, Decision waitingFor, VoterState state, String wrongNames, long now) {
+		String reason = waitingFor.proceeds() ? "" : Messages.of(waitingFor) + wrongNames;
+		this.decided = waitingFor;
 		List<String> refusals = this.host.rejectedConnections();
 		// A voter that follows a leader shows the leader's reason for waiting, so it
 		// does not add its own rejected connections.
@@ -105,13 +103,12 @@ final class Overviews {
 		return (instance != null) ? instance.heartbeatTimeout().toNanos() : QUIET_NANOS;
 	}
 
-	static Overview of(List<PeerId> voters, List<ServerAddress> listed, Map<ServerAddress, ServerReport> reports,
-			@Nullable String waitingFor) {
+	static Overview of(List<PeerId> voters, List<ServerAddress> listed, Map<ServerAddress, ServerReport> reports) {
 		Map<ServerAddress, ServerSummary.Builder> servers = new TreeMap<>();
 		listed.forEach((address) -> servers.put(address, ServerSummary.newBuilder()));
 		voters
 			.forEach((voter) -> servers.put(PeerIds.address(voter), ServerSummary.newBuilder().setId(voter.getIdx())));
-		Overview.Builder overview = Overview.newBuilder().setWaitingFor((waitingFor != null) ? waitingFor : "");
+		Overview.Builder overview = Overview.newBuilder();
 		servers.forEach((address, server) -> {
 			ServerReport report = reports.get(address);
 			if (report != null) {
@@ -132,7 +129,7 @@ final class Overviews {
 	 * instance. In that case the address appears twice.
 	 */
 	static Overview ofInstances(List<PeerId> voters, KnownInstances known, List<ServerAddress> silent,
-			Map<ServerAddress, ServerReport> reports, long dataSet, @Nullable String waitingFor) {
+			Map<ServerAddress, ServerReport> reports, long dataSet) {
 		List<ServerSummary.Builder> servers = new ArrayList<>();
 		Set<ServerAddress> shown = new TreeSet<>();
 		for (PeerId voter : voters) {
@@ -154,7 +151,7 @@ final class Overviews {
 		silent.stream()
 			.filter((address) -> !shown.contains(address))
 			.forEach((address) -> servers.add(ServerSummary.newBuilder().setAddress(address.toString())));
-		Overview.Builder overview = Overview.newBuilder().setWaitingFor((waitingFor != null) ? waitingFor : "");
+		Overview.Builder overview = Overview.newBuilder();
 		servers.stream().sorted(Comparator.comparing(ServerSummary.Builder::getAddress)).forEach(overview::addServers);
 		return overview.build();
 	}

@@ -42,53 +42,40 @@ final class Recovery {
 	 * @param own the report of that server
 	 * @param reports the recent reports of all servers, including that server
 	 * @param lost the voters that the operator has declared lost
-	 * @return the reason why the recovery is rejected, or {@code null} if it is allowed
 	 */
-	static @Nullable String refusal(ServerReport own, VoterRules rules, Collection<ServerReport> reports,
+	static Decision mayRecover(ServerReport own, VoterRules rules, Collection<ServerReport> reports,
 			Collection<ServerAddress> lost) {
 		if (!own.getHasData()) {
-			return "this server has no data from which to recover the cluster. Send the request to a server "
-					+ "that has data, or restore a backup";
+			return Reason.NO_DATA_TO_RECOVER.with();
 		}
 		ServerReport recovered = replacing(own.getDataSet(), reports);
 		if (recovered != null) {
-			return "the cluster has already been recovered, and %s holds the recovered data"
-				.formatted(recovered.getAddress());
+			return Reason.ALREADY_RECOVERED.with(recovered.getAddress());
 		}
 		List<ServerReport> survivors = reports.stream()
 			.filter((report) -> report.getHasData() && report.getDataSet() == own.getDataSet())
 			.toList();
 		for (ServerReport survivor : survivors) {
 			if (!survivor.getLeader().isEmpty()) {
-				return "the cluster needs no recovery, because %s is its Raft leader".formatted(survivor.getLeader());
+				return Reason.HAS_LEADER.with(survivor.getLeader());
 			}
 			if (lacksLog(survivor)) {
-				return ("the Raft log of %s cannot be read at the moment, so the server with the most recent "
-						+ "data cannot be determined. Retry the request. If the problem persists, check the health "
-						+ "of that server. If that server crashed before it received any data, stop it")
-					.formatted(survivor.getAddress());
+				return Reason.SERVER_LOG_UNREADABLE.with(survivor.getAddress());
 			}
 		}
 		if (rules.hasQuorum()) {
-			return "the cluster needs no recovery, because a majority of the voters is running with its "
-					+ "data and can elect a Raft leader";
+			return Reason.HAS_QUORUM.with();
 		}
 		String best = withMostRecentLog(survivors).getAddress();
 		if (!best.equals(own.getAddress())) {
-			return ("the Raft log of %s is at least as up-to-date as the log of this server. Send the "
-					+ "recovery request to %1$s instead")
-				.formatted(best);
+			return Reason.OTHER_SERVER_AHEAD.with(best);
 		}
 		if (!isListed(own)) {
-			return "this server is not on its own server list, so it cannot recover the cluster. Add it to "
-					+ "submarine.server.addr, restart it, and retry the request";
+			return Reason.RECOVERING_SERVER_NOT_LISTED.with();
 		}
 		List<ServerAddress> missing = PeerIds.addresses(rules.voters((voter) -> !rules.isPresent(voter)));
-		return Set.copyOf(missing).equals(Set.copyOf(lost)) ? null
-				: ("the 'lost' parameter is %s, but the voters that are unresponsive or have lost their "
-						+ "data are %s. Start the voters that still have their data, and then retry with exactly "
-						+ "the remaining voters in 'lost'")
-					.formatted(lost, missing);
+		return Set.copyOf(missing).equals(Set.copyOf(lost)) ? Decision.PROCEED
+				: Reason.LOST_VOTERS_DIFFER.with(lost, missing);
 	}
 
 	/**

@@ -5,7 +5,6 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
@@ -15,6 +14,7 @@ import com.alipay.sofa.jraft.entity.PeerId;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.protocol.LockTrust;
 import io.submarine.cluster.internal.protocol.ServerReport;
+import io.submarine.cluster.internal.server.voters.Decision.Wait;
 import io.submarine.cluster.internal.transport.raft.PeerIds;
 import org.jspecify.annotations.Nullable;
 
@@ -119,36 +119,23 @@ final class RollCall {
 	}
 
 	/**
-	 * Returns a message that describes a problem with the DNS name, or {@code null} if a
-	 * recent lookup lists this instance and no other listed address claims to be this
-	 * instance.
+	 * Checks that a recent lookup lists this instance, and that no other listed address
+	 * claims to be this instance.
 	 */
-	@Nullable String nameProblem() {
+	Decision checkName() {
 		String name = this.settings.name().host();
 		List<ServerAddress> named = this.known.named();
 		if (named == null || isLookUpLate()) {
-			return "DNS has not returned a current result for '%s' yet".formatted(name);
+			return Reason.DNS_RESULT_OUTDATED.with(name);
 		}
 		if (named.isEmpty()) {
-			return ("DNS name '%s' does not resolve to any address, so the instances cannot discover each "
-					+ "other. Correct submarine.server.addr or, on Kubernetes, create a headless Service with "
-					+ "publishNotReadyAddresses: true")
-				.formatted(name);
+			return Reason.DNS_RESULT_EMPTY.with(name);
 		}
 		List<ServerAddress> claiming = named.stream().filter(this.doubles::contains).toList();
 		if (!claiming.isEmpty()) {
-			return ("DNS name '%s' lists %s, where a server identifies itself as %s, which is the address of "
-					+ "this instance. Every instance must be listed under its own unique address. Set "
-					+ "submarine.cluster.self on each instance to the address that DNS lists for it or, on "
-					+ "Kubernetes, make the Service headless (clusterIP: None)")
-				.formatted(name, VoterRules.names(claiming), this.own.getAddress());
+			return Reason.ADDRESS_SHARED.with(name, claiming, this.own.getAddress());
 		}
-		return this.listed ? null
-				: ("DNS name '%s' does not list this instance (%s), so other instances may not be able to "
-						+ "discover it. This is normal shortly after startup. If it persists on Kubernetes, set "
-						+ "clusterIP: None and publishNotReadyAddresses: true on the Service, and check the "
-						+ "selector of the Service")
-					.formatted(name, this.own.getAddress());
+		return this.listed ? Decision.PROCEED : Reason.SELF_NOT_LISTED.with(name, this.own.getAddress());
 	}
 
 	private boolean isLookUpLate() {
@@ -163,7 +150,8 @@ final class RollCall {
 	 * could prevent it from ever finishing.
 	 */
 	boolean lacksOnlyLookUp() {
-		return this.listed && isLookUpLate() && silent(0).isEmpty() && Objects.equals(obstacle(), nameProblem());
+		return this.listed && isLookUpLate() && silent(0).isEmpty()
+				&& checkObstacles().waitsFor(Reason.DNS_RESULT_OUTDATED);
 	}
 
 	/**
@@ -175,41 +163,34 @@ final class RollCall {
 	}
 
 	/**
-	 * Returns the reason why the roll call is incomplete, or {@code null} if it is
-	 * complete.
+	 * Checks whether the roll call is complete.
 	 */
-	@Nullable String incompleteReason(@Nullable Announcement announcement) {
-		String problem = obstacle();
-		if (problem == null && announcement != null && this.now - announcement.nanos < DNS_DELAY_NANOS) {
-			return "%s is bootstrapping or recovering the cluster".formatted(announcement.instance);
+	Decision checkComplete(@Nullable Announcement announcement) {
+		if (checkObstacles() instanceof Wait obstacle) {
+			return obstacle;
 		}
-		return (problem != null || silent(0).isEmpty()) ? problem
-				: ("the cluster cannot be bootstrapped or recovered because there is no response from %s, "
-						+ "which DNS lists under '%s'. An unresponsive instance may hold the latest data, so the "
-						+ "cluster waits for it. Start each such instance. If it is permanently lost or does not "
-						+ "belong to this cluster, remove it from DNS by deleting its pod. If its machine has "
-						+ "failed, power the machine off and delete the Node")
-					.formatted(VoterRules.names(silent(0)), this.settings.name().host());
+		if (announcement != null && this.now - announcement.nanos < DNS_DELAY_NANOS) {
+			return Reason.OTHER_INSTANCE_CREATING.with(announcement.instance);
+		}
+		return silent(0).isEmpty() ? Decision.PROCEED
+				: Reason.ADDRESSES_UNRESPONSIVE.with(silent(0), this.settings.name().host());
 	}
 
 	/**
-	 * Returns a problem that blocks both the roll call and a manual recovery, or
-	 * {@code null} if there is none. Unresponsive addresses are not checked here, because
-	 * an operator can declare them lost.
+	 * Checks for problems that block both the roll call and a manual recovery.
+	 * Unresponsive addresses are not checked here, because an operator can declare them
+	 * lost.
 	 */
-	private @Nullable String obstacle() {
+	private Decision checkObstacles() {
 		for (ServerReport report : this.reports) {
 			if (!report.getLeader().isEmpty()) {
-				return ("%s reports that %s is the Raft leader, but this instance has no contact with that "
-						+ "leader. Check that this instance can connect to %2$s")
-					.formatted(report.getAddress(), report.getLeader());
+				return Reason.LEADER_UNREACHABLE.with(report.getAddress(), report.getLeader());
 			}
 			if (report.getBegins() && !report.equals(this.own)) {
-				return "%s is bootstrapping or recovering the cluster".formatted(report.getAddress());
+				return Reason.OTHER_INSTANCE_CREATING.with(report.getAddress());
 			}
 		}
-		String copied = InstanceRules.copiedDirectory(this.reports);
-		return (copied != null) ? copied : nameProblem();
+		return InstanceRules.checkServerIds(this.reports).then(this::checkName);
 	}
 
 	/**
@@ -323,36 +304,27 @@ final class RollCall {
 	/**
 	 * Checks whether an operator may recover the cluster on this instance.
 	 * @param lost the addresses in DNS that the operator has declared lost
-	 * @return the reason why the recovery is rejected, or {@code null} if it is allowed
 	 */
-	@Nullable String refusal(Voters voters, Collection<ServerAddress> lost) {
+	Decision mayRecoverManually(Voters voters, Collection<ServerAddress> lost) {
 		for (ServerReport report : this.reports) {
 			if (!report.getLeader().isEmpty()) {
-				return "the cluster needs no recovery, because %s is its Raft leader".formatted(report.getLeader());
+				return Reason.HAS_LEADER.with(report.getLeader());
 			}
 		}
-		String obstacle = obstacle();
-		if (obstacle != null) {
+		if (checkObstacles() instanceof Wait obstacle) {
 			return obstacle;
 		}
 		if (!showsAllLogs()) {
-			return "the Raft log of an instance cannot be read at the moment, so the instance with the most "
-					+ "recent data cannot be determined. Retry the request";
+			return Reason.INSTANCE_LOG_UNREADABLE.with();
 		}
 		if (!withMostRecentLog().equals(this.own)) {
-			return ("the Raft log of %s is at least as up-to-date as the log of this instance. Send the "
-					+ "recovery request to %1$s instead")
-				.formatted(withMostRecentLog().getAddress());
+			return Reason.OTHER_INSTANCE_AHEAD.with(withMostRecentLog().getAddress());
 		}
 		if (canBeElected(this.own, voters)) {
-			return "the cluster needs no recovery, because a majority of the voters is running with its "
-					+ "data and can elect a Raft leader";
+			return Reason.HAS_QUORUM.with();
 		}
-		return Set.copyOf(silent(0)).equals(Set.copyOf(lost)) ? null
-				: ("the 'lost' parameter is %s, but the unresponsive addresses in DNS are %s. Start the "
-						+ "instances that still have their data, and then retry with exactly the remaining "
-						+ "addresses in 'lost'")
-					.formatted(lost, silent(0));
+		return Set.copyOf(silent(0)).equals(Set.copyOf(lost)) ? Decision.PROCEED
+				: Reason.LOST_ADDRESSES_DIFFER.with(lost, silent(0));
 	}
 
 	/**

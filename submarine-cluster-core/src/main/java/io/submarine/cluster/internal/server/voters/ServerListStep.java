@@ -4,7 +4,6 @@ import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -25,11 +24,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class ServerListStep extends VoterStep {
 
-	static final String REPLACED = "the cluster was recovered without the data of this server, so that data is obsolete and "
-			+ "this server can no longer vote. To rejoin the cluster, stop this server, archive its "
-			+ "data directory, and restart it with an empty one";
+	static final Decision REPLACED = Reason.DATA_REPLACED.with();
 
-	private static final String NO_VOTE = "this server is not a voter yet and is waiting for the Raft leader to add it to the cluster";
+	private static final Decision NO_VOTE = Reason.NOT_A_VOTER_YET.with();
 
 	ServerListStep(VoterState state, Moment now) {
 		super(state, now);
@@ -96,7 +93,7 @@ final class ServerListStep extends VoterStep {
 		VoterRules rules = this.before.rules(known, survey.store(), reports);
 		boolean hasData = this.before.hasData(survey.data());
 		rememberData(hasData, reports.values());
-		String waitingFor;
+		Decision waitingFor;
 		if (survey.data().replaced() || (hasData && Recovery.replacing(dataSet(), reports.values()) != null)) {
 			becomeClient(REPLACED, null);
 			this.actions.add(Plain.RETIRE);
@@ -109,7 +106,7 @@ final class ServerListStep extends VoterStep {
 		else {
 			waitingFor = hasData ? resume(survey, rules, reports)
 					: begin(survey, Bootstrapping.start(survey.answers().own(), reports));
-			if (waitingFor == null) {
+			if (waitingFor.proceeds()) {
 				waitingFor = follow(survey, leader, rules);
 			}
 			this.actions.add(new Action.HoldElections((!informed && expectsAnswers(survey, rules, reports))
@@ -117,7 +114,7 @@ final class ServerListStep extends VoterStep {
 			electAfterRestart(survey, reports);
 		}
 		this.actions.add(new Action.Show(
-				Overviews.of(known.all(), this.leading ? rules.listed() : this.run.listed(), reports, waitingFor)));
+				Overviews.of(known.all(), this.leading ? rules.listed() : this.run.listed(), reports), waitingFor));
 		this.actions.add(Plain.STORE_IDENTITY);
 	}
 
@@ -161,11 +158,10 @@ final class ServerListStep extends VoterStep {
 	}
 
 	/**
-	 * Carries out the {@link Bootstrapping} decision for a server without data. Returns
-	 * the reason why the server is waiting, or {@code null} if it has already joined a
-	 * cluster and its Raft node is running.
+	 * Carries out the {@link Bootstrapping} decision for a server without data. Proceeds
+	 * if it has already joined a cluster and its Raft node is running.
 	 */
-	private @Nullable String begin(Survey survey, Start start) {
+	private Decision begin(Survey survey, Start start) {
 		if (start instanceof Start.Wait wait) {
 			return wait.reason();
 		}
@@ -177,50 +173,41 @@ final class ServerListStep extends VoterStep {
 				// running.
 				return NO_VOTE;
 			}
-			return null;
+			return Decision.PROCEED;
 		}
 		if (dataSet() != 0) {
 			// This server had started to join a different data set. Restart with a new
 			// server ID, because the servers of that cluster may know the current ID.
 			this.actions.add(Plain.RESTART_AS_NEW);
-			return "this server is restarting with a new server ID, because the cluster that it was joining "
-					+ "no longer exists";
+			return Reason.RESTARTING_AS_NEW.with();
 		}
 		if (survey.unlistedCaller() != null) {
-			return ("this server does not bootstrap a new cluster, because %s already has data and treats "
-					+ "this server as part of its cluster. However, that server is not on the server list of "
-					+ "this server. Correct the server lists (submarine.server.addr)")
-				.formatted(survey.unlistedCaller());
+			return Reason.CALLER_NOT_LISTED.with(survey.unlistedCaller());
 		}
 		if (this.now.nanos() - this.run.createdNanos() > ServerReports.CALL_NANOS) {
 			this.actions.add(new Action.Bootstrap(this.identity));
 		}
-		return "this server is bootstrapping the cluster";
+		return Reason.BOOTSTRAPPING.with();
 	}
 
 	/**
 	 * Starts the Raft node of a server that was the only voter before its restart.
-	 * Returns the reason why the server is still waiting, or {@code null} if the node is
-	 * running or being started.
+	 * Proceeds if the node is running or being started.
 	 * <p>
 	 * A single voter becomes the leader immediately, so the server first checks that no
 	 * other listed server holds data of another cluster. It waits without a timeout for
 	 * every server that may be running but has not responded.
 	 */
-	private @Nullable String resume(Survey survey, VoterRules rules, Map<ServerAddress, ServerReport> reports) {
+	private Decision resume(Survey survey, VoterRules rules, Map<ServerAddress, ServerReport> reports) {
 		if (survey.data().nodeStarted()) {
-			return null;
+			return Decision.PROCEED;
 		}
 		List<ServerAddress> silent = this.others.stream()
 			.filter((other) -> !reports.containsKey(other) && !survey.absent().contains(other))
 			.toList();
-		String reason = rules.foreignDataProblem();
-		if (reason == null && !silent.isEmpty()) {
-			reason = "this server was the only voter and does not start its Raft node yet, because an "
-					+ "unresponsive server may hold data of another cluster. Startup continues when the "
-					+ "following listed servers either respond or refuse connections: " + VoterRules.names(silent);
-		}
-		if (reason == null) {
+		Decision reason = rules.checkForeignData()
+			.then(() -> silent.isEmpty() ? Decision.PROCEED : Reason.ONLY_VOTER_CHECKS_SERVERS.with(silent));
+		if (reason.proceeds()) {
 			this.actions.add(new Action.StartNode(null));
 		}
 		return reason;
@@ -228,30 +215,28 @@ final class ServerListStep extends VoterStep {
 
 	/**
 	 * Adopts the role (voter, joining or client) that the leader's report implies.
-	 * Returns the reason why this server is waiting, or {@code null} if there is nothing
-	 * to report.
+	 * Proceeds if there is nothing to wait for.
 	 */
-	private @Nullable String follow(Survey survey, @Nullable ServerReport leader, VoterRules rules) {
+	private Decision follow(Survey survey, @Nullable ServerReport leader, VoterRules rules) {
 		ServerAddress self = this.identity.server();
 		if (leader != null && leader.getConfirmedVotersList().contains(this.identity.peer().toString())) {
 			vote(isLoggedVoter() ? this.identity.voters() : peers(leader.getConfirmedVotersList()));
-			return null;
+			return Decision.PROCEED;
 		}
 		if (leader == null && this.role == Role.VOTER) {
-			return (survey.status().leader() == null) ? rules.withoutLeader() : null;
+			return (survey.status().leader() == null) ? rules.withoutLeader() : Decision.PROCEED;
 		}
 		boolean unwanted = leader != null && !(this.run.listed().contains(self) && rules.mayList(self));
 		if (unwanted && this.identity.isVoter()) {
 			this.identity = this.identity.withRemoved(true);
 		}
 		if (!this.run.listed().contains(self)) {
-			becomeClient("this server was removed from the cluster. The instance now acts as a client and can be "
-					+ "stopped safely", leader);
-			return null;
+			becomeClient(Reason.REMOVED.with(), leader);
+			return Decision.PROCEED;
 		}
 		String ofLeader = (leader != null) ? leader.getOverview().getWaitingFor() : "";
-		String reason = Objects.requireNonNullElse((leader != null) ? rules.obstacle(self) : rules.withoutLeader(),
-				NO_VOTE + (ofLeader.isEmpty() ? "" : ". The Raft leader reports: " + ofLeader));
+		Decision reason = ((leader != null) ? rules.mayAdd(self) : rules.withoutLeader()).then(() -> ofLeader.isEmpty()
+				? NO_VOTE : Decision.all(List.of(NO_VOTE, Reason.LEADER_REPORTS.with(ofLeader))));
 		// A server that acts as a client keeps that role until it can serve requests as
 		// a voter. Switching to JOINING in between would make a ready application report
 		// that it is not ready.
@@ -309,7 +294,7 @@ final class ServerListStep extends VoterStep {
 		}
 	}
 
-	private void becomeClient(String reason, @Nullable ServerReport leader) {
+	private void becomeClient(Decision reason, @Nullable ServerReport leader) {
 		becomeClient(reason, leader,
 				(leader != null) ? addresses(peers(leader.getConfirmedVotersList())) : this.run.listed());
 	}

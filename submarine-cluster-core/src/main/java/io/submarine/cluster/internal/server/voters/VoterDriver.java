@@ -23,6 +23,7 @@ import io.submarine.cluster.internal.protocol.Overview;
 import io.submarine.cluster.internal.protocol.ServerReport;
 import io.submarine.cluster.internal.server.storage.IdentityFile;
 import io.submarine.cluster.internal.server.storage.ServerStartException;
+import io.submarine.cluster.internal.server.voters.Decision.Wait;
 import io.submarine.cluster.internal.stats.VotersView;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -270,7 +271,7 @@ public final class VoterDriver {
 		ServerReports.Answers answers = this.reports.answers();
 		Map<ServerAddress, ServerReport> recent = answers.since(this.run.createdNanos());
 		RollCall rollCall = rollCall(now, answers, recent);
-		return (rollCall.nameProblem() != null || !rollCall.silent(0).isEmpty()) ? present
+		return (!rollCall.checkName().proceeds() || !rollCall.silent(0).isEmpty()) ? present
 				: recent.values().stream().mapToInt(ServerReport::getFormatLevel).min().orElse(present);
 	}
 
@@ -332,9 +333,8 @@ public final class VoterDriver {
 			}
 			catch (RuntimeException ex) {
 				logger.debug("Failed to evaluate or apply the cluster membership. The next round will retry.", ex);
-				String reason = "this server failed to update its cluster membership and will retry. Cause: "
-						+ ((ex.getCause() != null) ? ex.getCause() : ex);
-				show(this.overviews.current().toBuilder().setWaitingFor(reason).build());
+				show(this.overviews.current(),
+						Reason.STEP_FAILED.with(String.valueOf((ex.getCause() != null) ? ex.getCause() : ex)));
 			}
 			this.deciding.set(false);
 			if (needsDecision() || !this.state.isStable(this.host.status())) {
@@ -426,7 +426,8 @@ public final class VoterDriver {
 					this.state.identity().cluster(), VoterState.addresses(announce.voters(), this.state.instance()));
 		}
 		else if (action instanceof Action.Show show) {
-			show(Overviews.withLag(show.overview(), this.host.replicationLag(this.state.proposed())));
+			show(Overviews.withLag(show.overview(), this.host.replicationLag(this.state.proposed())),
+					show.waitingFor());
 		}
 		else if (action instanceof Action.StartNode start) {
 			this.host.startNode(start.firstVoter());
@@ -451,7 +452,7 @@ public final class VoterDriver {
 			this.host.voteWith(vote.voters());
 		}
 		else if (action instanceof Action.BecomeClient client) {
-			this.host.becomeClient(client.reason(), client.leader(), client.term(), client.voters());
+			this.host.becomeClient(Messages.of(client.reason()), client.leader(), client.term(), client.voters());
 		}
 		else if (action instanceof Action.TransferLeadership transfer) {
 			this.host.transferLeadership(transfer.successor());
@@ -487,8 +488,8 @@ public final class VoterDriver {
 		}
 	}
 
-	private void show(Overview overview) {
-		this.overviews.show(overview, this.state, this.reports.wrongNames(this.run.instance() == null),
+	private void show(Overview overview, Decision waitingFor) {
+		this.overviews.show(overview, waitingFor, this.state, this.reports.wrongNames(this.run.instance() == null),
 				this.clock.nanoTime());
 	}
 
@@ -629,12 +630,11 @@ public final class VoterDriver {
 	 */
 	public @Nullable String recoveryRefusal(Collection<ServerAddress> lost) {
 		if (this.host.data().replaced()) {
-			return ServerListStep.REPLACED;
+			return Messages.of(ServerListStep.REPLACED);
 		}
 		String diskProblem = this.reports.disk().problem();
 		if (diskProblem != null) {
-			return "this server does not have enough disk space for the copy of the data that a recovery "
-					+ "writes. Free up disk space and retry the request. Disk status: " + diskProblem;
+			return Messages.of(Reason.NO_DISK_SPACE_FOR_RECOVERY.with(diskProblem));
 		}
 		long called = this.clock.nanoTime();
 		lookUp();
@@ -667,18 +667,21 @@ public final class VoterDriver {
 	}
 
 	@Nullable String recoveryRefusal(Collection<ServerAddress> lost, Map<ServerAddress, ServerReport> recent, long calledNanos) {
+		return (mayRecover(lost, recent, calledNanos) instanceof Wait refusal) ? Messages.of(refusal) : null;
+	}
+
+	private Decision mayRecover(Collection<ServerAddress> lost, Map<ServerAddress, ServerReport> recent,
+			long calledNanos) {
 		Voters voters = readVoters();
 		if (this.run.instance() != null) {
 			ServerReports.Answers answers = this.reports.answers();
 			down().forEach(recent::remove);
 			recent.put(this.run.address(), answers.own());
 			boolean informed = hasLookedUpSince(calledNanos);
-			String refusal = rollCall(this.state, answers, recent).refusal(voters, lost);
-			return (refusal != null || informed) ? refusal
-					: "the DNS lookup did not complete in time, so a voter that has just started with newer "
-							+ "data could be overlooked. Retry the request";
+			return rollCall(this.state, answers, recent).mayRecoverManually(voters, lost)
+				.then(() -> informed ? Decision.PROCEED : Reason.LOOK_UP_TIMED_OUT.with());
 		}
-		return Recovery.refusal(Objects.requireNonNull(recent.get(this.run.address())),
+		return Recovery.mayRecover(Objects.requireNonNull(recent.get(this.run.address())),
 				this.state.rules(voters, this.host.store(), recent), recent.values(), lost);
 	}
 

@@ -13,6 +13,7 @@ import java.util.stream.Collectors;
 import com.alipay.sofa.jraft.entity.PeerId;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.protocol.ServerReport;
+import io.submarine.cluster.internal.server.voters.Decision.Wait;
 import io.submarine.cluster.internal.transport.raft.PeerIds;
 import org.jspecify.annotations.Nullable;
 
@@ -105,7 +106,7 @@ public final class VoterRules {
 		List<PeerId> before = this.voters.current();
 		List<PeerId> after = new ArrayList<>(before);
 		List<PeerId> added = this.missing.stream()
-			.filter((server) -> obstacle(server) == null)
+			.filter((server) -> mayAdd(server).proceeds())
 			.map(this::peerAt)
 			.toList();
 		if (!lost().isEmpty()) {
@@ -146,76 +147,54 @@ public final class VoterRules {
 	}
 
 	/**
-	 * Returns the reason why a server cannot be added as a voter now, or {@code null} if
-	 * it can be added.
+	 * Checks whether a server can be added as a voter now.
 	 */
-	@Nullable String obstacle(ServerAddress server) {
+	Decision mayAdd(ServerAddress server) {
 		ServerReport report = this.reports.get(server);
 		if (!this.voters.isQuorum((voter) -> lists(voter, server))) {
 			List<PeerId> others = voters((voter) -> !lists(voter, server));
 			int all = this.voters.all().size();
-			return ("%s is on the server list of %s of %s voters, but it is added only when a majority lists "
-					+ "it. To add it, restart %s with the new server list")
-				.formatted(server, all - others.size(), all, addresses(others));
+			return Reason.LISTED_BY_MINORITY.with(server, all - others.size(), all, addresses(others));
 		}
 		if (report == null) {
 			return (this.voters.all().size() == 1 && !replaced().isEmpty())
-					? ("%s has not responded since the cluster was recovered. Start that server with an empty "
-							+ "data directory. Never start it with its old data, which could form a second cluster")
-						.formatted(server)
-					: ("%s is on the server list but is not responding, so it cannot be added as a voter. Start "
-							+ "that server")
-						.formatted(server);
+					? Reason.UNRESPONSIVE_SINCE_RECOVERY.with(server) : Reason.NEW_SERVER_UNRESPONSIVE.with(server);
 		}
 		if (report.getDataSet() != this.dataSet) {
-			return report.getHasData() ? foreignData(report)
-					: "%s is responding but has not joined the cluster yet".formatted(server);
+			return report.getHasData() ? foreignData(report) : Reason.NOT_JOINED_YET.with(server);
 		}
 		if (!report.getListedList().contains(server.toString())) {
-			return ("%s cannot be added as a voter because it is not on its own server list. Restart that "
-					+ "server with the new server list")
-				.formatted(server);
+			return Reason.NOT_ON_OWN_LIST.with(server);
 		}
-		return unmetRequirement(report, this.formatLevel, this.storeBytes);
+		return canHoldData(report, this.formatLevel, this.storeBytes);
 	}
 
 	/**
 	 * Checks whether a server can hold the data of the cluster, which requires a recent
-	 * enough release, enough heap and enough disk space. Returns a message that describes
-	 * the first unmet requirement, or {@code null} if all are met.
+	 * enough release, enough heap and enough disk space.
 	 */
-	static @Nullable String unmetRequirement(ServerReport report, int formatLevel, long storeBytes) {
+	static Decision canHoldData(ServerReport report, int formatLevel, long storeBytes) {
 		String server = report.getAddress();
 		if (report.getFormatLevel() < formatLevel) {
-			return ("%s needs a newer release to become a voter, because the cluster stores its data in "
-					+ "format level %s")
-				.formatted(server, formatLevel);
+			return Reason.RELEASE_TOO_OLD.with(server, formatLevel);
 		}
 		if (report.getStoreBytes() < storeBytes) {
-			return ("%s needs a larger heap to become a voter. Its heap can hold a key-value store of %s "
-					+ "bytes, but the store requires %s bytes. Restart it with a higher -Xmx, or delete entries")
-				.formatted(server, report.getStoreBytes(), storeBytes);
+			return Reason.HEAP_TOO_SMALL.with(server, report.getStoreBytes(), storeBytes);
 		}
-		return report.getDiskProblem().isEmpty() ? null
-				: "%s needs more disk space to become a voter: %s".formatted(server, report.getDiskProblem());
+		return report.getDiskProblem().isEmpty() ? Decision.PROCEED
+				: Reason.DISK_TOO_FULL.with(server, report.getDiskProblem());
 	}
 
 	/**
-	 * Returns a message for operators that explains what the leader is waiting for and
-	 * what to do, or {@code null} if there is nothing to report.
+	 * Returns what the leader is waiting for.
 	 */
-	@Nullable String waitingFor() {
+	Decision waitingFor() {
 		if (!lost().isEmpty()) {
-			return ("%s has restarted with a different data directory, so the Raft leader will remove it and "
-					+ "add it again as a new voter")
-				.formatted(PeerIds.address(lost().get(0)));
+			return Reason.DISK_REPLACED.with(PeerIds.address(lost().get(0)));
 		}
 		if (!this.missing.isEmpty()) {
-			String obstacles = this.missing.stream()
-				.map(this::obstacle)
-				.filter(Objects::nonNull)
-				.collect(Collectors.joining(". "));
-			return obstacles.isEmpty() ? "the Raft leader is copying the data to " + names(this.missing) : obstacles;
+			return Decision.all(this.missing.stream().map(this::mayAdd).toList())
+				.then(() -> Reason.COPYING_DATA.with(this.missing));
 		}
 		for (PeerId voter : this.voters.all()) {
 			ServerReport report = this.reports.get(PeerIds.address(voter));
@@ -223,108 +202,85 @@ public final class VoterRules {
 				return foreignData(report);
 			}
 		}
-		String leaving = leaving();
-		return (leaving != null) ? leaving : upgrading();
+		return leaving().then(this::upgrading);
 	}
 
 	/**
-	 * Returns a message if only some of the voters support a newer format level, or
-	 * {@code null} otherwise. An unresponsive voter is assumed to run the old release.
+	 * Waits if only some of the voters support a newer format level. An unresponsive
+	 * voter is assumed to run the old release.
 	 */
-	private @Nullable String upgrading() {
+	private Decision upgrading() {
 		List<PeerId> old = voters((voter) -> report(voter).getFormatLevel() <= this.formatLevel);
-		return (old.isEmpty() || old.size() == this.ofVoters.size()) ? null
-				: ("a rolling upgrade is in progress. It is complete when the new release also runs on %s. "
-						+ "Until then, you can roll back to the old release")
-					.formatted(addresses(old));
+		return (old.isEmpty() || old.size() == this.ofVoters.size()) ? Decision.PROCEED
+				: Reason.UPGRADE_IN_PROGRESS.with(addresses(old));
 	}
 
-	private @Nullable String leaving() {
+	private Decision leaving() {
 		for (ServerAddress server : this.listed) {
 			List<PeerId> without = voters((voter) -> isPresent(voter) && !lists(voter, server));
 			if (!without.isEmpty()) {
-				return ("%s is not on the server list of %s, but it is still a voter because other voters list "
-						+ "it. To remove it, restart %s with the new server list, and stop %1$s only after it has "
-						+ "been removed. To keep it, add it to the server list of %2$s")
-					.formatted(server, addresses(without), addresses(voters((voter) -> lists(voter, server))));
+				return Reason.STILL_LISTED_BY_OTHERS.with(server, addresses(without),
+						addresses(voters((voter) -> lists(voter, server))));
 			}
 		}
 		if (unlisted().isEmpty()) {
-			return null;
+			return Decision.PROCEED;
 		}
 		List<PeerId> silent = voters((voter) -> !isPresent(voter) && !unlisted().contains(voter));
-		return "the Raft leader will remove %s, which no responding voter has on its server list"
-			.formatted(addresses(unlisted()))
-				+ (silent.isEmpty() ? "" : ". The removal is waiting for a response from " + addresses(silent));
+		return Decision.all(List.of(Reason.REMOVAL_PENDING.with(addresses(unlisted())),
+				silent.isEmpty() ? Decision.PROCEED : Reason.REMOVAL_AWAITS_RESPONSE.with(addresses(silent))));
 	}
 
 	/**
-	 * Returns a message that explains why no leader can be elected if some voters are
-	 * running without their data or with the data of another cluster. Returns
-	 * {@code null} if no cause is known other than servers being down.
+	 * Explains why no leader can be elected if some voters are running without their data
+	 * or with the data of another cluster. Proceeds if no cause is known other than
+	 * servers being down.
 	 */
-	@Nullable String withoutLeader() {
+	Decision withoutLeader() {
 		Predicate<PeerId> mayVote = (voter) -> isPresent(voter) || !this.reports.containsKey(PeerIds.address(voter));
 		List<PeerId> withoutData = voters(mayVote.negate());
 		if (withoutData.isEmpty()) {
-			return null;
+			return Decision.PROCEED;
 		}
-		String strangers = foreignDataProblem();
-		if (strangers != null) {
+		if (checkForeignData() instanceof Wait strangers) {
 			return strangers;
 		}
-		String reason = "the following servers are running without their previous data and therefore cannot vote: "
-				+ addresses(withoutData);
+		Decision reason = Reason.VOTERS_WITHOUT_DATA.with(addresses(withoutData));
 		if (this.voters.isQuorum(mayVote)) {
 			return reason;
 		}
 		boolean bootstrapping = this.voters.current().size() == 1 || this.voters.previous().size() == 1;
-		return reason + ". The remaining voters are not a majority, so no Raft leader can be elected. Restore "
-				+ "the original data directories of those servers, or call the 'recover' operation of the "
-				+ "cluster endpoint"
-				+ (bootstrapping
-						? ". If this is the first startup of the cluster, no data has been stored yet. In that "
-								+ "case, stop the other servers, archive their data directories, and restart them with "
-								+ "empty ones"
-						: "");
+		return Decision.all(List.of(reason, Reason.NO_MAJORITY_WITH_DATA.with(),
+				bootstrapping ? Reason.FIRST_STARTUP_FAILED.with() : Decision.PROCEED));
 	}
 
 	/**
-	 * Returns a message that names the servers that hold data of an unrelated cluster, or
-	 * {@code null} if there are none. Data that a recovery of this cluster has replaced
-	 * is not treated as unrelated.
+	 * Checks that no server holds data of an unrelated cluster. Data that a recovery of
+	 * this cluster has replaced is not treated as unrelated.
 	 */
-	@Nullable String foreignDataProblem() {
+	Decision checkForeignData() {
 		List<String> strangers = this.reports.values()
 			.stream()
 			.filter((report) -> isForeign(report) && !replaced().contains(report.getDataSet()))
 			.map(ServerReport::getAddress)
 			.sorted()
 			.toList();
-		return strangers.isEmpty() ? null
-				: ("this server and %s hold data that belongs to different clusters. Correct the server "
-						+ "list (submarine.server.addr), or stop the servers that hold the wrong data and archive "
-						+ "their data directories")
-					.formatted(names(strangers));
+		return strangers.isEmpty() ? Decision.PROCEED : Reason.SERVERS_WITH_OTHER_DATA.with(strangers);
 	}
 
 	private boolean isForeign(ServerReport report) {
 		return report.getHasData() && report.getDataSet() != this.dataSet;
 	}
 
-	private String foreignData(ServerReport report) {
+	private Decision foreignData(ServerReport report) {
 		if (!replaced().contains(report.getDataSet()) && report.getVotersCount() > 1
 				&& !report.getListedList().containsAll(this.listed.stream().map(ServerAddress::toString).toList())) {
 			// The server appears to be part of another working cluster, possibly in
 			// production. Do not advise the operator to discard its data.
-			return ("%s cannot join this cluster because it belongs to another cluster, whose servers are "
-					+ "%s. Correct the server list of this cluster (submarine.server.addr)")
-				.formatted(report.getAddress(), names(report.getListedList()));
+			return Reason.MEMBER_OF_OTHER_CLUSTER.with(report.getAddress(), report.getListedList());
 		}
-		return ("%s cannot join this cluster because it holds data %s. Stop that server, archive its "
-				+ "data directory, and restart it with an empty one")
-			.formatted(report.getAddress(),
-					replaced().contains(report.getDataSet()) ? "from before the recovery" : "of another cluster");
+		return replaced().contains(report.getDataSet()) ? Reason.DATA_FROM_BEFORE_RECOVERY.with(report.getAddress())
+				: Reason.DATA_OF_OTHER_CLUSTER.with(report.getAddress());
 	}
 
 	/**
@@ -392,8 +348,8 @@ public final class VoterRules {
 		return PeerIds.of(server, Objects.requireNonNull(this.reports.get(server)).getId());
 	}
 
-	private static String addresses(List<PeerId> servers) {
-		return names(PeerIds.addresses(servers));
+	private static List<ServerAddress> addresses(List<PeerId> servers) {
+		return PeerIds.addresses(servers);
 	}
 
 	/**

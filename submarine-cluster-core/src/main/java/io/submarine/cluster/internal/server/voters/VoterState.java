@@ -125,7 +125,7 @@ record VoterState(VoterDriver.Run run, IdentityFile identity, Role role, Voters 
 	 * The time at which the leader first attempted the current membership change, and the
 	 * last failure of that change. Both are shown to operators.
 	 */
-	record Attempt(Instant since, String failure) {
+	record Attempt(Instant since, @Nullable String failure) {
 	}
 
 	enum Role {

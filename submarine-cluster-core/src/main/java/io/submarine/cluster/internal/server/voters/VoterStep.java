@@ -198,7 +198,7 @@ abstract sealed class VoterStep permits ServerListStep, InstanceStep {
 	private void changeEnded(Action.ChangeVoters change, @Nullable String failure) {
 		this.proposed = List.of();
 		if (failure != null) {
-			this.attempt = new Attempt(change.since(), "; the last attempt failed: " + failure);
+			this.attempt = new Attempt(change.since(), failure);
 			return;
 		}
 		this.attempt = null;
@@ -300,14 +300,20 @@ abstract sealed class VoterStep permits ServerListStep, InstanceStep {
 	 * Appends the start time and the last failure of the current membership change, if
 	 * there is one, to the leader's reason for waiting.
 	 */
-	@Nullable String withAttempt(@Nullable String waitingFor) {
-		return (waitingFor == null || this.attempt == null) ? waitingFor : waitingFor
-				+ " (membership change in progress since %s%s)".formatted(this.attempt.since(), this.attempt.failure());
+	Decision withAttempt(Decision waitingFor) {
+		Attempt attempt = this.attempt;
+		if (waitingFor.proceeds() || attempt == null) {
+			return waitingFor;
+		}
+		String failure = attempt.failure();
+		return (failure != null) ? Reason.CHANGE_FAILED.with(waitingFor, attempt.since(), failure)
+				: Reason.CHANGE_IN_PROGRESS.with(waitingFor, attempt.since());
 	}
 
 	private void change(List<PeerId> from, List<PeerId> to) {
 		if (this.attempt == null) {
-			this.attempt = new Attempt(Instant.ofEpochMilli(this.now.wallMillis()).truncatedTo(ChronoUnit.SECONDS), "");
+			this.attempt = new Attempt(Instant.ofEpochMilli(this.now.wallMillis()).truncatedTo(ChronoUnit.SECONDS),
+					null);
 		}
 		this.actions.add(new Action.ChangeVoters(from, to, this.attempt.since()));
 	}
@@ -329,7 +335,7 @@ abstract sealed class VoterStep permits ServerListStep, InstanceStep {
 		this.actions.add(new Action.VoteWith(addresses(peers)));
 	}
 
-	void becomeClient(String reason, @Nullable ServerReport leader, List<ServerAddress> voting) {
+	void becomeClient(Decision reason, @Nullable ServerReport leader, List<ServerAddress> voting) {
 		this.role = Role.CLIENT;
 		this.actions.add((leader != null)
 				? new Action.BecomeClient(reason, ServerAddress.parse(leader.getAddress()), leader.getTerm(), voting)

@@ -9,6 +9,7 @@ import com.alipay.sofa.jraft.entity.PeerId;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.protocol.ServerReport;
 import io.submarine.cluster.internal.transport.raft.PeerIds;
+import org.jspecify.annotations.Nullable;
 
 /** What some instances answer. Each is a letter, which is its host and gives its id. */
 final class InstanceReports {
@@ -28,6 +29,13 @@ final class InstanceReports {
 
 	static List<PeerId> peers(String names) {
 		return names.chars().mapToObj(PeerIds::ofInstance).toList();
+	}
+
+	/**
+	 * Returns the message for a decision, or {@code null} if the decision is to proceed.
+	 */
+	static @Nullable String message(Decision decision) {
+		return decision.proceeds() ? null : Messages.of(decision);
 	}
 
 	/** Lets instances answer that are ready, and have equal logs. */

@@ -6,6 +6,7 @@ import com.alipay.sofa.jraft.entity.PeerId;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
+import static io.submarine.cluster.internal.server.voters.InstanceReports.message;
 import static io.submarine.cluster.internal.server.voters.InstanceReports.peer;
 import static io.submarine.cluster.internal.server.voters.InstanceReports.peers;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -28,7 +29,7 @@ class InstanceRulesTests {
 	}
 
 	private @Nullable String waitingFor(String voters) {
-		return rules(voters).waitingFor(KnownInstances.NONE.heard(this.reports.build(), List.of(), 0));
+		return message(rules(voters).waitingFor(KnownInstances.NONE.heard(this.reports.build(), List.of(), 0)));
 	}
 
 	@Test
@@ -44,7 +45,7 @@ class InstanceRulesTests {
 		earlier.answer("c");
 		this.reports.answer("ab");
 		assertThat(next("abc")).isNull();
-		assertThat(rules("abc").waitingFor(KnownInstances.NONE.heard(earlier.build(), List.of(), 0)))
+		assertThat(message(rules("abc").waitingFor(KnownInstances.NONE.heard(earlier.build(), List.of(), 0))))
 			.isEqualTo("c:1 did not respond to the Raft leader within the heartbeat timeout. "
 					+ "Restart each unresponsive voter, or start another instance to replace it");
 		this.reports.answer("d");

@@ -9,6 +9,7 @@ import io.submarine.cluster.ServerAddress;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
+import static io.submarine.cluster.internal.server.voters.InstanceReports.message;
 import static io.submarine.cluster.internal.server.voters.InstanceReports.peers;
 import static io.submarine.cluster.internal.server.voters.SimulatedCluster.address;
 import static io.submarine.cluster.internal.server.voters.SimulatedCluster.addresses;
@@ -40,11 +41,11 @@ class RollCallTests {
 	}
 
 	private @Nullable String incompleteReason() {
-		return rollCall().incompleteReason(null);
+		return message(rollCall().checkComplete(null));
 	}
 
 	private @Nullable String refusal(String voters, String lost) {
-		return rollCall().refusal(Voters.of(peers(voters)), addresses(lost));
+		return message(rollCall().mayRecoverManually(Voters.of(peers(voters)), addresses(lost)));
 	}
 
 	@Test
@@ -102,11 +103,11 @@ class RollCallTests {
 	void instanceThatBeginsTheClusterIsWaitedForUntilTheDnsMustListIt() {
 		named("a");
 		RollCall.Announcement announcement = new RollCall.Announcement(address('b'), this.now);
-		assertThat(rollCall().incompleteReason(announcement))
+		assertThat(message(rollCall().checkComplete(announcement)))
 			.isEqualTo("b:1 is bootstrapping or recovering the cluster");
 		pass(40);
 		named("a");
-		assertThat(rollCall().incompleteReason(announcement)).isNull();
+		assertThat(message(rollCall().checkComplete(announcement))).isNull();
 		this.reports.of('c').setBegins(true);
 		assertThat(incompleteReason()).isEqualTo("c:1 is bootstrapping or recovering the cluster");
 	}

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import static io.submarine.cluster.internal.server.voters.InstanceReports.message;
 import static org.assertj.core.api.Assertions.assertThat;
 
 class VoterRulesTests {
@@ -74,7 +75,7 @@ class VoterRulesTests {
 	void firstServerOfTheListBootstrapsWhenAllAnswerWithoutData() {
 		report(B, 1, 0, false);
 		assertThat(start(A, 0)).isInstanceOfSatisfying(Start.Wait.class,
-				(wait) -> assertThat(wait.reason()).contains("is waiting for a response from c:1")
+				(wait) -> assertThat(message(wait.reason())).contains("is waiting for a response from c:1")
 					.doesNotContain("b:1"));
 		report(C, 1, 0, false);
 		assertThat(start(A, 0)).isEqualTo(new Start.Bootstrap());
@@ -87,17 +88,18 @@ class VoterRulesTests {
 		report(A, 1, DATA_SET, true);
 		report(B, 1, DATA_SET, true);
 		Voters all = Voters.of(voters(1, 1, 1));
-		assertThat(new VoterRules(all, DATA_SET, 1, this.reports).waitingFor()).isNull();
+		assertThat(message(new VoterRules(all, DATA_SET, 1, this.reports).waitingFor())).isNull();
 		this.reports.put(A, this.reports.get(A).toBuilder().setFormatLevel(2).build());
-		assertThat(new VoterRules(all, DATA_SET, 1, this.reports).waitingFor()).contains("also runs on b:1, c:1.");
+		assertThat(message(new VoterRules(all, DATA_SET, 1, this.reports).waitingFor()))
+			.contains("also runs on b:1, c:1.");
 	}
 
 	@Test
 	void nobodyBootstrapsWithDifferentLists() {
 		report(B, 1, 0, false);
 		report(C, 1, 0, false, List.of(B, C));
-		assertThat(start(A, 0)).isInstanceOfSatisfying(Start.Wait.class,
-				(wait) -> assertThat(wait.reason()).contains("c:1 lists b:1, c:1", "this server lists a:1, b:1, c:1"));
+		assertThat(start(A, 0)).isInstanceOfSatisfying(Start.Wait.class, (wait) -> assertThat(message(wait.reason()))
+			.contains("c:1 lists b:1, c:1", "this server lists a:1, b:1, c:1"));
 	}
 
 	@Test
@@ -110,7 +112,7 @@ class VoterRulesTests {
 	void itJoinsOnlyAClusterMostOfWhoseVotersItLists() {
 		List<ServerAddress> foreign = List.of(C, new ServerAddress("x", 1), new ServerAddress("y", 1));
 		reportVoters(C, foreign, foreign);
-		assertThat(start(A, 0)).isInstanceOfSatisfying(Start.Wait.class, (wait) -> assertThat(wait.reason())
+		assertThat(start(A, 0)).isInstanceOfSatisfying(Start.Wait.class, (wait) -> assertThat(message(wait.reason()))
 			.contains("voters c:1, x:1, y:1", "Correct the server list of this server"));
 
 		reportVoters(C, foreign, ALL);
@@ -137,7 +139,7 @@ class VoterRulesTests {
 		report(A, 1, 8, true);
 		report(B, 2, 8, true);
 
-		assertThat(new VoterRules(Voters.of(voters(1, 2)), 8, 1, this.reports).waitingFor())
+		assertThat(message(new VoterRules(Voters.of(voters(1, 2)), 8, 1, this.reports).waitingFor()))
 			.contains("Correct the server list of this cluster")
 			.doesNotContain("archive", "data directory");
 	}
@@ -156,7 +158,7 @@ class VoterRulesTests {
 		report(B, 1, DATA_SET, true);
 		report(C, 1, 8, true);
 		assertThat(start(A, 0)).isInstanceOfSatisfying(Start.Wait.class,
-				(wait) -> assertThat(wait.reason()).contains("b:1", "c:1", "different clusters"));
+				(wait) -> assertThat(message(wait.reason())).contains("b:1", "c:1", "different clusters"));
 	}
 
 	private List<PeerId> next(List<PeerId> voters) {
@@ -202,7 +204,7 @@ class VoterRulesTests {
 		report(B, 5, DATA_SET, false);
 		report(C, 4, DATA_SET, false);
 		assertThat(next(voters(1, 2, 3))).isNull();
-		assertThat(rules(voters(1, 2, 3)).withoutLeader()).contains("b:1, c:1", "recover");
+		assertThat(message(rules(voters(1, 2, 3)).withoutLeader())).contains("b:1, c:1", "recover");
 	}
 
 	@Test
@@ -229,7 +231,7 @@ class VoterRulesTests {
 		report(C, 4, DATA_SET, false);
 		VoterRules upgraded = new VoterRules(Voters.of(voters(1, 2)), DATA_SET, 2, this.reports);
 		assertThat(upgraded.next(voters(1).get(0), 0)).isNull();
-		assertThat(upgraded.waitingFor()).contains("c:1 needs a newer release");
+		assertThat(message(upgraded.waitingFor())).contains("c:1 needs a newer release");
 	}
 
 	/**
@@ -240,9 +242,10 @@ class VoterRulesTests {
 		report(A, 5, DATA_SET, false);
 		report(B, 2, DATA_SET, true);
 		report(C, 3, DATA_SET, true);
-		assertThat(new VoterRules(new Voters(voters(1, 2, 3), voters(1)), DATA_SET, 1, this.reports).withoutLeader())
+		assertThat(message(
+				new VoterRules(new Voters(voters(1, 2, 3), voters(1)), DATA_SET, 1, this.reports).withoutLeader()))
 			.contains("a:1", "recover");
-		assertThat(rules(voters(1, 2, 3)).withoutLeader()).doesNotContain("recover");
+		assertThat(message(rules(voters(1, 2, 3)).withoutLeader())).doesNotContain("recover");
 	}
 
 	@Test
@@ -261,7 +264,7 @@ class VoterRulesTests {
 		report(A, 1, DATA_SET, true, List.of(C));
 		report(B, 2, DATA_SET, true, List.of(C));
 		assertThat(next(voters(1, 2, 3))).isNull();
-		assertThat(rules(voters(1, 2, 3)).waitingFor())
+		assertThat(message(rules(voters(1, 2, 3)).waitingFor()))
 			.isEqualTo("the Raft leader will remove a:1, b:1, which no responding voter has on its server list. "
 					+ "The removal is waiting for a response from c:1");
 	}
@@ -299,7 +302,7 @@ class VoterRulesTests {
 				assertThat(PeerIds.addresses(voters)).containsAll(before.stream().filter(list::contains).toList());
 			}
 			assertThat(PeerIds.addresses(voters)).isEqualTo(list);
-			assertThat(rules(voters).waitingFor()).isNull();
+			assertThat(message(rules(voters).waitingFor())).isNull();
 		}
 	}
 
