@@ -54,50 +54,24 @@ final class InstanceStep extends VoterStep {
 
 	private KnownInstances known;
 
-	private List<PeerId> reportedVoters;
+	private InstanceState.LeaderContact contact;
 
-	private long votersChangedNanos;
+	private InstanceState.Progress progress;
 
-	private @Nullable Long leaderNanos;
-
-	private @Nullable Long asksAllNanos;
-
-	private RollCall.@Nullable Attendance attendance;
-
-	private RollCall.@Nullable Announcement announcement;
-
-	private @Nullable Wait refusal;
-
-	private boolean restarting;
-
-	private List<Integer> leaving;
-
-	private Application application;
-
-	private long leavingNanos;
+	private InstanceState.Lifecycle lifecycle;
 
 	InstanceStep(VoterState state, InstanceState instance, Moment now) {
 		super(state, now);
 		this.settings = Objects.requireNonNull(state.run().instance());
 		this.known = instance.known();
-		this.reportedVoters = instance.reportedVoters();
-		this.votersChangedNanos = instance.votersChangedNanos();
-		this.leaderNanos = instance.leaderNanos();
-		this.asksAllNanos = instance.asksAllNanos();
-		this.attendance = instance.attendance();
-		this.announcement = instance.announcement();
-		this.refusal = instance.refusal();
-		this.restarting = instance.restarting();
-		this.leaving = instance.leaving();
-		this.application = instance.application();
-		this.leavingNanos = instance.leavingNanos();
+		this.contact = instance.contact();
+		this.progress = instance.progress();
+		this.lifecycle = instance.lifecycle();
 	}
 
 	@Override
-	InstanceState instance() {
-		return new InstanceState(this.known, this.reportedVoters, this.votersChangedNanos, this.leaderNanos,
-				this.asksAllNanos, this.attendance, this.announcement, this.refusal, this.restarting, this.leaving,
-				this.application, this.leavingNanos);
+	InstanceState discovery() {
+		return new InstanceState(this.known, this.contact, this.progress, this.lifecycle);
 	}
 
 	@Override
@@ -107,17 +81,16 @@ final class InstanceStep extends VoterStep {
 			this.actions.add(Plain.DECIDE_AGAIN);
 		}
 		else if (observation instanceof Observation.RestartBegun) {
-			this.restarting = true;
+			this.progress = this.progress.restartBegun();
 		}
 		else if (observation instanceof Observation.Progressed progressed) {
-			if (progressed.application().compareTo(this.application) > 0) {
-				this.application = progressed.application();
-				this.leavingNanos = progressed.sinceNanos();
-				if (this.application.isLeaving() && this.asksAllNanos != null) {
+			if (progressed.application().compareTo(this.lifecycle.application()) > 0) {
+				this.lifecycle = this.lifecycle.progressedTo(progressed.application(), progressed.sinceNanos());
+				if (this.lifecycle.application().isLeaving() && this.contact.asksAllNanos() != null) {
 					// Ignore earlier responses when deciding whether this instance may
 					// exit. They would not include an instance that has only just
 					// started.
-					this.asksAllNanos = this.now.nanos();
+					this.contact = this.contact.askingAllSince(this.now.nanos());
 				}
 				this.actions.add(Plain.ASK_OTHERS);
 				this.actions.add(Plain.DECIDE_AGAIN);
@@ -125,8 +98,8 @@ final class InstanceStep extends VoterStep {
 		}
 		else {
 			super.observe(observation);
-			if (!this.voters.equals(this.before.voters())) {
-				this.votersChangedNanos = this.now.nanos();
+			if (!voters().equals(this.before.voters())) {
+				this.contact = this.contact.withVoters(this.contact.reportedVoters(), this.now.nanos());
 			}
 		}
 	}
@@ -138,7 +111,7 @@ final class InstanceStep extends VoterStep {
 	 */
 	@Override
 	void start(VoterHost.Data data) {
-		this.actions.add(new Action.SetVoters(this.identity.voters()));
+		this.actions.add(new Action.SetVoters(identity().voters()));
 		if (dataSet() != 0) {
 			ignoreBackup("this instance already belongs to a cluster");
 		}
@@ -156,42 +129,43 @@ final class InstanceStep extends VoterStep {
 			}
 			this.known = this.known.with(List.of(address), this.now.nanos());
 			if (caller.getBegins()) {
-				this.announcement = new RollCall.Announcement(address, this.now.nanos());
+				this.progress = this.progress.withAnnouncement(new RollCall.Announcement(address, this.now.nanos()));
 			}
 		}
 	}
 
 	@Override
 	void decide(Survey survey) {
-		if (this.restarting) {
+		if (this.progress.restarting()) {
 			return;
 		}
 		Map<ServerAddress, ServerReport> reports = recent(survey, this.now.nanos() - ServerReports.VALID_NANOS);
 		ServerReport leader = leader(reports.values());
-		boolean led = this.leading || leader != null || (this.role == Role.VOTER && survey.status().leader() != null);
+		boolean led = leading() || leader != null || (role() == Role.VOTER && survey.status().leader() != null);
 		learn(survey, reports, leader, led);
 		RollCall rollCall = new RollCall(this.settings, this.known, survey.answers(), reports, this.now.nanos());
 		if (led) {
-			this.attendance = null;
+			this.progress = this.progress.withAttendance(null);
 		}
 		if (switchesDataSet(survey, reports.values(), led)) {
 			return;
 		}
 		Decision waitingFor = survey.data().nodeStarted() ? Decision.PROCEED
 				: begin(survey, reports.values(), rollCall);
-		if (this.leading) {
+		if (leading()) {
 			waitingFor = lead(survey, reports.values(), rollCall);
 		}
 		else if (survey.data().nodeStarted()) {
 			waitingFor = (leader != null) ? follow(leader, survey.answers().own())
 					: led ? Decision.PROCEED : withoutLeader(survey, rollCall);
 			this.actions.add(new Action.HoldElections(RollCall.isReplaced(dataSet(), reports.values())
-					|| instanceWithSameId(reports.values()) != null || (leader != null && this.role != Role.VOTER)));
+					|| instanceWithSameId(reports.values()) != null || (leader != null && role() != Role.VOTER)));
 		}
-		if (this.application == Application.LEAVING && mayStop(survey, reports.values(), rollCall, leader, led)) {
-			this.application = Application.RELEASED;
+		if (this.lifecycle.application() == Application.LEAVING
+				&& mayStop(survey, reports.values(), rollCall, leader, led)) {
+			this.lifecycle = this.lifecycle.progressedTo(Application.RELEASED, this.lifecycle.leavingNanos());
 		}
-		List<PeerId> shown = (leader != null && !this.leading) ? this.reportedVoters : lastVoters();
+		List<PeerId> shown = (leader != null && !leading()) ? this.contact.reportedVoters() : lastVoters();
 		this.actions.add(new Action.Show(
 				Overviews.ofInstances(shown, this.known, rollCall.silent(0), reports, dataSet()), waitingFor));
 		this.actions.add(Plain.STORE_IDENTITY);
@@ -216,23 +190,23 @@ final class InstanceStep extends VoterStep {
 	private void learn(Survey survey, Map<ServerAddress, ServerReport> reports, @Nullable ServerReport leader,
 			boolean led) {
 		long nanos = this.now.nanos();
-		if (leader != null && !this.reportedVoters.equals(peers(leader.getConfirmedVotersList()))) {
-			this.reportedVoters = peers(leader.getConfirmedVotersList());
-			this.votersChangedNanos = nanos;
+		if (leader != null && !this.contact.reportedVoters().equals(peers(leader.getConfirmedVotersList()))) {
+			this.contact = this.contact.withVoters(peers(leader.getConfirmedVotersList()), nanos);
 		}
-		RollCall.Announcement announced = this.announcement;
+		RollCall.Announcement announced = this.progress.announcement();
 		ServerReport since = (announced != null) ? recent(survey, announced.nanos()).get(announced.instance()) : null;
 		if (since != null && !since.getBegins()) {
-			this.announcement = null;
+			this.progress = this.progress.withAnnouncement(null);
 		}
-		List<PeerId> allVoters = Stream.of(this.proposed, this.confirmed, this.voters.all(), this.reportedVoters)
+		List<PeerId> allVoters = Stream
+			.of(this.leadership.proposed(), this.leadership.confirmed(), voters().all(), this.contact.reportedVoters())
 			.flatMap(List::stream)
 			.distinct()
 			.toList();
 		Map<Integer, ServerAddress> located = this.known.addresses();
 		this.known = this.known.heard(reports, allVoters, nanos);
-		this.known = this.known.answered(this.leading ? this.voters.all() : List.of(), survey.answers(),
-				reports.values(), nanos);
+		this.known = this.known.answered(leading() ? voters().all() : List.of(), survey.answers(), reports.values(),
+				nanos);
 		if (!this.known.addresses().equals(located)) {
 			this.actions.add(new Action.Locate(this.known.addresses()));
 		}
@@ -243,15 +217,19 @@ final class InstanceStep extends VoterStep {
 			.filter((address) -> !address.isEmpty())
 			.distinct()
 			.forEach((address) -> near.add(ServerAddress.parse(address)));
-		if (leader == null || this.leading || this.identity.isVoter()) {
+		if (leader == null || leading() || identity().isVoter()) {
 			allVoters.forEach((voter) -> near.add(this.known.address(voter)));
 		}
 		near.removeIf((address) -> !PeerIds.isKnown(address));
 		this.known = this.known.with(near, nanos).with(survey.answers().aliases().values(), nanos);
-		this.leaderNanos = led ? Long.valueOf(nanos) : this.leaderNanos;
-		boolean asksAll = this.leading || !survey.data().nodeStarted() || this.leaderNanos == null
-				|| nanos - this.leaderNanos > electionNanos(reports.values());
-		this.asksAllNanos = asksAll ? Objects.requireNonNullElse(this.asksAllNanos, nanos) : null;
+		if (led) {
+			this.contact = this.contact.ledAt(nanos);
+		}
+		Long ledNanos = this.contact.leaderNanos();
+		boolean asksAll = leading() || !survey.data().nodeStarted() || ledNanos == null
+				|| nanos - ledNanos > electionNanos(reports.values());
+		this.contact = this.contact
+			.askingAllSince(asksAll ? Objects.requireNonNullElse(this.contact.asksAllNanos(), nanos) : null);
 		connect(asksAll ? this.known.contacts().keySet() : near);
 	}
 
@@ -274,7 +252,7 @@ final class InstanceStep extends VoterStep {
 	 * responses has elapsed.
 	 */
 	private boolean hasAskedAll(Survey survey) {
-		Long since = this.asksAllNanos;
+		Long since = this.contact.asksAllNanos();
 		if (since == null) {
 			return false;
 		}
@@ -283,7 +261,7 @@ final class InstanceStep extends VoterStep {
 	}
 
 	private Set<ServerAddress> otherInstances(Survey survey) {
-		Set<ServerAddress> instances = new TreeSet<>(this.others);
+		Set<ServerAddress> instances = new TreeSet<>(others());
 		instances.removeAll(survey.answers().aliases().keySet());
 		return instances;
 	}
@@ -342,7 +320,7 @@ final class InstanceStep extends VoterStep {
 	private @Nullable ServerReport instanceWithSameId(Collection<ServerReport> reports) {
 		String self = this.run.address().toString();
 		return reports.stream()
-			.filter((report) -> report.getId() == this.identity.id() && !report.getAddress().equals(self))
+			.filter((report) -> report.getId() == identity().id() && !report.getAddress().equals(self))
 			.findFirst()
 			.orElse(null);
 	}
@@ -354,15 +332,15 @@ final class InstanceStep extends VoterStep {
 	private Decision begin(Survey survey, Collection<ServerReport> reports, RollCall rollCall) {
 		if (dataSet() == 0) {
 			ServerReport member = preferred(reports.stream().filter(ServerReport::getHasData).toList(), reports);
-			if (this.application.isLeaving()) {
+			if (this.lifecycle.application().isLeaving()) {
 				return Reason.SHUTTING_DOWN.with();
 			}
 			if (member == null) {
 				return advanceRollCall(survey, rollCall);
 			}
-			this.attendance = null;
+			this.progress = this.progress.withAttendance(null);
 			ignoreBackup("this instance receives its data from the other instances");
-			this.actions.add(new Action.Join(this.identity.joining(member.getDataSet(), member.getReplacesList())));
+			this.actions.add(new Action.Join(identity().joining(member.getDataSet(), member.getReplacesList())));
 			return Reason.JOINING_CLUSTER.with();
 		}
 		ServerReport twin = instanceWithSameId(reports);
@@ -370,10 +348,12 @@ final class InstanceStep extends VoterStep {
 			// Reject the start permanently, even if the other instance stops later. The
 			// copied directory lacks whatever the original has acknowledged since the
 			// copy was made.
-			this.refusal = Reason.SERVER_ID_SHARED.with(twin.getAddress(), this.run.address().toString());
+			this.progress = this.progress
+				.refusedFor(Reason.SERVER_ID_SHARED.with(twin.getAddress(), this.run.address().toString()));
 		}
-		if (this.refusal != null) {
-			return this.refusal;
+		Wait refusal = this.progress.refusal();
+		if (refusal != null) {
+			return refusal;
 		}
 		if (twin != null) {
 			return Reason.SERVER_ID_SHARED.with(twin.getAddress(), this.run.address().toString());
@@ -389,8 +369,8 @@ final class InstanceStep extends VoterStep {
 		boolean mayEndOthers = survey.answers().own().getHasData() && leader(reports) == null;
 		List<String> strangers = reports.stream()
 			.filter((report) -> report.getDataSet() != 0 && report.getDataSet() != dataSet()
-					&& !this.identity.replaces().contains(report.getDataSet()))
-			.filter((report) -> this.identity.isOnlyVoter()
+					&& !identity().replaces().contains(report.getDataSet()))
+			.filter((report) -> identity().isOnlyVoter()
 					|| (mayEndOthers && report.getHasData() && report.getDataSet() > dataSet()))
 			.map(ServerReport::getAddress)
 			.toList();
@@ -400,18 +380,19 @@ final class InstanceStep extends VoterStep {
 				// Reject the start permanently. DNS omits the other instances whenever
 				// they restart, so a later check could miss them and let the older data
 				// win.
-				this.refusal = Reason.NEWER_DATA_PROTECTED.with(strangers);
-				return this.refusal;
+				Wait conflict = Reason.NEWER_DATA_PROTECTED.with(strangers);
+				this.progress = this.progress.refusedFor(conflict);
+				return conflict;
 			}
 			return Reason.DATA_SETS_CONFLICT.with(strangers, advanceRollCall(survey, rollCall));
 		}
-		if (this.identity.isOnlyVoter() && rollCall.checkName() instanceof Wait problem) {
+		if (identity().isOnlyVoter() && rollCall.checkName() instanceof Wait problem) {
 			return problem;
 		}
 		// The first node of a data set waits for slow instances without a timeout. A
 		// slow instance may hold newer data, which it would discard as soon as this
 		// older data set had a leader.
-		boolean isFirst = this.identity.isOnlyVoter() || (mayEndOthers && !this.settings.ephemeral()
+		boolean isFirst = identity().isOnlyVoter() || (mayEndOthers && !this.settings.ephemeral()
 				&& reports.stream().noneMatch((report) -> report.getDataSet() == dataSet() && report.getNodeRunning()));
 		List<ServerAddress> slow = slow(survey, rollCall);
 		if (isFirst && !slow.isEmpty()) {
@@ -435,35 +416,35 @@ final class InstanceStep extends VoterStep {
 	 * Adopts the role (voter or standby) that the leader's report implies.
 	 */
 	private Decision follow(ServerReport leader, ServerReport own) {
-		if (this.reportedVoters.contains(this.identity.peer())) {
-			vote(isLoggedVoter() ? this.identity.voters() : this.reportedVoters);
+		if (this.contact.reportedVoters().contains(identity().peer())) {
+			vote(isLoggedVoter() ? identity().voters() : this.contact.reportedVoters());
 			return Decision.PROCEED;
 		}
-		if (this.identity.isVoter() && this.role == Role.VOTER) {
-			this.identity = this.identity.withRemoved(true);
+		if (identity().isVoter() && role() == Role.VOTER) {
+			this.membership = this.membership.withRemoved(true);
 		}
 		Decision lack = VoterRules.canHoldData(own, leader.getFormatLevelInUse(), leader.getNeededStoreBytes());
-		if (!lack.proceeds() && this.role == Role.JOINING) {
+		if (!lack.proceeds() && role() == Role.JOINING) {
 			// This instance cannot hold the data, so it must not become ready. That
 			// halts a rolling update before the update stops the last voter.
 			return lack;
 		}
-		if (leader.getCopying() && !leader.getLeaving() && this.role == Role.JOINING) {
+		if (leader.getCopying() && !leader.getLeaving() && role() == Role.JOINING) {
 			// Delay readiness during the copy. Otherwise a rolling update would stop the
 			// next voter and could leave the data on a single disk.
 			return Reason.READY_AFTER_COPY.with();
 		}
-		becomeClient(STANDBY, leader, addresses(this.reportedVoters));
+		becomeClient(STANDBY, leader, addresses(this.contact.reportedVoters()));
 		return Decision.PROCEED;
 	}
 
 	private Decision withoutLeader(Survey survey, RollCall rollCall) {
-		Decision reason = (this.asksAllNanos != null) ? advanceRollCall(survey, rollCall) : Decision.PROCEED;
-		if (this.role == Role.CLIENT) {
-			becomeClient(reason.then(() -> STANDBY), null, addresses(this.reportedVoters));
+		Decision reason = (this.contact.asksAllNanos() != null) ? advanceRollCall(survey, rollCall) : Decision.PROCEED;
+		if (role() == Role.CLIENT) {
+			becomeClient(reason.then(() -> STANDBY), null, addresses(this.contact.reportedVoters()));
 		}
-		else if (this.role == Role.VOTER) {
-			voteWith(this.identity.voters());
+		else if (role() == Role.VOTER) {
+			voteWith(identity().voters());
 		}
 		return reason;
 	}
@@ -474,13 +455,14 @@ final class InstanceStep extends VoterStep {
 	 * for.
 	 */
 	private Decision advanceRollCall(Survey survey, RollCall rollCall) {
-		if (rollCall.checkComplete(this.announcement) instanceof Wait gap) {
-			this.attendance = (this.attendance != null && rollCall.lacksOnlyLookUp()) ? this.attendance.announced(null)
-					: null;
+		if (rollCall.checkComplete(this.progress.announcement()) instanceof Wait gap) {
+			RollCall.Attendance earlier = this.progress.attendance();
+			this.progress = this.progress
+				.withAttendance((earlier != null && rollCall.lacksOnlyLookUp()) ? earlier.announced(null) : null);
 			return gap;
 		}
-		RollCall.Attendance present = rollCall.attend(this.attendance);
-		this.attendance = present;
+		RollCall.Attendance present = rollCall.attend(this.progress.attendance());
+		this.progress = this.progress.withAttendance(present);
 		if (!rollCall.hasLasted(present)) {
 			return Reason.ROLL_CALL_RUNNING.with();
 		}
@@ -491,17 +473,17 @@ final class InstanceStep extends VoterStep {
 		boolean acts = first.equals(survey.answers().own());
 		Decision delay = mayCreateDataSet(rollCall, first, acts);
 		if (!delay.proceeds() || !acts) {
-			this.attendance = present.announced(null);
+			this.progress = this.progress.withAttendance(present.announced(null));
 			return delay.then(() -> Reason.OTHER_INSTANCE_SELECTED.with(first.getAddress()));
 		}
 		Long announced = present.announcedNanos();
 		if (announced == null) {
-			this.attendance = present.announced(this.now.nanos());
+			this.progress = this.progress.withAttendance(present.announced(this.now.nanos()));
 			this.actions.add(Plain.ASK_OTHERS);
 		}
 		else if (recent(survey, announced).size() == present.processes().size()) {
 			if (rollCall.dataSets().isEmpty()) {
-				this.actions.add(new Action.Bootstrap(this.identity));
+				this.actions.add(new Action.Bootstrap(identity()));
 			}
 			else {
 				this.actions.add(new Action.Recover(rollCall.dataSets()));
@@ -515,7 +497,7 @@ final class InstanceStep extends VoterStep {
 	 * given that the roll call is complete.
 	 */
 	private Decision mayCreateDataSet(RollCall rollCall, ServerReport first, boolean isThis) {
-		if (rollCall.canBeElected(first, isThis ? this.voters : Voters.of(peers(first.getVotersList())))) {
+		if (rollCall.canBeElected(first, isThis ? voters() : Voters.of(peers(first.getVotersList())))) {
 			return Reason.ELECTION_RUNNING.with();
 		}
 		if (first.getLeaving() && RollCall.storedDataSet(first) == 0) {
@@ -536,13 +518,14 @@ final class InstanceStep extends VoterStep {
 		}
 		// Measure up to the last DNS lookup instead of the current time, because the
 		// result of that lookup may be several seconds old.
-		return (this.known.lookedUpNanos() - this.votersChangedNanos >= RollCall.AFTER_CHANGE_NANOS) ? Decision.PROCEED
-				: Reason.VOTERS_CHANGED_RECENTLY.with(first.getAddress(),
+		return (this.known.lookedUpNanos() - this.contact.votersChangedNanos() >= RollCall.AFTER_CHANGE_NANOS)
+				? Decision.PROCEED : Reason.VOTERS_CHANGED_RECENTLY.with(first.getAddress(),
 						TimeUnit.NANOSECONDS.toSeconds(RollCall.AFTER_CHANGE_NANOS));
 	}
 
 	private List<PeerId> lastVoters() {
-		return (this.role == Role.VOTER || this.reportedVoters.isEmpty()) ? this.voters.all() : this.reportedVoters;
+		return (role() == Role.VOTER || this.contact.reportedVoters().isEmpty()) ? voters().all()
+				: this.contact.reportedVoters();
 	}
 
 	/**
@@ -550,9 +533,9 @@ final class InstanceStep extends VoterStep {
 	 * change where necessary. Returns what the leader is waiting for.
 	 */
 	private Decision lead(Survey survey, Collection<ServerReport> reports, RollCall rollCall) {
-		PeerId self = this.identity.peer();
+		PeerId self = identity().peer();
 		InstanceRules rules = rules(survey, reports);
-		this.leaving = rules.dispensable();
+		this.lifecycle = this.lifecycle.withDispensable(rules.dispensable());
 		if (mayChangeVoters()) {
 			long since = lastChangeOrStopNanos(survey);
 			// If the removal of a leaving voter can be postponed, wait for the responses
@@ -563,7 +546,8 @@ final class InstanceStep extends VoterStep {
 			boolean informed = survey.answers().areComplete(awaited, survey.down(), since, this.now.nanos());
 			Map<ServerAddress, ServerReport> sinceChange = recent(survey, since);
 			sinceChange.values().retainAll(reports);
-			boolean failed = this.attempt != null && this.attempt.failure() != null;
+			VoterState.Attempt attempt = this.leadership.attempt();
+			boolean failed = attempt != null && attempt.failure() != null;
 			List<PeerId> next = informed
 					? rules(survey, sinceChange.values()).next(self, failed ? survey.random() : null) : null;
 			if (next == null || next.contains(self) || knowsWhoElseStops()) {
@@ -571,7 +555,7 @@ final class InstanceStep extends VoterStep {
 			}
 		}
 		else if (!this.before.newcomers().isEmpty() && rules.isRemovalUrgent()
-				&& this.now.nanos() - this.before.proposedNanos() > SHORT_COPY_NANOS) {
+				&& this.now.nanos() - this.leadership.proposedNanos() > SHORT_COPY_NANOS) {
 			this.actions.add(new Action.CancelCopy(this.before.newcomers()));
 		}
 		List<ServerAddress> silent = rollCall.silent(KnownInstances.MEMORY_NANOS);
@@ -593,10 +577,10 @@ final class InstanceStep extends VoterStep {
 		return Stream
 			.concat(survey.answers().others().values().stream(),
 					Stream.of(new Received(survey.answers().own(), this.now.nanos())))
-			.filter((answer) -> answer.report().getLeaving() && this.voters.all().contains(PeerIds.of(answer.report())))
+			.filter((answer) -> answer.report().getLeaving() && voters().all().contains(PeerIds.of(answer.report())))
 			.mapToLong(
 					(answer) -> answer.askedNanos() - TimeUnit.MILLISECONDS.toNanos(answer.report().getLeavingMillis()))
-			.reduce(this.changedNanos, (one, other) -> (one - other > 0) ? one : other);
+			.reduce(this.leadership.changedNanos(), (one, other) -> (one - other > 0) ? one : other);
 	}
 
 	/**
@@ -606,11 +590,12 @@ final class InstanceStep extends VoterStep {
 	 * needless election at a time when all instances are busy.
 	 */
 	private boolean knowsWhoElseStops() {
-		return this.asksAllNanos != null && this.now.nanos() - this.asksAllNanos >= InstanceRules.STOP_SPREAD.toNanos();
+		Long since = this.contact.asksAllNanos();
+		return since != null && this.now.nanos() - since >= InstanceRules.STOP_SPREAD.toNanos();
 	}
 
 	private InstanceRules rules(Survey survey, Collection<ServerReport> reports) {
-		return new InstanceRules(this.settings, this.voters, dataSet(), survey.store(), reports, (voter) -> this.known
+		return new InstanceRules(this.settings, voters(), dataSet(), survey.store(), reports, (voter) -> this.known
 			.silenceNanos(voter, this.now.nanos()) >= this.settings.heartbeatTimeout().toNanos());
 	}
 
@@ -623,25 +608,25 @@ final class InstanceStep extends VoterStep {
 	 */
 	private boolean mayStop(Survey survey, Collection<ServerReport> reports, RollCall rollCall,
 			@Nullable ServerReport leader, boolean led) {
-		if (!survey.data().nodeStarted() && (dataSet() == 0 || this.refusal != null)) {
+		if (!survey.data().nodeStarted() && (dataSet() == 0 || this.progress.refusal() != null)) {
 			return true;
 		}
-		if (leader != null && leader.getReleasedList().contains(this.identity.id())
+		if (leader != null && leader.getReleasedList().contains(identity().id())
 				&& leader.getTerm() >= survey.data().term()) {
 			return true;
 		}
 		// With ephemeral storage, keep running even if no other instance is visible. A
 		// replacement that is still starting will need the data.
-		if (this.settings.ephemeral() && (led || this.identity.isVoter())) {
+		if (this.settings.ephemeral() && (led || identity().isVoter())) {
 			return false;
 		}
 		// A voter needs a DNS lookup from after the start of its shutdown, and then a
 		// response from every address. An instance that is paused or has only just
 		// started may be the only one that keeps running.
-		if (this.identity.isVoter() && this.known.lookedUpNanos() - this.leavingNanos < 0) {
+		if (identity().isVoter() && this.known.lookedUpNanos() - this.lifecycle.leavingNanos() < 0) {
 			return false;
 		}
-		List<ServerAddress> awaited = this.identity.isVoter() ? rollCall.silent(0) : slow(survey, rollCall);
+		List<ServerAddress> awaited = identity().isVoter() ? rollCall.silent(0) : slow(survey, rollCall);
 		return hasAskedAll(survey) && awaited.isEmpty() && reports.stream()
 			.allMatch((report) -> report.getLeaving() || (report.getHasData() && report.getDataSet() != dataSet()));
 	}

@@ -75,7 +75,8 @@ final class Overviews {
 		List<String> refusals = this.host.rejectedConnections();
 		// A voter that follows a leader shows the leader's reason for waiting, so it
 		// does not add its own rejected connections.
-		if (!refusals.isEmpty() && (state.leading() || !state.hasVote() || this.host.status().leader() == null)) {
+		if (!refusals.isEmpty()
+				&& (state.leadership().leading() || !state.hasVote() || this.host.status().leader() == null)) {
 			reason += ("%sConnections between this server and other servers are rejected (%s). Check that "
 					+ "submarine.server.addr, submarine.cluster.security.* and submarine.cluster.environment "
 					+ "match on all servers")

@@ -28,20 +28,33 @@ final class ServerListStep extends VoterStep {
 
 	private static final Decision NO_VOTE = Reason.NOT_A_VOTER_YET.with();
 
-	ServerListStep(VoterState state, Moment now) {
-		super(state, now);
+	private ServerListState state;
+
+	ServerListStep(VoterState before, ServerListState state, Moment now) {
+		super(before, now);
+		this.state = state;
 	}
 
 	@Override
-	@Nullable InstanceState instance() {
-		return null;
+	ServerListState discovery() {
+		return this.state;
+	}
+
+	@Override
+	void observe(Observation observation) {
+		if (observation instanceof Observation.DataRemembered remembered) {
+			this.state = this.state.withKnowsData(remembered.known());
+		}
+		else {
+			super.observe(observation);
+		}
 	}
 
 	@Override
 	void start(VoterHost.Data data) {
-		this.actions.add(new Action.SetVoters(this.identity.voters()));
+		this.actions.add(new Action.SetVoters(identity().voters()));
 		connectToNamed(List.of());
-		boolean alone = this.others.isEmpty();
+		boolean alone = others().isEmpty();
 		this.actions.add(new Action.HoldElections(!alone));
 		if (data.replaced()) {
 			becomeClient(REPLACED, null);
@@ -51,13 +64,13 @@ final class ServerListStep extends VoterStep {
 			// If this server is the only voter, it would become the leader immediately,
 			// possibly alongside another cluster. In that case resume() starts the node
 			// later, after checking the other listed servers.
-			if (alone || !this.identity.isOnlyVoter()) {
+			if (alone || !identity().isOnlyVoter()) {
 				this.actions.add(new Action.StartNode(null));
 			}
 		}
 		else if (alone) {
-			this.actions.add((this.knowsData && !this.run.restores()) ? Plain.REFUSE_EMPTY_START
-					: new Action.Bootstrap(this.identity));
+			this.actions.add((this.state.knowsData() && !this.run.restores()) ? Plain.REFUSE_EMPTY_START
+					: new Action.Bootstrap(identity()));
 		}
 		else if (this.run.restores()) {
 			// Validate the backup now, so that a corrupt file fails the startup instead
@@ -75,21 +88,21 @@ final class ServerListStep extends VoterStep {
 	 */
 	@Override
 	void asked(ServerReport caller) {
-		this.askedByVoter |= dataSet() == 0 && caller.getBootstrapped() && caller.getHasVote()
-				&& caller.getListedList().equals(texts(this.run.listed()));
+		if (dataSet() == 0 && caller.getBootstrapped() && caller.getHasVote()
+				&& caller.getListedList().equals(texts(this.run.listed()))) {
+			this.state = this.state.withAskedByVoter();
+		}
 	}
 
 	@Override
 	void decide(Survey survey) {
-		boolean informed = this.leading
-				? survey.answers()
-					.areComplete(this.before.otherVoters(), survey.down(), this.changedNanos, this.now.nanos())
-				: survey.answers().areComplete(this.others, survey.down(), this.run.createdNanos(), this.now.nanos());
+		boolean informed = leading() ? survey.answers()
+			.areComplete(this.before.otherVoters(), survey.down(), this.leadership.changedNanos(), this.now.nanos())
+				: survey.answers().areComplete(others(), survey.down(), this.run.createdNanos(), this.now.nanos());
 		Map<ServerAddress, ServerReport> reports = survey.answers().since(this.run.createdNanos());
 		connectToNamed(reports.values());
 		ServerReport leader = leader(reports.values());
-		Voters known = (leader != null && !this.leading) ? Voters.of(peers(leader.getConfirmedVotersList()))
-				: this.voters;
+		Voters known = (leader != null && !leading()) ? Voters.of(peers(leader.getConfirmedVotersList())) : voters();
 		VoterRules rules = this.before.rules(known, survey.store(), reports);
 		boolean hasData = this.before.hasData(survey.data());
 		rememberData(hasData, reports.values());
@@ -99,7 +112,7 @@ final class ServerListStep extends VoterStep {
 			this.actions.add(Plain.RETIRE);
 			waitingFor = REPLACED;
 		}
-		else if (this.leading) {
+		else if (leading()) {
 			lead(survey, informed);
 			waitingFor = withAttempt(rules.waitingFor());
 		}
@@ -110,11 +123,11 @@ final class ServerListStep extends VoterStep {
 				waitingFor = follow(survey, leader, rules);
 			}
 			this.actions.add(new Action.HoldElections((!informed && expectsAnswers(survey, rules, reports))
-					|| (leader != null && this.role == Role.CLIENT)));
+					|| (leader != null && role() == Role.CLIENT)));
 			electAfterRestart(survey, reports);
 		}
 		this.actions.add(new Action.Show(
-				Overviews.of(known.all(), this.leading ? rules.listed() : this.run.listed(), reports), waitingFor));
+				Overviews.of(known.all(), leading() ? rules.listed() : this.run.listed(), reports), waitingFor));
 		this.actions.add(Plain.STORE_IDENTITY);
 	}
 
@@ -150,9 +163,9 @@ final class ServerListStep extends VoterStep {
 	 * It is cleared when this server has received the data.
 	 */
 	private void rememberData(boolean hasData, Collection<ServerReport> reports) {
-		boolean knows = !hasData && (this.knowsData || this.askedByVoter
+		boolean knows = !hasData && (this.state.knowsData() || this.state.askedByVoter()
 				|| reports.stream().anyMatch((report) -> report.getBootstrapped() && report.getDataSet() == dataSet()));
-		if (knows != this.knowsData) {
+		if (knows != this.state.knowsData()) {
 			this.actions.add(new Action.RememberData(knows));
 		}
 	}
@@ -168,7 +181,7 @@ final class ServerListStep extends VoterStep {
 		if (start instanceof Start.Join join && (dataSet() == 0 || dataSet() == join.dataSet())) {
 			if (!survey.data().nodeStarted()) {
 				ignoreBackup("this server receives its data from the other listed servers");
-				this.actions.add(new Action.Join(this.identity.joining(join.dataSet(), join.replaces())));
+				this.actions.add(new Action.Join(identity().joining(join.dataSet(), join.replaces())));
 				// The server adopts its role in the next decision, when its Raft node is
 				// running.
 				return NO_VOTE;
@@ -185,7 +198,7 @@ final class ServerListStep extends VoterStep {
 			return Reason.CALLER_NOT_LISTED.with(survey.unlistedCaller());
 		}
 		if (this.now.nanos() - this.run.createdNanos() > ServerReports.CALL_NANOS) {
-			this.actions.add(new Action.Bootstrap(this.identity));
+			this.actions.add(new Action.Bootstrap(identity()));
 		}
 		return Reason.BOOTSTRAPPING.with();
 	}
@@ -202,7 +215,7 @@ final class ServerListStep extends VoterStep {
 		if (survey.data().nodeStarted()) {
 			return Decision.PROCEED;
 		}
-		List<ServerAddress> silent = this.others.stream()
+		List<ServerAddress> silent = others().stream()
 			.filter((other) -> !reports.containsKey(other) && !survey.absent().contains(other))
 			.toList();
 		Decision reason = rules.checkForeignData()
@@ -218,17 +231,17 @@ final class ServerListStep extends VoterStep {
 	 * Proceeds if there is nothing to wait for.
 	 */
 	private Decision follow(Survey survey, @Nullable ServerReport leader, VoterRules rules) {
-		ServerAddress self = this.identity.server();
-		if (leader != null && leader.getConfirmedVotersList().contains(this.identity.peer().toString())) {
-			vote(isLoggedVoter() ? this.identity.voters() : peers(leader.getConfirmedVotersList()));
+		ServerAddress self = identity().server();
+		if (leader != null && leader.getConfirmedVotersList().contains(identity().peer().toString())) {
+			vote(isLoggedVoter() ? identity().voters() : peers(leader.getConfirmedVotersList()));
 			return Decision.PROCEED;
 		}
-		if (leader == null && this.role == Role.VOTER) {
+		if (leader == null && role() == Role.VOTER) {
 			return (survey.status().leader() == null) ? rules.withoutLeader() : Decision.PROCEED;
 		}
 		boolean unwanted = leader != null && !(this.run.listed().contains(self) && rules.mayList(self));
-		if (unwanted && this.identity.isVoter()) {
-			this.identity = this.identity.withRemoved(true);
+		if (unwanted && identity().isVoter()) {
+			this.membership = this.membership.withRemoved(true);
 		}
 		if (!this.run.listed().contains(self)) {
 			becomeClient(Reason.REMOVED.with(), leader);
@@ -240,11 +253,11 @@ final class ServerListStep extends VoterStep {
 		// A server that acts as a client keeps that role until it can serve requests as
 		// a voter. Switching to JOINING in between would make a ready application report
 		// that it is not ready.
-		if (this.role == Role.CLIENT || unwanted) {
+		if (role() == Role.CLIENT || unwanted) {
 			becomeClient(reason, leader);
 		}
 		else {
-			this.role = Role.JOINING;
+			this.membership = this.membership.withRole(Role.JOINING);
 		}
 		return reason;
 	}
@@ -259,12 +272,12 @@ final class ServerListStep extends VoterStep {
 	 * the election.
 	 */
 	private boolean expectsAnswers(Survey survey, VoterRules rules, Map<ServerAddress, ServerReport> reports) {
-		if (this.quorumNanos == 0 && rules.hasQuorum()) {
-			this.quorumNanos = this.now.nanos();
+		if (this.state.quorumNanos() == 0 && rules.hasQuorum()) {
+			this.state = this.state.withQuorumAt(this.now.nanos());
 		}
 		int answered = reports.size() - 1;
-		return this.quorumNanos == 0 || survey.connected() > answered
-				|| this.now.nanos() - this.quorumNanos < this.run.electionTimeout().toNanos() / 2;
+		return this.state.quorumNanos() == 0 || survey.connected() > answered
+				|| this.now.nanos() - this.state.quorumNanos() < this.run.electionTimeout().toNanos() / 2;
 	}
 
 	/**
@@ -273,13 +286,15 @@ final class ServerListStep extends VoterStep {
 	 * with the most up-to-date log starts the early election, which avoids a split vote.
 	 */
 	private void electAfterRestart(Survey survey, Map<ServerAddress, ServerReport> reports) {
-		this.mayElectEarly &= survey.status().leader() == null;
+		if (survey.status().leader() != null) {
+			this.state = this.state.withoutEarlyElection();
+		}
 		// A server reports its last log index only if its Raft node is running and knows
 		// no leader.
-		if (this.mayElectEarly && this.role == Role.VOTER && reports.keySet().containsAll(this.others)
+		if (this.state.mayElectEarly() && role() == Role.VOTER && reports.keySet().containsAll(others())
 				&& reports.values().stream().allMatch((report) -> report.getLastLogIndex() > 0)
 				&& Recovery.withMostRecentLog(reports.values()).equals(survey.answers().own())) {
-			this.mayElectEarly = false;
+			this.state = this.state.withoutEarlyElection();
 			this.actions.add(Plain.ELECT_NOW);
 		}
 	}
@@ -288,9 +303,9 @@ final class ServerListStep extends VoterStep {
 		if (mayChangeVoters()) {
 			// Use only reports that were requested after the last change. An older
 			// report may carry the server ID of a disk that has since been replaced.
-			VoterRules rules = this.before.rules(this.voters, survey.store(),
-					survey.answers().since(this.changedNanos));
-			changeTo(informed ? rules.next(this.identity.peer(), survey.random()) : null, null);
+			VoterRules rules = this.before.rules(voters(), survey.store(),
+					survey.answers().since(this.leadership.changedNanos()));
+			changeTo(informed ? rules.next(identity().peer(), survey.random()) : null, null);
 		}
 	}
 

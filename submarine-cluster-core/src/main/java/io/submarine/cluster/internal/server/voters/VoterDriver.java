@@ -25,6 +25,7 @@ import io.submarine.cluster.internal.server.storage.IdentityFile;
 import io.submarine.cluster.internal.server.storage.ServerStartException;
 import io.submarine.cluster.internal.server.voters.Decision.Wait;
 import io.submarine.cluster.internal.stats.VotersView;
+import io.submarine.cluster.internal.transport.raft.PeerIds;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -172,11 +173,12 @@ public final class VoterDriver {
 		VoterState present = this.state;
 		InstanceState instance = present.instance();
 		if (this.run.hasFreePort()
-				|| (instance == null && present.others().isEmpty() && present.confirmed().size() == 1)) {
+				|| (instance == null && present.others().isEmpty() && present.leadership().confirmed().size() == 1)) {
 			return Long.MAX_VALUE;
 		}
 		VoterHost.Status status = this.host.status();
-		boolean stable = present.isStable(status) && (instance == null || !instance.application().isLeaving());
+		boolean stable = present.isStable(status)
+				&& (instance == null || !instance.lifecycle().application().isLeaving());
 		long now = this.clock.nanoTime();
 		this.askedBack.clear();
 		if (now - this.roundNanos >= (stable ? STABLE_NANOS : WAITING_NANOS)) {
@@ -202,7 +204,8 @@ public final class VoterDriver {
 	 * tell it everything that it needs.
 	 */
 	private void askInstances(VoterState present, InstanceState instance, boolean stable, long now) {
-		if (instance.asksAllNanos() != null && now - this.lookUpNanos >= (stable ? STANDBYS_NANOS : LOOK_UP_NANOS)
+		if (instance.contact().asksAllNanos() != null
+				&& now - this.lookUpNanos >= (stable ? STANDBYS_NANOS : LOOK_UP_NANOS)
 				&& this.lookingUp.compareAndSet(false, true)) {
 			this.lookUpNanos = now;
 			this.host.lookUp((found) -> {
@@ -211,11 +214,11 @@ public final class VoterDriver {
 			});
 		}
 		long pause = stable ? STANDBYS_NANOS : Math.min(present.others().size() * NANOS_PER_INSTANCE, STANDBYS_NANOS);
-		if ((present.leading() || !stable) && now - this.askedAllNanos >= pause) {
+		if ((present.leadership().leading() || !stable) && now - this.askedAllNanos >= pause) {
 			this.askedAllNanos = now;
 			askOthers();
 		}
-		else if (present.leading()) {
+		else if (present.leadership().leading()) {
 			this.reports.ask(present.otherVoters(), this::decideSoon);
 		}
 	}
@@ -254,7 +257,7 @@ public final class VoterDriver {
 	 */
 	public boolean mayStop() {
 		InstanceState instance = this.state.instance();
-		return instance == null || instance.application() == InstanceState.Application.RELEASED;
+		return instance == null || instance.lifecycle().application() == InstanceState.Application.RELEASED;
 	}
 
 	/**
@@ -282,7 +285,7 @@ public final class VoterDriver {
 	}
 
 	private boolean needsDecision() {
-		return this.undecided || this.clock.nanoTime() - this.state.changedNanos() < WAITING_NANOS;
+		return this.undecided || this.clock.nanoTime() - this.state.leadership().changedNanos() < WAITING_NANOS;
 	}
 
 	void askOthers() {
@@ -385,7 +388,7 @@ public final class VoterDriver {
 	 */
 	private synchronized void voteWithLogged() {
 		VoterState present = this.state;
-		this.host.voteWith(VoterState.addresses(present.voters().all(), present.instance()));
+		this.host.voteWith(present.addresses(present.voters().all()));
 	}
 
 	private void step(Observation observation) {
@@ -423,10 +426,10 @@ public final class VoterDriver {
 			// node on this thread.
 			this.blocking.execute(this::askOthers);
 			logger.info("A membership change has completed. The voters of cluster '{}' are now {}.",
-					this.state.identity().cluster(), VoterState.addresses(announce.voters(), this.state.instance()));
+					this.state.identity().cluster(), this.state.addresses(announce.voters()));
 		}
 		else if (action instanceof Action.Show show) {
-			show(Overviews.withLag(show.overview(), this.host.replicationLag(this.state.proposed())),
+			show(Overviews.withLag(show.overview(), this.host.replicationLag(this.state.leadership().proposed())),
 					show.waitingFor());
 		}
 		else if (action instanceof Action.StartNode start) {
@@ -560,7 +563,8 @@ public final class VoterDriver {
 			// After a restart, the replicated state is empty until a leader is known, so
 			// also derive the flag from the stored voters.
 			.setBootstrapped(this.host.store().bootstrapped() || (data.stored() && identity.voters().size() > 1))
-			.setKnowsData(present.knowsData() || present.askedByVoter())
+			.setKnowsData(
+					present.discovery() instanceof ServerListState list && (list.knowsData() || list.askedByVoter()))
 			.setRestores(this.run.restores())
 			.setTerm(status.term())
 			.addAllListed(VoterStep.texts(this.run.listed()))
@@ -572,11 +576,12 @@ public final class VoterDriver {
 				.setZone(settings.zone())
 				.setUptimeMillis(millisSince(this.run.createdNanos()))
 				.setNodeRunning(data.nodeStarted())
-				.setReady(instance.application() == InstanceState.Application.READY)
-				.setLeaving(instance.application().isLeaving())
-				.setLeavingMillis(instance.application().isLeaving() ? millisSince(instance.leavingNanos()) : 0)
+				.setReady(instance.lifecycle().application() == InstanceState.Application.READY)
+				.setLeaving(instance.lifecycle().application().isLeaving())
+				.setLeavingMillis(instance.lifecycle().application().isLeaving()
+						? millisSince(instance.lifecycle().leavingNanos()) : 0)
 				.setCopying(!present.newcomers().isEmpty())
-				.setBegins(instance.begins())
+				.setBegins(instance.progress().begins())
 				.setNeededStoreBytes(this.host.store().neededBytes())
 				.setFormatLevelInUse(this.host.store().formatLevel());
 		}
@@ -587,7 +592,8 @@ public final class VoterDriver {
 			// was the leader.
 			if (status.leading()) {
 				VoterState leader = this.state;
-				report.addAllConfirmedVoters(VoterStep.texts(leader.confirmed())).addAllReleased(leader.released());
+				report.addAllConfirmedVoters(VoterStep.texts(leader.leadership().confirmed()))
+					.addAllReleased(released(leader));
 			}
 		}
 		else if (status.leader() != null) {
@@ -598,6 +604,18 @@ public final class VoterDriver {
 			report.setLastLogTerm(last.getTerm()).setLastLogIndex(last.getIndex());
 		}
 		return report;
+	}
+
+	private static List<Integer> released(VoterState leader) {
+		InstanceState instance = leader.instance();
+		return (instance == null || leader.leadership().confirmed().isEmpty()) ? List.of()
+				: instance.lifecycle()
+					.dispensable()
+					.stream()
+					.filter((id) -> Stream
+						.of(leader.leadership().proposed(), leader.leadership().confirmed(), leader.voters().all())
+						.noneMatch((peers) -> peers.contains(PeerIds.ofInstance(id))))
+					.toList();
 	}
 
 	private long millisSince(long nanos) {
@@ -616,8 +634,8 @@ public final class VoterDriver {
 					null);
 		}
 		ServerAddress leader = this.host.status().leader();
-		Overview ofLeader = (leader != null
-				&& (present.hasVote() || (present.instance() != null && present.role() == VoterState.Role.CLIENT)))
+		Overview ofLeader = (leader != null && (present.hasVote()
+				|| (present.instance() != null && present.membership().role() == VoterState.Role.CLIENT)))
 						? this.reports.overviewOf(leader) : null;
 		return Overviews.toView((ofLeader != null) ? ofLeader : this.overviews.current());
 	}

@@ -17,42 +17,38 @@ import org.jspecify.annotations.Nullable;
  * stops or restarts. It is immutable, and only {@link VoterStep} computes the next state.
  *
  * @param run the values that do not change until the server stops
- * @param voters the voters of the latest configuration in the local Raft log
- * @param others the sorted addresses of the servers that are polled for reports
- * @param knowsData whether this server has no data but has seen that its cluster has data
- * @param askedByVoter whether a voter of a bootstrapped cluster with the same server list
- * has requested this server's report, which shows that the cluster has data
- * @param leading whether the Raft node was the leader when the last decision started
- * @param confirmed on the leader, the voters after the last completed membership change;
- * empty until the leader has confirmed them
- * @param proposed on the leader, the target voters of the membership change in progress;
- * empty if no change is in progress
- * @param proposedNanos when the membership change in progress started
- * @param attempt on the leader, the start time and last failure of the membership change
- * that it is attempting, if any
- * @param changedNanos when this server last joined a cluster, gained or lost leadership,
- * or completed a membership change
- * @param quorumNanos when a majority of the voters first responded, or 0 if that has not
- * happened yet
- * @param mayElectEarly whether the server has neither known a leader nor started an early
- * election since it started
- * @param instance the additional state for DNS discovery, or {@code null} with a server
- * list
+ * @param membership the identity and the role of this server
+ * @param leadership the progress of this server as the Raft leader
+ * @param discovery the state that depends on how the servers find each other
  */
-record VoterState(VoterDriver.Run run, IdentityFile identity, Role role, Voters voters, List<ServerAddress> others,
-		boolean knowsData, boolean askedByVoter, boolean leading, List<PeerId> confirmed, List<PeerId> proposed,
-		long proposedNanos, @Nullable Attempt attempt, long changedNanos, long quorumNanos, boolean mayElectEarly,
-		@Nullable InstanceState instance) {
+record VoterState(VoterDriver.Run run, Membership membership, Leadership leadership, Discovery discovery) {
 
 	static VoterState initial(VoterDriver.Run run, IdentityFile identity, boolean knowsData) {
-		return new VoterState(run, identity, identity.isVoter() ? Role.VOTER : Role.JOINING,
-				Voters.of(identity.voters()), List.of(), knowsData, false, false, List.of(), List.of(), 0, null,
-				run.createdNanos(), 0, true,
-				(run.instance() != null) ? InstanceState.initial(run.createdNanos()) : null);
+		return new VoterState(run,
+				new Membership(identity, identity.isVoter() ? Role.VOTER : Role.JOINING, Voters.of(identity.voters()),
+						List.of()),
+				new Leadership(false, List.of(), List.of(), 0, null, run.createdNanos()), (run.instance() != null)
+						? InstanceState.initial(run.createdNanos()) : new ServerListState(knowsData, false, 0, true));
+	}
+
+	IdentityFile identity() {
+		return this.membership.identity();
+	}
+
+	Voters voters() {
+		return this.membership.voters();
+	}
+
+	List<ServerAddress> others() {
+		return this.membership.others();
+	}
+
+	@Nullable InstanceState instance() {
+		return (this.discovery instanceof InstanceState instance) ? instance : null;
 	}
 
 	boolean hasVote() {
-		return this.role == Role.VOTER;
+		return this.membership.role() == Role.VOTER;
 	}
 
 	/**
@@ -60,11 +56,11 @@ record VoterState(VoterDriver.Run run, IdentityFile identity, Role role, Voters 
 	 * voters.
 	 */
 	List<ServerAddress> otherVoters() {
-		PeerId self = this.identity.peer();
-		return Stream.of(this.proposed, this.confirmed, this.voters.all())
+		PeerId self = identity().peer();
+		return Stream.of(this.leadership.proposed(), this.leadership.confirmed(), voters().all())
 			.flatMap(List::stream)
 			.filter((voter) -> !voter.equals(self))
-			.map((voter) -> (this.instance != null) ? this.instance.known().address(voter) : PeerIds.address(voter))
+			.map((voter) -> PeerIds.address(voter, this.discovery.addresses()))
 			.distinct()
 			.toList();
 	}
@@ -74,29 +70,15 @@ record VoterState(VoterDriver.Run run, IdentityFile identity, Role role, Voters 
 	 * to become voters.
 	 */
 	List<PeerId> newcomers() {
-		return this.proposed.stream().filter((server) -> !this.voters.all().contains(server)).toList();
-	}
-
-	/**
-	 * Returns, on the leader, the IDs of the instances that are shutting down and may
-	 * exit now. These instances are not voters, are not being added as voters, and hold
-	 * no data that is still needed.
-	 */
-	List<Integer> released() {
-		return (this.instance == null || this.confirmed.isEmpty()) ? List.of()
-				: this.instance.leaving()
-					.stream()
-					.filter((id) -> Stream.of(this.proposed, this.confirmed, this.voters.all())
-						.noneMatch((peers) -> peers.contains(PeerIds.ofInstance(id))))
-					.toList();
+		return this.leadership.proposed().stream().filter((server) -> !voters().all().contains(server)).toList();
 	}
 
 	/**
 	 * Returns the sorted addresses of the given servers. With DNS discovery, the
 	 * addresses are looked up by server ID.
 	 */
-	static List<ServerAddress> addresses(List<PeerId> peers, @Nullable InstanceState instance) {
-		return PeerIds.addresses(peers, (instance != null) ? instance.known().addresses() : Map.of());
+	List<ServerAddress> addresses(List<PeerId> peers) {
+		return PeerIds.addresses(peers, this.discovery.addresses());
 	}
 
 	/**
@@ -105,7 +87,7 @@ record VoterState(VoterDriver.Run run, IdentityFile identity, Role role, Voters 
 	 * of voters is also treated as having data.
 	 */
 	boolean hasData(VoterHost.Data data) {
-		return data.hasEntries() || (data.nodeStarted() && !this.identity.voters().isEmpty());
+		return data.hasEntries() || (data.nodeStarted() && !identity().voters().isEmpty());
 	}
 
 	/**
@@ -114,11 +96,95 @@ record VoterState(VoterDriver.Run run, IdentityFile identity, Role role, Voters 
 	 * confirms the change, so a mismatch means that the server should poll more often.
 	 */
 	boolean isStable(VoterHost.Status status) {
-		return status.leader() != null && this.role == (this.identity.isVoter() ? Role.VOTER : Role.CLIENT);
+		return status.leader() != null && this.membership.role() == (identity().isVoter() ? Role.VOTER : Role.CLIENT);
 	}
 
 	VoterRules rules(Voters known, VoterHost.Store store, Map<ServerAddress, ServerReport> reports) {
-		return new VoterRules(known, this.identity.dataSet(), store.formatLevel(), store.neededBytes(), reports);
+		return new VoterRules(known, identity().dataSet(), store.formatLevel(), store.neededBytes(), reports);
+	}
+
+	/**
+	 * The part of the state that depends on how the servers find each other.
+	 */
+	sealed interface Discovery permits ServerListState, InstanceState {
+
+		/**
+		 * Returns the address of each server ID, for servers that Raft identifies only by
+		 * ID.
+		 */
+		Map<Integer, ServerAddress> addresses();
+
+	}
+
+	/**
+	 * The place of this server in its cluster.
+	 *
+	 * @param identity the identity, which every decision stores on disk
+	 * @param role the role that the server currently acts in
+	 * @param voters the voters of the latest configuration in the local Raft log
+	 * @param others the sorted addresses of the servers that are polled for reports
+	 */
+	record Membership(IdentityFile identity, Role role, Voters voters, List<ServerAddress> others) {
+
+		Membership withIdentity(IdentityFile changed) {
+			return new Membership(changed, this.role, this.voters, this.others);
+		}
+
+		Membership withRole(Role changed) {
+			return new Membership(this.identity, changed, this.voters, this.others);
+		}
+
+		Membership withVoters(Voters logged) {
+			return new Membership(this.identity, this.role, logged, this.others);
+		}
+
+		Membership withOthers(List<ServerAddress> polled) {
+			return new Membership(this.identity, this.role, this.voters, polled);
+		}
+
+		Membership withRemoved(boolean removed) {
+			return withIdentity(this.identity.withRemoved(removed));
+		}
+
+	}
+
+	/**
+	 * The progress of this server as the Raft leader.
+	 *
+	 * @param leading whether the Raft node was the leader when the last decision started
+	 * @param confirmed the voters after the last completed membership change; empty until
+	 * the leader has confirmed them
+	 * @param proposed the target voters of the membership change in progress; empty if no
+	 * change is in progress
+	 * @param proposedNanos when the membership change in progress started
+	 * @param attempt the membership change that the leader is attempting, if any
+	 * @param changedNanos when this server last joined a cluster, gained or lost
+	 * leadership, or completed a membership change
+	 */
+	record Leadership(boolean leading, List<PeerId> confirmed, List<PeerId> proposed, long proposedNanos,
+			@Nullable Attempt attempt, long changedNanos) {
+
+		Leadership withLeading(boolean leader) {
+			return new Leadership(leader, List.of(), this.proposed, this.proposedNanos, null, this.changedNanos);
+		}
+
+		Leadership changeBegun(List<PeerId> voters, long nanos) {
+			return new Leadership(this.leading, this.confirmed, voters, nanos, this.attempt, this.changedNanos);
+		}
+
+		Leadership changeEnded(List<PeerId> voters, @Nullable Attempt failed) {
+			return new Leadership(this.leading, voters, List.of(), this.proposedNanos, failed, this.changedNanos);
+		}
+
+		Leadership withAttempt(@Nullable Attempt changed) {
+			return new Leadership(this.leading, this.confirmed, this.proposed, this.proposedNanos, changed,
+					this.changedNanos);
+		}
+
+		Leadership changedAt(long nanos) {
+			return new Leadership(this.leading, this.confirmed, this.proposed, this.proposedNanos, this.attempt, nanos);
+		}
+
 	}
 
 	/**

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 
 import com.alipay.sofa.jraft.entity.PeerId;
@@ -17,6 +18,7 @@ import io.submarine.cluster.internal.server.voters.Action.Plain;
 import io.submarine.cluster.internal.server.voters.Observation.Survey;
 import io.submarine.cluster.internal.server.voters.VoterState.Attempt;
 import io.submarine.cluster.internal.server.voters.VoterState.Role;
+import io.submarine.cluster.internal.transport.raft.PeerIds;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,63 +46,30 @@ abstract sealed class VoterStep permits ServerListStep, InstanceStep {
 
 	final List<Action> actions = new ArrayList<>();
 
-	IdentityFile identity;
+	VoterState.Membership membership;
 
-	Role role;
-
-	Voters voters;
-
-	List<ServerAddress> others;
-
-	boolean knowsData;
-
-	boolean askedByVoter;
-
-	boolean leading;
-
-	List<PeerId> confirmed;
-
-	List<PeerId> proposed;
-
-	long proposedNanos;
-
-	@Nullable Attempt attempt;
-
-	long changedNanos;
-
-	long quorumNanos;
-
-	boolean mayElectEarly;
+	VoterState.Leadership leadership;
 
 	VoterStep(VoterState state, Moment now) {
 		this.before = state;
 		this.run = state.run();
 		this.now = now;
-		this.identity = state.identity();
-		this.role = state.role();
-		this.voters = state.voters();
-		this.others = state.others();
-		this.knowsData = state.knowsData();
-		this.askedByVoter = state.askedByVoter();
-		this.leading = state.leading();
-		this.confirmed = state.confirmed();
-		this.proposed = state.proposed();
-		this.proposedNanos = state.proposedNanos();
-		this.attempt = state.attempt();
-		this.changedNanos = state.changedNanos();
-		this.quorumNanos = state.quorumNanos();
-		this.mayElectEarly = state.mayElectEarly();
+		this.membership = state.membership();
+		this.leadership = state.leadership();
+	}
+
+	/**
+	 * Returns the rules for the way in which the given server finds the other servers.
+	 */
+	static VoterStep of(VoterState state, Moment now) {
+		return (state.discovery() instanceof InstanceState instance) ? new InstanceStep(state, instance, now)
+				: new ServerListStep(state, (ServerListState) state.discovery(), now);
 	}
 
 	static Result step(VoterState state, Observation observation, Moment now) {
-		InstanceState instance = state.instance();
-		VoterStep step = (instance != null) ? new InstanceStep(state, instance, now) : new ServerListStep(state, now);
+		VoterStep step = of(state, now);
 		step.observe(observation);
-		return new Result(
-				new VoterState(step.run, step.identity, step.role, step.voters, step.others, step.knowsData,
-						step.askedByVoter, step.leading, step.confirmed, step.proposed, step.proposedNanos,
-						step.attempt, step.changedNanos, step.quorumNanos, step.mayElectEarly, step.instance()),
-				step.actions);
+		return new Result(new VoterState(step.run, step.membership, step.leadership, step.discovery()), step.actions);
 	}
 
 	/**
@@ -117,10 +86,9 @@ abstract sealed class VoterStep permits ServerListStep, InstanceStep {
 	abstract void decide(Survey survey);
 
 	/**
-	 * Returns the DNS discovery part of the next state, or {@code null} with a server
-	 * list.
+	 * Returns the part of the next state that the subclass maintains.
 	 */
-	abstract @Nullable InstanceState instance();
+	abstract VoterState.Discovery discovery();
 
 	void observe(Observation observation) {
 		if (observation instanceof Survey survey) {
@@ -144,12 +112,8 @@ abstract sealed class VoterStep permits ServerListStep, InstanceStep {
 		else if (observation instanceof Observation.Joined joined) {
 			joined(joined.identity());
 		}
-		else if (observation instanceof Observation.DataRemembered remembered) {
-			this.knowsData = remembered.known();
-		}
 		else if (observation instanceof Observation.ChangeBegins begins) {
-			this.proposed = begins.change().after();
-			this.proposedNanos = this.now.nanos();
+			this.leadership = this.leadership.changeBegun(begins.change().after(), this.now.nanos());
 		}
 		else if (observation instanceof Observation.ChangeEnded ended) {
 			changeEnded(ended.change(), ended.failure());
@@ -157,29 +121,27 @@ abstract sealed class VoterStep permits ServerListStep, InstanceStep {
 	}
 
 	private void leadership(boolean leader) {
-		if (this.leading != leader) {
-			this.leading = leader;
-			this.confirmed = List.of();
-			this.attempt = null;
+		if (leading() != leader) {
+			this.leadership = this.leadership.withLeading(leader);
 			changed();
 		}
 	}
 
 	private void logged(Voters logged) {
-		if (!logged.equals(this.voters)) {
-			this.voters = logged;
-			this.identity = this.identity.withVoters(logged.all());
-			this.actions.add(new Action.SetVoters(this.identity.voters()));
-			if (this.identity.isVoter() && !this.run.hasFreePort()) {
+		if (!logged.equals(voters())) {
+			this.membership = this.membership.withVoters(logged);
+			this.membership = this.membership.withIdentity(identity().withVoters(logged.all()));
+			this.actions.add(new Action.SetVoters(identity().voters()));
+			if (identity().isVoter() && !this.run.hasFreePort()) {
 				voteWith(logged.all());
 			}
 		}
 	}
 
 	private void bootstrapped(IdentityFile first) {
-		this.identity = first;
-		this.voters = Voters.of(first.voters());
-		this.role = Role.VOTER;
+		this.membership = this.membership.withIdentity(first);
+		this.membership = this.membership.withVoters(Voters.of(first.voters()));
+		this.membership = this.membership.withRole(Role.VOTER);
 		this.actions.add(new Action.SetVoters(first.voters()));
 		this.actions.add(new Action.StartNode((this.run.restores() || first.instance()) ? null : first.peer()));
 	}
@@ -190,21 +152,20 @@ abstract sealed class VoterStep permits ServerListStep, InstanceStep {
 	 * soon as this server reports the new identity.
 	 */
 	private void joined(IdentityFile joining) {
-		this.identity = joining;
+		this.membership = this.membership.withIdentity(joining);
 		changed();
 		this.actions.add(Plain.DECIDE_AGAIN);
 	}
 
 	private void changeEnded(Action.ChangeVoters change, @Nullable String failure) {
-		this.proposed = List.of();
 		if (failure != null) {
-			this.attempt = new Attempt(change.since(), failure);
+			this.leadership = this.leadership.changeEnded(this.leadership.confirmed(),
+					new Attempt(change.since(), failure));
 			return;
 		}
-		this.attempt = null;
-		this.confirmed = change.after();
+		this.leadership = this.leadership.changeEnded(change.after(), null);
 		if (!change.before().equals(change.after())) {
-			this.changedNanos = this.now.nanos();
+			this.leadership = this.leadership.changedAt(this.now.nanos());
 			this.actions.add(new Action.Announce(change.after()));
 		}
 		this.actions.add(Plain.DECIDE_AGAIN);
@@ -216,7 +177,7 @@ abstract sealed class VoterStep permits ServerListStep, InstanceStep {
 	 * wait for the next polling round.
 	 */
 	private void changed() {
-		this.changedNanos = this.now.nanos();
+		this.leadership = this.leadership.changedAt(this.now.nanos());
 		this.actions.add(Plain.ASK_OTHERS);
 	}
 
@@ -243,11 +204,11 @@ abstract sealed class VoterStep permits ServerListStep, InstanceStep {
 	 */
 	void connect(Set<ServerAddress> servers) {
 		List<ServerAddress> sorted = servers.stream()
-			.filter((server) -> !server.equals(this.identity.server()))
+			.filter((server) -> !server.equals(identity().server()))
 			.sorted()
 			.toList();
-		if (!sorted.equals(this.others)) {
-			this.others = sorted;
+		if (!sorted.equals(others())) {
+			this.membership = this.membership.withOthers(sorted);
 			this.actions.add(new Action.Connect(sorted));
 		}
 	}
@@ -258,15 +219,15 @@ abstract sealed class VoterStep permits ServerListStep, InstanceStep {
 	 * the current voters have been confirmed.
 	 */
 	boolean mayChangeVoters() {
-		this.role = Role.VOTER;
-		this.identity = this.identity.withRemoved(false);
+		this.membership = this.membership.withRole(Role.VOTER);
+		this.membership = this.membership.withRemoved(false);
 		this.actions.add(new Action.HoldElections(false));
 		this.actions.add(Plain.VOTE_WITH_LOGGED);
-		List<PeerId> present = this.voters.current();
-		if (!this.proposed.isEmpty() || !this.voters.previous().isEmpty()) {
+		List<PeerId> present = voters().current();
+		if (!this.leadership.proposed().isEmpty() || !voters().previous().isEmpty()) {
 			return false;
 		}
-		if (!Set.copyOf(this.confirmed).equals(Set.copyOf(present))) {
+		if (!Set.copyOf(this.leadership.confirmed()).equals(Set.copyOf(present))) {
 			// Confirm the current voters by submitting a change that leaves them as they
 			// are. JRaft accepts such a request only if no other membership change is in
 			// progress.
@@ -285,10 +246,10 @@ abstract sealed class VoterStep permits ServerListStep, InstanceStep {
 	 */
 	void changeTo(@Nullable List<PeerId> next, @Nullable ServerAddress successor) {
 		if (next == null) {
-			this.attempt = null;
+			this.leadership = this.leadership.withAttempt(null);
 		}
-		else if (next.contains(this.identity.peer())) {
-			change(this.voters.current(), next);
+		else if (next.contains(identity().peer())) {
+			change(voters().current(), next);
 		}
 		else {
 			// If the transfer fails, the next decision requests it again.
@@ -301,7 +262,7 @@ abstract sealed class VoterStep permits ServerListStep, InstanceStep {
 	 * there is one, to the leader's reason for waiting.
 	 */
 	Decision withAttempt(Decision waitingFor) {
-		Attempt attempt = this.attempt;
+		Attempt attempt = this.leadership.attempt();
 		if (waitingFor.proceeds() || attempt == null) {
 			return waitingFor;
 		}
@@ -311,23 +272,22 @@ abstract sealed class VoterStep permits ServerListStep, InstanceStep {
 	}
 
 	private void change(List<PeerId> from, List<PeerId> to) {
-		if (this.attempt == null) {
-			this.attempt = new Attempt(Instant.ofEpochMilli(this.now.wallMillis()).truncatedTo(ChronoUnit.SECONDS),
-					null);
-		}
-		this.actions.add(new Action.ChangeVoters(from, to, this.attempt.since()));
+		Attempt attempt = Objects.requireNonNullElseGet(this.leadership.attempt(),
+				() -> new Attempt(Instant.ofEpochMilli(this.now.wallMillis()).truncatedTo(ChronoUnit.SECONDS), null));
+		this.leadership = this.leadership.withAttempt(attempt);
+		this.actions.add(new Action.ChangeVoters(from, to, attempt.since()));
 	}
 
 	boolean isLoggedVoter() {
-		return this.identity.voters().contains(this.identity.peer());
+		return identity().voters().contains(identity().peer());
 	}
 
 	/**
 	 * Adopts the voter role after the leader has confirmed that this server is a voter.
 	 */
 	void vote(List<PeerId> peers) {
-		this.role = Role.VOTER;
-		this.identity = this.identity.withRemoved(false);
+		this.membership = this.membership.withRole(Role.VOTER);
+		this.membership = this.membership.withRemoved(false);
 		voteWith(peers);
 	}
 
@@ -336,18 +296,38 @@ abstract sealed class VoterStep permits ServerListStep, InstanceStep {
 	}
 
 	void becomeClient(Decision reason, @Nullable ServerReport leader, List<ServerAddress> voting) {
-		this.role = Role.CLIENT;
+		this.membership = this.membership.withRole(Role.CLIENT);
 		this.actions.add((leader != null)
 				? new Action.BecomeClient(reason, ServerAddress.parse(leader.getAddress()), leader.getTerm(), voting)
 				: new Action.BecomeClient(reason, null, 0, voting));
 	}
 
 	List<ServerAddress> addresses(List<PeerId> peers) {
-		return VoterState.addresses(peers, instance());
+		return PeerIds.addresses(peers, discovery().addresses());
 	}
 
 	long dataSet() {
-		return this.identity.dataSet();
+		return identity().dataSet();
+	}
+
+	IdentityFile identity() {
+		return this.membership.identity();
+	}
+
+	Role role() {
+		return this.membership.role();
+	}
+
+	Voters voters() {
+		return this.membership.voters();
+	}
+
+	List<ServerAddress> others() {
+		return this.membership.others();
+	}
+
+	boolean leading() {
+		return this.leadership.leading();
 	}
 
 	static List<String> texts(List<?> servers) {
