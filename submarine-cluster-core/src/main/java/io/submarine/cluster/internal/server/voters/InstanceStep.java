@@ -6,8 +6,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 import com.alipay.sofa.jraft.entity.PeerId;
@@ -49,6 +51,21 @@ final class InstanceStep extends VoterStep {
 	 * may cancel it. Most copies finish sooner than a cancellation would take effect.
 	 */
 	private static final long SHORT_COPY_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+	/**
+	 * The time that each known instance adds to the interval at which all instances are
+	 * polled. Without a leader, every instance may poll every other instance, so the
+	 * interval grows with the number of instances to limit the load.
+	 */
+	private static final long NANOS_PER_INSTANCE = TimeUnit.MILLISECONDS.toNanos(20);
+
+	/**
+	 * The interval at which the leader polls the standbys. It is longer than the interval
+	 * for voters, but shorter than the time after which a report expires.
+	 */
+	private static final long STANDBYS_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+	private static final long LOOK_UP_NANOS = TimeUnit.SECONDS.toNanos(1);
 
 	private final InstanceSettings settings;
 
@@ -143,7 +160,7 @@ final class InstanceStep extends VoterStep {
 		ServerReport leader = leader(reports.values());
 		boolean led = leading() || leader != null || (role() == Role.VOTER && survey.status().leader() != null);
 		learn(survey, reports, leader, led);
-		RollCall rollCall = new RollCall(this.settings, this.known, survey.answers(), reports, this.now.nanos());
+		RollCall rollCall = rollCall(survey.answers(), reports);
 		if (led) {
 			this.progress = this.progress.withAttendance(null);
 		}
@@ -629,6 +646,120 @@ final class InstanceStep extends VoterStep {
 		List<ServerAddress> awaited = identity().isVoter() ? rollCall.silent(0) : slow(survey, rollCall);
 		return hasAskedAll(survey) && awaited.isEmpty() && reports.stream()
 			.allMatch((report) -> report.getLeaving() || (report.getHasData() && report.getDataSet() != dataSet()));
+	}
+
+	@Override
+	Polling polling(boolean stable, boolean serving) {
+		// An instance that follows a leader does not poll, because the leader's requests
+		// tell it everything that it needs.
+		long pause = stable ? STANDBYS_NANOS : Math.min(others().size() * NANOS_PER_INSTANCE, STANDBYS_NANOS);
+		long lookUpPause = stable ? STANDBYS_NANOS : LOOK_UP_NANOS;
+		return new Polling((leading() || !stable) ? pause : Polling.NEVER,
+				(this.contact.asksAllNanos() != null) ? lookUpPause : Polling.NEVER, leading());
+	}
+
+	@Override
+	boolean isStable(VoterHost.Status status) {
+		return this.before.isStable(status) && !this.lifecycle.application().isLeaving();
+	}
+
+	@Override
+	boolean isAlone() {
+		return false;
+	}
+
+	@Override
+	boolean pollsOnConnect(ServerAddress other) {
+		// Any request that was sent before the connection was ready has failed.
+		return others().contains(other);
+	}
+
+	@Override
+	boolean storesRequestOf(ServerReport caller) {
+		return caller.hasOverview();
+	}
+
+	@Override
+	boolean hearsFromLeader() {
+		return role() != Role.JOINING;
+	}
+
+	@Override
+	boolean reportsAliases() {
+		return false;
+	}
+
+	@Override
+	long quietNanos() {
+		// The roll call makes every normal bootstrap take most of this time.
+		return this.settings.heartbeatTimeout().toNanos();
+	}
+
+	@Override
+	boolean mayExit() {
+		return this.lifecycle.application() == Application.RELEASED;
+	}
+
+	@Override
+	int formatLevelOfInstances(int present, Supplier<ServerReports.Answers> answers) {
+		ServerReports.Answers current = answers.get();
+		Map<ServerAddress, ServerReport> recent = current.since(this.run.createdNanos());
+		RollCall rollCall = rollCall(current, recent);
+		return (!rollCall.checkName().proceeds() || !rollCall.silent(0).isEmpty()) ? present
+				: recent.values().stream().mapToInt(ServerReport::getFormatLevel).min().orElse(present);
+	}
+
+	@Override
+	void describe(ServerReport.Builder report, VoterHost.Data data, VoterHost.Store store) {
+		Application application = this.lifecycle.application();
+		report.setName(this.settings.name().toString())
+			.setZone(this.settings.zone())
+			.setUptimeMillis(millisSince(this.run.createdNanos()))
+			.setNodeRunning(data.nodeStarted())
+			.setReady(application == Application.READY)
+			.setLeaving(application.isLeaving())
+			.setLeavingMillis(application.isLeaving() ? millisSince(this.lifecycle.leavingNanos()) : 0)
+			.setCopying(!this.before.newcomers().isEmpty())
+			.setBegins(this.progress.begins())
+			.setNeededStoreBytes(store.neededBytes())
+			.setFormatLevelInUse(store.formatLevel());
+	}
+
+	@Override
+	List<Integer> released() {
+		return this.leadership.confirmed().isEmpty() ? List.of()
+				: this.lifecycle.dispensable()
+					.stream()
+					.filter((id) -> Stream.of(this.leadership.proposed(), this.leadership.confirmed(), voters().all())
+						.noneMatch((peers) -> peers.contains(PeerIds.ofInstance(id))))
+					.toList();
+	}
+
+	@Override
+	boolean needsLookUp(long sinceNanos) {
+		return this.known.named() == null || this.known.lookedUpNanos() - sinceNanos < 0;
+	}
+
+	@Override
+	Decision mayRecover(RecoveryRequest request) {
+		Map<ServerAddress, ServerReport> recent = new TreeMap<>(request.reports());
+		request.down().get().forEach(recent::remove);
+		recent.put(this.run.address(), request.answers().own());
+		return rollCall(request.answers(), recent).mayRecoverManually(voters(), request.lost())
+			.then(() -> needsLookUp(request.calledNanos()) ? Reason.LOOK_UP_TIMED_OUT.with() : Decision.PROCEED);
+	}
+
+	@Override
+	List<Long> dataSetsToReplace(ServerReports.Answers answers) {
+		return rollCall(answers, answers.since(this.run.createdNanos())).dataSets();
+	}
+
+	private RollCall rollCall(ServerReports.Answers answers, Map<ServerAddress, ServerReport> reports) {
+		return new RollCall(this.settings, this.known, answers, reports, this.now.nanos());
+	}
+
+	private long millisSince(long nanos) {
+		return TimeUnit.NANOSECONDS.toMillis(this.now.nanos() - nanos);
 	}
 
 }

@@ -7,7 +7,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.TimeUnit;
 
 import com.alipay.sofa.jraft.entity.PeerId;
 import io.submarine.cluster.ServerAddress;
@@ -30,12 +29,6 @@ import org.slf4j.LoggerFactory;
 final class Overviews {
 
 	private static final Logger logger = LoggerFactory.getLogger(Overviews.class);
-
-	/**
-	 * How long a server may wait for the same reason before it logs a warning. A normal
-	 * startup or membership change completes within this time.
-	 */
-	private static final long QUIET_NANOS = TimeUnit.SECONDS.toNanos(5);
 
 	private final String name;
 
@@ -69,7 +62,9 @@ final class Overviews {
 	 * Publishes a new overview and the reason why this server is waiting. If the same
 	 * reason persists for longer than expected, it is logged once as a warning.
 	 */
-	void show(Overview next, Decision waitingFor, VoterState state, String wrongNames, long now) {
+	void show(Overview next, Decision waitingFor, VoterStep rules, String wrongNames) {
+		VoterState state = rules.before;
+		long now = rules.now.nanos();
 		String reason = waitingFor.proceeds() ? "" : Messages.of(waitingFor) + wrongNames;
 		this.decided = waitingFor;
 		List<String> refusals = this.host.rejectedConnections();
@@ -87,21 +82,11 @@ final class Overviews {
 			this.warned = false;
 			this.host.waitFor(reason.isEmpty() ? null : reason);
 		}
-		else if (!reason.isEmpty() && !this.warned && now - this.waitingSinceNanos > quietNanos(state)) {
+		else if (!reason.isEmpty() && !this.warned && now - this.waitingSinceNanos > rules.quietNanos()) {
 			this.warned = true;
 			logger.warn("{} is waiting: {}", this.name, reason);
 		}
 		this.current = next.toBuilder().setWaitingFor(reason).build();
-	}
-
-	/**
-	 * Returns how long a server may wait before it logs a warning. With DNS discovery,
-	 * this is the heartbeat timeout, because the roll call makes every normal bootstrap
-	 * take two thirds of that timeout.
-	 */
-	private static long quietNanos(VoterState state) {
-		InstanceSettings instance = state.run().instance();
-		return (instance != null) ? instance.heartbeatTimeout().toNanos() : QUIET_NANOS;
 	}
 
 	static Overview of(List<PeerId> voters, List<ServerAddress> listed, Map<ServerAddress, ServerReport> reports) {

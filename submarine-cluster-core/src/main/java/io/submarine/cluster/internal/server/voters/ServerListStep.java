@@ -4,8 +4,12 @@ import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.concurrent.Moment;
@@ -27,6 +31,12 @@ final class ServerListStep extends VoterStep {
 	static final Decision REPLACED = Reason.DATA_REPLACED.with();
 
 	private static final Decision NO_VOTE = Reason.NOT_A_VOTER_YET.with();
+
+	/**
+	 * How long a server may wait for the same reason before it logs a warning. A normal
+	 * startup or membership change completes within this time.
+	 */
+	private static final long QUIET_NANOS = TimeUnit.SECONDS.toNanos(5);
 
 	private ServerListState state;
 
@@ -312,6 +322,84 @@ final class ServerListStep extends VoterStep {
 	private void becomeClient(Decision reason, @Nullable ServerReport leader) {
 		becomeClient(reason, leader,
 				(leader != null) ? addresses(peers(leader.getConfirmedVotersList())) : this.run.listed());
+	}
+
+	@Override
+	Polling polling(boolean stable, boolean serving) {
+		boolean asks = !stable || serving || !this.before.hasVote() || !this.run.listed().contains(identity().server());
+		return new Polling(asks ? 0 : Polling.NEVER, Polling.NEVER, false);
+	}
+
+	@Override
+	boolean isStable(VoterHost.Status status) {
+		return this.before.isStable(status);
+	}
+
+	@Override
+	boolean isAlone() {
+		return others().isEmpty();
+	}
+
+	@Override
+	boolean pollsOnConnect(ServerAddress other) {
+		return false;
+	}
+
+	@Override
+	boolean storesRequestOf(ServerReport caller) {
+		return false;
+	}
+
+	@Override
+	boolean hearsFromLeader() {
+		return this.before.hasVote();
+	}
+
+	@Override
+	boolean reportsAliases() {
+		return true;
+	}
+
+	@Override
+	long quietNanos() {
+		return QUIET_NANOS;
+	}
+
+	@Override
+	boolean mayExit() {
+		return true;
+	}
+
+	@Override
+	int formatLevelOfInstances(int present, Supplier<ServerReports.Answers> answers) {
+		return Integer.MAX_VALUE;
+	}
+
+	@Override
+	void describe(ServerReport.Builder report, VoterHost.Data data, VoterHost.Store store) {
+		report.setKnowsData(this.state.knowsData() || this.state.askedByVoter());
+	}
+
+	@Override
+	List<Integer> released() {
+		return List.of();
+	}
+
+	@Override
+	boolean needsLookUp(long sinceNanos) {
+		return false;
+	}
+
+	@Override
+	Decision mayRecover(RecoveryRequest request) {
+		Map<ServerAddress, ServerReport> recent = request.reports();
+		return Recovery.mayRecover(Objects.requireNonNull(recent.get(this.run.address())),
+				this.before.rules(voters(), request.store(), recent), recent.values(), request.lost());
+	}
+
+	@Override
+	List<Long> dataSetsToReplace(ServerReports.Answers answers) {
+		return Stream.concat(identity().replaces().stream(), Stream.of(dataSet())).toList();
 	}
 
 }

@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -25,7 +24,6 @@ import io.submarine.cluster.internal.server.storage.IdentityFile;
 import io.submarine.cluster.internal.server.storage.ServerStartException;
 import io.submarine.cluster.internal.server.voters.Decision.Wait;
 import io.submarine.cluster.internal.stats.VotersView;
-import io.submarine.cluster.internal.transport.raft.PeerIds;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -53,21 +51,6 @@ public final class VoterDriver {
 	 * for a change of its role.
 	 */
 	private static final long WAITING_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
-
-	/**
-	 * The time that each known instance adds to the interval at which all instances are
-	 * polled. Without a leader, every instance may poll every other instance, so the
-	 * interval grows with the number of instances to limit the load.
-	 */
-	private static final long NANOS_PER_INSTANCE = TimeUnit.MILLISECONDS.toNanos(20);
-
-	/**
-	 * The interval at which the leader polls the standbys. It is longer than the interval
-	 * for voters, but shorter than the time after which a report expires.
-	 */
-	private static final long STANDBYS_NANOS = TimeUnit.SECONDS.toNanos(2);
-
-	private static final long LOOK_UP_NANOS = TimeUnit.SECONDS.toNanos(1);
 
 	private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
@@ -150,8 +133,8 @@ public final class VoterDriver {
 		this.random = random;
 		this.overviews = new Overviews("The server of cluster '" + identity.cluster() + "' at " + run.address(), host);
 		this.roundNanos = run.createdNanos() - STABLE_NANOS;
-		this.askedAllNanos = run.createdNanos() - STANDBYS_NANOS;
-		this.lookUpNanos = run.createdNanos() - STANDBYS_NANOS;
+		this.askedAllNanos = run.createdNanos() - Duration.ofHours(1).toNanos();
+		this.lookUpNanos = run.createdNanos() - Duration.ofHours(1).toNanos();
 	}
 
 	/**
@@ -170,26 +153,17 @@ public final class VoterDriver {
 	 * @return the number of nanoseconds until the next call is needed
 	 */
 	public long tick() {
-		VoterState present = this.state;
-		InstanceState instance = present.instance();
-		if (this.run.hasFreePort()
-				|| (instance == null && present.others().isEmpty() && present.leadership().confirmed().size() == 1)) {
+		VoterStep rules = rules();
+		if (this.run.hasFreePort() || (rules.isAlone() && rules.leadership.confirmed().size() == 1)) {
 			return Long.MAX_VALUE;
 		}
 		VoterHost.Status status = this.host.status();
-		boolean stable = present.isStable(status)
-				&& (instance == null || !instance.lifecycle().application().isLeaving());
+		boolean stable = rules.isStable(status);
 		long now = this.clock.nanoTime();
 		this.askedBack.clear();
 		if (now - this.roundNanos >= (stable ? STABLE_NANOS : WAITING_NANOS)) {
 			this.roundNanos = now;
-			if (instance != null) {
-				askInstances(present, instance, stable, now);
-			}
-			else if (!stable || status.leading() || !present.hasVote()
-					|| !this.run.listed().contains(present.identity().server())) {
-				askOthers();
-			}
+			poll(rules.polling(stable, status.leading()), now);
 			decideSoon();
 		}
 		else if (needsDecision()) {
@@ -199,37 +173,34 @@ public final class VoterDriver {
 	}
 
 	/**
-	 * Performs the DNS lookup and the polling of one round with DNS discovery. An
-	 * instance that follows a leader normally does neither, because the leader's requests
-	 * tell it everything that it needs.
+	 * Returns the rules for the current state, for queries that do not change the state.
 	 */
-	private void askInstances(VoterState present, InstanceState instance, boolean stable, long now) {
-		if (instance.contact().asksAllNanos() != null
-				&& now - this.lookUpNanos >= (stable ? STANDBYS_NANOS : LOOK_UP_NANOS)
-				&& this.lookingUp.compareAndSet(false, true)) {
+	private VoterStep rules() {
+		return VoterStep.of(this.state, this.clock.now());
+	}
+
+	private void poll(VoterStep.Polling polling, long now) {
+		if (now - this.lookUpNanos >= polling.lookUpNanos() && this.lookingUp.compareAndSet(false, true)) {
 			this.lookUpNanos = now;
 			this.host.lookUp((found) -> {
 				this.lookingUp.set(false);
 				step(new Observation.LookedUp(found, now));
 			});
 		}
-		long pause = stable ? STANDBYS_NANOS : Math.min(present.others().size() * NANOS_PER_INSTANCE, STANDBYS_NANOS);
-		if ((present.leadership().leading() || !stable) && now - this.askedAllNanos >= pause) {
+		if (now - this.askedAllNanos >= polling.allNanos()) {
 			this.askedAllNanos = now;
 			askOthers();
 		}
-		else if (present.leadership().leading()) {
-			this.reports.ask(present.otherVoters(), this::decideSoon);
+		else if (polling.voters()) {
+			this.reports.ask(this.state.otherVoters(), this::decideSoon);
 		}
 	}
 
 	/**
-	 * Notifies the driver that a connection to another server has been established. With
-	 * DNS discovery, the driver polls that server immediately, because any request sent
-	 * before the connection was ready has failed.
+	 * Notifies the driver that a connection to another server has been established.
 	 */
 	public void connected(ServerAddress other) {
-		if (this.run.instance() != null && this.state.others().contains(other)) {
+		if (rules().pollsOnConnect(other)) {
 			this.blocking.execute(() -> this.reports.ask(List.of(other), this::decideSoon));
 		}
 	}
@@ -256,8 +227,7 @@ public final class VoterDriver {
 	 * called. Always {@code true} with a server list.
 	 */
 	public boolean mayStop() {
-		InstanceState instance = this.state.instance();
-		return instance == null || instance.lifecycle().application() == InstanceState.Application.RELEASED;
+		return rules().mayExit();
 	}
 
 	/**
@@ -267,21 +237,7 @@ public final class VoterDriver {
 	 * a problem with the DNS name. With a server list, returns {@link Integer#MAX_VALUE}.
 	 */
 	public int formatLevelOfInstances(int present) {
-		VoterState now = this.state;
-		if (now.instance() == null) {
-			return Integer.MAX_VALUE;
-		}
-		ServerReports.Answers answers = this.reports.answers();
-		Map<ServerAddress, ServerReport> recent = answers.since(this.run.createdNanos());
-		RollCall rollCall = rollCall(now, answers, recent);
-		return (!rollCall.checkName().proceeds() || !rollCall.silent(0).isEmpty()) ? present
-				: recent.values().stream().mapToInt(ServerReport::getFormatLevel).min().orElse(present);
-	}
-
-	private RollCall rollCall(VoterState present, ServerReports.Answers answers,
-			Map<ServerAddress, ServerReport> recent) {
-		return new RollCall(Objects.requireNonNull(this.run.instance()),
-				Objects.requireNonNull(present.instance()).known(), answers, recent, this.clock.nanoTime());
+		return rules().formatLevelOfInstances(present, this.reports::answers);
 	}
 
 	private boolean needsDecision() {
@@ -299,8 +255,7 @@ public final class VoterDriver {
 	 */
 	public ServerReport answer(ServerReport caller) {
 		step(new Observation.Asked(caller));
-		InstanceState instance = this.state.instance();
-		if (instance != null && caller.hasOverview() && this.reports.receiveQuestion(caller)) {
+		if (rules().storesRequestOf(caller) && this.reports.receiveQuestion(caller)) {
 			decideSoon();
 		}
 		for (ServerAddress other : this.state.others()) {
@@ -492,8 +447,8 @@ public final class VoterDriver {
 	}
 
 	private void show(Overview overview, Decision waitingFor) {
-		this.overviews.show(overview, waitingFor, this.state, this.reports.wrongNames(this.run.instance() == null),
-				this.clock.nanoTime());
+		VoterStep rules = rules();
+		this.overviews.show(overview, waitingFor, rules, this.reports.wrongNames(rules.reportsAliases()));
 	}
 
 	public long dataSet() {
@@ -548,7 +503,8 @@ public final class VoterDriver {
 	 * its leader.
 	 */
 	public ServerReport.Builder report() {
-		VoterState present = this.state;
+		VoterStep rules = rules();
+		VoterState present = rules.before;
 		IdentityFile identity = present.identity();
 		VoterHost.Status status = this.host.status();
 		VoterHost.Data data = this.host.data();
@@ -563,37 +519,20 @@ public final class VoterDriver {
 			// After a restart, the replicated state is empty until a leader is known, so
 			// also derive the flag from the stored voters.
 			.setBootstrapped(this.host.store().bootstrapped() || (data.stored() && identity.voters().size() > 1))
-			.setKnowsData(
-					present.discovery() instanceof ServerListState list && (list.knowsData() || list.askedByVoter()))
 			.setRestores(this.run.restores())
 			.setTerm(status.term())
 			.addAllListed(VoterStep.texts(this.run.listed()))
 			.addAllVoters(VoterStep.texts(identity.voters()));
-		InstanceSettings settings = this.run.instance();
-		InstanceState instance = present.instance();
-		if (settings != null && instance != null) {
-			report.setName(settings.name().toString())
-				.setZone(settings.zone())
-				.setUptimeMillis(millisSince(this.run.createdNanos()))
-				.setNodeRunning(data.nodeStarted())
-				.setReady(instance.lifecycle().application() == InstanceState.Application.READY)
-				.setLeaving(instance.lifecycle().application().isLeaving())
-				.setLeavingMillis(instance.lifecycle().application().isLeaving()
-						? millisSince(instance.lifecycle().leavingNanos()) : 0)
-				.setCopying(!present.newcomers().isEmpty())
-				.setBegins(instance.progress().begins())
-				.setNeededStoreBytes(this.host.store().neededBytes())
-				.setFormatLevelInUse(this.host.store().formatLevel());
-		}
+		rules.describe(report, data, this.host.store());
 		if (this.host.isLeader()) {
 			report.setLeader(this.run.address().toString()).setOverview(this.overviews.current());
 			// Report the voters only when the server is serving as leader. Until then,
 			// the term and the voters may be left over from an earlier term in which it
 			// was the leader.
 			if (status.leading()) {
-				VoterState leader = this.state;
-				report.addAllConfirmedVoters(VoterStep.texts(leader.leadership().confirmed()))
-					.addAllReleased(released(leader));
+				VoterStep leader = rules();
+				report.addAllConfirmedVoters(VoterStep.texts(leader.leadership.confirmed()))
+					.addAllReleased(leader.released());
 			}
 		}
 		else if (status.leader() != null) {
@@ -606,37 +545,19 @@ public final class VoterDriver {
 		return report;
 	}
 
-	private static List<Integer> released(VoterState leader) {
-		InstanceState instance = leader.instance();
-		return (instance == null || leader.leadership().confirmed().isEmpty()) ? List.of()
-				: instance.lifecycle()
-					.dispensable()
-					.stream()
-					.filter((id) -> Stream
-						.of(leader.leadership().proposed(), leader.leadership().confirmed(), leader.voters().all())
-						.noneMatch((peers) -> peers.contains(PeerIds.ofInstance(id))))
-					.toList();
-	}
-
-	private long millisSince(long nanos) {
-		return TimeUnit.NANOSECONDS.toMillis(this.clock.nanoTime() - nanos);
-	}
-
 	/**
 	 * Returns the servers of the cluster as the leader last reported them. Falls back to
 	 * this server's own view if no overview from the leader applies.
 	 */
 	public VotersView view() {
-		VoterState present = this.state;
-		if (present.others().isEmpty() && present.instance() == null) {
+		VoterStep rules = rules();
+		if (rules.isAlone()) {
 			return new VotersView(List
-				.of(new VotersView.Server(this.run.address(), present.identity().id(), true, true, 0L, false, null)),
+				.of(new VotersView.Server(this.run.address(), rules.identity().id(), true, true, 0L, false, null)),
 					null);
 		}
 		ServerAddress leader = this.host.status().leader();
-		Overview ofLeader = (leader != null && (present.hasVote()
-				|| (present.instance() != null && present.membership().role() == VoterState.Role.CLIENT)))
-						? this.reports.overviewOf(leader) : null;
+		Overview ofLeader = (leader != null && rules.hearsFromLeader()) ? this.reports.overviewOf(leader) : null;
 		return Overviews.toView((ofLeader != null) ? ofLeader : this.overviews.current());
 	}
 
@@ -655,8 +576,10 @@ public final class VoterDriver {
 			return Messages.of(Reason.NO_DISK_SPACE_FOR_RECOVERY.with(diskProblem));
 		}
 		long called = this.clock.nanoTime();
-		lookUp();
-		while (!hasLookedUpSince(called) && this.clock.nanoTime() - called < RollCall.LOOK_UP_VALID_NANOS) {
+		if (rules().needsLookUp(called)) {
+			lookUp();
+		}
+		while (rules().needsLookUp(called) && this.clock.nanoTime() - called < RollCall.LOOK_UP_VALID_NANOS) {
 			LockSupport.parkNanos(POLL_NANOS);
 		}
 		Map<ServerAddress, ServerReport> recent = awaitNewReports();
@@ -668,50 +591,25 @@ public final class VoterDriver {
 	}
 
 	/**
-	 * Starts a new DNS lookup if DNS discovery is used. A recovery needs a fresh result,
-	 * because a voter that holds the latest writes may have started since the previous
-	 * lookup.
+	 * Starts a DNS lookup outside the regular schedule.
 	 */
 	void lookUp() {
-		if (this.run.instance() != null) {
-			long now = this.clock.nanoTime();
-			this.host.lookUp((found) -> step(new Observation.LookedUp(found, now)));
-		}
-	}
-
-	private boolean hasLookedUpSince(long nanos) {
-		InstanceState instance = this.state.instance();
-		return instance == null || (instance.known().named() != null && instance.known().lookedUpNanos() - nanos >= 0);
+		long now = this.clock.nanoTime();
+		this.host.lookUp((found) -> step(new Observation.LookedUp(found, now)));
 	}
 
 	@Nullable String recoveryRefusal(Collection<ServerAddress> lost, Map<ServerAddress, ServerReport> recent, long calledNanos) {
-		return (mayRecover(lost, recent, calledNanos) instanceof Wait refusal) ? Messages.of(refusal) : null;
-	}
-
-	private Decision mayRecover(Collection<ServerAddress> lost, Map<ServerAddress, ServerReport> recent,
-			long calledNanos) {
-		Voters voters = readVoters();
-		if (this.run.instance() != null) {
-			ServerReports.Answers answers = this.reports.answers();
-			down().forEach(recent::remove);
-			recent.put(this.run.address(), answers.own());
-			boolean informed = hasLookedUpSince(calledNanos);
-			return rollCall(this.state, answers, recent).mayRecoverManually(voters, lost)
-				.then(() -> informed ? Decision.PROCEED : Reason.LOOK_UP_TIMED_OUT.with());
-		}
-		return Recovery.mayRecover(Objects.requireNonNull(recent.get(this.run.address())),
-				this.state.rules(voters, this.host.store(), recent), recent.values(), lost);
+		readVoters();
+		VoterStep.RecoveryRequest request = new VoterStep.RecoveryRequest(lost, calledNanos, recent,
+				this.reports.answers(), this::down, this.host.store());
+		return (rules().mayRecover(request) instanceof Wait refusal) ? Messages.of(refusal) : null;
 	}
 
 	/**
 	 * Returns the IDs of the data sets that a recovery on this server would replace.
 	 */
 	public List<Long> dataSetsToReplace() {
-		VoterState present = this.state;
-		ServerReports.Answers answers = this.reports.answers();
-		return (present.instance() != null)
-				? rollCall(present, answers, answers.since(this.run.createdNanos())).dataSets()
-				: Stream.concat(replaces().stream(), Stream.of(dataSet())).toList();
+		return rules().dataSetsToReplace(this.reports.answers());
 	}
 
 	private Map<ServerAddress, ServerReport> awaitNewReports() {

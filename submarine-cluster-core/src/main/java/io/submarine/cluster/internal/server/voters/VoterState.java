@@ -43,10 +43,6 @@ record VoterState(VoterDriver.Run run, Membership membership, Leadership leaders
 		return this.membership.others();
 	}
 
-	@Nullable InstanceState instance() {
-		return (this.discovery instanceof InstanceState instance) ? instance : null;
-	}
-
 	boolean hasVote() {
 		return this.membership.role() == Role.VOTER;
 	}

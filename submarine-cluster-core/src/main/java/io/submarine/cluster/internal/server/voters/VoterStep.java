@@ -6,8 +6,10 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Supplier;
 
 import com.alipay.sofa.jraft.entity.PeerId;
 import io.submarine.cluster.ServerAddress;
@@ -89,6 +91,93 @@ abstract sealed class VoterStep permits ServerListStep, InstanceStep {
 	 * Returns the part of the next state that the subclass maintains.
 	 */
 	abstract VoterState.Discovery discovery();
+
+	// The driver calls the following queries on a step that it then discards.
+
+	/**
+	 * Returns how often the other servers are polled and DNS is queried in the current
+	 * state.
+	 * @param stable the result of {@link #isStable}
+	 * @param serving whether this server is the leader and is ready to serve clients
+	 */
+	abstract Polling polling(boolean stable, boolean serving);
+
+	/**
+	 * Returns whether nothing is expected to change soon, so that the server can poll
+	 * less often.
+	 */
+	abstract boolean isStable(VoterHost.Status status);
+
+	/**
+	 * Returns whether this server knows of no other server and cannot discover one.
+	 */
+	abstract boolean isAlone();
+
+	/**
+	 * Returns whether a server is polled as soon as a connection to it is established.
+	 */
+	abstract boolean pollsOnConnect(ServerAddress other);
+
+	/**
+	 * Returns whether the report that a caller sent with its request is stored like a
+	 * response.
+	 */
+	abstract boolean storesRequestOf(ServerReport caller);
+
+	/**
+	 * Returns whether the leader keeps sending its overview to this server.
+	 */
+	abstract boolean hearsFromLeader();
+
+	/**
+	 * Returns whether it is a mistake to reach a server under an address other than its
+	 * own.
+	 */
+	abstract boolean reportsAliases();
+
+	/**
+	 * Returns how long the server may wait for the same reason before it logs a warning.
+	 */
+	abstract long quietNanos();
+
+	/**
+	 * Returns whether the process may exit during a graceful shutdown.
+	 */
+	abstract boolean mayExit();
+
+	/**
+	 * Implements {@link VoterDriver#formatLevelOfInstances}.
+	 */
+	abstract int formatLevelOfInstances(int present, Supplier<ServerReports.Answers> answers);
+
+	/**
+	 * Adds the fields to this server's report that depend on how servers find each other.
+	 */
+	abstract void describe(ServerReport.Builder report, VoterHost.Data data, VoterHost.Store store);
+
+	/**
+	 * Returns, on the leader, the IDs of the instances that are shutting down and may
+	 * exit now. These instances are not voters, are not being added as voters, and hold
+	 * no data that is still needed.
+	 */
+	abstract List<Integer> released();
+
+	/**
+	 * Returns whether a manual recovery still lacks a DNS result from after the given
+	 * time. A voter that holds the latest writes may have started since an earlier
+	 * lookup.
+	 */
+	abstract boolean needsLookUp(long sinceNanos);
+
+	/**
+	 * Checks whether an operator may recover the cluster on this server.
+	 */
+	abstract Decision mayRecover(RecoveryRequest request);
+
+	/**
+	 * Returns the IDs of the data sets that a recovery on this server would replace.
+	 */
+	abstract List<Long> dataSetsToReplace(ServerReports.Answers answers);
 
 	void observe(Observation observation) {
 		if (observation instanceof Survey survey) {
@@ -342,6 +431,30 @@ abstract sealed class VoterStep permits ServerListStep, InstanceStep {
 	 * The result of a step: the next state, and the actions to execute in list order.
 	 */
 	record Result(VoterState state, List<Action> actions) {
+	}
+
+	/**
+	 * The work of a polling round.
+	 *
+	 * @param allNanos the minimum interval at which all other servers are polled
+	 * @param lookUpNanos the minimum interval between DNS lookups
+	 * @param voters whether the voters are polled in the remaining rounds
+	 */
+	record Polling(long allNanos, long lookUpNanos, boolean voters) {
+
+		static final long NEVER = Long.MAX_VALUE;
+
+	}
+
+	/**
+	 * An operator's request to recover the cluster, with the facts that decide it.
+	 *
+	 * @param lost the addresses that the operator has declared lost
+	 * @param calledNanos when the request arrived
+	 * @param reports the reports that were collected for the request
+	 */
+	record RecoveryRequest(Collection<ServerAddress> lost, long calledNanos, Map<ServerAddress, ServerReport> reports,
+			ServerReports.Answers answers, Supplier<List<ServerAddress>> down, VoterHost.Store store) {
 	}
 
 }
