@@ -22,7 +22,7 @@ record InstanceState(KnownInstances known, LeaderContact contact, Progress progr
 		Lifecycle lifecycle) implements VoterState.Discovery {
 
 	static InstanceState initial(long nanos) {
-		return new InstanceState(KnownInstances.NONE, new LeaderContact(List.of(), nanos, null, nanos),
+		return new InstanceState(KnownInstances.NONE, new LeaderContact(List.of(), nanos, false, null, nanos),
 				new Progress(null, null, null, false), new Lifecycle(Application.STARTING, nanos, List.of()));
 	}
 
@@ -37,24 +37,26 @@ record InstanceState(KnownInstances known, LeaderContact contact, Progress progr
 	 * @param reportedVoters the voters that a Raft leader most recently reported
 	 * @param votersChangedNanos when the reported voters or the voters in the local log
 	 * last changed; initially the time at which the server started
+	 * @param led whether this instance knew of a leader in its last decision
 	 * @param leaderNanos when this instance last knew of a leader, or {@code null} if it
 	 * has never known one
 	 * @param asksAllNanos since when this instance has been polling all instances, or
 	 * {@code null} while it contacts only the leader and the voters
 	 */
-	record LeaderContact(List<PeerId> reportedVoters, long votersChangedNanos, @Nullable Long leaderNanos,
+	record LeaderContact(List<PeerId> reportedVoters, long votersChangedNanos, boolean led, @Nullable Long leaderNanos,
 			@Nullable Long asksAllNanos) {
 
 		LeaderContact withVoters(List<PeerId> reported, long changedNanos) {
-			return new LeaderContact(reported, changedNanos, this.leaderNanos, this.asksAllNanos);
+			return new LeaderContact(reported, changedNanos, this.led, this.leaderNanos, this.asksAllNanos);
 		}
 
-		LeaderContact ledAt(long nanos) {
-			return new LeaderContact(this.reportedVoters, this.votersChangedNanos, nanos, this.asksAllNanos);
+		LeaderContact withLeader(boolean known, long nanos) {
+			return new LeaderContact(this.reportedVoters, this.votersChangedNanos, known,
+					known ? Long.valueOf(nanos) : this.leaderNanos, this.asksAllNanos);
 		}
 
 		LeaderContact askingAllSince(@Nullable Long nanos) {
-			return new LeaderContact(this.reportedVoters, this.votersChangedNanos, this.leaderNanos, nanos);
+			return new LeaderContact(this.reportedVoters, this.votersChangedNanos, this.led, this.leaderNanos, nanos);
 		}
 
 	}

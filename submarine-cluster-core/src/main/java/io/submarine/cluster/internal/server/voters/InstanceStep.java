@@ -91,6 +91,10 @@ final class InstanceStep extends VoterStep {
 		return new InstanceState(this.known, this.contact, this.progress, this.lifecycle);
 	}
 
+	private Phase phase() {
+		return Phase.of(discovery(), role());
+	}
+
 	@Override
 	void observe(Observation observation) {
 		if (observation instanceof Observation.LookedUp lookUp) {
@@ -153,7 +157,7 @@ final class InstanceStep extends VoterStep {
 
 	@Override
 	void decide(Survey survey) {
-		if (this.progress.restarting()) {
+		if (phase() == Phase.RESTARTING) {
 			return;
 		}
 		Map<ServerAddress, ServerReport> reports = recent(survey, this.now.nanos() - ServerReports.VALID_NANOS);
@@ -239,9 +243,7 @@ final class InstanceStep extends VoterStep {
 		}
 		near.removeIf((address) -> !PeerIds.isKnown(address));
 		this.known = this.known.with(near, nanos).with(survey.answers().aliases().values(), nanos);
-		if (led) {
-			this.contact = this.contact.ledAt(nanos);
-		}
+		this.contact = this.contact.withLeader(led, nanos);
 		Long ledNanos = this.contact.leaderNanos();
 		boolean asksAll = leading() || !survey.data().nodeStarted() || ledNanos == null
 				|| nanos - ledNanos > electionNanos(reports.values());
@@ -625,7 +627,7 @@ final class InstanceStep extends VoterStep {
 	 */
 	private boolean mayStop(Survey survey, Collection<ServerReport> reports, RollCall rollCall,
 			@Nullable ServerReport leader, boolean led) {
-		if (!survey.data().nodeStarted() && (dataSet() == 0 || this.progress.refusal() != null)) {
+		if (!survey.data().nodeStarted() && (dataSet() == 0 || phase() == Phase.REFUSED)) {
 			return true;
 		}
 		if (leader != null && leader.getReleasedList().contains(identity().id())

@@ -38,6 +38,46 @@
  * on an assumption about DNS instead of on a Raft majority.</li>
  * </ul>
  * <p>
+ * With DNS discovery, an instance is always in one {@code Phase}:
+ *
+ * <pre>
+ *                  +---------+  (7)
+ *          +-----&gt; | REFUSED | - - - - - - - - - - - - - - - - - - - - - - +
+ *          | (6)   +---------+                                             v
+ *  start   |         (1)                (2)               (4)        +------------+
+ *  ---&gt; DISCOVERING ----&gt; ROLL_CALL --------&gt; CREATING -------------&gt; | RESTARTING |
+ *        |    ^   &lt;----       |                  |                   +------------+
+ *    (5) |    | (8)   (8)     | (5)              | (3)                     ^
+ *        v    |               v                  v                         | (7)
+ *      +----------------------------------------------+                    |
+ *      |   JOINING ------&gt; STANDBY &lt;-------&gt; VOTER    | - - - - - - - - - -+
+ *      +----------------------------------------------+
+ *                    (9)             (10)
+ * </pre>
+ *
+ * <ol>
+ * <li>Every address in DNS responds, and no instance knows a leader.</li>
+ * <li>The roll call has outlasted all locks and has selected this instance.</li>
+ * <li>No instance knows a data set, so this instance bootstraps one and leads it.</li>
+ * <li>A data set is known, so this instance recovers it from its own log.</li>
+ * <li>The instance learns of a leader of its data set.</li>
+ * <li>The instance finds that its data directory is a copy, or that starting it would
+ * endanger newer data. It moves from {@code DISCOVERING} to {@code REFUSED}.</li>
+ * <li>Another data set takes precedence. This can happen in every phase.</li>
+ * <li>The leader is lost, or an address in DNS stops responding to the roll call.</li>
+ * <li>The instance can hold the data, and no copy to a new voter is running.</li>
+ * <li>The leader promotes or removes the instance.</li>
+ * </ol>
+ * After {@code RESTARTING}, the server starts in {@code DISCOVERING} again.
+ * <p>
+ * <b>An instance discards its data</b> only in transition 7, and only if a recovery has
+ * replaced its data set or if an older data set has a leader. The instance archives its
+ * files in a directory named {@code before-...}, logs an error, and joins the other data
+ * set as a standby.
+ * <p>
+ * A rule returns a {@code Decision}, which is either to proceed or to wait for a
+ * {@code Reason}. Only {@code Messages} knows the text for each reason.
+ * <p>
  * {@link io.submarine.cluster.internal.server.voters.VoterDriver} collects the
  * observations and executes the actions. It accesses its server only through
  * {@link io.submarine.cluster.internal.server.voters.VoterHost}, so tests can run it
