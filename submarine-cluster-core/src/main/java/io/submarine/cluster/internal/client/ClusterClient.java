@@ -59,6 +59,17 @@ public interface ClusterClient extends AutoCloseable {
 	ClusterView view();
 
 	/**
+	 * Limits the time for which a lock is trusted without a renewal to the maximum that
+	 * the servers have announced. A recovery waits only for that maximum before it grants
+	 * the lock to another holder.
+	 * @param wanted the time that this instance is configured with
+	 * @return the given time, or the announced maximum if that is shorter
+	 */
+	default Duration limitLockTrust(Duration wanted) {
+		return wanted;
+	}
+
+	/**
 	 * Returns statistics about the writes that were passed to {@link #enqueue} and are
 	 * not committed yet.
 	 * @return a point-in-time view of the retry queue

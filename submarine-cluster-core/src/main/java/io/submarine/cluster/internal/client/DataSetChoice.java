@@ -22,7 +22,8 @@ import org.slf4j.LoggerFactory;
  * that most servers report. It keeps that selection until a recovery replaces the data
  * set, or until only servers with a different data set have responded for three seconds.
  * <p>
- * Must be used only on the client thread, except for {@link #chosen}.
+ * Must be used only on the client thread, except for {@link #chosen} and
+ * {@link #limitLockTrust}.
  */
 final class DataSetChoice {
 
@@ -38,6 +39,8 @@ final class DataSetChoice {
 	private final int listed;
 
 	private volatile long chosen;
+
+	private volatile long maxLockTrustMillis;
 
 	private final Set<Long> replaced = new HashSet<>();
 
@@ -65,6 +68,14 @@ final class DataSetChoice {
 	 */
 	long chosen() {
 		return this.chosen;
+	}
+
+	/**
+	 * Limits the given time to the lock trust that the selected data set has announced.
+	 */
+	Duration limitLockTrust(Duration wanted) {
+		long limit = this.maxLockTrustMillis;
+		return (limit != 0 && limit < wanted.toMillis()) ? Duration.ofMillis(limit) : wanted;
 	}
 
 	/**
@@ -121,6 +132,9 @@ final class DataSetChoice {
 				this.reported.clear();
 				choose(dataSet);
 			}
+		}
+		if (dataSet == this.chosen) {
+			this.maxLockTrustMillis = reply.getMaxLockTrustMillis();
 		}
 	}
 

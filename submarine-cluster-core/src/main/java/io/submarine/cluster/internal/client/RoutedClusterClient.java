@@ -135,6 +135,11 @@ public final class RoutedClusterClient implements ClusterClient {
 		return this.views.now((running != null) ? running.router : null);
 	}
 
+	@Override
+	public Duration limitLockTrust(Duration wanted) {
+		return this.dataSets.limitLockTrust(wanted);
+	}
+
 	/**
 	 * Adds a listener for changes to the status, role, leader or term.
 	 * @param listener receives the previous and the new view for each change, in order,

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.LongUnaryOperator;
+import java.util.function.Supplier;
 
 import io.submarine.cluster.internal.concurrent.Loop;
 import io.submarine.cluster.internal.concurrent.Moment;
@@ -43,6 +44,8 @@ public final class LeaseKeeper {
 
 	private Moment confirmedAt;
 
+	private Duration trusted;
+
 	private boolean ended;
 
 	private Loop.Task nextRenewal = Loop.Task.DROPPED;
@@ -63,6 +66,7 @@ public final class LeaseKeeper {
 	public LeaseKeeper(long id, Moment sentAt, Policy policy, Loop loop, Renewal renewal, Consumer<Loss> onLost) {
 		this.id = id;
 		this.confirmedAt = sentAt;
+		this.trusted = policy.trusted().get();
 		this.policy = policy;
 		this.loop = loop;
 		this.renewal = renewal;
@@ -128,7 +132,7 @@ public final class LeaseKeeper {
 	}
 
 	private synchronized long left() {
-		return this.policy.trusted().toNanos() - this.loop.clock().now().nanosSince(this.confirmedAt);
+		return this.trusted.toNanos() - this.loop.clock().now().nanosSince(this.confirmedAt);
 	}
 
 	/**
@@ -198,6 +202,7 @@ public final class LeaseKeeper {
 		}
 		else if (isAlive() && sentAt.isAfter(this.confirmedAt)) {
 			this.confirmedAt = sentAt;
+			this.trusted = this.policy.trusted().get();
 		}
 	}
 
@@ -214,12 +219,19 @@ public final class LeaseKeeper {
 	 * @param period a function that takes the current wall-clock time in milliseconds and
 	 * returns the delay until the next renewal in nanoseconds
 	 * @param trusted how long the lease is considered held after a confirmed request was
-	 * sent; must not exceed the lease's time to live
+	 * sent; must not exceed the lease's time to live. It is queried at each confirmation
 	 * @param lossIsFinal whether the lease is permanently lost once the trusted period
 	 * elapses. If {@code false}, renewals continue until the cluster reports that the
 	 * lease has ended, and a successful renewal makes the lease held again
 	 */
-	public record Policy(LongUnaryOperator period, Duration trusted, boolean lossIsFinal) {
+	public record Policy(LongUnaryOperator period, Supplier<Duration> trusted, boolean lossIsFinal) {
+
+		/**
+		 * Creates a policy that trusts the lease for a fixed duration.
+		 */
+		public Policy(LongUnaryOperator period, Duration trusted, boolean lossIsFinal) {
+			this(period, () -> trusted, lossIsFinal);
+		}
 
 		/**
 		 * Creates a policy with a fixed renewal period.

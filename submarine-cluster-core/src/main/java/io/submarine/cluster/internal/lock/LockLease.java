@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
+import java.util.function.Supplier;
 
 import io.submarine.cluster.internal.concurrent.Moment;
 import io.submarine.cluster.internal.lease.LeaseKeeper;
@@ -16,8 +17,9 @@ import io.submarine.cluster.internal.protocol.LockTrust;
 /**
  * The lease to which all tickets of this instance are attached. The lease is considered
  * held for two thirds of its time to live, measured from when the last confirmed grant or
- * renewal request was sent. The first check that finds this period expired marks the
- * lease as permanently lost, even if a confirmation arrives later.
+ * renewal request was sent, but never for longer than the cluster allows. The first check
+ * that finds this period expired marks the lease as permanently lost, even if a
+ * confirmation arrives later.
  * <p>
  * {@link #isHeld} and {@link #lose} can be called from any thread.
  */
@@ -32,7 +34,11 @@ final class LockLease {
 
 	static final String REPLACED = "the cluster's data was replaced";
 
-	private static final int RENEWALS = 6;
+	/**
+	 * The number of renewals that are sent during the time for which the lease is
+	 * trusted.
+	 */
+	private static final int RENEWALS = 4;
 
 	/**
 	 * The maximum number of elections that get a dedicated change feed subscription. Each
@@ -51,7 +57,7 @@ final class LockLease {
 
 	private final LockCalls lockCalls;
 
-	private final Duration trusted;
+	private final Supplier<Duration> trusted;
 
 	private final BiConsumer<LockLease, String> onLost;
 
@@ -62,11 +68,12 @@ final class LockLease {
 	LockLease(LockCalls lockCalls, long id, Duration ttl, Moment sentAt, BiConsumer<LockLease, String> onLost) {
 		this.lockCalls = lockCalls;
 		this.id = id;
-		this.trusted = LockTrust.of(ttl);
+		this.trusted = () -> lockCalls.client.limitLockTrust(LockTrust.of(ttl));
 		this.onLost = onLost;
 		this.feed = new TicketFeed(lockCalls, Ticket.PREFIX, this::lose);
-		this.keeper = new LeaseKeeper(id, sentAt, new Policy(ttl.dividedBy(RENEWALS), this.trusted, true),
-				lockCalls.loop, this::renew, (loss) -> lost(describe(loss)));
+		this.keeper = new LeaseKeeper(id, sentAt,
+				new Policy((wallMillis) -> this.trusted.get().toNanos() / RENEWALS, this.trusted, true), lockCalls.loop,
+				this::renew, (loss) -> lost(describe(loss)));
 	}
 
 	void start() {
@@ -140,7 +147,7 @@ final class LockLease {
 			case UNCONFIRMED -> ("the cluster has not confirmed a heartbeat for %s ms (possible causes: the cluster is "
 					+ "unreachable or has no quorum, this process was paused, the machine was suspended, or "
 					+ "the system clock was set forward)")
-				.formatted(this.trusted.toMillis());
+				.formatted(this.trusted.get().toMillis());
 			case ENDED -> ENDED;
 			case REPLACED -> REPLACED;
 			case STOPPED -> STOPPED;

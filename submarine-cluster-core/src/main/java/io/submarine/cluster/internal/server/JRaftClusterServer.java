@@ -464,7 +464,8 @@ public final class JRaftClusterServer implements MonitoredServer {
 		// A recovery releases all locks, but the lost servers may have confirmed a lock
 		// just before they were lost. Wait until no holder can still consider its lock
 		// valid.
-		long end = Clock.SYSTEM.nanoTime() + this.settings.recoveryDelay().toNanos();
+		long end = Clock.SYSTEM.nanoTime()
+				+ Objects.requireNonNull(this.running.get()).reports.recoveryDelay().toNanos();
 		while (end - Clock.SYSTEM.nanoTime() > 0) {
 			LockSupport.parkNanos(RELEASE_CHECK_NANOS);
 		}

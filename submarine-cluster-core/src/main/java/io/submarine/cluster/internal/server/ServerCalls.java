@@ -237,6 +237,10 @@ class ServerCalls implements ClusterService {
 		if (view.leader() != null) {
 			reply.setLeader(view.leader().toString());
 		}
+		// Followers pass on the leader's limit, because that is the limit that every
+		// server knows and waits for in a recovery.
+		long ofLeader = server.status.now().leading() ? 0 : server.reports.lockTrustMillisOfLeader();
+		reply.setMaxLockTrustMillis((ofLeader != 0) ? ofLeader : server.settings.recoveryDelay().toMillis());
 		InstanceSettings instance = server.settings.instance();
 		if (instance != null) {
 			reply.setName(instance.name().toString());

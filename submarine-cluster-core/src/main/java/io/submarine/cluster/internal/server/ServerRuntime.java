@@ -417,6 +417,7 @@ final class ServerRuntime {
 			.setRestoreTerm(this.restoredEnd.getTerm())
 			.setRestoreIndex(this.restoredEnd.getIndex())
 			.setStartedMillis(this.startedMillis)
+			.setLockTrustMillis(this.settings.recoveryDelay().toMillis())
 			.setIndexAtStart(this.directory.lastIndex())
 			.setDurableIndex(Math.min(this.replica.appliedIndex(), this.directory.durableIndex()))
 			.setFormatLevel(this.settings.formatLevel())

@@ -31,8 +31,8 @@ import org.jspecify.annotations.Nullable;
  * considered hung
  * @param quorumLossAfter how long the server may be without a leader before the quorum is
  * considered lost
- * @param recoveryDelay how long a manual recovery waits, so that no instance still
- * considers a lock valid afterward
+ * @param recoveryDelay the longest time for which this server, as the leader, lets a
+ * holder trust a lock, and the shortest time that a recovery waits; zero for no limit
  * @param localReadsWithoutQuorum whether local reads are served while the quorum is lost
  * @param reportInterval how often the leader reports the members that are sending
  * heartbeats

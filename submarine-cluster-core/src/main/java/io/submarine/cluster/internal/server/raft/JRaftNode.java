@@ -380,6 +380,12 @@ final class JRaftNode extends NodeImpl {
 	 * passes the check has it. Such a candidate also needs the votes of a majority of the
 	 * new voters, and every log entry that was committed later is stored on a majority of
 	 * the new voters (Ongaro's dissertation, section 4.3).
+	 * <p>
+	 * The argument also depends on JRaft appending the current configuration again when a
+	 * node becomes the leader. The new leader thereby commits the joint configuration in
+	 * its own term before it changes the voters, so the entry that only this node stores
+	 * cannot later win an election against committed entries (figure 8 of the Raft
+	 * paper). Check that behavior when you upgrade JRaft.
 	 */
 	private RequestVoteRequest comparedUpToRemoval(RequestVoteRequest request) {
 		RequestVoteRequest.Builder compared = request.toBuilder();

@@ -211,11 +211,14 @@ final class RollCall {
 	}
 
 	/**
-	 * Returns whether the roll call has been complete for as long as a holder trusts its
-	 * lock without a renewal. No lock of an earlier data set is held after this time.
+	 * Returns whether the roll call has been complete for as long as a holder may trust
+	 * its lock without a renewal. No lock of an earlier data set is held after this time.
+	 * The lost leader may have allowed a longer time than this instance is configured
+	 * with.
 	 */
 	boolean hasLasted(Attendance attendance) {
-		return this.now - attendance.sinceNanos >= LockTrust.of(this.settings.heartbeatTimeout()).toNanos();
+		return this.now - attendance.sinceNanos >= Math.max(LockTrust.of(this.settings.heartbeatTimeout()).toNanos(),
+				ServerReports.recoveryDelay(this.reports).toNanos());
 	}
 
 	/**

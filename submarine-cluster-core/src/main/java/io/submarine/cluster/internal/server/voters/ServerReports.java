@@ -1,5 +1,6 @@
 package io.submarine.cluster.internal.server.voters;
 
+import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -7,6 +8,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
@@ -98,6 +100,12 @@ public final class ServerReports {
 	private volatile @Nullable String refusal;
 
 	/**
+	 * The longest lock trust that another server has reported. It is never lowered,
+	 * because that server may have confirmed a lock just before it disappeared.
+	 */
+	private final AtomicLong longestLockTrustMillis = new AtomicLong();
+
+	/**
 	 * Creates an object that does not hold any reports of other servers yet.
 	 * @param disk the monitor of this server's disk
 	 * @param storeShare the size in bytes of the largest key-value store that fits into
@@ -124,8 +132,9 @@ public final class ServerReports {
 	 */
 	ServerReport own() {
 		String problem = this.disk.problem();
-		return this.identity.get()
-			.toBuilder()
+		ServerReport report = this.identity.get();
+		return report.toBuilder()
+			.setRecoveryDelayMillis(Math.max(report.getLockTrustMillis(), this.longestLockTrustMillis.get()))
 			.setAddress(this.self.toString())
 			.setStoreBytes(this.storeShare)
 			.setDiskProblem((problem != null) ? problem : "")
@@ -160,6 +169,7 @@ public final class ServerReports {
 		Map<ServerAddress, Received> kind = !report.getAddress().equals(server.toString()) ? this.misdirected
 				: report.getName().equals(own.getName()) ? this.others : this.otherNames;
 		kind.merge(server, received, Received::newer);
+		notice(report);
 		boolean isNews = isNews(server, report);
 		this.remembered.merge(server, received, ServerReports::noticeOlderCopy);
 		return isNews;
@@ -173,6 +183,31 @@ public final class ServerReports {
 	 */
 	boolean receiveQuestion(ServerReport leader) {
 		return receive(ServerAddress.parse(leader.getAddress()), new Received(leader, this.clock.nanoTime()), own());
+	}
+
+	private void notice(ServerReport report) {
+		this.longestLockTrustMillis.accumulateAndGet(report.getLockTrustMillis(), Math::max);
+	}
+
+	/**
+	 * Returns the limit on the trust of lock holders that the Raft leader sent with its
+	 * last request, or 0 if no leader has sent a request.
+	 */
+	public long lockTrustMillisOfLeader() {
+		ServerReport leader = this.ofLeader;
+		return (leader != null) ? leader.getLockTrustMillis() : 0;
+	}
+
+	/**
+	 * Returns how long a recovery must wait so that no holder trusts a lock anymore. This
+	 * is the longest limit that this server or any responding server has seen.
+	 */
+	public Duration recoveryDelay() {
+		return recoveryDelay(since(this.clock.nanoTime() - VALID_NANOS).values());
+	}
+
+	static Duration recoveryDelay(Collection<ServerReport> reports) {
+		return Duration.ofMillis(reports.stream().mapToLong(ServerReport::getRecoveryDelayMillis).max().orElse(0));
 	}
 
 	/**
@@ -201,6 +236,7 @@ public final class ServerReports {
 	 * this server's list.
 	 */
 	ServerReport answer(ServerReport caller) {
+		notice(caller);
 		ServerReport own = own();
 		if (caller.hasOverview() && caller.getDataSet() == own.getDataSet()) {
 			this.ofLeader = caller;
