@@ -47,8 +47,8 @@ import org.springframework.util.unit.DataSize;
  * with another instance. Defaults to a subdirectory of '${user.home}/.submarine-cluster'.
  * @param restoreFrom Backup file, or data directory of a stopped server, from which a new
  * cluster restores its initial data. Ignored if any listed server already has data. With
- * DNS discovery, only a backup file is supported. The workbench cluster does not inherit
- * this property.
+ * DNS discovery, all instances must name the same data. The workbench cluster does not
+ * inherit this property.
  * @param environment Name of the deployment environment, such as 'production'. Instances
  * with different environment names do not connect to each other. A server records the
  * name in its data directory and does not start if the name changes.

@@ -22,6 +22,7 @@ import io.submarine.cluster.internal.registration.HeartbeatSettings;
 import io.submarine.cluster.internal.registration.UsageSampler;
 import io.submarine.cluster.internal.security.ConnectionSecurity;
 import io.submarine.cluster.internal.server.ServerSettings;
+import io.submarine.cluster.internal.server.storage.OldDirectory;
 import io.submarine.cluster.internal.server.storage.SnapshotPolicy;
 import io.submarine.cluster.internal.server.voters.InstanceSettings;
 import io.submarine.cluster.internal.server.write.GroupCommit;
@@ -110,9 +111,9 @@ final class EngineSettings {
 			return null;
 		}
 		Path backup = this.properties.restoreFrom();
-		if (backup != null && Files.isDirectory(backup)) {
+		if (backup != null && Files.isDirectory(backup) && !OldDirectory.isDataDirectory(backup)) {
 			throw new IllegalArgumentException(
-					"%s points to the directory %s, but with DNS discovery only a backup file can be restored"
+					"%s points to the directory %s, which is neither a data directory nor an archive (before-...)"
 						.formatted(this.name.property("restore-from"), backup));
 		}
 		return new InstanceSettings(dnsName, this.properties.voters(),

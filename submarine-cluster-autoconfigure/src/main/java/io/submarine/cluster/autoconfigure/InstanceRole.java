@@ -8,6 +8,7 @@ import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.autoconfigure.ClusterProperties.Role;
 import io.submarine.cluster.internal.node.ClusterStartException;
 import io.submarine.cluster.internal.node.ProcessRole;
+import io.submarine.cluster.internal.transport.DiscoveryName;
 import io.submarine.cluster.internal.transport.HostNames;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -173,11 +174,11 @@ final class InstanceRole {
 					name.property("voters"), properties.voters(), properties.voters() - 1);
 		}
 		String host = role.servers().get(0).host();
-		if (CloudPlatform.KUBERNETES.isActive(environment) && !host.contains(".")) {
+		if (CloudPlatform.KUBERNETES.isActive(environment) && !DiscoveryName.of(role.servers().get(0)).contains(".")) {
 			log.warn("The DNS name in {} does not include a Kubernetes namespace. If the application also "
 					+ "runs in another namespace with the same secret, a reused pod IP address can merge the "
-					+ "two clusters, and one of them then loses its data. Use 'dns:{}.<namespace>.svc' instead.",
-					name.addressProperty(), host);
+					+ "two clusters, and one of them then loses its data. Use 'dns:{}.<namespace>.svc' instead. "
+					+ "You can make this change in a rolling update.", name.addressProperty(), host);
 		}
 		if (CloudPlatform.KUBERNETES.isActive(environment) && role.server()
 				&& !environment.containsProperty(name.property("ephemeral"))) {

@@ -86,7 +86,7 @@ class DnsNameTests {
 					submarine.server.addr=dns:          | is not a valid DNS name
 					submarine.cluster.voters=0          | voters is 0, but it must be between 1 and 9
 					submarine.cluster.bootstrap-delay=40 | bootstrap-delay is PT0.04S, but it must be either 0 or between 1s and 10m
-					submarine.cluster.restore-from=.    | only a backup file can be restored
+					submarine.cluster.restore-from=.    | is neither a data directory nor an archive
 					""")
 	void wrongSettingFailsTheStart(String property, String message) {
 		instance(property).run((context) -> assertThat(context).getFailure()

@@ -91,6 +91,9 @@ final class ServerMeters implements ServerObserver {
 				"Number of times that this instance discarded its local data to join a cluster with "
 						+ "different data",
 				server::dataDiscarded);
+		meters.count("server.data.losses",
+				"Number of times that this instance reported that data was lost or is about to be lost",
+				server::dataLossReports);
 		String compared = "Number of consistency checks that compared the state of this server with the other "
 				+ "servers, by outcome";
 		this.equalStates = meters.with("outcome", "EQUAL").counter("state.comparisons", compared);

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.LongPredicate;
@@ -43,6 +44,12 @@ final class DataSetChoice {
 	private volatile long maxLockTrustMillis;
 
 	private final Set<Long> replaced = new HashSet<>();
+
+	/**
+	 * The data sets that an older data set has replaced because it had kept its quorum.
+	 * The claim of such a data set to have replaced the older one is void.
+	 */
+	private final Set<Long> overruled = new HashSet<>();
 
 	/**
 	 * The data set ID that each serving server reported in its latest status response, by
@@ -97,7 +104,7 @@ final class DataSetChoice {
 	void answered(StatusReply reply, boolean serves, boolean local, LongPredicate isLeaderlessSince, long now) {
 		long dataSet = reply.getDataSet();
 		int half = ((this.listed > 0) ? this.listed : reply.getPeersCount()) / 2;
-		this.replaced.addAll(reply.getReplacesList());
+		noteReplaced(dataSet, reply.getReplacesList());
 		if (serves) {
 			this.reported.put(reply.getSelf(), dataSet);
 		}
@@ -136,6 +143,18 @@ final class DataSetChoice {
 		if (dataSet == this.chosen) {
 			this.maxLockTrustMillis = reply.getMaxLockTrustMillis();
 		}
+	}
+
+	private void noteReplaced(long dataSet, List<Long> replaces) {
+		if (this.overruled.contains(dataSet)) {
+			return;
+		}
+		for (long other : replaces) {
+			if (other > dataSet && this.overruled.add(other)) {
+				this.replaced.remove(dataSet);
+			}
+		}
+		this.replaced.addAll(replaces);
 	}
 
 	/**

@@ -9,6 +9,7 @@ import io.submarine.cluster.internal.concurrent.BackOff;
 import io.submarine.cluster.internal.protocol.LinkException;
 import io.submarine.cluster.internal.protocol.Refusal;
 import io.submarine.cluster.internal.protocol.StatusReply;
+import io.submarine.cluster.internal.transport.DiscoveryName;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -335,7 +336,7 @@ final class Router implements StatusRequests.Listener {
 	 * or {@code null} if there is none.
 	 */
 	private @Nullable String otherName(StatusReply reply) {
-		return (this.name == null || this.name.toString().equals(reply.getName())) ? null
+		return (this.name == null || DiscoveryName.isSameCluster(DiscoveryName.of(this.name), reply.getName())) ? null
 				: "server %s has submarine.server.addr set to %s, but this instance has it set to dns:%s".formatted(
 						reply.getSelf(), reply.getName().isEmpty() ? "a server list" : "dns:" + reply.getName(),
 						this.name);

@@ -118,6 +118,8 @@ public final class JRaftClusterServer implements MonitoredServer {
 
 	private final AtomicLong discarded = new AtomicLong();
 
+	private final AtomicLong dataLossReports = new AtomicLong();
+
 	private volatile boolean applicationReady;
 
 	/**
@@ -182,6 +184,11 @@ public final class JRaftClusterServer implements MonitoredServer {
 	@Override
 	public long dataDiscarded() {
 		return this.discarded.get();
+	}
+
+	@Override
+	public long dataLossReports() {
+		return this.dataLossReports.get();
 	}
 
 	@Override
@@ -561,6 +568,11 @@ public final class JRaftClusterServer implements MonitoredServer {
 		@Override
 		public void dataDiscarded() {
 			JRaftClusterServer.this.discarded.incrementAndGet();
+		}
+
+		@Override
+		public void dataLossReported() {
+			JRaftClusterServer.this.dataLossReports.incrementAndGet();
 		}
 
 		@Override

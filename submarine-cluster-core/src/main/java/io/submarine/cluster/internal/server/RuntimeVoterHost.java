@@ -12,6 +12,8 @@ import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.entity.PeerId;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.concurrent.Clock;
+import io.submarine.cluster.internal.protocol.Command;
+import io.submarine.cluster.internal.protocol.Configure;
 import io.submarine.cluster.internal.protocol.Limits;
 import io.submarine.cluster.internal.server.storage.IdentityFile;
 import io.submarine.cluster.internal.server.storage.KnownData;
@@ -63,7 +65,7 @@ final class RuntimeVoterHost implements VoterHost {
 		Limits configured = this.server.settings.limits();
 		long neededBytes = (configured != null && configured.getMaxStoreBytes() == 0)
 				? Math.min(state.storeBytes(), state.limits().getMaxStoreBytes()) : 0;
-		return new Store(state.dataSet() != 0, state.formatLevel(), neededBytes);
+		return new Store(state.dataSet() != 0, state.formatLevel(), neededBytes, state.revision());
 	}
 
 	@Override
@@ -95,6 +97,11 @@ final class RuntimeVoterHost implements VoterHost {
 	@Override
 	public boolean isAbsent(ServerAddress other) {
 		return this.server.raft.isAbsent(other);
+	}
+
+	@Override
+	public boolean isPortClosed(ServerAddress other) {
+		return this.server.raft.isPortClosed(other);
 	}
 
 	@Override
@@ -229,21 +236,40 @@ final class RuntimeVoterHost implements VoterHost {
 	}
 
 	@Override
+	public void raiseRevision(long revision, Runnable committed) {
+		Command raise = Command.newBuilder().setConfigure(Configure.newBuilder().setMinRevision(revision)).build();
+		this.server.commits.submit(raise, (reply) -> {
+			if (!reply.hasFailure()) {
+				this.server.threads.raft.execute(committed);
+			}
+		}, (refusal) -> logger.debug("The revision could not be raised yet. The leader will retry. Cause: {}",
+				refusal.getMessage()));
+	}
+
+	@Override
+	public void reportDataLoss(String message) {
+		logger.error("The server of cluster '{}' at {} {}.", this.server.settings.cluster(), this.server.address,
+				message);
+		this.server.restarts.dataLossReported();
+	}
+
+	@Override
 	public void recover(List<Long> replaces) {
 		this.server.restarts.restart(this.server, (directory) -> {
 			ClusterState state = directory.recover(replaces, this.server::firstState);
 			if (state.revision() == 0) {
-				logger.error(
-						"The server of cluster '{}' at {} is starting with an empty key-value store because all "
-								+ "instances that had data have been lost. All previous data is lost.",
-						this.server.settings.cluster(), this.server.address);
+				reportDataLoss(
+						"is starting with an empty key-value store because all instances that had data have been lost. "
+								+ "All previous data is lost. If this happened during a rollout, check that the pods have a readiness "
+								+ "probe, that terminationGracePeriodSeconds is long enough, and that the JVM receives SIGTERM");
 			}
 			else {
-				logger.warn(
-						"The server of cluster '{}' at {} has recovered the cluster without the previous voters, "
-								+ "using the data as of {} (revision {}). Any later writes are lost.",
-						this.server.settings.cluster(), this.server.address,
-						Instant.ofEpochMilli(state.timeMillis() + state.wallOffsetMillis()), state.revision());
+				reportDataLoss(
+						("has recovered the cluster without the previous voters, using the data as of %s (revision %s). "
+								+ "Any later writes are lost. To keep a majority of the servers running, spread the pods over nodes "
+								+ "(topologySpreadConstraints), and use a PodDisruptionBudget and a readiness probe")
+							.formatted(Instant.ofEpochMilli(state.timeMillis() + state.wallOffsetMillis()),
+									state.revision()));
 			}
 		});
 	}
@@ -251,10 +277,10 @@ final class RuntimeVoterHost implements VoterHost {
 	@Override
 	public void switchDataSet(long dataSet, List<Long> replaces, @Nullable String reason) {
 		if (reason != null) {
-			logger.error(
-					"The server of cluster '{}' at {} is discarding its local data and joining another "
-							+ "cluster because {}. Writes that exist only in the discarded data are lost.",
-					this.server.settings.cluster(), this.server.address, reason);
+			reportDataLoss(
+					("is discarding its local data and joining another cluster because %s. Writes that exist only in "
+							+ "the discarded data are lost, unless you restore the archive (before-...) in %s")
+						.formatted(reason, this.server.directory.root()));
 			this.server.restarts.dataDiscarded();
 		}
 		this.server.restarts.restart(this.server,

@@ -36,6 +36,7 @@ import io.submarine.cluster.internal.protocol.StreamReceiver;
 import io.submarine.cluster.internal.server.read.PendingRead;
 import io.submarine.cluster.internal.server.voters.InstanceSettings;
 import io.submarine.cluster.internal.server.write.PendingCommand;
+import io.submarine.cluster.internal.transport.DiscoveryName;
 import io.submarine.cluster.internal.transport.raft.PeerIds;
 import org.jspecify.annotations.Nullable;
 
@@ -243,7 +244,7 @@ class ServerCalls implements ClusterService {
 		reply.setMaxLockTrustMillis((ofLeader != 0) ? ofLeader : server.settings.recoveryDelay().toMillis());
 		InstanceSettings instance = server.settings.instance();
 		if (instance != null) {
-			reply.setName(instance.name().toString());
+			reply.setName(DiscoveryName.of(instance.name()));
 		}
 		view.peers().stream().filter(PeerIds::isKnown).forEach((peer) -> reply.addPeers(peer.toString()));
 		return reply.build();

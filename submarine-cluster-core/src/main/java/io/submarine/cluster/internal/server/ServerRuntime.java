@@ -470,11 +470,11 @@ final class ServerRuntime {
 		if (file == null) {
 			return ClusterState.empty(cluster, DefaultLimits.limits());
 		}
-		// Restoring from a data directory requires a server list. With DNS discovery,
-		// each instance could specify a different directory, and no instance would know
-		// which one is complete.
-		ClusterState backup = (Files.isDirectory(file) && this.settings.instance() == null)
-				? OldDirectory.state(file, cluster) : this.snapshotFiles.readBackup(file);
+		// With DNS discovery, the instances do not compare their directories. The
+		// operator chooses one directory and passes it to all of them, like a backup.
+		ClusterState backup = Files.isDirectory(file)
+				? OldDirectory.state(file, cluster, this.settings.instance() != null)
+				: this.snapshotFiles.readBackup(file);
 		logger.info("Restoring cluster '{}' from {}, which contains the data as of {} (revision {})", cluster, file,
 				Instant.ofEpochMilli(backup.timeMillis()), backup.revision());
 		return backup;
@@ -696,6 +696,12 @@ final class ServerRuntime {
 		 * another cluster.
 		 */
 		void dataDiscarded();
+
+		/**
+		 * Records for metrics that the server has reported an actual or imminent data
+		 * loss.
+		 */
+		void dataLossReported();
 
 	}
 

@@ -44,6 +44,12 @@ public interface MonitoredServer extends ClusterServer {
 	long dataDiscarded();
 
 	/**
+	 * Returns how often this server has logged that data was lost or is about to be lost.
+	 * @return the number of reports since the process started
+	 */
+	long dataLossReports();
+
+	/**
 	 * Sets the observer of this server. The observer stays registered when the server is
 	 * stopped and started again.
 	 * @param observer the observer, which replaces the previous one, or

@@ -20,12 +20,14 @@ import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.client.ClientSettings;
 import io.submarine.cluster.internal.client.RoutedClusterClient;
+import io.submarine.cluster.internal.lock.TicketLocks;
 import io.submarine.cluster.internal.server.storage.IdentityFile;
 import io.submarine.cluster.internal.server.storage.ServerStartException;
 import io.submarine.cluster.internal.server.voters.InstanceSettings;
 import io.submarine.cluster.internal.stats.VotersView;
 import io.submarine.cluster.internal.transport.GrpcConnector;
 import io.submarine.cluster.internal.transport.TransportSettings;
+import io.submarine.cluster.lock.ClusterLock;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -231,6 +233,53 @@ class InstancesTests {
 		assertThat(this.cluster.has('a', "first")).isTrue();
 		assertThat(this.cluster.has('a', "second")).isTrue();
 		assertThat(this.cluster.server('a').dataDiscarded()).isOne();
+	}
+
+	@Test
+	void clusterThatHasKeptItsQuorumOverrulesARecoveryWhoseArchiveCanBeRestored() throws IOException {
+		begin("abc");
+		char misled = (this.cluster.leader() == 'c') ? 'b' : 'c';
+		ChangingCluster.eventually().until(() -> this.cluster.has(misled, "first"));
+		this.cluster.links().isolate(this.cluster.address(misled));
+		this.cluster.put("second");
+		this.cluster.named = String.valueOf(misled);
+		this.cluster.awaitWaiting(misled, "call the 'recover' operation");
+		this.cluster.server(misled).recover(List.of());
+		ChangingCluster.eventually()
+			.until(() -> this.cluster.state(misled).revision() > this.cluster.state('a').revision());
+		long highestToken = this.cluster.state(misled).revision();
+		this.cluster.named = "abc";
+		this.cluster.links().heal();
+		ChangingCluster.eventually().ignoreExceptions().until(() -> this.cluster.has(misled, "second"));
+		this.cluster.awaitVoters("abc");
+		assertThat(this.cluster.put("third")).isGreaterThan(highestToken);
+		assertThat(this.cluster.server('a').dataDiscarded()).isZero();
+		assertThat(this.cluster.server(misled).dataLossReports()).isOne();
+
+		this.cluster.stop("abc");
+		this.cluster.named = "d";
+		try (DirectoryStream<Path> archives = Files.newDirectoryStream(this.cluster.directory(misled), "before-*")) {
+			this.cluster.startInstance('d', archives.iterator().next()).applicationReady();
+		}
+		this.cluster.awaitVoters("d");
+		assertThat(this.cluster.has('d', "first")).isTrue();
+		assertThat(this.cluster.has('d', "second")).isFalse();
+	}
+
+	@Test
+	void holderWithALongHeartbeatTimeoutTrustsItsLockNoLongerThanARecoveryWaits() {
+		this.cluster.customizer = (usual) -> usual.recoveryDelay(Duration.ofSeconds(4));
+		begin("a");
+		try (GrpcConnector connector = new GrpcConnector(TestCluster.NAME, "client", TransportSettings.DEFAULT);
+				RoutedClusterClient client = new RoutedClusterClient(
+						ClientSettings.of(TestCluster.NAME, "client", this.cluster.addresses("a")), connector, null)) {
+			ClusterLock lock = new TicketLocks(client, () -> "client", Duration.ofHours(1), Duration.ofSeconds(30),
+					(event) -> {
+					})
+				.acquire("report");
+			this.cluster.stop("a");
+			ChangingCluster.eventually().until(() -> !lock.isHeld());
+		}
 	}
 
 	@Test

@@ -39,7 +39,10 @@ public final class OldDirectory {
 			for (Path folder : folders) {
 				try {
 					long dataSet = IdentityFile.read(folder).dataSet();
-					if (identity.replaces().contains(dataSet) && (newest == null || dataSet > newest.dataSet)) {
+					// A newer data set was overruled, so a recovery must not prefer its
+					// files.
+					if (identity.replaces().contains(dataSet) && dataSet < identity.dataSet()
+							&& (newest == null || dataSet > newest.dataSet)) {
 						newest = new Replaced(folder, dataSet, end(folder, identity.cluster(), true));
 					}
 				}
@@ -74,8 +77,16 @@ public final class OldDirectory {
 		});
 	}
 
-	public static ClusterState state(Path root, String cluster) {
-		return read(root, cluster, false, LogReplay::read);
+	public static ClusterState state(Path root, String cluster, boolean dnsDiscovery) {
+		return read(root, cluster, dnsDiscovery, LogReplay::read);
+	}
+
+	/**
+	 * Returns whether the given directory contains the current or archived files of a
+	 * server.
+	 */
+	public static boolean isDataDirectory(Path root) {
+		return Files.exists(root.resolve(IdentityFile.NAME));
 	}
 
 	private static <T> T read(Path root, String cluster, boolean instance, Reader<T> reader) {

@@ -8,6 +8,7 @@ import com.alipay.sofa.jraft.entity.PeerId;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.protocol.Overview;
 import io.submarine.cluster.internal.server.storage.IdentityFile;
+import io.submarine.cluster.internal.server.voters.Decision.Wait;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -108,6 +109,19 @@ sealed interface Action {
 	}
 
 	record Locate(Map<Integer, ServerAddress> addresses) implements Action {
+	}
+
+	/**
+	 * Raises the revision above the revisions of newer data sets. If a quorum commits
+	 * that change, the driver reports {@link Observation.Overruled}.
+	 */
+	record Overrule(List<Long> dataSets, long minRevision) implements Action {
+	}
+
+	/**
+	 * Logs an error about data that was lost or is about to be lost.
+	 */
+	record ReportDataLoss(Wait loss) implements Action {
 	}
 
 	record CancelCopy(List<PeerId> newcomers) implements Action {

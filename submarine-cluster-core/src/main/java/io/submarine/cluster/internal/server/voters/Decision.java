@@ -10,7 +10,9 @@ import java.util.function.Supplier;
  */
 sealed interface Decision {
 
-	Decision PROCEED = new Proceed();
+	static Decision proceed() {
+		return new Proceed();
+	}
 
 	/**
 	 * Combines independent decisions. The result proceeds only if all of them proceed.
@@ -20,7 +22,7 @@ sealed interface Decision {
 		if (waits.size() > 1) {
 			return new Wait(Reason.SEVERAL, waits);
 		}
-		return waits.isEmpty() ? PROCEED : waits.get(0);
+		return waits.isEmpty() ? proceed() : waits.get(0);
 	}
 
 	default boolean proceeds() {

@@ -25,9 +25,10 @@ import org.jspecify.annotations.Nullable;
  * <p>
  * A voter is <i>lost</i> if it has not responded for the heartbeat timeout,
  * <i>leaving</i> if it reports that it is shutting down, and <i>staying</i> otherwise. A
- * standby is <i>eligible</i> if it can hold the data and, except as a last resort, its
- * application has finished starting. The leader makes the first of the following changes
- * that applies:
+ * standby is <i>eligible</i> if it can hold the data and, except as a last resort, DNS
+ * lists it and its application has finished starting. A voter whose port is closed is
+ * lost as soon as an eligible standby exists. The leader makes the first of the following
+ * changes that applies:
  * <ol>
  * <li>Remove a lost voter if an eligible standby exists, another voter is leaving, there
  * are more voters than configured, or the removal reduces the quorum (for example, from
@@ -39,7 +40,9 @@ import org.jspecify.annotations.Nullable;
  * first}. If all instances are shutting down and have persistent storage, no voter is
  * removed.</li>
  * <li>Promote an eligible standby if fewer voters are staying than configured.</li>
- * <li>Remove a staying voter if more voters are staying than configured.</li>
+ * <li>Remove a staying voter if more voters are staying than configured, or if voters
+ * that DNS no longer lists could form a quorum. A roll call would overlook such a
+ * quorum.</li>
  * </ol>
  * Each change adds or removes a single server. The leader starts a change only if a
  * majority of both the old and the new voters is responding.
@@ -70,13 +73,26 @@ final class InstanceRules {
 
 	private final List<PeerId> staying;
 
+	private final Predicate<ServerReport> isListed;
+
+	/**
+	 * The staying voters that DNS has stopped listing.
+	 */
+	private final List<PeerId> unlisted;
+
+	private final List<PeerId> exited;
+
 	/**
 	 * Creates the rules for the state of the cluster at one point in time.
 	 * @param reports the recent reports of all instances, including this instance
 	 * @param isLost tests whether a voter has been unresponsive for the heartbeat timeout
+	 * @param isPortClosed tests whether a voter's port refuses connections
+	 * @param isListed tests whether the leader's DNS result contains an instance
 	 */
 	InstanceRules(InstanceSettings settings, Voters voters, long dataSet, VoterHost.Store store,
-			Collection<ServerReport> reports, Predicate<PeerId> isLost) {
+			Collection<ServerReport> reports, Predicate<PeerId> isLost, Predicate<PeerId> isPortClosed,
+			Predicate<ServerReport> isListed) {
+		this.isListed = isListed;
 		this.settings = settings;
 		this.voters = voters;
 		this.dataSet = dataSet;
@@ -87,6 +103,11 @@ final class InstanceRules {
 		this.lost = voters((voter) -> !isPresent(voter) && isLost.test(voter));
 		this.leaving = voters((voter) -> report(voter).getLeaving());
 		this.staying = voters((voter) -> !this.lost.contains(voter) && !this.leaving.contains(voter));
+		this.exited = voters((voter) -> !isPresent(voter) && isPortClosed.test(voter));
+		// Require both views, so that one wrong DNS result cannot shrink the cluster.
+		this.unlisted = this.staying.stream()
+			.filter((voter) -> report(voter).getUnlisted() && !isListed.test(report(voter)))
+			.toList();
 	}
 
 	/**
@@ -118,7 +139,7 @@ final class InstanceRules {
 				return Reason.SERVER_ID_SHARED.with(other, report.getAddress());
 			}
 		}
-		return Decision.PROCEED;
+		return Decision.proceed();
 	}
 
 	/**
@@ -137,11 +158,15 @@ final class InstanceRules {
 		List<ServerReport> fit = standbys().stream().filter((standby) -> mayPromote(standby).proceeds()).toList();
 		int wanted = this.settings.voters();
 		boolean lowersQuorum = (before.size() - this.lost.size()) / 2 < before.size() / 2;
-		boolean mayAdd = this.staying.size() < wanted && !fit.isEmpty();
-		boolean addsFirst = mayAdd && removalCanWait() && !this.leaving.contains(leader);
+		boolean mayAdd = lacksVoters() && !fit.isEmpty();
+		boolean addsFirst = (mayAdd || (lacksVoters() && standbys().stream().anyMatch(this::awaitsListing)))
+				&& removalCanWait() && !this.leaving.contains(leader);
 		if (!this.lost.isEmpty()
 				&& (!fit.isEmpty() || !this.leaving.isEmpty() || before.size() > wanted || lowersQuorum)) {
 			after.remove(this.lost.get(0));
+		}
+		else if (!this.exited.isEmpty() && !fit.isEmpty()) {
+			after.remove(this.exited.get(0));
 		}
 		else if (!this.leaving.isEmpty() && before.size() > 1 && !addsFirst) {
 			if (mayBeFullShutdown()) {
@@ -153,12 +178,16 @@ final class InstanceRules {
 			// Prefer the zone with the fewest voters, and then the most recently started
 			// standby, because a rolling update is about to stop the older instances.
 			after.add(PeerIds.of((random != null) ? fit.get(Math.floorMod(random, fit.size()))
-					: Collections.max(fit, Comparator.<ServerReport>comparingLong((standby) -> -votersInZoneOf(standby))
-						.thenComparingLong(ServerReport::getStartedMillis))));
+					: Collections.max(fit,
+							Comparator.<ServerReport, Boolean>comparing(this.isListed::test)
+								.thenComparingLong((ServerReport standby) -> -votersInZoneOf(standby))
+								.thenComparingLong(ServerReport::getStartedMillis))));
 		}
-		else if (this.staying.size() > wanted) {
+		else if (this.staying.size() > wanted || (this.voters.isQuorum(this.unlisted::contains)
+				&& this.staying.stream().anyMatch((voter) -> isPresent(voter) && !this.unlisted.contains(voter)))) {
 			after.remove(Collections.min(this.staying,
 					Comparator.comparing(this::isPresent)
+						.thenComparing((voter) -> !this.unlisted.contains(voter))
 						.thenComparing(leader::equals)
 						.thenComparingLong((voter) -> -votersInZoneOf(report(voter)))));
 		}
@@ -246,7 +275,8 @@ final class InstanceRules {
 		return this.staying.stream()
 			.filter((voter) -> isPresent(voter) && !voter.equals(leader))
 			.map(this::report)
-			.max(Comparator.comparing((ServerReport voter) -> voter.getDiskProblem().isEmpty())
+			.max(Comparator.comparing((ServerReport voter) -> !voter.getUnlisted())
+				.thenComparing((voter) -> voter.getDiskProblem().isEmpty())
 				.thenComparingLong(ServerReport::getStartedMillis))
 			.map((voter) -> ServerAddress.parse(voter.getAddress()))
 			.orElse(null);
@@ -279,17 +309,35 @@ final class InstanceRules {
 		if (canHoldData(standby) instanceof Wait lack) {
 			return lack;
 		}
+		// A roll call treats a voter that DNS does not list as permanently lost, so such
+		// voters could keep running next to a recovered cluster. The only exception saves
+		// the data of the last voter, which cannot wait for DNS caches to expire.
+		if (!this.isListed.test(standby)
+				&& !(this.staying.isEmpty() && (!standby.getUnlisted() || isHalfOfStopTimeoutOver()))) {
+			return Reason.STANDBY_NOT_LISTED.with(standby.getAddress(), this.settings.name().host());
+		}
 		// A standby whose application is still starting is promoted only as a last
 		// resort. If a new release crashed during startup after its promotion, the old
 		// release could lose its quorum. That standby could also end up with the only
 		// copy of the data, although a healthy replacement might still have appeared.
 		boolean lastResort = this.staying.isEmpty() && (!this.settings.ephemeral() || isHalfOfStopTimeoutOver());
-		return (standby.getReady() || lastResort) ? Decision.PROCEED
+		return (standby.getReady() || lastResort) ? Decision.proceed()
 				: Reason.APPLICATION_STARTING.with(standby.getAddress());
 	}
 
 	private Decision canHoldData(ServerReport standby) {
 		return VoterRules.canHoldData(standby, this.store.formatLevel(), this.store.neededBytes());
+	}
+
+	/**
+	 * Returns whether a standby will probably be eligible as soon as DNS caches expire.
+	 */
+	private boolean awaitsListing(ServerReport standby) {
+		return standby.getReady() && !standby.getUnlisted() && mayPromote(standby).waitsFor(Reason.STANDBY_NOT_LISTED);
+	}
+
+	private boolean lacksVoters() {
+		return this.staying.size() - this.unlisted.size() < this.settings.voters();
 	}
 
 	/**
@@ -301,7 +349,11 @@ final class InstanceRules {
 		if (!this.lost.isEmpty()) {
 			reasons.add(Reason.VOTERS_LOST.with(this.lost.stream().map(known::address).toList()));
 		}
-		if (this.staying.size() < this.settings.voters()) {
+		if (!this.unlisted.isEmpty()) {
+			reasons.add(Reason.VOTERS_NOT_LISTED.with(this.settings.name().host(),
+					this.unlisted.stream().map(known::address).toList()));
+		}
+		if (lacksVoters()) {
 			standbys().stream().map(this::mayPromote).filter(Wait.class::isInstance).limit(3).forEach(reasons::add);
 		}
 		List<String> foreign = this.reports.stream()

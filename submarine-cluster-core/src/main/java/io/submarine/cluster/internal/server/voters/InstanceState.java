@@ -17,13 +17,16 @@ import org.jspecify.annotations.Nullable;
  * @param contact what this instance knows about the Raft leader
  * @param progress the progress towards running with a data set
  * @param lifecycle the startup and shutdown of the application
+ * @param history what this instance remembers about its data set
+ * @param risk the dangers to the data during a shutdown
  */
-record InstanceState(KnownInstances known, LeaderContact contact, Progress progress,
-		Lifecycle lifecycle) implements VoterState.Discovery {
+record InstanceState(KnownInstances known, LeaderContact contact, Progress progress, Lifecycle lifecycle,
+		History history, DataRisk risk) implements VoterState.Discovery {
 
 	static InstanceState initial(long nanos) {
 		return new InstanceState(KnownInstances.NONE, new LeaderContact(List.of(), nanos, false, null, nanos),
-				new Progress(null, null, null, false), new Lifecycle(Application.STARTING, nanos, List.of()));
+				new Progress(null, null, null, false), new Lifecycle(Application.STARTING, nanos, List.of()),
+				new History(0, false), DataRisk.NONE);
 	}
 
 	@Override
@@ -121,6 +124,17 @@ record InstanceState(KnownInstances known, LeaderContact contact, Progress progr
 			return new Lifecycle(this.application, this.leavingNanos, ids);
 		}
 
+	}
+
+	/**
+	 * What an instance remembers about its data set from the time when it knew a leader.
+	 *
+	 * @param servingSinceMillis the system time since which the data set has been
+	 * running, or 0 if this instance has not known a leader yet
+	 * @param persistentLeader whether the last leader was configured with persistent
+	 * storage
+	 */
+	record History(long servingSinceMillis, boolean persistentLeader) {
 	}
 
 	/**

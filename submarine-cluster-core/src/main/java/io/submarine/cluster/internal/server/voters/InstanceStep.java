@@ -1,7 +1,7 @@
 package io.submarine.cluster.internal.server.voters;
 
 import java.util.Collection;
-import java.util.Comparator;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -15,6 +15,7 @@ import java.util.stream.Stream;
 import com.alipay.sofa.jraft.entity.PeerId;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.concurrent.Moment;
+import io.submarine.cluster.internal.protocol.LockTrust;
 import io.submarine.cluster.internal.protocol.ServerReport;
 import io.submarine.cluster.internal.server.voters.Action.Plain;
 import io.submarine.cluster.internal.server.voters.Decision.Wait;
@@ -22,6 +23,7 @@ import io.submarine.cluster.internal.server.voters.InstanceState.Application;
 import io.submarine.cluster.internal.server.voters.Observation.Survey;
 import io.submarine.cluster.internal.server.voters.ServerReports.Received;
 import io.submarine.cluster.internal.server.voters.VoterState.Role;
+import io.submarine.cluster.internal.transport.DiscoveryName;
 import io.submarine.cluster.internal.transport.raft.PeerIds;
 import org.jspecify.annotations.Nullable;
 
@@ -77,6 +79,10 @@ final class InstanceStep extends VoterStep {
 
 	private InstanceState.Lifecycle lifecycle;
 
+	private InstanceState.History history;
+
+	private DataRisk risk;
+
 	InstanceStep(VoterState state, InstanceState instance, Moment now) {
 		super(state, now);
 		this.settings = Objects.requireNonNull(state.run().instance());
@@ -84,11 +90,13 @@ final class InstanceStep extends VoterStep {
 		this.contact = instance.contact();
 		this.progress = instance.progress();
 		this.lifecycle = instance.lifecycle();
+		this.history = instance.history();
+		this.risk = instance.risk();
 	}
 
 	@Override
 	InstanceState discovery() {
-		return new InstanceState(this.known, this.contact, this.progress, this.lifecycle);
+		return new InstanceState(this.known, this.contact, this.progress, this.lifecycle, this.history, this.risk);
 	}
 
 	private Phase phase() {
@@ -98,8 +106,16 @@ final class InstanceStep extends VoterStep {
 	@Override
 	void observe(Observation observation) {
 		if (observation instanceof Observation.LookedUp lookUp) {
-			this.known = this.known.lookedUp(lookUp.addresses(), lookUp.begunNanos());
+			this.known = this.known.lookedUp(lookUp.addresses(), this.run.address(), lookUp.begunNanos());
 			this.actions.add(Plain.DECIDE_AGAIN);
+		}
+		else if (observation instanceof Observation.Overruled overruled) {
+			if (!identity().replaces().containsAll(overruled.dataSets())) {
+				this.membership = this.membership.withIdentity(identity().replacing(overruled.dataSets()));
+				this.actions.add(new Action.ReportDataLoss(Reason.SPLIT_BRAIN.with()));
+				this.actions.add(Plain.ASK_OTHERS);
+				this.actions.add(Plain.DECIDE_AGAIN);
+			}
 		}
 		else if (observation instanceof Observation.RestartBegun) {
 			this.progress = this.progress.restartBegun();
@@ -143,7 +159,7 @@ final class InstanceStep extends VoterStep {
 
 	@Override
 	void asked(ServerReport caller) {
-		if (caller.getName().equals(this.settings.name().toString())) {
+		if (DiscoveryName.isSameCluster(caller.getName(), DiscoveryName.of(this.settings.name()))) {
 			ServerAddress address = ServerAddress.parse(caller.getAddress());
 			if (!this.known.contacts().containsKey(address)) {
 				this.actions.add(Plain.DECIDE_AGAIN);
@@ -168,22 +184,34 @@ final class InstanceStep extends VoterStep {
 		if (led) {
 			this.progress = this.progress.withAttendance(null);
 		}
-		if (switchesDataSet(survey, reports.values(), led)) {
+		DataSets dataSets = new DataSets(survey.answers().own(), reports.values());
+		if (led) {
+			this.history = new InstanceState.History(dataSets.servingSinceMillis(this.now.wallMillis()),
+					(leader != null) ? !leader.getEphemeral() : this.history.persistentLeader());
+		}
+		boolean outlives = dataSets.outlivesRecoveries(wasLedRecently());
+		if (switchesDataSet(survey, dataSets, outlives, led)) {
 			return;
 		}
-		Decision waitingFor = survey.data().nodeStarted() ? Decision.PROCEED
+		Action.Overrule overrule = (outlives && survey.status().leading()) ? dataSets.overrule(this.now.wallMillis())
+				: null;
+		if (overrule != null) {
+			this.actions.add(overrule);
+		}
+		Decision waitingFor = survey.data().nodeStarted() ? Decision.proceed()
 				: begin(survey, reports.values(), rollCall);
 		if (leading()) {
 			waitingFor = lead(survey, reports.values(), rollCall);
 		}
 		else if (survey.data().nodeStarted()) {
 			waitingFor = (leader != null) ? follow(leader, survey.answers().own())
-					: led ? Decision.PROCEED : withoutLeader(survey, rollCall);
-			this.actions.add(new Action.HoldElections(RollCall.isReplaced(dataSet(), reports.values())
+					: led ? Decision.proceed() : withoutLeader(survey, rollCall);
+			this.actions.add(new Action.HoldElections((!outlives && DataSets.isReplaced(dataSet(), reports.values()))
 					|| instanceWithSameId(reports.values()) != null || (leader != null && role() != Role.VOTER)));
 		}
+		boolean networkGone = watchForDataLoss(survey, reports.values(), rollCall, led);
 		if (this.lifecycle.application() == Application.LEAVING
-				&& mayStop(survey, reports.values(), rollCall, leader, led)) {
+				&& (networkGone || mayStop(survey, reports.values(), rollCall, leader, led))) {
 			this.lifecycle = this.lifecycle.progressedTo(Application.RELEASED, this.lifecycle.leavingNanos());
 		}
 		List<PeerId> shown = (leader != null && !leading()) ? this.contact.reportedVoters() : lastVoters();
@@ -242,6 +270,13 @@ final class InstanceStep extends VoterStep {
 			allVoters.forEach((voter) -> near.add(this.known.address(voter)));
 		}
 		near.removeIf((address) -> !PeerIds.isKnown(address));
+		// Also poll the addresses that DNS lists only for other instances.
+		this.known = this.known.with(reports.values()
+			.stream()
+			.flatMap((report) -> report.getNamedList().stream())
+			.distinct()
+			.map(ServerAddress::parse)
+			.toList(), nanos);
 		this.known = this.known.with(near, nanos).with(survey.answers().aliases().values(), nanos);
 		this.contact = this.contact.withLeader(led, nanos);
 		Long ledNanos = this.contact.leaderNanos();
@@ -286,54 +321,69 @@ final class InstanceStep extends VoterStep {
 	}
 
 	/**
-	 * Requests a restart into another data set if that data set takes precedence over the
-	 * local one, and returns whether it did.
-	 * <p>
-	 * An instance that has data discards it only in two cases: the other data set has
-	 * replaced the local one in a recovery, or the other data set is older and has a
-	 * leader. The leader is required so that a leftover container of an earlier cluster
-	 * cannot destroy the live data just by starting. An instance that has neither data
-	 * nor a leader switches to any data set that has a leader.
+	 * Requests a restart into another data set if {@link DataSets} gives that data set
+	 * precedence over the local one, and returns whether it did.
 	 */
-	private boolean switchesDataSet(Survey survey, Collection<ServerReport> reports, boolean led) {
+	private boolean switchesDataSet(Survey survey, DataSets dataSets, boolean outlives, boolean led) {
 		if (dataSet() == 0) {
 			return false;
 		}
 		boolean hasData = survey.answers().own().getHasData();
-		ServerReport other = preferred(reports.stream()
-			.filter((report) -> report.getHasData() && report.getDataSet() != dataSet())
-			.filter((report) -> report.getReplacesList().contains(dataSet())
-					|| (isLeader(report) && !RollCall.isReplaced(report.getDataSet(), reports)
-							&& (report.getDataSet() < dataSet() || (!hasData && !led))))
-			.toList(), reports);
-		if (other != null) {
-			this.actions.add(
-					new Action.SwitchDataSet(other.getDataSet(), other.getReplacesList(), hasData
-							? "%s %s".formatted(other.getAddress(),
-									other.getReplacesList().contains(dataSet())
-											? "holds recovered data that supersedes the data of this instance"
-											: "is the Raft leader of an older cluster, which takes precedence")
-							: null));
+		// After a restart, the first response may come from a mistaken recovery, while
+		// the leader of the local data set has not responded yet.
+		boolean informed = this.contact.leaderNanos() != null || hasAskedAll(survey);
+		ServerReport other = (outlives || !informed) ? null : dataSets.successor();
+		if (other == null && !hasData && !led) {
+			other = dataSets.otherLeader();
 		}
-		return other != null;
-	}
-
-	private static boolean isLeader(ServerReport report) {
-		return report.getConfirmedVotersCount() > 0;
+		if (other == null) {
+			return false;
+		}
+		String reason = (other.getDataSet() > dataSet())
+				? " holds recovered data that supersedes the data of this instance"
+				: " belongs to an older cluster that has kept its quorum, which takes precedence";
+		this.actions.add(new Action.SwitchDataSet(other.getDataSet(), other.getReplacesList(),
+				hasData ? other.getAddress() + reason : null));
+		return true;
 	}
 
 	/**
-	 * Returns the report of the candidate whose data set this instance should join, or
-	 * {@code null} if there are no candidates. Data sets that no recovery has replaced
-	 * are preferred. Among those, the oldest data set that has a leader wins. If none has
-	 * a leader, the newest data set wins.
+	 * Returns whether this instance has known a leader more recently than a roll call
+	 * lasts. An ordinary election therefore does not make it give in to a mistaken
+	 * recovery.
 	 */
-	private static @Nullable ServerReport preferred(List<ServerReport> candidates, Collection<ServerReport> reports) {
-		return candidates.stream()
-			.max(Comparator.comparing((ServerReport report) -> !RollCall.isReplaced(report.getDataSet(), reports))
-				.thenComparing(InstanceStep::isLeader)
-				.thenComparingLong((report) -> isLeader(report) ? -report.getDataSet() : report.getDataSet()))
-			.orElse(null);
+	private boolean wasLedRecently() {
+		Long ledNanos = this.contact.leaderNanos();
+		return ledNanos != null
+				&& this.now.nanos() - ledNanos < LockTrust.of(this.settings.heartbeatTimeout()).toNanos();
+	}
+
+	/**
+	 * Reports a shutdown that endangers the data. Returns whether this instance should
+	 * exit because it has lost its network.
+	 */
+	private boolean watchForDataLoss(Survey survey, Collection<ServerReport> reports, RollCall rollCall, boolean led) {
+		if (!this.settings.ephemeral() || !survey.answers().own().getHasData()) {
+			return false;
+		}
+		List<ServerAddress> otherVoters = this.before.otherVoters();
+		boolean refused = !led && reports.size() == 1 && survey.closed().containsAll(otherVoters)
+				&& !Collections.disjoint(otherVoters, rollCall.silent(0));
+		this.risk = this.risk.refused(refused, this.contact.leaderNanos(), this.now.nanos());
+		if (this.lifecycle.application() != Application.LEAVING) {
+			return false;
+		}
+		if (this.risk.isNetworkGone(this.now.nanos())) {
+			this.actions.add(new Action.ReportDataLoss(Reason.NETWORK_GONE.with(otherVoters)));
+			return true;
+		}
+		if (!this.risk.reported() && identity().isVoter() && this.before.newcomers().isEmpty()
+				&& this.now.nanos() - this.lifecycle.leavingNanos() >= DataRisk.PATIENCE.toNanos()
+				&& reports.stream().noneMatch((report) -> report.getHasData() && !report.getLeaving())) {
+			this.risk = this.risk.withReport();
+			this.actions.add(new Action.ReportDataLoss(Reason.NO_SUCCESSOR.with(DataRisk.PATIENCE.toSeconds())));
+		}
+		return false;
 	}
 
 	private @Nullable ServerReport instanceWithSameId(Collection<ServerReport> reports) {
@@ -350,7 +400,7 @@ final class InstanceStep extends VoterStep {
 	 */
 	private Decision begin(Survey survey, Collection<ServerReport> reports, RollCall rollCall) {
 		if (dataSet() == 0) {
-			ServerReport member = preferred(reports.stream().filter(ServerReport::getHasData).toList(), reports);
+			ServerReport member = new DataSets(survey.answers().own(), reports).toJoin();
 			if (this.lifecycle.application().isLeaving()) {
 				return Reason.SHUTTING_DOWN.with();
 			}
@@ -419,7 +469,7 @@ final class InstanceStep extends VoterStep {
 		}
 		this.actions.add(new Action.StartNode(null));
 		this.actions.add(Plain.DECIDE_AGAIN);
-		return Decision.PROCEED;
+		return Decision.proceed();
 	}
 
 	/**
@@ -435,9 +485,10 @@ final class InstanceStep extends VoterStep {
 	 * Adopts the role (voter or standby) that the leader's report implies.
 	 */
 	private Decision follow(ServerReport leader, ServerReport own) {
+		this.membership = this.membership.withIdentity(identity().replacing(leader.getReplacesList()));
 		if (this.contact.reportedVoters().contains(identity().peer())) {
 			vote(isLoggedVoter() ? identity().voters() : this.contact.reportedVoters());
-			return Decision.PROCEED;
+			return Decision.proceed();
 		}
 		if (identity().isVoter() && role() == Role.VOTER) {
 			this.membership = this.membership.withRemoved(true);
@@ -454,11 +505,12 @@ final class InstanceStep extends VoterStep {
 			return Reason.READY_AFTER_COPY.with();
 		}
 		becomeClient(STANDBY, leader, addresses(this.contact.reportedVoters()));
-		return Decision.PROCEED;
+		return Decision.proceed();
 	}
 
 	private Decision withoutLeader(Survey survey, RollCall rollCall) {
-		Decision reason = (this.contact.asksAllNanos() != null) ? advanceRollCall(survey, rollCall) : Decision.PROCEED;
+		Decision reason = (this.contact.asksAllNanos() != null) ? advanceRollCall(survey, rollCall)
+				: Decision.proceed();
 		if (role() == Role.CLIENT) {
 			becomeClient(reason.then(() -> STANDBY), null, addresses(this.contact.reportedVoters()));
 		}
@@ -474,7 +526,7 @@ final class InstanceStep extends VoterStep {
 	 * for.
 	 */
 	private Decision advanceRollCall(Survey survey, RollCall rollCall) {
-		if (rollCall.checkComplete(this.progress.announcement()) instanceof Wait gap) {
+		if (rollCall.checkComplete(this.progress.announcement(), survey.rejected()) instanceof Wait gap) {
 			RollCall.Attendance earlier = this.progress.attendance();
 			this.progress = this.progress
 				.withAttendance((earlier != null && rollCall.lacksOnlyLookUp()) ? earlier.announced(null) : null);
@@ -503,6 +555,10 @@ final class InstanceStep extends VoterStep {
 		else if (recent(survey, announced).size() == present.processes().size()) {
 			if (rollCall.dataSets().isEmpty()) {
 				this.actions.add(new Action.Bootstrap(identity()));
+				List<ServerAddress> vanished = this.known.vanished(rollCall.answering());
+				if (!vanished.isEmpty() && this.settings.ephemeral() && !this.run.restores()) {
+					this.actions.add(new Action.ReportDataLoss(Reason.PREDECESSORS_VANISHED.with(vanished)));
+				}
 			}
 			else {
 				this.actions.add(new Action.Recover(rollCall.dataSets()));
@@ -527,9 +583,9 @@ final class InstanceStep extends VoterStep {
 			return Reason.BOOTSTRAP_DELAY.with(this.settings.bootstrapDelay().toSeconds(), young);
 		}
 		if (rollCall.dataSets().isEmpty()) {
-			return Decision.PROCEED;
+			return Decision.proceed();
 		}
-		if (!this.settings.ephemeral()) {
+		if (rollCall.hasPersistentStorage()) {
 			List<ServerAddress> missing = addresses(rollCall.missing(lastVoters())).stream()
 				.filter(PeerIds::isKnown)
 				.toList();
@@ -538,7 +594,7 @@ final class InstanceStep extends VoterStep {
 		// Measure up to the last DNS lookup instead of the current time, because the
 		// result of that lookup may be several seconds old.
 		return (this.known.lookedUpNanos() - this.contact.votersChangedNanos() >= RollCall.AFTER_CHANGE_NANOS)
-				? Decision.PROCEED : Reason.VOTERS_CHANGED_RECENTLY.with(first.getAddress(),
+				? Decision.proceed() : Reason.VOTERS_CHANGED_RECENTLY.with(first.getAddress(),
 						TimeUnit.NANOSECONDS.toSeconds(RollCall.AFTER_CHANGE_NANOS));
 	}
 
@@ -553,7 +609,7 @@ final class InstanceStep extends VoterStep {
 	 */
 	private Decision lead(Survey survey, Collection<ServerReport> reports, RollCall rollCall) {
 		PeerId self = identity().peer();
-		InstanceRules rules = rules(survey, reports);
+		InstanceRules rules = rules(survey, reports, rollCall);
 		this.lifecycle = this.lifecycle.withDispensable(rules.dispensable());
 		if (mayChangeVoters()) {
 			long since = lastChangeOrStopNanos(survey);
@@ -568,7 +624,7 @@ final class InstanceStep extends VoterStep {
 			VoterState.Attempt attempt = this.leadership.attempt();
 			boolean failed = attempt != null && attempt.failure() != null;
 			List<PeerId> next = informed
-					? rules(survey, sinceChange.values()).next(self, failed ? survey.random() : null) : null;
+					? rules(survey, sinceChange.values(), rollCall).next(self, failed ? survey.random() : null) : null;
 			if (next == null || next.contains(self) || knowsWhoElseStops()) {
 				changeTo(next, rules.successor(self));
 			}
@@ -580,9 +636,10 @@ final class InstanceStep extends VoterStep {
 		List<ServerAddress> silent = rollCall.silent(KnownInstances.MEMORY_NANOS);
 		Decision change = this.before.newcomers().isEmpty() ? rules.waitingFor(this.known)
 				: Reason.COPYING_DATA.with(addresses(this.before.newcomers()));
-		return Decision.all(List.of(withAttempt(change),
-				(this.known.named() != null) ? rollCall.checkName() : Decision.PROCEED, silent.isEmpty()
-						? Decision.PROCEED : Reason.LEADER_GETS_NO_RESPONSE.with(silent, this.settings.name().host())));
+		return Decision
+			.all(List.of(withAttempt(change), (this.known.named() != null) ? rollCall.checkName() : Decision.proceed(),
+					silent.isEmpty() ? Decision.proceed()
+							: Reason.LEADER_GETS_NO_RESPONSE.with(silent, this.settings.name().host())));
 	}
 
 	/**
@@ -613,9 +670,11 @@ final class InstanceStep extends VoterStep {
 		return since != null && this.now.nanos() - since >= InstanceRules.STOP_SPREAD.toNanos();
 	}
 
-	private InstanceRules rules(Survey survey, Collection<ServerReport> reports) {
-		return new InstanceRules(this.settings, voters(), dataSet(), survey.store(), reports, (voter) -> this.known
-			.silenceNanos(voter, this.now.nanos()) >= this.settings.heartbeatTimeout().toNanos());
+	private InstanceRules rules(Survey survey, Collection<ServerReport> reports, RollCall rollCall) {
+		return new InstanceRules(
+				this.settings, voters(), dataSet(), survey.store(), reports, (voter) -> this.known.silenceNanos(voter,
+						this.now.nanos()) >= this.settings.heartbeatTimeout().toNanos(),
+				(voter) -> survey.closed().contains(this.known.address(voter)), rollCall::isListed);
 	}
 
 	/**
@@ -653,11 +712,13 @@ final class InstanceStep extends VoterStep {
 	@Override
 	Polling polling(boolean stable, boolean serving) {
 		// An instance that follows a leader does not poll, because the leader's requests
-		// tell it everything that it needs.
+		// tell it everything that it needs. It queries DNS rarely, to notice when it is
+		// no
+		// longer listed and to have a recent result if it becomes the leader.
 		long pause = stable ? STANDBYS_NANOS : Math.min(others().size() * NANOS_PER_INSTANCE, STANDBYS_NANOS);
 		long lookUpPause = stable ? STANDBYS_NANOS : LOOK_UP_NANOS;
 		return new Polling((leading() || !stable) ? pause : Polling.NEVER,
-				(this.contact.asksAllNanos() != null) ? lookUpPause : Polling.NEVER, leading());
+				(this.contact.asksAllNanos() != null) ? lookUpPause : RollCall.LOOK_UP_VALID_NANOS, leading());
 	}
 
 	@Override
@@ -714,7 +775,17 @@ final class InstanceStep extends VoterStep {
 	@Override
 	void describe(ServerReport.Builder report, VoterHost.Data data, VoterHost.Store store) {
 		Application application = this.lifecycle.application();
-		report.setName(this.settings.name().toString())
+		List<ServerAddress> named = this.known.named();
+		if (named != null && !this.contact.led()
+				&& this.now.nanos() - this.known.lookedUpNanos() <= RollCall.LOOK_UP_VALID_NANOS) {
+			report.addAllNamed(texts(named));
+		}
+		report.setName(DiscoveryName.of(this.settings.name()))
+			.setUnlisted(this.known.listing().omitsSelf())
+			.setEphemeral(this.settings.ephemeral())
+			.setPersistent(!this.settings.ephemeral() || this.history.persistentLeader())
+			.setServingSinceMillis(this.history.servingSinceMillis())
+			.setRevision(store.revision())
 			.setZone(this.settings.zone())
 			.setUptimeMillis(millisSince(this.run.createdNanos()))
 			.setNodeRunning(data.nodeStarted())
@@ -748,7 +819,7 @@ final class InstanceStep extends VoterStep {
 		request.down().get().forEach(recent::remove);
 		recent.put(this.run.address(), request.answers().own());
 		return rollCall(request.answers(), recent).mayRecoverManually(voters(), request.lost())
-			.then(() -> needsLookUp(request.calledNanos()) ? Reason.LOOK_UP_TIMED_OUT.with() : Decision.PROCEED);
+			.then(() -> needsLookUp(request.calledNanos()) ? Reason.LOOK_UP_TIMED_OUT.with() : Decision.proceed());
 	}
 
 	@Override

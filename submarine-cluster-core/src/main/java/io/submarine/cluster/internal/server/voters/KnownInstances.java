@@ -3,6 +3,7 @@ package io.submarine.cluster.internal.server.voters;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -25,16 +26,18 @@ import org.pcollections.TreePMap;
  * @param named the sorted addresses that DNS lists, or {@code null} until the first
  * lookup has completed
  * @param lookedUpNanos when the lookup that returned these addresses started
+ * @param listing the last lookup that returned any addresses
  * @param contacts the addresses to poll for reports
  * @param addresses the last known address of each server ID
  * @param answered on the leader, the time of the last response of each voter, or the time
  * at which the leader started to poll a voter that has not responded yet
  */
-record KnownInstances(@Nullable List<ServerAddress> named, long lookedUpNanos,
+record KnownInstances(@Nullable List<ServerAddress> named, long lookedUpNanos, Listing listing,
 		PSortedMap<ServerAddress, Contact> contacts, PSortedMap<Integer, ServerAddress> addresses,
 		Map<Integer, Long> answered) {
 
-	static final KnownInstances NONE = new KnownInstances(null, 0, TreePMap.empty(), TreePMap.empty(), Map.of());
+	static final KnownInstances NONE = new KnownInstances(null, 0, new Listing(List.of(), 0, null), TreePMap.empty(),
+			TreePMap.empty(), Map.of());
 
 	/**
 	 * How long an address is still polled after it was last mentioned or last responded.
@@ -48,13 +51,13 @@ record KnownInstances(@Nullable List<ServerAddress> named, long lookedUpNanos,
 	 * Returns a copy with the result of a DNS lookup. An empty result may be a temporary
 	 * DNS failure, so it does not replace a non-empty result that is still valid.
 	 */
-	KnownInstances lookedUp(List<ServerAddress> found, long begunNanos) {
+	KnownInstances lookedUp(List<ServerAddress> found, ServerAddress self, long begunNanos) {
 		if (found.isEmpty() && this.named != null && !this.named.isEmpty()
 				&& begunNanos - this.lookedUpNanos < RollCall.LOOK_UP_VALID_NANOS) {
 			return this;
 		}
-		return new KnownInstances(List.copyOf(new TreeSet<>(found)), begunNanos, this.contacts, this.addresses,
-				this.answered)
+		return new KnownInstances(List.copyOf(new TreeSet<>(found)), begunNanos,
+				this.listing.next(found, self, begunNanos), this.contacts, this.addresses, this.answered)
 			.with(found, begunNanos);
 	}
 
@@ -66,9 +69,10 @@ record KnownInstances(@Nullable List<ServerAddress> named, long lookedUpNanos,
 		PSortedMap<ServerAddress, Contact> next = this.contacts;
 		for (ServerAddress address : mentioned) {
 			Contact before = next.get(address);
-			next = next.plus(address, new Contact(now, (before != null) ? before.silentNanos : now));
+			next = next.plus(address,
+					new Contact(now, (before != null) ? before.silentNanos : now, before != null && before.responded));
 		}
-		return new KnownInstances(this.named, this.lookedUpNanos, next, this.addresses, this.answered);
+		return new KnownInstances(this.named, this.lookedUpNanos, this.listing, next, this.addresses, this.answered);
 	}
 
 	/**
@@ -82,7 +86,7 @@ record KnownInstances(@Nullable List<ServerAddress> named, long lookedUpNanos,
 	KnownInstances heard(Map<ServerAddress, ServerReport> reports, Collection<PeerId> voters, long now) {
 		PSortedMap<ServerAddress, Contact> nextContacts = this.contacts;
 		for (ServerAddress address : reports.keySet()) {
-			nextContacts = nextContacts.plus(address, new Contact(now, now));
+			nextContacts = nextContacts.plus(address, new Contact(now, now, true));
 		}
 		for (Map.Entry<ServerAddress, Contact> contact : this.contacts.entrySet()) {
 			if (now - contact.getValue().knownNanos > MEMORY_NANOS && !reports.containsKey(contact.getKey())) {
@@ -110,7 +114,7 @@ record KnownInstances(@Nullable List<ServerAddress> named, long lookedUpNanos,
 				located.remove(report.getId());
 			}
 		});
-		return new KnownInstances(this.named, this.lookedUpNanos, nextContacts,
+		return new KnownInstances(this.named, this.lookedUpNanos, this.listing, nextContacts,
 				located.equals(this.addresses) ? this.addresses : TreePMap.from(located), this.answered);
 	}
 
@@ -139,7 +143,7 @@ record KnownInstances(@Nullable List<ServerAddress> named, long lookedUpNanos,
 			next.put(voter.getIdx(), (received != null && running.containsKey(voter.getIdx())) ? received.askedNanos()
 					: this.answered.getOrDefault(voter.getIdx(), now));
 		}
-		return new KnownInstances(this.named, this.lookedUpNanos, this.contacts, this.addresses, next);
+		return new KnownInstances(this.named, this.lookedUpNanos, this.listing, this.contacts, this.addresses, next);
 	}
 
 	long silenceNanos(PeerId voter, long now) {
@@ -148,6 +152,18 @@ record KnownInstances(@Nullable List<ServerAddress> named, long lookedUpNanos,
 
 	ServerAddress address(PeerId peer) {
 		return PeerIds.address(peer, this.addresses);
+	}
+
+	/**
+	 * Returns the addresses that DNS listed recently, but that disappeared without ever
+	 * responding.
+	 */
+	List<ServerAddress> vanished(Set<ServerAddress> answering) {
+		return this.contacts.entrySet()
+			.stream()
+			.filter((contact) -> !contact.getValue().responded && !answering.contains(contact.getKey()))
+			.map(Map.Entry::getKey)
+			.toList();
 	}
 
 	/**
@@ -168,8 +184,34 @@ record KnownInstances(@Nullable List<ServerAddress> named, long lookedUpNanos,
 	 * or last responded
 	 * @param silentNanos when the address last responded, or when it was first mentioned
 	 * if it has never responded
+	 * @param responded whether the address has ever responded
 	 */
-	record Contact(long knownNanos, long silentNanos) {
+	record Contact(long knownNanos, long silentNanos, boolean responded) {
+	}
+
+	/**
+	 * The last DNS result that was not empty. It remains in use during a DNS outage, so
+	 * that the leader can still promote the standbys that were listed before the outage.
+	 *
+	 * @param nanos when the lookup started
+	 * @param omittedNanos since when all results have omitted this instance, or
+	 * {@code null} if the last result lists it
+	 */
+	record Listing(List<ServerAddress> addresses, long nanos, @Nullable Long omittedNanos) {
+
+		Listing next(List<ServerAddress> found, ServerAddress self, long begunNanos) {
+			return found.isEmpty() ? this : new Listing(List.copyOf(found), begunNanos,
+					found.contains(self) ? null : Objects.requireNonNullElse(this.omittedNanos, begunNanos));
+		}
+
+		/**
+		 * Returns whether DNS has omitted this instance for longer than caches can
+		 * explain.
+		 */
+		boolean omitsSelf() {
+			return this.omittedNanos != null && this.nanos - this.omittedNanos >= RollCall.AFTER_CHANGE_NANOS;
+		}
+
 	}
 
 }

@@ -57,9 +57,21 @@ final class Messages {
 			// DNS discovery: the roll call
 			case ADDRESSES_UNRESPONSIVE -> "the cluster cannot be bootstrapped or recovered because there is no "
 					+ "response from %s, which DNS lists under '%s'. An unresponsive instance may hold the "
-					+ "latest data, so the cluster waits for it. Start each such instance. If it is "
-					+ "permanently lost or does not belong to this cluster, remove it from DNS by deleting its "
-					+ "pod. If its machine has failed, power the machine off and delete the Node";
+					+ "latest data, so the cluster waits for it. Start each such instance, and check that its "
+					+ "cluster port is reachable. If it is permanently lost or does not belong to this "
+					+ "cluster, remove it from DNS, which discards any data that it holds. If no pod of a "
+					+ "broken release can start, delete its ReplicaSet (kubectl delete replicaset), because "
+					+ "deleted pods are recreated. If a machine has failed, power the machine off and delete "
+					+ "the Node";
+			case SETTINGS_DIFFER -> "the cluster cannot be bootstrapped or recovered because DNS lists %s "
+					+ "under '%s', where at least one running instance has different settings than this "
+					+ "instance. Do not delete that instance, because it may hold the only copy of the data. "
+					+ "Correct the settings of the instances that were changed, for example by rolling the "
+					+ "update back";
+			case DNS_RESULTS_DIFFER -> "the cluster cannot be bootstrapped or recovered because DNS lists %s "
+					+ "for the instance at %s, but not for this instance, and there is no response from there. "
+					+ "This is normal for up to 40 s after a pod was created or deleted. If it persists, make "
+					+ "sure that all instances get the same addresses from DNS";
 			case LEADER_UNREACHABLE -> "%s reports that %s is the Raft leader, but this instance has no "
 					+ "contact with that leader. Check that this instance can connect to %2$s";
 			case OTHER_INSTANCE_CREATING -> "%s is bootstrapping or recovering the cluster";
@@ -71,12 +83,14 @@ final class Messages {
 			case ALL_SHUTTING_DOWN -> "no cluster is bootstrapped because all instances are shutting down";
 			case BOOTSTRAP_DELAY -> "no instance knows of a Raft leader. Because a cached DNS response "
 					+ "could hide a running cluster, the cluster is bootstrapped or recovered only after the "
-					+ "following instances have been running for %s s (submarine.cluster.bootstrap-delay): %s";
+					+ "following instances have been running for %s s (submarine.cluster.bootstrap-delay): %s. "
+					+ "If one of them keeps restarting, repair it or roll its release back";
 			case VOTERS_MISSING -> "no Raft leader can be elected because too many voters are missing "
 					+ "(%s). Start the missing voters with their data. If they are permanently lost, call the "
 					+ "'recover' operation of the cluster endpoint at %s. Writes that only the missing voters "
 					+ "stored are then lost. With submarine.cluster.ephemeral=true, this recovery happens "
-					+ "automatically";
+					+ "automatically, but that setting is safe only if a stopped instance never returns with "
+					+ "its data";
 			case VOTERS_CHANGED_RECENTLY -> "no Raft leader can be elected because too many voters are missing. %s "
 					+ "will recover the cluster without them, but only %s s after the last membership change, "
 					+ "because DNS may not list recently added voters before then";
@@ -100,7 +114,8 @@ final class Messages {
 					+ "data, and archive their data directories. Current state: %s";
 			case INSTANCES_SLOW -> "this instance does not start its Raft node yet, because an "
 					+ "unresponsive instance may hold data of another cluster. Startup continues when the "
-					+ "following instances respond or are stopped: %s";
+					+ "following instances respond or are stopped: %s. Prefer resuming them, because newer "
+					+ "data on a stopped instance is discarded when that instance returns";
 
 			// DNS discovery: a cluster that has a leader
 			case STANDBY -> "this instance is a standby and acts as a client until it is promoted " + "to server";
@@ -108,13 +123,40 @@ final class Messages {
 					+ "becomes ready when the copy is complete";
 			case APPLICATION_STARTING ->
 				"%s will be promoted to server when its application has finished " + "starting";
+			case STANDBY_NOT_LISTED -> "%s is not promoted to server because DNS name '%s' does not list it. "
+					+ "This is normal for up to 40 s after its startup. If the instance is meant to store "
+					+ "data, check the selector of the Service. Otherwise, set submarine.cluster.role=client "
+					+ "on it";
+			case VOTERS_NOT_LISTED -> "DNS name '%s' does not list the voters %s, so a network failure could "
+					+ "split the cluster. The Raft leader replaces them when it can. Check the selector of the "
+					+ "Service, and set publishNotReadyAddresses: true";
 			case VOTERS_LOST -> "%s did not respond to the Raft leader within the heartbeat timeout. "
 					+ "Restart each unresponsive voter, or start another instance to replace it";
 			case INSTANCES_WITH_OTHER_DATA -> "%s cannot join this cluster while holding data of another cluster. "
 					+ "Stop each such instance, archive its data directory, and restart it with an empty one";
 			case LEADER_GETS_NO_RESPONSE -> "DNS lists %s under '%s', but the Raft leader gets no response from "
 					+ "there. An unresponsive address does no harm while the cluster has a leader, but it "
-					+ "would block a bootstrap or a recovery. Remove each such address from DNS";
+					+ "would block a bootstrap or a recovery. Start each such instance or, if it is "
+					+ "permanently lost or does not belong to this cluster, remove its address from DNS";
+
+			// DNS discovery: data that was lost or is about to be lost
+			case NO_SUCCESSOR -> "is shutting down with the last copy of the data, and no other "
+					+ "instance has taken over within %s s. All data will be lost if this pod is killed first. "
+					+ "Make sure that the pods have a readiness probe, so that a rollout waits for each new "
+					+ "pod, and that terminationGracePeriodSeconds covers the startup of a new pod";
+			case NETWORK_GONE -> "is exiting without a handover because all other instances (%s) refuse "
+					+ "its connections. The quorum and the latest writes may be lost. If the pod has a service "
+					+ "mesh proxy, run the proxy as a native sidecar container, so that it exits after the "
+					+ "application";
+			case PREDECESSORS_VANISHED -> "is bootstrapping an empty cluster, although DNS recently listed %s, "
+					+ "which disappeared without responding. If those instances had data, all of it is lost. "
+					+ "Use the RollingUpdate strategy with a readiness probe, and make "
+					+ "terminationGracePeriodSeconds longer than the startup of a new pod";
+			case SPLIT_BRAIN -> "has found that a second cluster was running. This cluster has kept "
+					+ "its quorum, so it keeps its data, and all writes to the other cluster are lost. Locks "
+					+ "may have had two holders. Make sure that DNS lists every running instance "
+					+ "(publishNotReadyAddresses: true), and set submarine.cluster.bootstrap-delay if DNS "
+					+ "responses are cached";
 
 			// Both modes: adding a voter
 			case RELEASE_TOO_OLD -> "%s needs a newer release to become a voter, because the cluster "
@@ -241,6 +283,9 @@ final class Messages {
 
 			// Both modes: other reasons
 			case STEP_FAILED -> "this server failed to update its cluster membership and will retry. " + "Cause: %s";
+			case ADDRESS_CLAIMED_TWICE -> "two running servers claim the same address, %s, and only one of them "
+					+ "can be reached there. Set submarine.cluster.self on each server to its own address, "
+					+ "archive the data directory of the server whose setting was wrong, and restart that " + "server";
 			case SEVERAL -> throw new IllegalArgumentException("A combination of reasons has no template");
 		};
 	}

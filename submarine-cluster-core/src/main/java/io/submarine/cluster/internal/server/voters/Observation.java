@@ -67,6 +67,13 @@ sealed interface Observation {
 	}
 
 	/**
+	 * An {@link Action.Overrule} has been committed, which proves that the local data set
+	 * still has a quorum.
+	 */
+	record Overruled(List<Long> dataSets) implements Observation {
+	}
+
+	/**
 	 * An {@link Action.Join} has completed. The new identity is on disk, and the Raft
 	 * node is running.
 	 */
@@ -103,6 +110,8 @@ sealed interface Observation {
 	 * @param down the servers that are known to be down or unreachable
 	 * @param absent the subset of {@code down} to which a connection attempt has failed,
 	 * as opposed to servers that are only slow to connect
+	 * @param closed the subset of {@code absent} whose machines refuse connections
+	 * @param rejected whether connections are rejected because of different settings
 	 * @param connected the number of other servers that this server is connected to
 	 * @param unlistedCaller the address of a voter that recently requested this server's
 	 * report but is not on this server's list, if any
@@ -110,9 +119,9 @@ sealed interface Observation {
 	 * @param random a random number for choosing among equally suitable membership
 	 * changes
 	 */
-	record Survey(List<ServerAddress> down, List<ServerAddress> absent, ServerReports.Answers answers,
-			VoterHost.Data data, VoterHost.Store store, VoterHost.Status status, int connected,
-			@Nullable String unlistedCaller, Decision waitingFor, int random) implements Observation {
+	record Survey(List<ServerAddress> down, List<ServerAddress> absent, List<ServerAddress> closed, boolean rejected,
+			ServerReports.Answers answers, VoterHost.Data data, VoterHost.Store store, VoterHost.Status status,
+			int connected, @Nullable String unlistedCaller, Decision waitingFor, int random) implements Observation {
 	}
 
 }

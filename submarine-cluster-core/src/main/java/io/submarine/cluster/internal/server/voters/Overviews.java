@@ -40,7 +40,7 @@ final class Overviews {
 
 	private boolean warned;
 
-	private volatile Decision decided = Decision.PROCEED;
+	private volatile Decision decided = Decision.proceed();
 
 	Overviews(String name, VoterHost host) {
 		this.name = name;

@@ -74,7 +74,7 @@ final class Recovery {
 			return Reason.RECOVERING_SERVER_NOT_LISTED.with();
 		}
 		List<ServerAddress> missing = PeerIds.addresses(rules.voters((voter) -> !rules.isPresent(voter)));
-		return Set.copyOf(missing).equals(Set.copyOf(lost)) ? Decision.PROCEED
+		return Set.copyOf(missing).equals(Set.copyOf(lost)) ? Decision.proceed()
 				: Reason.LOST_VOTERS_DIFFER.with(lost, missing);
 	}
 

@@ -66,6 +66,8 @@ final class RollCall {
 	private static final Comparator<ServerReport> BY_LOG = Comparator.comparingLong(RollCall::storedDataSet)
 		.thenComparingLong((report) -> report.getHasData() ? report.getLastLogTerm() : report.getRestoreTerm())
 		.thenComparingLong((report) -> report.getHasData() ? report.getLastLogIndex() : report.getRestoreIndex())
+		// An instance that DNS does not list cannot complete a roll call.
+		.thenComparing((report) -> !report.getUnlisted())
 		.thenComparingLong(ServerReport::getDataSet)
 		.thenComparing((report) -> report.getVotersList().contains(PeerIds.of(report).toString()))
 		.thenComparing((report) -> !report.getLeaving())
@@ -88,6 +90,8 @@ final class RollCall {
 	 */
 	private final Set<ServerAddress> doubles = new TreeSet<>();
 
+	private final ServerReports.Answers answers;
+
 	private final boolean listed;
 
 	private final long now;
@@ -100,18 +104,21 @@ final class RollCall {
 		this.settings = settings;
 		this.known = known;
 		this.own = answers.own();
+		this.answers = answers;
 		this.reports = reports.values();
 		this.now = now;
 		this.answering = new TreeSet<>(reports.keySet());
 		// An instance that is attached to several networks may be listed in DNS under an
 		// address other than the one it reports, so such an alias is treated as
 		// responding. An alias that reports this instance's address is not, because it
-		// may be a different process.
+		// may be a different process. Neither is an alias that the responding instance
+		// itself finds in DNS, because an instance replaces all of its own addresses in a
+		// DNS result. Such a response has been relayed from another machine.
 		answers.aliases().forEach((alias, instance) -> {
 			if (instance.equals(answers.self())) {
 				this.doubles.add(alias);
 			}
-			else if (reports.containsKey(instance)) {
+			else if (reports.containsKey(instance) && isAliasOf(alias, reports.get(instance))) {
 				this.answering.add(alias);
 			}
 		});
@@ -135,11 +142,60 @@ final class RollCall {
 		if (!claiming.isEmpty()) {
 			return Reason.ADDRESS_SHARED.with(name, claiming, this.own.getAddress());
 		}
-		return this.listed ? Decision.PROCEED : Reason.SELF_NOT_LISTED.with(name, this.own.getAddress());
+		return this.listed ? Decision.proceed() : Reason.SELF_NOT_LISTED.with(name, this.own.getAddress());
 	}
 
 	private boolean isLookUpLate() {
 		return this.now - this.known.lookedUpNanos() > LOOK_UP_VALID_NANOS;
+	}
+
+	private static boolean isAliasOf(ServerAddress alias, ServerReport instance) {
+		// An instance that knows a leader reports no DNS result, but it blocks the roll
+		// call anyway.
+		return !instance.getLeader().isEmpty() || (instance.getNamedList().contains(instance.getAddress())
+				&& !instance.getNamedList().contains(alias.toString()));
+	}
+
+	Set<ServerAddress> answering() {
+		return this.answering;
+	}
+
+	/**
+	 * Returns whether DNS lists the given instance, directly or under an alias.
+	 */
+	boolean isListed(ServerReport instance) {
+		ServerAddress address = ServerAddress.parse(instance.getAddress());
+		return this.known.listing()
+			.addresses()
+			.stream()
+			.anyMatch((listed) -> listed.equals(address)
+					|| (this.answering.contains(listed) && address.equals(this.answers.aliases().get(listed))));
+	}
+
+	/**
+	 * Checks that DNS lists no unresponsive address for any other instance. A wrong DNS
+	 * result then has to reach all instances to hide a running cluster.
+	 */
+	private Decision checkOtherResults() {
+		for (ServerReport report : this.reports) {
+			List<ServerAddress> hidden = report.getNamedList()
+				.stream()
+				.map(ServerAddress::parse)
+				.filter((address) -> !this.answering.contains(address) && !this.doubles.contains(address))
+				.toList();
+			if (!hidden.isEmpty()) {
+				return Reason.DNS_RESULTS_DIFFER.with(hidden, report.getAddress());
+			}
+		}
+		return Decision.proceed();
+	}
+
+	/**
+	 * Returns whether an instance that has disappeared from DNS may come back with its
+	 * data. One instance with that setting is enough to rule out an automatic recovery.
+	 */
+	boolean hasPersistentStorage() {
+		return this.reports.stream().anyMatch(ServerReport::getPersistent);
 	}
 
 	/**
@@ -164,16 +220,22 @@ final class RollCall {
 
 	/**
 	 * Checks whether the roll call is complete.
+	 * @param rejected whether connections are rejected because of different settings
 	 */
-	Decision checkComplete(@Nullable Announcement announcement) {
+	Decision checkComplete(@Nullable Announcement announcement, boolean rejected) {
 		if (checkObstacles() instanceof Wait obstacle) {
 			return obstacle;
 		}
 		if (announcement != null && this.now - announcement.nanos < DNS_DELAY_NANOS) {
 			return Reason.OTHER_INSTANCE_CREATING.with(announcement.instance);
 		}
-		return silent(0).isEmpty() ? Decision.PROCEED
-				: Reason.ADDRESSES_UNRESPONSIVE.with(silent(0), this.settings.name().host());
+		List<ServerAddress> silent = silent(0);
+		if (silent.isEmpty()) {
+			return checkOtherResults();
+		}
+		boolean misconfigured = rejected || !Collections.disjoint(silent, this.answers.otherNames());
+		return (misconfigured ? Reason.SETTINGS_DIFFER : Reason.ADDRESSES_UNRESPONSIVE).with(silent,
+				this.settings.name().host());
 	}
 
 	/**
@@ -285,7 +347,7 @@ final class RollCall {
 	boolean canBeElected(ServerReport candidate, Voters voters) {
 		Map<Integer, ServerReport> running = InstanceRules.runningById(this.reports);
 		return candidate.getHasData() && voters.all().contains(PeerIds.of(candidate))
-				&& !isReplaced(candidate.getDataSet(), this.reports) && voters.isQuorum((voter) -> {
+				&& !DataSets.isReplaced(candidate.getDataSet(), this.reports) && voters.isQuorum((voter) -> {
 					ServerReport report = running.get(voter.getIdx());
 					return report != null && report.getDataSet() == candidate.getDataSet();
 				});
@@ -298,10 +360,6 @@ final class RollCall {
 	List<PeerId> missing(List<PeerId> voters) {
 		Set<Integer> running = InstanceRules.runningById(this.reports).keySet();
 		return voters.stream().filter((voter) -> !running.contains(voter.getIdx())).toList();
-	}
-
-	static boolean isReplaced(long dataSet, Collection<ServerReport> reports) {
-		return reports.stream().anyMatch((report) -> report.getReplacesList().contains(dataSet));
 	}
 
 	/**
@@ -326,7 +384,7 @@ final class RollCall {
 		if (canBeElected(this.own, voters)) {
 			return Reason.HAS_QUORUM.with();
 		}
-		return Set.copyOf(silent(0)).equals(Set.copyOf(lost)) ? Decision.PROCEED
+		return Set.copyOf(silent(0)).equals(Set.copyOf(lost)) ? Decision.proceed()
 				: Reason.LOST_ADDRESSES_DIFFER.with(lost, silent(0));
 	}
 

@@ -196,7 +196,7 @@ final class ServerListStep extends VoterStep {
 				// running.
 				return NO_VOTE;
 			}
-			return Decision.PROCEED;
+			return Decision.proceed();
 		}
 		if (dataSet() != 0) {
 			// This server had started to join a different data set. Restart with a new
@@ -223,13 +223,13 @@ final class ServerListStep extends VoterStep {
 	 */
 	private Decision resume(Survey survey, VoterRules rules, Map<ServerAddress, ServerReport> reports) {
 		if (survey.data().nodeStarted()) {
-			return Decision.PROCEED;
+			return Decision.proceed();
 		}
 		List<ServerAddress> silent = others().stream()
 			.filter((other) -> !reports.containsKey(other) && !survey.absent().contains(other))
 			.toList();
 		Decision reason = rules.checkForeignData()
-			.then(() -> silent.isEmpty() ? Decision.PROCEED : Reason.ONLY_VOTER_CHECKS_SERVERS.with(silent));
+			.then(() -> silent.isEmpty() ? Decision.proceed() : Reason.ONLY_VOTER_CHECKS_SERVERS.with(silent));
 		if (reason.proceeds()) {
 			this.actions.add(new Action.StartNode(null));
 		}
@@ -244,10 +244,10 @@ final class ServerListStep extends VoterStep {
 		ServerAddress self = identity().server();
 		if (leader != null && leader.getConfirmedVotersList().contains(identity().peer().toString())) {
 			vote(isLoggedVoter() ? identity().voters() : peers(leader.getConfirmedVotersList()));
-			return Decision.PROCEED;
+			return Decision.proceed();
 		}
 		if (leader == null && role() == Role.VOTER) {
-			return (survey.status().leader() == null) ? rules.withoutLeader() : Decision.PROCEED;
+			return (survey.status().leader() == null) ? rules.withoutLeader() : Decision.proceed();
 		}
 		boolean unwanted = leader != null && !(this.run.listed().contains(self) && rules.mayList(self));
 		if (unwanted && identity().isVoter()) {
@@ -255,7 +255,7 @@ final class ServerListStep extends VoterStep {
 		}
 		if (!this.run.listed().contains(self)) {
 			becomeClient(Reason.REMOVED.with(), leader);
-			return Decision.PROCEED;
+			return Decision.proceed();
 		}
 		String ofLeader = (leader != null) ? leader.getOverview().getWaitingFor() : "";
 		Decision reason = ((leader != null) ? rules.mayAdd(self) : rules.withoutLeader()).then(() -> ofLeader.isEmpty()

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
@@ -20,6 +21,7 @@ import io.submarine.cluster.internal.concurrent.Clock;
 import io.submarine.cluster.internal.protocol.Overview;
 import io.submarine.cluster.internal.protocol.ServerReport;
 import io.submarine.cluster.internal.server.storage.DiskMonitor;
+import io.submarine.cluster.internal.transport.DiscoveryName;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -105,6 +107,8 @@ public final class ServerReports {
 	 */
 	private final AtomicLong longestLockTrustMillis = new AtomicLong();
 
+	private final AddressClaims claims = new AddressClaims();
+
 	/**
 	 * Creates an object that does not hold any reports of other servers yet.
 	 * @param disk the monitor of this server's disk
@@ -167,7 +171,7 @@ public final class ServerReports {
 	private boolean receive(ServerAddress server, Received received, ServerReport own) {
 		ServerReport report = received.report;
 		Map<ServerAddress, Received> kind = !report.getAddress().equals(server.toString()) ? this.misdirected
-				: report.getName().equals(own.getName()) ? this.others : this.otherNames;
+				: DiscoveryName.isSameCluster(report.getName(), own.getName()) ? this.others : this.otherNames;
 		kind.merge(server, received, Received::newer);
 		notice(report);
 		boolean isNews = isNews(server, report);
@@ -187,6 +191,14 @@ public final class ServerReports {
 
 	private void notice(ServerReport report) {
 		this.longestLockTrustMillis.accumulateAndGet(report.getLockTrustMillis(), Math::max);
+		this.claims.record(report, this.clock.nanoTime());
+	}
+
+	/**
+	 * Checks that no two running servers claim the same address.
+	 */
+	Decision checkAddresses() {
+		return this.claims.check(this.clock.nanoTime());
 	}
 
 	/**
@@ -262,7 +274,8 @@ public final class ServerReports {
 	private static List<?> progress(ServerReport report) {
 		return List.of(report.getStartedMillis(), report.getDataSet(), report.getHasData(),
 				report.getLastLogIndex() > 0, report.getConfirmedVotersList(), report.getNodeRunning(),
-				report.getReady(), report.getLeaving(), report.getBegins(), report.getReleasedList());
+				report.getReady(), report.getLeaving(), report.getBegins(), report.getReleasedList(),
+				report.getReplacesList());
 	}
 
 	/**
@@ -273,7 +286,7 @@ public final class ServerReports {
 		SortedMap<ServerAddress, ServerAddress> aliases = new TreeMap<>();
 		this.misdirected
 			.forEach((alias, received) -> aliases.put(alias, ServerAddress.parse(received.report.getAddress())));
-		return new Answers(this.self, new TreeMap<>(this.others), aliases, own());
+		return new Answers(this.self, new TreeMap<>(this.others), aliases, Set.copyOf(this.otherNames.keySet()), own());
 	}
 
 	/**
@@ -445,9 +458,11 @@ public final class ServerReports {
 	 *
 	 * @param aliases maps each address at which a server with a different address
 	 * responded to the address that this server reported
+	 * @param otherNames the addresses at which a server with a different DNS name
+	 * responds
 	 */
 	record Answers(ServerAddress self, SortedMap<ServerAddress, Received> others,
-			SortedMap<ServerAddress, ServerAddress> aliases, ServerReport own) {
+			SortedMap<ServerAddress, ServerAddress> aliases, Set<ServerAddress> otherNames, ServerReport own) {
 
 		/**
 		 * Returns the reports that were requested after the given time, together with

@@ -311,9 +311,10 @@ public final class VoterDriver {
 		Moment now = this.clock.now();
 		List<ServerAddress> down = down();
 		List<ServerAddress> absent = this.state.others().stream().filter(this.host::isAbsent).toList();
-		step(new Observation.Survey(down, absent, this.reports.answers(), this.host.data(), this.host.store(),
-				this.host.status(), this.host.connected(), this.reports.unlistedCaller(), this.overviews.waitingFor(),
-				this.random.nextInt()), now);
+		List<ServerAddress> closed = absent.stream().filter(this.host::isPortClosed).toList();
+		step(new Observation.Survey(down, absent, closed, !this.host.rejectedConnections().isEmpty(),
+				this.reports.answers(), this.host.data(), this.host.store(), this.host.status(), this.host.connected(),
+				this.reports.unlistedCaller(), this.overviews.waitingFor(), this.random.nextInt()), now);
 	}
 
 	private List<ServerAddress> down() {
@@ -385,7 +386,7 @@ public final class VoterDriver {
 		}
 		else if (action instanceof Action.Show show) {
 			show(Overviews.withLag(show.overview(), this.host.replicationLag(this.state.leadership().proposed())),
-					show.waitingFor());
+					Decision.all(List.of(this.reports.checkAddresses(), show.waitingFor())));
 		}
 		else if (action instanceof Action.StartNode start) {
 			this.host.startNode(start.firstVoter());
@@ -421,6 +422,12 @@ public final class VoterDriver {
 		else if (action instanceof Action.CancelCopy cancel) {
 			this.host.cancelCopy(cancel.newcomers());
 		}
+		else if (action instanceof Action.Overrule overrule) {
+			this.host.raiseRevision(overrule.minRevision(), () -> step(new Observation.Overruled(overrule.dataSets())));
+		}
+		else if (action instanceof Action.ReportDataLoss report) {
+			this.host.reportDataLoss(Messages.of(report.loss()));
+		}
 		else if (action instanceof Action.Recover recover) {
 			this.host.recover(recover.replaces());
 			step(new Observation.RestartBegun());
@@ -453,6 +460,13 @@ public final class VoterDriver {
 
 	public long dataSet() {
 		return this.state.identity().dataSet();
+	}
+
+	/**
+	 * Returns what the last decision was waiting for.
+	 */
+	Decision waitingFor() {
+		return this.overviews.waitingFor();
 	}
 
 	/**

@@ -62,6 +62,12 @@ public interface VoterHost {
 	boolean isAbsent(ServerAddress server);
 
 	/**
+	 * Returns whether a server's machine has refused the last connection attempt, as it
+	 * does after the process has exited.
+	 */
+	boolean isPortClosed(ServerAddress server);
+
+	/**
 	 * Returns the number of other servers that this server is connected to.
 	 */
 	int connected();
@@ -161,6 +167,18 @@ public interface VoterHost {
 	void cancelCopy(List<PeerId> newcomers);
 
 	/**
+	 * Proposes, on the leader, to raise the revision to at least the given value.
+	 * @param committed called on any thread if a quorum has committed the proposal
+	 */
+	void raiseRevision(long revision, Runnable committed);
+
+	/**
+	 * Logs an error about data that was lost or is about to be lost, and counts it for
+	 * the alert rules.
+	 */
+	void reportDataLoss(String message);
+
+	/**
 	 * Restarts this instance with a new server ID as the only voter of a new data set
 	 * that replaces the given data sets. The new data set is built from the local log. If
 	 * there is no local log, it starts like a newly bootstrapped cluster.
@@ -243,7 +261,7 @@ public interface VoterHost {
 	 * @param neededBytes the size in bytes of the key-value store that a new voter must
 	 * be able to hold
 	 */
-	record Store(boolean bootstrapped, int formatLevel, long neededBytes) {
+	record Store(boolean bootstrapped, int formatLevel, long neededBytes, long revision) {
 	}
 
 }

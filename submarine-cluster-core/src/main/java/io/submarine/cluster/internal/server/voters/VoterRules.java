@@ -181,7 +181,7 @@ public final class VoterRules {
 		if (report.getStoreBytes() < storeBytes) {
 			return Reason.HEAP_TOO_SMALL.with(server, report.getStoreBytes(), storeBytes);
 		}
-		return report.getDiskProblem().isEmpty() ? Decision.PROCEED
+		return report.getDiskProblem().isEmpty() ? Decision.proceed()
 				: Reason.DISK_TOO_FULL.with(server, report.getDiskProblem());
 	}
 
@@ -211,7 +211,7 @@ public final class VoterRules {
 	 */
 	private Decision upgrading() {
 		List<PeerId> old = voters((voter) -> report(voter).getFormatLevel() <= this.formatLevel);
-		return (old.isEmpty() || old.size() == this.ofVoters.size()) ? Decision.PROCEED
+		return (old.isEmpty() || old.size() == this.ofVoters.size()) ? Decision.proceed()
 				: Reason.UPGRADE_IN_PROGRESS.with(addresses(old));
 	}
 
@@ -224,11 +224,11 @@ public final class VoterRules {
 			}
 		}
 		if (unlisted().isEmpty()) {
-			return Decision.PROCEED;
+			return Decision.proceed();
 		}
 		List<PeerId> silent = voters((voter) -> !isPresent(voter) && !unlisted().contains(voter));
 		return Decision.all(List.of(Reason.REMOVAL_PENDING.with(addresses(unlisted())),
-				silent.isEmpty() ? Decision.PROCEED : Reason.REMOVAL_AWAITS_RESPONSE.with(addresses(silent))));
+				silent.isEmpty() ? Decision.proceed() : Reason.REMOVAL_AWAITS_RESPONSE.with(addresses(silent))));
 	}
 
 	/**
@@ -240,7 +240,7 @@ public final class VoterRules {
 		Predicate<PeerId> mayVote = (voter) -> isPresent(voter) || !this.reports.containsKey(PeerIds.address(voter));
 		List<PeerId> withoutData = voters(mayVote.negate());
 		if (withoutData.isEmpty()) {
-			return Decision.PROCEED;
+			return Decision.proceed();
 		}
 		if (checkForeignData() instanceof Wait strangers) {
 			return strangers;
@@ -251,7 +251,7 @@ public final class VoterRules {
 		}
 		boolean bootstrapping = this.voters.current().size() == 1 || this.voters.previous().size() == 1;
 		return Decision.all(List.of(reason, Reason.NO_MAJORITY_WITH_DATA.with(),
-				bootstrapping ? Reason.FIRST_STARTUP_FAILED.with() : Decision.PROCEED));
+				bootstrapping ? Reason.FIRST_STARTUP_FAILED.with() : Decision.proceed()));
 	}
 
 	/**
@@ -265,7 +265,7 @@ public final class VoterRules {
 			.map(ServerReport::getAddress)
 			.sorted()
 			.toList();
-		return strangers.isEmpty() ? Decision.PROCEED : Reason.SERVERS_WITH_OTHER_DATA.with(strangers);
+		return strangers.isEmpty() ? Decision.proceed() : Reason.SERVERS_WITH_OTHER_DATA.with(strangers);
 	}
 
 	private boolean isForeign(ServerReport report) {

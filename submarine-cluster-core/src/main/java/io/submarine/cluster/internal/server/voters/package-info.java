@@ -33,6 +33,7 @@
  * <ul>
  * <li>{@code InstanceRules} decides how the leader replaces voters that are unresponsive
  * or are shutting down.</li>
+ * <li>{@code DataSets} decides which data set survives when two of them meet.</li>
  * <li>{@code RollCall} decides whether instances without a leader may create a new data
  * set, either empty or from the most up-to-date log. The safety of this decision depends
  * on an assumption about DNS instead of on a Raft majority.</li>
@@ -70,10 +71,13 @@
  * </ol>
  * After {@code RESTARTING}, the server starts in {@code DISCOVERING} again.
  * <p>
- * <b>An instance discards its data</b> only in transition 7, and only if a recovery has
- * replaced its data set or if an older data set has a leader. The instance archives its
- * files in a directory named {@code before-...}, logs an error, and joins the other data
- * set as a standby.
+ * <b>An instance discards its data</b> only in transition 7, and only if another data set
+ * <i>replaces</i> its own (see {@code DataSets}). That happens in two cases. In the first
+ * case, a recovery has created the other data set, and the local data set has no leader
+ * or was not running at the time of the recovery. In the second case, the other data set
+ * is older and has proved with a commit that it still has a quorum. The instance archives
+ * its files in a directory named {@code before-...}, logs an error, and joins the other
+ * data set as a standby.
  * <p>
  * A rule returns a {@code Decision}, which is either to proceed or to wait for a
  * {@code Reason}. Only {@code Messages} knows the text for each reason.

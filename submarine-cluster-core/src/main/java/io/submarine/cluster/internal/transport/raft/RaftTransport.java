@@ -291,6 +291,17 @@ public final class RaftTransport {
 	}
 
 	/**
+	 * Returns whether a server's machine is reachable but refuses connections to the
+	 * cluster port. This check is stricter than {@link #isAbsent}.
+	 * @param peer the address of the server
+	 * @return {@code true} if the last connection attempt was refused
+	 */
+	public boolean isPortClosed(ServerAddress peer) {
+		PeerLink link = this.links.get(peer);
+		return link != null && link.isPortClosed();
+	}
+
+	/**
 	 * Notifies the connected servers that this server is shutting down gracefully, so
 	 * that they do not log warnings about its absence. Waits briefly for their responses.
 	 */

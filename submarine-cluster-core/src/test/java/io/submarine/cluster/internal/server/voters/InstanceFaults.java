@@ -40,6 +40,9 @@ final class InstanceFaults {
 			deployment.settle();
 		}
 		this.platform.dns.delayByChance();
+		if (this.random.nextInt(4) == 0 && this.platform.findLeader() != null) {
+			this.platform.createUnlisted();
+		}
 		suffer(() -> {
 			SimulatedContainer pod = this.platform.pick(this.platform.containers);
 			switch (this.random.nextInt(13)) {
@@ -128,11 +131,12 @@ final class InstanceFaults {
 	}
 
 	private void disturb(SimulatedContainer container) {
-		switch (this.random.nextInt(7)) {
+		switch (this.random.nextInt(8)) {
 			case 0, 1 -> container.crash(this.platform.seconds(1, 20));
 			case 2 -> container.pause(this.platform.seconds(1, 20));
 			case 3 -> this.platform.cutOff(container);
 			case 4 -> this.platform.cutOff(container, this.platform.pick(this.platform.containers));
+			case 5 -> this.platform.cutOffBusyLeader();
 			default -> this.platform.cutOff();
 		}
 	}

@@ -20,8 +20,8 @@ class InstanceRulesTests {
 
 	private InstanceRules rules(String voters) {
 		return new InstanceRules(InstanceReports.settings(this.wanted), Voters.of(peers(voters)),
-				InstanceReports.DATA_SET, new VoterHost.Store(true, 1, 0), this.reports.build().values(),
-				(voter) -> true);
+				InstanceReports.DATA_SET, new VoterHost.Store(true, 1, 0, 0), this.reports.build().values(),
+				(voter) -> true, (voter) -> false, (instance) -> true);
 	}
 
 	private @Nullable List<PeerId> next(String voters) {

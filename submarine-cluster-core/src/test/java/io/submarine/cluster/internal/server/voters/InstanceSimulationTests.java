@@ -6,17 +6,11 @@ import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
 import com.alipay.sofa.jraft.entity.PeerId;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.server.voters.SimulatedContainer.Release;
 import io.submarine.cluster.testing.Seeds;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.slf4j.LoggerFactory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -26,24 +20,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * faults run with the selected {@link Seeds}, and each scenario runs with a fifth of
  * them.
  */
-@Tag("simulation")
-class InstanceSimulationTests {
-
-	private static final long SEEDS = Seeds.count(15);
-
-	private static final long SEEDS_OF_SCENARIO = SEEDS / 5;
-
-	private final Logger logger = (Logger) LoggerFactory.getLogger(VoterDriver.class.getPackageName());
-
-	@BeforeEach
-	void silence() {
-		this.logger.setLevel(Level.OFF);
-	}
-
-	@AfterEach
-	void restoreLogging() {
-		this.logger.setLevel(null);
-	}
+class InstanceSimulationTests extends InstanceScenarios {
 
 	@Test
 	void podsAreSafeUnderFaultsAndSettleAfterThem() {
@@ -200,7 +177,7 @@ class InstanceSimulationTests {
 			assertThat(platform.leader().waitingFor).contains("holding data of another cluster");
 			earlier.delete();
 			platform.settle(() -> true);
-			assertThat(platform.leader().disk.identity.dataSet()).isEqualTo(2);
+			assertThat(SimulatedNetwork.number(platform.leader().disk.identity.dataSet())).isEqualTo(2);
 		});
 	}
 
@@ -759,100 +736,11 @@ class InstanceSimulationTests {
 			deployment.replicas = 2;
 			platform.runSeconds(20, 25);
 			platform.cutOff();
-			platform.runUntil("they have met",
-					() -> platform.containers.stream().allMatch((pod) -> pod.disk.identity.dataSet() == 1));
+			platform.runUntil("they have met", () -> platform.containers.stream()
+				.allMatch((pod) -> SimulatedNetwork.number(pod.disk.identity.dataSet()) == 1));
 			platform.abandonWrites();
 			deployment.settle();
 		});
-	}
-
-	/** Returns the stopped containers of the first of two clusters. */
-	private static List<SimulatedContainer> stopAndFoundAnother(SimulatedPlatform platform, int number) {
-		createContainers(platform, number);
-		List<SimulatedContainer> earlier = List.copyOf(platform.containers);
-		earlier.forEach((container) -> container.crash(Duration.ofHours(1)));
-		platform.abandonWrites();
-		platform.containers.clear();
-		createContainers(platform, 1);
-		platform.containers.addAll(earlier);
-		return earlier;
-	}
-
-	private static boolean isVoterIn(SimulatedNetwork.Disk disk, PeerId peer) {
-		return Objects.requireNonNull(disk.voters()).all().contains(peer);
-	}
-
-	/** The events hit a settled Deployment, which must keep its data set. */
-	private void inKubernetes(int leastReplicas, int mostReplicas, Events events) {
-		simulate(SEEDS_OF_SCENARIO, true, (platform) -> {
-			SimulatedDeployment deployment = new SimulatedDeployment(platform,
-					platform.random.nextInt(leastReplicas, mostReplicas + 1));
-			deployment.settle();
-			platform.dns.refreshCaches();
-			platform.dns.delayByChance();
-			events.happen(platform, deployment);
-			deployment.settle();
-			assertThat(platform.dataSets).as("the data sets").hasSize(1);
-		});
-	}
-
-	/**
-	 * As {@link #inKubernetes}, with the times of the manifest and a DNS that is not
-	 * late.
-	 */
-	private void withManifest(int replicas, Events events) {
-		simulate(SEEDS_OF_SCENARIO, true, (platform) -> {
-			platform.useManifest();
-			SimulatedDeployment deployment = new SimulatedDeployment(platform, replicas);
-			deployment.settle();
-			events.happen(platform, deployment);
-			deployment.settle();
-			assertThat(platform.dataSets).as("the data sets").hasSize(1);
-		});
-	}
-
-	/** The events hit a settled service of Compose, which must keep its data set. */
-	private void inCompose(int leastContainers, int mostContainers, Consumer<SimulatedPlatform> events) {
-		simulate(SEEDS_OF_SCENARIO, false, (platform) -> {
-			createContainers(platform, platform.random.nextInt(leastContainers, mostContainers + 1));
-			events.accept(platform);
-			platform.settle(() -> true);
-			assertThat(platform.dataSets).as("the data sets").hasSize(1);
-		});
-	}
-
-	private static void createContainers(SimulatedPlatform platform, int number) {
-		for (int i = 0; i < number; i++) {
-			platform.create(Release.FIRST);
-		}
-		platform.settle(() -> true);
-	}
-
-	private void simulate(long seeds, boolean ephemeral, Consumer<SimulatedPlatform> scenario) {
-		Seeds.forEach(seeds, (seed) -> {
-			List<String> events = run(seed, ephemeral, scenario);
-			if (Seeds.isReplay()) {
-				events.forEach(System.out::println);
-			}
-		});
-	}
-
-	private List<String> run(long seed, boolean ephemeral, Consumer<SimulatedPlatform> scenario) {
-		SimulatedPlatform platform = new SimulatedPlatform(seed, ephemeral);
-		try {
-			scenario.accept(platform);
-			return platform.events;
-		}
-		catch (AssertionError | RuntimeException ex) {
-			throw new AssertionError("replay with -Dsimulation.seed=%s: %s, after:%n%s".formatted(seed, ex.getMessage(),
-					String.join("\n", platform.events)), ex);
-		}
-	}
-
-	private interface Events {
-
-		void happen(SimulatedPlatform platform, SimulatedDeployment deployment);
-
 	}
 
 }

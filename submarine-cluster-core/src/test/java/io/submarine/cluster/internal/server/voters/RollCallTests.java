@@ -2,6 +2,7 @@ package io.submarine.cluster.internal.server.voters;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -27,7 +28,7 @@ class RollCallTests {
 	private long now;
 
 	private void named(String names) {
-		this.known = this.known.lookedUp(addresses(names), this.now);
+		this.known = this.known.lookedUp(addresses(names), address('a'), this.now);
 	}
 
 	private void pass(int seconds) {
@@ -35,13 +36,13 @@ class RollCallTests {
 	}
 
 	private RollCall rollCall() {
-		ServerReports.Answers answers = new ServerReports.Answers(address('a'), new TreeMap<>(), this.aliases,
+		ServerReports.Answers answers = new ServerReports.Answers(address('a'), new TreeMap<>(), this.aliases, Set.of(),
 				this.reports.of('a').build());
 		return new RollCall(InstanceReports.settings(3), this.known, answers, this.reports.build(), this.now);
 	}
 
 	private @Nullable String incompleteReason() {
-		return message(rollCall().checkComplete(null));
+		return message(rollCall().checkComplete(null, false));
 	}
 
 	private @Nullable String refusal(String voters, String lost) {
@@ -85,8 +86,16 @@ class RollCallTests {
 		named("ay");
 		this.aliases.put(address('y'), address('b'));
 		assertThat(incompleteReason()).contains("no response from y:1, which DNS lists");
-		this.reports.answer("b");
+		this.reports.of('b').addNamed("a:1").addNamed("b:1");
 		assertThat(incompleteReason()).isNull();
+	}
+
+	@Test
+	void responseThatWasRelayedToAnotherInstanceDoesNotCount() {
+		named("aby");
+		this.aliases.put(address('y'), address('b'));
+		this.reports.of('b').addAllNamed(List.of("a:1", "b:1", "y:1"));
+		assertThat(incompleteReason()).contains("no response from y:1");
 	}
 
 	@Test
@@ -103,11 +112,11 @@ class RollCallTests {
 	void instanceThatBeginsTheClusterIsWaitedForUntilTheDnsMustListIt() {
 		named("a");
 		RollCall.Announcement announcement = new RollCall.Announcement(address('b'), this.now);
-		assertThat(message(rollCall().checkComplete(announcement)))
+		assertThat(message(rollCall().checkComplete(announcement, false)))
 			.isEqualTo("b:1 is bootstrapping or recovering the cluster");
 		pass(40);
 		named("a");
-		assertThat(message(rollCall().checkComplete(announcement))).isNull();
+		assertThat(message(rollCall().checkComplete(announcement, false))).isNull();
 		this.reports.of('c').setBegins(true);
 		assertThat(incompleteReason()).isEqualTo("c:1 is bootstrapping or recovering the cluster");
 	}

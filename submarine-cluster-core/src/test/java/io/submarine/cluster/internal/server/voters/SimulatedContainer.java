@@ -37,6 +37,31 @@ final class SimulatedContainer {
 
 	boolean reachesDns = true;
 
+	/** Whether the selector of the Service matches this pod. */
+	boolean listed = true;
+
+	/** If set, every DNS lookup of this container returns these addresses. */
+	@Nullable List<ServerAddress> wrongDns;
+
+	ServerAddress dnsName = SimulatedPlatform.NAME;
+
+	boolean ephemeral;
+
+	Duration heartbeatTimeout;
+
+	boolean hasMachine = true;
+
+	/**
+	 * Whether the proxy of a service mesh has exited, so that all connections are
+	 * refused.
+	 */
+	boolean hasLostProxy;
+
+	/** The data set that last confirmed the lock of this container's application. */
+	long lockDataSet;
+
+	long lockTrustedUntilMillis;
+
 	/** How much longer than usual the application takes to become ready. */
 	Duration slowStart = Duration.ZERO;
 
@@ -69,6 +94,8 @@ final class SimulatedContainer {
 		this.platform = platform;
 		this.name = name;
 		this.release = release;
+		this.ephemeral = platform.ephemeral;
+		this.heartbeatTimeout = platform.heartbeatTimeout;
 		this.createdMillis = platform.wallMillis();
 		this.zone = "zone-" + platform.random.nextInt(platform.zones);
 		this.address = platform.ephemeral ? platform.freeAddress() : null;
@@ -109,7 +136,8 @@ final class SimulatedContainer {
 			closePort();
 			this.startMillis = inSeconds(0, 4);
 		}
-		else if (present == null && now() >= this.startMillis && now() >= this.resumeMillis) {
+		else if (present == null && now() >= this.startMillis && now() >= this.resumeMillis
+				&& this.release.number() != Release.WRONG_IMAGE.number()) {
 			startServer();
 		}
 		if (this.server != null && !this.server.paused) {
@@ -157,6 +185,7 @@ final class SimulatedContainer {
 	private void endProcess() {
 		closePort();
 		this.processRuns = false;
+		this.lockDataSet = 0;
 		this.startMillis = NEVER;
 		this.readyMillis = NEVER;
 		this.resumeMillis = 0;
@@ -212,6 +241,7 @@ final class SimulatedContainer {
 	/** Ends the process and the disk at once. A pod stays under the name for a time. */
 	void loseMachine(Duration listed) {
 		note("loses its machine");
+		this.hasMachine = false;
 		endProcess();
 		this.disk.log.clear();
 		this.disk.movedAside = null;
@@ -250,7 +280,7 @@ final class SimulatedContainer {
 		return (this.server == null) ? this + " is down"
 				: "%s (%s at %s, data set %s) waits for: %s".formatted(this,
 						SimulatedNode.names(List.of(this.server.peer)), this.server.address.host(),
-						this.disk.identity.dataSet(), this.server.waitingFor);
+						SimulatedNetwork.number(this.disk.identity.dataSet()), this.server.waitingFor);
 	}
 
 	@Override
@@ -266,6 +296,9 @@ final class SimulatedContainer {
 	record Release(int number, int formatLevel, boolean crashes) {
 
 		static final Release FIRST = new Release(1, 1, false);
+
+		/** A release whose pods get an address but never start. */
+		static final Release WRONG_IMAGE = new Release(0, 1, false);
 
 		Release next() {
 			return new Release(this.number + 1, this.formatLevel, false);

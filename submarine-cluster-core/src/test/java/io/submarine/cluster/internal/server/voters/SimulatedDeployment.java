@@ -33,7 +33,7 @@ final class SimulatedDeployment {
 	}
 
 	private List<SimulatedContainer> active() {
-		return this.platform.containers.stream().filter((pod) -> !pod.isDeleted()).toList();
+		return this.platform.containers.stream().filter((pod) -> pod.listed && !pod.isDeleted()).toList();
 	}
 
 	private boolean isAvailable(SimulatedContainer pod) {
@@ -74,8 +74,10 @@ final class SimulatedDeployment {
 
 	/** Runs until all pods have the release, and the cluster is settled. */
 	void settle() {
-		this.platform.settle(() -> this.platform.containers.size() == this.replicas
-				&& this.platform.containers.stream().allMatch((pod) -> pod.release.equals(this.release)));
+		this.platform.settle(() -> {
+			List<SimulatedContainer> pods = this.platform.containers.stream().filter((pod) -> pod.listed).toList();
+			return pods.size() == this.replicas && pods.stream().allMatch((pod) -> pod.release.equals(this.release));
+		});
 	}
 
 }

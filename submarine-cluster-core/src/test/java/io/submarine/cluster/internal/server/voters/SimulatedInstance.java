@@ -90,7 +90,7 @@ final class SimulatedInstance extends SimulatedNode {
 			mayFail(20);
 		}
 		if (identity.dataSet() != this.disk.identity.dataSet()) {
-			note("joins data set " + identity.dataSet() + " as " + names(List.of(this.peer)));
+			note("joins data set " + SimulatedNetwork.number(identity.dataSet()) + " as " + names(List.of(this.peer)));
 		}
 		this.disk.identity = identity;
 	}
@@ -128,12 +128,13 @@ final class SimulatedInstance extends SimulatedNode {
 			if (reason != null || this.disk.log.isEmpty()) {
 				Disk old = new Disk(this.disk.newest().identity);
 				old.log.addAll(this.disk.newest().log);
-				this.disk.movedAside = (!old.log.isEmpty() && replaces.contains(old.identity.dataSet())) ? old : null;
+				this.disk.movedAside = (!old.log.isEmpty() && replaces.contains(old.identity.dataSet())
+						&& old.identity.dataSet() < dataSet) ? old : null;
 				this.disk.identity = this.platform.newIdentity(this.address).joining(dataSet, replaces);
 				this.disk.log.clear();
 				this.disk.term = 0;
-				note("turns to data set %s as %s%s".formatted(dataSet, names(List.of(this.disk.identity.peer())),
-						(reason != null) ? ", and gives up its data" : ""));
+				note("turns to data set %s as %s%s".formatted(SimulatedNetwork.number(dataSet),
+						names(List.of(this.disk.identity.peer())), (reason != null) ? ", and gives up its data" : ""));
 			}
 		});
 	}
@@ -142,13 +143,35 @@ final class SimulatedInstance extends SimulatedNode {
 	@Override
 	public boolean isDown(ServerAddress server) {
 		return !this.platform.reaches(this.address, server)
-				&& (this.platform.noticesSilence || !this.platform.isRunning(server)) && !this.platform.mishap(2);
+				&& (this.platform.noticesSilence || !this.platform.isRunning(server) || isPortClosed(server))
+				&& !this.platform.mishap(2);
 	}
 
 	/** A connection to a paused process is only slow. */
 	@Override
 	public boolean isAbsent(ServerAddress server) {
 		return super.isAbsent(server) && !(this.platform.isRunning(server) && this.platform.servers.get(server).paused);
+	}
+
+	/** A machine refuses connections while it is reachable and no server is listening. */
+	@Override
+	public boolean isPortClosed(ServerAddress server) {
+		return this.container.hasLostProxy || (!this.platform.isRunning(server)
+				&& this.platform.isConnected(this.address, server) && this.platform.containers.stream()
+					.anyMatch((other) -> server.equals(other.address) && other.hasMachine));
+	}
+
+	@Override
+	long lockTrustMillis() {
+		// The fraction is repeated on purpose, so that the checks do not depend on the
+		// code under test.
+		return this.container.heartbeatTimeout.toMillis() * 2 / 3;
+	}
+
+	@Override
+	public void waitFor(@Nullable String reason) {
+		super.waitFor(reason);
+		this.platform.noteReasons(this.driver.waitingFor());
 	}
 
 	@Override

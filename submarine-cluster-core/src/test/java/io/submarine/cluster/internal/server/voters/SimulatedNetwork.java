@@ -6,7 +6,9 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -25,6 +27,8 @@ import org.jspecify.annotations.Nullable;
  */
 abstract class SimulatedNetwork<N extends SimulatedNode> implements Clock {
 
+	private static final int NUMBER_BITS = 20;
+
 	final Random random;
 
 	/** How much heap the entries take. Simulated servers have room for none. */
@@ -40,6 +44,12 @@ abstract class SimulatedNetwork<N extends SimulatedNode> implements Clock {
 	final List<DataSet> dataSets = new ArrayList<>();
 
 	private final List<Runnable> delayed = new ArrayList<>();
+
+	/** The responses that are delayed for longer than a report is valid. */
+	private final List<Overdue> overdue = new ArrayList<>();
+
+	/** The addresses that cannot reach any other address. */
+	final Set<ServerAddress> isolated = new TreeSet<>();
 
 	private List<ServerAddress> cutOff = List.of();
 
@@ -76,12 +86,19 @@ abstract class SimulatedNetwork<N extends SimulatedNode> implements Clock {
 	/** Makes a server the only voter of a new data set. */
 	IdentityFile newDataSet(IdentityFile server, List<Long> replaces) {
 		this.dataSets.add(new DataSet(!replaces.isEmpty()));
-		return new IdentityFile("test", server.server(), server.instance(), server.id(), this.dataSets.size(), replaces,
-				List.of(server.peer()), false);
+		// With DNS discovery, the ID of a data set contains its creation time.
+		long created = server.instance() ? this.millis << NUMBER_BITS : 0;
+		return new IdentityFile("test", server.server(), server.instance(), server.id(), created + this.dataSets.size(),
+				replaces, List.of(server.peer()), false);
 	}
 
 	DataSet dataSet(Disk disk) {
-		return this.dataSets.get((int) disk.identity.dataSet() - 1);
+		return this.dataSets.get(number(disk.identity.dataSet()) - 1);
+	}
+
+	/** Returns the position of a data set in the order of creation, starting at 1. */
+	static int number(long dataSet) {
+		return (int) (dataSet % (1 << NUMBER_BITS));
 	}
 
 	void note(String event) {
@@ -129,8 +146,12 @@ abstract class SimulatedNetwork<N extends SimulatedNode> implements Clock {
 	}
 
 	boolean reaches(ServerAddress from, ServerAddress to) {
-		return isRunning(to) && !this.servers.get(to).paused
-				&& (this.cutOff.isEmpty() || this.cutOff.contains(from) == this.cutOff.contains(to));
+		return isRunning(to) && !this.servers.get(to).paused && isConnected(from, to);
+	}
+
+	boolean isConnected(ServerAddress from, ServerAddress to) {
+		return this.cutOff.contains(from) == this.cutOff.contains(to)
+				&& (from.equals(to) || !(this.isolated.contains(from) || this.isolated.contains(to)));
 	}
 
 	List<N> running() {
@@ -140,14 +161,21 @@ abstract class SimulatedNetwork<N extends SimulatedNode> implements Clock {
 	/** A question and its answer may each be lost or late. */
 	void exchange(SimulatedNode from, ServerAddress to, ServerReport own, Consumer<ServerReport> answer) {
 		send(() -> {
-			if (reaches(from.address, to)) {
-				ServerReport report = this.servers.get(to).driver.answer(own);
-				send(() -> {
+			ServerAddress reached = from.relays.getOrDefault(to, to);
+			if (reaches(from.address, reached)) {
+				ServerReport report = this.servers.get(reached).driver.answer(own);
+				Runnable response = () -> {
 					if (from.running) {
 						from.received(report);
 						answer.accept(report);
 					}
-				});
+				};
+				if (mishap(20)) {
+					this.overdue.add(new Overdue(this.millis + this.random.nextInt(3_000, 6_000), response));
+				}
+				else {
+					send(response);
+				}
 			}
 		});
 	}
@@ -171,6 +199,10 @@ abstract class SimulatedNetwork<N extends SimulatedNode> implements Clock {
 		this.millis += duration.toMillis();
 		List<Runnable> late = new ArrayList<>(this.delayed);
 		this.delayed.clear();
+		this.overdue.stream()
+			.filter((response) -> response.dueMillis <= this.millis)
+			.forEach((response) -> late.add(response.delivery));
+		this.overdue.removeIf((response) -> response.dueMillis <= this.millis);
 		Collections.shuffle(late, this.random);
 		late.forEach(this::send);
 		List<N> order = new ArrayList<>(running());
@@ -185,6 +217,9 @@ abstract class SimulatedNetwork<N extends SimulatedNode> implements Clock {
 		}
 	}
 
+	private record Overdue(long dueMillis, Runnable delivery) {
+	}
+
 	/** An entry of a Raft log. Two entries are equal only if they are the same. */
 	static final class Entry {
 
@@ -195,6 +230,11 @@ abstract class SimulatedNetwork<N extends SimulatedNode> implements Clock {
 
 		/** Of a write: the format level in use. */
 		final int formatLevel;
+
+		/**
+		 * The revision that the data set reaches at least when this entry is committed.
+		 */
+		long minRevision;
 
 		Entry(long term, @Nullable Voters voters) {
 			this(term, voters, 0);
@@ -214,6 +254,12 @@ abstract class SimulatedNetwork<N extends SimulatedNode> implements Clock {
 		final List<Entry> committed = new ArrayList<>();
 
 		final boolean recovered;
+
+		/**
+		 * The revision of the last committed write, which is also the highest fencing
+		 * token.
+		 */
+		long revision;
 
 		DataSet(boolean recovered) {
 			this.recovered = recovered;

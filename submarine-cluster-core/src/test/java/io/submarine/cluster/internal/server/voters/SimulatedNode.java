@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -56,9 +57,18 @@ abstract class SimulatedNode implements VoterHost {
 	/** A paused process takes no turn, and does not answer. */
 	boolean paused;
 
+	/** Whether the election timer of this node does not fire. */
+	boolean electsSlowly;
+
 	List<ServerAddress> others = List.of();
 
 	@Nullable String waitingFor;
+
+	/** The addresses whose connections an attacker redirects, with the actual targets. */
+	Map<ServerAddress, ServerAddress> relays = Map.of();
+
+	/** The callbacks of the proposals that this leader has not committed yet. */
+	private final Map<Entry, Runnable> proposals = new HashMap<>();
 
 	private final SimulatedNetwork<?> network;
 
@@ -135,6 +145,11 @@ abstract class SimulatedNode implements VoterHost {
 		return 0;
 	}
 
+	/** Returns for how long this server lets a holder trust a lock. */
+	long lockTrustMillis() {
+		return 0;
+	}
+
 	private ServerReport report(long startedMillis) {
 		ServerReport.Builder report = this.driver.report();
 		Disk kept = this.disk.movedAside;
@@ -143,7 +158,10 @@ abstract class SimulatedNode implements VoterHost {
 				.setRestoreTerm(kept.lastLogId().getTerm())
 				.setRestoreIndex(kept.lastLogId().getIndex());
 		}
-		return report.setStartedMillis(startedMillis).setFormatLevel(formatLevel()).build();
+		return report.setStartedMillis(startedMillis)
+			.setFormatLevel(formatLevel())
+			.setLockTrustMillis(lockTrustMillis())
+			.build();
 	}
 
 	void note(String event) {
@@ -240,7 +258,8 @@ abstract class SimulatedNode implements VoterHost {
 			this.following = null;
 			this.status = new Status(false, null, this.status.term());
 			Voters voters = this.disk.voters();
-			if (voters != null && !this.holdsElections && voters.all().contains(this.peer) && !this.network.mishap(2)) {
+			if (voters != null && !this.holdsElections && !this.electsSlowly && voters.all().contains(this.peer)
+					&& !this.network.mishap(2)) {
 				elect(voters);
 			}
 		}
@@ -347,9 +366,14 @@ abstract class SimulatedNode implements VoterHost {
 		DataSet dataSet = this.network.dataSet(this.disk);
 		for (Entry entry : this.disk.log.subList(dataSet.committed.size(), this.disk.log.size())) {
 			if (entry.voters == null) {
+				dataSet.revision = Math.max(dataSet.revision + 1, entry.minRevision);
 				acknowledge(entry, matching.size());
 			}
 			dataSet.committed.add(entry);
+			Runnable committed = this.proposals.remove(entry);
+			if (committed != null) {
+				this.loop.add(committed);
+			}
 		}
 		matching.forEach((id) -> Objects.requireNonNull(node(id)).apply(this.disk.log.size()));
 	}
@@ -506,7 +530,8 @@ abstract class SimulatedNode implements VoterHost {
 	@Override
 	public Store store() {
 		return new Store(this.appliedWrite != null, (this.appliedWrite != null) ? this.appliedWrite.formatLevel : 0,
-				(this.appliedWrite != null) ? this.network.storeBytes : 0);
+				(this.appliedWrite != null) ? this.network.storeBytes : 0,
+				(this.appliedWrite != null) ? this.network.dataSet(this.disk).revision : 0);
 	}
 
 	@Override
@@ -532,6 +557,25 @@ abstract class SimulatedNode implements VoterHost {
 	@Override
 	public boolean isAbsent(ServerAddress server) {
 		return !this.network.reaches(this.address, server);
+	}
+
+	@Override
+	public boolean isPortClosed(ServerAddress server) {
+		return false;
+	}
+
+	@Override
+	public void raiseRevision(long revision, Runnable committed) {
+		if (write()) {
+			Entry entry = this.disk.log.get(this.disk.log.size() - 1);
+			entry.minRevision = revision;
+			this.proposals.put(entry, committed);
+		}
+	}
+
+	@Override
+	public void reportDataLoss(String message) {
+		note("logs the error: " + message);
 	}
 
 	@Override

@@ -3,16 +3,19 @@ package io.submarine.cluster.internal.server.voters;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.EnumSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 
 import com.alipay.sofa.jraft.entity.PeerId;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.server.storage.IdentityFile;
+import io.submarine.cluster.internal.server.voters.Decision.Wait;
 import io.submarine.cluster.internal.server.voters.SimulatedContainer.Release;
 import org.jspecify.annotations.Nullable;
 
@@ -32,11 +35,6 @@ final class SimulatedPlatform extends SimulatedNetwork<SimulatedInstance> {
 
 	static final ServerAddress NAME = new ServerAddress("shop", 1);
 
-	private static final Duration HEARTBEAT_TIMEOUT = Duration.ofSeconds(9);
-
-	/** For how long a holder trusts its lock. */
-	private static final long LOCK_MILLIS = HEARTBEAT_TIMEOUT.toMillis() * 2 / 3;
-
 	private static final Duration PATIENCE = Duration.ofMinutes(6);
 
 	/** True for Kubernetes, and false for Compose. */
@@ -54,6 +52,11 @@ final class SimulatedPlatform extends SimulatedNetwork<SimulatedInstance> {
 	int voters = 3;
 
 	Duration bootstrapDelay = Duration.ZERO;
+
+	Duration heartbeatTimeout = Duration.ofSeconds(9);
+
+	/** All reasons for which an instance has waited so far. */
+	final Set<Reason> reasons = EnumSet.noneOf(Reason.class);
 
 	/** Among how many zones new containers are spread. */
 	int zones = 3;
@@ -103,6 +106,9 @@ final class SimulatedPlatform extends SimulatedNetwork<SimulatedInstance> {
 
 	private long acknowledgedMillis;
 
+	/** Until when a client with a very long heartbeat timeout trusts its lock. */
+	private long clientTrustsUntilMillis;
+
 	private int lastContainer;
 
 	private int lastAddress;
@@ -128,11 +134,14 @@ final class SimulatedPlatform extends SimulatedNetwork<SimulatedInstance> {
 	}
 
 	InstanceSettings settings(SimulatedContainer container) {
-		return new InstanceSettings(NAME, this.voters, container.zone, this.ephemeral, this.bootstrapDelay,
-				HEARTBEAT_TIMEOUT, this.stopTimeout, () -> lookUp(container));
+		return new InstanceSettings(container.dnsName, this.voters, container.zone, container.ephemeral,
+				this.bootstrapDelay, container.heartbeatTimeout, this.stopTimeout, () -> lookUp(container));
 	}
 
 	List<ServerAddress> lookUp(SimulatedContainer asking) {
+		if (asking.wrongDns != null) {
+			return asking.wrongDns;
+		}
 		long cached = (asking.cachedMillis == null) ? this.dns.cachedMillis()
 				: Math.max(asking.cachedMillis, wallMillis() - SimulatedDns.MAX_DELAY.toMillis());
 		List<ServerAddress> answer = this.dns.listedAt(cached);
@@ -151,7 +160,7 @@ final class SimulatedPlatform extends SimulatedNetwork<SimulatedInstance> {
 
 	ServerAddress freeAddress() {
 		int number = this.reusesAddresses ? 1 : this.lastAddress + 1;
-		while (listed().contains(address(number))) {
+		while (addresses((container) -> true).contains(address(number))) {
 			number++;
 		}
 		this.lastAddress = Math.max(this.lastAddress, number);
@@ -162,8 +171,12 @@ final class SimulatedPlatform extends SimulatedNetwork<SimulatedInstance> {
 		return new ServerAddress("ip" + number, NAME.port());
 	}
 
-	private List<ServerAddress> listed() {
-		return this.containers.stream().map((container) -> container.address).filter(Objects::nonNull).toList();
+	private List<ServerAddress> addresses(Predicate<SimulatedContainer> selector) {
+		return this.containers.stream()
+			.filter(selector)
+			.map((container) -> container.address)
+			.filter(Objects::nonNull)
+			.toList();
 	}
 
 	/** The ids differ, and their order is not that of their creation. */
@@ -186,7 +199,7 @@ final class SimulatedPlatform extends SimulatedNetwork<SimulatedInstance> {
 		}
 		disk.identity = newDataSet(identity, replaces);
 		note("%s %s data set %s as %s".formatted(container, replaces.isEmpty() ? "founds" : "recovers as",
-				disk.identity.dataSet(), SimulatedNode.names(disk.identity.voters())));
+				number(disk.identity.dataSet()), SimulatedNode.names(disk.identity.voters())));
 		Set<Entry> lost = new LinkedHashSet<>(this.writes);
 		disk.log.forEach(lost::remove);
 		for (SimulatedContainer other : this.containers) {
@@ -198,6 +211,7 @@ final class SimulatedPlatform extends SimulatedNetwork<SimulatedInstance> {
 		disk.log.removeIf((entry) -> entry.voters != null);
 		disk.log.add(new Entry(1, Voters.of(disk.identity.voters())));
 		disk.term = 1;
+		dataSet(disk).revision = wallMillis() * 1000;
 		dataSet(disk).committed.addAll(disk.log);
 	}
 
@@ -205,11 +219,62 @@ final class SimulatedPlatform extends SimulatedNetwork<SimulatedInstance> {
 		long dataSet = leader.disk.identity.dataSet();
 		long before = this.acknowledgingDataSet;
 		require(!this.checksDataSets || before == 0 || before == dataSet
-				|| (before < dataSet && wallMillis() - this.acknowledgedMillis >= LOCK_MILLIS),
-				() -> "the data sets %s and %s both acknowledge writes".formatted(before, dataSet));
+				|| (before < dataSet && wallMillis() >= this.clientTrustsUntilMillis),
+				() -> "the data sets %s and %s both acknowledge writes".formatted(number(before), number(dataSet)));
+		this.clientTrustsUntilMillis = wallMillis() + leader.lockTrustMillis();
+		renewLocks(leader);
 		this.acknowledgingDataSet = dataSet;
 		this.acknowledgedMillis = wallMillis();
 		this.writes.add(write);
+	}
+
+	/**
+	 * Renews the lock of every instance that reaches the leader, and checks that no
+	 * instance still trusts a lock of another data set, which this leader could grant
+	 * again.
+	 */
+	private void renewLocks(SimulatedInstance leader) {
+		long dataSet = leader.disk.identity.dataSet();
+		for (SimulatedContainer holder : this.containers) {
+			require(!this.checksDataSets || holder.lockDataSet == 0 || holder.lockDataSet == dataSet
+					|| wallMillis() >= holder.lockTrustedUntilMillis,
+					() -> holder + " still trusts a lock of another data set");
+			SimulatedInstance server = holder.server;
+			if (server != null && holder.disk.identity.dataSet() == dataSet
+					&& reaches(leader.address, server.address)) {
+				holder.lockDataSet = dataSet;
+				holder.lockTrustedUntilMillis = wallMillis()
+						+ Math.min(server.lockTrustMillis(), leader.lockTrustMillis());
+			}
+		}
+	}
+
+	void noteReasons(Object detail) {
+		if (detail instanceof Wait wait) {
+			this.reasons.add(wait.reason());
+			wait.details().forEach(this::noteReasons);
+		}
+	}
+
+	/**
+	 * Creates a pod that has the same configuration as the others, but that DNS does not
+	 * list.
+	 */
+	SimulatedContainer createUnlisted() {
+		SimulatedContainer worker = create(Release.FIRST);
+		worker.listed = false;
+		return worker;
+	}
+
+	/** Partitions the leader, which appends many log entries before it notices. */
+	void cutOffBusyLeader() {
+		SimulatedInstance leader = findLeader();
+		if (leader != null) {
+			cutOff(leader.container);
+			for (int i = 0; i < 100; i++) {
+				leader.write();
+			}
+		}
 	}
 
 	/** The owner no longer wants what has been written so far. */
@@ -225,7 +290,7 @@ final class SimulatedPlatform extends SimulatedNetwork<SimulatedInstance> {
 		this.controller.run();
 		this.containers.forEach(SimulatedContainer::turn);
 		this.containers.removeIf(SimulatedContainer::isGone);
-		this.dns.list(listed());
+		this.dns.list(addresses((container) -> container.listed));
 		if (this.random.nextBoolean()) {
 			running().stream().filter((server) -> !server.paused).forEach(SimulatedNode::write);
 		}
@@ -266,6 +331,9 @@ final class SimulatedPlatform extends SimulatedNetwork<SimulatedInstance> {
 	void settle(BooleanSupplier complete) {
 		runUntil("the cluster settles", () -> complete.getAsBoolean() && isSettled());
 		require(Set.copyOf(leader().disk.log).containsAll(this.writes), () -> "acknowledged writes are missing");
+		long revision = dataSet(leader().disk).revision;
+		require(this.dataSets.stream().allMatch((other) -> other.revision <= revision),
+				() -> "fencing tokens have decreased");
 	}
 
 	/**
@@ -281,7 +349,8 @@ final class SimulatedPlatform extends SimulatedNetwork<SimulatedInstance> {
 		List<PeerId> voting = voters().stream().map((voter) -> voter.disk.identity.peer()).toList();
 		return logged.previous().isEmpty() && logged.current().containsAll(voting)
 				&& logged.current().size() <= this.voters
-				&& voting.size() == Math.min(this.voters, this.containers.size())
+				&& voting.size() >= Math.min(this.voters,
+						this.containers.stream().filter((container) -> container.listed).count())
 				&& this.containers.stream()
 					.allMatch((container) -> container.isReady()
 							&& container.disk.identity.dataSet() == leader.disk.identity.dataSet());
