@@ -89,6 +89,23 @@ tests:
       - eval_time: 15m
         alertname: SubmarineClusterLeaderChangesOften
         exp_alerts: []
+  - name: DataLoss fires for a new counter and for an instance that has exited, and then resolves
+    interval: 1m
+    input_series:
+      - {series: 'submarine_cluster_server_data_losses_total{cluster="c",instance="a"}', values: '0 0 1 stale'}
+      - {series: 'submarine_cluster_server_data_losses_total{cluster="c",instance="b"}', values: '_x5 1x90'}
+      - {series: 'submarine_cluster_server_data_losses_total{cluster="c",instance="c"}', values: '0x95'}
+    alert_rule_test:
+      - eval_time: 20m
+        alertname: SubmarineClusterDataLoss
+        exp_alerts:
+          - exp_labels: {cluster: c, instance: a, severity: critical}
+            exp_annotations: {summary: "Instance a of cluster c has reported that data was lost or is about to be lost"}
+          - exp_labels: {cluster: c, instance: b, severity: critical}
+            exp_annotations: {summary: "Instance b of cluster c has reported that data was lost or is about to be lost"}
+      - eval_time: 80m
+        alertname: SubmarineClusterDataLoss
+        exp_alerts: []
   - name: ServerFailed fires
     interval: 1m
     input_series:

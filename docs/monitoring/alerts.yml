@@ -30,6 +30,14 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "Cluster {{ $labels.cluster }} held {{ $value }} Raft elections in the last 15 minutes"
+      - alert: SubmarineClusterDataLoss
+        # The instance may report the loss before its first scrape or exit soon afterward, so the rule compares the highest value with the value an hour ago.
+        expr: >-
+          increase(submarine_cluster_server_data_losses_total[1h]) > 0
+          or (max_over_time(submarine_cluster_server_data_losses_total[1h]) > 0 unless submarine_cluster_server_data_losses_total offset 1h)
+        labels: {severity: critical}
+        annotations:
+          summary: "Instance {{ $labels.instance }} of cluster {{ $labels.cluster }} has reported that data was lost or is about to be lost"
       - alert: SubmarineClusterServerFailed
         expr: submarine_cluster_server_failed == 1 or increase(submarine_cluster_server_restarts_total[15m]) > 0
         labels: {severity: warning}
