@@ -8,7 +8,7 @@ import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.autoconfigure.ClusterProperties.Role;
 import io.submarine.cluster.internal.node.ClusterStartException;
 import io.submarine.cluster.internal.node.ProcessRole;
-import io.submarine.cluster.internal.transport.DiscoveryName;
+import io.submarine.cluster.internal.protocol.DiscoveryName;
 import io.submarine.cluster.internal.transport.HostNames;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

@@ -6,10 +6,10 @@ import java.util.function.LongPredicate;
 
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.concurrent.BackOff;
+import io.submarine.cluster.internal.protocol.DiscoveryName;
 import io.submarine.cluster.internal.protocol.LinkException;
 import io.submarine.cluster.internal.protocol.Refusal;
 import io.submarine.cluster.internal.protocol.StatusReply;
-import io.submarine.cluster.internal.transport.DiscoveryName;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -15,6 +15,7 @@ import io.submarine.cluster.internal.protocol.ClusterService;
 import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.CommandText;
 import io.submarine.cluster.internal.protocol.Configure;
+import io.submarine.cluster.internal.protocol.DiscoveryName;
 import io.submarine.cluster.internal.protocol.Entry;
 import io.submarine.cluster.internal.protocol.FeedChunk;
 import io.submarine.cluster.internal.protocol.FeedRequest;
@@ -36,7 +37,6 @@ import io.submarine.cluster.internal.protocol.StreamReceiver;
 import io.submarine.cluster.internal.server.read.PendingRead;
 import io.submarine.cluster.internal.server.voters.InstanceSettings;
 import io.submarine.cluster.internal.server.write.PendingCommand;
-import io.submarine.cluster.internal.transport.DiscoveryName;
 import io.submarine.cluster.internal.transport.raft.PeerIds;
 import org.jspecify.annotations.Nullable;
 

@@ -15,6 +15,7 @@ import java.util.stream.Stream;
 import com.alipay.sofa.jraft.entity.PeerId;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.concurrent.Moment;
+import io.submarine.cluster.internal.protocol.DiscoveryName;
 import io.submarine.cluster.internal.protocol.LockTrust;
 import io.submarine.cluster.internal.protocol.ServerReport;
 import io.submarine.cluster.internal.server.voters.Action.Plain;
@@ -23,7 +24,6 @@ import io.submarine.cluster.internal.server.voters.InstanceState.Application;
 import io.submarine.cluster.internal.server.voters.Observation.Survey;
 import io.submarine.cluster.internal.server.voters.ServerReports.Received;
 import io.submarine.cluster.internal.server.voters.VoterState.Role;
-import io.submarine.cluster.internal.transport.DiscoveryName;
 import io.submarine.cluster.internal.transport.raft.PeerIds;
 import org.jspecify.annotations.Nullable;
 

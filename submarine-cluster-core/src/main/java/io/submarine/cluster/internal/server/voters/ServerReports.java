@@ -18,10 +18,10 @@ import java.util.stream.Stream;
 
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.concurrent.Clock;
+import io.submarine.cluster.internal.protocol.DiscoveryName;
 import io.submarine.cluster.internal.protocol.Overview;
 import io.submarine.cluster.internal.protocol.ServerReport;
 import io.submarine.cluster.internal.server.storage.DiskMonitor;
-import io.submarine.cluster.internal.transport.DiscoveryName;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -1,4 +1,4 @@
-package io.submarine.cluster.internal.transport;
+package io.submarine.cluster.internal.protocol;
 
 import java.io.IOException;
 import java.nio.file.Files;
