@@ -441,9 +441,9 @@ class InstancesTests {
 		this.cluster.named = "";
 		begin("b");
 		Path obstacle = Files.createDirectories(this.cluster.directory('b').resolve("environment/obstacle"));
-		this.cluster.customizer = (usual) -> usual
-			.instance(new InstanceSettings(new ServerAddress("instances", 1), 3, "", false, Duration.ZERO,
-					Duration.ofMillis(1500), Duration.ofSeconds(20), () -> this.cluster.addresses("a")));
+		this.cluster.customizer = (usual) -> usual.instance(new InstanceSettings(new ServerAddress("instances", 1), 3,
+				"", false, Duration.ZERO, Duration.ofMillis(1500), Duration.ofSeconds(20),
+				() -> this.cluster.addresses(this.cluster.named.equals("ab") ? "ab" : "a")));
 		this.cluster.startInstance('a', null);
 		this.cluster.awaitVoters("a");
 		this.cluster.named = "ab";

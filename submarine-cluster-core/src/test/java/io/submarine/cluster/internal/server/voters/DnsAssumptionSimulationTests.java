@@ -94,12 +94,14 @@ class DnsAssumptionSimulationTests extends InstanceScenarios {
 		afterLongUptime(4, (platform, deployment) -> {
 			List<SimulatedContainer> voters = platform.voters();
 			List<SimulatedNetwork.Entry> written = mislead(platform, standbys(platform).get(0));
-			// Without commits, no node starts to serve as the leader.
-			platform.delivers = (leader, follower) -> false;
-			voters.stream().filter((voter) -> voter.server.isLeader()).forEach((voter) -> voter.crash(Duration.ZERO));
+			voters.forEach((voter) -> voter.server.electsSlowly = true);
+			voters.stream()
+				.map((voter) -> voter.server)
+				.filter(SimulatedNode::isLeader)
+				.forEach(SimulatedNode::stepDown);
 			platform.cutOff();
-			platform.runSeconds(3, 4);
-			platform.delivers = (leader, follower) -> true;
+			platform.run(Duration.ofMillis(4_500));
+			platform.running().forEach((server) -> server.electsSlowly = false);
 			assertFirstDataSetWins(platform, deployment, written);
 		});
 	}
