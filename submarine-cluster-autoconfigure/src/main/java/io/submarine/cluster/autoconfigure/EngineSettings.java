@@ -17,10 +17,12 @@ import io.submarine.cluster.internal.node.ClusterNode;
 import io.submarine.cluster.internal.node.ClusterStartException;
 import io.submarine.cluster.internal.node.ProcessRole;
 import io.submarine.cluster.internal.protocol.Limits;
+import io.submarine.cluster.internal.protocol.LockTrust;
 import io.submarine.cluster.internal.registration.HeartbeatSettings;
 import io.submarine.cluster.internal.registration.UsageSampler;
 import io.submarine.cluster.internal.security.ConnectionSecurity;
 import io.submarine.cluster.internal.server.ServerSettings;
+import io.submarine.cluster.internal.server.storage.OldDirectory;
 import io.submarine.cluster.internal.server.storage.SnapshotPolicy;
 import io.submarine.cluster.internal.server.voters.InstanceSettings;
 import io.submarine.cluster.internal.server.write.GroupCommit;
@@ -100,7 +102,7 @@ final class EngineSettings {
 				.bind(bind(self))
 				.electionTimeout(this.properties.electionTimeout())
 				.stallTimeout(this.properties.stallTimeout())
-				.recoveryDelay(this.properties.heartbeatTimeout().multipliedBy(2).dividedBy(3))
+				.recoveryDelay(LockTrust.of(this.properties.heartbeatTimeout()))
 				.localReadsWithoutQuorum(this.properties.onQuorumLoss() == OnQuorumLoss.DEGRADE)
 				.reportInterval(this.options.reportInterval)
 				.limits(limits())
@@ -124,9 +126,9 @@ final class EngineSettings {
 			return null;
 		}
 		Path backup = this.properties.restoreFrom();
-		if (backup != null && Files.isDirectory(backup)) {
+		if (backup != null && Files.isDirectory(backup) && !OldDirectory.isDataDirectory(backup)) {
 			throw new IllegalArgumentException(
-					"%s points to the directory %s, but with DNS discovery only a backup file can be restored"
+					"%s points to the directory %s, which is neither a data directory nor an archive (before-...)"
 						.formatted(this.name.property("restore-from"), backup));
 		}
 		return new InstanceSettings(dnsName, this.properties.voters(),

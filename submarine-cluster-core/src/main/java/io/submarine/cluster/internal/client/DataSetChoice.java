@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.LongPredicate;
@@ -22,7 +23,8 @@ import org.slf4j.LoggerFactory;
  * that most servers report. It keeps that selection until a recovery replaces the data
  * set, or until only servers with a different data set have responded for three seconds.
  * <p>
- * Must be used only on the client thread, except for {@link #chosen}.
+ * Must be used only on the client thread, except for {@link #chosen} and
+ * {@link #limitLockTrust}.
  */
 final class DataSetChoice {
 
@@ -39,7 +41,15 @@ final class DataSetChoice {
 
 	private volatile long chosen;
 
+	private volatile long maxLockTrustMillis;
+
 	private final Set<Long> replaced = new HashSet<>();
+
+	/**
+	 * The data sets that an older data set has replaced because it had kept its quorum.
+	 * The claim of such a data set to have replaced the older one is void.
+	 */
+	private final Set<Long> overruled = new HashSet<>();
 
 	/**
 	 * The data set ID that each serving server reported in its latest status response, by
@@ -68,6 +78,14 @@ final class DataSetChoice {
 	}
 
 	/**
+	 * Limits the given time to the lock trust that the selected data set has announced.
+	 */
+	Duration limitLockTrust(Duration wanted) {
+		long limit = this.maxLockTrustMillis;
+		return (limit != 0 && limit < wanted.toMillis()) ? Duration.ofMillis(limit) : wanted;
+	}
+
+	/**
 	 * Returns whether the client may use a server that reports the given data set ID. A
 	 * server that has no data yet reports 0, which is always allowed.
 	 */
@@ -86,7 +104,7 @@ final class DataSetChoice {
 	void answered(StatusReply reply, boolean serves, boolean local, LongPredicate isLeaderlessSince, long now) {
 		long dataSet = reply.getDataSet();
 		int half = ((this.listed > 0) ? this.listed : reply.getPeersCount()) / 2;
-		this.replaced.addAll(reply.getReplacesList());
+		noteReplaced(dataSet, reply.getReplacesList());
 		if (serves) {
 			this.reported.put(reply.getSelf(), dataSet);
 		}
@@ -122,6 +140,21 @@ final class DataSetChoice {
 				choose(dataSet);
 			}
 		}
+		if (dataSet == this.chosen) {
+			this.maxLockTrustMillis = reply.getMaxLockTrustMillis();
+		}
+	}
+
+	private void noteReplaced(long dataSet, List<Long> replaces) {
+		if (this.overruled.contains(dataSet)) {
+			return;
+		}
+		for (long other : replaces) {
+			if (other > dataSet && this.overruled.add(other)) {
+				this.replaced.remove(dataSet);
+			}
+		}
+		this.replaced.addAll(replaces);
 	}
 
 	/**

@@ -118,6 +118,8 @@ public final class JRaftClusterServer implements MonitoredServer {
 
 	private final AtomicLong discarded = new AtomicLong();
 
+	private final AtomicLong dataLossReports = new AtomicLong();
+
 	private volatile boolean applicationReady;
 
 	/**
@@ -182,6 +184,11 @@ public final class JRaftClusterServer implements MonitoredServer {
 	@Override
 	public long dataDiscarded() {
 		return this.discarded.get();
+	}
+
+	@Override
+	public long dataLossReports() {
+		return this.dataLossReports.get();
 	}
 
 	@Override
@@ -474,7 +481,8 @@ public final class JRaftClusterServer implements MonitoredServer {
 		// A recovery releases all locks, but the lost servers may have confirmed a lock
 		// just before they were lost. Wait until no holder can still consider its lock
 		// valid.
-		long end = Clock.SYSTEM.nanoTime() + this.settings.recoveryDelay().toNanos();
+		long end = Clock.SYSTEM.nanoTime()
+				+ Objects.requireNonNull(this.running.get()).reports.recoveryDelay().toNanos();
 		while (end - Clock.SYSTEM.nanoTime() > 0) {
 			LockSupport.parkNanos(RELEASE_CHECK_NANOS);
 		}
@@ -570,6 +578,11 @@ public final class JRaftClusterServer implements MonitoredServer {
 		@Override
 		public void dataDiscarded() {
 			JRaftClusterServer.this.discarded.incrementAndGet();
+		}
+
+		@Override
+		public void dataLossReported() {
+			JRaftClusterServer.this.dataLossReports.incrementAndGet();
 		}
 
 		@Override

@@ -15,6 +15,7 @@ import io.submarine.cluster.internal.protocol.ClusterService;
 import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.CommandText;
 import io.submarine.cluster.internal.protocol.Configure;
+import io.submarine.cluster.internal.protocol.DiscoveryName;
 import io.submarine.cluster.internal.protocol.Entry;
 import io.submarine.cluster.internal.protocol.FeedChunk;
 import io.submarine.cluster.internal.protocol.FeedRequest;
@@ -237,9 +238,13 @@ class ServerCalls implements ClusterService {
 		if (view.leader() != null) {
 			reply.setLeader(view.leader().toString());
 		}
+		// Followers pass on the leader's limit, because that is the limit that every
+		// server knows and waits for in a recovery.
+		long ofLeader = server.status.now().leading() ? 0 : server.reports.lockTrustMillisOfLeader();
+		reply.setMaxLockTrustMillis((ofLeader != 0) ? ofLeader : server.settings.recoveryDelay().toMillis());
 		InstanceSettings instance = server.settings.instance();
 		if (instance != null) {
-			reply.setName(instance.name().toString());
+			reply.setName(DiscoveryName.of(instance.name()));
 		}
 		view.peers().stream().filter(PeerIds::isKnown).forEach((peer) -> reply.addPeers(peer.toString()));
 		return reply.build();

@@ -1,21 +1,25 @@
 package io.submarine.cluster.internal.server.voters;
 
 import java.util.Collection;
-import java.util.Comparator;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 import com.alipay.sofa.jraft.entity.PeerId;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.concurrent.Moment;
+import io.submarine.cluster.internal.protocol.DiscoveryName;
+import io.submarine.cluster.internal.protocol.LockTrust;
 import io.submarine.cluster.internal.protocol.ServerReport;
 import io.submarine.cluster.internal.server.voters.Action.Plain;
+import io.submarine.cluster.internal.server.voters.Decision.Wait;
 import io.submarine.cluster.internal.server.voters.InstanceState.Application;
 import io.submarine.cluster.internal.server.voters.Observation.Survey;
 import io.submarine.cluster.internal.server.voters.ServerReports.Received;
@@ -36,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class InstanceStep extends VoterStep {
 
-	private static final String STANDBY = "this instance is a standby and acts as a client until it is promoted to server";
+	private static final Decision STANDBY = Reason.STANDBY.with();
 
 	/**
 	 * The time within which a Raft election usually completes. After losing its leader,
@@ -50,74 +54,80 @@ final class InstanceStep extends VoterStep {
 	 */
 	private static final long SHORT_COPY_NANOS = TimeUnit.SECONDS.toNanos(2);
 
+	/**
+	 * The time that each known instance adds to the interval at which all instances are
+	 * polled. Without a leader, every instance may poll every other instance, so the
+	 * interval grows with the number of instances to limit the load.
+	 */
+	private static final long NANOS_PER_INSTANCE = TimeUnit.MILLISECONDS.toNanos(20);
+
+	/**
+	 * The interval at which the leader polls the standbys. It is longer than the interval
+	 * for voters, but shorter than the time after which a report expires.
+	 */
+	private static final long STANDBYS_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+	private static final long LOOK_UP_NANOS = TimeUnit.SECONDS.toNanos(1);
+
 	private final InstanceSettings settings;
 
 	private KnownInstances known;
 
-	private List<PeerId> reportedVoters;
+	private InstanceState.LeaderContact contact;
 
-	private long votersChangedNanos;
+	private InstanceState.Progress progress;
 
-	private @Nullable Long leaderNanos;
+	private InstanceState.Lifecycle lifecycle;
 
-	private @Nullable Long asksAllNanos;
+	private InstanceState.History history;
 
-	private RollCall.@Nullable Attendance attendance;
-
-	private RollCall.@Nullable Announcement announcement;
-
-	private @Nullable String refusal;
-
-	private boolean restarting;
-
-	private List<Integer> leaving;
-
-	private Application application;
-
-	private long leavingNanos;
+	private DataRisk risk;
 
 	InstanceStep(VoterState state, InstanceState instance, Moment now) {
 		super(state, now);
 		this.settings = Objects.requireNonNull(state.run().instance());
 		this.known = instance.known();
-		this.reportedVoters = instance.reportedVoters();
-		this.votersChangedNanos = instance.votersChangedNanos();
-		this.leaderNanos = instance.leaderNanos();
-		this.asksAllNanos = instance.asksAllNanos();
-		this.attendance = instance.attendance();
-		this.announcement = instance.announcement();
-		this.refusal = instance.refusal();
-		this.restarting = instance.restarting();
-		this.leaving = instance.leaving();
-		this.application = instance.application();
-		this.leavingNanos = instance.leavingNanos();
+		this.contact = instance.contact();
+		this.progress = instance.progress();
+		this.lifecycle = instance.lifecycle();
+		this.history = instance.history();
+		this.risk = instance.risk();
 	}
 
 	@Override
-	InstanceState instance() {
-		return new InstanceState(this.known, this.reportedVoters, this.votersChangedNanos, this.leaderNanos,
-				this.asksAllNanos, this.attendance, this.announcement, this.refusal, this.restarting, this.leaving,
-				this.application, this.leavingNanos);
+	InstanceState discovery() {
+		return new InstanceState(this.known, this.contact, this.progress, this.lifecycle, this.history, this.risk);
+	}
+
+	private Phase phase() {
+		return Phase.of(discovery(), role());
 	}
 
 	@Override
 	void observe(Observation observation) {
 		if (observation instanceof Observation.LookedUp lookUp) {
-			this.known = this.known.lookedUp(lookUp.addresses(), lookUp.begunNanos());
+			this.known = this.known.lookedUp(lookUp.addresses(), this.run.address(), lookUp.begunNanos());
 			this.actions.add(Plain.DECIDE_AGAIN);
 		}
+		else if (observation instanceof Observation.Overruled overruled) {
+			if (!identity().replaces().containsAll(overruled.dataSets())) {
+				this.membership = this.membership.withIdentity(identity().replacing(overruled.dataSets()));
+				this.actions.add(new Action.ReportDataLoss(Reason.SPLIT_BRAIN.with()));
+				this.actions.add(Plain.ASK_OTHERS);
+				this.actions.add(Plain.DECIDE_AGAIN);
+			}
+		}
 		else if (observation instanceof Observation.RestartBegun) {
-			this.restarting = true;
+			this.progress = this.progress.restartBegun();
 		}
 		else if (observation instanceof Observation.Progressed progressed) {
-			if (progressed.application().compareTo(this.application) > 0) {
-				this.application = progressed.application();
-				this.leavingNanos = progressed.sinceNanos();
-				if (this.application.isLeaving() && this.asksAllNanos != null) {
+			if (progressed.application().compareTo(this.lifecycle.application()) > 0) {
+				this.lifecycle = this.lifecycle.progressedTo(progressed.application(), progressed.sinceNanos());
+				if (this.lifecycle.application().isLeaving() && this.contact.asksAllNanos() != null) {
 					// Ignore earlier responses when deciding whether this instance may
 					// exit. They would not include an instance that has only just
 					// started.
-					this.asksAllNanos = this.now.nanos();
+					this.contact = this.contact.askingAllSince(this.now.nanos());
 				}
 				this.actions.add(Plain.ASK_OTHERS);
 				this.actions.add(Plain.DECIDE_AGAIN);
@@ -125,8 +135,8 @@ final class InstanceStep extends VoterStep {
 		}
 		else {
 			super.observe(observation);
-			if (!this.voters.equals(this.before.voters())) {
-				this.votersChangedNanos = this.now.nanos();
+			if (!voters().equals(this.before.voters())) {
+				this.contact = this.contact.withVoters(this.contact.reportedVoters(), this.now.nanos());
 			}
 		}
 	}
@@ -138,7 +148,7 @@ final class InstanceStep extends VoterStep {
 	 */
 	@Override
 	void start(VoterHost.Data data) {
-		this.actions.add(new Action.SetVoters(this.identity.voters()));
+		this.actions.add(new Action.SetVoters(identity().voters()));
 		if (dataSet() != 0) {
 			ignoreBackup("this instance already belongs to a cluster");
 		}
@@ -149,50 +159,64 @@ final class InstanceStep extends VoterStep {
 
 	@Override
 	void asked(ServerReport caller) {
-		if (caller.getName().equals(this.settings.name().toString())) {
+		if (DiscoveryName.isSameCluster(caller.getName(), DiscoveryName.of(this.settings.name()))) {
 			ServerAddress address = ServerAddress.parse(caller.getAddress());
 			if (!this.known.contacts().containsKey(address)) {
 				this.actions.add(Plain.DECIDE_AGAIN);
 			}
 			this.known = this.known.with(List.of(address), this.now.nanos());
 			if (caller.getBegins()) {
-				this.announcement = new RollCall.Announcement(address, this.now.nanos());
+				this.progress = this.progress.withAnnouncement(new RollCall.Announcement(address, this.now.nanos()));
 			}
 		}
 	}
 
 	@Override
 	void decide(Survey survey) {
-		if (this.restarting) {
+		if (phase() == Phase.RESTARTING) {
 			return;
 		}
 		Map<ServerAddress, ServerReport> reports = recent(survey, this.now.nanos() - ServerReports.VALID_NANOS);
 		ServerReport leader = leader(reports.values());
-		boolean led = this.leading || leader != null || (this.role == Role.VOTER && survey.status().leader() != null);
+		boolean led = leading() || leader != null || (role() == Role.VOTER && survey.status().leader() != null);
 		learn(survey, reports, leader, led);
-		RollCall rollCall = new RollCall(this.settings, this.known, survey.answers(), reports, this.now.nanos());
+		RollCall rollCall = rollCall(survey.answers(), reports);
 		if (led) {
-			this.attendance = null;
+			this.progress = this.progress.withAttendance(null);
 		}
-		if (switchesDataSet(survey, reports.values(), led)) {
+		DataSets dataSets = new DataSets(survey.answers().own(), reports.values());
+		if (led) {
+			this.history = new InstanceState.History(dataSets.servingSinceMillis(this.now.wallMillis()),
+					(leader != null) ? !leader.getEphemeral() : this.history.persistentLeader());
+		}
+		boolean outlives = dataSets.outlivesRecoveries(wasLedRecently());
+		if (switchesDataSet(survey, dataSets, outlives, led)) {
 			return;
 		}
-		String waitingFor = survey.data().nodeStarted() ? null : begin(survey, reports.values(), rollCall);
-		if (this.leading) {
+		Action.Overrule overrule = (outlives && survey.status().leading()) ? dataSets.overrule(this.now.wallMillis())
+				: null;
+		if (overrule != null) {
+			this.actions.add(overrule);
+		}
+		Decision waitingFor = survey.data().nodeStarted() ? Decision.proceed()
+				: begin(survey, reports.values(), rollCall);
+		if (leading()) {
 			waitingFor = lead(survey, reports.values(), rollCall);
 		}
 		else if (survey.data().nodeStarted()) {
 			waitingFor = (leader != null) ? follow(leader, survey.answers().own())
-					: led ? null : withoutLeader(survey, rollCall);
-			this.actions.add(new Action.HoldElections(RollCall.isReplaced(dataSet(), reports.values())
-					|| instanceWithSameId(reports.values()) != null || (leader != null && this.role != Role.VOTER)));
+					: led ? Decision.proceed() : withoutLeader(survey, rollCall);
+			this.actions.add(new Action.HoldElections((!outlives && DataSets.isReplaced(dataSet(), reports.values()))
+					|| instanceWithSameId(reports.values()) != null || (leader != null && role() != Role.VOTER)));
 		}
-		if (this.application == Application.LEAVING && mayStop(survey, reports.values(), rollCall, leader, led)) {
-			this.application = Application.RELEASED;
+		boolean networkGone = watchForDataLoss(survey, reports.values(), rollCall, led);
+		if (this.lifecycle.application() == Application.LEAVING
+				&& (networkGone || mayStop(survey, reports.values(), rollCall, leader, led))) {
+			this.lifecycle = this.lifecycle.progressedTo(Application.RELEASED, this.lifecycle.leavingNanos());
 		}
-		List<PeerId> shown = (leader != null && !this.leading) ? this.reportedVoters : lastVoters();
+		List<PeerId> shown = (leader != null && !leading()) ? this.contact.reportedVoters() : lastVoters();
 		this.actions.add(new Action.Show(
-				Overviews.ofInstances(shown, this.known, rollCall.silent(0), reports, dataSet(), waitingFor)));
+				Overviews.ofInstances(shown, this.known, rollCall.silent(0), reports, dataSet()), waitingFor));
 		this.actions.add(Plain.STORE_IDENTITY);
 	}
 
@@ -215,23 +239,23 @@ final class InstanceStep extends VoterStep {
 	private void learn(Survey survey, Map<ServerAddress, ServerReport> reports, @Nullable ServerReport leader,
 			boolean led) {
 		long nanos = this.now.nanos();
-		if (leader != null && !this.reportedVoters.equals(peers(leader.getConfirmedVotersList()))) {
-			this.reportedVoters = peers(leader.getConfirmedVotersList());
-			this.votersChangedNanos = nanos;
+		if (leader != null && !this.contact.reportedVoters().equals(peers(leader.getConfirmedVotersList()))) {
+			this.contact = this.contact.withVoters(peers(leader.getConfirmedVotersList()), nanos);
 		}
-		RollCall.Announcement announced = this.announcement;
+		RollCall.Announcement announced = this.progress.announcement();
 		ServerReport since = (announced != null) ? recent(survey, announced.nanos()).get(announced.instance()) : null;
 		if (since != null && !since.getBegins()) {
-			this.announcement = null;
+			this.progress = this.progress.withAnnouncement(null);
 		}
-		List<PeerId> allVoters = Stream.of(this.proposed, this.confirmed, this.voters.all(), this.reportedVoters)
+		List<PeerId> allVoters = Stream
+			.of(this.leadership.proposed(), this.leadership.confirmed(), voters().all(), this.contact.reportedVoters())
 			.flatMap(List::stream)
 			.distinct()
 			.toList();
 		Map<Integer, ServerAddress> located = this.known.addresses();
 		this.known = this.known.heard(reports, allVoters, nanos);
-		this.known = this.known.answered(this.leading ? this.voters.all() : List.of(), survey.answers(),
-				reports.values(), nanos);
+		this.known = this.known.answered(leading() ? voters().all() : List.of(), survey.answers(), reports.values(),
+				nanos);
 		if (!this.known.addresses().equals(located)) {
 			this.actions.add(new Action.Locate(this.known.addresses()));
 		}
@@ -242,15 +266,24 @@ final class InstanceStep extends VoterStep {
 			.filter((address) -> !address.isEmpty())
 			.distinct()
 			.forEach((address) -> near.add(ServerAddress.parse(address)));
-		if (leader == null || this.leading || this.identity.isVoter()) {
+		if (leader == null || leading() || identity().isVoter()) {
 			allVoters.forEach((voter) -> near.add(this.known.address(voter)));
 		}
 		near.removeIf((address) -> !PeerIds.isKnown(address));
+		// Also poll the addresses that DNS lists only for other instances.
+		this.known = this.known.with(reports.values()
+			.stream()
+			.flatMap((report) -> report.getNamedList().stream())
+			.distinct()
+			.map(ServerAddress::parse)
+			.toList(), nanos);
 		this.known = this.known.with(near, nanos).with(survey.answers().aliases().values(), nanos);
-		this.leaderNanos = led ? Long.valueOf(nanos) : this.leaderNanos;
-		boolean asksAll = this.leading || !survey.data().nodeStarted() || this.leaderNanos == null
-				|| nanos - this.leaderNanos > electionNanos(reports.values());
-		this.asksAllNanos = asksAll ? Objects.requireNonNullElse(this.asksAllNanos, nanos) : null;
+		this.contact = this.contact.withLeader(led, nanos);
+		Long ledNanos = this.contact.leaderNanos();
+		boolean asksAll = leading() || !survey.data().nodeStarted() || ledNanos == null
+				|| nanos - ledNanos > electionNanos(reports.values());
+		this.contact = this.contact
+			.askingAllSince(asksAll ? Objects.requireNonNullElse(this.contact.asksAllNanos(), nanos) : null);
 		connect(asksAll ? this.known.contacts().keySet() : near);
 	}
 
@@ -273,7 +306,7 @@ final class InstanceStep extends VoterStep {
 	 * responses has elapsed.
 	 */
 	private boolean hasAskedAll(Survey survey) {
-		Long since = this.asksAllNanos;
+		Long since = this.contact.asksAllNanos();
 		if (since == null) {
 			return false;
 		}
@@ -282,104 +315,120 @@ final class InstanceStep extends VoterStep {
 	}
 
 	private Set<ServerAddress> otherInstances(Survey survey) {
-		Set<ServerAddress> instances = new TreeSet<>(this.others);
+		Set<ServerAddress> instances = new TreeSet<>(others());
 		instances.removeAll(survey.answers().aliases().keySet());
 		return instances;
 	}
 
 	/**
-	 * Requests a restart into another data set if that data set takes precedence over the
-	 * local one, and returns whether it did.
-	 * <p>
-	 * An instance that has data discards it only in two cases: the other data set has
-	 * replaced the local one in a recovery, or the other data set is older and has a
-	 * leader. The leader is required so that a leftover container of an earlier cluster
-	 * cannot destroy the live data just by starting. An instance that has neither data
-	 * nor a leader switches to any data set that has a leader.
+	 * Requests a restart into another data set if {@link DataSets} gives that data set
+	 * precedence over the local one, and returns whether it did.
 	 */
-	private boolean switchesDataSet(Survey survey, Collection<ServerReport> reports, boolean led) {
+	private boolean switchesDataSet(Survey survey, DataSets dataSets, boolean outlives, boolean led) {
 		if (dataSet() == 0) {
 			return false;
 		}
 		boolean hasData = survey.answers().own().getHasData();
-		ServerReport other = preferred(reports.stream()
-			.filter((report) -> report.getHasData() && report.getDataSet() != dataSet())
-			.filter((report) -> report.getReplacesList().contains(dataSet())
-					|| (isLeader(report) && !RollCall.isReplaced(report.getDataSet(), reports)
-							&& (report.getDataSet() < dataSet() || (!hasData && !led))))
-			.toList(), reports);
-		if (other != null) {
-			this.actions.add(
-					new Action.SwitchDataSet(other.getDataSet(), other.getReplacesList(), hasData
-							? "%s %s".formatted(other.getAddress(),
-									other.getReplacesList().contains(dataSet())
-											? "holds recovered data that supersedes the data of this instance"
-											: "is the Raft leader of an older cluster, which takes precedence")
-							: null));
+		// After a restart, the first response may come from a mistaken recovery, while
+		// the leader of the local data set has not responded yet.
+		boolean informed = this.contact.leaderNanos() != null || hasAskedAll(survey);
+		ServerReport other = (outlives || !informed) ? null : dataSets.successor();
+		if (other == null && !hasData && !led) {
+			other = dataSets.otherLeader();
 		}
-		return other != null;
-	}
-
-	private static boolean isLeader(ServerReport report) {
-		return report.getConfirmedVotersCount() > 0;
+		if (other == null) {
+			return false;
+		}
+		String reason = (other.getDataSet() > dataSet())
+				? " holds recovered data that supersedes the data of this instance"
+				: " belongs to an older cluster that has kept its quorum, which takes precedence";
+		this.actions.add(new Action.SwitchDataSet(other.getDataSet(), other.getReplacesList(),
+				hasData ? other.getAddress() + reason : null));
+		return true;
 	}
 
 	/**
-	 * Returns the report of the candidate whose data set this instance should join, or
-	 * {@code null} if there are no candidates. Data sets that no recovery has replaced
-	 * are preferred. Among those, the oldest data set that has a leader wins. If none has
-	 * a leader, the newest data set wins.
+	 * Returns whether this instance has known a leader more recently than a roll call
+	 * lasts. An ordinary election therefore does not make it give in to a mistaken
+	 * recovery.
 	 */
-	private static @Nullable ServerReport preferred(List<ServerReport> candidates, Collection<ServerReport> reports) {
-		return candidates.stream()
-			.max(Comparator.comparing((ServerReport report) -> !RollCall.isReplaced(report.getDataSet(), reports))
-				.thenComparing(InstanceStep::isLeader)
-				.thenComparingLong((report) -> isLeader(report) ? -report.getDataSet() : report.getDataSet()))
-			.orElse(null);
+	private boolean wasLedRecently() {
+		Long ledNanos = this.contact.leaderNanos();
+		return ledNanos != null
+				&& this.now.nanos() - ledNanos < LockTrust.of(this.settings.heartbeatTimeout()).toNanos();
+	}
+
+	/**
+	 * Reports a shutdown that endangers the data. Returns whether this instance should
+	 * exit because it has lost its network.
+	 */
+	private boolean watchForDataLoss(Survey survey, Collection<ServerReport> reports, RollCall rollCall, boolean led) {
+		if (!this.settings.ephemeral() || !survey.answers().own().getHasData()) {
+			return false;
+		}
+		List<ServerAddress> otherVoters = this.before.otherVoters();
+		boolean refused = !led && reports.size() == 1 && survey.closed().containsAll(otherVoters)
+				&& !Collections.disjoint(otherVoters, rollCall.silent(0));
+		this.risk = this.risk.refused(refused, this.contact.leaderNanos(), this.now.nanos());
+		if (this.lifecycle.application() != Application.LEAVING) {
+			return false;
+		}
+		if (this.risk.isNetworkGone(this.now.nanos())) {
+			this.actions.add(new Action.ReportDataLoss(Reason.NETWORK_GONE.with(otherVoters)));
+			return true;
+		}
+		if (!this.risk.reported() && identity().isVoter() && this.before.newcomers().isEmpty()
+				&& this.now.nanos() - this.lifecycle.leavingNanos() >= DataRisk.PATIENCE.toNanos()
+				&& reports.stream().noneMatch((report) -> report.getHasData() && !report.getLeaving())) {
+			this.risk = this.risk.withReport();
+			this.actions.add(new Action.ReportDataLoss(Reason.NO_SUCCESSOR.with(DataRisk.PATIENCE.toSeconds())));
+		}
+		return false;
 	}
 
 	private @Nullable ServerReport instanceWithSameId(Collection<ServerReport> reports) {
 		String self = this.run.address().toString();
 		return reports.stream()
-			.filter((report) -> report.getId() == this.identity.id() && !report.getAddress().equals(self))
+			.filter((report) -> report.getId() == identity().id() && !report.getAddress().equals(self))
 			.findFirst()
 			.orElse(null);
 	}
 
 	/**
 	 * Starts the Raft node if that is safe, joining or creating a data set first if
-	 * necessary. Returns the reason why this instance is still waiting, or {@code null}
-	 * if the node is being started with the existing data set.
+	 * necessary. Proceeds if the node is being started with the existing data set.
 	 */
-	private @Nullable String begin(Survey survey, Collection<ServerReport> reports, RollCall rollCall) {
+	private Decision begin(Survey survey, Collection<ServerReport> reports, RollCall rollCall) {
 		if (dataSet() == 0) {
-			ServerReport member = preferred(reports.stream().filter(ServerReport::getHasData).toList(), reports);
-			if (this.application.isLeaving()) {
-				return "this instance is shutting down and will not join a cluster";
+			ServerReport member = new DataSets(survey.answers().own(), reports).toJoin();
+			if (this.lifecycle.application().isLeaving()) {
+				return Reason.SHUTTING_DOWN.with();
 			}
 			if (member == null) {
 				return advanceRollCall(survey, rollCall);
 			}
-			this.attendance = null;
+			this.progress = this.progress.withAttendance(null);
 			ignoreBackup("this instance receives its data from the other instances");
-			this.actions.add(new Action.Join(this.identity.joining(member.getDataSet(), member.getReplacesList())));
-			return "this instance is joining the cluster";
+			this.actions.add(new Action.Join(identity().joining(member.getDataSet(), member.getReplacesList())));
+			return Reason.JOINING_CLUSTER.with();
 		}
 		ServerReport twin = instanceWithSameId(reports);
 		if (twin != null && twin.getNodeRunning()) {
 			// Reject the start permanently, even if the other instance stops later. The
 			// copied directory lacks whatever the original has acknowledged since the
 			// copy was made.
-			this.refusal = InstanceRules.copiedDirectory(twin.getAddress(), this.run.address().toString());
+			this.progress = this.progress
+				.refusedFor(Reason.SERVER_ID_SHARED.with(twin.getAddress(), this.run.address().toString()));
 		}
-		if (this.refusal != null) {
-			return this.refusal;
+		Wait refusal = this.progress.refusal();
+		if (refusal != null) {
+			return refusal;
 		}
 		if (twin != null) {
-			return InstanceRules.copiedDirectory(twin.getAddress(), this.run.address().toString());
+			return Reason.SERVER_ID_SHARED.with(twin.getAddress(), this.run.address().toString());
 		}
 		if (!hasAskedAll(survey)) {
-			return "this instance is checking which data the other instances hold before it starts its Raft node";
+			return Reason.CHECKING_OTHER_INSTANCES.with();
 		}
 		// Do not start the node while an unrelated data set is present, in two cases. If
 		// this instance is the only voter, it would become the leader immediately,
@@ -389,8 +438,8 @@ final class InstanceStep extends VoterStep {
 		boolean mayEndOthers = survey.answers().own().getHasData() && leader(reports) == null;
 		List<String> strangers = reports.stream()
 			.filter((report) -> report.getDataSet() != 0 && report.getDataSet() != dataSet()
-					&& !this.identity.replaces().contains(report.getDataSet()))
-			.filter((report) -> this.identity.isOnlyVoter()
+					&& !identity().replaces().contains(report.getDataSet()))
+			.filter((report) -> identity().isOnlyVoter()
 					|| (mayEndOthers && report.getHasData() && report.getDataSet() > dataSet()))
 			.map(ServerReport::getAddress)
 			.toList();
@@ -400,35 +449,27 @@ final class InstanceStep extends VoterStep {
 				// Reject the start permanently. DNS omits the other instances whenever
 				// they restart, so a later check could miss them and let the older data
 				// win.
-				this.refusal = ("this instance and %s hold data that belongs to different clusters. To protect the newer "
-						+ "data, this instance does not join any cluster until it is restarted. Stop the instances "
-						+ "that hold the wrong data, archive their data directories, and then restart this instance")
-					.formatted(VoterRules.names(strangers));
-				return this.refusal;
+				Wait conflict = Reason.NEWER_DATA_PROTECTED.with(strangers);
+				this.progress = this.progress.refusedFor(conflict);
+				return conflict;
 			}
-			return ("this instance and %s hold data that belongs to different clusters, so this instance "
-					+ "does not start its Raft node. Stop the instances that hold the wrong data, and archive "
-					+ "their data directories. Current state: %s")
-				.formatted(VoterRules.names(strangers), advanceRollCall(survey, rollCall));
+			return Reason.DATA_SETS_CONFLICT.with(strangers, advanceRollCall(survey, rollCall));
 		}
-		String problem = this.identity.isOnlyVoter() ? rollCall.nameProblem() : null;
-		if (problem != null) {
+		if (identity().isOnlyVoter() && rollCall.checkName() instanceof Wait problem) {
 			return problem;
 		}
 		// The first node of a data set waits for slow instances without a timeout. A
 		// slow instance may hold newer data, which it would discard as soon as this
 		// older data set had a leader.
-		boolean isFirst = this.identity.isOnlyVoter() || (mayEndOthers && !this.settings.ephemeral()
+		boolean isFirst = identity().isOnlyVoter() || (mayEndOthers && !this.settings.ephemeral()
 				&& reports.stream().noneMatch((report) -> report.getDataSet() == dataSet() && report.getNodeRunning()));
 		List<ServerAddress> slow = slow(survey, rollCall);
 		if (isFirst && !slow.isEmpty()) {
-			return "this instance does not start its Raft node yet, because an unresponsive instance may "
-					+ "hold data of another cluster. Startup continues when the following instances respond or "
-					+ "are stopped: " + VoterRules.names(slow);
+			return Reason.INSTANCES_SLOW.with(slow);
 		}
 		this.actions.add(new Action.StartNode(null));
 		this.actions.add(Plain.DECIDE_AGAIN);
-		return null;
+		return Decision.proceed();
 	}
 
 	/**
@@ -441,143 +482,135 @@ final class InstanceStep extends VoterStep {
 	}
 
 	/**
-	 * Adopts the role (voter or standby) that the leader's report implies. Returns the
-	 * reason why this instance is still waiting, or {@code null} if it is not waiting.
+	 * Adopts the role (voter or standby) that the leader's report implies.
 	 */
-	private @Nullable String follow(ServerReport leader, ServerReport own) {
-		if (this.reportedVoters.contains(this.identity.peer())) {
-			vote(isLoggedVoter() ? this.identity.voters() : this.reportedVoters);
-			return null;
+	private Decision follow(ServerReport leader, ServerReport own) {
+		this.membership = this.membership.withIdentity(identity().replacing(leader.getReplacesList()));
+		if (this.contact.reportedVoters().contains(identity().peer())) {
+			vote(isLoggedVoter() ? identity().voters() : this.contact.reportedVoters());
+			return Decision.proceed();
 		}
-		if (this.identity.isVoter() && this.role == Role.VOTER) {
-			this.identity = this.identity.withRemoved(true);
+		if (identity().isVoter() && role() == Role.VOTER) {
+			this.membership = this.membership.withRemoved(true);
 		}
-		String lack = VoterRules.unmetRequirement(own, leader.getFormatLevelInUse(), leader.getNeededStoreBytes());
-		if (lack != null && this.role == Role.JOINING) {
+		Decision lack = VoterRules.canHoldData(own, leader.getFormatLevelInUse(), leader.getNeededStoreBytes());
+		if (!lack.proceeds() && role() == Role.JOINING) {
 			// This instance cannot hold the data, so it must not become ready. That
 			// halts a rolling update before the update stops the last voter.
 			return lack;
 		}
-		if (leader.getCopying() && !leader.getLeaving() && this.role == Role.JOINING) {
+		if (leader.getCopying() && !leader.getLeaving() && role() == Role.JOINING) {
 			// Delay readiness during the copy. Otherwise a rolling update would stop the
 			// next voter and could leave the data on a single disk.
-			return "the Raft leader is copying the data to a new voter. This instance becomes ready when "
-					+ "the copy is complete";
+			return Reason.READY_AFTER_COPY.with();
 		}
-		becomeClient(STANDBY, leader, addresses(this.reportedVoters));
-		return null;
+		becomeClient(STANDBY, leader, addresses(this.contact.reportedVoters()));
+		return Decision.proceed();
 	}
 
-	private @Nullable String withoutLeader(Survey survey, RollCall rollCall) {
-		String reason = (this.asksAllNanos != null) ? advanceRollCall(survey, rollCall) : null;
-		if (this.role == Role.CLIENT) {
-			becomeClient((reason != null) ? reason : STANDBY, null, addresses(this.reportedVoters));
+	private Decision withoutLeader(Survey survey, RollCall rollCall) {
+		Decision reason = (this.contact.asksAllNanos() != null) ? advanceRollCall(survey, rollCall)
+				: Decision.proceed();
+		if (role() == Role.CLIENT) {
+			becomeClient(reason.then(() -> STANDBY), null, addresses(this.contact.reportedVoters()));
 		}
-		else if (this.role == Role.VOTER) {
-			voteWith(this.identity.voters());
+		else if (role() == Role.VOTER) {
+			voteWith(identity().voters());
 		}
 		return reason;
 	}
 
 	/**
 	 * Advances the roll call, and bootstraps or recovers the cluster if the roll call
-	 * allows it and has selected this instance. Returns a message that describes what
-	 * this instance is waiting for.
+	 * allows it and has selected this instance. Returns what this instance is waiting
+	 * for.
 	 */
-	private String advanceRollCall(Survey survey, RollCall rollCall) {
-		String gap = rollCall.incompleteReason(this.announcement);
-		if (gap != null) {
-			this.attendance = (this.attendance != null && rollCall.lacksOnlyLookUp()) ? this.attendance.announced(null)
-					: null;
+	private Decision advanceRollCall(Survey survey, RollCall rollCall) {
+		if (rollCall.checkComplete(this.progress.announcement(), survey.rejected()) instanceof Wait gap) {
+			RollCall.Attendance earlier = this.progress.attendance();
+			this.progress = this.progress
+				.withAttendance((earlier != null && rollCall.lacksOnlyLookUp()) ? earlier.announced(null) : null);
 			return gap;
 		}
-		RollCall.Attendance present = rollCall.attend(this.attendance);
-		this.attendance = present;
+		RollCall.Attendance present = rollCall.attend(this.progress.attendance());
+		this.progress = this.progress.withAttendance(present);
 		if (!rollCall.hasLasted(present)) {
-			return "no instance knows of a Raft leader. The instances are waiting a few seconds for further "
-					+ "instances to appear";
+			return Reason.ROLL_CALL_RUNNING.with();
 		}
 		if (!rollCall.showsAllLogs()) {
-			return Objects.requireNonNullElse(survey.waitingFor(),
-					"the instances are comparing their Raft logs to find the most recent data");
+			return survey.waitingFor().then(Reason.COMPARING_LOGS::with);
 		}
 		ServerReport first = rollCall.withMostRecentLog();
 		boolean acts = first.equals(survey.answers().own());
-		String delay = delay(rollCall, first, acts);
-		if (delay != null || !acts) {
-			this.attendance = present.announced(null);
-			return (delay != null) ? delay
-					: "%s is about to bootstrap or recover the cluster".formatted(first.getAddress());
+		Decision delay = mayCreateDataSet(rollCall, first, acts);
+		if (!delay.proceeds() || !acts) {
+			this.progress = this.progress.withAttendance(present.announced(null));
+			return delay.then(() -> Reason.OTHER_INSTANCE_SELECTED.with(first.getAddress()));
 		}
 		Long announced = present.announcedNanos();
 		if (announced == null) {
-			this.attendance = present.announced(this.now.nanos());
+			this.progress = this.progress.withAttendance(present.announced(this.now.nanos()));
 			this.actions.add(Plain.ASK_OTHERS);
 		}
 		else if (recent(survey, announced).size() == present.processes().size()) {
 			if (rollCall.dataSets().isEmpty()) {
-				this.actions.add(new Action.Bootstrap(this.identity));
+				this.actions.add(new Action.Bootstrap(identity()));
+				List<ServerAddress> vanished = this.known.vanished(rollCall.answering());
+				if (!vanished.isEmpty() && this.settings.ephemeral() && !this.run.restores()) {
+					this.actions.add(new Action.ReportDataLoss(Reason.PREDECESSORS_VANISHED.with(vanished)));
+				}
 			}
 			else {
 				this.actions.add(new Action.Recover(rollCall.dataSets()));
 			}
 		}
-		return "this instance is bootstrapping or recovering the cluster";
+		return Reason.CREATING_DATA_SET.with();
 	}
 
 	/**
-	 * Returns the reason why the instance with the most recent log must not create a new
-	 * data set yet, although the roll call is complete. Returns {@code null} if that
-	 * instance may proceed.
+	 * Checks whether the instance with the most recent log may create a new data set,
+	 * given that the roll call is complete.
 	 */
-	private @Nullable String delay(RollCall rollCall, ServerReport first, boolean isThis) {
-		if (rollCall.canBeElected(first, isThis ? this.voters : Voters.of(peers(first.getVotersList())))) {
-			return "a majority of the voters is responding, and a Raft leader election is in progress";
+	private Decision mayCreateDataSet(RollCall rollCall, ServerReport first, boolean isThis) {
+		if (rollCall.canBeElected(first, isThis ? voters() : Voters.of(peers(first.getVotersList())))) {
+			return Reason.ELECTION_RUNNING.with();
 		}
 		if (first.getLeaving() && RollCall.storedDataSet(first) == 0) {
-			return "no cluster is bootstrapped because all instances are shutting down";
+			return Reason.ALL_SHUTTING_DOWN.with();
 		}
 		List<String> young = rollCall.inBootstrapDelay();
 		if (!young.isEmpty()) {
-			return ("no instance knows of a Raft leader. Because a cached DNS response could hide a running "
-					+ "cluster, the cluster is bootstrapped or recovered only after the following instances "
-					+ "have been running for %s s (submarine.cluster.bootstrap-delay): %s")
-				.formatted(this.settings.bootstrapDelay().toSeconds(), VoterRules.names(young));
+			return Reason.BOOTSTRAP_DELAY.with(this.settings.bootstrapDelay().toSeconds(), young);
 		}
 		if (rollCall.dataSets().isEmpty()) {
-			return null;
+			return Decision.proceed();
 		}
-		if (!this.settings.ephemeral()) {
-			String names = VoterRules
-				.names(addresses(rollCall.missing(lastVoters())).stream().filter(PeerIds::isKnown).toList());
-			return ("no Raft leader can be elected because too many voters are missing%s. Start the missing "
-					+ "voters with their data. If they are permanently lost, call the 'recover' operation of "
-					+ "the cluster endpoint at %s. Writes that only the missing voters stored are then lost. "
-					+ "With submarine.cluster.ephemeral=true, this recovery happens automatically")
-				.formatted(names.isEmpty() ? "" : " (" + names + ")", first.getAddress());
+		if (rollCall.hasPersistentStorage()) {
+			List<ServerAddress> missing = addresses(rollCall.missing(lastVoters())).stream()
+				.filter(PeerIds::isKnown)
+				.toList();
+			return Reason.VOTERS_MISSING.with(missing, first.getAddress());
 		}
 		// Measure up to the last DNS lookup instead of the current time, because the
 		// result of that lookup may be several seconds old.
-		return (this.known.lookedUpNanos() - this.votersChangedNanos >= RollCall.AFTER_CHANGE_NANOS) ? null
-				: ("no Raft leader can be elected because too many voters are missing. %s will recover the "
-						+ "cluster without them, but only %s s after the last membership change, because DNS may "
-						+ "not list recently added voters before then")
-					.formatted(first.getAddress(), TimeUnit.NANOSECONDS.toSeconds(RollCall.AFTER_CHANGE_NANOS));
+		return (this.known.lookedUpNanos() - this.contact.votersChangedNanos() >= RollCall.AFTER_CHANGE_NANOS)
+				? Decision.proceed() : Reason.VOTERS_CHANGED_RECENTLY.with(first.getAddress(),
+						TimeUnit.NANOSECONDS.toSeconds(RollCall.AFTER_CHANGE_NANOS));
 	}
 
 	private List<PeerId> lastVoters() {
-		return (this.role == Role.VOTER || this.reportedVoters.isEmpty()) ? this.voters.all() : this.reportedVoters;
+		return (role() == Role.VOTER || this.contact.reportedVoters().isEmpty()) ? voters().all()
+				: this.contact.reportedVoters();
 	}
 
 	/**
 	 * Performs the leader's part of a decision by starting or canceling a membership
-	 * change where necessary. Returns a message that describes what the leader is waiting
-	 * for, or {@code null} if there is nothing to report.
+	 * change where necessary. Returns what the leader is waiting for.
 	 */
-	private @Nullable String lead(Survey survey, Collection<ServerReport> reports, RollCall rollCall) {
-		PeerId self = this.identity.peer();
-		InstanceRules rules = rules(survey, reports);
-		this.leaving = rules.dispensable();
+	private Decision lead(Survey survey, Collection<ServerReport> reports, RollCall rollCall) {
+		PeerId self = identity().peer();
+		InstanceRules rules = rules(survey, reports, rollCall);
+		this.lifecycle = this.lifecycle.withDispensable(rules.dispensable());
 		if (mayChangeVoters()) {
 			long since = lastChangeOrStopNanos(survey);
 			// If the removal of a leaving voter can be postponed, wait for the responses
@@ -588,31 +621,25 @@ final class InstanceStep extends VoterStep {
 			boolean informed = survey.answers().areComplete(awaited, survey.down(), since, this.now.nanos());
 			Map<ServerAddress, ServerReport> sinceChange = recent(survey, since);
 			sinceChange.values().retainAll(reports);
-			boolean failed = this.attempt != null && !this.attempt.failure().isEmpty();
+			VoterState.Attempt attempt = this.leadership.attempt();
+			boolean failed = attempt != null && attempt.failure() != null;
 			List<PeerId> next = informed
-					? rules(survey, sinceChange.values()).next(self, failed ? survey.random() : null) : null;
+					? rules(survey, sinceChange.values(), rollCall).next(self, failed ? survey.random() : null) : null;
 			if (next == null || next.contains(self) || knowsWhoElseStops()) {
 				changeTo(next, rules.successor(self));
 			}
 		}
 		else if (!this.before.newcomers().isEmpty() && rules.isRemovalUrgent()
-				&& this.now.nanos() - this.before.proposedNanos() > SHORT_COPY_NANOS) {
+				&& this.now.nanos() - this.leadership.proposedNanos() > SHORT_COPY_NANOS) {
 			this.actions.add(new Action.CancelCopy(this.before.newcomers()));
 		}
 		List<ServerAddress> silent = rollCall.silent(KnownInstances.MEMORY_NANOS);
-		String reasons = Stream
-			.of(withAttempt(this.before.newcomers().isEmpty()
-					? rules.waitingFor(this.known)
-					: "the Raft leader is copying the data to " + VoterRules.names(addresses(this.before.newcomers()))),
-					(this.known.named() != null) ? rollCall.nameProblem() : null,
-					silent.isEmpty() ? null
-							: ("DNS lists %s under '%s', but the Raft leader gets no response from there. An "
-									+ "unresponsive address does no harm while the cluster has a leader, but it would block a "
-									+ "bootstrap or a recovery. Remove each such address from DNS")
-								.formatted(VoterRules.names(silent), this.settings.name().host()))
-			.filter(Objects::nonNull)
-			.collect(Collectors.joining(". "));
-		return reasons.isEmpty() ? null : reasons;
+		Decision change = this.before.newcomers().isEmpty() ? rules.waitingFor(this.known)
+				: Reason.COPYING_DATA.with(addresses(this.before.newcomers()));
+		return Decision
+			.all(List.of(withAttempt(change), (this.known.named() != null) ? rollCall.checkName() : Decision.proceed(),
+					silent.isEmpty() ? Decision.proceed()
+							: Reason.LEADER_GETS_NO_RESPONSE.with(silent, this.settings.name().host())));
 	}
 
 	/**
@@ -626,10 +653,10 @@ final class InstanceStep extends VoterStep {
 		return Stream
 			.concat(survey.answers().others().values().stream(),
 					Stream.of(new Received(survey.answers().own(), this.now.nanos())))
-			.filter((answer) -> answer.report().getLeaving() && this.voters.all().contains(PeerIds.of(answer.report())))
+			.filter((answer) -> answer.report().getLeaving() && voters().all().contains(PeerIds.of(answer.report())))
 			.mapToLong(
 					(answer) -> answer.askedNanos() - TimeUnit.MILLISECONDS.toNanos(answer.report().getLeavingMillis()))
-			.reduce(this.changedNanos, (one, other) -> (one - other > 0) ? one : other);
+			.reduce(this.leadership.changedNanos(), (one, other) -> (one - other > 0) ? one : other);
 	}
 
 	/**
@@ -639,12 +666,15 @@ final class InstanceStep extends VoterStep {
 	 * needless election at a time when all instances are busy.
 	 */
 	private boolean knowsWhoElseStops() {
-		return this.asksAllNanos != null && this.now.nanos() - this.asksAllNanos >= InstanceRules.STOP_SPREAD.toNanos();
+		Long since = this.contact.asksAllNanos();
+		return since != null && this.now.nanos() - since >= InstanceRules.STOP_SPREAD.toNanos();
 	}
 
-	private InstanceRules rules(Survey survey, Collection<ServerReport> reports) {
-		return new InstanceRules(this.settings, this.voters, dataSet(), survey.store(), reports, (voter) -> this.known
-			.silenceNanos(voter, this.now.nanos()) >= this.settings.heartbeatTimeout().toNanos());
+	private InstanceRules rules(Survey survey, Collection<ServerReport> reports, RollCall rollCall) {
+		return new InstanceRules(
+				this.settings, voters(), dataSet(), survey.store(), reports, (voter) -> this.known.silenceNanos(voter,
+						this.now.nanos()) >= this.settings.heartbeatTimeout().toNanos(),
+				(voter) -> survey.closed().contains(this.known.address(voter)), rollCall::isListed);
 	}
 
 	/**
@@ -656,27 +686,153 @@ final class InstanceStep extends VoterStep {
 	 */
 	private boolean mayStop(Survey survey, Collection<ServerReport> reports, RollCall rollCall,
 			@Nullable ServerReport leader, boolean led) {
-		if (!survey.data().nodeStarted() && (dataSet() == 0 || this.refusal != null)) {
+		if (!survey.data().nodeStarted() && (dataSet() == 0 || phase() == Phase.REFUSED)) {
 			return true;
 		}
-		if (leader != null && leader.getReleasedList().contains(this.identity.id())
+		if (leader != null && leader.getReleasedList().contains(identity().id())
 				&& leader.getTerm() >= survey.data().term()) {
 			return true;
 		}
 		// With ephemeral storage, keep running even if no other instance is visible. A
 		// replacement that is still starting will need the data.
-		if (this.settings.ephemeral() && (led || this.identity.isVoter())) {
+		if (this.settings.ephemeral() && (led || identity().isVoter())) {
 			return false;
 		}
 		// A voter needs a DNS lookup from after the start of its shutdown, and then a
 		// response from every address. An instance that is paused or has only just
 		// started may be the only one that keeps running.
-		if (this.identity.isVoter() && this.known.lookedUpNanos() - this.leavingNanos < 0) {
+		if (identity().isVoter() && this.known.lookedUpNanos() - this.lifecycle.leavingNanos() < 0) {
 			return false;
 		}
-		List<ServerAddress> awaited = this.identity.isVoter() ? rollCall.silent(0) : slow(survey, rollCall);
+		List<ServerAddress> awaited = identity().isVoter() ? rollCall.silent(0) : slow(survey, rollCall);
 		return hasAskedAll(survey) && awaited.isEmpty() && reports.stream()
 			.allMatch((report) -> report.getLeaving() || (report.getHasData() && report.getDataSet() != dataSet()));
+	}
+
+	@Override
+	Polling polling(boolean stable, boolean serving) {
+		// An instance that follows a leader does not poll, because the leader's requests
+		// tell it everything that it needs. It queries DNS rarely, to notice when it is
+		// no
+		// longer listed and to have a recent result if it becomes the leader.
+		long pause = stable ? STANDBYS_NANOS : Math.min(others().size() * NANOS_PER_INSTANCE, STANDBYS_NANOS);
+		long lookUpPause = stable ? STANDBYS_NANOS : LOOK_UP_NANOS;
+		return new Polling((leading() || !stable) ? pause : Polling.NEVER,
+				(this.contact.asksAllNanos() != null) ? lookUpPause : RollCall.LOOK_UP_VALID_NANOS, leading());
+	}
+
+	@Override
+	boolean isStable(VoterHost.Status status) {
+		return this.before.isStable(status) && !this.lifecycle.application().isLeaving();
+	}
+
+	@Override
+	boolean isAlone() {
+		return false;
+	}
+
+	@Override
+	boolean pollsOnConnect(ServerAddress other) {
+		// Any request that was sent before the connection was ready has failed.
+		return others().contains(other);
+	}
+
+	@Override
+	boolean storesRequestOf(ServerReport caller) {
+		return caller.hasOverview();
+	}
+
+	@Override
+	boolean hearsFromLeader() {
+		return role() != Role.JOINING;
+	}
+
+	@Override
+	boolean reportsAliases() {
+		return false;
+	}
+
+	@Override
+	long quietNanos() {
+		// The roll call makes every normal bootstrap take most of this time.
+		return this.settings.heartbeatTimeout().toNanos();
+	}
+
+	@Override
+	boolean mayExit() {
+		return this.lifecycle.application() == Application.RELEASED;
+	}
+
+	@Override
+	int formatLevelOfInstances(int present, Supplier<ServerReports.Answers> answers) {
+		ServerReports.Answers current = answers.get();
+		Map<ServerAddress, ServerReport> recent = current.since(this.run.createdNanos());
+		RollCall rollCall = rollCall(current, recent);
+		return (!rollCall.checkName().proceeds() || !rollCall.silent(0).isEmpty()) ? present
+				: recent.values().stream().mapToInt(ServerReport::getFormatLevel).min().orElse(present);
+	}
+
+	@Override
+	void describe(ServerReport.Builder report, VoterHost.Data data, VoterHost.Store store) {
+		Application application = this.lifecycle.application();
+		List<ServerAddress> named = this.known.named();
+		if (named != null && !this.contact.led()
+				&& this.now.nanos() - this.known.lookedUpNanos() <= RollCall.LOOK_UP_VALID_NANOS) {
+			report.addAllNamed(texts(named));
+		}
+		report.setName(DiscoveryName.of(this.settings.name()))
+			.setUnlisted(this.known.listing().omitsSelf())
+			.setEphemeral(this.settings.ephemeral())
+			.setPersistent(!this.settings.ephemeral() || this.history.persistentLeader())
+			.setServingSinceMillis(this.history.servingSinceMillis())
+			.setRevision(store.revision())
+			.setZone(this.settings.zone())
+			.setUptimeMillis(millisSince(this.run.createdNanos()))
+			.setNodeRunning(data.nodeStarted())
+			.setReady(application == Application.READY)
+			.setLeaving(application.isLeaving())
+			.setLeavingMillis(application.isLeaving() ? millisSince(this.lifecycle.leavingNanos()) : 0)
+			.setCopying(!this.before.newcomers().isEmpty())
+			.setBegins(this.progress.begins())
+			.setNeededStoreBytes(store.neededBytes())
+			.setFormatLevelInUse(store.formatLevel());
+	}
+
+	@Override
+	List<Integer> released() {
+		return this.leadership.confirmed().isEmpty() ? List.of()
+				: this.lifecycle.dispensable()
+					.stream()
+					.filter((id) -> Stream.of(this.leadership.proposed(), this.leadership.confirmed(), voters().all())
+						.noneMatch((peers) -> peers.contains(PeerIds.ofInstance(id))))
+					.toList();
+	}
+
+	@Override
+	boolean needsLookUp(long sinceNanos) {
+		return this.known.named() == null || this.known.lookedUpNanos() - sinceNanos < 0;
+	}
+
+	@Override
+	Decision mayRecover(RecoveryRequest request) {
+		Map<ServerAddress, ServerReport> recent = new TreeMap<>(request.reports());
+		request.down().get().forEach(recent::remove);
+		recent.put(this.run.address(), request.answers().own());
+		return rollCall(request.answers(), recent).mayRecoverManually(voters(), request.lost())
+			.then(() -> needsLookUp(request.calledNanos()) ? Reason.LOOK_UP_TIMED_OUT.with() : Decision.proceed());
+	}
+
+	@Override
+	List<Long> dataSetsToReplace(ServerReports.Answers answers) {
+		return rollCall(answers, answers.since(this.run.createdNanos())).dataSets();
+	}
+
+	private RollCall rollCall(ServerReports.Answers answers, Map<ServerAddress, ServerReport> reports) {
+		return new RollCall(this.settings, this.known, answers, reports, this.now.nanos());
+	}
+
+	private long millisSince(long nanos) {
+		return TimeUnit.NANOSECONDS.toMillis(this.now.nanos() - nanos);
 	}
 
 }

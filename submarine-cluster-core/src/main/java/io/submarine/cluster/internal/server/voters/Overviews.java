@@ -7,7 +7,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.TimeUnit;
 
 import com.alipay.sofa.jraft.entity.PeerId;
 import io.submarine.cluster.ServerAddress;
@@ -16,7 +15,6 @@ import io.submarine.cluster.internal.protocol.ServerReport;
 import io.submarine.cluster.internal.protocol.ServerSummary;
 import io.submarine.cluster.internal.stats.VotersView;
 import io.submarine.cluster.internal.transport.raft.PeerIds;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,12 +30,6 @@ final class Overviews {
 
 	private static final Logger logger = LoggerFactory.getLogger(Overviews.class);
 
-	/**
-	 * How long a server may wait for the same reason before it logs a warning. A normal
-	 * startup or membership change completes within this time.
-	 */
-	private static final long QUIET_NANOS = TimeUnit.SECONDS.toNanos(5);
-
 	private final String name;
 
 	private final VoterHost host;
@@ -48,7 +40,7 @@ final class Overviews {
 
 	private boolean warned;
 
-	private @Nullable String decided;
+	private volatile Decision decided = Decision.proceed();
 
 	Overviews(String name, VoterHost host) {
 		this.name = name;
@@ -60,10 +52,9 @@ final class Overviews {
 	}
 
 	/**
-	 * Returns the reason for waiting as the last decision reported it, without the hints
-	 * that {@link #show} appends, or {@code null} if there is none.
+	 * Returns what the last decision was waiting for.
 	 */
-	@Nullable String waitingFor() {
+	Decision waitingFor() {
 		return this.decided;
 	}
 
@@ -71,13 +62,16 @@ final class Overviews {
 	 * Publishes a new overview and the reason why this server is waiting. If the same
 	 * reason persists for longer than expected, it is logged once as a warning.
 	 */
-	void show(Overview next, VoterState state, String wrongNames, long now) {
-		String reason = next.getWaitingFor().isEmpty() ? "" : next.getWaitingFor() + wrongNames;
-		this.decided = next.getWaitingFor().isEmpty() ? null : next.getWaitingFor();
+	void show(Overview next, Decision waitingFor, VoterStep rules, String wrongNames) {
+		VoterState state = rules.before;
+		long now = rules.now.nanos();
+		String reason = waitingFor.proceeds() ? "" : Messages.of(waitingFor) + wrongNames;
+		this.decided = waitingFor;
 		List<String> refusals = this.host.rejectedConnections();
 		// A voter that follows a leader shows the leader's reason for waiting, so it
 		// does not add its own rejected connections.
-		if (!refusals.isEmpty() && (state.leading() || !state.hasVote() || this.host.status().leader() == null)) {
+		if (!refusals.isEmpty()
+				&& (state.leadership().leading() || !state.hasVote() || this.host.status().leader() == null)) {
 			reason += ("%sConnections between this server and other servers are rejected (%s). Check that "
 					+ "submarine.server.addr, submarine.cluster.security.* and submarine.cluster.environment "
 					+ "match on all servers")
@@ -88,30 +82,19 @@ final class Overviews {
 			this.warned = false;
 			this.host.waitFor(reason.isEmpty() ? null : reason);
 		}
-		else if (!reason.isEmpty() && !this.warned && now - this.waitingSinceNanos > quietNanos(state)) {
+		else if (!reason.isEmpty() && !this.warned && now - this.waitingSinceNanos > rules.quietNanos()) {
 			this.warned = true;
 			logger.warn("{} is waiting: {}", this.name, reason);
 		}
 		this.current = next.toBuilder().setWaitingFor(reason).build();
 	}
 
-	/**
-	 * Returns how long a server may wait before it logs a warning. With DNS discovery,
-	 * this is the heartbeat timeout, because the roll call makes every normal bootstrap
-	 * take two thirds of that timeout.
-	 */
-	private static long quietNanos(VoterState state) {
-		InstanceSettings instance = state.run().instance();
-		return (instance != null) ? instance.heartbeatTimeout().toNanos() : QUIET_NANOS;
-	}
-
-	static Overview of(List<PeerId> voters, List<ServerAddress> listed, Map<ServerAddress, ServerReport> reports,
-			@Nullable String waitingFor) {
+	static Overview of(List<PeerId> voters, List<ServerAddress> listed, Map<ServerAddress, ServerReport> reports) {
 		Map<ServerAddress, ServerSummary.Builder> servers = new TreeMap<>();
 		listed.forEach((address) -> servers.put(address, ServerSummary.newBuilder()));
 		voters
 			.forEach((voter) -> servers.put(PeerIds.address(voter), ServerSummary.newBuilder().setId(voter.getIdx())));
-		Overview.Builder overview = Overview.newBuilder().setWaitingFor((waitingFor != null) ? waitingFor : "");
+		Overview.Builder overview = Overview.newBuilder();
 		servers.forEach((address, server) -> {
 			ServerReport report = reports.get(address);
 			if (report != null) {
@@ -132,7 +115,7 @@ final class Overviews {
 	 * instance. In that case the address appears twice.
 	 */
 	static Overview ofInstances(List<PeerId> voters, KnownInstances known, List<ServerAddress> silent,
-			Map<ServerAddress, ServerReport> reports, long dataSet, @Nullable String waitingFor) {
+			Map<ServerAddress, ServerReport> reports, long dataSet) {
 		List<ServerSummary.Builder> servers = new ArrayList<>();
 		Set<ServerAddress> shown = new TreeSet<>();
 		for (PeerId voter : voters) {
@@ -154,7 +137,7 @@ final class Overviews {
 		silent.stream()
 			.filter((address) -> !shown.contains(address))
 			.forEach((address) -> servers.add(ServerSummary.newBuilder().setAddress(address.toString())));
-		Overview.Builder overview = Overview.newBuilder().setWaitingFor((waitingFor != null) ? waitingFor : "");
+		Overview.Builder overview = Overview.newBuilder();
 		servers.stream().sorted(Comparator.comparing(ServerSummary.Builder::getAddress)).forEach(overview::addServers);
 		return overview.build();
 	}

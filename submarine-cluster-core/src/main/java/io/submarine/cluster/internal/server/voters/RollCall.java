@@ -5,7 +5,6 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
@@ -13,7 +12,9 @@ import java.util.stream.Stream;
 
 import com.alipay.sofa.jraft.entity.PeerId;
 import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.protocol.LockTrust;
 import io.submarine.cluster.internal.protocol.ServerReport;
+import io.submarine.cluster.internal.server.voters.Decision.Wait;
 import io.submarine.cluster.internal.transport.raft.PeerIds;
 import org.jspecify.annotations.Nullable;
 
@@ -65,6 +66,8 @@ final class RollCall {
 	private static final Comparator<ServerReport> BY_LOG = Comparator.comparingLong(RollCall::storedDataSet)
 		.thenComparingLong((report) -> report.getHasData() ? report.getLastLogTerm() : report.getRestoreTerm())
 		.thenComparingLong((report) -> report.getHasData() ? report.getLastLogIndex() : report.getRestoreIndex())
+		// An instance that DNS does not list cannot complete a roll call.
+		.thenComparing((report) -> !report.getUnlisted())
 		.thenComparingLong(ServerReport::getDataSet)
 		.thenComparing((report) -> report.getVotersList().contains(PeerIds.of(report).toString()))
 		.thenComparing((report) -> !report.getLeaving())
@@ -87,6 +90,8 @@ final class RollCall {
 	 */
 	private final Set<ServerAddress> doubles = new TreeSet<>();
 
+	private final ServerReports.Answers answers;
+
 	private final boolean listed;
 
 	private final long now;
@@ -99,18 +104,21 @@ final class RollCall {
 		this.settings = settings;
 		this.known = known;
 		this.own = answers.own();
+		this.answers = answers;
 		this.reports = reports.values();
 		this.now = now;
 		this.answering = new TreeSet<>(reports.keySet());
 		// An instance that is attached to several networks may be listed in DNS under an
 		// address other than the one it reports, so such an alias is treated as
 		// responding. An alias that reports this instance's address is not, because it
-		// may be a different process.
+		// may be a different process. Neither is an alias that the responding instance
+		// itself finds in DNS, because an instance replaces all of its own addresses in a
+		// DNS result. Such a response has been relayed from another machine.
 		answers.aliases().forEach((alias, instance) -> {
 			if (instance.equals(answers.self())) {
 				this.doubles.add(alias);
 			}
-			else if (reports.containsKey(instance)) {
+			else if (reports.containsKey(instance) && isAliasOf(alias, reports.get(instance))) {
 				this.answering.add(alias);
 			}
 		});
@@ -118,40 +126,76 @@ final class RollCall {
 	}
 
 	/**
-	 * Returns a message that describes a problem with the DNS name, or {@code null} if a
-	 * recent lookup lists this instance and no other listed address claims to be this
-	 * instance.
+	 * Checks that a recent lookup lists this instance, and that no other listed address
+	 * claims to be this instance.
 	 */
-	@Nullable String nameProblem() {
+	Decision checkName() {
 		String name = this.settings.name().host();
 		List<ServerAddress> named = this.known.named();
 		if (named == null || isLookUpLate()) {
-			return "DNS has not returned a current result for '%s' yet".formatted(name);
+			return Reason.DNS_RESULT_OUTDATED.with(name);
 		}
 		if (named.isEmpty()) {
-			return ("DNS name '%s' does not resolve to any address, so the instances cannot discover each "
-					+ "other. Correct submarine.server.addr or, on Kubernetes, create a headless Service with "
-					+ "publishNotReadyAddresses: true")
-				.formatted(name);
+			return Reason.DNS_RESULT_EMPTY.with(name);
 		}
 		List<ServerAddress> claiming = named.stream().filter(this.doubles::contains).toList();
 		if (!claiming.isEmpty()) {
-			return ("DNS name '%s' lists %s, where a server identifies itself as %s, which is the address of "
-					+ "this instance. Every instance must be listed under its own unique address. Set "
-					+ "submarine.cluster.self on each instance to the address that DNS lists for it or, on "
-					+ "Kubernetes, make the Service headless (clusterIP: None)")
-				.formatted(name, VoterRules.names(claiming), this.own.getAddress());
+			return Reason.ADDRESS_SHARED.with(name, claiming, this.own.getAddress());
 		}
-		return this.listed ? null
-				: ("DNS name '%s' does not list this instance (%s), so other instances may not be able to "
-						+ "discover it. This is normal shortly after startup. If it persists on Kubernetes, set "
-						+ "clusterIP: None and publishNotReadyAddresses: true on the Service, and check the "
-						+ "selector of the Service")
-					.formatted(name, this.own.getAddress());
+		return this.listed ? Decision.proceed() : Reason.SELF_NOT_LISTED.with(name, this.own.getAddress());
 	}
 
 	private boolean isLookUpLate() {
 		return this.now - this.known.lookedUpNanos() > LOOK_UP_VALID_NANOS;
+	}
+
+	private static boolean isAliasOf(ServerAddress alias, ServerReport instance) {
+		// An instance that knows a leader reports no DNS result, but it blocks the roll
+		// call anyway.
+		return !instance.getLeader().isEmpty() || (instance.getNamedList().contains(instance.getAddress())
+				&& !instance.getNamedList().contains(alias.toString()));
+	}
+
+	Set<ServerAddress> answering() {
+		return this.answering;
+	}
+
+	/**
+	 * Returns whether DNS lists the given instance, directly or under an alias.
+	 */
+	boolean isListed(ServerReport instance) {
+		ServerAddress address = ServerAddress.parse(instance.getAddress());
+		return this.known.listing()
+			.addresses()
+			.stream()
+			.anyMatch((listed) -> listed.equals(address)
+					|| (this.answering.contains(listed) && address.equals(this.answers.aliases().get(listed))));
+	}
+
+	/**
+	 * Checks that DNS lists no unresponsive address for any other instance. A wrong DNS
+	 * result then has to reach all instances to hide a running cluster.
+	 */
+	private Decision checkOtherResults() {
+		for (ServerReport report : this.reports) {
+			List<ServerAddress> hidden = report.getNamedList()
+				.stream()
+				.map(ServerAddress::parse)
+				.filter((address) -> !this.answering.contains(address) && !this.doubles.contains(address))
+				.toList();
+			if (!hidden.isEmpty()) {
+				return Reason.DNS_RESULTS_DIFFER.with(hidden, report.getAddress());
+			}
+		}
+		return Decision.proceed();
+	}
+
+	/**
+	 * Returns whether an instance that has disappeared from DNS may come back with its
+	 * data. One instance with that setting is enough to rule out an automatic recovery.
+	 */
+	boolean hasPersistentStorage() {
+		return this.reports.stream().anyMatch(ServerReport::getPersistent);
 	}
 
 	/**
@@ -162,7 +206,8 @@ final class RollCall {
 	 * could prevent it from ever finishing.
 	 */
 	boolean lacksOnlyLookUp() {
-		return this.listed && isLookUpLate() && silent(0).isEmpty() && Objects.equals(obstacle(), nameProblem());
+		return this.listed && isLookUpLate() && silent(0).isEmpty()
+				&& checkObstacles().waitsFor(Reason.DNS_RESULT_OUTDATED);
 	}
 
 	/**
@@ -174,41 +219,40 @@ final class RollCall {
 	}
 
 	/**
-	 * Returns the reason why the roll call is incomplete, or {@code null} if it is
-	 * complete.
+	 * Checks whether the roll call is complete.
+	 * @param rejected whether connections are rejected because of different settings
 	 */
-	@Nullable String incompleteReason(@Nullable Announcement announcement) {
-		String problem = obstacle();
-		if (problem == null && announcement != null && this.now - announcement.nanos < DNS_DELAY_NANOS) {
-			return "%s is bootstrapping or recovering the cluster".formatted(announcement.instance);
+	Decision checkComplete(@Nullable Announcement announcement, boolean rejected) {
+		if (checkObstacles() instanceof Wait obstacle) {
+			return obstacle;
 		}
-		return (problem != null || silent(0).isEmpty()) ? problem
-				: ("the cluster cannot be bootstrapped or recovered because there is no response from %s, "
-						+ "which DNS lists under '%s'. An unresponsive instance may hold the latest data, so the "
-						+ "cluster waits for it. Start each such instance. If it is permanently lost or does not "
-						+ "belong to this cluster, remove it from DNS by deleting its pod. If its machine has "
-						+ "failed, power the machine off and delete the Node")
-					.formatted(VoterRules.names(silent(0)), this.settings.name().host());
+		if (announcement != null && this.now - announcement.nanos < DNS_DELAY_NANOS) {
+			return Reason.OTHER_INSTANCE_CREATING.with(announcement.instance);
+		}
+		List<ServerAddress> silent = silent(0);
+		if (silent.isEmpty()) {
+			return checkOtherResults();
+		}
+		boolean misconfigured = rejected || !Collections.disjoint(silent, this.answers.otherNames());
+		return (misconfigured ? Reason.SETTINGS_DIFFER : Reason.ADDRESSES_UNRESPONSIVE).with(silent,
+				this.settings.name().host());
 	}
 
 	/**
-	 * Returns a problem that blocks both the roll call and a manual recovery, or
-	 * {@code null} if there is none. Unresponsive addresses are not checked here, because
-	 * an operator can declare them lost.
+	 * Checks for problems that block both the roll call and a manual recovery.
+	 * Unresponsive addresses are not checked here, because an operator can declare them
+	 * lost.
 	 */
-	private @Nullable String obstacle() {
+	private Decision checkObstacles() {
 		for (ServerReport report : this.reports) {
 			if (!report.getLeader().isEmpty()) {
-				return ("%s reports that %s is the Raft leader, but this instance has no contact with that "
-						+ "leader. Check that this instance can connect to %2$s")
-					.formatted(report.getAddress(), report.getLeader());
+				return Reason.LEADER_UNREACHABLE.with(report.getAddress(), report.getLeader());
 			}
 			if (report.getBegins() && !report.equals(this.own)) {
-				return "%s is bootstrapping or recovering the cluster".formatted(report.getAddress());
+				return Reason.OTHER_INSTANCE_CREATING.with(report.getAddress());
 			}
 		}
-		String copied = InstanceRules.copiedDirectory(this.reports);
-		return (copied != null) ? copied : nameProblem();
+		return InstanceRules.checkServerIds(this.reports).then(this::checkName);
 	}
 
 	/**
@@ -229,12 +273,14 @@ final class RollCall {
 	}
 
 	/**
-	 * Returns whether the roll call has been complete for two thirds of the heartbeat
-	 * timeout. That is how long a holder trusts its lock without a renewal, so no lock of
-	 * an earlier data set is held after this time.
+	 * Returns whether the roll call has been complete for as long as a holder may trust
+	 * its lock without a renewal. No lock of an earlier data set is held after this time.
+	 * The lost leader may have allowed a longer time than this instance is configured
+	 * with.
 	 */
 	boolean hasLasted(Attendance attendance) {
-		return this.now - attendance.sinceNanos >= this.settings.heartbeatTimeout().toNanos() * 2 / 3;
+		return this.now - attendance.sinceNanos >= Math.max(LockTrust.of(this.settings.heartbeatTimeout()).toNanos(),
+				ServerReports.recoveryDelay(this.reports).toNanos());
 	}
 
 	/**
@@ -301,7 +347,7 @@ final class RollCall {
 	boolean canBeElected(ServerReport candidate, Voters voters) {
 		Map<Integer, ServerReport> running = InstanceRules.runningById(this.reports);
 		return candidate.getHasData() && voters.all().contains(PeerIds.of(candidate))
-				&& !isReplaced(candidate.getDataSet(), this.reports) && voters.isQuorum((voter) -> {
+				&& !DataSets.isReplaced(candidate.getDataSet(), this.reports) && voters.isQuorum((voter) -> {
 					ServerReport report = running.get(voter.getIdx());
 					return report != null && report.getDataSet() == candidate.getDataSet();
 				});
@@ -316,43 +362,30 @@ final class RollCall {
 		return voters.stream().filter((voter) -> !running.contains(voter.getIdx())).toList();
 	}
 
-	static boolean isReplaced(long dataSet, Collection<ServerReport> reports) {
-		return reports.stream().anyMatch((report) -> report.getReplacesList().contains(dataSet));
-	}
-
 	/**
 	 * Checks whether an operator may recover the cluster on this instance.
 	 * @param lost the addresses in DNS that the operator has declared lost
-	 * @return the reason why the recovery is rejected, or {@code null} if it is allowed
 	 */
-	@Nullable String refusal(Voters voters, Collection<ServerAddress> lost) {
+	Decision mayRecoverManually(Voters voters, Collection<ServerAddress> lost) {
 		for (ServerReport report : this.reports) {
 			if (!report.getLeader().isEmpty()) {
-				return "the cluster needs no recovery, because %s is its Raft leader".formatted(report.getLeader());
+				return Reason.HAS_LEADER.with(report.getLeader());
 			}
 		}
-		String obstacle = obstacle();
-		if (obstacle != null) {
+		if (checkObstacles() instanceof Wait obstacle) {
 			return obstacle;
 		}
 		if (!showsAllLogs()) {
-			return "the Raft log of an instance cannot be read at the moment, so the instance with the most "
-					+ "recent data cannot be determined. Retry the request";
+			return Reason.INSTANCE_LOG_UNREADABLE.with();
 		}
 		if (!withMostRecentLog().equals(this.own)) {
-			return ("the Raft log of %s is at least as up-to-date as the log of this instance. Send the "
-					+ "recovery request to %1$s instead")
-				.formatted(withMostRecentLog().getAddress());
+			return Reason.OTHER_INSTANCE_AHEAD.with(withMostRecentLog().getAddress());
 		}
 		if (canBeElected(this.own, voters)) {
-			return "the cluster needs no recovery, because a majority of the voters is running with its "
-					+ "data and can elect a Raft leader";
+			return Reason.HAS_QUORUM.with();
 		}
-		return Set.copyOf(silent(0)).equals(Set.copyOf(lost)) ? null
-				: ("the 'lost' parameter is %s, but the unresponsive addresses in DNS are %s. Start the "
-						+ "instances that still have their data, and then retry with exactly the remaining "
-						+ "addresses in 'lost'")
-					.formatted(lost, silent(0));
+		return Set.copyOf(silent(0)).equals(Set.copyOf(lost)) ? Decision.proceed()
+				: Reason.LOST_ADDRESSES_DIFFER.with(lost, silent(0));
 	}
 
 	/**

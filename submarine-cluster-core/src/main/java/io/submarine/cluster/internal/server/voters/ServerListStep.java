@@ -7,6 +7,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.concurrent.Moment;
@@ -25,26 +28,43 @@ import org.jspecify.annotations.Nullable;
  */
 final class ServerListStep extends VoterStep {
 
-	static final String REPLACED = "the cluster was recovered without the data of this server, so that data is obsolete and "
-			+ "this server can no longer vote. To rejoin the cluster, stop this server, archive its "
-			+ "data directory, and restart it with an empty one";
+	static final Decision REPLACED = Reason.DATA_REPLACED.with();
 
-	private static final String NO_VOTE = "this server is not a voter yet and is waiting for the Raft leader to add it to the cluster";
+	private static final Decision NO_VOTE = Reason.NOT_A_VOTER_YET.with();
 
-	ServerListStep(VoterState state, Moment now) {
-		super(state, now);
+	/**
+	 * How long a server may wait for the same reason before it logs a warning. A normal
+	 * startup or membership change completes within this time.
+	 */
+	private static final long QUIET_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+	private ServerListState state;
+
+	ServerListStep(VoterState before, ServerListState state, Moment now) {
+		super(before, now);
+		this.state = state;
 	}
 
 	@Override
-	@Nullable InstanceState instance() {
-		return null;
+	ServerListState discovery() {
+		return this.state;
+	}
+
+	@Override
+	void observe(Observation observation) {
+		if (observation instanceof Observation.DataRemembered remembered) {
+			this.state = this.state.withKnowsData(remembered.known());
+		}
+		else {
+			super.observe(observation);
+		}
 	}
 
 	@Override
 	void start(VoterHost.Data data) {
-		this.actions.add(new Action.SetVoters(this.identity.voters()));
+		this.actions.add(new Action.SetVoters(identity().voters()));
 		connectToNamed(List.of());
-		boolean alone = this.others.isEmpty();
+		boolean alone = others().isEmpty();
 		this.actions.add(new Action.HoldElections(!alone));
 		if (data.replaced()) {
 			becomeClient(REPLACED, null);
@@ -54,13 +74,13 @@ final class ServerListStep extends VoterStep {
 			// If this server is the only voter, it would become the leader immediately,
 			// possibly alongside another cluster. In that case resume() starts the node
 			// later, after checking the other listed servers.
-			if (alone || !this.identity.isOnlyVoter()) {
+			if (alone || !identity().isOnlyVoter()) {
 				this.actions.add(new Action.StartNode(null));
 			}
 		}
 		else if (alone) {
-			this.actions.add((this.knowsData && !this.run.restores()) ? Plain.REFUSE_EMPTY_START
-					: new Action.Bootstrap(this.identity));
+			this.actions.add((this.state.knowsData() && !this.run.restores()) ? Plain.REFUSE_EMPTY_START
+					: new Action.Bootstrap(identity()));
 		}
 		else if (this.run.restores()) {
 			// Validate the backup now, so that a corrupt file fails the startup instead
@@ -78,46 +98,46 @@ final class ServerListStep extends VoterStep {
 	 */
 	@Override
 	void asked(ServerReport caller) {
-		this.askedByVoter |= dataSet() == 0 && caller.getBootstrapped() && caller.getHasVote()
-				&& caller.getListedList().equals(texts(this.run.listed()));
+		if (dataSet() == 0 && caller.getBootstrapped() && caller.getHasVote()
+				&& caller.getListedList().equals(texts(this.run.listed()))) {
+			this.state = this.state.withAskedByVoter();
+		}
 	}
 
 	@Override
 	void decide(Survey survey) {
-		boolean informed = this.leading
-				? survey.answers()
-					.areComplete(this.before.otherVoters(), survey.down(), this.changedNanos, this.now.nanos())
-				: survey.answers().areComplete(this.others, survey.down(), this.run.createdNanos(), this.now.nanos());
+		boolean informed = leading() ? survey.answers()
+			.areComplete(this.before.otherVoters(), survey.down(), this.leadership.changedNanos(), this.now.nanos())
+				: survey.answers().areComplete(others(), survey.down(), this.run.createdNanos(), this.now.nanos());
 		Map<ServerAddress, ServerReport> reports = survey.answers().since(this.run.createdNanos());
 		connectToNamed(reports.values());
 		ServerReport leader = leader(reports.values());
-		Voters known = (leader != null && !this.leading) ? Voters.of(peers(leader.getConfirmedVotersList()))
-				: this.voters;
+		Voters known = (leader != null && !leading()) ? Voters.of(peers(leader.getConfirmedVotersList())) : voters();
 		VoterRules rules = this.before.rules(known, survey.store(), reports);
 		boolean hasData = this.before.hasData(survey.data());
 		rememberData(hasData, reports.values());
-		String waitingFor;
+		Decision waitingFor;
 		if (survey.data().replaced() || (hasData && Recovery.replacing(dataSet(), reports.values()) != null)) {
 			becomeClient(REPLACED, null);
 			this.actions.add(Plain.RETIRE);
 			waitingFor = REPLACED;
 		}
-		else if (this.leading) {
+		else if (leading()) {
 			lead(survey, informed);
 			waitingFor = withAttempt(rules.waitingFor());
 		}
 		else {
 			waitingFor = hasData ? resume(survey, rules, reports)
 					: begin(survey, Bootstrapping.start(survey.answers().own(), reports));
-			if (waitingFor == null) {
+			if (waitingFor.proceeds()) {
 				waitingFor = follow(survey, leader, rules);
 			}
 			this.actions.add(new Action.HoldElections((!informed && expectsAnswers(survey, rules, reports))
-					|| (leader != null && this.role == Role.CLIENT)));
+					|| (leader != null && role() == Role.CLIENT)));
 			electAfterRestart(survey, reports);
 		}
 		this.actions.add(new Action.Show(
-				Overviews.of(known.all(), this.leading ? rules.listed() : this.run.listed(), reports, waitingFor)));
+				Overviews.of(known.all(), leading() ? rules.listed() : this.run.listed(), reports), waitingFor));
 		this.actions.add(Plain.STORE_IDENTITY);
 	}
 
@@ -153,74 +173,64 @@ final class ServerListStep extends VoterStep {
 	 * It is cleared when this server has received the data.
 	 */
 	private void rememberData(boolean hasData, Collection<ServerReport> reports) {
-		boolean knows = !hasData && (this.knowsData || this.askedByVoter
+		boolean knows = !hasData && (this.state.knowsData() || this.state.askedByVoter()
 				|| reports.stream().anyMatch((report) -> report.getBootstrapped() && report.getDataSet() == dataSet()));
-		if (knows != this.knowsData) {
+		if (knows != this.state.knowsData()) {
 			this.actions.add(new Action.RememberData(knows));
 		}
 	}
 
 	/**
-	 * Carries out the {@link Bootstrapping} decision for a server without data. Returns
-	 * the reason why the server is waiting, or {@code null} if it has already joined a
-	 * cluster and its Raft node is running.
+	 * Carries out the {@link Bootstrapping} decision for a server without data. Proceeds
+	 * if it has already joined a cluster and its Raft node is running.
 	 */
-	private @Nullable String begin(Survey survey, Start start) {
+	private Decision begin(Survey survey, Start start) {
 		if (start instanceof Start.Wait wait) {
 			return wait.reason();
 		}
 		if (start instanceof Start.Join join && (dataSet() == 0 || dataSet() == join.dataSet())) {
 			if (!survey.data().nodeStarted()) {
 				ignoreBackup("this server receives its data from the other listed servers");
-				this.actions.add(new Action.Join(this.identity.joining(join.dataSet(), join.replaces())));
+				this.actions.add(new Action.Join(identity().joining(join.dataSet(), join.replaces())));
 				// The server adopts its role in the next decision, when its Raft node is
 				// running.
 				return NO_VOTE;
 			}
-			return null;
+			return Decision.proceed();
 		}
 		if (dataSet() != 0) {
 			// This server had started to join a different data set. Restart with a new
 			// server ID, because the servers of that cluster may know the current ID.
 			this.actions.add(Plain.RESTART_AS_NEW);
-			return "this server is restarting with a new server ID, because the cluster that it was joining "
-					+ "no longer exists";
+			return Reason.RESTARTING_AS_NEW.with();
 		}
 		if (survey.unlistedCaller() != null) {
-			return ("this server does not bootstrap a new cluster, because %s already has data and treats "
-					+ "this server as part of its cluster. However, that server is not on the server list of "
-					+ "this server. Correct the server lists (submarine.server.addr)")
-				.formatted(survey.unlistedCaller());
+			return Reason.CALLER_NOT_LISTED.with(survey.unlistedCaller());
 		}
 		if (this.now.nanos() - this.run.createdNanos() > ServerReports.CALL_NANOS) {
-			this.actions.add(new Action.Bootstrap(this.identity));
+			this.actions.add(new Action.Bootstrap(identity()));
 		}
-		return "this server is bootstrapping the cluster";
+		return Reason.BOOTSTRAPPING.with();
 	}
 
 	/**
 	 * Starts the Raft node of a server that was the only voter before its restart.
-	 * Returns the reason why the server is still waiting, or {@code null} if the node is
-	 * running or being started.
+	 * Proceeds if the node is running or being started.
 	 * <p>
 	 * A single voter becomes the leader immediately, so the server first checks that no
 	 * other listed server holds data of another cluster. It waits without a timeout for
 	 * every server that may be running but has not responded.
 	 */
-	private @Nullable String resume(Survey survey, VoterRules rules, Map<ServerAddress, ServerReport> reports) {
+	private Decision resume(Survey survey, VoterRules rules, Map<ServerAddress, ServerReport> reports) {
 		if (survey.data().nodeStarted()) {
-			return null;
+			return Decision.proceed();
 		}
-		List<ServerAddress> silent = this.others.stream()
+		List<ServerAddress> silent = others().stream()
 			.filter((other) -> !reports.containsKey(other) && !survey.absent().contains(other))
 			.toList();
-		String reason = rules.foreignDataProblem();
-		if (reason == null && !silent.isEmpty()) {
-			reason = "this server was the only voter and does not start its Raft node yet, because an "
-					+ "unresponsive server may hold data of another cluster. Startup continues when the "
-					+ "following listed servers either respond or refuse connections: " + VoterRules.names(silent);
-		}
-		if (reason == null) {
+		Decision reason = rules.checkForeignData()
+			.then(() -> silent.isEmpty() ? Decision.proceed() : Reason.ONLY_VOTER_CHECKS_SERVERS.with(silent));
+		if (reason.proceeds()) {
 			this.actions.add(new Action.StartNode(null));
 		}
 		return reason;
@@ -228,38 +238,36 @@ final class ServerListStep extends VoterStep {
 
 	/**
 	 * Adopts the role (voter, joining or client) that the leader's report implies.
-	 * Returns the reason why this server is waiting, or {@code null} if there is nothing
-	 * to report.
+	 * Proceeds if there is nothing to wait for.
 	 */
-	private @Nullable String follow(Survey survey, @Nullable ServerReport leader, VoterRules rules) {
-		ServerAddress self = this.identity.server();
-		if (leader != null && leader.getConfirmedVotersList().contains(this.identity.peer().toString())) {
-			vote(isLoggedVoter() ? this.identity.voters() : peers(leader.getConfirmedVotersList()));
-			return null;
+	private Decision follow(Survey survey, @Nullable ServerReport leader, VoterRules rules) {
+		ServerAddress self = identity().server();
+		if (leader != null && leader.getConfirmedVotersList().contains(identity().peer().toString())) {
+			vote(isLoggedVoter() ? identity().voters() : peers(leader.getConfirmedVotersList()));
+			return Decision.proceed();
 		}
-		if (leader == null && this.role == Role.VOTER) {
-			return (survey.status().leader() == null) ? rules.withoutLeader() : null;
+		if (leader == null && role() == Role.VOTER) {
+			return (survey.status().leader() == null) ? rules.withoutLeader() : Decision.proceed();
 		}
 		boolean unwanted = leader != null && !(this.run.listed().contains(self) && rules.mayList(self));
-		if (unwanted && this.identity.isVoter()) {
-			this.identity = this.identity.withRemoved(true);
+		if (unwanted && identity().isVoter()) {
+			this.membership = this.membership.withRemoved(true);
 		}
 		if (!this.run.listed().contains(self)) {
-			becomeClient("this server was removed from the cluster. The instance now acts as a client and can be "
-					+ "stopped safely", leader);
-			return null;
+			becomeClient(Reason.REMOVED.with(), leader);
+			return Decision.proceed();
 		}
 		String ofLeader = (leader != null) ? leader.getOverview().getWaitingFor() : "";
-		String reason = Objects.requireNonNullElse((leader != null) ? rules.obstacle(self) : rules.withoutLeader(),
-				NO_VOTE + (ofLeader.isEmpty() ? "" : ". The Raft leader reports: " + ofLeader));
+		Decision reason = ((leader != null) ? rules.mayAdd(self) : rules.withoutLeader()).then(() -> ofLeader.isEmpty()
+				? NO_VOTE : Decision.all(List.of(NO_VOTE, Reason.LEADER_REPORTS.with(ofLeader))));
 		// A server that acts as a client keeps that role until it can serve requests as
 		// a voter. Switching to JOINING in between would make a ready application report
 		// that it is not ready.
-		if (this.role == Role.CLIENT || unwanted) {
+		if (role() == Role.CLIENT || unwanted) {
 			becomeClient(reason, leader);
 		}
 		else {
-			this.role = Role.JOINING;
+			this.membership = this.membership.withRole(Role.JOINING);
 		}
 		return reason;
 	}
@@ -274,12 +282,12 @@ final class ServerListStep extends VoterStep {
 	 * the election.
 	 */
 	private boolean expectsAnswers(Survey survey, VoterRules rules, Map<ServerAddress, ServerReport> reports) {
-		if (this.quorumNanos == 0 && rules.hasQuorum()) {
-			this.quorumNanos = this.now.nanos();
+		if (this.state.quorumNanos() == 0 && rules.hasQuorum()) {
+			this.state = this.state.withQuorumAt(this.now.nanos());
 		}
 		int answered = reports.size() - 1;
-		return this.quorumNanos == 0 || survey.connected() > answered
-				|| this.now.nanos() - this.quorumNanos < this.run.electionTimeout().toNanos() / 2;
+		return this.state.quorumNanos() == 0 || survey.connected() > answered
+				|| this.now.nanos() - this.state.quorumNanos() < this.run.electionTimeout().toNanos() / 2;
 	}
 
 	/**
@@ -288,13 +296,15 @@ final class ServerListStep extends VoterStep {
 	 * with the most up-to-date log starts the early election, which avoids a split vote.
 	 */
 	private void electAfterRestart(Survey survey, Map<ServerAddress, ServerReport> reports) {
-		this.mayElectEarly &= survey.status().leader() == null;
+		if (survey.status().leader() != null) {
+			this.state = this.state.withoutEarlyElection();
+		}
 		// A server reports its last log index only if its Raft node is running and knows
 		// no leader.
-		if (this.mayElectEarly && this.role == Role.VOTER && reports.keySet().containsAll(this.others)
+		if (this.state.mayElectEarly() && role() == Role.VOTER && reports.keySet().containsAll(others())
 				&& reports.values().stream().allMatch((report) -> report.getLastLogIndex() > 0)
 				&& Recovery.withMostRecentLog(reports.values()).equals(survey.answers().own())) {
-			this.mayElectEarly = false;
+			this.state = this.state.withoutEarlyElection();
 			this.actions.add(Plain.ELECT_NOW);
 		}
 	}
@@ -303,15 +313,93 @@ final class ServerListStep extends VoterStep {
 		if (mayChangeVoters()) {
 			// Use only reports that were requested after the last change. An older
 			// report may carry the server ID of a disk that has since been replaced.
-			VoterRules rules = this.before.rules(this.voters, survey.store(),
-					survey.answers().since(this.changedNanos));
-			changeTo(informed ? rules.next(this.identity.peer(), survey.random()) : null, null);
+			VoterRules rules = this.before.rules(voters(), survey.store(),
+					survey.answers().since(this.leadership.changedNanos()));
+			changeTo(informed ? rules.next(identity().peer(), survey.random()) : null, null);
 		}
 	}
 
-	private void becomeClient(String reason, @Nullable ServerReport leader) {
+	private void becomeClient(Decision reason, @Nullable ServerReport leader) {
 		becomeClient(reason, leader,
 				(leader != null) ? addresses(peers(leader.getConfirmedVotersList())) : this.run.listed());
+	}
+
+	@Override
+	Polling polling(boolean stable, boolean serving) {
+		boolean asks = !stable || serving || !this.before.hasVote() || !this.run.listed().contains(identity().server());
+		return new Polling(asks ? 0 : Polling.NEVER, Polling.NEVER, false);
+	}
+
+	@Override
+	boolean isStable(VoterHost.Status status) {
+		return this.before.isStable(status);
+	}
+
+	@Override
+	boolean isAlone() {
+		return others().isEmpty();
+	}
+
+	@Override
+	boolean pollsOnConnect(ServerAddress other) {
+		return false;
+	}
+
+	@Override
+	boolean storesRequestOf(ServerReport caller) {
+		return false;
+	}
+
+	@Override
+	boolean hearsFromLeader() {
+		return this.before.hasVote();
+	}
+
+	@Override
+	boolean reportsAliases() {
+		return true;
+	}
+
+	@Override
+	long quietNanos() {
+		return QUIET_NANOS;
+	}
+
+	@Override
+	boolean mayExit() {
+		return true;
+	}
+
+	@Override
+	int formatLevelOfInstances(int present, Supplier<ServerReports.Answers> answers) {
+		return Integer.MAX_VALUE;
+	}
+
+	@Override
+	void describe(ServerReport.Builder report, VoterHost.Data data, VoterHost.Store store) {
+		report.setKnowsData(this.state.knowsData() || this.state.askedByVoter());
+	}
+
+	@Override
+	List<Integer> released() {
+		return List.of();
+	}
+
+	@Override
+	boolean needsLookUp(long sinceNanos) {
+		return false;
+	}
+
+	@Override
+	Decision mayRecover(RecoveryRequest request) {
+		Map<ServerAddress, ServerReport> recent = request.reports();
+		return Recovery.mayRecover(Objects.requireNonNull(recent.get(this.run.address())),
+				this.before.rules(voters(), request.store(), recent), recent.values(), request.lost());
+	}
+
+	@Override
+	List<Long> dataSetsToReplace(ServerReports.Answers answers) {
+		return Stream.concat(identity().replaces().stream(), Stream.of(dataSet())).toList();
 	}
 
 }

@@ -1,12 +1,15 @@
 package io.submarine.cluster.internal.server.voters;
 
+import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
@@ -15,6 +18,7 @@ import java.util.stream.Stream;
 
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.concurrent.Clock;
+import io.submarine.cluster.internal.protocol.DiscoveryName;
 import io.submarine.cluster.internal.protocol.Overview;
 import io.submarine.cluster.internal.protocol.ServerReport;
 import io.submarine.cluster.internal.server.storage.DiskMonitor;
@@ -98,6 +102,14 @@ public final class ServerReports {
 	private volatile @Nullable String refusal;
 
 	/**
+	 * The longest lock trust that another server has reported. It is never lowered,
+	 * because that server may have confirmed a lock just before it disappeared.
+	 */
+	private final AtomicLong longestLockTrustMillis = new AtomicLong();
+
+	private final AddressClaims claims = new AddressClaims();
+
+	/**
 	 * Creates an object that does not hold any reports of other servers yet.
 	 * @param disk the monitor of this server's disk
 	 * @param storeShare the size in bytes of the largest key-value store that fits into
@@ -135,8 +147,9 @@ public final class ServerReports {
 	 */
 	ServerReport own() {
 		String problem = this.disk.problem();
-		return this.identity.get()
-			.toBuilder()
+		ServerReport report = this.identity.get();
+		return report.toBuilder()
+			.setRecoveryDelayMillis(Math.max(report.getLockTrustMillis(), this.longestLockTrustMillis.get()))
 			.setAddress(this.self.toString())
 			.setStoreBytes(this.storeShare)
 			.setDiskProblem((problem != null) ? problem : "")
@@ -169,8 +182,9 @@ public final class ServerReports {
 	private boolean receive(ServerAddress server, Received received, ServerReport own) {
 		ServerReport report = received.report;
 		Map<ServerAddress, Received> kind = !report.getAddress().equals(server.toString()) ? this.misdirected
-				: report.getName().equals(own.getName()) ? this.others : this.otherNames;
+				: DiscoveryName.isSameCluster(report.getName(), own.getName()) ? this.others : this.otherNames;
 		kind.merge(server, received, Received::newer);
+		notice(report);
 		boolean isNews = isNews(server, report);
 		this.remembered.merge(server, received, ServerReports::noticeOlderCopy);
 		return isNews;
@@ -184,6 +198,39 @@ public final class ServerReports {
 	 */
 	boolean receiveQuestion(ServerReport leader) {
 		return receive(ServerAddress.parse(leader.getAddress()), new Received(leader, this.clock.nanoTime()), own());
+	}
+
+	private void notice(ServerReport report) {
+		this.longestLockTrustMillis.accumulateAndGet(report.getLockTrustMillis(), Math::max);
+		this.claims.record(report, this.clock.nanoTime());
+	}
+
+	/**
+	 * Checks that no two running servers claim the same address.
+	 */
+	Decision checkAddresses() {
+		return this.claims.check(this.clock.nanoTime());
+	}
+
+	/**
+	 * Returns the limit on the trust of lock holders that the Raft leader sent with its
+	 * last request, or 0 if no leader has sent a request.
+	 */
+	public long lockTrustMillisOfLeader() {
+		ServerReport leader = this.ofLeader;
+		return (leader != null) ? leader.getLockTrustMillis() : 0;
+	}
+
+	/**
+	 * Returns how long a recovery must wait so that no holder trusts a lock anymore. This
+	 * is the longest limit that this server or any responding server has seen.
+	 */
+	public Duration recoveryDelay() {
+		return recoveryDelay(since(this.clock.nanoTime() - VALID_NANOS).values());
+	}
+
+	static Duration recoveryDelay(Collection<ServerReport> reports) {
+		return Duration.ofMillis(reports.stream().mapToLong(ServerReport::getRecoveryDelayMillis).max().orElse(0));
 	}
 
 	/**
@@ -212,6 +259,7 @@ public final class ServerReports {
 	 * this server's list.
 	 */
 	ServerReport answer(ServerReport caller) {
+		notice(caller);
 		ServerReport own = own();
 		if (caller.hasOverview() && caller.getDataSet() == own.getDataSet()) {
 			this.ofLeader = caller;
@@ -237,7 +285,8 @@ public final class ServerReports {
 	private static List<?> progress(ServerReport report) {
 		return List.of(report.getStartedMillis(), report.getDataSet(), report.getHasData(),
 				report.getLastLogIndex() > 0, report.getConfirmedVotersList(), report.getNodeRunning(),
-				report.getReady(), report.getLeaving(), report.getBegins(), report.getReleasedList());
+				report.getReady(), report.getLeaving(), report.getBegins(), report.getReleasedList(),
+				report.getReplacesList());
 	}
 
 	/**
@@ -248,7 +297,7 @@ public final class ServerReports {
 		SortedMap<ServerAddress, ServerAddress> aliases = new TreeMap<>();
 		this.misdirected
 			.forEach((alias, received) -> aliases.put(alias, ServerAddress.parse(received.report.getAddress())));
-		return new Answers(this.self, new TreeMap<>(this.others), aliases, own());
+		return new Answers(this.self, new TreeMap<>(this.others), aliases, Set.copyOf(this.otherNames.keySet()), own());
 	}
 
 	/**
@@ -420,9 +469,11 @@ public final class ServerReports {
 	 *
 	 * @param aliases maps each address at which a server with a different address
 	 * responded to the address that this server reported
+	 * @param otherNames the addresses at which a server with a different DNS name
+	 * responds
 	 */
 	record Answers(ServerAddress self, SortedMap<ServerAddress, Received> others,
-			SortedMap<ServerAddress, ServerAddress> aliases, ServerReport own) {
+			SortedMap<ServerAddress, ServerAddress> aliases, Set<ServerAddress> otherNames, ServerReport own) {
 
 		/**
 		 * Returns the reports that were requested after the given time, together with

@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -23,6 +22,7 @@ import io.submarine.cluster.internal.protocol.Overview;
 import io.submarine.cluster.internal.protocol.ServerReport;
 import io.submarine.cluster.internal.server.storage.IdentityFile;
 import io.submarine.cluster.internal.server.storage.ServerStartException;
+import io.submarine.cluster.internal.server.voters.Decision.Wait;
 import io.submarine.cluster.internal.stats.VotersView;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -51,21 +51,6 @@ public final class VoterDriver {
 	 * for a change of its role.
 	 */
 	private static final long WAITING_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
-
-	/**
-	 * The time that each known instance adds to the interval at which all instances are
-	 * polled. Without a leader, every instance may poll every other instance, so the
-	 * interval grows with the number of instances to limit the load.
-	 */
-	private static final long NANOS_PER_INSTANCE = TimeUnit.MILLISECONDS.toNanos(20);
-
-	/**
-	 * The interval at which the leader polls the standbys. It is longer than the interval
-	 * for voters, but shorter than the time after which a report expires.
-	 */
-	private static final long STANDBYS_NANOS = TimeUnit.SECONDS.toNanos(2);
-
-	private static final long LOOK_UP_NANOS = TimeUnit.SECONDS.toNanos(1);
 
 	private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
@@ -148,8 +133,8 @@ public final class VoterDriver {
 		this.random = random;
 		this.overviews = new Overviews("The server of cluster '" + identity.cluster() + "' at " + run.address(), host);
 		this.roundNanos = run.createdNanos() - STABLE_NANOS;
-		this.askedAllNanos = run.createdNanos() - STANDBYS_NANOS;
-		this.lookUpNanos = run.createdNanos() - STANDBYS_NANOS;
+		this.askedAllNanos = run.createdNanos() - Duration.ofHours(1).toNanos();
+		this.lookUpNanos = run.createdNanos() - Duration.ofHours(1).toNanos();
 	}
 
 	/**
@@ -168,25 +153,17 @@ public final class VoterDriver {
 	 * @return the number of nanoseconds until the next call is needed
 	 */
 	public long tick() {
-		VoterState present = this.state;
-		InstanceState instance = present.instance();
-		if (this.run.hasFreePort()
-				|| (instance == null && present.others().isEmpty() && present.confirmed().size() == 1)) {
+		VoterStep rules = rules();
+		if (this.run.hasFreePort() || (rules.isAlone() && rules.leadership.confirmed().size() == 1)) {
 			return Long.MAX_VALUE;
 		}
 		VoterHost.Status status = this.host.status();
-		boolean stable = present.isStable(status) && (instance == null || !instance.application().isLeaving());
+		boolean stable = rules.isStable(status);
 		long now = this.clock.nanoTime();
 		this.askedBack.clear();
 		if (now - this.roundNanos >= (stable ? STABLE_NANOS : WAITING_NANOS)) {
 			this.roundNanos = now;
-			if (instance != null) {
-				askInstances(present, instance, stable, now);
-			}
-			else if (!stable || status.leading() || !present.hasVote()
-					|| !this.run.listed().contains(present.identity().server())) {
-				askOthers();
-			}
+			poll(rules.polling(stable, status.leading()), now);
 			decideSoon();
 		}
 		else if (needsDecision()) {
@@ -196,36 +173,34 @@ public final class VoterDriver {
 	}
 
 	/**
-	 * Performs the DNS lookup and the polling of one round with DNS discovery. An
-	 * instance that follows a leader normally does neither, because the leader's requests
-	 * tell it everything that it needs.
+	 * Returns the rules for the current state, for queries that do not change the state.
 	 */
-	private void askInstances(VoterState present, InstanceState instance, boolean stable, long now) {
-		if (instance.asksAllNanos() != null && now - this.lookUpNanos >= (stable ? STANDBYS_NANOS : LOOK_UP_NANOS)
-				&& this.lookingUp.compareAndSet(false, true)) {
+	private VoterStep rules() {
+		return VoterStep.of(this.state, this.clock.now());
+	}
+
+	private void poll(VoterStep.Polling polling, long now) {
+		if (now - this.lookUpNanos >= polling.lookUpNanos() && this.lookingUp.compareAndSet(false, true)) {
 			this.lookUpNanos = now;
 			this.host.lookUp((found) -> {
 				this.lookingUp.set(false);
 				step(new Observation.LookedUp(found, now));
 			});
 		}
-		long pause = stable ? STANDBYS_NANOS : Math.min(present.others().size() * NANOS_PER_INSTANCE, STANDBYS_NANOS);
-		if ((present.leading() || !stable) && now - this.askedAllNanos >= pause) {
+		if (now - this.askedAllNanos >= polling.allNanos()) {
 			this.askedAllNanos = now;
 			askOthers();
 		}
-		else if (present.leading()) {
-			this.reports.ask(present.otherVoters(), this::decideSoon);
+		else if (polling.voters()) {
+			this.reports.ask(this.state.otherVoters(), this::decideSoon);
 		}
 	}
 
 	/**
-	 * Notifies the driver that a connection to another server has been established. With
-	 * DNS discovery, the driver polls that server immediately, because any request sent
-	 * before the connection was ready has failed.
+	 * Notifies the driver that a connection to another server has been established.
 	 */
 	public void connected(ServerAddress other) {
-		if (this.run.instance() != null && this.state.others().contains(other)) {
+		if (rules().pollsOnConnect(other)) {
 			this.blocking.execute(() -> this.reports.ask(List.of(other), this::decideSoon));
 		}
 	}
@@ -252,8 +227,7 @@ public final class VoterDriver {
 	 * called. Always {@code true} with a server list.
 	 */
 	public boolean mayStop() {
-		InstanceState instance = this.state.instance();
-		return instance == null || instance.application() == InstanceState.Application.RELEASED;
+		return rules().mayExit();
 	}
 
 	/**
@@ -263,25 +237,11 @@ public final class VoterDriver {
 	 * a problem with the DNS name. With a server list, returns {@link Integer#MAX_VALUE}.
 	 */
 	public int formatLevelOfInstances(int present) {
-		VoterState now = this.state;
-		if (now.instance() == null) {
-			return Integer.MAX_VALUE;
-		}
-		ServerReports.Answers answers = this.reports.answers();
-		Map<ServerAddress, ServerReport> recent = answers.since(this.run.createdNanos());
-		RollCall rollCall = rollCall(now, answers, recent);
-		return (rollCall.nameProblem() != null || !rollCall.silent(0).isEmpty()) ? present
-				: recent.values().stream().mapToInt(ServerReport::getFormatLevel).min().orElse(present);
-	}
-
-	private RollCall rollCall(VoterState present, ServerReports.Answers answers,
-			Map<ServerAddress, ServerReport> recent) {
-		return new RollCall(Objects.requireNonNull(this.run.instance()),
-				Objects.requireNonNull(present.instance()).known(), answers, recent, this.clock.nanoTime());
+		return rules().formatLevelOfInstances(present, this.reports::answers);
 	}
 
 	private boolean needsDecision() {
-		return this.undecided || this.clock.nanoTime() - this.state.changedNanos() < WAITING_NANOS;
+		return this.undecided || this.clock.nanoTime() - this.state.leadership().changedNanos() < WAITING_NANOS;
 	}
 
 	void askOthers() {
@@ -295,8 +255,7 @@ public final class VoterDriver {
 	 */
 	public ServerReport answer(ServerReport caller) {
 		step(new Observation.Asked(caller));
-		InstanceState instance = this.state.instance();
-		if (instance != null && caller.hasOverview() && this.reports.receiveQuestion(caller)) {
+		if (rules().storesRequestOf(caller) && this.reports.receiveQuestion(caller)) {
 			decideSoon();
 		}
 		for (ServerAddress other : this.state.others()) {
@@ -332,9 +291,8 @@ public final class VoterDriver {
 			}
 			catch (RuntimeException ex) {
 				logger.debug("Failed to evaluate or apply the cluster membership. The next round will retry.", ex);
-				String reason = "this server failed to update its cluster membership and will retry. Cause: "
-						+ ((ex.getCause() != null) ? ex.getCause() : ex);
-				show(this.overviews.current().toBuilder().setWaitingFor(reason).build());
+				show(this.overviews.current(),
+						Reason.STEP_FAILED.with(String.valueOf((ex.getCause() != null) ? ex.getCause() : ex)));
 			}
 			this.deciding.set(false);
 			if (needsDecision() || !this.state.isStable(this.host.status())) {
@@ -353,9 +311,10 @@ public final class VoterDriver {
 		Moment now = this.clock.now();
 		List<ServerAddress> down = down();
 		List<ServerAddress> absent = this.state.others().stream().filter(this.host::isAbsent).toList();
-		step(new Observation.Survey(down, absent, this.reports.answers(), this.host.data(), this.host.store(),
-				this.host.status(), this.host.connected(), this.reports.unlistedCaller(), this.overviews.waitingFor(),
-				this.random.nextInt()), now);
+		List<ServerAddress> closed = absent.stream().filter(this.host::isPortClosed).toList();
+		step(new Observation.Survey(down, absent, closed, !this.host.rejectedConnections().isEmpty(),
+				this.reports.answers(), this.host.data(), this.host.store(), this.host.status(), this.host.connected(),
+				this.reports.unlistedCaller(), this.overviews.waitingFor(), this.random.nextInt()), now);
 	}
 
 	private List<ServerAddress> down() {
@@ -385,7 +344,7 @@ public final class VoterDriver {
 	 */
 	private synchronized void voteWithLogged() {
 		VoterState present = this.state;
-		this.host.voteWith(VoterState.addresses(present.voters().all(), present.instance()));
+		this.host.voteWith(present.addresses(present.voters().all()));
 	}
 
 	private void step(Observation observation) {
@@ -423,10 +382,11 @@ public final class VoterDriver {
 			// node on this thread.
 			this.blocking.execute(this::askOthers);
 			logger.info("A membership change has completed. The voters of cluster '{}' are now {}.",
-					this.state.identity().cluster(), VoterState.addresses(announce.voters(), this.state.instance()));
+					this.state.identity().cluster(), this.state.addresses(announce.voters()));
 		}
 		else if (action instanceof Action.Show show) {
-			show(Overviews.withLag(show.overview(), this.host.replicationLag(this.state.proposed())));
+			show(Overviews.withLag(show.overview(), this.host.replicationLag(this.state.leadership().proposed())),
+					Decision.all(List.of(this.reports.checkAddresses(), show.waitingFor())));
 		}
 		else if (action instanceof Action.StartNode start) {
 			this.host.startNode(start.firstVoter());
@@ -451,7 +411,7 @@ public final class VoterDriver {
 			this.host.voteWith(vote.voters());
 		}
 		else if (action instanceof Action.BecomeClient client) {
-			this.host.becomeClient(client.reason(), client.leader(), client.term(), client.voters());
+			this.host.becomeClient(Messages.of(client.reason()), client.leader(), client.term(), client.voters());
 		}
 		else if (action instanceof Action.TransferLeadership transfer) {
 			this.host.transferLeadership(transfer.successor());
@@ -461,6 +421,12 @@ public final class VoterDriver {
 		}
 		else if (action instanceof Action.CancelCopy cancel) {
 			this.host.cancelCopy(cancel.newcomers());
+		}
+		else if (action instanceof Action.Overrule overrule) {
+			this.host.raiseRevision(overrule.minRevision(), () -> step(new Observation.Overruled(overrule.dataSets())));
+		}
+		else if (action instanceof Action.ReportDataLoss report) {
+			this.host.reportDataLoss(Messages.of(report.loss()));
 		}
 		else if (action instanceof Action.Recover recover) {
 			this.host.recover(recover.replaces());
@@ -487,13 +453,20 @@ public final class VoterDriver {
 		}
 	}
 
-	private void show(Overview overview) {
-		this.overviews.show(overview, this.state, this.reports.wrongNames(this.run.instance() == null),
-				this.clock.nanoTime());
+	private void show(Overview overview, Decision waitingFor) {
+		VoterStep rules = rules();
+		this.overviews.show(overview, waitingFor, rules, this.reports.wrongNames(rules.reportsAliases()));
 	}
 
 	public long dataSet() {
 		return this.state.identity().dataSet();
+	}
+
+	/**
+	 * Returns what the last decision was waiting for.
+	 */
+	Decision waitingFor() {
+		return this.overviews.waitingFor();
 	}
 
 	/**
@@ -544,7 +517,8 @@ public final class VoterDriver {
 	 * its leader.
 	 */
 	public ServerReport.Builder report() {
-		VoterState present = this.state;
+		VoterStep rules = rules();
+		VoterState present = rules.before;
 		IdentityFile identity = present.identity();
 		VoterHost.Status status = this.host.status();
 		VoterHost.Data data = this.host.data();
@@ -559,34 +533,20 @@ public final class VoterDriver {
 			// After a restart, the replicated state is empty until a leader is known, so
 			// also derive the flag from the stored voters.
 			.setBootstrapped(this.host.store().bootstrapped() || (data.stored() && identity.voters().size() > 1))
-			.setKnowsData(present.knowsData() || present.askedByVoter())
 			.setRestores(this.run.restores())
 			.setTerm(status.term())
 			.addAllListed(VoterStep.texts(this.run.listed()))
 			.addAllVoters(VoterStep.texts(identity.voters()));
-		InstanceSettings settings = this.run.instance();
-		InstanceState instance = present.instance();
-		if (settings != null && instance != null) {
-			report.setName(settings.name().toString())
-				.setZone(settings.zone())
-				.setUptimeMillis(millisSince(this.run.createdNanos()))
-				.setNodeRunning(data.nodeStarted())
-				.setReady(instance.application() == InstanceState.Application.READY)
-				.setLeaving(instance.application().isLeaving())
-				.setLeavingMillis(instance.application().isLeaving() ? millisSince(instance.leavingNanos()) : 0)
-				.setCopying(!present.newcomers().isEmpty())
-				.setBegins(instance.begins())
-				.setNeededStoreBytes(this.host.store().neededBytes())
-				.setFormatLevelInUse(this.host.store().formatLevel());
-		}
+		rules.describe(report, data, this.host.store());
 		if (this.host.isLeader()) {
 			report.setLeader(this.run.address().toString()).setOverview(this.overviews.current());
 			// Report the voters only when the server is serving as leader. Until then,
 			// the term and the voters may be left over from an earlier term in which it
 			// was the leader.
 			if (status.leading()) {
-				VoterState leader = this.state;
-				report.addAllConfirmedVoters(VoterStep.texts(leader.confirmed())).addAllReleased(leader.released());
+				VoterStep leader = rules();
+				report.addAllConfirmedVoters(VoterStep.texts(leader.leadership.confirmed()))
+					.addAllReleased(leader.released());
 			}
 		}
 		else if (status.leader() != null) {
@@ -599,25 +559,19 @@ public final class VoterDriver {
 		return report;
 	}
 
-	private long millisSince(long nanos) {
-		return TimeUnit.NANOSECONDS.toMillis(this.clock.nanoTime() - nanos);
-	}
-
 	/**
 	 * Returns the servers of the cluster as the leader last reported them. Falls back to
 	 * this server's own view if no overview from the leader applies.
 	 */
 	public VotersView view() {
-		VoterState present = this.state;
-		if (present.others().isEmpty() && present.instance() == null) {
+		VoterStep rules = rules();
+		if (rules.isAlone()) {
 			return new VotersView(List
-				.of(new VotersView.Server(this.run.address(), present.identity().id(), true, true, 0L, false, null)),
+				.of(new VotersView.Server(this.run.address(), rules.identity().id(), true, true, 0L, false, null)),
 					null);
 		}
 		ServerAddress leader = this.host.status().leader();
-		Overview ofLeader = (leader != null
-				&& (present.hasVote() || (present.instance() != null && present.role() == VoterState.Role.CLIENT)))
-						? this.reports.overviewOf(leader) : null;
+		Overview ofLeader = (leader != null && rules.hearsFromLeader()) ? this.reports.overviewOf(leader) : null;
 		return Overviews.toView((ofLeader != null) ? ofLeader : this.overviews.current());
 	}
 
@@ -629,16 +583,17 @@ public final class VoterDriver {
 	 */
 	public @Nullable String recoveryRefusal(Collection<ServerAddress> lost) {
 		if (this.host.data().replaced()) {
-			return ServerListStep.REPLACED;
+			return Messages.of(ServerListStep.REPLACED);
 		}
 		String diskProblem = this.reports.disk().problem();
 		if (diskProblem != null) {
-			return "this server does not have enough disk space for the copy of the data that a recovery "
-					+ "writes. Free up disk space and retry the request. Disk status: " + diskProblem;
+			return Messages.of(Reason.NO_DISK_SPACE_FOR_RECOVERY.with(diskProblem));
 		}
 		long called = this.clock.nanoTime();
-		lookUp();
-		while (!hasLookedUpSince(called) && this.clock.nanoTime() - called < RollCall.LOOK_UP_VALID_NANOS) {
+		if (rules().needsLookUp(called)) {
+			lookUp();
+		}
+		while (rules().needsLookUp(called) && this.clock.nanoTime() - called < RollCall.LOOK_UP_VALID_NANOS) {
 			LockSupport.parkNanos(POLL_NANOS);
 		}
 		Map<ServerAddress, ServerReport> recent = awaitNewReports();
@@ -650,47 +605,25 @@ public final class VoterDriver {
 	}
 
 	/**
-	 * Starts a new DNS lookup if DNS discovery is used. A recovery needs a fresh result,
-	 * because a voter that holds the latest writes may have started since the previous
-	 * lookup.
+	 * Starts a DNS lookup outside the regular schedule.
 	 */
 	void lookUp() {
-		if (this.run.instance() != null) {
-			long now = this.clock.nanoTime();
-			this.host.lookUp((found) -> step(new Observation.LookedUp(found, now)));
-		}
-	}
-
-	private boolean hasLookedUpSince(long nanos) {
-		InstanceState instance = this.state.instance();
-		return instance == null || (instance.known().named() != null && instance.known().lookedUpNanos() - nanos >= 0);
+		long now = this.clock.nanoTime();
+		this.host.lookUp((found) -> step(new Observation.LookedUp(found, now)));
 	}
 
 	@Nullable String recoveryRefusal(Collection<ServerAddress> lost, Map<ServerAddress, ServerReport> recent, long calledNanos) {
-		Voters voters = readVoters();
-		if (this.run.instance() != null) {
-			ServerReports.Answers answers = this.reports.answers();
-			down().forEach(recent::remove);
-			recent.put(this.run.address(), answers.own());
-			boolean informed = hasLookedUpSince(calledNanos);
-			String refusal = rollCall(this.state, answers, recent).refusal(voters, lost);
-			return (refusal != null || informed) ? refusal
-					: "the DNS lookup did not complete in time, so a voter that has just started with newer "
-							+ "data could be overlooked. Retry the request";
-		}
-		return Recovery.refusal(Objects.requireNonNull(recent.get(this.run.address())),
-				this.state.rules(voters, this.host.store(), recent), recent.values(), lost);
+		readVoters();
+		VoterStep.RecoveryRequest request = new VoterStep.RecoveryRequest(lost, calledNanos, recent,
+				this.reports.answers(), this::down, this.host.store());
+		return (rules().mayRecover(request) instanceof Wait refusal) ? Messages.of(refusal) : null;
 	}
 
 	/**
 	 * Returns the IDs of the data sets that a recovery on this server would replace.
 	 */
 	public List<Long> dataSetsToReplace() {
-		VoterState present = this.state;
-		ServerReports.Answers answers = this.reports.answers();
-		return (present.instance() != null)
-				? rollCall(present, answers, answers.since(this.run.createdNanos())).dataSets()
-				: Stream.concat(replaces().stream(), Stream.of(dataSet())).toList();
+		return rules().dataSetsToReplace(this.reports.answers());
 	}
 
 	private Map<ServerAddress, ServerReport> awaitNewReports() {

@@ -6,7 +6,10 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.function.Supplier;
 
 import com.alipay.sofa.jraft.entity.PeerId;
 import io.submarine.cluster.ServerAddress;
@@ -17,6 +20,7 @@ import io.submarine.cluster.internal.server.voters.Action.Plain;
 import io.submarine.cluster.internal.server.voters.Observation.Survey;
 import io.submarine.cluster.internal.server.voters.VoterState.Attempt;
 import io.submarine.cluster.internal.server.voters.VoterState.Role;
+import io.submarine.cluster.internal.transport.raft.PeerIds;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,63 +48,30 @@ abstract sealed class VoterStep permits ServerListStep, InstanceStep {
 
 	final List<Action> actions = new ArrayList<>();
 
-	IdentityFile identity;
+	VoterState.Membership membership;
 
-	Role role;
-
-	Voters voters;
-
-	List<ServerAddress> others;
-
-	boolean knowsData;
-
-	boolean askedByVoter;
-
-	boolean leading;
-
-	List<PeerId> confirmed;
-
-	List<PeerId> proposed;
-
-	long proposedNanos;
-
-	@Nullable Attempt attempt;
-
-	long changedNanos;
-
-	long quorumNanos;
-
-	boolean mayElectEarly;
+	VoterState.Leadership leadership;
 
 	VoterStep(VoterState state, Moment now) {
 		this.before = state;
 		this.run = state.run();
 		this.now = now;
-		this.identity = state.identity();
-		this.role = state.role();
-		this.voters = state.voters();
-		this.others = state.others();
-		this.knowsData = state.knowsData();
-		this.askedByVoter = state.askedByVoter();
-		this.leading = state.leading();
-		this.confirmed = state.confirmed();
-		this.proposed = state.proposed();
-		this.proposedNanos = state.proposedNanos();
-		this.attempt = state.attempt();
-		this.changedNanos = state.changedNanos();
-		this.quorumNanos = state.quorumNanos();
-		this.mayElectEarly = state.mayElectEarly();
+		this.membership = state.membership();
+		this.leadership = state.leadership();
+	}
+
+	/**
+	 * Returns the rules for the way in which the given server finds the other servers.
+	 */
+	static VoterStep of(VoterState state, Moment now) {
+		return (state.discovery() instanceof InstanceState instance) ? new InstanceStep(state, instance, now)
+				: new ServerListStep(state, (ServerListState) state.discovery(), now);
 	}
 
 	static Result step(VoterState state, Observation observation, Moment now) {
-		InstanceState instance = state.instance();
-		VoterStep step = (instance != null) ? new InstanceStep(state, instance, now) : new ServerListStep(state, now);
+		VoterStep step = of(state, now);
 		step.observe(observation);
-		return new Result(
-				new VoterState(step.run, step.identity, step.role, step.voters, step.others, step.knowsData,
-						step.askedByVoter, step.leading, step.confirmed, step.proposed, step.proposedNanos,
-						step.attempt, step.changedNanos, step.quorumNanos, step.mayElectEarly, step.instance()),
-				step.actions);
+		return new Result(new VoterState(step.run, step.membership, step.leadership, step.discovery()), step.actions);
 	}
 
 	/**
@@ -117,10 +88,96 @@ abstract sealed class VoterStep permits ServerListStep, InstanceStep {
 	abstract void decide(Survey survey);
 
 	/**
-	 * Returns the DNS discovery part of the next state, or {@code null} with a server
-	 * list.
+	 * Returns the part of the next state that the subclass maintains.
 	 */
-	abstract @Nullable InstanceState instance();
+	abstract VoterState.Discovery discovery();
+
+	// The driver calls the following queries on a step that it then discards.
+
+	/**
+	 * Returns how often the other servers are polled and DNS is queried in the current
+	 * state.
+	 * @param stable the result of {@link #isStable}
+	 * @param serving whether this server is the leader and is ready to serve clients
+	 */
+	abstract Polling polling(boolean stable, boolean serving);
+
+	/**
+	 * Returns whether nothing is expected to change soon, so that the server can poll
+	 * less often.
+	 */
+	abstract boolean isStable(VoterHost.Status status);
+
+	/**
+	 * Returns whether this server knows of no other server and cannot discover one.
+	 */
+	abstract boolean isAlone();
+
+	/**
+	 * Returns whether a server is polled as soon as a connection to it is established.
+	 */
+	abstract boolean pollsOnConnect(ServerAddress other);
+
+	/**
+	 * Returns whether the report that a caller sent with its request is stored like a
+	 * response.
+	 */
+	abstract boolean storesRequestOf(ServerReport caller);
+
+	/**
+	 * Returns whether the leader keeps sending its overview to this server.
+	 */
+	abstract boolean hearsFromLeader();
+
+	/**
+	 * Returns whether it is a mistake to reach a server under an address other than its
+	 * own.
+	 */
+	abstract boolean reportsAliases();
+
+	/**
+	 * Returns how long the server may wait for the same reason before it logs a warning.
+	 */
+	abstract long quietNanos();
+
+	/**
+	 * Returns whether the process may exit during a graceful shutdown.
+	 */
+	abstract boolean mayExit();
+
+	/**
+	 * Implements {@link VoterDriver#formatLevelOfInstances}.
+	 */
+	abstract int formatLevelOfInstances(int present, Supplier<ServerReports.Answers> answers);
+
+	/**
+	 * Adds the fields to this server's report that depend on how servers find each other.
+	 */
+	abstract void describe(ServerReport.Builder report, VoterHost.Data data, VoterHost.Store store);
+
+	/**
+	 * Returns, on the leader, the IDs of the instances that are shutting down and may
+	 * exit now. These instances are not voters, are not being added as voters, and hold
+	 * no data that is still needed.
+	 */
+	abstract List<Integer> released();
+
+	/**
+	 * Returns whether a manual recovery still lacks a DNS result from after the given
+	 * time. A voter that holds the latest writes may have started since an earlier
+	 * lookup.
+	 */
+	abstract boolean needsLookUp(long sinceNanos);
+
+	/**
+	 * Checks whether an operator may recover the cluster on this server.
+	 */
+	abstract Decision mayRecover(RecoveryRequest request);
+
+	/**
+	 * Returns the IDs of the data sets that a recovery on this server would replace.
+	 */
+	abstract List<Long> dataSetsToReplace(ServerReports.Answers answers);
 
 	void observe(Observation observation) {
 		if (observation instanceof Survey survey) {
@@ -144,12 +201,8 @@ abstract sealed class VoterStep permits ServerListStep, InstanceStep {
 		else if (observation instanceof Observation.Joined joined) {
 			joined(joined.identity());
 		}
-		else if (observation instanceof Observation.DataRemembered remembered) {
-			this.knowsData = remembered.known();
-		}
 		else if (observation instanceof Observation.ChangeBegins begins) {
-			this.proposed = begins.change().after();
-			this.proposedNanos = this.now.nanos();
+			this.leadership = this.leadership.changeBegun(begins.change().after(), this.now.nanos());
 		}
 		else if (observation instanceof Observation.ChangeEnded ended) {
 			changeEnded(ended.change(), ended.failure());
@@ -157,29 +210,27 @@ abstract sealed class VoterStep permits ServerListStep, InstanceStep {
 	}
 
 	private void leadership(boolean leader) {
-		if (this.leading != leader) {
-			this.leading = leader;
-			this.confirmed = List.of();
-			this.attempt = null;
+		if (leading() != leader) {
+			this.leadership = this.leadership.withLeading(leader);
 			changed();
 		}
 	}
 
 	private void logged(Voters logged) {
-		if (!logged.equals(this.voters)) {
-			this.voters = logged;
-			this.identity = this.identity.withVoters(logged.all());
-			this.actions.add(new Action.SetVoters(this.identity.voters()));
-			if (this.identity.isVoter() && !this.run.hasFreePort()) {
+		if (!logged.equals(voters())) {
+			this.membership = this.membership.withVoters(logged);
+			this.membership = this.membership.withIdentity(identity().withVoters(logged.all()));
+			this.actions.add(new Action.SetVoters(identity().voters()));
+			if (identity().isVoter() && !this.run.hasFreePort()) {
 				voteWith(logged.all());
 			}
 		}
 	}
 
 	private void bootstrapped(IdentityFile first) {
-		this.identity = first;
-		this.voters = Voters.of(first.voters());
-		this.role = Role.VOTER;
+		this.membership = this.membership.withIdentity(first);
+		this.membership = this.membership.withVoters(Voters.of(first.voters()));
+		this.membership = this.membership.withRole(Role.VOTER);
 		this.actions.add(new Action.SetVoters(first.voters()));
 		this.actions.add(new Action.StartNode((this.run.restores() || first.instance()) ? null : first.peer()));
 	}
@@ -190,21 +241,20 @@ abstract sealed class VoterStep permits ServerListStep, InstanceStep {
 	 * soon as this server reports the new identity.
 	 */
 	private void joined(IdentityFile joining) {
-		this.identity = joining;
+		this.membership = this.membership.withIdentity(joining);
 		changed();
 		this.actions.add(Plain.DECIDE_AGAIN);
 	}
 
 	private void changeEnded(Action.ChangeVoters change, @Nullable String failure) {
-		this.proposed = List.of();
 		if (failure != null) {
-			this.attempt = new Attempt(change.since(), "; the last attempt failed: " + failure);
+			this.leadership = this.leadership.changeEnded(this.leadership.confirmed(),
+					new Attempt(change.since(), failure));
 			return;
 		}
-		this.attempt = null;
-		this.confirmed = change.after();
+		this.leadership = this.leadership.changeEnded(change.after(), null);
 		if (!change.before().equals(change.after())) {
-			this.changedNanos = this.now.nanos();
+			this.leadership = this.leadership.changedAt(this.now.nanos());
 			this.actions.add(new Action.Announce(change.after()));
 		}
 		this.actions.add(Plain.DECIDE_AGAIN);
@@ -216,7 +266,7 @@ abstract sealed class VoterStep permits ServerListStep, InstanceStep {
 	 * wait for the next polling round.
 	 */
 	private void changed() {
-		this.changedNanos = this.now.nanos();
+		this.leadership = this.leadership.changedAt(this.now.nanos());
 		this.actions.add(Plain.ASK_OTHERS);
 	}
 
@@ -243,11 +293,11 @@ abstract sealed class VoterStep permits ServerListStep, InstanceStep {
 	 */
 	void connect(Set<ServerAddress> servers) {
 		List<ServerAddress> sorted = servers.stream()
-			.filter((server) -> !server.equals(this.identity.server()))
+			.filter((server) -> !server.equals(identity().server()))
 			.sorted()
 			.toList();
-		if (!sorted.equals(this.others)) {
-			this.others = sorted;
+		if (!sorted.equals(others())) {
+			this.membership = this.membership.withOthers(sorted);
 			this.actions.add(new Action.Connect(sorted));
 		}
 	}
@@ -258,15 +308,15 @@ abstract sealed class VoterStep permits ServerListStep, InstanceStep {
 	 * the current voters have been confirmed.
 	 */
 	boolean mayChangeVoters() {
-		this.role = Role.VOTER;
-		this.identity = this.identity.withRemoved(false);
+		this.membership = this.membership.withRole(Role.VOTER);
+		this.membership = this.membership.withRemoved(false);
 		this.actions.add(new Action.HoldElections(false));
 		this.actions.add(Plain.VOTE_WITH_LOGGED);
-		List<PeerId> present = this.voters.current();
-		if (!this.proposed.isEmpty() || !this.voters.previous().isEmpty()) {
+		List<PeerId> present = voters().current();
+		if (!this.leadership.proposed().isEmpty() || !voters().previous().isEmpty()) {
 			return false;
 		}
-		if (!Set.copyOf(this.confirmed).equals(Set.copyOf(present))) {
+		if (!Set.copyOf(this.leadership.confirmed()).equals(Set.copyOf(present))) {
 			// Confirm the current voters by submitting a change that leaves them as they
 			// are. JRaft accepts such a request only if no other membership change is in
 			// progress.
@@ -285,10 +335,10 @@ abstract sealed class VoterStep permits ServerListStep, InstanceStep {
 	 */
 	void changeTo(@Nullable List<PeerId> next, @Nullable ServerAddress successor) {
 		if (next == null) {
-			this.attempt = null;
+			this.leadership = this.leadership.withAttempt(null);
 		}
-		else if (next.contains(this.identity.peer())) {
-			change(this.voters.current(), next);
+		else if (next.contains(identity().peer())) {
+			change(voters().current(), next);
 		}
 		else {
 			// If the transfer fails, the next decision requests it again.
@@ -300,28 +350,33 @@ abstract sealed class VoterStep permits ServerListStep, InstanceStep {
 	 * Appends the start time and the last failure of the current membership change, if
 	 * there is one, to the leader's reason for waiting.
 	 */
-	@Nullable String withAttempt(@Nullable String waitingFor) {
-		return (waitingFor == null || this.attempt == null) ? waitingFor : waitingFor
-				+ " (membership change in progress since %s%s)".formatted(this.attempt.since(), this.attempt.failure());
+	Decision withAttempt(Decision waitingFor) {
+		Attempt attempt = this.leadership.attempt();
+		if (waitingFor.proceeds() || attempt == null) {
+			return waitingFor;
+		}
+		String failure = attempt.failure();
+		return (failure != null) ? Reason.CHANGE_FAILED.with(waitingFor, attempt.since(), failure)
+				: Reason.CHANGE_IN_PROGRESS.with(waitingFor, attempt.since());
 	}
 
 	private void change(List<PeerId> from, List<PeerId> to) {
-		if (this.attempt == null) {
-			this.attempt = new Attempt(Instant.ofEpochMilli(this.now.wallMillis()).truncatedTo(ChronoUnit.SECONDS), "");
-		}
-		this.actions.add(new Action.ChangeVoters(from, to, this.attempt.since()));
+		Attempt attempt = Objects.requireNonNullElseGet(this.leadership.attempt(),
+				() -> new Attempt(Instant.ofEpochMilli(this.now.wallMillis()).truncatedTo(ChronoUnit.SECONDS), null));
+		this.leadership = this.leadership.withAttempt(attempt);
+		this.actions.add(new Action.ChangeVoters(from, to, attempt.since()));
 	}
 
 	boolean isLoggedVoter() {
-		return this.identity.voters().contains(this.identity.peer());
+		return identity().voters().contains(identity().peer());
 	}
 
 	/**
 	 * Adopts the voter role after the leader has confirmed that this server is a voter.
 	 */
 	void vote(List<PeerId> peers) {
-		this.role = Role.VOTER;
-		this.identity = this.identity.withRemoved(false);
+		this.membership = this.membership.withRole(Role.VOTER);
+		this.membership = this.membership.withRemoved(false);
 		voteWith(peers);
 	}
 
@@ -329,19 +384,39 @@ abstract sealed class VoterStep permits ServerListStep, InstanceStep {
 		this.actions.add(new Action.VoteWith(addresses(peers)));
 	}
 
-	void becomeClient(String reason, @Nullable ServerReport leader, List<ServerAddress> voting) {
-		this.role = Role.CLIENT;
+	void becomeClient(Decision reason, @Nullable ServerReport leader, List<ServerAddress> voting) {
+		this.membership = this.membership.withRole(Role.CLIENT);
 		this.actions.add((leader != null)
 				? new Action.BecomeClient(reason, ServerAddress.parse(leader.getAddress()), leader.getTerm(), voting)
 				: new Action.BecomeClient(reason, null, 0, voting));
 	}
 
 	List<ServerAddress> addresses(List<PeerId> peers) {
-		return VoterState.addresses(peers, instance());
+		return PeerIds.addresses(peers, discovery().addresses());
 	}
 
 	long dataSet() {
-		return this.identity.dataSet();
+		return identity().dataSet();
+	}
+
+	IdentityFile identity() {
+		return this.membership.identity();
+	}
+
+	Role role() {
+		return this.membership.role();
+	}
+
+	Voters voters() {
+		return this.membership.voters();
+	}
+
+	List<ServerAddress> others() {
+		return this.membership.others();
+	}
+
+	boolean leading() {
+		return this.leadership.leading();
 	}
 
 	static List<String> texts(List<?> servers) {
@@ -356,6 +431,30 @@ abstract sealed class VoterStep permits ServerListStep, InstanceStep {
 	 * The result of a step: the next state, and the actions to execute in list order.
 	 */
 	record Result(VoterState state, List<Action> actions) {
+	}
+
+	/**
+	 * The work of a polling round.
+	 *
+	 * @param allNanos the minimum interval at which all other servers are polled
+	 * @param lookUpNanos the minimum interval between DNS lookups
+	 * @param voters whether the voters are polled in the remaining rounds
+	 */
+	record Polling(long allNanos, long lookUpNanos, boolean voters) {
+
+		static final long NEVER = Long.MAX_VALUE;
+
+	}
+
+	/**
+	 * An operator's request to recover the cluster, with the facts that decide it.
+	 *
+	 * @param lost the addresses that the operator has declared lost
+	 * @param calledNanos when the request arrived
+	 * @param reports the reports that were collected for the request
+	 */
+	record RecoveryRequest(Collection<ServerAddress> lost, long calledNanos, Map<ServerAddress, ServerReport> reports,
+			ServerReports.Answers answers, Supplier<List<ServerAddress>> down, VoterHost.Store store) {
 	}
 
 }

@@ -33,10 +33,54 @@
  * <ul>
  * <li>{@code InstanceRules} decides how the leader replaces voters that are unresponsive
  * or are shutting down.</li>
+ * <li>{@code DataSets} decides which data set survives when two of them meet.</li>
  * <li>{@code RollCall} decides whether instances without a leader may create a new data
  * set, either empty or from the most up-to-date log. The safety of this decision depends
  * on an assumption about DNS instead of on a Raft majority.</li>
  * </ul>
+ * <p>
+ * With DNS discovery, an instance is always in one {@code Phase}:
+ *
+ * <pre>
+ *                  +---------+  (7)
+ *          +-----&gt; | REFUSED | - - - - - - - - - - - - - - - - - - - - - - +
+ *          | (6)   +---------+                                             v
+ *  start   |         (1)                (2)               (4)        +------------+
+ *  ---&gt; DISCOVERING ----&gt; ROLL_CALL --------&gt; CREATING -------------&gt; | RESTARTING |
+ *        |    ^   &lt;----       |                  |                   +------------+
+ *    (5) |    | (8)   (8)     | (5)              | (3)                     ^
+ *        v    |               v                  v                         | (7)
+ *      +----------------------------------------------+                    |
+ *      |   JOINING ------&gt; STANDBY &lt;-------&gt; VOTER    | - - - - - - - - - -+
+ *      +----------------------------------------------+
+ *                    (9)             (10)
+ * </pre>
+ *
+ * <ol>
+ * <li>Every address in DNS responds, and no instance knows a leader.</li>
+ * <li>The roll call has outlasted all locks and has selected this instance.</li>
+ * <li>No instance knows a data set, so this instance bootstraps one and leads it.</li>
+ * <li>A data set is known, so this instance recovers it from its own log.</li>
+ * <li>The instance learns of a leader of its data set.</li>
+ * <li>The instance finds that its data directory is a copy, or that starting it would
+ * endanger newer data. It moves from {@code DISCOVERING} to {@code REFUSED}.</li>
+ * <li>Another data set takes precedence. This can happen in every phase.</li>
+ * <li>The leader is lost, or an address in DNS stops responding to the roll call.</li>
+ * <li>The instance can hold the data, and no copy to a new voter is running.</li>
+ * <li>The leader promotes or removes the instance.</li>
+ * </ol>
+ * After {@code RESTARTING}, the server starts in {@code DISCOVERING} again.
+ * <p>
+ * <b>An instance discards its data</b> only in transition 7, and only if another data set
+ * <i>replaces</i> its own (see {@code DataSets}). That happens in two cases. In the first
+ * case, a recovery has created the other data set, and the local data set has no leader
+ * or was not running at the time of the recovery. In the second case, the other data set
+ * is older and has proved with a commit that it still has a quorum. The instance archives
+ * its files in a directory named {@code before-...}, logs an error, and joins the other
+ * data set as a standby.
+ * <p>
+ * A rule returns a {@code Decision}, which is either to proceed or to wait for a
+ * {@code Reason}. Only {@code Messages} knows the text for each reason.
  * <p>
  * {@link io.submarine.cluster.internal.server.voters.VoterDriver} collects the
  * observations and executes the actions. It accesses its server only through
