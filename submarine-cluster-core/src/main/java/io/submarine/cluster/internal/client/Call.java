@@ -74,6 +74,14 @@ abstract class Call<T> {
 	}
 
 	/**
+	 * Returns the time by which the deadline is currently extended. A deadline that the
+	 * application has chosen is never extended.
+	 */
+	long extensionNanos() {
+		return 0;
+	}
+
+	/**
 	 * Called on the client thread when the call's deadline has passed.
 	 */
 	abstract void expired();

@@ -6,6 +6,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 import io.submarine.cluster.internal.concurrent.Loop;
+import io.submarine.cluster.internal.concurrent.TimeoutExtension;
 
 /**
  * The client thread: a single-threaded event loop that runs retries, timeouts and server
@@ -22,6 +23,12 @@ final class ClientThread {
 
 	final Loop loop;
 
+	/**
+	 * Extends the timeouts that decide whether a server has failed. It grows when sweeps
+	 * run late.
+	 */
+	final TimeoutExtension extension;
+
 	private final Set<Call<?>> calls = ConcurrentHashMap.newKeySet();
 
 	private final AtomicBoolean sweeping = new AtomicBoolean();
@@ -30,6 +37,7 @@ final class ClientThread {
 
 	ClientThread(Loop loop) {
 		this.loop = loop;
+		this.extension = new TimeoutExtension(loop.clock());
 	}
 
 	long nanoTime() {
@@ -76,15 +84,17 @@ final class ClientThread {
 
 	private void sweepLater() {
 		if (!this.sweeping.get() && this.sweeping.compareAndSet(false, true)) {
+			this.extension.timerScheduled(SWEEP_INTERVAL);
 			schedule(this::sweep, SWEEP_INTERVAL);
 		}
 	}
 
 	private void sweep() {
 		try {
+			this.extension.timerRan();
 			long now = nanoTime();
 			for (Call<?> call : this.calls) {
-				if (now - call.deadline >= 0) {
+				if (now - call.deadline >= 0 && now - call.deadline >= call.extensionNanos()) {
 					call.expired();
 				}
 				else {

@@ -2,6 +2,7 @@ package io.submarine.cluster.internal.client;
 
 import java.time.Duration;
 
+import io.submarine.cluster.internal.concurrent.TimeoutExtension;
 import io.submarine.cluster.internal.protocol.CallReply;
 import io.submarine.cluster.internal.protocol.CallRequest;
 import io.submarine.cluster.internal.protocol.LinkException;
@@ -23,10 +24,31 @@ abstract class EngineCall extends Call<CallReply> implements ReplyReceiver {
 
 	final void send(CallRequest.Builder request) {
 		this.thread.add(this);
-		this.server.call(request.setTimeoutMillis((int) this.limit.toMillis()), this);
+		this.server.call(request.setTimeoutMillis((int) requestTimeout().toMillis()), this);
+	}
+
+	/**
+	 * Returns the timeout that is sent with the request. By default, it includes the
+	 * maximum extension, so that neither the server nor the transport gives up first.
+	 */
+	Duration requestTimeout() {
+		return this.limit.plusNanos(TimeoutExtension.MAX_NANOS);
+	}
+
+	@Override
+	long extensionNanos() {
+		return this.thread.extension.nanos();
 	}
 
 	abstract void answered(CallReply reply);
+
+	/**
+	 * Called on the client thread if the response arrives after {@link #failed} has
+	 * reported a timeout. The server was only slow, so later calls wait longer.
+	 */
+	void answeredLate(CallReply reply) {
+		this.thread.extension.backOff(this.limit.toNanos());
+	}
 
 	/**
 	 * Called on the client thread if no response was received.
@@ -40,6 +62,9 @@ abstract class EngineCall extends Call<CallReply> implements ReplyReceiver {
 		this.thread.execute(() -> {
 			if (complete(reply)) {
 				answered(reply);
+			}
+			else {
+				answeredLate(reply);
 			}
 		});
 	}

@@ -22,8 +22,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Sends lease renewals and member heartbeats to the current read server, which forwards
- * them to the leader. Only one message is in flight at a time, and requests that arrive
- * in the meantime are batched into the next message.
+ * them to the leader. Requests that arrive while a message is in flight are batched into
+ * the next message.
+ * <p>
+ * A lock is lost if no renewal is confirmed for a few seconds, so slow servers must not
+ * cause further delays. The next message therefore does not wait long for the previous
+ * one, and a response is still used after its message has timed out and been retried.
  * <p>
  * Must be used only on the client thread, except for {@link #renew} and
  * {@link #heartbeat}.
@@ -42,6 +46,11 @@ final class KeepAlives {
 	 */
 	private static final long MIN_PAUSE = Duration.ofMillis(100).toNanos();
 
+	/**
+	 * How long a message in flight holds back the next message.
+	 */
+	private static final long MAX_BATCHING = Duration.ofMillis(500).toNanos();
+
 	private final ClientThread thread;
 
 	private final Router router;
@@ -50,7 +59,10 @@ final class KeepAlives {
 
 	private final Queue<Renewal> waiting = new ArrayDeque<>();
 
-	private boolean inFlight;
+	/**
+	 * The message in flight that holds back the next message, if any.
+	 */
+	private @Nullable PackedCall awaited;
 
 	KeepAlives(ClientThread thread, Router router, BackOff backOff) {
 		this.thread = thread;
@@ -107,18 +119,18 @@ final class KeepAlives {
 
 	/**
 	 * Sends the queued renewals, provided that a read server is available and no other
-	 * message is in flight.
+	 * message holds them back.
 	 */
 	void send() {
 		ServerRoute server = this.router.readServer();
 		this.waiting.removeIf((renewal) -> renewal.result.isDone());
-		if (this.inFlight || server == null || this.waiting.isEmpty()) {
+		if (this.awaited != null || server == null || this.waiting.isEmpty()) {
 			return;
 		}
 		KeepAliveBatch<Renewal> packed = KeepAliveBatch.from(this.waiting, (renewal) -> renewal.request);
 		packed.callers().forEach((renewal) -> renewal.maybeRenewed = true);
-		this.inFlight = true;
-		new PackedCall(server, packed).send(CallRequest.newBuilder().setKeepAlive(packed.message()));
+		this.awaited = new PackedCall(server, packed);
+		this.awaited.send(CallRequest.newBuilder().setKeepAlive(packed.message()));
 	}
 
 	/**
@@ -134,22 +146,68 @@ final class KeepAlives {
 		}
 
 		@Override
+		Duration requestTimeout() {
+			return this.limit;
+		}
+
+		/**
+		 * Returns 0, because a retry does no harm, whereas waiting for a lost message
+		 * could cost a lock.
+		 */
+		@Override
+		long extensionNanos() {
+			return 0;
+		}
+
+		@Override
+		void waits(long now) {
+			if (now - this.begin > MAX_BATCHING && stopHoldingBack()) {
+				KeepAlives.this.send();
+			}
+		}
+
+		private boolean stopHoldingBack() {
+			boolean held = equals(KeepAlives.this.awaited);
+			if (held) {
+				KeepAlives.this.awaited = null;
+			}
+			return held;
+		}
+
+		@Override
 		void answered(CallReply reply) {
-			List<KeepAliveReply> replies = reply.hasKeepAlive() ? this.packed.split(reply.getKeepAlive()) : null;
+			List<KeepAliveReply> replies = split(reply);
 			if (replies == null) {
 				KeepAlives.this.router.verify();
 				retry(reply.getRefusal().getCode() == Refusal.Code.OUTCOME_UNKNOWN, null);
 				return;
 			}
-			KeepAlives.this.inFlight = false;
+			stopHoldingBack();
 			KeepAlives.this.backOff.succeeded();
 			if (reply.getKeepAlive().hasStatus()) {
 				KeepAlives.this.router.statusReceived(this.server, reply.getKeepAlive().getStatus());
 			}
+			completeCallers(replies);
+			KeepAlives.this.send();
+		}
+
+		@Override
+		void answeredLate(CallReply reply) {
+			List<KeepAliveReply> replies = split(reply);
+			if (replies != null) {
+				super.answeredLate(reply);
+				completeCallers(replies);
+			}
+		}
+
+		private @Nullable List<KeepAliveReply> split(CallReply reply) {
+			return reply.hasKeepAlive() ? this.packed.split(reply.getKeepAlive()) : null;
+		}
+
+		private void completeCallers(List<KeepAliveReply> replies) {
 			for (int i = 0; i < replies.size(); i++) {
 				this.packed.callers().get(i).complete(replies.get(i));
 			}
-			KeepAlives.this.send();
 		}
 
 		@Override
@@ -164,7 +222,7 @@ final class KeepAlives {
 		}
 
 		private void retry(boolean maybeRenewed, @Nullable LinkException failure) {
-			KeepAlives.this.inFlight = false;
+			stopHoldingBack();
 			for (Renewal renewal : this.packed.callers()) {
 				renewal.inDoubt |= maybeRenewed;
 				renewal.maybeRenewed = renewal.inDoubt;

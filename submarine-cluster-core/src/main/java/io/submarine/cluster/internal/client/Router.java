@@ -33,6 +33,12 @@ final class Router implements StatusRequests.Listener {
 	 */
 	private static final long LOCAL_PAUSE = Duration.ofMillis(100).toNanos();
 
+	/**
+	 * The number of consecutive status requests that must time out before a connection is
+	 * considered broken.
+	 */
+	private static final int TIMEOUTS_BEFORE_RECONNECT = 3;
+
 	private final ClientThread thread;
 
 	private final ServerRoutes routes;
@@ -386,8 +392,9 @@ final class Router implements StatusRequests.Listener {
 	 * remains in use.
 	 * <li>If the server has never responded, the transport is still connecting, so the
 	 * connection is kept.
-	 * <li>Otherwise, the connection is considered broken and is closed, which immediately
-	 * fails the calls that are pending on it.
+	 * <li>Otherwise, the client switches to other servers. The connection is closed only
+	 * after several timeouts, because a new handshake would add to the load of a server
+	 * that is merely busy. Closing it immediately fails the calls that are pending on it.
 	 * </ul>
 	 */
 	@Override
@@ -404,7 +411,7 @@ final class Router implements StatusRequests.Listener {
 		if (silent && route.hasRepliedSinceStatusRequest()) {
 			return;
 		}
-		if (silent && route.hasEverAnswered()) {
+		if (silent && route.hasEverAnswered() && route.countTimeout() >= TIMEOUTS_BEFORE_RECONNECT) {
 			this.routes.drop(route);
 		}
 		lose(route);

@@ -83,6 +83,11 @@ final class ServerRoute {
 	 */
 	private int answersWithoutLeader;
 
+	/**
+	 * The number of consecutive status requests that have timed out.
+	 */
+	private int timeouts;
+
 	long lastUsed;
 
 	private ServerRoute(ServerAddress address, @Nullable ClusterService local, @Nullable Connector connector,
@@ -208,8 +213,17 @@ final class ServerRoute {
 
 	void noteStatus(boolean useful) {
 		this.answered = true;
+		this.timeouts = 0;
 		this.serves = useful;
 		this.reached = true;
+	}
+
+	/**
+	 * Records that a status request has timed out, and returns the number of such
+	 * requests since the last status response.
+	 */
+	int countTimeout() {
+		return ++this.timeouts;
 	}
 
 	void noteLost() {

@@ -28,7 +28,7 @@ final class StatusRequests {
 
 	/**
 	 * The timeout for a status request. A server that does not respond within this time
-	 * is considered lost.
+	 * and the client's timeout extension is considered lost.
 	 */
 	private static final Duration ANSWER_LIMIT = Duration.ofSeconds(1);
 

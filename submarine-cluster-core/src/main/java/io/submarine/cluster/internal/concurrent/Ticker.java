@@ -22,6 +22,8 @@ public final class Ticker {
 
 	private final long maxNanos;
 
+	private final TimeoutExtension extension;
+
 	private volatile List<LongSupplier> checks = List.of();
 
 	/**
@@ -52,6 +54,14 @@ public final class Ticker {
 		this.loop = loop;
 		this.minNanos = minNanos;
 		this.maxNanos = maxNanos;
+		this.extension = new TimeoutExtension(loop.clock());
+	}
+
+	/**
+	 * Returns the timeout extension that grows when ticks run late.
+	 */
+	public TimeoutExtension timeoutExtension() {
+		return this.extension;
 	}
 
 	/**
@@ -83,6 +93,7 @@ public final class Ticker {
 
 	private void schedule(long nanos) {
 		long number = ++this.next;
+		this.extension.timerScheduled(nanos);
 		this.loop.schedule(() -> tick(number), nanos);
 	}
 
@@ -91,6 +102,7 @@ public final class Ticker {
 			if (number != this.next) {
 				return;
 			}
+			this.extension.timerRan();
 			this.resting = false;
 			this.requested = false;
 		}

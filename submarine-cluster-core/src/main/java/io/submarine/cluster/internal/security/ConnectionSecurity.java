@@ -14,9 +14,11 @@ import io.submarine.cluster.ServerAddress;
 public interface ConnectionSecurity {
 
 	/**
-	 * How long the connecting side waits for the server to authenticate itself.
+	 * How long the connecting side waits for the server to authenticate itself. A
+	 * handshake needs much more CPU time than a request, and can take several seconds if
+	 * the application's threads are busy on either side.
 	 */
-	Duration HANDSHAKE_TIMEOUT = Duration.ofSeconds(3);
+	Duration HANDSHAKE_TIMEOUT = Duration.ofSeconds(8);
 
 	/**
 	 * Performs no authentication or encryption, and trusts every peer.

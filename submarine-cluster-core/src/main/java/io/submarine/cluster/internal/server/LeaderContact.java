@@ -58,7 +58,7 @@ final class LeaderContact {
 		this.reads.update(this.server.reader.awaitsLeader() || this.server.raft.isDown(followed),
 				this.server.reader.leaderResponseCount());
 		this.entries.update(this.server.reader.awaitsEntries(), this.server.replica.appliedIndex());
-		long limit = this.server.settings.quorumLossAfter().toNanos();
+		long limit = this.server.settings.quorumLossAfter().plus(this.server.node.timeoutExtension()).toNanos();
 		boolean renewalsFail = this.renewals.advance(elapsed) > limit;
 		boolean readsFail = this.reads.advance(elapsed) > limit;
 		boolean entriesMissing = this.entries.advance(elapsed) > limit;

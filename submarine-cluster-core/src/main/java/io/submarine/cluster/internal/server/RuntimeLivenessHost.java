@@ -1,6 +1,7 @@
 package io.submarine.cluster.internal.server;
 
 import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.concurrent.TimeoutExtension;
 import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.Connection;
 import io.submarine.cluster.internal.protocol.Failure;
@@ -50,6 +51,11 @@ record RuntimeLivenessHost(ServerRuntime server) implements Liveness.Host {
 	@Override
 	public Connection connect(ServerAddress other) {
 		return this.server.port.connect(this.server.address, other);
+	}
+
+	@Override
+	public TimeoutExtension timeoutExtension() {
+		return this.server.ticker.timeoutExtension();
 	}
 
 	@Override

@@ -200,6 +200,7 @@ final class ServerRuntime {
 		this.port = new ClusterPort(settings.cluster(), settings.bind(), transport);
 		open.push(this.port::close);
 		this.raft = new RaftTransport(this.port);
+		this.raft.extendTimeouts(this.ticker.timeoutExtension());
 		RaftEnvironment.registerProcessors(this.raft.server(), this.threads.raft, this.threads.entries);
 		this.port.serve(service);
 		this.address = bind(this.port, settings);
@@ -217,8 +218,8 @@ final class ServerRuntime {
 				() -> this.replica.state().snapshotBytes(), freeSpace);
 		this.reports = new ServerReports(this.address, disk, settings.storeShare(), this::report, this::exchange,
 				Clock.SYSTEM);
-		this.node = new RaftNode(settings.cluster(), identity.peer(), this.raft::instances, disk, this.threads.raft,
-				this.failure::report);
+		this.node = new RaftNode(settings.cluster(), identity.peer(), this.raft::instances, disk,
+				this.ticker.timeoutExtension(), this.threads.raft, this.failure::report);
 		Executor retry = (read) -> this.threads.timer.schedule(read, READ_RETRY_NANOS);
 		this.reader = new StateReader(this.replica, this.node, retry, this.threads.readers, this.threads.streams,
 				settings.electionTimeout());
@@ -447,7 +448,8 @@ final class ServerRuntime {
 	 * This method therefore suspends communication with those servers.
 	 */
 	void cancelCopy(List<PeerId> newcomers) {
-		this.raft.suspend(this.node.addresses(newcomers), this.settings.electionTimeout().multipliedBy(3));
+		this.raft.suspend(this.node.addresses(newcomers),
+				this.settings.electionTimeout().plus(this.node.timeoutExtension()).multipliedBy(3));
 	}
 
 	/**
@@ -510,6 +512,8 @@ final class ServerRuntime {
 		ServerStatus now = this.status.now();
 		if (now.leading() && this.status.peers().size() > 1) {
 			this.commits.setRoundTrip(this.raft.quorumRoundTripNanos());
+			// An idle leader must not step down because its followers are busy.
+			this.ticker.timeoutExtension().recordDelay(this.raft.quorumDelayNanos());
 		}
 		this.transfer.check(nanoTime(), now.leading());
 		boolean isStandby = now.client() && this.settings.instance() != null && !this.voters.hasVote();

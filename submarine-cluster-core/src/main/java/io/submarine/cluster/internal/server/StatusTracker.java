@@ -72,6 +72,8 @@ final class StatusTracker {
 
 	private boolean stopping;
 
+	private boolean quorumLost;
+
 	/**
 	 * The description of the failure that ended this runtime, or {@code null} if it has
 	 * not failed.
@@ -345,7 +347,7 @@ final class StatusTracker {
 		if (!this.caughtUp) {
 			return starting();
 		}
-		if (this.leader == null && sinceLeaderNanos() > this.settings.quorumLossAfter().toNanos()) {
+		if (isQuorumLost()) {
 			return withoutQuorum();
 		}
 		if (this.leading) {
@@ -367,6 +369,19 @@ final class StatusTracker {
 		}
 		return (this.behindNanos != null)
 				? behind("this server is applying the writes that it missed while its disk was full") : available();
+	}
+
+	/**
+	 * Returns whether there has been no leader for too long. Unless a majority is known
+	 * to be down, the timeout is extended twice, because both the detection of a failed
+	 * leader and the election take longer on busy servers.
+	 */
+	private boolean isQuorumLost() {
+		long overdue = sinceLeaderNanos() - this.settings.quorumLossAfter().toNanos();
+		// A growing extension must not revoke a loss that has already been reported.
+		this.quorumLost = this.leader == null && overdue > 0 && (this.quorumLost || this.node.isQuorumDown()
+				|| overdue > 2 * this.node.timeoutExtension().toNanos());
+		return this.quorumLost;
 	}
 
 	private static ServerStatus ofClient(String reason, @Nullable ServerAddress leader, long term) {
@@ -422,7 +437,8 @@ final class StatusTracker {
 		if (this.status.leading()) {
 			// A leader that was replaced while its machine was suspended steps down
 			// within this time after resuming.
-			long stepDownNanos = (RaftSettings.QUORUM_TIMEOUTS + 1) * this.settings.electionTimeout().toNanos();
+			long stepDownNanos = (RaftSettings.QUORUM_TIMEOUTS + 1)
+					* this.settings.electionTimeout().plus(this.node.timeoutExtension()).toNanos();
 			return TimeUnit.NANOSECONDS.toMillis(this.sleep.sleptWithin(stepDownNanos));
 		}
 		Long behind = this.behindNanos;

@@ -88,6 +88,12 @@ final class CallStream extends ReconnectingStream<Requests, Replies, CallReply> 
 		 */
 		private static final long GRACE_MILLIS = 1000;
 
+		/**
+		 * The extra time for a keep-alive request, which is much longer. The caller
+		 * retries such a request on its own, but a late response can still save a lock.
+		 */
+		private static final long KEEP_ALIVE_GRACE_MILLIS = 5000;
+
 		private final CallRequest request;
 
 		private final ReplyReceiver receiver;
@@ -95,10 +101,14 @@ final class CallStream extends ReconnectingStream<Requests, Replies, CallReply> 
 		private volatile boolean sent;
 
 		private ReplyReader(CallRequest request, ReplyReceiver receiver) {
-			super(request.getId(), request.getSerializedSize(),
-					(request.getTimeoutMillis() > 0) ? request.getTimeoutMillis() + GRACE_MILLIS : Long.MAX_VALUE);
+			super(request.getId(), request.getSerializedSize(), (request.getTimeoutMillis() > 0)
+					? request.getTimeoutMillis() + graceMillis(request) : Long.MAX_VALUE);
 			this.request = request;
 			this.receiver = receiver;
+		}
+
+		private static long graceMillis(CallRequest request) {
+			return request.hasKeepAlive() ? KEEP_ALIVE_GRACE_MILLIS : GRACE_MILLIS;
 		}
 
 		@Override

@@ -19,7 +19,6 @@ import io.netty.pkitesting.X509Bundle;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.protocol.Connection;
 import io.submarine.cluster.internal.security.Identity;
-import io.submarine.cluster.internal.transport.guard.PortLimits;
 import io.submarine.cluster.testing.Certificates;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -37,9 +36,9 @@ class HandshakeAttackTests {
 
 	private static final X509Bundle STRANGER = new Certificates().server();
 
-	private final AttackedPort attacked = new AttackedPort(new TransportSettings(
-			Loopback.limits(PortLimits.DEFAULT.handshake(), Duration.ofSeconds(60), Duration.ofMinutes(1)),
-			SETTINGS.links(), SETTINGS.security()));
+	private final AttackedPort attacked = new AttackedPort(
+			new TransportSettings(Loopback.limits(Duration.ofSeconds(3), Duration.ofSeconds(60), Duration.ofMinutes(1)),
+					SETTINGS.links(), SETTINGS.security()));
 
 	@AfterEach
 	void closeAll() {

@@ -7,6 +7,7 @@ import java.util.Arrays;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 
+import io.submarine.cluster.internal.security.ConnectionSecurity;
 import io.submarine.cluster.internal.stats.ServerStats.ConnectionRefusal;
 import io.submarine.cluster.internal.transport.guard.PortLimits;
 import io.submarine.cluster.testing.Certificates;
@@ -16,16 +17,16 @@ import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** A TLS handshake must be complete within three seconds. */
+/** A TLS handshake must be complete within the handshake timeout. */
 @Tag("server")
 class UnfinishedTlsTests {
 
 	private static final Certificates CERTIFICATES = new Certificates();
 
 	/** The other times are too long to end a connection within the test. */
-	private final AttackedPort attacked = new AttackedPort(new TransportSettings(
-			Loopback.limits(PortLimits.DEFAULT.handshake(), Duration.ofHours(1), Duration.ofHours(1)),
-			LinkSettings.DEFAULT, Tls.settings(CERTIFICATES, CERTIFICATES.server()).security()));
+	private final AttackedPort attacked = new AttackedPort(
+			new TransportSettings(Loopback.limits(Duration.ofSeconds(3), Duration.ofHours(1), Duration.ofHours(1)),
+					LinkSettings.DEFAULT, Tls.settings(CERTIFICATES, CERTIFICATES.server()).security()));
 
 	@AfterEach
 	void closePort() {
@@ -43,7 +44,7 @@ class UnfinishedTlsTests {
 			assertThat(half.readToEnd()).isEmpty();
 		}
 		assertThat(Duration.ofNanos(System.nanoTime() - start)).isGreaterThan(Duration.ofMillis(2_900));
-		assertThat(PortLimits.DEFAULT.handshake()).isEqualTo(Duration.ofSeconds(3));
+		assertThat(PortLimits.DEFAULT.handshake()).isEqualTo(ConnectionSecurity.HANDSHAKE_TIMEOUT);
 		assertThat(this.attacked.port().stats().refused()).containsEntry(ConnectionRefusal.UNPROVEN, 2L);
 		this.attacked.assertUnharmed();
 	}

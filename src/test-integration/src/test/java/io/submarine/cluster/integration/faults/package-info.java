@@ -23,6 +23,11 @@
  * {@code ThreadLoopTests}</td>
  * </tr>
  * <tr>
+ * <td>busy servers that were mistaken for failed servers</td>
+ * <td>{@code CpuStarvationTests}, {@code SlowFollowersTests},
+ * {@code SlowServersTests}</td>
+ * </tr>
+ * <tr>
  * <td>records of the dead that stayed or came back, members that could not</td>
  * <td>{@code OfflineRecordsAreRemovedTests}, {@code MemberRegistrationTests}</td>
  * </tr>

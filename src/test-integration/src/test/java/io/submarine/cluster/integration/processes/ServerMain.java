@@ -32,6 +32,8 @@ public final class ServerMain {
 	/** Printed when the server has started. */
 	static final String STARTED = "server started";
 
+	private static volatile boolean spinning;
+
 	private ServerMain() {
 	}
 
@@ -80,7 +82,7 @@ public final class ServerMain {
 					.handle((done, failure) -> (failure != null) ? "transfer failed: " + failure : "transferred")
 					.join();
 				case "exhaust" -> exhaustHeap();
-
+				case "spin" -> spin(Integer.parseInt(request[1]));
 				case "waiting" -> String.valueOf(server.voters().waitingFor());
 				case "servers" -> server.voters().servers().toString();
 				case "recover" ->
@@ -92,6 +94,24 @@ public final class ServerMain {
 		catch (IllegalStateException ex) {
 			return "refused: " + ex.getMessage();
 		}
+	}
+
+	/**
+	 * Keeps the given number of application threads busy. All of them exit when the
+	 * number is set to 0.
+	 */
+	private static String spin(int threads) {
+		spinning = threads > 0;
+		for (int i = 0; i < threads; i++) {
+			Thread thread = new Thread(() -> {
+				while (spinning) {
+					Thread.onSpinWait();
+				}
+			}, "busy-" + i);
+			thread.setDaemon(true);
+			thread.start();
+		}
+		return threads + " busy threads";
 	}
 
 	/** Plays a request of the application that loads too much. */

@@ -11,6 +11,7 @@ import java.util.function.Supplier;
 
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.concurrent.Clock;
+import io.submarine.cluster.internal.concurrent.TimeoutExtension;
 import io.submarine.cluster.internal.protocol.CallReply;
 import io.submarine.cluster.internal.protocol.CallRequest;
 import io.submarine.cluster.internal.protocol.Connection;
@@ -39,9 +40,8 @@ final class HeartbeatRelay {
 	private static final int TIMEOUT_MILLIS = 1000;
 
 	/**
-	 * How long to wait for a response before probing the leader over a new connection. A
-	 * reachable leader always responds within the request timeout, even if it only
-	 * rejects the request.
+	 * How long to wait for a response before probing the leader over a new connection.
+	 * The server's timeout extension is added to this time.
 	 */
 	private static final long PROBE_NANOS = TimeUnit.MILLISECONDS.toNanos(2L * TIMEOUT_MILLIS);
 
@@ -53,6 +53,8 @@ final class HeartbeatRelay {
 
 	private final Function<ServerAddress, Connection> connect;
 
+	private final TimeoutExtension extension;
+
 	private final Queue<PendingKeepAlive> waiting = new ConcurrentLinkedQueue<>();
 
 	/**
@@ -60,6 +62,11 @@ final class HeartbeatRelay {
 	 * and closed by another thread at shutdown.
 	 */
 	private volatile @Nullable Connection connection;
+
+	/**
+	 * The value of {@link #answers} when the connection was opened.
+	 */
+	private long answersAtConnect;
 
 	private long lastId;
 
@@ -83,11 +90,12 @@ final class HeartbeatRelay {
 	 * becomes the leader itself
 	 */
 	HeartbeatRelay(ServerAddress self, Supplier<@Nullable ServerAddress> leader, Consumer<PendingKeepAlive> heartbeats,
-			Function<ServerAddress, Connection> connect) {
+			Function<ServerAddress, Connection> connect, TimeoutExtension extension) {
 		this.self = self;
 		this.leader = leader;
 		this.heartbeats = heartbeats;
 		this.connect = connect;
+		this.extension = extension;
 	}
 
 	void take(PendingKeepAlive request) {
@@ -114,7 +122,7 @@ final class HeartbeatRelay {
 		if (present == null || present.equals(this.self)) {
 			this.unanswered = false;
 		}
-		else if (this.unanswered && nowNanos - this.probedNanos > PROBE_NANOS) {
+		else if (this.unanswered && nowNanos - this.probedNanos > PROBE_NANOS + this.extension.nanos()) {
 			probe(present, nowNanos);
 		}
 		if (this.waiting.isEmpty()) {
@@ -141,10 +149,16 @@ final class HeartbeatRelay {
 	 * resolves the leader's host name again. A dedicated probe is needed because all
 	 * clients may have disconnected, in which case no relayed request would reveal that
 	 * the leader is responding again.
+	 * <p>
+	 * A connection that has never delivered a response is kept. The transport is still
+	 * connecting, and a handshake with a busy leader would never finish if each probe
+	 * restarted it.
 	 */
 	private void probe(ServerAddress server, long nowNanos) {
 		this.probedNanos = nowNanos;
-		close();
+		if (this.answers.get() != this.answersAtConnect) {
+			close();
+		}
 		connectTo(server).call(CallRequest.newBuilder()
 			.setId(++this.lastId)
 			.setTimeoutMillis(TIMEOUT_MILLIS)
@@ -202,6 +216,7 @@ final class HeartbeatRelay {
 		Connection present = this.connection;
 		if (present == null || !present.address().equals(server)) {
 			close();
+			this.answersAtConnect = this.answers.get();
 			present = this.connect.apply(server);
 			this.connection = present;
 		}

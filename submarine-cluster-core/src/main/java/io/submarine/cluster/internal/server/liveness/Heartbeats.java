@@ -32,10 +32,11 @@ import org.jspecify.annotations.Nullable;
 final class Heartbeats {
 
 	/**
-	 * The timeout for confirming leadership. A server that relays keep-alive requests
-	 * waits twice as long for the response.
+	 * The timeout for confirming leadership. The timeout is generous, because a renewal
+	 * that is rejected while the followers are merely slow can cost a lock. If the
+	 * followers are down, the leader steps down earlier and rejects the waiting requests.
 	 */
-	private static final long CONFIRMATION_TIMEOUT_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+	private static final long CONFIRMATION_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
 	private final Supplier<@Nullable Refusal> notLeading;
 

@@ -7,6 +7,7 @@ import java.util.function.Consumer;
 
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.concurrent.Clock;
+import io.submarine.cluster.internal.concurrent.TimeoutExtension;
 import io.submarine.cluster.internal.protocol.CallReply;
 import io.submarine.cluster.internal.protocol.CallRequest;
 import io.submarine.cluster.internal.protocol.Connection;
@@ -67,7 +68,8 @@ public final class Liveness {
 				host);
 		this.heartbeats = new Heartbeats(host::notLeading, host::confirmLeadership, this.leases, this.members,
 				host::heartbeatsReceived);
-		this.relay = new HeartbeatRelay(self, host::leader, this.heartbeats::take, host::connect);
+		this.relay = new HeartbeatRelay(self, host::leader, this.heartbeats::take, host::connect,
+				host.timeoutExtension());
 	}
 
 	/**
@@ -193,6 +195,8 @@ public final class Liveness {
 		void confirmLeadership(PendingRead read);
 
 		Connection connect(ServerAddress other);
+
+		TimeoutExtension timeoutExtension();
 
 		/**
 		 * Records that a keep-alive request with heartbeats for the given number of

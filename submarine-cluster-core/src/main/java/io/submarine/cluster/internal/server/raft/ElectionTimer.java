@@ -11,6 +11,7 @@ import com.alipay.sofa.jraft.util.timer.DefaultTimer;
 import com.alipay.sofa.jraft.util.timer.Timeout;
 import com.alipay.sofa.jraft.util.timer.Timer;
 import com.alipay.sofa.jraft.util.timer.TimerTask;
+import io.submarine.cluster.internal.concurrent.Clock;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,7 +20,9 @@ import org.jspecify.annotations.Nullable;
  * leader.
  * <p>
  * JRaft's built-in timer only checks at the end of fixed periods whether the election
- * timeout has elapsed, so it detects a failed leader up to one period later.
+ * timeout has elapsed, so it detects a failed leader up to one period later. In addition,
+ * that timer cannot be extended while it is running, which is needed when the process
+ * turns out to be short of CPU time.
  */
 final class ElectionTimer implements Timer {
 
@@ -33,6 +36,8 @@ final class ElectionTimer implements Timer {
 
 	private final LongSupplier startNanos;
 
+	private final LongSupplier extensionNanos;
+
 	private final LongSupplier nanoTime;
 
 	private volatile @Nullable ElectionTimeout last;
@@ -41,11 +46,13 @@ final class ElectionTimer implements Timer {
 	 * Creates an election timer that delegates to the given timer.
 	 * @param timer the timer that runs the tasks
 	 * @param startNanos supplies the time from which the election timeout is measured
+	 * @param extensionNanos supplies the time that is currently added to the timeout
 	 * @param nanoTime a monotonic clock such as {@link System#nanoTime}
 	 */
-	ElectionTimer(Timer timer, LongSupplier startNanos, LongSupplier nanoTime) {
+	ElectionTimer(Timer timer, LongSupplier startNanos, LongSupplier extensionNanos, LongSupplier nanoTime) {
 		this.timer = timer;
 		this.startNanos = startNanos;
+		this.extensionNanos = extensionNanos;
 		this.nanoTime = nanoTime;
 	}
 
@@ -106,9 +113,11 @@ final class ElectionTimer implements Timer {
 		@Override
 		public void run(Timeout timeout) throws Exception {
 			long passed = ElectionTimer.this.nanoTime.getAsLong() - ElectionTimer.this.startNanos.getAsLong();
-			long left = this.nanos + MARGIN_NANOS - passed;
+			long left = this.nanos + MARGIN_NANOS + ElectionTimer.this.extensionNanos.getAsLong() - passed;
 			if (left > 0) {
-				schedule(left);
+				// Check again after one timeout at the latest, because the extension may
+				// have shrunk by then.
+				schedule(Math.min(left, this.nanos + MARGIN_NANOS));
 			}
 			else {
 				expire();
@@ -192,6 +201,13 @@ final class ElectionTimer implements Timer {
 			Timer timer = super.getElectionTimer(shared, name);
 			JRaftNode node = STARTING.get();
 			return (node != null) ? node.electionTimer(timer) : timer;
+		}
+
+		@Override
+		public Timer getVoteTimer(boolean shared, String name) {
+			Timer timer = super.getVoteTimer(shared, name);
+			JRaftNode node = STARTING.get();
+			return (node != null) ? new VoteTimer(timer, node.extension(), Clock.SYSTEM) : timer;
 		}
 
 		/**

@@ -31,6 +31,7 @@ import com.alipay.sofa.jraft.util.RpcFactoryHelper;
 import com.alipay.sofa.jraft.util.timer.Timer;
 import com.google.protobuf.Message;
 import io.submarine.cluster.internal.concurrent.Clock;
+import io.submarine.cluster.internal.concurrent.TimeoutExtension;
 import io.submarine.cluster.internal.server.storage.DiskMonitor;
 import io.submarine.cluster.internal.server.storage.RaftStorageFactory;
 import io.submarine.cluster.internal.server.voters.Voters;
@@ -41,6 +42,7 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  * <li>Elections start sooner after the leader fails, and rarely result in a split
  * vote.</li>
+ * <li>The node waits longer for other servers while it observes delays.</li>
  * <li>A follower that has run out of disk space rejects log entries instead of
  * failing.</li>
  * <li>Requests that cannot block may be handled on a network event loop.</li>
@@ -67,6 +69,8 @@ final class JRaftNode extends NodeImpl {
 
 	private final Consumer<Throwable> errors;
 
+	private final TimeoutExtension extension;
+
 	final AtomicLong snapshotPartsSent = new AtomicLong();
 
 	private final long createdNanos = Clock.SYSTEM.nanoTime();
@@ -83,6 +87,11 @@ final class JRaftNode extends NodeImpl {
 	 * candidate. The initial value is far in the past.
 	 */
 	private volatile long yieldedNanos = this.createdNanos - TimeUnit.HOURS.toNanos(1);
+
+	/**
+	 * The time at which this node last voted for another candidate.
+	 */
+	private volatile long votedNanos = this.createdNanos;
 
 	/**
 	 * Whether the candidate that this node last yielded to has a lower peer ID. If so,
@@ -114,10 +123,11 @@ final class JRaftNode extends NodeImpl {
 
 	private volatile @Nullable ElectionTimer electionTimer;
 
-	JRaftNode(String group, PeerId self, DiskMonitor disk, Consumer<Throwable> errors) {
+	JRaftNode(String group, PeerId self, DiskMonitor disk, TimeoutExtension extension, Consumer<Throwable> errors) {
 		super(group, self);
 		this.errors = errors;
 		this.disk = disk;
+		this.extension = extension;
 	}
 
 	@Override
@@ -129,9 +139,28 @@ final class JRaftNode extends NodeImpl {
 	}
 
 	ElectionTimer electionTimer(Timer timer) {
-		ElectionTimer created = new ElectionTimer(timer, this::timeoutStartNanos, Clock.SYSTEM::nanoTime);
+		ElectionTimer created = new ElectionTimer(timer, this::timeoutStartNanos, this::electionExtensionNanos,
+				Clock.SYSTEM::nanoTime);
 		this.electionTimer = created;
 		return created;
+	}
+
+	TimeoutExtension extension() {
+		return this.extension;
+	}
+
+	/**
+	 * Returns the time that is added to the election timeout. The timeout is extended
+	 * only while this node waits for a leader or a candidate that may be slow. There is
+	 * no such server after startup, or after the leader's process was found to be down.
+	 */
+	private long electionExtensionNanos() {
+		boolean waitsForNobody = this.holdsElections || timeoutStartNanos() - this.leaderDownNanos <= 0;
+		return waitsForNobody ? 0 : this.extension.nanos();
+	}
+
+	private long extendedTimeoutNanos() {
+		return this.electionTimeoutNanos + this.extension.nanos();
 	}
 
 	/**
@@ -193,15 +222,18 @@ final class JRaftNode extends NodeImpl {
 	/**
 	 * Returns the time from which the election timeout is measured. This is normally the
 	 * last contact with a leader, but is later if the node is holding or avoiding
-	 * elections, or has yielded to another candidate.
+	 * elections, or has yielded to or voted for another candidate.
 	 */
 	long timeoutStartNanos() {
 		if (this.holdsElections) {
 			return Clock.SYSTEM.nanoTime();
 		}
 		long start = this.lastContactNanos + (this.avoidsElections ? YIELD_INTERVAL * this.electionTimeoutNanos : 0);
-		long yielded = this.yieldedNanos;
-		return (yielded - start > 0) ? yielded : start;
+		return later(start, later(this.yieldedNanos, this.votedNanos));
+	}
+
+	private static long later(long oneNanos, long otherNanos) {
+		return (otherNanos - oneNanos > 0) ? otherNanos : oneNanos;
 	}
 
 	/**
@@ -310,7 +342,7 @@ final class JRaftNode extends NodeImpl {
 		}
 		if (response instanceof RequestVoteResponse vote && vote.getGranted()) {
 			long now = Clock.SYSTEM.nanoTime();
-			if (now - this.yieldedNanos > YIELD_INTERVAL * this.electionTimeoutNanos) {
+			if (now - this.yieldedNanos > YIELD_INTERVAL * extendedTimeoutNanos()) {
 				this.yieldedNanos = now;
 				this.yieldedToLowerName = request.getServerId().compareTo(getServerId().toString()) < 0;
 			}
@@ -323,21 +355,37 @@ final class JRaftNode extends NodeImpl {
 	 * yielded to a candidate with a lower peer ID. Two nodes that request pre-votes
 	 * simultaneously grant each other's requests, and would split the vote if both went
 	 * on to become candidates.
+	 * <p>
+	 * A granted pre-vote is also ignored if it arrives after this node has heard from a
+	 * leader again, because the election would depose that leader.
 	 */
 	@Override
 	public void handlePreVoteResponse(PeerId voter, long term, RequestVoteResponse response) {
 		boolean yields = this.yieldedToLowerName
-				&& Clock.SYSTEM.nanoTime() - this.yieldedNanos < this.electionTimeoutNanos / 2;
-		if (!yields || !response.getGranted()) {
+				&& Clock.SYSTEM.nanoTime() - this.yieldedNanos < extendedTimeoutNanos() / 2;
+		if (!response.getGranted() || !(yields || followsLeader())) {
 			super.handlePreVoteResponse(voter, term, response);
 		}
+	}
+
+	/**
+	 * Returns whether this node follows a leader that is not known to be down, and has
+	 * heard from that leader within the extended election timeout.
+	 */
+	private boolean followsLeader() {
+		return !isLeaderDown() && Clock.SYSTEM.nanoTime() - this.lastContactNanos < extendedTimeoutNanos()
+				&& getLeaderId() != null;
 	}
 
 	@Override
 	public Message handleRequestVoteRequest(RequestVoteRequest request) {
 		this.voting.readLock().lock();
 		try {
-			return super.handleRequestVoteRequest(comparedUpToRemoval(request));
+			Message response = super.handleRequestVoteRequest(comparedUpToRemoval(request));
+			if (response instanceof RequestVoteResponse vote && vote.getGranted()) {
+				this.votedNanos = Clock.SYSTEM.nanoTime();
+			}
+			return response;
 		}
 		finally {
 			this.voting.readLock().unlock();
@@ -430,7 +478,14 @@ final class JRaftNode extends NodeImpl {
 	 */
 	private Message preVote(RequestVoteRequest request) {
 		Message response = super.handlePreVoteRequest(request);
-		if (!(response instanceof RequestVoteResponse vote) || vote.getGranted()) {
+		if (!(response instanceof RequestVoteResponse vote)) {
+			return response;
+		}
+		if (followsLeader()) {
+			// JRaft only checks the election timeout without its extension.
+			return vote.toBuilder().setGranted(false).build();
+		}
+		if (vote.getGranted()) {
 			return response;
 		}
 		if (hasEmptyLog()) {

@@ -1,11 +1,13 @@
 package io.submarine.cluster.internal.server.raft;
 
+import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -29,6 +31,7 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.ReadIndexRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.ReadIndexResponse;
 import com.alipay.sofa.jraft.rpc.RpcResponseClosure;
 import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.concurrent.TimeoutExtension;
 import io.submarine.cluster.internal.server.storage.DiskMonitor;
 import io.submarine.cluster.internal.server.storage.RaftStorageFactory;
 import io.submarine.cluster.internal.server.storage.ServerStartException;
@@ -70,6 +73,8 @@ public final class RaftNode {
 
 	private volatile boolean abandoned;
 
+	private final AtomicInteger voterChanges = new AtomicInteger();
+
 	/**
 	 * Guarded by {@code this}.
 	 */
@@ -81,13 +86,14 @@ public final class RaftNode {
 	 * @param self the JRaft peer ID of this server, which includes the server's ID
 	 * @param instances supplies the addresses of the instances, keyed by ID
 	 * @param disk the monitor for this server's disk space
+	 * @param extension the extension of the timeouts for responses from other servers
 	 * @param blocking the executor for tasks that have to wait for the node's lock
 	 * @param errors receives any {@link Error} that has left the node in an unknown state
 	 */
 	public RaftNode(String group, PeerId self, Supplier<Map<Integer, ServerAddress>> instances, DiskMonitor disk,
-			Executor blocking, Consumer<Throwable> errors) {
+			TimeoutExtension extension, Executor blocking, Consumer<Throwable> errors) {
 		this.instances = instances;
-		this.node = new JRaftNode(group, self, disk, errors);
+		this.node = new JRaftNode(group, self, disk, extension, errors);
 		this.blocking = blocking;
 		this.readIndex = ReadIndexRequest.newBuilder()
 			.setGroupId(group)
@@ -303,7 +309,11 @@ public final class RaftNode {
 	public void changeVoters(Collection<PeerId> before, Collection<PeerId> after, Closure done) {
 		boolean free = this.node.tryWriteLocked(() -> {
 			if (isLeader() && Set.copyOf(before).equals(Set.copyOf(this.node.listPeers()))) {
-				this.node.changePeers(new Configuration(after), done);
+				this.voterChanges.incrementAndGet();
+				this.node.changePeers(new Configuration(after), (status) -> {
+					this.voterChanges.decrementAndGet();
+					done.run(status);
+				});
 			}
 			else {
 				done.run(new Status(RaftError.EAGAIN,
@@ -313,6 +323,21 @@ public final class RaftNode {
 		if (!free) {
 			done.run(new Status(RaftError.EBUSY, "the Raft node is busy"));
 		}
+	}
+
+	/**
+	 * Returns whether this node is the leader and has started a membership change that
+	 * has not finished yet.
+	 */
+	boolean isChangingVoters() {
+		return isLeader() && this.voterChanges.get() > 0;
+	}
+
+	/**
+	 * Returns the current extension of the timeouts for responses from other servers.
+	 */
+	public Duration timeoutExtension() {
+		return Duration.ofNanos(this.node.extension().nanos());
 	}
 
 	/**
@@ -450,7 +475,7 @@ public final class RaftNode {
 	 * Returns whether at least half of the voters are known to be unreachable, as opposed
 	 * to merely slow.
 	 */
-	boolean isQuorumDown() {
+	public boolean isQuorumDown() {
 		List<ServerAddress> voters = addresses(voters());
 		return 2 * voters.stream().filter(this.down).count() >= voters.size();
 	}

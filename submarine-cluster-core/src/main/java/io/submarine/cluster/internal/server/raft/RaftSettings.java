@@ -132,10 +132,18 @@ public final class RaftSettings {
 			 * Returns the election timeout, which is shortened while the leader is known
 			 * to be down. For this long after the last message from the leader, JRaft
 			 * neither starts an election nor grants votes.
+			 * <p>
+			 * During a membership change, the leader gives up on a new voter that has not
+			 * responded for this long, so the timeout is extended. {@link JRaftNode}
+			 * extends the timeout of a follower, because JRaft also derives fixed
+			 * intervals from this value.
 			 */
 			@Override
 			public int getElectionTimeoutMs() {
 				int timeout = super.getElectionTimeoutMs();
+				if (node.isChangingVoters()) {
+					return timeout + extensionMillis();
+				}
 				return node.peer().isLeaderDown() ? Math.max(1, timeout / 4) : timeout;
 			}
 
@@ -154,7 +162,12 @@ public final class RaftSettings {
 			public int getLeaderLeaseTimeoutMs() {
 				boolean mayWait = getRaftOptions().getReadOnlyOptions() == ReadOnlyOption.ReadOnlySafe
 						&& !node.isQuorumDown();
-				return mayWait ? QUORUM_TIMEOUTS * super.getElectionTimeoutMs() : super.getLeaderLeaseTimeoutMs();
+				return mayWait ? QUORUM_TIMEOUTS * (super.getElectionTimeoutMs() + extensionMillis())
+						: super.getLeaderLeaseTimeoutMs();
+			}
+
+			private int extensionMillis() {
+				return Math.toIntExact(node.timeoutExtension().toMillis());
 			}
 
 		};

@@ -26,7 +26,9 @@ import org.jspecify.annotations.Nullable;
  * <p>
  * Only one ReadIndex request, called a round, is in flight at a time. All reads that are
  * waiting when a round starts share that round. A failed round is retried until the
- * deadlines of its reads have passed.
+ * deadlines of its reads have passed. An overdue round is retried as well, but its
+ * response still releases the reads of that round. Otherwise, no read could succeed while
+ * busy servers need longer than the timeout to respond.
  */
 final class ReadIndexBatcher {
 
@@ -148,12 +150,14 @@ final class ReadIndexBatcher {
 
 	private void endRound(List<PendingRead> reads, @Nullable ReadIndexResponse response) {
 		synchronized (this.waiting) {
-			if (this.round != reads) {
-				return;
+			boolean current = this.round == reads;
+			if (current) {
+				this.round = null;
 			}
-			this.round = null;
 			if (response == null || !response.getSuccess()) {
-				repeat(reads);
+				if (current) {
+					repeat(reads);
+				}
 				return;
 			}
 			this.answers++;

@@ -97,7 +97,7 @@ public record PortLimits(int messageBytes, int connectionsPerAddress, int connec
 	 * @param connections the maximum total number of connections
 	 */
 	public PortLimits(int messageBytes, int connectionsPerAddress, int connections) {
-		this(messageBytes, connectionsPerAddress, connections, Duration.ofSeconds(3), Duration.ofSeconds(10),
+		this(messageBytes, connectionsPerAddress, connections, Duration.ofSeconds(8), Duration.ofSeconds(10),
 				Duration.ofSeconds(60));
 	}
 

@@ -21,6 +21,7 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.alipay.sofa.jraft.util.Endpoint;
 import com.google.protobuf.Message;
 import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.concurrent.TimeoutExtension;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -133,10 +134,23 @@ final class GrpcRaftClient implements RpcClient {
 	public void invokeAsync(Endpoint endpoint, Object request, @Nullable InvokeContext context, InvokeCallback callback,
 			long timeoutMillis) throws RemotingException {
 		Executor executor = callback.executor();
-		boolean decidesLeader = request instanceof RequestVoteRequest
-				|| RaftRequestType.of(request) == RaftRequestType.HEARTBEAT;
 		invoke(endpoint, request, callback, (executor != null) ? executor : RaftCallbacks.SHARED,
-				decidesLeader ? Math.max(timeoutMillis, this.electionTimeoutMillis) : timeoutMillis);
+				extendedMillis(request, timeoutMillis));
+	}
+
+	/**
+	 * Returns the timeout to use instead of the one that JRaft has chosen. A vote always
+	 * gets the maximum extension, because an idle candidate cannot know how busy the
+	 * voters are, and a pending vote does not delay the next attempt.
+	 */
+	private long extendedMillis(Object request, long timeoutMillis) {
+		long atLeastElection = Math.max(timeoutMillis, this.electionTimeoutMillis);
+		if (request instanceof RequestVoteRequest) {
+			return atLeastElection + TimeUnit.NANOSECONDS.toMillis(TimeoutExtension.MAX_NANOS);
+		}
+		RaftTransport present = this.transport;
+		return ((RaftRequestType.of(request) == RaftRequestType.HEARTBEAT) ? atLeastElection : timeoutMillis)
+				+ ((present != null) ? present.extensionMillis() : 0);
 	}
 
 	private void invoke(Endpoint endpoint, Object request, InvokeCallback callback, Executor executor,

@@ -162,6 +162,17 @@ final class PeerLink {
 	}
 
 	/**
+	 * Returns by how much the latest heartbeat round trip exceeded the shortest one, in
+	 * nanoseconds, or {@link Long#MAX_VALUE} if the peer is down or has not responded
+	 * yet.
+	 */
+	long delayNanos() {
+		long shortest = roundTripNanos();
+		return (isUp() && shortest != Long.MAX_VALUE) ? this.heartbeats.lastRoundTripNanos() - shortest
+				: Long.MAX_VALUE;
+	}
+
+	/**
 	 * Waits for the result of the first connection attempt. Only the first invocation
 	 * waits, so that a peer that is down does not block the JRaft node repeatedly.
 	 */

@@ -36,6 +36,8 @@ final class RaftStream extends ReconnectingStream<RaftFrame, RaftFrame, Message>
 	 */
 	private volatile long minRoundTripNanos = Long.MAX_VALUE;
 
+	private volatile long lastRoundTripNanos;
+
 	RaftStream(ServerAddress peer, ReconnectingChannel channel, MethodDescriptor<RaftFrame, RaftFrame> method,
 			long maximumPendingBytes) {
 		super(channel, method, maximumPendingBytes);
@@ -88,6 +90,7 @@ final class RaftStream extends ReconnectingStream<RaftFrame, RaftFrame, Message>
 	}
 
 	private void noteRoundTrip(long nanos) {
+		this.lastRoundTripNanos = nanos;
 		this.minRoundTripNanos = Math.min(this.minRoundTripNanos, nanos);
 	}
 
@@ -97,6 +100,10 @@ final class RaftStream extends ReconnectingStream<RaftFrame, RaftFrame, Message>
 	 */
 	long minRoundTripNanos() {
 		return this.minRoundTripNanos;
+	}
+
+	long lastRoundTripNanos() {
+		return this.lastRoundTripNanos;
 	}
 
 	private static boolean isAccepted(Message response, long term) {

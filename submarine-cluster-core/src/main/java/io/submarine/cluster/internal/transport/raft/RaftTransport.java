@@ -31,6 +31,7 @@ import com.google.protobuf.Message;
 import com.google.protobuf.StringValue;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.concurrent.Clock;
+import io.submarine.cluster.internal.concurrent.TimeoutExtension;
 import io.submarine.cluster.internal.protocol.Connection;
 import io.submarine.cluster.internal.protocol.ServerReport;
 import io.submarine.cluster.internal.security.Identity;
@@ -86,6 +87,8 @@ public final class RaftTransport {
 	};
 
 	private volatile BooleanSupplier leading = () -> false;
+
+	private volatile TimeoutExtension extension = new TimeoutExtension(Clock.SYSTEM);
 
 	private volatile Runnable afterResponseToEntries = () -> {
 	};
@@ -257,6 +260,27 @@ public final class RaftTransport {
 	}
 
 	/**
+	 * Returns by how much the latest heartbeat responses of a majority were slower than
+	 * the network requires.
+	 * @return the time in nanoseconds, or 0 if too few servers have responded
+	 */
+	public long quorumDelayNanos() {
+		return quorumRoundTripNanos(this.links.values().stream().mapToLong(PeerLink::delayNanos));
+	}
+
+	/**
+	 * Sets the extension that is added to the timeouts of requests to other servers.
+	 * @param ofServer the timeout extension of the server that owns this transport
+	 */
+	public void extendTimeouts(TimeoutExtension ofServer) {
+		this.extension = ofServer;
+	}
+
+	long extensionMillis() {
+		return TimeUnit.NANOSECONDS.toMillis(this.extension.nanos());
+	}
+
+	/**
 	 * Computes the round-trip time for a majority from the round-trip times to the other
 	 * servers. The value {@link Long#MAX_VALUE} represents a server that has not
 	 * responded yet.
@@ -365,18 +389,19 @@ public final class RaftTransport {
 	public void exchange(ServerAddress peer, ServerReport own, Consumer<ServerReport> answer) {
 		PeerLink link = link(peer);
 		Supplier<Connection> asClient = () -> this.port.connect(ServerAddress.parse(this.self.member()), peer);
+		int timeoutMillis = REPORT_MILLIS + Math.toIntExact(extensionMillis());
 		String wrongServer = (link != null) ? link.wrongServer() : null;
 		if (wrongServer != null) {
 			answer.accept(ServerReport.newBuilder().setAddress(wrongServer).build());
 		}
-		else if (link != null && !link.requestReportIfRejected(own, asClient, answer, REPORT_MILLIS)) {
+		else if (link != null && !link.requestReportIfRejected(own, asClient, answer, timeoutMillis)) {
 			// Failures are ignored. A server whose report does not arrive is treated as
 			// unresponsive.
 			link.invoke(RaftRequestType.REPORT, own, (report, failure) -> {
 				if (report instanceof ServerReport received) {
 					answer.accept(received);
 				}
-			}, Runnable::run, REPORT_MILLIS);
+			}, Runnable::run, timeoutMillis);
 		}
 	}
 

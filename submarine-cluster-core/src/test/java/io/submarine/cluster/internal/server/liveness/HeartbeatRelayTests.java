@@ -5,6 +5,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.concurrent.SimulatedScheduler;
+import io.submarine.cluster.internal.concurrent.TimeoutExtension;
 import io.submarine.cluster.internal.protocol.CallReply;
 import io.submarine.cluster.internal.protocol.CallRequest;
 import io.submarine.cluster.internal.protocol.Connection;
@@ -38,8 +40,12 @@ class HeartbeatRelayTests {
 
 	private final List<CallReply> answers = new ArrayList<>();
 
+	private final TimeoutExtension extension = new TimeoutExtension(new SimulatedScheduler());
+
+	private int closed;
+
 	private final HeartbeatRelay relay = new HeartbeatRelay(SELF, () -> this.leader,
-			(pending) -> pending.complete(renewed(pending.request())), RecordingConnection::new);
+			(pending) -> pending.complete(renewed(pending.request())), RecordingConnection::new, this.extension);
 
 	private void ask(long id, long... leases) {
 		KeepAlive.Builder asked = KeepAlive.newBuilder();
@@ -116,6 +122,31 @@ class HeartbeatRelayTests {
 		assertThat(this.answers.get(0).getKeepAlive().getTtlMillisList()).containsExactly(5L);
 	}
 
+	@Test
+	void busyServerWaitsLongerBeforeItReplacesTheConnectionToTheLeader() {
+		ask(1, 5);
+		tick();
+		this.sent.get(0).answer();
+		this.extension.recordDelay(TimeoutExtension.MAX_NANOS);
+		ask(2, 5);
+		long start = System.nanoTime();
+		this.relay.tick(start);
+		this.relay.tick(start + TimeUnit.SECONDS.toNanos(5));
+		assertThat(this.closed).isZero();
+		this.relay.tick(start + TimeUnit.SECONDS.toNanos(7));
+		assertThat(this.closed).isOne();
+	}
+
+	@Test
+	void probeDoesNotRestartAConnectionThatIsStillBeingEstablished() {
+		ask(1, 5);
+		long start = System.nanoTime();
+		this.relay.tick(start);
+		this.relay.tick(start + TimeUnit.SECONDS.toNanos(3));
+		assertThat(this.sent.get(1).request.hasStatus()).isTrue();
+		assertThat(this.closed).isZero();
+	}
+
 	/** A message to a server. */
 	private record Sent(ServerAddress to, CallRequest request, ReplyReceiver receiver) {
 
@@ -159,6 +190,7 @@ class HeartbeatRelayTests {
 
 		@Override
 		public void close() {
+			HeartbeatRelayTests.this.closed++;
 		}
 
 	}

@@ -1,5 +1,6 @@
 package io.submarine.cluster.internal.server.raft;
 
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -12,6 +13,8 @@ import com.alipay.sofa.jraft.util.timer.RaftTimerFactory;
 import com.alipay.sofa.jraft.util.timer.Timeout;
 import com.alipay.sofa.jraft.util.timer.Timer;
 import com.alipay.sofa.jraft.util.timer.TimerTask;
+import io.submarine.cluster.internal.concurrent.SimulatedScheduler;
+import io.submarine.cluster.internal.concurrent.TimeoutExtension;
 import org.junit.jupiter.api.Test;
 import org.mockito.Answers;
 
@@ -26,9 +29,12 @@ class ElectionTimerTests {
 
 	private long lastMessage = this.now;
 
+	private long extension;
+
 	private int elections;
 
-	private final ElectionTimer election = new ElectionTimer(this.timer, () -> this.lastMessage, () -> this.now);
+	private final ElectionTimer election = new ElectionTimer(this.timer, () -> this.lastMessage, () -> this.extension,
+			() -> this.now);
 
 	@Test
 	void beginsAnElectionOneTimeoutAfterTheLastMessageOfTheLeader() throws Exception {
@@ -56,6 +62,39 @@ class ElectionTimerTests {
 		}
 		assertThat(this.elections).isZero();
 		assertThat(this.timer.waiting()).isOne();
+	}
+
+	@Test
+	void runningTimeoutFollowsAnExtensionThatGrowsAndShrinks() throws Exception {
+		begin();
+		this.extension = TimeUnit.SECONDS.toNanos(4);
+		pass(710);
+		this.timer.expire();
+		assertThat(this.elections).isZero();
+		assertThat(this.timer.lastMillis()).isEqualTo(702);
+		this.extension = TimeUnit.MILLISECONDS.toNanos(500);
+		pass(702);
+		this.timer.expire();
+		assertThat(this.elections).isOne();
+	}
+
+	@Test
+	void candidateWaitsLongerAfterEachFailedElection() throws Exception {
+		SimulatedScheduler time = new SimulatedScheduler();
+		VoteTimer votes = new VoteTimer(this.timer, new TimeoutExtension(time), time);
+		List<Long> waited = new ArrayList<>();
+		for (int candidacy = 0; candidacy < 3; candidacy++) {
+			Duration start = time.elapsed();
+			Timeout timeout = votes.newTimeout((expired) -> waited.add(time.elapsed().minus(start).toMillis()), 700,
+					TimeUnit.MILLISECONDS);
+			while (!timeout.isExpired()) {
+				time.advance(Duration.ofMillis(this.timer.lastMillis() + 1));
+				this.timer.expire();
+			}
+		}
+		assertThat(waited.get(0)).isBetween(700L, 710L);
+		assertThat(waited.get(1)).isBetween(1200L, 1500L);
+		assertThat(waited.get(2)).isBetween(2000L, 3000L);
 	}
 
 	@Test

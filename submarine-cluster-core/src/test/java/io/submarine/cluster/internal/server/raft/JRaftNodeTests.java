@@ -71,6 +71,27 @@ class JRaftNodeTests {
 		return ((RequestVoteResponse) this.node.handlePreVoteRequest(request)).getGranted();
 	}
 
+	private void follow(long term) {
+		this.node.handleAppendEntriesRequest(AppendEntriesRequest.newBuilder()
+			.setGroupId(this.node.getGroupId())
+			.setServerId(this.others.get(0).toString())
+			.setPeerId(this.node.getServerId().toString())
+			.setTerm(term)
+			.setPrevLogIndex(0)
+			.setPrevLogTerm(0)
+			.setCommittedIndex(0)
+			.build(), null);
+	}
+
+	@Test
+	void preVoteThatIsGrantedAfterTheLeaderHasReturnedStartsNoElection() {
+		long term = server.view().term() + 1;
+		follow(term);
+		this.node.handlePreVoteResponse(this.others.get(1), term,
+				RequestVoteResponse.newBuilder().setTerm(term).setGranted(true).build());
+		assertThat(this.node.getNodeState()).isEqualTo(State.STATE_FOLLOWER);
+	}
+
 	@Test
 	void letsACandidateGoFirstOnlyOnceInAWhile() {
 		long start = this.node.timeoutStartNanos();
@@ -116,15 +137,7 @@ class JRaftNodeTests {
 
 	@Test
 	void leaderCountsAsDownWhenACandidateHasEntriesOfALaterOne() {
-		this.node.handleAppendEntriesRequest(AppendEntriesRequest.newBuilder()
-			.setGroupId(this.node.getGroupId())
-			.setServerId(this.others.get(0).toString())
-			.setPeerId(this.node.getServerId().toString())
-			.setTerm(50)
-			.setPrevLogIndex(0)
-			.setPrevLogTerm(0)
-			.setCommittedIndex(0)
-			.build(), null);
+		follow(50);
 		preVote(this.others.get(1), 0);
 		assertThat(this.node.isLeaderDown()).isFalse();
 		preVote(this.others.get(1), 1000);

@@ -122,12 +122,24 @@ class ReadIndexBatcherTests {
 	}
 
 	@Test
-	void roundWithoutAnAnswerIsRepeatedAndALateAnswerIgnored() {
+	void overdueRoundIsRepeatedAndItsLateResponseReleasesOnlyItsOwnReads() {
 		read("a");
+		read("b");
 		this.reads.expire(System.nanoTime() + 2 * TIMEOUT);
 		this.retries.remove().run();
 		answer(0, 1);
-		assertThat(this.outcomes).isEmpty();
+		assertThat(this.outcomes).containsExactly("a");
+		answer(1, 1);
+		assertThat(this.outcomes).containsExactly("a", "b");
+	}
+
+	@Test
+	void lateFailureOfAnOverdueRoundDoesNotEndTheNextRound() {
+		read("a");
+		this.reads.expire(System.nanoTime() + 2 * TIMEOUT);
+		this.retries.remove().run();
+		this.rounds.get(0).run(new Status(RaftError.ETIMEDOUT, "no response"));
+		assertThat(this.retries).isEmpty();
 		answer(1, 1);
 		assertThat(this.outcomes).containsExactly("a");
 	}
