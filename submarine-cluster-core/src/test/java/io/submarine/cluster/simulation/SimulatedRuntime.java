@@ -18,6 +18,7 @@ import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.concurrent.Clock;
 import io.submarine.cluster.internal.concurrent.Loop;
 import io.submarine.cluster.internal.concurrent.Ticker;
+import io.submarine.cluster.internal.concurrent.TimeoutExtension;
 import io.submarine.cluster.internal.protocol.CallReply;
 import io.submarine.cluster.internal.protocol.CallRequest;
 import io.submarine.cluster.internal.protocol.ClusterService;
@@ -181,6 +182,11 @@ final class SimulatedRuntime implements ClusterService, GroupCommit.Host, Livene
 				}, duration);
 			}
 		});
+	}
+
+	@Override
+	public TimeoutExtension timeoutExtension() {
+		return this.ticker.timeoutExtension();
 	}
 
 	@Override

@@ -1,5 +1,7 @@
 package io.submarine.cluster.internal.server;
 
+import java.time.Duration;
+
 import com.alipay.sofa.jraft.entity.PeerId;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.server.raft.RaftNode;
@@ -29,6 +31,11 @@ record RuntimeStatusHost(RaftNode node, ServerReports reports) implements Status
 	@Override
 	public boolean isQuorumDown() {
 		return this.node.isQuorumDown();
+	}
+
+	@Override
+	public Duration timeoutExtension() {
+		return this.node.timeoutExtension();
 	}
 
 	@Override

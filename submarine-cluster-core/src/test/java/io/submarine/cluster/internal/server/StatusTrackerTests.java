@@ -55,6 +55,26 @@ class StatusTrackerTests {
 	}
 
 	@Test
+	void busyServerWaitsLongerBeforeItReportsALostQuorum() {
+		follow();
+		this.server.timeoutExtension = Duration.ofSeconds(2);
+		this.tracker.leaderLost();
+		assertThat(after(SETTINGS.quorumLossAfter().plusSeconds(4)).status()).isEqualTo(ClusterStatus.AVAILABLE);
+		assertThat(after(Duration.ofMillis(1)).status()).isEqualTo(ClusterStatus.READ_ONLY);
+		this.server.timeoutExtension = Duration.ofSeconds(4);
+		assertThat(after(Duration.ZERO).status()).isEqualTo(ClusterStatus.READ_ONLY);
+	}
+
+	@Test
+	void busyServerDoesNotWaitLongerIfAMajorityIsKnownToBeDown() {
+		follow();
+		this.server.timeoutExtension = Duration.ofSeconds(2);
+		this.server.quorumDown = true;
+		this.tracker.leaderLost();
+		assertThat(after(SETTINGS.quorumLossAfter().plusMillis(1)).status()).isEqualTo(ClusterStatus.READ_ONLY);
+	}
+
+	@Test
 	void formerLeaderCountsTheTimeWithoutALeaderFromItsStepDown() {
 		this.server.lastContactNanos = this.clock.nanoTime();
 		this.tracker.becameLeader(1);
@@ -120,6 +140,13 @@ class StatusTrackerTests {
 		private boolean quorumDown;
 
 		private @Nullable String diskProblem;
+
+		private Duration timeoutExtension = Duration.ZERO;
+
+		@Override
+		public Duration timeoutExtension() {
+			return this.timeoutExtension;
+		}
 
 		@Override
 		public ServerAddress address(PeerId peer) {
