@@ -11,8 +11,8 @@ metadata:
   name: workbench
 spec:
   clusterIP: None
-  # The servers must find each other before they are ready, because a server becomes ready only when a majority of the
-  # servers is connected.
+  # The servers must find each other before they are ready, because a server becomes ready only after it has joined
+  # the cluster.
   publishNotReadyAddresses: true
   selector: {app: workbench}
   ports:
