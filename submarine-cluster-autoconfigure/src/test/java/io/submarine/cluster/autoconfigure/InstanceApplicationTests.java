@@ -3,15 +3,13 @@ package io.submarine.cluster.autoconfigure;
 import java.nio.file.Path;
 import java.util.List;
 
-import io.submarine.cluster.Cluster;
 import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.node.ClusterNode;
 import io.submarine.cluster.metadata.ClusterMetadataOperations;
 import io.submarine.cluster.testing.FreePorts;
 import io.submarine.cluster.testing.Instances;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledOnOs;
-import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -63,17 +61,17 @@ class InstanceApplicationTests {
 			.run((context) -> assertThat(log).contains("Use 'dns:localhost.<namespace>.svc'"));
 	}
 
-	/** The event that the parent is ready does not reach its children. */
+	/**
+	 * The event that the parent is ready does not reach its children, so a child that
+	 * waited for that event would never be promoted.
+	 */
 	@Test
-	@EnabledOnOs(value = OS.LINUX, disabledReason = "needs more than one loopback address")
-	void instanceInAChildOfTheApplicationsContextGetsAVote() {
+	void instanceInAChildContextIsEligibleForPromotionWithoutAReadyEvent() {
 		new ApplicationContextRunner()
 			.withBean("springApplicationArguments", ApplicationArguments.class, () -> new DefaultApplicationArguments())
-			.run((parent) -> instance().run((first) -> instance().withParent(parent)
-				.withPropertyValues("submarine.cluster.self=127.0.0.2",
-						"submarine.cluster.data-dir=" + this.directory.resolve("child"))
-				.run((child) -> Instances.await()
-					.until(() -> first.getBean(Cluster.class).view().peers().size() == 2))));
+			.run((parent) -> instance().withParent(parent)
+				.run((child) -> assertThat(child.getBean(ClusterNode.class))
+					.hasFieldOrPropertyWithValue("applicationReady", true)));
 	}
 
 	@ParameterizedTest

@@ -202,7 +202,14 @@ public final class LeaseKeeper {
 		}
 		else if (isAlive() && sentAt.isAfter(this.confirmedAt)) {
 			this.confirmedAt = sentAt;
+			Duration before = this.trusted;
 			this.trusted = this.policy.trusted().get();
+			if (this.trusted.compareTo(before) < 0) {
+				// Both timers were set for the longer period and would fire too late.
+				this.nextRenewal.cancel();
+				this.deadline.cancel();
+				start();
+			}
 		}
 	}
 

@@ -9,6 +9,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Function;
 
 import io.submarine.cluster.LockTimeoutException;
+import io.submarine.cluster.internal.client.StartupWait;
 import io.submarine.cluster.internal.concurrent.Loop;
 import io.submarine.cluster.internal.protocol.Entry;
 import io.submarine.cluster.lock.ClusterLock;
@@ -50,14 +51,15 @@ final class LockedWork<T extends @Nullable Object> {
 		this.work = work;
 	}
 
-	CompletableFuture<T> start() {
-		if (this.lockCalls.client.isRunning() && this.lockCalls.client.startupWait().remaining().isZero()) {
+	CompletableFuture<T> start(StartupWait startup) {
+		if (this.lockCalls.client.isRunning() && startup.remaining().isZero()) {
 			await();
 			return this.result;
 		}
 		this.callbacks.execute(() -> {
 			try {
-				this.locks.awaitClient();
+				this.lockCalls.client.startIfNew();
+				startup.await(false);
 				await();
 			}
 			catch (Throwable ex) {

@@ -29,6 +29,7 @@ import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.NotAppliedException.Reason;
 import io.submarine.cluster.internal.caller.CallingThread;
 import io.submarine.cluster.internal.client.ClusterClient;
+import io.submarine.cluster.internal.client.StartupWait;
 import io.submarine.cluster.internal.client.ReplyReader;
 import io.submarine.cluster.internal.concurrent.Loop;
 import io.submarine.cluster.internal.concurrent.Moment;
@@ -170,21 +171,27 @@ public final class TicketLocks implements ClusterLocks {
 	@Override
 	public <T extends @Nullable Object> CompletableFuture<T> withLock(String name, Duration wait,
 			Function<ClusterLock, ? extends CompletionStage<T>> work) {
-		return withLock(name, wait, this.lockCalls.client.callbacks(), work);
+		return withLock(name, wait, this.lockCalls.client.callbacks(), this.lockCalls.client.startupWait(), work);
 	}
 
 	/**
 	 * Variant of {@link #withLock(String, Duration, Function)} for the library's own
-	 * work, which must not wait for the threads that run application code.
+	 * work, which must not wait for the threads that run application code. The startup
+	 * timeout does not apply, because waiting for the cluster would block the executor.
 	 * @param executor the executor that starts the work and completes the returned future
 	 */
 	public <T extends @Nullable Object> CompletableFuture<T> withLock(String name, Duration wait, Executor executor,
 			Function<ClusterLock, ? extends CompletionStage<T>> work) {
+		return withLock(name, wait, executor, StartupWait.NONE, work);
+	}
+
+	private <T extends @Nullable Object> CompletableFuture<T> withLock(String name, Duration wait, Executor executor,
+			StartupWait startup, Function<ClusterLock, ? extends CompletionStage<T>> work) {
 		try {
 			long nanos = Math.max(0, TimeUnit.NANOSECONDS.convert(wait));
 			return new LockedWork<T>(this, this.lockCalls, executor, newWaiter(name, nanos, ""),
 					Duration.ofNanos(nanos), work)
-				.start();
+				.start(startup);
 		}
 		catch (NotAppliedException ex) {
 			return CompletableFuture.failedFuture(ex);
@@ -224,7 +231,7 @@ public final class TicketLocks implements ClusterLocks {
 	 * While the application is starting, also waits for the cluster. This method can
 	 * therefore block or throw an exception.
 	 */
-	void awaitClient() {
+	private void awaitClient() {
 		this.lockCalls.client.startIfNew();
 		this.lockCalls.client.startupWait().await(false);
 	}

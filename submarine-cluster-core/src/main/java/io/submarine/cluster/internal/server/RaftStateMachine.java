@@ -254,6 +254,7 @@ final class RaftStateMachine extends StateMachineAdapter {
 			this.countedRevision = this.server.replica.state().revision();
 			this.server.clock.caughtUp();
 			this.server.liveness.startLeading(term);
+			this.server.node.leaderStarted(term);
 			this.server.commits.startLeading(term);
 			this.server.status.becameLeader(term);
 			this.server.reader.advanced();

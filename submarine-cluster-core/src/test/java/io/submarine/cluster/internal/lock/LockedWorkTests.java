@@ -11,6 +11,8 @@ import io.submarine.cluster.LockTimeoutException;
 import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.NotAppliedException.Reason;
 import io.submarine.cluster.internal.client.ClusterClient;
+import io.submarine.cluster.internal.client.ClusterClient;
+import io.submarine.cluster.internal.client.StartupWait;
 import io.submarine.cluster.internal.client.StateMachineClient;
 import io.submarine.cluster.internal.protocol.FeedRequest;
 import io.submarine.cluster.lock.ClusterLock;
@@ -30,10 +32,14 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.mockito.AdditionalAnswers.delegatesTo;
 import static org.mockito.ArgumentMatchers.any;
+import static org.mockito.BDDMockito.given;
+import static org.mockito.BDDMockito.willReturn;
 import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.timeout;
 import static org.mockito.Mockito.verify;
+import static org.mockito.Mockito.verifyNoInteractions;
 
 /** Locks for callers that must not block, and warnings for those that misuse them. */
 @ExtendWith(OutputCaptureExtension.class)
@@ -63,6 +69,21 @@ class LockedWorkTests {
 
 	private int tickets() {
 		return this.a.tickets("x", false).values().stream().mapToInt(List::size).sum();
+	}
+
+	@Test
+	void onlyLocksOfTheApplicationWaitForTheClusterDuringStartup() {
+		StartupWait startup = mock();
+		given(startup.remaining()).willReturn(LONG);
+		ClusterClient starting = mock(ClusterClient.class, delegatesTo(this.client));
+		willReturn(startup).given(starting).startupWait();
+		TicketLocks locks = new TicketLocks(starting, () -> "c", Duration.ofHours(1), LONG, (event) -> {
+		});
+		assertThat(locks.withLock("job", LONG, Runnable::run, (lock) -> CompletableFuture.completedFuture("done")))
+			.succeedsWithin(LONG);
+		verifyNoInteractions(startup);
+		assertThat(locks.withLock("x", LONG, (lock) -> CompletableFuture.completedFuture("done"))).succeedsWithin(LONG);
+		verify(startup).await(false);
 	}
 
 	@Test

@@ -74,7 +74,7 @@ public final class Liveness {
 		this.heartbeats = new Heartbeats(host::notLeading, host::confirmLeadership, this.leases, this.members,
 				host::heartbeatsReceived);
 		this.relay = new HeartbeatRelay(self, host::leader, this.heartbeats::take, host::connect,
-host.timeoutExtension(), this.clock);
+				host.timeoutExtension(), this.clock);
 	}
 
 	/**

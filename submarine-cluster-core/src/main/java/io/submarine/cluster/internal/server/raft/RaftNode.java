@@ -73,6 +73,8 @@ public final class RaftNode implements ReadIndexSource {
 
 	private volatile boolean abandoned;
 
+	private volatile long startedTerm;
+
 	private final AtomicInteger voterChanges = new AtomicInteger();
 
 	/**
@@ -402,6 +404,14 @@ public final class RaftNode implements ReadIndexSource {
 	}
 
 	/**
+	 * Records that the state machine has applied all log entries of earlier terms and has
+	 * taken over the leader's duties in the given term.
+	 */
+	public void leaderStarted(long term) {
+		this.startedTerm = term;
+	}
+
+	/**
 	 * Asks a majority of voters to confirm that this node is still the leader at some
 	 * point after this call.
 	 * @param done called exactly once, with an error status if the confirmation fails or
@@ -413,7 +423,11 @@ public final class RaftNode implements ReadIndexSource {
 			// A follower would forward the request to its leader, which does not know
 			// about the lease renewals made on this server. Holding the lock ensures
 			// that this node remains the leader until the request has been sent.
-			if (this.node.getNodeState() == State.STATE_LEADER) {
+			// The term matters because a slow state machine may not have noticed yet
+			// that another server was the leader in between and changed the leases.
+			RaftStorageFactory present = this.storage;
+			if (this.node.getNodeState() == State.STATE_LEADER && present != null
+					&& present.term() == this.startedTerm) {
 				this.node.handleReadIndexRequest(this.readIndex, done);
 			}
 			else {

@@ -60,7 +60,8 @@ public final class StateReader {
 		this.indexes = new ApplyWaiters("log index",
 				(index) -> replica.appliedIndex() >= index || node.lastApplied() >= index, executor);
 		this.revisions = new ApplyWaiters("revision", (revision) -> replica.state().revision() >= revision, executor);
-		this.reads = new ReadIndexBatcher(node::readIndex, this.indexes, retry, executor, electionTimeout.toNanos(), clock);
+		this.reads = new ReadIndexBatcher(node::readIndex, this.indexes, retry, executor, electionTimeout.toNanos(),
+				clock);
 		// A confirmation does not wait for the state machine. Otherwise, a log entry that
 		// takes long to apply would delay all lease renewals until the leases expire.
 		ApplyWaiters immediately = new ApplyWaiters("log index", (index) -> true, executor);

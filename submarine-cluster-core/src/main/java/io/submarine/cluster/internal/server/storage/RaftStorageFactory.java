@@ -66,6 +66,13 @@ public final class RaftStorageFactory extends DefaultJRaftServiceFactory {
 	}
 
 	/**
+	 * Returns the current Raft term. The caller must hold the lock of the Raft node.
+	 */
+	public long term() {
+		return this.votes.getTerm();
+	}
+
+	/**
 	 * Closes the storage for the term and vote. Waits for a write that is in progress,
 	 * and rejects all later writes.
 	 */

@@ -46,7 +46,8 @@ class HeartbeatRelayTests {
 	private int closed;
 
 	private final HeartbeatRelay relay = new HeartbeatRelay(SELF, () -> this.leader,
-			(pending) -> pending.complete(renewed(pending.request())), RecordingConnection::new, this.extension, Clock.SYSTEM);
+			(pending) -> pending.complete(renewed(pending.request())), RecordingConnection::new, this.extension,
+			Clock.SYSTEM);
 
 	private void ask(long id, long... leases) {
 		KeepAlive.Builder asked = KeepAlive.newBuilder();
