@@ -3,6 +3,7 @@ package io.submarine.cluster.benchmark.run;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -84,7 +85,7 @@ public final class Benchmark {
 			cluster.askClient(Message.of("fill").with("bytes", 128));
 			for (Cell cell : plan.heating()) {
 				if (cell.isFor(cluster.system().name())) {
-					cluster.askClient(loadRequest(cell, plan.heatMillis(), 0).with("pids", ""));
+					cluster.askClient(loadRequest(cell, plan.heatMillisPerLoad(), 0).with("pids", ""));
 				}
 			}
 		}
@@ -108,9 +109,10 @@ public final class Benchmark {
 			cluster.askClient(Message.of("fill").with("bytes", cell.bytes()));
 		}
 		long before = cluster.allocated();
+		Duration clientBefore = cluster.clientProcessorTime();
 		Message done = cluster
 			.askClient(loadRequest(cell, plan.warmMillis(), plan.measureMillis()).with("pids", cluster.pids()));
-		return Measurement.of(done, cluster.allocated() - before);
+		return Measurement.of(done, cluster.clientProcessorTime().minus(clientBefore), cluster.allocated() - before);
 	}
 
 	static Message loadRequest(Cell cell, long warmMillis, long measureMillis) {

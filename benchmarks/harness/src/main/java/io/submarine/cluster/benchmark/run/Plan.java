@@ -22,6 +22,8 @@ import java.util.stream.Stream;
 record Plan(String name, long heatMillis, int rounds, long warmMillis, long measureMillis, int puts, long idleMillis,
 		int kills, List<Cell> cells) {
 
+	private static final int MIN_HEATING_LOADS = 6;
+
 	static final Plan QUICK = new Plan("quick", 3_000, 3, 700, 2_500, 20, 20_000, 3, allCells());
 
 	static final Plan FULL = new Plan("full", 10_000, 5, 1_500, 5_000, 100, 120_000, 11, allCells());
@@ -44,6 +46,14 @@ record Plan(String name, long heatMillis, int rounds, long warmMillis, long meas
 			.distinct()
 			.toList();
 		return Stream.concat(small.stream(), small.stream()).toList();
+	}
+
+	/**
+	 * Returns how long each load of the warm-up runs. If few loads are selected, each
+	 * runs longer, because the rounds would otherwise measure the JIT compilers.
+	 */
+	long heatMillisPerLoad() {
+		return Math.max(this.heatMillis, MIN_HEATING_LOADS * this.heatMillis / heating().size());
 	}
 
 	private static List<Cell> allCells() {

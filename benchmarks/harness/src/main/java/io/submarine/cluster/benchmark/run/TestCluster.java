@@ -97,6 +97,10 @@ final class TestCluster implements AutoCloseable {
 			.toList();
 	}
 
+	Duration clientProcessorTime() {
+		return Objects.requireNonNull(this.client).processorTime();
+	}
+
 	/** Kills the leader and starts it again. */
 	void replaceLeader() throws IOException {
 		int leader = leader();

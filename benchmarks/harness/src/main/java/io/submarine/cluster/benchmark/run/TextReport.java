@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /** The results as tables for people. */
 final class TextReport {
 
-	private static final String LINE = "%-24s %-8s %10s %9s %9s %9s %10s %7s %7s%n";
+	private static final String LINE = "%-24s %-8s %10s %9s %9s %9s %10s %10s %7s %7s%n";
 
 	private final StringBuilder text = new StringBuilder();
 
@@ -35,7 +35,7 @@ final class TextReport {
 	}
 
 	private void addCells() {
-		add(LINE, "load", "system", "ops/s", "p50 ms", "p99 ms", "cpu µs", "alloc B", "x rate", "x cpu");
+		add(LINE, "load", "system", "ops/s", "p50 ms", "p99 ms", "cpu µs", "client µs", "alloc B", "x rate", "x cpu");
 		this.results.cells().keySet().forEach((cell) -> {
 			Measurement first = null;
 			for (String system : Objects.requireNonNull(this.results.cells().get(cell)).keySet()) {
@@ -51,8 +51,8 @@ final class TextReport {
 	private void addCell(Cell cell, String system, Measurement measured, @Nullable Measurement first) {
 		add(LINE, cell, system, number("%.0f", measured.rate()), number("%.2f", measured.median() / 1e3),
 				number("%.2f", measured.tail() / 1e3), number("%.1f", measured.cpu()),
-				number("%.0f", measured.allocated()), ratio(measured, first, Measurement::rate),
-				ratio(measured, first, Measurement::cpu));
+				number("%.1f", measured.clientCpu()), number("%.0f", measured.allocated()),
+				ratio(measured, first, Measurement::rate), ratio(measured, first, Measurement::cpu));
 		if (measured.failures() > 0) {
 			add("%-24s %-8s %s operations FAILED%n", "", system, measured.failures());
 		}

@@ -33,7 +33,7 @@ class ReportTests {
 
 	@Test
 	void failedOperationsAreShown() {
-		this.results.add(CELL, "product", new Measurement(1, 1, 1, 1, 1, 3));
+		this.results.add(CELL, "product", new Measurement(1, 1, 1, 1, 1, 1, 3));
 		assertThat(new TextReport(Options.parse(), this.results).text()).contains("3 operations FAILED");
 	}
 
@@ -61,7 +61,7 @@ class ReportTests {
 	}
 
 	private void measured(String system, double rate, double cpu) {
-		this.results.add(CELL, system, new Measurement(rate, 1, 2, cpu, 100, 0));
+		this.results.add(CELL, system, new Measurement(rate, 1, 2, cpu, 7, 100, 0));
 	}
 
 }
