@@ -32,6 +32,13 @@ final class DataSetChoice {
 
 	static final long WAIT_NANOS = Duration.ofSeconds(3).toNanos();
 
+	/**
+	 * How long a data set is treated as replaced after the last such report, with DNS
+	 * discovery. The instance that recovered the cluster by mistake can disappear before
+	 * the original cluster overrules it, and the client must then return to that cluster.
+	 */
+	private static final long REPLACED_NANOS = Duration.ofSeconds(45).toNanos();
+
 	private final String cluster;
 
 	/**
@@ -43,7 +50,11 @@ final class DataSetChoice {
 
 	private volatile long maxLockTrustMillis;
 
-	private final Set<Long> replaced = new HashSet<>();
+	/**
+	 * The replaced data sets, each with the time at which a server last reported it as
+	 * replaced.
+	 */
+	private final Map<Long, Long> replaced = new HashMap<>();
 
 	/**
 	 * The data sets that an older data set has replaced because it had kept its quorum.
@@ -90,7 +101,7 @@ final class DataSetChoice {
 	 * server that has no data yet reports 0, which is always allowed.
 	 */
 	boolean allows(long dataSet) {
-		return dataSet == 0 || (dataSet == this.chosen && !this.replaced.contains(dataSet));
+		return dataSet == 0 || (dataSet == this.chosen && !this.replaced.containsKey(dataSet));
 	}
 
 	/**
@@ -104,15 +115,15 @@ final class DataSetChoice {
 	void answered(StatusReply reply, boolean serves, boolean local, LongPredicate isLeaderlessSince, long now) {
 		long dataSet = reply.getDataSet();
 		int half = ((this.listed > 0) ? this.listed : reply.getPeersCount()) / 2;
-		noteReplaced(dataSet, reply.getReplacesList());
+		noteReplaced(dataSet, reply.getReplacesList(), now);
 		if (serves) {
 			this.reported.put(reply.getSelf(), dataSet);
 		}
 		else {
 			this.reported.remove(reply.getSelf());
 		}
-		this.reported.values().removeAll(this.replaced);
-		if (dataSet == 0 || this.replaced.contains(dataSet)) {
+		this.reported.values().removeAll(this.replaced.keySet());
+		if (dataSet == 0 || this.replaced.containsKey(dataSet)) {
 			return;
 		}
 		if (dataSet == this.chosen) {
@@ -130,7 +141,7 @@ final class DataSetChoice {
 			if (this.chosen == 0) {
 				chooseFirst(dataSet, half, local, allAsked, now - since >= WAIT_NANOS);
 			}
-			else if (this.replaced.contains(this.chosen) || (allAsked && now - since >= WAIT_NANOS)) {
+			else if (this.replaced.containsKey(this.chosen) || (allAsked && now - since >= WAIT_NANOS)) {
 				logger.warn("The data of cluster '{}' has been replaced, for example by a restore, a recovery or a "
 						+ "new bootstrap. This instance now uses data set {}, reported by server {}, instead of "
 						+ "data set {}. All leases of this instance are lost, and its watches and listeners will "
@@ -145,7 +156,10 @@ final class DataSetChoice {
 		}
 	}
 
-	private void noteReplaced(long dataSet, List<Long> replaces) {
+	private void noteReplaced(long dataSet, List<Long> replaces, long now) {
+		if (this.listed == 0) {
+			this.replaced.values().removeIf((reportedNanos) -> now - reportedNanos > REPLACED_NANOS);
+		}
 		if (this.overruled.contains(dataSet)) {
 			return;
 		}
@@ -154,7 +168,7 @@ final class DataSetChoice {
 				this.replaced.remove(dataSet);
 			}
 		}
-		this.replaced.addAll(replaces);
+		replaces.forEach((other) -> this.replaced.put(other, now));
 	}
 
 	/**

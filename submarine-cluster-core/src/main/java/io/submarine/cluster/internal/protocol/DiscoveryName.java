@@ -4,6 +4,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 import io.submarine.cluster.ServerAddress;
 
@@ -20,18 +22,25 @@ import io.submarine.cluster.ServerAddress;
  */
 public final class DiscoveryName {
 
-	private static final String NAMESPACE = namespace(
-			Path.of("/var/run/secrets/kubernetes.io/serviceaccount/namespace"));
+	private static final Pattern SEARCH_DOMAIN = Pattern.compile("(?m)^search[ \\t]+([^.\\s]+)\\.svc\\.");
+
+	private static final String NAMESPACE = namespace(Path.of("/etc/resolv.conf"));
 
 	private DiscoveryName() {
 	}
 
+	/**
+	 * Reads the pod's namespace from the first search domain of its resolver. Unlike the
+	 * service account volume, that source cannot be disabled without breaking short
+	 * names.
+	 */
 	static String namespace(Path file) {
 		try {
-			return Files.readString(file).strip();
+			Matcher domain = SEARCH_DOMAIN.matcher(Files.readString(file));
+			return domain.find() ? domain.group(1) : "";
 		}
 		catch (IOException ex) {
-			// This is not Kubernetes, or the pod has no service account volume.
+			// Some operating systems have no such file.
 			return "";
 		}
 	}

@@ -2,6 +2,7 @@ package io.submarine.cluster.internal.server;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -102,6 +103,11 @@ final class RuntimeVoterHost implements VoterHost {
 	@Override
 	public boolean isPortClosed(ServerAddress other) {
 		return this.server.raft.isPortClosed(other);
+	}
+
+	@Override
+	public Duration timeoutExtension() {
+		return this.server.node.timeoutExtension();
 	}
 
 	@Override

@@ -54,6 +54,7 @@ import io.submarine.cluster.internal.server.storage.DiskMonitor;
 import io.submarine.cluster.internal.server.storage.EnvironmentFile;
 import io.submarine.cluster.internal.server.storage.IdentityFile;
 import io.submarine.cluster.internal.server.storage.KnownData;
+import io.submarine.cluster.internal.server.storage.LockTrustFile;
 import io.submarine.cluster.internal.server.storage.OldDirectory;
 import io.submarine.cluster.internal.server.storage.RaftMetaFile;
 import io.submarine.cluster.internal.server.storage.RaftStorageFactory;
@@ -145,6 +146,8 @@ final class ServerRuntime implements Supervisor.Server {
 
 	final DataDirectory directory;
 
+	private final LockTrustFile lockTrust;
+
 	final Restarts restarts;
 
 	final SnapshotFiles snapshotFiles;
@@ -219,6 +222,7 @@ final class ServerRuntime implements Supervisor.Server {
 				settings.instance() != null, this.address, this.snapshotFiles);
 		EnvironmentFile.write(settings.dataDirectory(), transport.environment());
 
+		this.lockTrust = new LockTrustFile(settings.dataDirectory());
 		this.replica = new Replica(ClusterState.empty(settings.cluster(), DefaultLimits.limits()));
 		DiskMonitor disk = new DiskMonitor(settings.dataDirectory(), settings.minFreeDisk(),
 				() -> this.replica.state().snapshotBytes(), freeSpace);
@@ -341,6 +345,7 @@ final class ServerRuntime implements Supervisor.Server {
 		this.threads.timer.repeat(() -> {
 			this.threads.background.execute(this.directory::tidyLog);
 			this.threads.background.execute(this.directory::updateUsage);
+			this.threads.background.execute(this::storeLockTrust);
 			peers.check();
 			compareState();
 			newcomers.check(SECOND_NANOS);
@@ -348,6 +353,17 @@ final class ServerRuntime implements Supervisor.Server {
 				this.stateMachine.configure();
 			}
 		}, SECOND_NANOS);
+	}
+
+	/**
+	 * Stores the longest lock trust of the other servers. The value from before the
+	 * restart is kept until this server knows the limit of the current Raft leader.
+	 */
+	private void storeLockTrust() {
+		if (this.status.now().leading() || this.reports.lockTrustMillisOfLeader() != 0) {
+			long longest = this.reports.longestLockTrustMillis();
+			this.lockTrust.store((longest > this.settings.recoveryDelay().toMillis()) ? longest : 0);
+		}
 	}
 
 	private long nanoTime() {
@@ -427,6 +443,7 @@ final class ServerRuntime implements Supervisor.Server {
 			.setRestoreIndex(this.restoredEnd.getIndex())
 			.setStartedMillis(this.startedMillis)
 			.setLockTrustMillis(this.settings.recoveryDelay().toMillis())
+			.setRecoveryDelayMillis(this.lockTrust.millisAtStart())
 			.setIndexAtStart(this.directory.lastIndex())
 			.setDurableIndex(Math.min(this.replica.appliedIndex(), this.directory.durableIndex()))
 			.setDiskStalled(this.watchdog.isDiskStalled())

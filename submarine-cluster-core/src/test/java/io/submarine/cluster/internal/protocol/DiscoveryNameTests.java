@@ -34,9 +34,12 @@ class DiscoveryNameTests {
 	}
 
 	@Test
-	void namespaceIsEmptyIfItsFileIsMissing(@TempDir Path folder) throws IOException {
-		assertThat(DiscoveryName.namespace(folder.resolve("namespace"))).isEmpty();
-		assertThat(DiscoveryName.namespace(Files.writeString(folder.resolve("namespace"), "prod\n"))).isEqualTo("prod");
+	void namespaceIsTakenFromTheFirstSearchDomain(@TempDir Path folder) throws IOException {
+		Path file = folder.resolve("resolv.conf");
+		assertThat(DiscoveryName.namespace(file)).isEmpty();
+		assertThat(DiscoveryName.namespace(Files.writeString(file, "search example.org\n"))).isEmpty();
+		Files.writeString(file, "nameserver 10.96.0.10\nsearch prod.svc.cluster.local svc.cluster.local\n");
+		assertThat(DiscoveryName.namespace(file)).isEqualTo("prod");
 	}
 
 }

@@ -108,7 +108,11 @@ final class ChangingCluster implements BeforeEachCallback, AfterEachCallback {
 	}
 
 	ClusterState state(char server) {
-		return ((ServerCalls) server(server).local()).running.get().replica.state();
+		return runtime(server).replica.state();
+	}
+
+	ServerRuntime runtime(char server) {
+		return ((ServerCalls) server(server).local()).running.get();
 	}
 
 	void bootstrap(String servers) {

@@ -1,5 +1,8 @@
 package io.submarine.cluster.internal.server;
 
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 
 import io.submarine.cluster.ClusterRole;
@@ -72,6 +75,35 @@ class RecoveryTests {
 		this.cluster.wipe("bc");
 		this.cluster.bootstrap("abc");
 		assertThat(this.cluster.has('b', "recovered")).isTrue();
+	}
+
+	@Test
+	void restartedServerRemembersTheLongerLockTrustOfALostServer() {
+		this.cluster.customizer = (usual) -> usual.recoveryDelay(Duration.ofMinutes(1));
+		this.cluster.start("a", "ab");
+		this.cluster.customizer = (usual) -> usual.recoveryDelay(Duration.ofSeconds(1));
+		this.cluster.start("b", "ab");
+		this.cluster.awaitVoters("ab");
+		Path file = this.cluster.directory('b').resolve("lock-trust");
+		ChangingCluster.eventually().until(() -> Files.exists(file));
+		this.cluster.stop("a");
+		this.cluster.start("b", "ab");
+		assertThat(this.cluster.runtime('b').reports.recoveryDelay()).hasMinutes(1);
+		this.cluster.start("a", "ab");
+		ChangingCluster.eventually().until(() -> Files.notExists(file));
+	}
+
+	@Test
+	void majorityThatWasOnlyPartitionedReportsItsLossAfterARecovery() {
+		this.cluster.bootstrap("abc");
+		this.cluster.links().isolate(this.cluster.address('c'));
+		awaitRefusal('c', "a", "are [<a>, <b>]");
+		this.cluster.put("majority");
+		this.cluster.server('c').recover(this.cluster.addresses("ab"));
+		this.cluster.links().heal();
+		this.cluster.awaitClients("ab");
+		assertThat(this.cluster.server('a').dataLossReports() + this.cluster.server('b').dataLossReports())
+			.isPositive();
 	}
 
 	@Test

@@ -310,8 +310,17 @@ public final class DataDirectory implements AutoCloseable {
 	 */
 	public void switchDataSet(long dataSet, List<Long> replaces, boolean discardData) {
 		this.hasData = hasLog();
-		if (discardData || !this.hasData) {
-			replace(IdentityFile.read(this.root).renewed().joining(dataSet, replaces), null);
+		IdentityFile identity = IdentityFile.read(this.root);
+		IdentityFile joining = identity.renewed().joining(dataSet, replaces);
+		if (!this.hasData) {
+			replace(joining, null);
+		}
+		else if (discardData) {
+			Path archive = replaceFiles(joining, null);
+			if (dataSet < identity.dataSet()) {
+				OldDirectory.markOverruled(archive);
+			}
+			logKept(archive);
 		}
 	}
 

@@ -1,6 +1,7 @@
 package io.submarine.cluster.internal.server.storage;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -8,6 +9,7 @@ import java.util.List;
 
 import com.alipay.sofa.jraft.entity.LogId;
 import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.file.DurableFile;
 import io.submarine.cluster.internal.server.storage.ServerStartException.Problem;
 import io.submarine.cluster.internal.state.ClusterState;
 import io.submarine.cluster.internal.transport.raft.PeerIds;
@@ -24,7 +26,25 @@ public final class OldDirectory {
 
 	private static final Logger logger = LoggerFactory.getLogger(OldDirectory.class);
 
+	private static final String OVERRULED = "overruled";
+
 	private OldDirectory() {
+	}
+
+	/**
+	 * Marks the archive of a data set that an older data set has overruled. A later
+	 * recovery would otherwise prefer this archive, because it has the higher data set
+	 * ID.
+	 */
+	static void markOverruled(Path archive) {
+		try {
+			DurableFile.write(archive.resolve(OVERRULED),
+					"These files belong to a second cluster. An automatic recovery does not use them.\n"
+						.getBytes(StandardCharsets.UTF_8));
+		}
+		catch (IOException ex) {
+			throw ServerStartException.directoryUnusable(archive, "writing to the directory failed with " + ex, ex);
+		}
 	}
 
 	/**
@@ -39,9 +59,11 @@ public final class OldDirectory {
 			for (Path folder : folders) {
 				try {
 					long dataSet = IdentityFile.read(folder).dataSet();
-					// A newer data set was overruled, so a recovery must not prefer its
-					// files.
-					if (identity.replaces().contains(dataSet) && dataSet < identity.dataSet()
+					// The current data set can have an archive too, if it has overruled
+					// the recovery for which the files were archived.
+					boolean ancestor = dataSet == identity.dataSet()
+							|| (identity.replaces().contains(dataSet) && dataSet < identity.dataSet());
+					if (ancestor && !Files.exists(folder.resolve(OVERRULED))
 							&& (newest == null || dataSet > newest.dataSet)) {
 						newest = new Replaced(folder, dataSet, end(folder, identity.cluster(), true));
 					}

@@ -59,27 +59,24 @@ final class DataSets {
 
 	/**
 	 * Returns whether the local data set disproves every recovery that claims to replace
-	 * it. That requires a leader, and the data set must have been running since before
-	 * the recovery. Servers that were stopped at the time, and later elected a leader
-	 * with their outdated data, must not undo a recovery.
+	 * it. That requires a leader, and the data set must have been running at the time of
+	 * the recovery. Servers that were stopped, frozen or without a quorum at that time,
+	 * and later elected a leader with their outdated data, must not undo a recovery.
 	 * @param ledRecently whether this instance knew a leader so recently that it cannot
 	 * have taken part in the roll call of a recovery
 	 */
-	boolean outlivesRecoveries(boolean ledRecently) {
-		long since = servingSinceMillis(Long.MAX_VALUE);
+	boolean outlivesRecoveries(boolean ledRecently, long nowMillis) {
 		return (ledRecently || fellows().anyMatch((report) -> !report.getLeader().isEmpty()))
 				&& replacing().allMatch((report) -> report.getDataSet() > this.own.getDataSet()
-						&& since < IdentityFile.createdMillis(report.getDataSet()));
+						&& servicePeriods(nowMillis).contains(IdentityFile.createdMillis(report.getDataSet())));
 	}
 
 	/**
-	 * Returns the earliest time since which an instance has known the local data set to
-	 * be running, or the given time if that is earlier.
+	 * Returns the periods during which the local data set was running, given that it has
+	 * a leader now.
 	 */
-	long servingSinceMillis(long latest) {
-		return fellows().mapToLong(ServerReport::getServingSinceMillis)
-			.filter((millis) -> millis != 0)
-			.reduce(latest, Math::min);
+	ServicePeriods servicePeriods(long nowMillis) {
+		return ServicePeriods.until(nowMillis, fellows().flatMap((report) -> report.getServicePeriodsList().stream()));
 	}
 
 	/**
@@ -111,11 +108,17 @@ final class DataSets {
 	/**
 	 * Returns the report of the leader of another data set, or {@code null} if there is
 	 * none. An instance that has neither data nor a leader loses nothing by joining it.
+	 * @param allRespond whether every address in DNS is responding. In that case, a
+	 * recovery whose data no instance holds is ignored, because it can never replace that
+	 * leader
 	 */
-	@Nullable ServerReport otherLeader() {
+	@Nullable ServerReport otherLeader(boolean allRespond) {
+		List<ServerReport> claims = this.reports.stream()
+			.filter((report) -> report.getHasData() || !allRespond)
+			.toList();
 		return preferred(this.reports.stream()
 			.filter((report) -> report.getDataSet() != this.own.getDataSet() && isLeader(report)
-					&& !isReplaced(report.getDataSet(), this.reports)));
+					&& !isReplaced(report.getDataSet(), claims)));
 	}
 
 	/**

@@ -5,6 +5,7 @@ import java.util.Map;
 
 import com.alipay.sofa.jraft.entity.PeerId;
 import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.protocol.ServicePeriod;
 import io.submarine.cluster.internal.server.voters.Decision.Wait;
 import org.jspecify.annotations.Nullable;
 
@@ -26,7 +27,7 @@ record InstanceState(KnownInstances known, LeaderContact contact, Progress progr
 	static InstanceState initial(long nanos) {
 		return new InstanceState(KnownInstances.NONE, new LeaderContact(List.of(), nanos, false, null, nanos),
 				new Progress(null, null, null, false), new Lifecycle(Application.STARTING, nanos, List.of()),
-				new History(0, false), DataRisk.NONE);
+				new History(List.of(), false), DataRisk.NONE);
 	}
 
 	@Override
@@ -129,12 +130,12 @@ record InstanceState(KnownInstances known, LeaderContact contact, Progress progr
 	/**
 	 * What an instance remembers about its data set from the time when it knew a leader.
 	 *
-	 * @param servingSinceMillis the system time since which the data set has been
-	 * running, or 0 if this instance has not known a leader yet
+	 * @param servicePeriods the periods during which the data set was running; empty if
+	 * this instance has not known a leader yet
 	 * @param persistentLeader whether the last leader was configured with persistent
 	 * storage
 	 */
-	record History(long servingSinceMillis, boolean persistentLeader) {
+	record History(List<ServicePeriod> servicePeriods, boolean persistentLeader) {
 	}
 
 	/**

@@ -186,11 +186,11 @@ final class InstanceStep extends VoterStep {
 		}
 		DataSets dataSets = new DataSets(survey.answers().own(), reports.values());
 		if (led) {
-			this.history = new InstanceState.History(dataSets.servingSinceMillis(this.now.wallMillis()),
+			this.history = new InstanceState.History(dataSets.servicePeriods(this.now.wallMillis()).periods(),
 					(leader != null) ? !leader.getEphemeral() : this.history.persistentLeader());
 		}
-		boolean outlives = dataSets.outlivesRecoveries(wasLedRecently());
-		if (switchesDataSet(survey, dataSets, outlives, led)) {
+		boolean outlives = dataSets.outlivesRecoveries(wasLedRecently(), this.now.wallMillis());
+		if (switchesDataSet(survey, rollCall, dataSets, outlives, led)) {
 			return;
 		}
 		Action.Overrule overrule = (outlives && survey.status().leading()) ? dataSets.overrule(this.now.wallMillis())
@@ -324,7 +324,8 @@ final class InstanceStep extends VoterStep {
 	 * Requests a restart into another data set if {@link DataSets} gives that data set
 	 * precedence over the local one, and returns whether it did.
 	 */
-	private boolean switchesDataSet(Survey survey, DataSets dataSets, boolean outlives, boolean led) {
+	private boolean switchesDataSet(Survey survey, RollCall rollCall, DataSets dataSets, boolean outlives,
+			boolean led) {
 		if (dataSet() == 0) {
 			return false;
 		}
@@ -334,7 +335,7 @@ final class InstanceStep extends VoterStep {
 		boolean informed = this.contact.leaderNanos() != null || hasAskedAll(survey);
 		ServerReport other = (outlives || !informed) ? null : dataSets.successor();
 		if (other == null && !hasData && !led) {
-			other = dataSets.otherLeader();
+			other = dataSets.otherLeader(rollCall.checkName().proceeds() && rollCall.silent(0).isEmpty());
 		}
 		if (other == null) {
 			return false;
@@ -671,9 +672,9 @@ final class InstanceStep extends VoterStep {
 	}
 
 	private InstanceRules rules(Survey survey, Collection<ServerReport> reports, RollCall rollCall) {
-		return new InstanceRules(
-				this.settings, voters(), dataSet(), survey.store(), reports, (voter) -> this.known.silenceNanos(voter,
-						this.now.nanos()) >= this.settings.heartbeatTimeout().toNanos(),
+		long lostNanos = this.settings.heartbeatTimeout().plus(survey.timeoutExtension()).toNanos();
+		return new InstanceRules(this.settings, voters(), dataSet(), survey.store(), reports,
+				(voter) -> this.known.silenceNanos(voter, this.now.nanos()) >= lostNanos,
 				(voter) -> survey.closed().contains(this.known.address(voter)), rollCall::isListed);
 	}
 
@@ -713,8 +714,7 @@ final class InstanceStep extends VoterStep {
 	Polling polling(boolean stable, boolean serving) {
 		// An instance that follows a leader does not poll, because the leader's requests
 		// tell it everything that it needs. It queries DNS rarely, to notice when it is
-		// no
-		// longer listed and to have a recent result if it becomes the leader.
+		// no longer listed and to have a recent result if it becomes the leader.
 		long pause = stable ? STANDBYS_NANOS : Math.min(others().size() * NANOS_PER_INSTANCE, STANDBYS_NANOS);
 		long lookUpPause = stable ? STANDBYS_NANOS : LOOK_UP_NANOS;
 		return new Polling((leading() || !stable) ? pause : Polling.NEVER,
@@ -784,7 +784,7 @@ final class InstanceStep extends VoterStep {
 			.setUnlisted(this.known.listing().omitsSelf())
 			.setEphemeral(this.settings.ephemeral())
 			.setPersistent(!this.settings.ephemeral() || this.history.persistentLeader())
-			.setServingSinceMillis(this.history.servingSinceMillis())
+			.addAllServicePeriods(this.history.servicePeriods())
 			.setRevision(store.revision())
 			.setZone(this.settings.zone())
 			.setUptimeMillis(millisSince(this.run.createdNanos()))

@@ -133,7 +133,9 @@ final class Messages {
 			case VOTERS_LOST -> "%s did not respond to the Raft leader within the heartbeat timeout. "
 					+ "Restart each unresponsive voter, or start another instance to replace it";
 			case INSTANCES_WITH_OTHER_DATA -> "%s cannot join this cluster while holding data of another cluster. "
-					+ "Stop each such instance, archive its data directory, and restart it with an empty one";
+					+ "That data may be the only copy of the original data, so download a local backup from each such "
+					+ "instance or copy its data directory first. Then decide which cluster to keep, and restart the "
+					+ "instances of the other cluster with empty data directories, which discards their data";
 			case LEADER_GETS_NO_RESPONSE -> "DNS lists %s under '%s', but the Raft leader gets no response from "
 					+ "there. An unresponsive address does no harm while the cluster has a leader, but it "
 					+ "would block a bootstrap or a recovery. Start each such instance or, if it is "
@@ -157,6 +159,11 @@ final class Messages {
 					+ "may have had two holders. Make sure that DNS lists every running instance "
 					+ "(publishNotReadyAddresses: true), and set submarine.cluster.bootstrap-delay if DNS "
 					+ "responses are cached";
+			case RECOVERED_WHILE_RUNNING ->
+				"is going out of service because an operator has recovered the cluster on %s, "
+						+ "although the previous cluster still had a Raft leader. Locks may have had two holders, and the "
+						+ "writes that only the previous cluster has acknowledged are lost. To rejoin the cluster, "
+						+ "stop this server, archive its data directory, and restart it with an empty one";
 
 			// Both modes: adding a voter
 			case RELEASE_TOO_OLD -> "%s needs a newer release to become a voter, because the cluster "

@@ -1,5 +1,6 @@
 package io.submarine.cluster.internal.server.voters;
 
+import java.time.Duration;
 import java.util.List;
 
 import io.submarine.cluster.ServerAddress;
@@ -116,12 +117,14 @@ sealed interface Observation {
 	 * @param unlistedCaller the address of a voter that recently requested this server's
 	 * report but is not on this server's list, if any
 	 * @param waitingFor what the previous decision was waiting for
+	 * @param timeoutExtension how much longer than usual this server waits for responses
 	 * @param random a random number for choosing among equally suitable membership
 	 * changes
 	 */
 	record Survey(List<ServerAddress> down, List<ServerAddress> absent, List<ServerAddress> closed, boolean rejected,
 			ServerReports.Answers answers, VoterHost.Data data, VoterHost.Store store, VoterHost.Status status,
-			int connected, @Nullable String unlistedCaller, Decision waitingFor, int random) implements Observation {
+			int connected, @Nullable String unlistedCaller, Decision waitingFor, Duration timeoutExtension,
+			int random) implements Observation {
 	}
 
 }

@@ -117,7 +117,12 @@ final class ServerListStep extends VoterStep {
 		boolean hasData = this.before.hasData(survey.data());
 		rememberData(hasData, reports.values());
 		Decision waitingFor;
-		if (survey.data().replaced() || (hasData && Recovery.replacing(dataSet(), reports.values()) != null)) {
+		ServerReport recovered = hasData ? Recovery.replacing(dataSet(), reports.values()) : null;
+		if (survey.data().replaced() || recovered != null) {
+			if (recovered != null && survey.status().leader() != null) {
+				this.actions
+					.add(new Action.ReportDataLoss(Reason.RECOVERED_WHILE_RUNNING.with(recovered.getAddress())));
+			}
 			becomeClient(REPLACED, null);
 			this.actions.add(Plain.RETIRE);
 			waitingFor = REPLACED;

@@ -149,7 +149,8 @@ public final class ServerReports {
 		String problem = this.disk.problem();
 		ServerReport report = this.identity.get();
 		return report.toBuilder()
-			.setRecoveryDelayMillis(Math.max(report.getLockTrustMillis(), this.longestLockTrustMillis.get()))
+			.setRecoveryDelayMillis(Math.max(report.getRecoveryDelayMillis(),
+					Math.max(report.getLockTrustMillis(), longestLockTrustMillis())))
 			.setAddress(this.self.toString())
 			.setStoreBytes(this.storeShare)
 			.setDiskProblem((problem != null) ? problem : "")
@@ -219,6 +220,14 @@ public final class ServerReports {
 	public long lockTrustMillisOfLeader() {
 		ServerReport leader = this.ofLeader;
 		return (leader != null) ? leader.getLockTrustMillis() : 0;
+	}
+
+	/**
+	 * Returns the longest limit on the trust of lock holders that another server has
+	 * reported since this server started, or 0 if no server has reported.
+	 */
+	public long longestLockTrustMillis() {
+		return this.longestLockTrustMillis.get();
 	}
 
 	/**

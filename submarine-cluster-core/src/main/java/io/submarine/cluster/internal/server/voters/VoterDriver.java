@@ -314,7 +314,8 @@ public final class VoterDriver {
 		List<ServerAddress> closed = absent.stream().filter(this.host::isPortClosed).toList();
 		step(new Observation.Survey(down, absent, closed, !this.host.rejectedConnections().isEmpty(),
 				this.reports.answers(), this.host.data(), this.host.store(), this.host.status(), this.host.connected(),
-				this.reports.unlistedCaller(), this.overviews.waitingFor(), this.random.nextInt()), now);
+				this.reports.unlistedCaller(), this.overviews.waitingFor(), this.host.timeoutExtension(),
+				this.random.nextInt()), now);
 	}
 
 	private List<ServerAddress> down() {

@@ -1,5 +1,6 @@
 package io.submarine.cluster.internal.server.voters;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -71,6 +72,12 @@ public interface VoterHost {
 	 * Returns the number of other servers that this server is connected to.
 	 */
 	int connected();
+
+	/**
+	 * Returns the time that this server currently adds to its timeouts because it has
+	 * observed delays.
+	 */
+	Duration timeoutExtension();
 
 	List<String> rejectedConnections();
 

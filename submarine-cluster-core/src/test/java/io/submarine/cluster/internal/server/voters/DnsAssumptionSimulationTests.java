@@ -66,12 +66,7 @@ class DnsAssumptionSimulationTests extends InstanceScenarios {
 			SimulatedContainer added = platform.create(Release.FIRST);
 			platform.runUntil("the new pod is ready", added::isReady);
 			platform.runSeconds(3, 4);
-			platform.voters()
-				.stream()
-				.filter((pod) -> pod != platform.leader().container)
-				.findFirst()
-				.orElseThrow()
-				.delete();
+			follower(platform).delete();
 			platform.runUntil("the new pod is promoted", () -> {
 				assertThat(platform.voters()).hasSizeGreaterThan(2);
 				return added.hasVote();
@@ -124,6 +119,82 @@ class DnsAssumptionSimulationTests extends InstanceScenarios {
 			platform.settle(() -> true);
 			assertThat(SimulatedNetwork.number(platform.leader().disk.identity.dataSet())).isEqualTo(2);
 		});
+	}
+
+	@Test
+	void votersThatWereFrozenDuringARecoveryDoNotUndoIt() {
+		afterLongUptime(3, (platform, deployment) -> {
+			deployment.paused = true;
+			platform.checksDataSets = false;
+			SimulatedContainer survivor = follower(platform);
+			List<SimulatedContainer> frozen = platform.voters().stream().filter((pod) -> pod != survivor).toList();
+			for (SimulatedContainer pod : frozen) {
+				pod.pause(Duration.ofSeconds(90));
+				pod.listed = false;
+			}
+			platform.runSeconds(85, 86);
+			List<SimulatedNetwork.Entry> written = List.copyOf(platform.dataSets.get(1).committed);
+			frozen.forEach((pod) -> pod.listed = true);
+			assertSurvivingDataContains(platform, deployment, written);
+		});
+	}
+
+	@Test
+	void outageAfterAMistakenRecoveryDoesNotMakeTheClusterLose() {
+		afterLongUptime(4, (platform, deployment) -> {
+			List<SimulatedContainer> voters = platform.voters();
+			List<SimulatedNetwork.Entry> written = mislead(platform, standbys(platform).get(0));
+			voters.forEach((voter) -> voter.pause(Duration.ofSeconds(60)));
+			platform.runSeconds(65, 70);
+			platform.cutOff();
+			assertFirstDataSetWins(platform, deployment, written);
+		});
+	}
+
+	@Test
+	void standbyOfARecoveryWhoseDataIsLostJoinsTheReturningVoters() {
+		afterLongUptime(5, (platform, deployment) -> {
+			deployment.paused = true;
+			platform.checksDataSets = false;
+			platform.copyTime = Duration.ofHours(1);
+			List<SimulatedContainer> voters = platform.voters();
+			List<SimulatedContainer> standbys = standbys(platform);
+			List<SimulatedNetwork.Entry> written = List.copyOf(platform.dataSets.get(0).committed);
+			for (SimulatedContainer voter : voters) {
+				voter.crash(Duration.ofHours(1));
+				voter.listed = false;
+			}
+			platform.runUntil("both standbys belong to the recovered data set", () -> platform.findLeader() != null
+					&& standbys.stream().allMatch((pod) -> SimulatedNetwork.number(pod.disk.identity.dataSet()) == 2));
+			platform.cutOff(standbys.get(0), standbys.get(1));
+			platform.leader().container.loseMachine(Duration.ZERO);
+			for (SimulatedContainer voter : voters) {
+				voter.start();
+				voter.listed = true;
+			}
+			platform.runUntil("the returning voters have a leader", () -> platform.findLeader() != null);
+			platform.cutOff();
+			platform.copyTime = Duration.ZERO;
+			platform.runUntil("the standby has joined", platform::isSettled);
+			assertThat(platform.leader().disk.log).containsAll(written);
+		});
+	}
+
+	@Test
+	void leaderThatObservesDelaysWaitsLongerBeforeItReplacesAVoter() {
+		afterLongUptime(4, (platform, deployment) -> {
+			List<SimulatedContainer> voters = platform.voters();
+			platform.leader().timeoutExtension = Duration.ofSeconds(4);
+			follower(platform).pause(Duration.ofSeconds(11));
+			platform.events.clear();
+			platform.runSeconds(20, 21);
+			assertThat(platform.events).noneMatch((event) -> event.contains("changes the voters"));
+			assertThat(platform.voters()).isEqualTo(voters);
+		});
+	}
+
+	private static SimulatedContainer follower(SimulatedPlatform platform) {
+		return platform.voters().stream().filter((pod) -> !pod.server.isLeader()).findFirst().orElseThrow();
 	}
 
 	@Test
@@ -218,12 +289,7 @@ class DnsAssumptionSimulationTests extends InstanceScenarios {
 	void voterWhosePortIsClosedIsReplacedBeforeTheHeartbeatTimeout() {
 		afterLongUptime(4, (platform, deployment) -> {
 			SimulatedContainer standby = standbys(platform).get(0);
-			platform.voters()
-				.stream()
-				.filter((pod) -> !pod.server.isLeader())
-				.findFirst()
-				.orElseThrow()
-				.crash(Duration.ofMinutes(1));
+			follower(platform).crash(Duration.ofMinutes(1));
 			platform.run(Duration.ofSeconds(6));
 			assertThat(standby.hasVote()).isTrue();
 		});
@@ -287,12 +353,17 @@ class DnsAssumptionSimulationTests extends InstanceScenarios {
 
 	private static void assertFirstDataSetWins(SimulatedPlatform platform, SimulatedDeployment deployment,
 			List<SimulatedNetwork.Entry> written) {
+		assertSurvivingDataContains(platform, deployment, written);
+		assertThat(platform.events).anyMatch((event) -> event.contains("has found that a second cluster was running"));
+	}
+
+	private static void assertSurvivingDataContains(SimulatedPlatform platform, SimulatedDeployment deployment,
+			List<SimulatedNetwork.Entry> written) {
 		platform.runUntil("one data set is left",
 				() -> platform.containers.stream().map((pod) -> pod.disk.identity.dataSet()).distinct().count() == 1);
 		platform.abandonWrites();
 		deployment.settle();
 		assertThat(platform.leader().disk.log).containsAll(written);
-		assertThat(platform.events).anyMatch((event) -> event.contains("has found that a second cluster was running"));
 	}
 
 	/** Stops two of three containers for a long time. */

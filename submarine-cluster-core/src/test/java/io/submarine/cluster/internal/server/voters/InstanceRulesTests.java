@@ -161,8 +161,8 @@ class InstanceRulesTests {
 		this.reports.answer("a");
 		this.reports.of('b').setDataSet(3);
 		assertThat(next("a")).isNull();
-		assertThat(waitingFor("a")).isEqualTo("b:1 cannot join this cluster while holding data of another cluster. "
-				+ "Stop each such instance, archive its data directory, and restart it with an empty one");
+		assertThat(waitingFor("a")).startsWith("b:1 cannot join this cluster while holding data of another cluster.")
+			.containsSubsequence("download a local backup", "empty data directories", "discards their data");
 	}
 
 }

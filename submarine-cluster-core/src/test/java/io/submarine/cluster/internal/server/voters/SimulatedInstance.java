@@ -128,8 +128,9 @@ final class SimulatedInstance extends SimulatedNode {
 			if (reason != null || this.disk.log.isEmpty()) {
 				Disk old = new Disk(this.disk.newest().identity);
 				old.log.addAll(this.disk.newest().log);
-				this.disk.movedAside = (!old.log.isEmpty() && replaces.contains(old.identity.dataSet())
-						&& old.identity.dataSet() < dataSet) ? old : null;
+				this.disk.movedAside = (!old.log.isEmpty() && (old.identity.dataSet() == dataSet
+						|| (replaces.contains(old.identity.dataSet()) && old.identity.dataSet() < dataSet))) ? old
+								: null;
 				this.disk.identity = this.platform.newIdentity(this.address).joining(dataSet, replaces);
 				this.disk.log.clear();
 				this.disk.term = 0;

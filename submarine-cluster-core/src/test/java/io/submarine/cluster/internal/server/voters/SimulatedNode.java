@@ -60,6 +60,8 @@ abstract class SimulatedNode implements VoterHost {
 	/** Whether the election timer of this node does not fire. */
 	boolean electsSlowly;
 
+	Duration timeoutExtension = Duration.ZERO;
+
 	List<ServerAddress> others = List.of();
 
 	@Nullable String waitingFor;
@@ -576,6 +578,11 @@ abstract class SimulatedNode implements VoterHost {
 	@Override
 	public void reportDataLoss(String message) {
 		note("logs the error: " + message);
+	}
+
+	@Override
+	public Duration timeoutExtension() {
+		return this.timeoutExtension;
 	}
 
 	@Override

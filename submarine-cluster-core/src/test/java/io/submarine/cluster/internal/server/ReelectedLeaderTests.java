@@ -1,0 +1,73 @@
+package io.submarine.cluster.internal.server;
+
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+
+import com.alipay.sofa.jraft.Node;
+import com.alipay.sofa.jraft.Status;
+import com.alipay.sofa.jraft.rpc.RpcRequests.ReadIndexResponse;
+import com.alipay.sofa.jraft.rpc.RpcResponseClosure;
+import com.alipay.sofa.jraft.rpc.RpcResponseClosureAdapter;
+import io.submarine.cluster.internal.server.raft.RaftNode;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/**
+ * A Raft node can lose and regain its leadership before its state machine notices. The
+ * leases in that state machine are then outdated, so the server must not renew them.
+ */
+@Tag("server")
+class ReelectedLeaderTests {
+
+	@RegisterExtension
+	private final ChangingCluster cluster = new ChangingCluster();
+
+	private final InjectedFaults faults = new InjectedFaults();
+
+	@Test
+	void leadershipIsNotConfirmedUntilTheStateMachineHasReachedTheNewTerm() {
+		this.cluster.customizer = (usual) -> usual.electionTimeout(Duration.ofSeconds(5))
+			.stallTimeout(Duration.ofMinutes(1))
+			.customizeNodeOptions(this.faults::install);
+		this.cluster.bootstrap("abc");
+		char leader = this.cluster.leader();
+		JRaftClusterServer server = this.cluster.server(leader);
+		Node node = server.currentNode();
+		Node other = this.cluster.server((leader == 'a') ? 'b' : 'a').currentNode();
+		RaftNode raft = this.cluster.runtime(leader).node;
+		this.faults.hang(server, "onLeaderStop");
+		try {
+			transferLeadership(node, other);
+			transferLeadership(other, node);
+			ChangingCluster.eventually().until(() -> succeeds(raft::readIndex));
+			assertThat(succeeds(raft::confirmLeadership)).isFalse();
+		}
+		finally {
+			this.faults.heal();
+		}
+		ChangingCluster.eventually().until(() -> succeeds(raft::confirmLeadership));
+	}
+
+	private static void transferLeadership(Node from, Node to) {
+		ChangingCluster.eventually().until(() -> from.transferLeadershipTo(to.getNodeId().getPeerId()).isOk());
+		ChangingCluster.eventually().until(() -> to.isLeader());
+	}
+
+	private static boolean succeeds(Consumer<RpcResponseClosure<ReadIndexResponse>> request) {
+		CompletableFuture<Status> result = new CompletableFuture<>();
+		request.accept(new RpcResponseClosureAdapter<>() {
+
+			@Override
+			public void run(Status status) {
+				result.complete(status);
+			}
+
+		});
+		return TestClient.await(result).isOk();
+	}
+
+}
