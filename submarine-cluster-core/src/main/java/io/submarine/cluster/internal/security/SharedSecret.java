@@ -216,7 +216,7 @@ public final class SharedSecret implements ConnectionSecurity {
 			}
 		}
 
-		private void onTlsFailure(ChannelHandlerContext context, Throwable cause) {
+		void onTlsFailure(ChannelHandlerContext context, Throwable cause) {
 			if (TlsHandshakes.isClosed(cause)) {
 				var unused = context.close();
 			}
@@ -339,6 +339,17 @@ public final class SharedSecret implements ConnectionSecurity {
 				}));
 				send(context, handshake.greeting().bytes());
 			});
+		}
+
+		@Override
+		void onTlsFailure(ChannelHandlerContext context, Throwable cause) {
+			if (TlsHandshakes.isClosed(cause) || TlsHandshakes.showsOtherMode(cause)) {
+				super.onTlsFailure(context, cause);
+			}
+			else {
+				close(context, new IOException(
+						"the TLS handshake with %s failed and will be retried".formatted(this.server), cause));
+			}
 		}
 
 		private void readAnswer(ChannelHandlerContext context, ByteBuf in, Proofs proofs)

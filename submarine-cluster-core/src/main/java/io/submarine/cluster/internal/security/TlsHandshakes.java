@@ -1,9 +1,11 @@
 package io.submarine.cluster.internal.security;
 
 import java.io.IOException;
+import java.util.stream.Stream;
 
 import javax.net.ssl.SSLException;
 
+import io.netty.handler.ssl.NotSslRecordException;
 import io.netty.handler.ssl.SslClosedEngineException;
 
 /**
@@ -32,6 +34,18 @@ final class TlsHandshakes {
 					|| message.contains("AEAD cipher fragment (2)");
 		}
 		return failure instanceof IOException;
+	}
+
+	/**
+	 * Returns whether a failed handshake shows that the server does not use TLS, requires
+	 * a certificate, or supports none of the offered parameters. Other failures can also
+	 * occur between instances that are configured correctly.
+	 */
+	static boolean showsOtherMode(Throwable failure) {
+		String message = failure.getMessage() + " " + failure.getCause();
+		return failure instanceof NotSslRecordException
+				|| Stream.of("bad_certificate", "certificate_required", "handshake_failure", "protocol_version")
+					.anyMatch(message::contains);
 	}
 
 }

@@ -1,8 +1,13 @@
 package io.submarine.cluster.internal.transport;
 
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
+import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.protocol.Connection;
 import io.submarine.cluster.internal.protocol.LinkException;
 import io.submarine.cluster.internal.security.SharedSecret;
@@ -59,6 +64,22 @@ class SharedSecretTests {
 		LinkException failure = failure(port, Secrets.settings(OLD));
 		assertThat(failure).hasMessageContaining("does not use shared secret authentication");
 		assertThat(this.service.requests).isEmpty();
+	}
+
+	@Test
+	void abortedHandshakeIsNotReportedAsADifferentSecurityMode() throws IOException {
+		byte[] internalErrorAlert = { 21, 3, 3, 0, 2, 2, 80 };
+		try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
+			Connection connection = this.loopback.connect(new ServerAddress("127.0.0.1", server.getLocalPort()),
+					Secrets.settings(OLD));
+			try (Socket socket = server.accept()) {
+				assertThat(socket.getInputStream().read()).isPositive();
+				socket.getOutputStream().write(internalErrorAlert);
+				Loopback.soon()
+					.untilAsserted(() -> assertThat(failure(connection))
+						.hasStackTraceContaining("failed and will be retried"));
+			}
+		}
 	}
 
 	@Test
