@@ -140,8 +140,8 @@ final class ClusterSecrets implements Supplier<List<String>> {
 			content = in.readNBytes(MAX_FILE_BYTES + 1);
 		}
 		catch (IOException ex) {
-			throw new IllegalArgumentException(
-					"The secret file %s cannot be read (%s).".formatted(file, ex.getClass().getSimpleName()));
+			throw new IllegalArgumentException("The secret file %s cannot be read (%s).".formatted(file,
+					Files.isDirectory(file) ? "it is a directory" : ex.getClass().getSimpleName()));
 		}
 		if (content.length > MAX_FILE_BYTES) {
 			throw new IllegalArgumentException(

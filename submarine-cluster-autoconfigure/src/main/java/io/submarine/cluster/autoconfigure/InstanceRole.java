@@ -76,7 +76,9 @@ final class InstanceRole {
 	/**
 	 * Detects the address of this instance. A local address that is listed under the DNS
 	 * name is preferred. DNS may not list this instance yet, so the fallbacks are the
-	 * addresses of the local host name and then the addresses of the network interfaces.
+	 * addresses of the local host name, the address from which the listed instances are
+	 * reached, and then the addresses of the network interfaces. The last choice may be a
+	 * bridge such as {@code docker0}.
 	 */
 	private ServerAddress found(ServerAddress dnsName) {
 		List<String> named = this.local.addresses(dnsName.host());
@@ -91,7 +93,9 @@ final class InstanceRole {
 		}
 		// Skip fallback addresses that other machines cannot reach. Debian, for example,
 		// resolves the machine's own host name to 127.0.1.1.
-		return Stream.of(own, this.local.addresses(LocalAddresses.hostName()), this.local.describe())
+		return Stream
+			.of(own, this.local.addresses(LocalAddresses.hostName()),
+					List.of(this.local.sourceAddress(named, dnsName.port())), this.local.describe())
 			.flatMap((addresses) -> addresses.stream()
 				.filter((address) -> own.contains(address) || isReachable(address)))
 			.findFirst()

@@ -140,6 +140,13 @@ interface LocalAddresses {
 	}
 
 	/**
+	 * Returns the result of {@link #towards} for the given IP addresses.
+	 */
+	default String sourceAddress(List<String> addresses, int port) {
+		return towards(addresses.stream().map((address) -> new ServerAddress(address, port)).toList());
+	}
+
+	/**
 	 * Returns the local address that this machine uses to reach the first server to which
 	 * it has a route, or the loopback address if there is no route. Connecting a UDP
 	 * socket selects the route without sending any packets.

@@ -33,6 +33,12 @@ class InstanceRoleTests {
 	}
 
 	@Test
+	void instanceThatIsNotListedYetPrefersTheNetworkOfTheListedInstances() {
+		assertThat(resolve(null, List.of("10.0.0.1"), "172.17.0.1", "10.0.0.2").self())
+			.isEqualTo(ServerAddress.parse("10.0.0.2:7000"));
+	}
+
+	@Test
 	void instancesOnOneMachineNeedTheirAddresses() {
 		List<String> named = List.of("127.0.0.2", "127.0.0.3");
 		assertThatExceptionOfType(ClusterStartException.class)
@@ -84,6 +90,11 @@ class InstanceRoleTests {
 		@Override
 		public List<String> addresses(String host) {
 			return host.equals("shop") ? this.named : List.of();
+		}
+
+		@Override
+		public String sourceAddress(List<String> addresses, int port) {
+			return addresses.contains("10.0.0.1") ? "10.0.0.2" : "127.0.0.1";
 		}
 
 		@Override

@@ -26,6 +26,13 @@ public final class TimeoutExtension {
 	public static final long MAX_NANOS = TimeUnit.SECONDS.toNanos(4);
 
 	/**
+	 * The longest additional time that a candidate waits for votes after failed
+	 * elections. It exceeds {@link #MAX_NANOS}, because a late leader is better than
+	 * none.
+	 */
+	public static final long MAX_ELECTION_NANOS = TimeUnit.SECONDS.toNanos(20);
+
+	/**
 	 * The part of a delay that is ignored, because it also occurs on a healthy machine.
 	 */
 	private static final long JITTER_NANOS = TimeUnit.MILLISECONDS.toNanos(20);

@@ -1,5 +1,6 @@
 package io.submarine.cluster.internal.transport;
 
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -20,6 +21,7 @@ import io.grpc.NameResolverRegistry;
 import io.grpc.StatusOr;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.concurrent.BoundedPool;
+import io.submarine.cluster.internal.concurrent.Scheduler;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,6 +52,9 @@ final class ServerNameResolver extends NameResolverProvider {
 	 * acquires the write lock to wait for them.
 	 */
 	private static final ReadWriteLock DELIVERIES = new ReentrantReadWriteLock();
+
+	private static final LastKnownAddresses ADDRESSES = new LastKnownAddresses(HostNames::lookUp, THREADS,
+			Scheduler.SYSTEM);
 
 	private static final String SCHEME = "submarine";
 
@@ -86,20 +91,12 @@ final class ServerNameResolver extends NameResolverProvider {
 
 			@Override
 			public void start(Listener2 listener) {
-				THREADS.execute(() -> {
-					// Report a result in any case, because a connection attempt that
-					// waits for its addresses is never retried.
-					List<EquivalentAddressGroup> found = List.of();
-					try {
-						found = lookUp(server);
+				var unused = ADDRESSES.resolve(server.host()).thenAccept((found) -> {
+					if (found.isEmpty()) {
+						Objects.requireNonNull(args.getArg(ON_UNKNOWN_HOST)).run();
 					}
-					finally {
-						if (found.isEmpty()) {
-							Objects.requireNonNull(args.getArg(ON_UNKNOWN_HOST)).run();
-						}
-						else {
-							deliver(found, listener);
-						}
+					else {
+						deliver(withPort(found, server), listener);
 					}
 				});
 			}
@@ -133,9 +130,8 @@ final class ServerNameResolver extends NameResolverProvider {
 		}
 	}
 
-	private static List<EquivalentAddressGroup> lookUp(ServerAddress server) {
-		return HostNames.lookUp(server.host())
-			.stream()
+	private static List<EquivalentAddressGroup> withPort(List<InetAddress> addresses, ServerAddress server) {
+		return addresses.stream()
 			.map((address) -> new EquivalentAddressGroup(new InetSocketAddress(address, server.port())))
 			.toList();
 	}

@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 import com.alipay.sofa.jraft.entity.PeerId;
 import io.submarine.cluster.ServerAddress;
@@ -54,6 +55,8 @@ final class InstanceRules {
 	 * noticing a shutdown when several instances are stopped together.
 	 */
 	static final Duration STOP_SPREAD = Duration.ofSeconds(1);
+
+	private static final Duration LONG_STARTUP = Duration.ofSeconds(30);
 
 	private final InstanceSettings settings;
 
@@ -321,8 +324,18 @@ final class InstanceRules {
 		// release could lose its quorum. That standby could also end up with the only
 		// copy of the data, although a healthy replacement might still have appeared.
 		boolean lastResort = this.staying.isEmpty() && (!this.settings.ephemeral() || isHalfOfStopTimeoutOver());
-		return (standby.getReady() || lastResort) ? Decision.proceed()
+		return (standby.getReady() || lastResort || sharesLongStartup(standby)) ? Decision.proceed()
 				: Reason.APPLICATION_STARTING.with(standby.getAddress());
+	}
+
+	/**
+	 * Returns whether the standby and all staying voters have been starting for a long
+	 * time. An application whose runner never returns uses the cluster without ever
+	 * becoming ready, and its data would otherwise remain on a single disk.
+	 */
+	private boolean sharesLongStartup(ServerReport standby) {
+		return !this.staying.isEmpty() && Stream.concat(Stream.of(standby), this.staying.stream().map(this::report))
+			.allMatch((report) -> !report.getReady() && report.getUptimeMillis() >= LONG_STARTUP.toMillis());
 	}
 
 	private Decision canHoldData(ServerReport standby) {

@@ -505,6 +505,13 @@ final class InstanceStep extends VoterStep {
 			// next voter and could leave the data on a single disk.
 			return Reason.READY_AFTER_COPY.with();
 		}
+		if (role() == Role.JOINING && leader.getOverview()
+			.getServersList()
+			.stream()
+			.noneMatch((server) -> server.getId() == identity().id())) {
+			// The leader cannot copy the data to an instance that it cannot reach.
+			return Reason.NOT_REACHED_BY_LEADER.with(leader.getAddress(), this.run.address());
+		}
 		becomeClient(STANDBY, leader, addresses(this.contact.reportedVoters()));
 		return Decision.proceed();
 	}

@@ -121,6 +121,10 @@ final class Messages {
 			case STANDBY -> "this instance is a standby and acts as a client until it is promoted " + "to server";
 			case READY_AFTER_COPY -> "the Raft leader is copying the data to a new voter. This instance "
 					+ "becomes ready when the copy is complete";
+			case NOT_REACHED_BY_LEADER -> "the Raft leader %s has not reached this instance at %s, so this instance "
+					+ "could not take over the data and does not become ready. Allow connections to that address, "
+					+ "or set submarine.cluster.self to an address that the other instances can reach. If this "
+					+ "instance is not meant to store data, set submarine.cluster.role=client";
 			case APPLICATION_STARTING ->
 				"%s will be promoted to server when its application has finished " + "starting";
 			case STANDBY_NOT_LISTED -> "%s is not promoted to server because DNS name '%s' does not list it. "

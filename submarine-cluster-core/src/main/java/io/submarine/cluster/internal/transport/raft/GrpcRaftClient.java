@@ -145,8 +145,9 @@ final class GrpcRaftClient implements RpcClient {
 	 */
 	private long extendedMillis(Object request, long timeoutMillis) {
 		long atLeastElection = Math.max(timeoutMillis, this.electionTimeoutMillis);
-		if (request instanceof RequestVoteRequest) {
-			return atLeastElection + TimeUnit.NANOSECONDS.toMillis(TimeoutExtension.MAX_NANOS);
+		if (request instanceof RequestVoteRequest vote) {
+			return atLeastElection + TimeUnit.NANOSECONDS
+				.toMillis(vote.getPreVote() ? TimeoutExtension.MAX_NANOS : TimeoutExtension.MAX_ELECTION_NANOS);
 		}
 		RaftTransport present = this.transport;
 		return ((RaftRequestType.of(request) == RaftRequestType.HEARTBEAT) ? atLeastElection : timeoutMillis)

@@ -83,7 +83,8 @@ class ElectionTimerTests {
 		SimulatedScheduler time = new SimulatedScheduler();
 		VoteTimer votes = new VoteTimer(this.timer, new TimeoutExtension(time), time);
 		List<Long> waited = new ArrayList<>();
-		for (int candidacy = 0; candidacy < 3; candidacy++) {
+		for (int candidacy = 0; candidacy < 6; candidacy++) {
+			time.advance((candidacy == 5) ? Duration.ofMinutes(2) : Duration.ZERO);
 			Duration start = time.elapsed();
 			Timeout timeout = votes.newTimeout((expired) -> waited.add(time.elapsed().minus(start).toMillis()), 700,
 					TimeUnit.MILLISECONDS);
@@ -93,8 +94,10 @@ class ElectionTimerTests {
 			}
 		}
 		assertThat(waited.get(0)).isBetween(700L, 710L);
-		assertThat(waited.get(1)).isBetween(1200L, 1500L);
-		assertThat(waited.get(2)).isBetween(2000L, 3000L);
+		assertThat(waited.get(1)).isBetween(2100L, 2110L);
+		assertThat(waited.get(2)).isBetween(6300L, 6310L);
+		assertThat(waited.get(4)).as("the limit").isBetween(20_700L, 20_710L);
+		assertThat(waited.get(5)).as("a later election").isBetween(700L, 710L);
 	}
 
 	@Test

@@ -97,6 +97,15 @@ class AdviceSimulationTests extends InstanceScenarios {
 				platform.leader().relays = Map.of(standby.address, SimulatedPlatform.NAME);
 				standby.relays = Map.of(platform.leader().address, SimulatedPlatform.NAME);
 			}, AdviceSimulationTests::repairDns);
+			case NOT_REACHED_BY_LEADER -> inRunningCluster(reason, 1, (platform, deployment) -> {
+				deployment.release = Release.FIRST.next();
+				platform.round();
+				SimulatedContainer added = platform.containers.get(1);
+				platform.leader().relays = Map.of(added.address, SimulatedPlatform.NAME);
+				platform.runSeconds(60, 70);
+				assertThat(added.isReady()).isFalse();
+				assertThat(platform.containers).hasSize(2).noneMatch(SimulatedContainer::isDeleted);
+			}, AdviceSimulationTests::repairDns);
 			case ELECTION_RUNNING -> inRunningCluster(reason, 3, (platform, deployment) -> {
 				platform.running().forEach((server) -> server.electsSlowly = true);
 				platform.leader().stepDown();

@@ -275,6 +275,17 @@ class DnsAssumptionSimulationTests extends InstanceScenarios {
 	}
 
 	@Test
+	void applicationThatNeverBecomesReadyStillGetsThreeVoters() {
+		simulate(SEEDS_OF_SCENARIO, true, (platform) -> {
+			for (int i = 0; i < 3; i++) {
+				platform.create(Release.FIRST).slowStart = Duration.ofDays(1);
+			}
+			platform.runSeconds(50, 51);
+			assertThat(platform.voters()).hasSize(3);
+		});
+	}
+
+	@Test
 	void rollingUpdateCanChangeTheSpellingOfTheName() {
 		inKubernetes(1, 3, (platform, deployment) -> {
 			SimulatedContainer added = platform.create(Release.FIRST);

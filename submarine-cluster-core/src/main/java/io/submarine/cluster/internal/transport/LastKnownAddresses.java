@@ -1,0 +1,102 @@
+package io.submarine.cluster.internal.transport;
+
+import java.net.InetAddress;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+
+import io.netty.util.NetUtil;
+import io.submarine.cluster.internal.concurrent.Loop;
+import io.submarine.cluster.internal.concurrent.Scheduler;
+import io.submarine.cluster.internal.security.RateLimitedLog;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Resolves the host names of servers, and falls back to the last successful result if a
+ * lookup fails or is slow. Otherwise, no lost connection could be reopened during a DNS
+ * outage. If an outdated address now belongs to another server, that server rejects the
+ * connection. This class is thread-safe.
+ */
+final class LastKnownAddresses {
+
+	private static final Duration SLOW_LOOK_UP = Duration.ofMillis(500);
+
+	private final RateLimitedLog warnings = new RateLimitedLog(LoggerFactory.getLogger(LastKnownAddresses.class));
+
+	private final Function<String, List<InetAddress>> dns;
+
+	private final Executor blocking;
+
+	private final Scheduler scheduler;
+
+	// The fields below are guarded by "this".
+
+	private final Map<String, List<InetAddress>> known = new HashMap<>();
+
+	/**
+	 * The lookups in progress. Connection attempts share them, because they would
+	 * otherwise queue up faster than an unresponsive name server times out.
+	 */
+	private final Map<String, CompletableFuture<List<InetAddress>>> pending = new HashMap<>();
+
+	LastKnownAddresses(Function<String, List<InetAddress>> dns, Executor blocking, Scheduler scheduler) {
+		this.dns = dns;
+		this.blocking = blocking;
+		this.scheduler = scheduler;
+	}
+
+	/**
+	 * Resolves a host without blocking. The future always completes normally, with an
+	 * empty list if the host is unknown and has never been resolved.
+	 */
+	synchronized CompletableFuture<List<InetAddress>> resolve(String host) {
+		CompletableFuture<List<InetAddress>> lookUp = this.pending.computeIfAbsent(host, this::startLookUp);
+		List<InetAddress> last = this.known.get(host);
+		if (last == null) {
+			return lookUp;
+		}
+		CompletableFuture<List<InetAddress>> result = new CompletableFuture<>();
+		Loop.Task timeout = this.scheduler.schedule(() -> result.complete(last), SLOW_LOOK_UP, Runnable::run);
+		var unused = lookUp.thenAccept((found) -> {
+			timeout.cancel();
+			result.complete(found.isEmpty() ? last : found);
+			if (found.isEmpty()) {
+				this.warnings
+					.warn(("DNS did not resolve the host name '%s' of a server, so this instance uses the last "
+							+ "known address. Check the name server unless that server is being restarted or removed.")
+						.formatted(host));
+			}
+		});
+		return result;
+	}
+
+	private CompletableFuture<List<InetAddress>> startLookUp(String host) {
+		CompletableFuture<List<InetAddress>> lookUp = new CompletableFuture<>();
+		this.blocking.execute(() -> {
+			// Report a result in any case, because a connection attempt that waits for
+			// its addresses is never retried.
+			List<InetAddress> found = List.of();
+			try {
+				found = this.dns.apply(host);
+			}
+			finally {
+				finished(host, found);
+				lookUp.complete(found);
+			}
+		});
+		return lookUp;
+	}
+
+	private synchronized void finished(String host, List<InetAddress> found) {
+		this.pending.remove(host);
+		// DNS discovery uses IP addresses, which keep changing and need no fallback.
+		if (!found.isEmpty() && !NetUtil.isValidIpV4Address(host) && !NetUtil.isValidIpV6Address(host)) {
+			this.known.put(host, found);
+		}
+	}
+
+}
