@@ -5,6 +5,7 @@ import java.util.Optional;
 
 import io.submarine.cluster.discovery.ClusterDirectory;
 import io.submarine.cluster.event.ClusterEventPublisher;
+import io.submarine.cluster.job.ClusterJobs;
 import io.submarine.cluster.lock.ClusterLocks;
 import io.submarine.cluster.metadata.ClusterMetadataTemplate;
 
@@ -65,6 +66,13 @@ public interface Cluster {
 	 * @return the lock operations for this cluster
 	 */
 	ClusterLocks locks();
+
+	/**
+	 * Returns the entry point for inspecting, running, pausing and resuming scheduled
+	 * jobs.
+	 * @return the job operations for this cluster
+	 */
+	ClusterJobs jobs();
 
 	/**
 	 * Returns the publisher for sending events to the members of this cluster.

@@ -11,6 +11,7 @@ import io.submarine.cluster.internal.event.ClusterEventListeners;
 import io.submarine.cluster.internal.node.ClusterNode;
 import io.submarine.cluster.internal.server.JRaftClusterServer;
 import io.submarine.cluster.internal.workbench.LockingInterpreterStarter;
+import io.submarine.cluster.job.ClusterJobs;
 import io.submarine.cluster.lock.ClusterLocks;
 import io.submarine.cluster.lock.LeaderElection;
 import io.submarine.cluster.metadata.ClusterMetadataOperations;
@@ -105,6 +106,12 @@ public final class ClusterAutoConfiguration {
 	@ConditionalOnMissingBean
 	ClusterEventPublisher clusterEventPublisher(Cluster cluster) {
 		return cluster.events();
+	}
+
+	@Bean("submarine.clusterJobs")
+	@ConditionalOnMissingBean
+	ClusterJobs clusterJobs(Cluster cluster) {
+		return cluster.jobs();
 	}
 
 	@Bean("submarine.clusterDirectory")

@@ -231,10 +231,17 @@ record ClusterProperties(@DefaultValue("true") boolean enabled, @DefaultValue("a
 	 * @param maxDelay Maximum delay with which a cron job catches up on a scheduled run
 	 * that no instance could start on time. Only the most recent missed run is caught up.
 	 * If that run is overdue by more than this delay, it is skipped and logged as missed.
+	 * @param longRunThreshold Duration after which a run is reported as long-running in
+	 * the log and in the console. The run is not interrupted.
 	 */
-	record Jobs(@DefaultValue("15m") Duration maxDelay) {
+	record Jobs(@DefaultValue("15m") Duration maxDelay, @DefaultValue("15m") Duration longRunThreshold) {
 
 		Jobs {
+			if (longRunThreshold.isNegative() || longRunThreshold.isZero()) {
+				throw new ClusterStartException(
+						"%s.jobs.long-run-threshold is %s, but must be positive.".formatted(PREFIX, longRunThreshold),
+						"Set the property to a duration that is longer than a normal run of your slowest job.");
+			}
 			if (maxDelay.isNegative()) {
 				throw new ClusterStartException(
 						"%s.jobs.max-delay is %s, but must not be negative.".formatted(PREFIX, maxDelay),

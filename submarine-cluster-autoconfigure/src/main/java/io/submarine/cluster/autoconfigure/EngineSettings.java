@@ -78,7 +78,7 @@ final class EngineSettings {
 		ClientSettings client = client((this.role.self() != null) ? this.role.self().toString() : clientName);
 		return new ClusterNode.Settings(this.role, server, client, transport, this.options.registered, heartbeats(),
 				() -> usage(directory), this.properties.awaitQuorum(), startupTimeout(),
-				this.properties.jobs().maxDelay());
+				this.properties.jobs().maxDelay(), this.properties.jobs().longRunThreshold());
 	}
 
 	private Duration startupTimeout() {

@@ -31,7 +31,7 @@ final class Layers {
 	/** What the API packages are made of, but never show. */
 	private static final Set<String> ENGINE = Set.of("internal.client", "internal.protocol", "internal.lease");
 
-	private static final Set<String> API = Set.of(ROOT, "metadata", "event", "discovery", "lock", "workbench");
+	private static final Set<String> API = Set.of(ROOT, "metadata", "event", "discovery", "lock", "job", "workbench");
 
 	private static final Map<String, Set<String>> MAY_USE = Map.ofEntries(entry(ROOT, Set.of()),
 			entry(STATS, Set.of(ROOT)), entry(CONCURRENT, Set.of()), entry("internal.feed", plus(ENGINE, ROOT)),
@@ -48,7 +48,9 @@ final class Layers {
 			entry("internal.workbench",
 					plus(API, "internal.protocol", "internal.registration", "internal.lock", "internal.discovery")),
 			entry("lock", Set.of(ROOT, "internal.caller")), entry("internal.caller", Set.of()),
-			entry("internal.job", plus(ENGINE, ROOT, "lock", "internal.lock", "internal.caller")),
+			entry("job", Set.of(ROOT)),
+			entry("internal.job",
+					plus(ENGINE, ROOT, "job", "internal.feed", "lock", "internal.lock", "internal.caller")),
 			entry("bridge.locking", plus(API, "internal.caller")),
 			entry("internal.lock",
 					plus(ENGINE, ROOT, "lock", "internal.feed", "internal.registration", "internal.caller")),

@@ -130,6 +130,14 @@ class PropertyCheckTests {
 			.withMessage("submarine.cluster.jobs.max-delay is PT-1S, but must not be negative.");
 	}
 
+	@Test
+	void longRunThresholdMustBePositive() {
+		this.environment.setProperty("submarine.cluster.jobs.long-run-threshold", "0");
+		assertThatException().isThrownBy(this::bind)
+			.havingRootCause()
+			.withMessageContainingAll("jobs.long-run-threshold", "must be positive");
+	}
+
 	private void variables(Map<String, Object> variables) {
 		this.environment.getPropertySources()
 			.addFirst(new SystemEnvironmentPropertySource(variables.keySet() + "-systemEnvironment", variables));

@@ -4,10 +4,12 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
 
 import io.submarine.cluster.internal.job.JobRecord;
+import io.submarine.cluster.internal.job.JobRecord.Control;
 import io.submarine.cluster.internal.job.SimulatedRun;
 import io.submarine.cluster.internal.protocol.Deletion;
 import io.submarine.cluster.internal.protocol.Entry;
@@ -15,6 +17,7 @@ import io.submarine.cluster.internal.protocol.FeedItem;
 import io.submarine.cluster.internal.protocol.FeedRequest;
 import io.submarine.cluster.internal.protocol.Keys;
 import io.submarine.cluster.internal.state.ClusterState;
+import io.submarine.cluster.job.JobRun.Outcome;
 
 /** Checks each change of a job's record, and each run, against the committed state. */
 final class JobInvariants {
@@ -35,6 +38,12 @@ final class JobInvariants {
 	private final Map<Long, Entry> tickets = new HashMap<>();
 
 	private long revision;
+
+	private long instructions;
+
+	void submitted() {
+		this.instructions++;
+	}
 
 	void committed(ClusterState state) {
 		if (state.revision() == this.revision) {
@@ -72,12 +81,36 @@ final class JobInvariants {
 		History.require((back.toMillis() <= 0 || back.compareTo(MAX_CLOCK_SKEW) > 0)
 				&& after.missed() >= before.missed() && token(after) >= token(before), "the record of a job moves back",
 				before, after);
+		checkInstructions(before, after);
 		if (token(after) != token(before)) {
 			History.require(this.tickets.containsKey(token(after)), "a run is recorded without the job's lock", after);
 			this.recorded.add(token(after));
 		}
-		else if (before.run() != null && before.run().outcome() != JobRecord.Outcome.RUNNING) {
+		else if (before.run() != null && before.run().outcome() != Outcome.RUNNING) {
 			History.require(before.run().equals(after.run()), "the outcome of a run changes", before, after);
+		}
+	}
+
+	private void checkInstructions(JobRecord before, JobRecord after) {
+		Control old = before.control();
+		Control current = after.control();
+		History.require(after.runs().size() <= 12, "the history is not bounded", after);
+		History.require(before.toInfo().lastFailure() == null || after.toInfo().lastFailure() != null,
+				"the last failure is lost", before, after);
+		History.require(
+				current.changes() > old.changes()
+						|| (current.changes() == old.changes() && current.paused() == old.paused()),
+				"an instruction is overwritten", before, after);
+		if (current.changes() > old.changes() && Objects.equals(old.disabled(), current.disabled())) {
+			History.require(--this.instructions >= 0, "an instruction is applied twice", before, after);
+		}
+		if (token(after) != token(before)) {
+			History.require(after.run().manual() ? old.requested() != null : !old.paused(),
+					"a run starts without a request or during a pause", before, after);
+			History.require(current.requested() == null, "a request survives its run", after);
+		}
+		else {
+			History.require(old.requested() == null || current.requested() != null, "a request is lost", before, after);
 		}
 	}
 

@@ -27,7 +27,10 @@ import io.submarine.cluster.internal.client.RoutedClusterClient;
 import io.submarine.cluster.internal.client.TestSettings;
 import io.submarine.cluster.internal.concurrent.Loop;
 import io.submarine.cluster.internal.concurrent.SimulatedScheduler;
+import io.submarine.cluster.internal.job.Attempt;
 import io.submarine.cluster.internal.job.Job;
+import io.submarine.cluster.internal.job.JobControl;
+import io.submarine.cluster.internal.job.JobControl.Instruction;
 import io.submarine.cluster.internal.job.JobRecord;
 import io.submarine.cluster.internal.job.Jobs;
 import io.submarine.cluster.internal.job.Schedule;
@@ -75,6 +78,9 @@ final class JobSimulation implements AutoCloseable {
 	/** Is notified of each command before an instance sends it. */
 	BiConsumer<Instance, Command> beforeCommand = (instance, command) -> {
 	};
+
+	/** The exception with which runs finish, or null if they succeed. */
+	@Nullable Throwable failure;
 
 	private final JobInvariants invariants = new JobInvariants();
 
@@ -207,7 +213,7 @@ final class JobSimulation implements AutoCloseable {
 
 	}
 
-	record Start(String job, Instant planned, Instant at, String instance) {
+	record Start(String job, Instant planned, Instant at, String instance, boolean manual) {
 	}
 
 	final class Instance {
@@ -226,7 +232,10 @@ final class JobSimulation implements AutoCloseable {
 
 		private final TicketLocks locks;
 
-		private final Jobs jobs;
+		final Jobs jobs;
+
+		/** How far the clock has been set back. */
+		Duration setBack = Duration.ZERO;
 
 		/** What waits for a thread. */
 		private final Queue<Runnable> waiting = new ArrayDeque<>();
@@ -247,20 +256,34 @@ final class JobSimulation implements AutoCloseable {
 				.build(), this.network, null, this.scheduler);
 			this.locks = new TicketLocks(this.client, () -> name, Duration.ofSeconds(9), LIMIT, (event) -> {
 			});
-			this.jobs = new Jobs(this.client, this.locks, () -> name, LIMIT, Duration.ofMinutes(15));
+			this.jobs = new Jobs(this.client, this.locks, () -> name, LIMIT, Duration.ofMinutes(15),
+					Duration.ofMinutes(15));
 			this.client.start();
 			this.locks.joinElections();
 			this.jobs.add(tasks.stream().map(this::job).toList());
 		}
 
 		private Job job(Task task) {
-			return new Job(task.name(), task.schedule(), () -> now().plus(this.skew), (attempt) -> {
-				this.waiting.add(() -> {
-					var unused = SimulatedRun.begin(attempt)
-						.whenComplete((run, failure) -> begun(task, run.orElse(null)));
-				});
+			return new Job(task.name(), task.schedule(), () -> now().plus(this.skew).minus(this.setBack), (attempt) -> {
+				this.waiting.add(() -> begin(task, attempt, () -> {
+					this.freeThreads++;
+					takeThread();
+				}));
+				attempt.ifSchedulerIsBusy(() -> begin(task, attempt, () -> {
+				}));
 				takeThread();
 			});
+		}
+
+		private void begin(Task task, Attempt attempt, Runnable releaseThread) {
+			var unused = SimulatedRun.begin(attempt)
+				.whenComplete((run, failure) -> begun(task, run.orElse(null), releaseThread));
+		}
+
+		CompletableFuture<JobRecord> instruct(String job, Instruction instruction) {
+			note(this.name + " submits " + instruction + " for '" + job + "'");
+			JobSimulation.this.invariants.submitted();
+			return new JobControl(this.jobs).submit(job, instruction);
 		}
 
 		private void takeThread() {
@@ -270,13 +293,13 @@ final class JobSimulation implements AutoCloseable {
 			}
 		}
 
-		private void begun(Task task, @Nullable SimulatedRun run) {
+		private void begun(Task task, @Nullable SimulatedRun run, Runnable releaseThread) {
 			try {
 				if (run != null) {
 					JobSimulation.this.invariants.started(task.name(), run);
 					History.require(!run.planned().isAfter(now().plus(this.skew)), "a run starts early", run);
 				}
-				this.loop.execute(() -> work(task, run));
+				this.loop.execute(() -> work(task, run, releaseThread));
 			}
 			catch (AssertionError ex) {
 				// The future that has called this method would swallow the error.
@@ -302,19 +325,18 @@ final class JobSimulation implements AutoCloseable {
 			}
 		}
 
-		private void work(Task task, @Nullable SimulatedRun run) {
+		private void work(Task task, @Nullable SimulatedRun run, Runnable releaseThread) {
 			if (run != null) {
-				JobSimulation.this.starts.add(new Start(task.name(), run.planned(), now(), this.name));
+				JobSimulation.this.starts.add(new Start(task.name(), run.planned(), now(), this.name, run.manual()));
 				note(this.name + " runs '" + task.name() + "' for " + run.planned());
 			}
 			this.loop.schedule(() -> {
 				if (run != null) {
 					note(this.name + " has run '" + task.name() + "'");
 					JobSimulation.this.invariants.ended(run);
-					run.end();
+					run.end(JobSimulation.this.failure);
 				}
-				this.freeThreads++;
-				takeThread();
+				releaseThread.run();
 			}, (run != null) ? task.duration().get() : Duration.ZERO);
 		}
 

@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
+import io.submarine.cluster.internal.job.JobControl.Instruction;
 import io.submarine.cluster.internal.job.Schedule;
 import io.submarine.cluster.internal.job.Schedule.Cron;
 import io.submarine.cluster.internal.protocol.Command;
@@ -160,6 +161,64 @@ class JobSimulationTests {
 		});
 	}
 
+	@Test
+	void manualRunsAndPausesSurviveFaultsAndClockCorrections() {
+		forSeeds(25, (simulation) -> {
+			Task often = new Task("often", OFTEN, () -> {
+				simulation.failure = (simulation.random.nextInt(15) == 0) ? new IllegalStateException("failed") : null;
+				if (simulation.random.nextInt(10) == 0) {
+					simulation.note("the clocks are set back during a run");
+					simulation.instances.forEach((instance) -> instance.setBack = instance.setBack.plusSeconds(3));
+				}
+				return upTo(simulation, 3_000);
+			});
+			Runnable start = () -> start(simulation, 3,
+					simulation.random.nextBoolean() ? List.of(often) : List.of(often, new Task("other", DAILY)));
+			Stream.of(start, start, start).forEach(Runnable::run);
+			simulation.await("a record", Duration.ofSeconds(30), () -> simulation.hasRecord("often"));
+			Instant from = simulation.record("often").coveredUntil();
+			disturbAttempts(simulation);
+			for (int step = 0; step < 30; step++) {
+				simulation.advance(upTo(simulation, 4_000));
+				Instance operator = simulation.instances.get(simulation.random.nextInt(3));
+				if (!operator.scheduler.isPaused()) {
+					var unused = operator.instruct("often", Instruction.values()[simulation.random.nextInt(3)]);
+				}
+				if (simulation.random.nextInt(3) == 0) {
+					disturb(simulation, start);
+				}
+			}
+			heal(simulation);
+			simulation.advance(Duration.ofSeconds(45));
+			assertThat(simulation.record("often").control().requested()).as("the waiting request").isNull();
+			var unused = simulation.instances.get(2).instruct("often", Instruction.RESUME);
+			int before = simulation.starts("often").size();
+			simulation.await("runs after the pause", Duration.ofMinutes(1),
+					() -> simulation.starts("often").size() > before + 3);
+			checkTimes(simulation, "often", OFTEN, from, simulation.record("often").coveredUntil());
+		});
+	}
+
+	@Test
+	void hungJobsDoNotStopAnotherJob() {
+		forSeeds(100, (simulation) -> {
+			List<Task> tasks = List.of(new Task("often", OFTEN), new Task("hung", OFTEN, () -> Duration.ofDays(1)),
+					new Task("stuck", new Schedule.FixedDelay(Duration.ofSeconds(1), Duration.ZERO),
+							() -> Duration.ofDays(1)));
+			Runnable start = () -> start(simulation, 0, tasks);
+			Stream.of(start, start).forEach(Runnable::run);
+			for (int step = 0; step < 8; step++) {
+				simulation.advance(upTo(simulation, 6_000));
+				disturb(simulation, start);
+			}
+			heal(simulation);
+			simulation.advance(Duration.ofSeconds(30));
+			int before = simulation.starts("often").size();
+			simulation.advance(Duration.ofSeconds(20));
+			assertThat(simulation.starts("often").size() - before).as("runs of the healthy job").isBetween(9, 11);
+		});
+	}
+
 	private static void forSeeds(int share, Consumer<JobSimulation> scenario) {
 		Seeds.forEach(Seeds.count(1_000) / share, (seed) -> run(seed, scenario));
 	}
@@ -299,7 +358,8 @@ class JobSimulationTests {
 	}
 
 	private static void checkTimes(JobSimulation simulation, String job, Cron cron, Instant from, Instant until) {
-		List<Instant> known = new ArrayList<>(simulation.starts(job).stream().map(Start::planned).toList());
+		List<Instant> known = new ArrayList<>(
+				simulation.starts(job).stream().filter((run) -> !run.manual()).map(Start::planned).toList());
 		assertThat(known).as("started times of " + job).doesNotHaveDuplicates();
 		known.addAll(simulation.reported(job, cron));
 		Set<Instant> all = Set.copyOf(known);

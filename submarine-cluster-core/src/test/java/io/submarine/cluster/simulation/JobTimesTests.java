@@ -5,10 +5,10 @@ import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-import io.submarine.cluster.internal.job.JobRecord.Outcome;
 import io.submarine.cluster.internal.job.Jobs.Cause;
 import io.submarine.cluster.internal.job.Schedule;
 import io.submarine.cluster.internal.protocol.Keys;
+import io.submarine.cluster.job.JobRun.Outcome;
 import io.submarine.cluster.simulation.JobSimulation.Instance;
 import io.submarine.cluster.simulation.JobSimulation.Start;
 import io.submarine.cluster.simulation.JobSimulation.Task;
@@ -169,15 +169,21 @@ class JobTimesTests {
 	}
 
 	@Test
-	void jobThatHangsIsWarnedOfAndSoIsTheOneBehindIt() {
-		start(new Task("hangs", new Schedule.FixedRate(ofMinutes(1), Duration.ZERO), () -> ofHours(9)),
+	void hungJobIsReportedAndDoesNotBlockAnotherJob() {
+		Instance instance = start(
+				new Task("hangs", new Schedule.FixedRate(ofMinutes(1), Duration.ZERO), () -> ofHours(9)),
 				new Task("job", new Schedule.FixedRate(ofMinutes(1), ofSeconds(5))));
 		this.simulation.advance(ofMinutes(14));
+		assertThat(planned()).hasSize(15);
+		assertThat(instance.jobs.running("hangs")).isBetween(ofMinutes(14), ofMinutes(15));
+		assertThat(instance.jobs.overdue("hangs")).isBetween(ofMinutes(13), ofMinutes(14));
+		assertThat(instance.jobs.running("job")).isZero();
+		assertThat(instance.jobs.overdue("job")).isZero();
 		assertThat(this.simulation.warnings()).isEmpty();
 		this.simulation.advance(ofMinutes(3));
-		assertThat(this.simulation.warnings()).satisfiesExactly(
-				(first) -> assertThat(first).contains("'job' is overdue by 900 s", "no free thread"),
-				(second) -> assertThat(second).contains("'hangs' is overdue", "has not finished"));
+		assertThat(this.simulation.warnings()).singleElement()
+			.asString()
+			.contains("'hangs' has been running for more than 900 s");
 	}
 
 	@Test

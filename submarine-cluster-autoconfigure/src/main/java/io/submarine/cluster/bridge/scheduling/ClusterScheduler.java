@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Delayed;
 import java.util.concurrent.Future;
@@ -15,6 +16,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
+import io.submarine.cluster.internal.job.Attempt;
 import io.submarine.cluster.internal.job.Job;
 import io.submarine.cluster.internal.job.Jobs;
 import io.submarine.cluster.internal.job.Schedule;
@@ -26,6 +28,7 @@ import org.slf4j.LoggerFactory;
 import org.springframework.scheduling.TaskScheduler;
 import org.springframework.scheduling.Trigger;
 import org.springframework.scheduling.support.SimpleTriggerContext;
+import org.springframework.scheduling.support.TaskUtils;
 
 /**
  * A {@link TaskScheduler} decorator that turns tasks with the qualifier
@@ -48,6 +51,11 @@ final class ClusterScheduler implements TaskScheduler {
 	// The fields below are guarded by "this".
 
 	private final List<ClusterTask> tasks = new ArrayList<>();
+
+	/**
+	 * The tasks that withdraw the declarations of disabled jobs.
+	 */
+	private final List<Runnable> disabled = new ArrayList<>();
 
 	private @Nullable Future<?> keepAlive;
 
@@ -124,7 +132,7 @@ final class ClusterScheduler implements TaskScheduler {
 		}
 		// Include a sample execution time in the description, so that a change of time
 		// zone is detected as a change of schedule.
-		return new Schedule.Cron(trigger + ", such as " + after.apply(EXAMPLE), after);
+		return new Schedule.Cron(trigger + Schedule.SAMPLE + after.apply(EXAMPLE), after);
 	}
 
 	private @Nullable ScheduledFuture<?> route(Runnable task,
@@ -155,13 +163,9 @@ final class ClusterScheduler implements TaskScheduler {
 		for (ClusterTask task : this.tasks) {
 			String name = names.get(task.work);
 			if (task.job == null && name != null && task.node != null) {
-				jobs = task.node.jobs();
-				// Wrap the work in a task without a qualifier. Spring would otherwise
-				// treat the qualifier as the name of a scheduler bean and try to look it
-				// up.
-				Job job = new Job(task.node.applicationName() + "/" + name, task.schedule, getClock(), (attempt) -> {
-					var unused = this.target.schedule(() -> attempt.run(task.work), getClock().instant());
-				});
+				jobs = task.node.localJobs();
+				Job job = new Job(task.node.applicationName() + "/" + name, task.schedule, getClock(),
+						(attempt) -> dispatch(attempt, task.work));
 				warnIfTaken(job.name());
 				task.job = job;
 				added.add(job);
@@ -171,6 +175,32 @@ final class ClusterScheduler implements TaskScheduler {
 			jobs.add(added);
 			keepJvmAlive();
 		}
+	}
+
+	private void dispatch(Attempt attempt, Runnable work) {
+		// Wrap the work in a task without a qualifier. Spring would otherwise treat the
+		// qualifier as the name of a scheduler bean and try to look it up.
+		Runnable task = () -> attempt.run(work);
+		ScheduledFuture<?> queued = this.target.schedule(task, getClock().instant());
+		// The future of a thread pool is the queued task itself. Running that future
+		// applies the scheduler's TaskDecorator and ErrorHandler on the spare thread too.
+		attempt.ifSchedulerIsBusy((queued instanceof Runnable decorated) ? decorated
+				: TaskUtils.decorateTaskWithErrorHandler(task, null, true));
+	}
+
+	/**
+	 * Declares the jobs that are disabled with the cron expression {@code -}, for which
+	 * Spring creates no task.
+	 */
+	synchronized void declareDisabled(ClusterNode node, Set<String> names) {
+		withdrawDisabled();
+		names.forEach((name) -> this.disabled
+			.add(node.localJobs().addDisabled(node.applicationName() + "/" + name, getClock())));
+	}
+
+	private synchronized void withdrawDisabled() {
+		this.disabled.forEach(Runnable::run);
+		this.disabled.clear();
 	}
 
 	private synchronized void warnIfTaken(String name) {
@@ -200,13 +230,14 @@ final class ClusterScheduler implements TaskScheduler {
 	 * that other instances run them.
 	 */
 	synchronized void deactivate() {
+		withdrawDisabled();
 		deactivate(this.tasks);
 	}
 
 	private static void deactivate(List<ClusterTask> tasks) {
 		ClusterNode node = tasks.isEmpty() ? null : tasks.get(0).node;
 		if (node != null) {
-			node.jobs().remove(tasks.stream().map((task) -> task.job).filter(Objects::nonNull).toList());
+			node.localJobs().remove(tasks.stream().map((task) -> task.job).filter(Objects::nonNull).toList());
 			tasks.forEach((task) -> task.job = null);
 		}
 	}
@@ -216,6 +247,7 @@ final class ClusterScheduler implements TaskScheduler {
 	 * a new election after each removal.
 	 */
 	synchronized void close() {
+		withdrawDisabled();
 		remove(List.copyOf(this.tasks));
 	}
 
@@ -262,7 +294,7 @@ final class ClusterScheduler implements TaskScheduler {
 		@Override
 		public long getDelay(TimeUnit unit) {
 			Job active = this.job;
-			Instant next = (active != null && this.node != null) ? this.node.jobs().nextRun(active) : null;
+			Instant next = (active != null && this.node != null) ? this.node.localJobs().nextRun(active) : null;
 			return (next != null) ? unit.convert(until(next)) : 0;
 		}
 

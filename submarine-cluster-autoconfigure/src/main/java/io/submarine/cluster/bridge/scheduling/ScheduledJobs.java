@@ -91,6 +91,11 @@ final class ScheduledJobs implements MergedBeanDefinitionPostProcessor, Scheduli
 	 */
 	private final Set<String> initializing = new HashSet<>();
 
+	/**
+	 * The names of the jobs whose cron expression is {@code -}.
+	 */
+	private final Set<String> disabled = new HashSet<>();
+
 	private @Nullable ScheduledTaskRegistrar registrar;
 
 	private @Nullable ClusterScheduler scheduler;
@@ -204,7 +209,11 @@ final class ScheduledJobs implements MergedBeanDefinitionPostProcessor, Scheduli
 		// Number the jobs separately for each bean object, so that a bean that is
 		// re-created by a refresh gets the same job names as before.
 		Map<String, Iterator<String>> unused = new HashMap<>();
-		found.forEach((method) -> unused.put(method.getName(), jobNames(method).iterator()));
+		found.forEach((method) -> unused.put(method.getName(), jobNames(method, false).iterator()));
+		for (Method method : found) {
+			jobNames(method, false).forEach((name) -> this.disabled.remove(bean + "." + name));
+			jobNames(method, true).forEach((name) -> this.disabled.add(bean + "." + name));
+		}
 		for (Runnable task : tasks) {
 			String text = task.toString();
 			Iterator<String> next = unused.get(text.substring(text.lastIndexOf('.') + 1));
@@ -219,14 +228,14 @@ final class ScheduledJobs implements MergedBeanDefinitionPostProcessor, Scheduli
 	}
 
 	/**
-	 * Returns one job name for each task that Spring creates for the method. A disabled
-	 * schedule gets no name but still uses up its number, because it may be enabled on
-	 * other instances and the names must match on all instances.
+	 * Returns the job names of either the enabled or the disabled schedules of a method.
+	 * A disabled schedule has no task but still uses up its number, because it may be
+	 * enabled on other instances and the names must match on all instances.
 	 */
-	private List<String> jobNames(Method method) {
+	private List<String> jobNames(Method method, boolean off) {
 		List<Scheduled> schedules = jobSchedules(method);
 		return IntStream.range(0, schedules.size())
-			.filter((i) -> !Scheduled.CRON_DISABLED.equals(resolve(schedules.get(i).cron())))
+			.filter((i) -> off == Scheduled.CRON_DISABLED.equals(resolve(schedules.get(i).cron())))
 			.mapToObj((i) -> method.getName() + ((i > 0) ? "#" + (i + 1) : ""))
 			.toList();
 	}
@@ -315,6 +324,10 @@ final class ScheduledJobs implements MergedBeanDefinitionPostProcessor, Scheduli
 	}
 
 	private synchronized void activate() {
+		ClusterNode node = (this.names.isEmpty() && this.disabled.isEmpty()) ? null : node();
+		if (node != null && this.scheduler != null) {
+			this.scheduler.declareDisabled(node, this.disabled);
+		}
 		if (this.registrar == null || this.scheduler == null || this.names.isEmpty()) {
 			return;
 		}

@@ -5,8 +5,9 @@
  * finds and names the methods and validates the configuration. {@code ClusterScheduler}
  * receives the corresponding tasks from Spring.
  * <p>
- * Jobs run on the threads of the application's own task scheduler. While the cluster has
- * no quorum, jobs do not start on any instance.
+ * Jobs run on the threads of the application's own task scheduler, or on spare threads
+ * while that scheduler is busy. While the cluster has no quorum, jobs do not start on any
+ * instance.
  */
 @NullMarked
 package io.submarine.cluster.bridge.scheduling;

@@ -5,9 +5,7 @@ import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 
-import io.submarine.cluster.Cluster;
 import io.submarine.cluster.ClusterMember;
 import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.ClusterView;
@@ -16,7 +14,6 @@ import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.discovery.ClusterDirectory;
 import io.submarine.cluster.discovery.MemberReport;
 import io.submarine.cluster.internal.discovery.FeedClusterDirectory;
-import io.submarine.cluster.internal.job.JobRecord;
 import io.submarine.cluster.internal.lock.Ticket;
 import io.submarine.cluster.internal.lock.TicketLocks;
 import io.submarine.cluster.internal.node.ClusterParts;
@@ -25,7 +22,6 @@ import io.submarine.cluster.internal.stats.MonitoredServer;
 import io.submarine.cluster.internal.stats.ReplicaView;
 import io.submarine.cluster.internal.stats.ServerStats;
 import io.submarine.cluster.internal.stats.VotersView;
-import io.submarine.cluster.metadata.ReadOptions;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.actuate.endpoint.OperationResponseBody;
@@ -50,19 +46,20 @@ final class ClusterDescriptors {
 
 	}
 
-	record Status(String cluster, String self, String role, String status, @Nullable String reason,
-			@Nullable String waitingFor, @Nullable String serverFailure, @Nullable String leader,
-			@Nullable Quorum quorum, long term, long revision, Duration staleness, boolean drained,
-			@Nullable Server server) implements OperationResponseBody {
+	record Status(String cluster, @Nullable String application, String self, String role, String status,
+			@Nullable String reason, @Nullable String waitingFor, @Nullable String serverFailure,
+			@Nullable String leader, @Nullable Quorum quorum, long term, long revision, Duration staleness,
+			boolean drained, @Nullable Server server) implements OperationResponseBody {
 
 		static Status of(ClusterParts parts) {
 			ClusterView view = parts.cluster().view();
 			MonitoredServer server = parts.server();
 			VotersView voters = voters(server);
-			return new Status(view.cluster(), view.self(), view.role().name(), view.status().name(), view.detail(),
-					voters.waitingFor(), (server != null) ? server.failure() : null, text(view.leader()),
-					Quorum.of(view, voters), view.term(), view.revision(), view.staleness(),
-					parts.cluster().isDrained(), (server != null) ? Server.of(server.stats()) : null);
+			return new Status(view.cluster(), parts.application(), view.self(), view.role().name(),
+					view.status().name(), view.detail(), voters.waitingFor(),
+					(server != null) ? server.failure() : null, text(view.leader()), Quorum.of(view, voters),
+					view.term(), view.revision(), view.staleness(), parts.cluster().isDrained(),
+					(server != null) ? Server.of(server.stats()) : null);
 		}
 
 	}
@@ -204,35 +201,6 @@ final class ClusterDescriptors {
 	 */
 	record Tree(long revision, List<String> folders, List<ReplicaView.StoredEntry> entries,
 			@Nullable String next) implements OperationResponseBody {
-
-	}
-
-	/**
-	 * A page of the jobs of all instances. {@code next} is the {@code after} parameter
-	 * for the next page, or {@code null} on the last page.
-	 */
-	record Jobs(int total, List<Job> jobs, @Nullable String next) implements OperationResponseBody {
-
-		static Jobs of(Cluster cluster, Selection selection) {
-			List<Job> all = cluster.metadata()
-				.list(Keys.JOBS, byte[].class, ReadOptions.local())
-				.values()
-				.stream()
-				.flatMap((value) -> Stream.ofNullable(JobRecord.parse(value)))
-				.filter((record) -> selection.matches(record.name()))
-				.map(Job::of)
-				.toList();
-			Selection.Page<Job> page = selection.page(all, Job::name);
-			return new Jobs(all.size(), page.items(), page.next());
-		}
-
-	}
-
-	record Job(String name, String schedule, JobRecord.@Nullable Run lastRun, @Nullable Instant nextRun, long missed) {
-
-		static Job of(JobRecord record) {
-			return new Job(record.name(), record.schedule(), record.run(), record.next(), record.missed());
-		}
 
 	}
 

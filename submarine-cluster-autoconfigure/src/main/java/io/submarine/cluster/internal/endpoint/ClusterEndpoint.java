@@ -2,6 +2,7 @@ package io.submarine.cluster.internal.endpoint;
 
 import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -11,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 
 import io.submarine.cluster.Cluster;
 import io.submarine.cluster.ClusterMember;
@@ -22,6 +24,7 @@ import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.NotAppliedException.Reason;
 import io.submarine.cluster.OutcomeUnknownException;
 import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.concurrent.Clock;
 import io.submarine.cluster.internal.lock.TicketLocks;
 import io.submarine.cluster.internal.node.ClusterParts;
 import io.submarine.cluster.internal.stats.MonitoredServer;
@@ -109,7 +112,8 @@ public class ClusterEndpoint {
 			case "status" -> ClusterDescriptors.Status.of(shown);
 			case "peers" -> ClusterDescriptors.Peers.of(shown);
 			case "members" -> ClusterDescriptors.Members.of(shown, (limit != null) ? selection : selection.unlimited());
-			case "jobs" -> ClusterDescriptors.Jobs.of(shown.cluster(), selection);
+			case "jobs" -> JobPage.of(shown, selection, this.showEntries == ShowEntries.VALUES,
+					Instant.ofEpochMilli(Clock.SYSTEM.wallMillis()));
 			case "locks" -> ClusterDescriptors.Locks.of(locks(shown), selection, names);
 			case "entries" -> {
 				checkEntriesAreShown();
@@ -237,7 +241,8 @@ public class ClusterEndpoint {
 	 * has completed.
 	 * @param cluster the name of the cluster
 	 * @param operation {@code transfer-leadership}, {@code snapshot}, {@code expel},
-	 * {@code drain}, {@code undrain}, {@code recover}, {@code put} or {@code delete}
+	 * {@code drain}, {@code undrain}, {@code recover}, {@code run-job},
+	 * {@code pause-job}, {@code resume-job}, {@code put} or {@code delete}
 	 * @param server for {@code transfer-leadership}, the address of the new Raft leader
 	 * (by default, the most up-to-date server)
 	 * @param member for {@code expel}, the ID of the member to remove
@@ -249,12 +254,13 @@ public class ClusterEndpoint {
 	 * @param value for {@code put}, the new value as JSON
 	 * @param valueBase64 for {@code put}, the new value as Base64-encoded bytes, as an
 	 * alternative to {@code value}
+	 * @param job for the operations on a job, the name of the job
 	 * @return a description of the result
 	 */
 	@WriteOperation
 	public OperationResponseBody operate(@Selector String cluster, @Selector String operation, @Nullable String server,
 			@Nullable String member, @Nullable String lost, @Nullable String key, @Nullable Long modRevision,
-			@Nullable String value, @Nullable String valueBase64) {
+			@Nullable String value, @Nullable String valueBase64, @Nullable String job) {
 		ClusterParts operated = cluster(this.clusters, cluster);
 		String outcome = switch (operation) {
 			case "transfer-leadership" -> transferLeadership(server(operated), server);
@@ -263,6 +269,11 @@ public class ClusterEndpoint {
 			case "drain" -> drain(operated.cluster());
 			case "undrain" -> undrain(operated.cluster());
 			case "recover" -> recover(server(operated), lost);
+			case "run-job" ->
+				"A run of job '%s' was requested.".formatted(control(job, operated.cluster().jobs()::runNow));
+			case "pause-job" ->
+				"Job '%s' is paused on all instances.".formatted(control(job, operated.cluster().jobs()::pause));
+			case "resume-job" -> "Job '%s' is resumed.".formatted(control(job, operated.cluster().jobs()::resume));
 			case "put" -> {
 				checkEntriesAreShown();
 				yield Entries.put(operated.cluster(), key, modRevision, value, valueBase64);
@@ -273,10 +284,26 @@ public class ClusterEndpoint {
 			}
 			default -> throw new EndpointProblemException(404,
 					("Unknown operation '%s'. The available operations are transfer-leadership, snapshot, "
-							+ "expel, drain, undrain, recover, put and delete.")
+							+ "expel, drain, undrain, recover, run-job, pause-job, resume-job, put and delete.")
 						.formatted(operation));
 		};
 		return new ClusterDescriptors.Done(cluster, operation, outcome);
+	}
+
+	private static String control(@Nullable String job, Consumer<String> operation) {
+		if (job == null || job.isBlank()) {
+			throw new EndpointProblemException(400, "The parameter 'job' is missing. Set it to the name of the job.");
+		}
+		try {
+			operation.accept(job);
+			return job;
+		}
+		catch (NotAppliedException ex) {
+			if (ex.reason() != Reason.INVALID_REQUEST) {
+				throw ex;
+			}
+			throw new EndpointProblemException(404, String.valueOf(ex.getMessage()), ex);
+		}
 	}
 
 	private static String transferLeadership(ClusterServer server, @Nullable String successor) {
@@ -438,8 +465,8 @@ public class ClusterEndpoint {
 		KEYS,
 
 		/**
-		 * Expose the values in addition to the keys, versions and sizes. Sensitive values
-		 * are not masked.
+		 * Expose the values and the exception messages of jobs in addition to the keys,
+		 * versions and sizes. Sensitive values are not masked.
 		 */
 		VALUES
 

@@ -100,6 +100,7 @@ public class ClusterEndpointWebExtension {
 	 * @param modRevision the expected {@code modRevision} of the entry
 	 * @param value the new value as JSON
 	 * @param valueBase64 the new value as Base64-encoded bytes
+	 * @param job the name of the job to run, pause or resume
 	 * @param self the instance for which the request is intended. If this parameter is
 	 * set, any other instance rejects the request.
 	 * @return a description of the result, or problem details with status 400, 403, 404,
@@ -108,11 +109,12 @@ public class ClusterEndpointWebExtension {
 	@WriteOperation
 	public WebEndpointResponse<Object> operate(@Selector String cluster, @Selector String operation,
 			@Nullable String server, @Nullable String member, @Nullable String lost, @Nullable String key,
-			@Nullable Long modRevision, @Nullable String value, @Nullable String valueBase64, @Nullable String self) {
+			@Nullable Long modRevision, @Nullable String value, @Nullable String valueBase64, @Nullable String job,
+			@Nullable String self) {
 		return respond(() -> {
 			this.endpoint.checkSelf(cluster, self);
-			return this.endpoint.operate(cluster, operation, server, member, lost, key, modRevision, value,
-					valueBase64);
+			return this.endpoint.operate(cluster, operation, server, member, lost, key, modRevision, value, valueBase64,
+					job);
 		});
 	}
 

@@ -2,7 +2,6 @@ package io.submarine.cluster.internal.metrics;
 
 import java.util.Collection;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -85,14 +84,7 @@ public final class ClusterMetrics implements MeterBinder {
 			}
 			Jobs jobs = parts.jobs();
 			if (jobs != null) {
-				meters.time("jobs.overdue",
-						"Time since the oldest run that this instance has not started yet became due", jobs::overdue);
-				// The tag is called "name" because Prometheus uses the label "job" to
-				// identify the scrape target.
-				jobs.observe((job, cause, missed) -> meters.with("name", job)
-					.with("cause", cause.name().toLowerCase(Locale.ROOT))
-					.count("jobs.missed", "Number of scheduled runs of a job that did not start or were interrupted",
-							missed::getAsLong));
+				jobs.observe(new JobMeters(jobs, meters));
 			}
 			MonitoredServer server = parts.server();
 			if (server != null) {

@@ -76,12 +76,15 @@ class ClusterEndpointOverJmxTests {
 			MBeanServer beans = ManagementFactory.getPlatformMBeanServer();
 			ObjectName name = name(beans);
 			await().atMost(TIMEOUT).until(() -> context.getBean(ClusterServer.class).view().leader() != null);
-			String[] types = { STRING, STRING, STRING, STRING, STRING, STRING, Long.class.getName(), STRING, STRING };
+			String[] types = { STRING, STRING, STRING, STRING, STRING, STRING, Long.class.getName(), STRING, STRING,
+					STRING };
 			Map<?, ?> done = map(beans.invoke(name, "operate",
-					new Object[] { "submarine-server", "snapshot", null, null, null, null, null, null, null }, types));
+					new Object[] { "submarine-server", "snapshot", null, null, null, null, null, null, null, null },
+					types));
 			assertThat(done.get("outcome")).isEqualTo("An up-to-date snapshot is on disk.");
 			assertThatThrownBy(() -> beans.invoke(name, "operate",
-					new Object[] { "submarine-server", "expel", null, "nobody", null, null, null, null, null }, types))
+					new Object[] { "submarine-server", "expel", null, "nobody", null, null, null, null, null, null },
+					types))
 				.hasMessageContaining("No member with the ID 'nobody'");
 		});
 	}

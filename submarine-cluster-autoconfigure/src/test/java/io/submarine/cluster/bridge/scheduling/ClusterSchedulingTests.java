@@ -85,7 +85,8 @@ class ClusterSchedulingTests {
 		ran.clear();
 		await().until(() -> ran.size() == 4 && !second.ran.isEmpty());
 		assertThat(second.ran).containsOnlyKeys("plain");
-		assertThat(ran.get("rate")).as("a thread of Boot's scheduler").startsWith("scheduling-");
+		await().untilAsserted(
+				() -> assertThat(ran.get("rate")).as("a thread of Boot's scheduler").startsWith("scheduling-"));
 		await().untilAsserted(() -> assertThat(leader.getBean(ScheduledTaskHolder.class).getScheduledTasks())
 			.anyMatch((task) -> task.toString().endsWith("later") && task.nextExecution() != null));
 		leader.getBean(Cluster.class).drain(Duration.ofSeconds(30));
@@ -271,9 +272,10 @@ class ClusterSchedulingTests {
 				.isEqualTo("java.lang.IllegalStateException"));
 		JsonNode first = jobs(cluster, "shop/lazy.send").at("/jobs/0");
 		assertThat(first.at("/lastRun/outcome").asString()).isEqualTo("FAILED");
-		assertThat(first.at("/schedule").asString()).isEqualTo("fixed rate PT1H");
-		assertThat(jobs(cluster, "shop/lazy.send#2").at("/jobs/0/schedule").asString())
-			.endsWith("such as 2020-12-31T15:00:00Z");
+		assertThat(first.at("/schedule").asString()).isEqualTo("fixed rate 1 h");
+		assertThat(jobs(cluster, "shop/lazy.send#2").at("/jobs/0/schedule").asString()).isEqualTo("cron 0 0 0 1 1 *");
+		assertThat(cluster.metadata().get("_cluster/jobs/shop/lazy.send#2", byte[].class).orElseThrow()).asString()
+			.contains("such as 2020-12-31T15:00:00Z");
 		assertThat(jobs(cluster, "shop/lazy.send#2").at("/jobs/0/nextRun").asString()).as("in the zone of the job")
 			.endsWith("-12-31T15:00:00Z");
 		await().untilAsserted(() -> assertThat(((TicketLocks) cluster.locks()).tickets("", false)).hasSize(1));
@@ -320,7 +322,8 @@ class ClusterSchedulingTests {
 	void missedTimesAreCountedByAMeter() {
 		ClusterNode node = this.instances.start(Tasks.class, "spring.application.name=shop").getBean(ClusterNode.class);
 		SimpleMeterRegistry meters = new SimpleMeterRegistry();
-		new ClusterMetrics(List.of(new ClusterParts(node, null, null, node.locks(), node.jobs())), null).bindTo(meters);
+		new ClusterMetrics(List.of(new ClusterParts(node, null, null, node.locks(), node.localJobs())), null)
+			.bindTo(meters);
 		await().until(
 				() -> !jobs(node, null).findValues("lastRun").isEmpty() && jobs(node, null).at("/total").asInt() == 5);
 		String job = jobs(node, null).findValuesAsString("name").get(0);

@@ -199,7 +199,7 @@ class ClusterEndpointTests {
 
 	@Test
 	void operationForAnotherProcessIsRefused() {
-		assertProblem(this.web.operate(NAME, "drain", null, null, null, null, null, null, null, "b:2"), 409,
+		assertProblem(this.web.operate(NAME, "drain", null, null, null, null, null, null, null, null, "b:2"), 409,
 				"The request is intended for instance b:2, but was received by a:1");
 		verify(this.cluster, never()).drain(any());
 	}
@@ -266,7 +266,7 @@ class ClusterEndpointTests {
 	}
 
 	private WebEndpointResponse<?> operate(String operation, @Nullable String target) {
-		return this.web.operate(NAME, operation, target, target, target, null, null, null, null, null);
+		return this.web.operate(NAME, operation, target, target, target, null, null, null, null, null, null);
 	}
 
 	private void assertProblem(WebEndpointResponse<?> answer, int status, String detail) {

@@ -181,7 +181,7 @@ class EntriesTests {
 	void entriesThatAreNotShownAreNotChanged(String operation) {
 		long revision = metadata.put("hidden", 1).modRevision();
 		ClusterEndpointWebExtension closed = endpoint(ShowEntries.NONE);
-		assertProblem(closed.operate(NAME, operation, null, null, null, "hidden", revision, "2", null, null), 403,
+		assertProblem(closed.operate(NAME, operation, null, null, null, "hidden", revision, "2", null, null, null), 403,
 				"show-entries");
 		assertProblem(closed.look(NAME, "tree", null, null, null, null), 403, "show-entries");
 		assertThat(metadata.get("hidden", Integer.class)).contains(1);
@@ -240,11 +240,11 @@ class EntriesTests {
 	}
 
 	private WebEndpointResponse<Object> put(String key, Long modRevision, String value, String base64) {
-		return this.web.operate(NAME, "put", null, null, null, key, modRevision, value, base64, null);
+		return this.web.operate(NAME, "put", null, null, null, key, modRevision, value, base64, null, null);
 	}
 
 	private WebEndpointResponse<Object> delete(String key, Long modRevision) {
-		return this.web.operate(NAME, "delete", null, null, null, key, modRevision, null, null, null);
+		return this.web.operate(NAME, "delete", null, null, null, key, modRevision, null, null, null, null);
 	}
 
 	private static void assertProblem(WebEndpointResponse<Object> answer, int status, String detail) {

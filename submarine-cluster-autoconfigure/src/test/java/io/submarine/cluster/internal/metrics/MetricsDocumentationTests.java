@@ -110,7 +110,7 @@ class MetricsDocumentationTests {
 				(event) -> {
 				});
 		locks.election("imports");
-		Jobs jobs = new Jobs(client, locks, () -> "a:1", Duration.ofSeconds(5), Duration.ZERO);
+		Jobs jobs = new Jobs(client, locks, () -> "a:1", Duration.ofSeconds(5), Duration.ZERO, Duration.ofMinutes(15));
 		jobs.add(List.of(new Job("report", new Schedule.Once(Duration.ZERO), InstantSource.system(), (attempt) -> {
 		})));
 

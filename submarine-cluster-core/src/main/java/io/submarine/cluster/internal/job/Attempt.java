@@ -1,15 +1,18 @@
 package io.submarine.cluster.internal.job;
 
+import java.lang.reflect.UndeclaredThrowableException;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 import io.submarine.cluster.internal.caller.CallingThread;
-import io.submarine.cluster.internal.job.JobRecord.Outcome;
-import io.submarine.cluster.internal.job.JobRecord.Run;
 import io.submarine.cluster.internal.job.JobStore.Stored;
+import io.submarine.cluster.job.JobRun;
+import io.submarine.cluster.job.JobRun.Outcome;
 import io.submarine.cluster.lock.ClusterLock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -27,6 +30,14 @@ public final class Attempt {
 	private static final String LOCKS = "jobs/";
 
 	/**
+	 * How long an attempt waits for the task scheduler. The wait is shorter than the
+	 * shortest cron period, so that a busy scheduler does not cause missed runs.
+	 */
+	private static final Duration THREAD_WAIT = Duration.ofMillis(500);
+
+	private static final int MAX_MESSAGE_LENGTH = 500;
+
+	/**
 	 * Completes with the job's stored record after the lock has been released.
 	 */
 	final CompletableFuture<Stored> finished = new CompletableFuture<>();
@@ -37,7 +48,9 @@ public final class Attempt {
 
 	private final CompletableFuture<Optional<Start>> started = new CompletableFuture<>();
 
-	private final CompletableFuture<Optional<Throwable>> ended = new CompletableFuture<>();
+	private final CompletableFuture<Result> ended = new CompletableFuture<>();
+
+	private final AtomicBoolean claimed = new AtomicBoolean();
 
 	/**
 	 * Whether the attempt has requested the job's lock. Accessed only on the loop.
@@ -48,6 +61,21 @@ public final class Attempt {
 		this.jobs = jobs;
 		this.timer = timer;
 		var unused = this.finished.whenComplete((stored, failure) -> this.started.complete(Optional.empty()));
+	}
+
+	/**
+	 * Runs a task on a spare thread if the task scheduler does not start this attempt
+	 * soon. Otherwise, one hung task could block all jobs of the cluster.
+	 * @param task the task that calls {@link #run}. Only the first call of that method
+	 * has an effect.
+	 */
+	public void ifSchedulerIsBusy(Runnable task) {
+		this.jobs.loop.schedule(() -> {
+			if (!this.claimed.get() && !this.finished.isDone()) {
+				this.timer.reportSpareThread();
+				this.jobs.spareThreads.execute(task);
+			}
+		}, THREAD_WAIT);
 	}
 
 	/**
@@ -80,6 +108,9 @@ public final class Attempt {
 	 * {@link Start}, the caller must run the job and then call {@link #end}.
 	 */
 	CompletableFuture<Optional<Start>> begin() {
+		if (this.claimed.getAndSet(true)) {
+			return CompletableFuture.completedFuture(Optional.empty());
+		}
 		this.jobs.loop.execute(() -> {
 			if (this.finished.isDone() || !this.timer.isLeader()) {
 				this.finished.cancel(false);
@@ -115,7 +146,25 @@ public final class Attempt {
 	}
 
 	void end(@Nullable Throwable failure) {
-		this.ended.complete(Optional.ofNullable(failure));
+		// Spring wraps the checked exceptions of a scheduled method.
+		Throwable thrown = (failure instanceof UndeclaredThrowableException && failure.getCause() != null)
+				? failure.getCause() : failure;
+		this.ended.complete((thrown != null) ? new Result(Outcome.FAILED, thrown.getClass().getName(), message(thrown))
+				: new Result(Outcome.SUCCEEDED, null, null));
+	}
+
+	private static @Nullable String message(Throwable thrown) {
+		try {
+			String message = thrown.getMessage();
+			// Encoding replaces unpaired surrogates, which the truncation can produce.
+			return (message != null) ? new String(message.substring(0, Math.min(message.length(), MAX_MESSAGE_LENGTH))
+				.getBytes(StandardCharsets.UTF_8), StandardCharsets.UTF_8) : null;
+		}
+		catch (RuntimeException | Error ex) {
+			// getMessage is application code, and must not prevent the release of the
+			// lock.
+			return null;
+		}
 	}
 
 	private CompletableFuture<Stored> storeStart(Stored stored, ClusterLock lock) {
@@ -127,25 +176,29 @@ public final class Attempt {
 		if (next.equals(stored.record())) {
 			return CompletableFuture.completedFuture(stored);
 		}
-		return this.timer.store.replace(stored, next, now, lock.key(), lock::isHeld)
-			.thenComposeAsync(
-					(written) -> (next.isRunning() && next.equals(written.record()) && lock.isHeld())
-							? runAndStoreEnd(written, next, lock) : CompletableFuture.completedFuture(written),
-					this.jobs.loop);
+		return this.timer.store.replace(stored, next, now, lock.key(), lock::isHeld).thenComposeAsync((written) -> {
+			// Compare only the run, because an operator may already have changed the
+			// record again.
+			boolean recorded = next.isRunning() && Objects.equals(next.run(), written.run());
+			return (recorded && lock.isHeld()) ? runAndStoreEnd(stored, written, next, lock)
+					: CompletableFuture.completedFuture(written);
+		}, this.jobs.loop);
 	}
 
-	private CompletableFuture<Stored> runAndStoreEnd(Stored written, JobRecord record, ClusterLock lock) {
-		Run run = Objects.requireNonNull(record.run());
-		this.timer.started(record);
-		this.started.complete(Optional.of(new Start(run.planned(), lock)));
-		return this.ended.thenComposeAsync((thrown) -> {
+	private CompletableFuture<Stored> runAndStoreEnd(Stored before, Stored written, JobRecord record,
+			ClusterLock lock) {
+		JobRun run = Objects.requireNonNull(record.run());
+		this.timer.started(Objects.requireNonNull(before.record()), record);
+		this.started.complete(Optional.of(new Start(run, lock)));
+		return this.ended.thenComposeAsync((result) -> {
+			this.timer.ended();
 			Instant now = this.timer.now();
 			JobRecord last = this.timer.coverRun(record, now)
-				.withRun(run.end(now, thrown.isPresent() ? Outcome.FAILED : Outcome.SUCCEEDED,
-						thrown.map((failure) -> failure.getClass().getName()).orElse("")))
+				.endRun(now, result.outcome(), result.failure(), result.message())
 				.following(this.timer.job.schedule());
-			return this.timer.store.replace(written, last, now, null, lock::isHeld).whenComplete((stored, failure) -> {
-				if (failure != null || !last.equals(stored.record())) {
+			return storeEnd(written, run, last, now, lock).whenComplete((stored, failure) -> {
+				JobRun found = (failure == null) ? stored.run() : null;
+				if (found == null || found.token() != run.token() || found.outcome() != result.outcome()) {
 					logger.warn(
 							"Job '{}' finished its run scheduled for {}, but the result could not be recorded, so "
 									+ "the run may be reported as interrupted. Cause: {}",
@@ -157,10 +210,27 @@ public final class Attempt {
 	}
 
 	/**
-	 * Permission to run the job, with the scheduled time of the run and the lock that is
-	 * held during the run.
+	 * Stores the end of a run for as long as the record shows that run as in progress.
+	 * Preserves the instructions that operators have given during the run.
 	 */
-	record Start(Instant planned, ClusterLock lock) {
+	private CompletableFuture<Stored> storeEnd(Stored current, JobRun run, JobRecord last, Instant now,
+			ClusterLock lock) {
+		JobRecord record = current.record();
+		if (record == null || !run.equals(record.run())) {
+			return CompletableFuture.completedFuture(current);
+		}
+		return this.timer.store.replace(current, last.with(record.control()), now, null, lock::isHeld)
+			.thenComposeAsync((stored) -> storeEnd(stored, run, last, now, lock), this.jobs.loop);
+	}
+
+	private record Result(Outcome outcome, @Nullable String failure, @Nullable String message) {
+	}
+
+	/**
+	 * Permission to run the job, with the recorded run and the lock that is held during
+	 * the run.
+	 */
+	record Start(JobRun run, ClusterLock lock) {
 	}
 
 }

@@ -1,9 +1,18 @@
 package io.submarine.cluster.internal.job;
 
+import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
+import io.submarine.cluster.job.JobInfo;
+import io.submarine.cluster.job.JobRun;
+import io.submarine.cluster.job.JobRun.Outcome;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
@@ -13,15 +22,25 @@ import tools.jackson.databind.node.ObjectNode;
  *
  * @param name the name of the job
  * @param schedule the string representation of the job's schedule
+ * @param election the job election whose leader last planned a run. While that election
+ * has candidates, some instance is able to run the job.
  * @param coveredUntil the time up to which (inclusive) every run of a cron schedule has
  * either been started or been reported as missed or skipped
- * @param run the most recent run, or null if the job has never run
- * @param next the time of the next run, if it was known when the record was written; used
- * only for display
+ * @param runs the most recent runs, newest first, followed by the last failed run and the
+ * last scheduled run if those are older
+ * @param next the time of the next run, if it was known when the record was written
  * @param missed the total number of missed or interrupted runs
+ * @param control the part of the record that can change without the job's lock
  */
-public record JobRecord(String name, String schedule, Instant coveredUntil, @Nullable Run run, @Nullable Instant next,
-		long missed) {
+public record JobRecord(String name, String schedule, String election, Instant coveredUntil, List<JobRun> runs,
+		@Nullable Instant next, long missed, Control control) {
+
+	private static final int HISTORY = 10;
+
+	static JobRecord first(Job job, String election, Instant now) {
+		return new JobRecord(job.name(), "", election, now, List.of(), null, 0, new Control(0, false, null, null, null))
+			.following(job.schedule());
+	}
 
 	/**
 	 * Parses a stored job record.
@@ -31,24 +50,34 @@ public record JobRecord(String name, String schedule, Instant coveredUntil, @Nul
 	 */
 	public static @Nullable JobRecord parse(byte[] json) {
 		try {
-			ObjectNode node = (ObjectNode) JsonMapper.shared().readTree(json);
-			Run run = node.has("started") ? new Run(required(node, "planned"), required(node, "started"),
-					optional(node, "ended"), Outcome.valueOf(node.path("outcome").asString()),
-					node.path("failure").asString(""), node.path("instance").asString(""), node.path("token").asLong())
-					: null;
+			JsonNode node = JsonMapper.shared().readTree(json);
 			return new JobRecord(node.path("name").asString(), node.path("schedule").asString(),
-					required(node, "coveredUntil"), run, optional(node, "next"), node.path("missed").asLong());
+					node.path("election").asString(), required(node, "coveredUntil"),
+					node.path("runs").valueStream().map(JobRecord::parseRun).toList(), optional(node, "next"),
+					node.path("missed").asLong(),
+					new Control(node.path("changes").asLong(), node.path("paused").asBoolean(),
+							optional(node, "resumed"), optional(node, "disabled"), optional(node, "requested")));
 		}
 		catch (RuntimeException ex) {
 			return null;
 		}
 	}
 
-	private static Instant required(ObjectNode node, String field) {
-		return Instant.ofEpochMilli(Instant.parse(node.path(field).asString()).toEpochMilli());
+	private static JobRun parseRun(JsonNode node) {
+		return new JobRun(required(node, "planned"), required(node, "started"), optional(node, "ended"),
+				Outcome.valueOf(node.path("outcome").asString()), text(node, "failure"), text(node, "message"),
+				node.path("instance").asString(), node.path("token").asLong(), node.path("manual").asBoolean());
 	}
 
-	private static @Nullable Instant optional(ObjectNode node, String field) {
+	private static @Nullable String text(JsonNode node, String field) {
+		return node.hasNonNull(field) ? node.path(field).asString() : null;
+	}
+
+	private static Instant required(JsonNode node, String field) {
+		return Instant.ofEpochMilli(node.required(field).longValue());
+	}
+
+	private static @Nullable Instant optional(JsonNode node, String field) {
 		return node.has(field) ? required(node, field) : null;
 	}
 
@@ -57,33 +86,72 @@ public record JobRecord(String name, String schedule, Instant coveredUntil, @Nul
 			.createObjectNode()
 			.put("name", this.name)
 			.put("schedule", this.schedule)
-			.put("missed", this.missed);
+			.put("election", this.election)
+			.put("missed", this.missed)
+			.put("changes", this.control.changes())
+			.put("paused", this.control.paused());
 		put(node, "coveredUntil", this.coveredUntil);
 		put(node, "next", this.next);
-		if (this.run != null) {
-			put(node, "planned", this.run.planned());
-			put(node, "started", this.run.started());
-			put(node, "ended", this.run.ended());
-			node.put("outcome", this.run.outcome().name())
-				.put("failure", this.run.failure())
-				.put("instance", this.run.instance())
-				.put("token", this.run.token());
+		put(node, "resumed", this.control.resumed());
+		put(node, "disabled", this.control.disabled());
+		put(node, "requested", this.control.requested());
+		ArrayNode array = node.putArray("runs");
+		for (JobRun run : this.runs) {
+			ObjectNode item = array.addObject()
+				.put("outcome", run.outcome().name())
+				.put("instance", run.instance())
+				.put("token", run.token())
+				.put("manual", run.manual());
+			put(item, "planned", run.planned());
+			put(item, "started", run.started());
+			put(item, "ended", run.ended());
+			if (run.failure() != null) {
+				item.put("failure", run.failure()).put("message", run.message());
+			}
 		}
 		return JsonMapper.shared().writeValueAsBytes(node);
 	}
 
 	private static void put(ObjectNode node, String field, @Nullable Instant time) {
 		if (time != null) {
-			node.put(field, time.toString());
+			// The conversion saturates, because Long.MAX_VALUE is a common fixed delay.
+			node.put(field, TimeUnit.MILLISECONDS.convert(Duration.ofSeconds(time.getEpochSecond(), time.getNano())));
 		}
 	}
 
+	public JobInfo toInfo() {
+		return new JobInfo(this.name, Schedule.withoutSample(this.schedule), this.control.paused(),
+				this.control.disabled() != null, this.control.requested(), this.control.isOff() ? null : this.next,
+				this.missed, this.runs.stream().limit(HISTORY).toList(), lastFailure());
+	}
+
+	/**
+	 * Returns the most recent run, or null if the job has never run.
+	 */
+	public @Nullable JobRun run() {
+		return this.runs.isEmpty() ? null : this.runs.get(0);
+	}
+
+	/**
+	 * Returns the run from which an interval is measured. Manual runs do not shift the
+	 * schedule.
+	 */
+	@Nullable JobRun scheduledRun() {
+		return this.runs.stream().filter((run) -> !run.manual()).findFirst().orElse(null);
+	}
+
+	private @Nullable JobRun lastFailure() {
+		return this.runs.stream().filter((run) -> run.outcome() == Outcome.FAILED).findFirst().orElse(null);
+	}
+
 	boolean isRunning() {
-		return this.run != null && this.run.outcome() == Outcome.RUNNING;
+		JobRun run = run();
+		return run != null && run.outcome() == Outcome.RUNNING;
 	}
 
 	JobRecord withCoveredUntil(Instant time) {
-		return new JobRecord(this.name, this.schedule, time, this.run, this.next, this.missed);
+		return new JobRecord(this.name, this.schedule, this.election, time, this.runs, this.next, this.missed,
+				this.control);
 	}
 
 	/**
@@ -94,12 +162,58 @@ public record JobRecord(String name, String schedule, Instant coveredUntil, @Nul
 		return time.isAfter(this.coveredUntil) ? withCoveredUntil(time) : this;
 	}
 
-	JobRecord withRun(Run last) {
-		return new JobRecord(this.name, this.schedule, this.coveredUntil, last, this.next, this.missed);
+	/**
+	 * Adds a run to the history. The run fulfills a waiting request for a manual run.
+	 */
+	JobRecord startRun(JobRun run) {
+		return withRuns(Stream.concat(Stream.of(run), this.runs.stream())).keeping(HISTORY)
+			.with(this.control.withoutRequest());
+	}
+
+	JobRecord endRun(@Nullable Instant time, Outcome outcome, @Nullable String failure, @Nullable String message) {
+		return withRuns(Stream.concat(Stream.of(ended(this.runs.get(0), time, outcome, failure, message)),
+				this.runs.stream().skip(1)));
+	}
+
+	private static JobRun ended(JobRun run, @Nullable Instant time, Outcome outcome, @Nullable String failure,
+			@Nullable String message) {
+		return new JobRun(run.planned(), run.started(), time, outcome, failure, message, run.instance(), run.token(),
+				run.manual());
+	}
+
+	/**
+	 * Returns the smallest record with which the job can continue.
+	 */
+	JobRecord withoutHistory() {
+		return withRuns(
+				keeping(1).runs.stream().map((run) -> ended(run, run.ended(), run.outcome(), run.failure(), null)));
+	}
+
+	private JobRecord keeping(int count) {
+		return withRuns(Stream.concat(this.runs.stream().limit(count),
+				this.runs.stream()
+					.skip(count)
+					.filter((run) -> run.equals(lastFailure()) || run.equals(scheduledRun()))));
+	}
+
+	private JobRecord withRuns(Stream<JobRun> kept) {
+		return new JobRecord(this.name, this.schedule, this.election, this.coveredUntil, kept.toList(), this.next,
+				this.missed, this.control);
+	}
+
+	JobRecord with(Control changed) {
+		return new JobRecord(this.name, this.schedule, this.election, this.coveredUntil, this.runs, this.next,
+				this.missed, changed);
+	}
+
+	JobRecord withElection(String current) {
+		return new JobRecord(this.name, this.schedule, current, this.coveredUntil, this.runs, this.next, this.missed,
+				this.control);
 	}
 
 	JobRecord plusMissed(int count) {
-		return new JobRecord(this.name, this.schedule, this.coveredUntil, this.run, this.next, this.missed + count);
+		return new JobRecord(this.name, this.schedule, this.election, this.coveredUntil, this.runs, this.next,
+				this.missed + count, this.control);
 	}
 
 	/**
@@ -107,52 +221,62 @@ public record JobRecord(String name, String schedule, Instant coveredUntil, @Nul
 	 * that schedule.
 	 */
 	JobRecord following(Schedule present) {
-		return new JobRecord(this.name, present.toString(), this.coveredUntil, this.run, present.next(this),
-				this.missed);
+		return new JobRecord(this.name, present.toString(), this.election, this.coveredUntil, this.runs,
+				present.next(this), this.missed, this.control);
 	}
 
 	/**
-	 * One execution of a job.
+	 * The instructions for the instance that runs the job. They are part of the record,
+	 * so the write that starts a run fails if the job was paused in the meantime.
 	 *
-	 * @param planned the time for which the run was scheduled
-	 * @param started when the run actually started
-	 * @param ended when the run finished, or null if unknown
-	 * @param outcome the outcome of the run
-	 * @param failure the class name of the exception that the job threw, or empty. The
-	 * exception message is not stored because it may contain secrets.
-	 * @param instance the member ID of the instance that ran the job
-	 * @param token the fencing token of the job's lock, which makes the record of each
-	 * started run unique
+	 * @param changes counts the instructions, so that a timer can tell them from the
+	 * writes of runs
+	 * @param paused whether scheduled runs must not start
+	 * @param resumed when a pause ended, or null once the runs of that pause have been
+	 * skipped
+	 * @param disabled since when only instances that disable the job have been running,
+	 * or null
+	 * @param requested when a manual run that has not started was requested, or null
 	 */
-	public record Run(Instant planned, Instant started, @Nullable Instant ended, Outcome outcome, String failure,
-			String instance, long token) {
+	public record Control(long changes, boolean paused, @Nullable Instant resumed, @Nullable Instant disabled,
+			@Nullable Instant requested) {
 
-		Run end(@Nullable Instant time, Outcome how, String thrown) {
-			return new Run(this.planned, this.started, time, how, thrown, this.instance, this.token);
+		/**
+		 * Returns whether the job is off, or was off and has not skipped the runs of that
+		 * period yet.
+		 */
+		boolean isOff() {
+			return this.paused || needsSettling();
 		}
 
-	}
+		boolean needsSettling() {
+			return this.resumed != null || this.disabled != null;
+		}
 
-	/**
-	 * The outcome of a run.
-	 */
-	public enum Outcome {
+		Control pause() {
+			return this.paused ? this : new Control(this.changes + 1, true, null, this.disabled, this.requested);
+		}
 
-		/**
-		 * The run is in progress, or it was interrupted and no instance has detected that
-		 * yet.
-		 */
-		RUNNING,
+		Control resume(Instant now) {
+			return this.paused ? new Control(this.changes + 1, false, now, this.disabled, this.requested) : this;
+		}
 
-		SUCCEEDED,
+		Control disable(Instant now) {
+			return new Control(this.changes + 1, this.paused, this.resumed, now, this.requested);
+		}
 
-		FAILED,
+		Control request(Instant now) {
+			return (this.requested != null) ? this
+					: new Control(this.changes + 1, this.paused, this.resumed, this.disabled, now);
+		}
 
-		/**
-		 * The instance that ran the job terminated or lost the job's lock before it
-		 * recorded the end of the run.
-		 */
-		INTERRUPTED
+		Control withoutRequest() {
+			return new Control(this.changes, this.paused, this.resumed, this.disabled, null);
+		}
+
+		Control settled() {
+			return new Control(this.changes, this.paused, null, null, this.requested);
+		}
 
 	}
 

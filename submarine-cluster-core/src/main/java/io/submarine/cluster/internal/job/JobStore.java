@@ -6,6 +6,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 import com.google.protobuf.ByteString;
 import io.submarine.cluster.NotAppliedException;
@@ -22,14 +23,18 @@ import io.submarine.cluster.internal.protocol.Operation;
 import io.submarine.cluster.internal.protocol.Put;
 import io.submarine.cluster.internal.protocol.Query;
 import io.submarine.cluster.internal.protocol.Transaction;
-import io.submarine.cluster.internal.protocol.TransactionResult;
+import io.submarine.cluster.job.JobRun;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Reads and writes the record of one job in the key-value store. The returned futures
- * complete on the {@link Jobs} loop.
+ * complete on the given loop.
  */
 final class JobStore {
+
+	private static final Logger logger = LoggerFactory.getLogger(Jobs.class);
 
 	/**
 	 * How long a record is retained beyond the job's next scheduled run, or beyond the
@@ -52,6 +57,8 @@ final class JobStore {
 	private final Duration timeout;
 
 	private final String key;
+
+	private boolean sizeReported;
 
 	JobStore(ClusterClient client, Loop loop, Duration timeout, String job) {
 		this.client = client;
@@ -83,48 +90,71 @@ final class JobStore {
 	 * null for no such condition
 	 * @param retry consulted after each transient failure to decide whether to retry
 	 * @return the record that is stored after the operation, which can differ from the
-	 * given record if a condition failed
+	 * given record if a condition failed or the history did not fit
 	 */
 	CompletableFuture<Stored> replace(Stored expected, JobRecord record, Instant now, @Nullable String lockKey,
+			BooleanSupplier retry) {
+		return write(expected, record, now, lockKey, retry).exceptionallyCompose((failure) -> {
+			JobRecord smaller = record.withoutHistory();
+			if (!isPermanent(failure) || smaller.equals(record)) {
+				return CompletableFuture.failedFuture(failure);
+			}
+			if (!this.sizeReported) {
+				this.sizeReported = true;
+				logger.warn(
+						"The history of job '{}' cannot be stored, so older runs and exception messages are discarded. Cause: {}",
+						record.name(), unwrap(failure).getMessage());
+			}
+			return write(expected, smaller, now, lockKey, retry);
+		});
+	}
+
+	private CompletableFuture<Stored> write(Stored expected, JobRecord record, Instant now, @Nullable String lockKey,
 			BooleanSupplier retry) {
 		ByteString value = ByteString.copyFrom(record.toJson());
 		Compare.Builder unchanged = Compare.newBuilder().setKey(this.key);
 		Transaction.Builder transaction = Transaction.newBuilder()
 			.addCompare((expected.value() != null) ? unchanged.setValue(expected.value()) : unchanged.setVersion(0))
 			.addSuccess(Operation.newBuilder()
-				.setPut(Put.newBuilder().setKey(this.key).setValue(value).setTtlMillis(ttl(record, now).toMillis())))
-			.addFailure(Operation.newBuilder().setGet(Get.newBuilder().setKey(this.key)));
+				.setPut(Put.newBuilder().setKey(this.key).setValue(value).setTtlMillis(ttl(record, now).toMillis())));
 		if (lockKey != null) {
 			transaction
 				.addCompare(Compare.newBuilder().setKey(lockKey).setRelation(Compare.Relation.GREATER).setVersion(0));
 		}
-		CompletableFuture<TransactionResult> result = new CompletableFuture<>();
-		send(Command.newBuilder().setTransaction(transaction).setReservedKeys(true).build(),
+		Command command = Command.newBuilder().setTransaction(transaction).setReservedKeys(true).build();
+		CompletableFuture<Stored> result = new CompletableFuture<>();
+		// The record is read separately, because a full store rejects a transaction that
+		// returns a large entry.
+		send(() -> this.client.write("put '" + this.key + "'", command, this.timeout)
+			.thenComposeAsync((reply) -> reply.getTransaction().getSucceeded()
+					? CompletableFuture.completedFuture(new Stored(value, record, true)) : read(), this.loop),
 				this.loop.clock().nanoTime() + 3 * this.timeout.toNanos(), retry, result);
-		return result.thenApply(
-				(done) -> done.getSucceeded() ? new Stored(value, record) : Stored.of(done.getResults(0).getGet()));
+		return result;
 	}
 
 	private static Duration ttl(JobRecord record, Instant now) {
+		if (record.control().paused()) {
+			// The job would resume if its record expired.
+			return MAX_AHEAD;
+		}
 		Instant next = record.next();
 		Duration ahead = (next != null && next.isAfter(now)) ? Duration.between(now, next) : Duration.ZERO;
 		return RETENTION.plus((ahead.compareTo(MAX_AHEAD) < 0) ? ahead : MAX_AHEAD);
 	}
 
-	private void send(Command command, long deadline, BooleanSupplier retry,
-			CompletableFuture<TransactionResult> result) {
-		var unused = this.client.write("put '" + this.key + "'", command, this.timeout)
-			.whenCompleteAsync((reply, failure) -> {
-				if (failure == null) {
-					result.complete(reply.getTransaction());
-				}
-				else if (!isPermanent(failure) && deadline - this.loop.clock().nanoTime() > 0 && retry.getAsBoolean()) {
-					this.loop.schedule(() -> send(command, deadline, retry, result), PAUSE);
-				}
-				else {
-					result.completeExceptionally(failure);
-				}
-			}, this.loop);
+	private void send(Supplier<CompletableFuture<Stored>> call, long deadline, BooleanSupplier retry,
+			CompletableFuture<Stored> result) {
+		var unused = call.get().whenCompleteAsync((stored, failure) -> {
+			if (failure == null) {
+				result.complete(stored);
+			}
+			else if (!isPermanent(failure) && deadline - this.loop.clock().nanoTime() > 0 && retry.getAsBoolean()) {
+				this.loop.schedule(() -> send(call, deadline, retry, result), PAUSE);
+			}
+			else {
+				result.completeExceptionally(failure);
+			}
+		}, this.loop);
 	}
 
 	/**
@@ -142,12 +172,18 @@ final class JobStore {
 	 * @param value the raw value, or null if the entry does not exist
 	 * @param record the parsed value, or null if the entry does not exist or is not a
 	 * valid job record
+	 * @param written whether the value is the confirmed result of a write, as opposed to
+	 * a value that was read
 	 */
-	record Stored(@Nullable ByteString value, @Nullable JobRecord record) {
+	record Stored(@Nullable ByteString value, @Nullable JobRecord record, boolean written) {
+
+		@Nullable JobRun run() {
+			return (this.record != null) ? this.record.run() : null;
+		}
 
 		static Stored of(GetResult result) {
 			ByteString value = result.hasEntry() ? result.getEntry().getValue() : null;
-			return new Stored(value, (value != null) ? JobRecord.parse(value.toByteArray()) : null);
+			return new Stored(value, (value != null) ? JobRecord.parse(value.toByteArray()) : null, false);
 		}
 
 	}

@@ -14,11 +14,12 @@ import java.util.function.BooleanSupplier;
 
 import io.submarine.cluster.ClusterException;
 import io.submarine.cluster.internal.concurrent.Loop;
-import io.submarine.cluster.internal.job.JobRecord.Outcome;
-import io.submarine.cluster.internal.job.JobRecord.Run;
+import io.submarine.cluster.internal.job.JobRecord.Control;
 import io.submarine.cluster.internal.job.JobStore.Stored;
 import io.submarine.cluster.internal.job.Jobs.Cause;
 import io.submarine.cluster.internal.job.Schedule.Cron;
+import io.submarine.cluster.job.JobRun;
+import io.submarine.cluster.job.JobRun.Outcome;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -49,6 +50,11 @@ final class JobTimer {
 
 	private static final Duration MAX_CLOCK_SKEW = Duration.ofMinutes(10);
 
+	/**
+	 * A run that starts later than this is logged as caught up.
+	 */
+	private static final Duration PUNCTUAL = Duration.ofSeconds(2);
+
 	final Job job;
 
 	final JobStore store;
@@ -65,6 +71,12 @@ final class JobTimer {
 	 */
 	private volatile @Nullable Long dueAt;
 
+	/**
+	 * The reading of the monotonic clock at which the current run started, or null if the
+	 * job is not running on this instance.
+	 */
+	private volatile @Nullable Long runningSince;
+
 	private final Jobs jobs;
 
 	private final Loop loop;
@@ -79,11 +91,21 @@ final class JobTimer {
 
 	private boolean busy;
 
+	/**
+	 * Whether the record may contain instructions that arrived after the last read
+	 * started.
+	 */
+	private boolean stale;
+
+	private long observedChanges;
+
+	private boolean spareThreadReported;
+
 	private Loop.Task timer = Loop.Task.DROPPED;
 
 	private Loop.Task overdue = Loop.Task.DROPPED;
 
-	private Stored known = new Stored(null, null);
+	private Stored known = new Stored(null, null, false);
 
 	private long knownSince;
 
@@ -166,32 +188,92 @@ final class JobTimer {
 		return this.leadership != null && this.leadership.holds.getAsBoolean();
 	}
 
-	void started(JobRecord record) {
-		if (this.leadership != null) {
-			this.leadership.hasRun = true;
+	/**
+	 * Returns the duration of the current run, or zero. Can be called from any thread.
+	 */
+	Duration running() {
+		Long start = this.runningSince;
+		return (start != null) ? since(start) : Duration.ZERO;
+	}
+
+	void started(JobRecord before, JobRecord record) {
+		JobRun run = Objects.requireNonNull(record.run());
+		if (run.manual()) {
+			logger.info("Job '{}' starts a manual run", record.name());
+		}
+		else {
+			reportCatchUp(before, run);
 		}
 		this.overdue.cancel();
 		this.dueAt = null;
 		Instant next = record.next();
-		if (next != null) {
-			if (this.leadership != null) {
+		if (this.leadership != null) {
+			this.leadership.hasRun |= !run.manual();
+			if (next != null && !record.control().paused()) {
 				dueIn(Duration.between(now(), next));
 			}
-			warnIfOverdue(Duration.between(now(), next),
-					"its previous run has not finished. If that run is stuck, restart this instance");
+		}
+		this.runningSince = this.loop.clock().nanoTime();
+		this.overdue = this.loop.schedule(() -> logger.warn(
+				"Job '{}' has been running for more than {} s (submarine.cluster.jobs.long-run-threshold). The job "
+						+ "cannot run again until this run finishes. If the run is stuck, restart this instance.",
+				record.name(), this.jobs.longRunThreshold().toSeconds()),
+				TimeUnit.NANOSECONDS.convert(this.jobs.longRunThreshold()));
+	}
+
+	private void reportCatchUp(JobRecord before, JobRun run) {
+		Instant due = run.planned();
+		if (this.job.schedule().interval() != null) {
+			if (before.scheduledRun() == null || before.control().isOff()) {
+				return;
+			}
+			due = Objects.requireNonNull(this.job.schedule().next(before));
+		}
+		if ((this.leadership != null && due.isBefore(this.leadership.since))
+				|| due.plus(PUNCTUAL).isBefore(run.started())) {
+			logger.info("Job '{}' is catching up its run scheduled for {}, which could not start on time",
+					before.name(), due);
+		}
+	}
+
+	void ended() {
+		this.runningSince = null;
+		this.overdue.cancel();
+	}
+
+	void reportSpareThread() {
+		if (!this.spareThreadReported) {
+			this.spareThreadReported = true;
+			logger.info(
+					"Job '{}' uses a spare thread because the task scheduler has no free thread. You can add threads "
+							+ "with spring.task.scheduling.pool.size. This message is logged once for each job.",
+					this.job.name());
 		}
 	}
 
 	/**
-	 * Schedules a warning that is logged if the job becomes long overdue. If the job is
-	 * stuck on this instance, no other instance takes it over or detects the missed runs,
-	 * so the problem would otherwise go unnoticed.
+	 * Handles a record from the change feed. The timer reacts only to new instructions.
+	 * If it reacted to every write, two election leaders with different schedules would
+	 * overwrite each other's schedule in an endless loop.
 	 */
-	private void warnIfOverdue(Duration untilDue, String why) {
-		Duration late = Collections.max(List.of(this.jobs.maxDelay, MAX_WAIT));
-		this.overdue = this.loop.schedule(
-				() -> logger.warn("Job '{}' is overdue by {} s because {}.", this.job.name(), late.toSeconds(), why),
-				TimeUnit.NANOSECONDS.convert(untilDue.plus(late)));
+	void observed(Control control) {
+		if (control.changes() != this.observedChanges) {
+			this.observedChanges = control.changes();
+			if (control.paused()) {
+				this.dueAt = null;
+			}
+			this.stale = true;
+			read();
+		}
+	}
+
+	/**
+	 * Reads the record again, because the change feed may have skipped instructions.
+	 */
+	void refresh() {
+		this.observedChanges = 0;
+		this.stale = true;
+		read();
 	}
 
 	private boolean mayAct() {
@@ -201,6 +283,7 @@ final class JobTimer {
 
 	private void read() {
 		if (mayAct()) {
+			this.stale = false;
 			continueAfter(this.store.read());
 		}
 	}
@@ -212,7 +295,12 @@ final class JobTimer {
 			this.overdue.cancel();
 			if (failure == null) {
 				know(stored);
-				await();
+				if (this.stale) {
+					read();
+				}
+				else {
+					await();
+				}
 			}
 			else {
 				failed(JobStore.unwrap(failure));
@@ -257,15 +345,18 @@ final class JobTimer {
 			// Store the initial record directly from the loop instead of dispatching an
 			// attempt, because a long-running job may be occupying the application's
 			// scheduler threads.
-			JobRecord first = new JobRecord(this.job.name(), "", now, null, null, 0).following(this.job.schedule());
+			JobRecord first = JobRecord.first(this.job, this.jobs.electionName(), now);
 			continueAfter(this.store.replace(this.known, first, now, null, () -> false));
 			return;
 		}
-		Duration left = untilDue(record, now);
+		Control control = record.control();
+		currentLeadership().sawPause |= control.paused();
+		Duration left = (control.requested() != null) ? Duration.ZERO : untilDue(record, now);
 		this.nextRun = (left != null) ? now.plus(left) : null;
 		dueIn(left);
 		currentLeadership().sawOwnSchedule |= !hasNewSchedule(record);
-		if (record.isRunning() || isAhead(record, now) || hasNewSchedule(record) || (left != null && left.isZero())) {
+		if (record.isRunning() || control.needsSettling() || isAhead(record, now) || hasNewSchedule(record)
+				|| (left != null && left.isZero())) {
 			dispatch();
 		}
 		else if (left != null) {
@@ -276,8 +367,10 @@ final class JobTimer {
 	private void dispatch() {
 		Attempt attempt = new Attempt(this.jobs, this);
 		continueAfter(attempt.finished);
-		warnIfOverdue(Duration.ZERO,
-				"the task scheduler has no free thread. You can add threads with spring.task.scheduling.pool.size");
+		this.overdue = this.loop.schedule(() -> logger.warn(
+				"Job '{}' is overdue by {} s because neither the task scheduler nor a spare thread has started it. "
+						+ "Check the concurrency limit of the task scheduler and the thread limit of the process.",
+				this.job.name(), MAX_WAIT.toSeconds()), MAX_WAIT);
 		try {
 			this.job.dispatcher().accept(attempt);
 		}
@@ -292,13 +385,13 @@ final class JobTimer {
 	}
 
 	/**
-	 * Returns the time until the job is due, zero if it is due now, or null if it will
-	 * never be due again.
+	 * Returns the time until the job is due, zero if it is due now, or null if it is
+	 * paused or will never be due again.
 	 */
 	private @Nullable Duration untilDue(JobRecord record, Instant now) {
 		Schedule schedule = this.job.schedule();
 		Instant next = (schedule instanceof Schedule.Once && !currentLeadership().hasRun) ? now : schedule.next(record);
-		if (next == null) {
+		if (next == null || record.control().paused()) {
 			return null;
 		}
 		Duration left = Duration.between(now, next);
@@ -307,8 +400,8 @@ final class JobTimer {
 			// Wait at most one interval, measured with the monotonic clock. Otherwise
 			// the job would be delayed if the local wall clock is behind the clock of
 			// the instance that recorded the last run.
-			left = Collections
-				.min(List.of(left, (record.run() != null) ? interval.minus(since(this.knownSince)) : Duration.ZERO));
+			left = Collections.min(List.of(left,
+					(record.scheduledRun() != null) ? interval.minus(since(this.knownSince)) : Duration.ZERO));
 		}
 		return Collections.max(List.of(left, schedule.initialDelay().minus(since(this.addedAt)), Duration.ZERO));
 	}
@@ -337,9 +430,13 @@ final class JobTimer {
 	 */
 	JobRecord plan(Stored stored, Instant now, String instance, long token) {
 		know(stored);
-		JobRecord record = settle(Objects.requireNonNull(stored.record()), now);
+		JobRecord record = settle(Objects.requireNonNull(stored.record()), now).withElection(this.jobs.electionName());
 		Schedule schedule = this.job.schedule();
 		if (!Duration.ZERO.equals(untilDue(record, now))) {
+			if (record.control().requested() != null) {
+				record = record
+					.startRun(new JobRun(now, now, null, Outcome.RUNNING, null, null, instance, token, true));
+			}
 			return record.following(schedule);
 		}
 		Instant planned = Objects.requireNonNullElse(schedule.next(record), now);
@@ -352,12 +449,13 @@ final class JobTimer {
 				return record.following(schedule);
 			}
 		}
-		else if (interval == null || record.run() == null || planned.isAfter(now)
+		else if (interval == null || record.scheduledRun() == null || planned.isAfter(now)
 				|| !planned.plus(interval).isAfter(now)) {
 			// Restart the schedule from now, to avoid a burst of catch-up runs.
 			planned = now;
 		}
-		return record.withRun(new Run(planned, now, null, Outcome.RUNNING, "", instance, token)).following(schedule);
+		return record.startRun(new JobRun(planned, now, null, Outcome.RUNNING, null, null, instance, token, false))
+			.following(schedule);
 	}
 
 	/**
@@ -367,9 +465,9 @@ final class JobTimer {
 	 */
 	private JobRecord settle(JobRecord found, Instant now) {
 		JobRecord record = found;
-		Run run = record.run();
+		JobRun run = record.run();
 		if (run != null && record.isRunning()) {
-			record = record.withRun(run.end(null, Outcome.INTERRUPTED, "")).plusMissed(1);
+			record = record.endRun(null, Outcome.INTERRUPTED, null, null).plusMissed(1);
 			if (!this.interruptionReported) {
 				this.interruptionReported = true;
 				this.jobs.missed(record.name(), Cause.INTERRUPTED, 1);
@@ -402,7 +500,34 @@ final class JobTimer {
 				record = record.covering(currentLeadership().since);
 			}
 		}
-		return record;
+		return skipWhileOff(record, now);
+	}
+
+	/**
+	 * Skips the cron runs that were due while the job was paused or disabled.
+	 */
+	private JobRecord skipWhileOff(JobRecord found, Instant now) {
+		JobRecord record = found;
+		Control control = record.control();
+		Leadership current = currentLeadership();
+		Instant resumed = control.resumed();
+		if (control.paused() || resumed != null) {
+			// A leader that has seen the pause learns of its end immediately, so it does
+			// not have to rely on the clock of the operator's instance.
+			boolean untilNow = resumed == null || current.sawPause || resumed.isAfter(now);
+			record = skip(record, untilNow ? now : Objects.requireNonNull(resumed), "the job was paused");
+		}
+		else {
+			current.sawPause = false;
+		}
+		// If no run was due while the job was disabled, an earlier run was missed in an
+		// outage and is handled as usual.
+		Instant disabled = control.disabled();
+		if (disabled != null && this.job.schedule() instanceof Cron cron
+				&& cron.first(disabled, current.since) != null) {
+			record = skip(record, current.since, "the job was disabled");
+		}
+		return record.with(control.settled());
 	}
 
 	private JobRecord miss(Cron cron, JobRecord record, Instant until, boolean late) {
@@ -415,9 +540,7 @@ final class JobTimer {
 					late ? ("No instance was able to run the job within the maximum delay of %s s "
 							+ "(submarine.cluster.jobs.max-delay).")
 						.formatted(this.jobs.maxDelay.toSeconds())
-							: "Only the most recent run is caught up. Either no instance was able to run the job, or "
-									+ "other jobs occupied all threads of the task scheduler "
-									+ "(spring.task.scheduling.pool.size).");
+							: "The job could not start on time, and only the most recent run is caught up.");
 		}
 		return record.plusMissed(cron.count(record.coveredUntil(), until));
 	}
@@ -427,11 +550,15 @@ final class JobTimer {
 	 * scheduler does.
 	 */
 	JobRecord coverRun(JobRecord record, Instant end) {
+		return skip(record, end, "the previous run was still in progress");
+	}
+
+	private JobRecord skip(JobRecord record, Instant end, String reason) {
 		if (this.job.schedule() instanceof Cron cron) {
 			int count = cron.count(record.coveredUntil(), end);
 			if (count > 0) {
-				logger.info("Job '{}' skips {} because the previous run was still in progress", record.name(),
-						describe(cron, record.coveredUntil(), end, count));
+				logger.info("Job '{}' skips {} because {}", record.name(),
+						describe(cron, record.coveredUntil(), end, count), reason);
 			}
 		}
 		return record.covering(end);
@@ -450,6 +577,8 @@ final class JobTimer {
 		private final BooleanSupplier holds;
 
 		private boolean hasRun;
+
+		private boolean sawPause;
 
 		private boolean sawOwnSchedule;
 

@@ -2,6 +2,7 @@ package io.submarine.cluster.internal.job;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -11,8 +12,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -40,6 +43,8 @@ public final class Jobs {
 
 	private static final int HASH_DIGITS = 16;
 
+	private static final int MAX_SPARE_THREADS = 1024;
+
 	final Loop loop;
 
 	final TicketLocks locks;
@@ -48,9 +53,24 @@ public final class Jobs {
 
 	final Duration maxDelay;
 
-	private final ClusterClient client;
+	final ClusterClient client;
 
-	private final Duration timeout;
+	final Duration timeout;
+
+	/**
+	 * Runs jobs while the task scheduler is busy. Each job uses at most one thread, and
+	 * idle threads exit.
+	 */
+	final Executor spareThreads;
+
+	private final Duration longRunThreshold;
+
+	private final List<Job> definitions = new CopyOnWriteArrayList<>();
+
+	/**
+	 * Modified only on the loop, but read from any thread.
+	 */
+	private volatile @Nullable String electionName;
 
 	/**
 	 * One timer for each job. Modified only on the loop, but read from any thread.
@@ -70,7 +90,7 @@ public final class Jobs {
 	 */
 	private final List<CompletableFuture<?>> attempts = new ArrayList<>();
 
-	private @Nullable String electionName;
+	private final JobFeed feed;
 
 	private @Nullable LeaderElection election;
 
@@ -88,8 +108,10 @@ public final class Jobs {
 	 * @param timeout the timeout for each request
 	 * @param maxDelay how long before this instance became the election leader a cron run
 	 * may have been due and still be caught up
+	 * @param longRunThreshold the duration after which a run is reported as long-running
 	 */
-	public Jobs(ClusterClient client, TicketLocks locks, Supplier<String> self, Duration timeout, Duration maxDelay) {
+	public Jobs(ClusterClient client, TicketLocks locks, Supplier<String> self, Duration timeout, Duration maxDelay,
+			Duration longRunThreshold) {
 		this.client = client;
 		// The loop calls the application's task scheduler and triggers, so it must not
 		// share a thread with lease renewals. The callback threads are not an option
@@ -101,6 +123,35 @@ public final class Jobs {
 		this.self = self;
 		this.timeout = timeout;
 		this.maxDelay = maxDelay;
+		this.longRunThreshold = longRunThreshold;
+		this.spareThreads = scheduler.newPool("cluster-spare-scheduling", MAX_SPARE_THREADS);
+		this.feed = new JobFeed(this, this.timers);
+	}
+
+	public Duration longRunThreshold() {
+		return this.longRunThreshold;
+	}
+
+	@Nullable Job definition(String name) {
+		return this.definitions.stream().filter((job) -> job.name().equals(name)).findFirst().orElse(null);
+	}
+
+	/**
+	 * Returns the name of this instance's job election, or a name without candidates if
+	 * it has not joined one yet.
+	 */
+	String electionName() {
+		return Objects.requireNonNullElse(this.electionName, TicketLocks.JOB_ELECTIONS + "none");
+	}
+
+	/**
+	 * Declares that this instance disables a job with the cron expression {@code -}.
+	 * @return a task that withdraws the declaration
+	 */
+	public Runnable addDisabled(String name, InstantSource clock) {
+		DisabledJob job = new DisabledJob(this, new JobStore(this.client, this.loop, this.timeout, name), clock);
+		this.loop.execute(job::check);
+		return () -> this.loop.execute(job::stop);
 	}
 
 	/**
@@ -112,6 +163,7 @@ public final class Jobs {
 		List<JobTimer> added = jobs.stream()
 			.map((job) -> new JobTimer(this, job, new JobStore(this.client, this.loop, this.timeout, job.name())))
 			.toList();
+		this.definitions.addAll(jobs);
 		jobs.forEach((job) -> addCounters(job.name()));
 		this.loop.execute(() -> {
 			this.timers.addAll(added);
@@ -124,6 +176,7 @@ public final class Jobs {
 	 */
 	public void remove(Collection<Job> jobs) {
 		List<Job> removed = List.copyOf(jobs);
+		this.definitions.removeAll(removed);
 		this.loop.execute(() -> {
 			removed.forEach((job) -> timersOf(job).forEach((timer) -> {
 				timer.lead(null);
@@ -189,6 +242,7 @@ public final class Jobs {
 
 	private void lead(@Nullable BooleanSupplier holds) {
 		this.leadership = holds;
+		this.feed.follow(holds != null);
 		this.timers.forEach((timer) -> timer.lead(holds));
 	}
 
@@ -220,12 +274,28 @@ public final class Jobs {
 	}
 
 	/**
-	 * Returns how long the oldest run that this instance should have started is overdue,
-	 * or zero if no run is overdue. The value does not depend on the job loop, so it
-	 * keeps growing while that loop is stalled.
+	 * Returns how long a run of the job that this instance should have started is
+	 * overdue, or zero if no run is overdue. The value does not depend on the job loop,
+	 * so it keeps growing while that loop is stalled.
 	 */
-	public Duration overdue() {
-		return this.timers.stream().map(JobTimer::overdue).max(Comparator.naturalOrder()).orElse(Duration.ZERO);
+	public Duration overdue(String job) {
+		return longest(job, JobTimer::overdue);
+	}
+
+	/**
+	 * Returns how long the job has been running on this instance, or zero if it is not
+	 * running.
+	 */
+	public Duration running(String job) {
+		return longest(job, JobTimer::running);
+	}
+
+	private Duration longest(String job, Function<JobTimer, Duration> value) {
+		return this.timers.stream()
+			.filter((timer) -> timer.job.name().equals(job))
+			.map(value)
+			.max(Comparator.naturalOrder())
+			.orElse(Duration.ZERO);
 	}
 
 	synchronized void missed(String job, Cause cause, int count) {
@@ -233,6 +303,9 @@ public final class Jobs {
 	}
 
 	private synchronized void addCounters(String job) {
+		if (this.observer != null && !this.missed.containsKey(new Counter(job, Cause.LATE))) {
+			this.observer.jobAdded(job);
+		}
 		for (Cause cause : Cause.values()) {
 			Counter counter = new Counter(job, cause);
 			AtomicLong count = new AtomicLong();
@@ -248,6 +321,7 @@ public final class Jobs {
 	 */
 	public synchronized void observe(Observer next) {
 		this.observer = next;
+		this.missed.keySet().stream().map(Counter::job).distinct().forEach(next::jobAdded);
 		this.missed.forEach((counter, count) -> next.counterAdded(counter.job(), counter.cause(), count::get));
 	}
 
@@ -274,6 +348,12 @@ public final class Jobs {
 		 * job and one cause.
 		 */
 		void counterAdded(String job, Cause cause, LongSupplier missed);
+
+		/**
+		 * Called once for each job name.
+		 */
+		default void jobAdded(String job) {
+		}
 
 	}
 

@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.util.Objects;
 import java.util.function.Function;
 
+import io.submarine.cluster.job.JobRun;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,6 +13,29 @@ import org.jspecify.annotations.Nullable;
  * record so that a changed schedule can be detected. Implementations are immutable.
  */
 public sealed interface Schedule {
+
+	/**
+	 * Separates a cron expression from a sample execution time, which reveals a change of
+	 * the time zone.
+	 */
+	String SAMPLE = ", such as ";
+
+	static String withoutSample(String schedule) {
+		int index = schedule.indexOf(SAMPLE);
+		return (index >= 0) ? schedule.substring(0, index) : schedule;
+	}
+
+	/**
+	 * Formats an interval for operators, for example as {@code 1 h 30 min}.
+	 */
+	private static String describe(Duration interval) {
+		return interval.toString()
+			.substring("PT".length())
+			.replace("H", " h ")
+			.replace("M", " min ")
+			.replace("S", " s")
+			.strip();
+	}
 
 	/**
 	 * Returns the time of the first run that the given record does not yet account for,
@@ -120,13 +144,13 @@ public sealed interface Schedule {
 
 		@Override
 		public Instant next(JobRecord record) {
-			JobRecord.Run run = record.run();
+			JobRun run = record.scheduledRun();
 			return (run != null) ? run.planned().plus(this.interval) : record.coveredUntil();
 		}
 
 		@Override
 		public String toString() {
-			return "fixed rate " + this.interval;
+			return "fixed rate " + describe(this.interval);
 		}
 
 	}
@@ -141,14 +165,14 @@ public sealed interface Schedule {
 
 		@Override
 		public Instant next(JobRecord record) {
-			JobRecord.Run run = record.run();
+			JobRun run = record.scheduledRun();
 			return (run != null) ? Objects.requireNonNullElse(run.ended(), run.started()).plus(this.interval)
 					: record.coveredUntil();
 		}
 
 		@Override
 		public String toString() {
-			return "fixed delay " + this.interval;
+			return "fixed delay " + describe(this.interval);
 		}
 
 	}

@@ -11,8 +11,9 @@
  * duplicate runs.
  * <h2>Protocol</h2> {@code JobTimer} reads the job's record, creates the record if it
  * does not exist, and waits until the job is due. The timer then submits an
- * {@code Attempt} to the application's task scheduler. Only when a scheduler thread is
- * available does the attempt perform the following steps:
+ * {@code Attempt} to the application's task scheduler. If the scheduler is busy, the
+ * attempt moves to a spare thread. Only when a thread is available does the attempt
+ * perform the following steps:
  * <ol>
  * <li>Acquire the job's lock without waiting. If the lock is taken or a request fails,
  * the timer retries shortly afterward. A run remains due until its start has been
@@ -23,9 +24,13 @@
  * time of the new run. This write is conditional on the lock still existing and on the
  * record being unchanged.</li>
  * <li>Run the job if the lock is still held.</li>
- * <li>Store the end time and the outcome, provided that the record is unchanged, and
- * release the lock.</li>
+ * <li>Store the end time and the outcome, provided that the record still shows the run,
+ * and release the lock.</li>
  * </ol>
+ * <h2>Instructions</h2> {@code JobControl} and {@code DisabledJob} change the record with
+ * a compare-and-set operation but without the lock, so a hung job can be paused.
+ * {@code JobFeed} then wakes the timer. The write that starts a run also removes a
+ * request for a manual run, so each request starts at most one run.
  * <h2>Invariants</h2>
  * <ol>
  * <li><b>Each scheduled cron run starts at most once.</b> A run starts only after a write

@@ -428,6 +428,14 @@ public final class TicketLocks implements ClusterLocks {
 		}
 	}
 
+	/**
+	 * Queries whether any instance takes part in an election. Does not block.
+	 */
+	public CompletableFuture<Boolean> hasCandidates(String election) {
+		return this.lockCalls.list(Ticket.prefixOf(Ticket.storedName(election)), Query.Consistency.LINEARIZABLE)
+			.thenApply((listing) -> !listing.tickets().isEmpty());
+	}
+
 	private synchronized Election findOrAdd(String name, Executor executor, Consumer<LeadershipEvent> listener) {
 		Election existing = this.elections.get(name);
 		if (existing != null) {

@@ -32,6 +32,7 @@ import io.submarine.cluster.internal.concurrent.DaemonThreads;
 import io.submarine.cluster.internal.discovery.FeedClusterDirectory;
 import io.submarine.cluster.internal.event.ClusterEventTemplate;
 import io.submarine.cluster.internal.event.EventSource;
+import io.submarine.cluster.internal.job.JobControl;
 import io.submarine.cluster.internal.job.Jobs;
 import io.submarine.cluster.internal.lock.TicketLocks;
 import io.submarine.cluster.internal.registration.ClusterRegistration;
@@ -42,6 +43,7 @@ import io.submarine.cluster.internal.server.JRaftClusterServer;
 import io.submarine.cluster.internal.server.ServerSettings;
 import io.submarine.cluster.internal.transport.GrpcConnector;
 import io.submarine.cluster.internal.transport.TransportSettings;
+import io.submarine.cluster.job.ClusterJobs;
 import io.submarine.cluster.lock.LeadershipEvent;
 import io.submarine.cluster.metadata.ClusterMetadataTemplate;
 import org.jspecify.annotations.Nullable;
@@ -90,6 +92,8 @@ public final class ClusterNode implements EventSource {
 	private final TicketLocks locks;
 
 	private final Jobs jobs;
+
+	private final ClusterJobs jobControl;
 
 	private boolean publishing;
 
@@ -151,7 +155,9 @@ public final class ClusterNode implements EventSource {
 		this.locks = new TicketLocks(this.client, self::id, heartbeats.timeout(), timeout,
 				application::leadershipChanged);
 		closeLater.accept(this.locks::stop);
-		this.jobs = new Jobs(this.client, this.locks, self::id, timeout, settings.maxJobDelay());
+		this.jobs = new Jobs(this.client, this.locks, self::id, timeout, settings.maxJobDelay(),
+				settings.longRunThreshold());
+		this.jobControl = new JobControl(this.jobs);
 		this.events = application.events(this.client, self::id);
 		this.metadata = application.metadata(this.client);
 	}
@@ -233,7 +239,12 @@ public final class ClusterNode implements EventSource {
 		return this.locks;
 	}
 
-	public Jobs jobs() {
+	@Override
+	public ClusterJobs jobs() {
+		return this.jobControl;
+	}
+
+	public Jobs localJobs() {
 		return this.jobs;
 	}
 
@@ -541,10 +552,12 @@ public final class ClusterNode implements EventSource {
 	 * cluster
 	 * @param maxJobDelay the longest delay with which a missed run of a job is still
 	 * caught up
+	 * @param longRunThreshold the duration after which a run of a job is reported as
+	 * long-running
 	 */
 	public record Settings(ProcessRole role, @Nullable ServerSettings server, ClientSettings client,
 			TransportSettings transport, boolean registered, HeartbeatSettings heartbeats, Supplier<UsageSampler> usage,
-			Duration awaitQuorum, Duration startupTimeout, Duration maxJobDelay) {
+			Duration awaitQuorum, Duration startupTimeout, Duration maxJobDelay, Duration longRunThreshold) {
 	}
 
 	/**

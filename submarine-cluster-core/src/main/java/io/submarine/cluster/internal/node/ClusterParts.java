@@ -14,11 +14,17 @@ import org.jspecify.annotations.Nullable;
  * is a client.
  */
 public record ClusterParts(Cluster cluster, @Nullable MonitoredServer server, @Nullable FeedClusterDirectory directory,
-		@Nullable TicketLocks locks, @Nullable Jobs jobs) {
+		@Nullable TicketLocks locks, @Nullable Jobs jobs, @Nullable String application) {
+
+	public ClusterParts(Cluster cluster, @Nullable MonitoredServer server, @Nullable FeedClusterDirectory directory,
+			@Nullable TicketLocks locks, @Nullable Jobs jobs) {
+		this(cluster, server, directory, locks, jobs, null);
+	}
 
 	public static ClusterParts of(Cluster cluster, Iterable<ClusterNode> nodes) {
 		return ClusterNode.find(nodes, cluster)
-			.map((node) -> new ClusterParts(cluster, node.raftServer(), node.members(), node.locks(), node.jobs()))
+			.map((node) -> new ClusterParts(cluster, node.raftServer(), node.members(), node.locks(), node.localJobs(),
+					node.applicationName()))
 			.orElseGet(() -> new ClusterParts(cluster, null, null, null, null));
 	}
 

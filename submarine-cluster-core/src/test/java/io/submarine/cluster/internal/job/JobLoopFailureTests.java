@@ -121,9 +121,9 @@ class JobLoopFailureTests {
 		assertThat(blocked).succeedsWithin(LIMIT);
 		Instance healthy = new Instance("healthy");
 		healthy.start(InstantSource.system(), this.taskScheduler::execute);
-		Duration overdue = stalled.jobs.overdue();
-		await().until(() -> stalled.jobs.overdue().compareTo(overdue) > 0);
-		assertThat(healthy.jobs.overdue()).isZero();
+		Duration overdue = stalled.jobs.overdue("job");
+		await().until(() -> stalled.jobs.overdue("job").compareTo(overdue) > 0);
+		assertThat(healthy.jobs.overdue("job")).isZero();
 		// The first check may still find the response to a ping from before the stall.
 		await().until(() -> {
 			stalled.checks.take().run();
@@ -132,7 +132,7 @@ class JobLoopFailureTests {
 		assertThat(output).contains("cannot start its scheduled jobs", "has not responded for 15 s");
 		healthy.awaitRuns(2);
 		this.unblocked.complete(null);
-		await().until(() -> stalled.jobs.overdue().isZero());
+		await().until(() -> stalled.jobs.overdue("job").isZero());
 		assertThat(healthy.locks.resign()).succeedsWithin(LIMIT);
 		stalled.awaitRuns(1);
 	}
@@ -142,7 +142,7 @@ class JobLoopFailureTests {
 		Instance instance = new Instance("a");
 		List<Duration> overdue = new CopyOnWriteArrayList<>();
 		instance.start(InstantSource.system(), (attempt) -> {
-			overdue.add(instance.jobs.overdue());
+			overdue.add(instance.jobs.overdue("job"));
 			throw new RejectedExecutionException("of the test");
 		});
 		await().atMost(LIMIT).until(() -> overdue.size() > 1);
@@ -192,7 +192,8 @@ class JobLoopFailureTests {
 		void start(InstantSource clock, Consumer<Runnable> dispatcher) {
 			this.locks = new TicketLocks(this.client, () -> this.id, Duration.ofHours(1), LIMIT, (event) -> {
 			});
-			this.jobs = new Jobs(this.client, this.locks, () -> this.id, LIMIT, Duration.ofMinutes(15));
+			this.jobs = new Jobs(this.client, this.locks, () -> this.id, LIMIT, Duration.ofMinutes(15),
+					Duration.ofMinutes(15));
 			JobLoopFailureTests.this.instances.add(this);
 			this.locks.joinElections();
 			this.jobs.add(List.of(new Job("job", new Schedule.FixedDelay(Duration.ofMillis(20), Duration.ZERO), clock,

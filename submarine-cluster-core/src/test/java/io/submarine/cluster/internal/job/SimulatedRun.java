@@ -5,24 +5,27 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 import io.submarine.cluster.lock.ClusterLock;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A run of a job that blocks no thread, for the simulation.
  *
  * @param planned the time that it is for
+ * @param manual whether an operator requested the run
  * @param lock the lock of the job
  * @param attempt what has started it
  */
-public record SimulatedRun(Instant planned, ClusterLock lock, Attempt attempt) {
+public record SimulatedRun(Instant planned, boolean manual, ClusterLock lock, Attempt attempt) {
 
 	/** Empty if the job does not start. */
 	public static CompletableFuture<Optional<SimulatedRun>> begin(Attempt attempt) {
 		return attempt.begin()
-			.thenApply((start) -> start.map((run) -> new SimulatedRun(run.planned(), run.lock(), attempt)));
+			.thenApply((start) -> start
+				.map((run) -> new SimulatedRun(run.run().planned(), run.run().manual(), run.lock(), attempt)));
 	}
 
-	public void end() {
-		this.attempt.end(null);
+	public void end(@Nullable Throwable failure) {
+		this.attempt.end(failure);
 	}
 
 }
