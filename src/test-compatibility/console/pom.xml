@@ -13,6 +13,11 @@
 
 	<dependencies>
 		<dependency>
+			<groupId>io.submarine</groupId>
+			<artifactId>submarine-cluster-test-support</artifactId>
+			<scope>test</scope>
+		</dependency>
+		<dependency>
 			<groupId>org.springframework.boot</groupId>
 			<artifactId>spring-boot-starter-webflux</artifactId>
 			<scope>test</scope>

@@ -17,7 +17,7 @@ export function showStatus(connection) {
 	const show = () => {
 		const { status, self, loading } = connection.cluster;
 		pill.dataset.status = status;
-		pill.textContent = { AVAILABLE: self, READ_ONLY: 'READ_ONLY', CONNECTING: 'Connecting' }[status] ?? status;
+		pill.textContent = { AVAILABLE: self, READ_ONLY: 'Read-only', UNAVAILABLE: 'Unavailable', STARTING: 'Starting', STOPPED: 'Stopped', CONNECTING: 'Connecting' }[status] ?? status;
 		pill.title = connection.address ? `Connected to ${connection.address}` : 'Not connected';
 		banner.textContent = loading ? '' : TEXTS[status] ?? status;
 		banner.hidden = !banner.textContent;

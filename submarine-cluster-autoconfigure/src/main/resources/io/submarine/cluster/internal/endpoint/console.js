@@ -15,6 +15,8 @@ const WRITE_TIMEOUT_MILLIS = 90_000;
 const PAGE_SIZE = 100;
 const PREVIEW_SIZE = 6;
 const RESERVED = '_cluster/';
+const TICKETS = `${RESERVED}locks/`;
+const JOB_ELECTIONS = 'scheduled-tasks/';
 
 // Elements
 
@@ -321,24 +323,36 @@ function searchBox(app, label, onSearch) {
 // Status banner
 
 /** Returns the content of the status banner, which consists of a color tone, a short title, and sentences that explain the status. */
-function verdict(status) {
+function verdict(status, jobs) {
 	const { quorum, reason, waitingFor, serverFailure } = status;
 	const available = status.status === 'AVAILABLE';
 	const spare = quorum && quorum.reachable - quorum.needed;
+	const electing = !available && spare >= 0 && Boolean(quorum) && !status.leader;
 	const [tone, title] = status.status === 'STARTING' ? ['warn', 'Starting']
 		: status.status === 'STOPPED' ? ['bad', 'Stopped']
-			: !available && (spare < 0 || (quorum && !status.leader)) ? ['bad', 'No quorum']
+			: !available && spare < 0 ? ['bad', 'No quorum'] : electing ? ['warn', 'Electing a leader']
 				: !available ? ['bad', status.status === 'READ_ONLY' ? 'Read-only' : 'Unavailable']
 					: serverFailure || quorum?.reachable < quorum?.voters ? ['warn', 'Degraded']
 						: waitingFor ? ['warn', 'Waiting'] : ['good', quorum ? 'Healthy' : 'Available'];
 	const voters = !quorum ? 'This instance cannot tell which servers are reachable. To see that, open the console on a server.'
 		: quorum.voters === 1 ? 'The cluster has only one server, so it cannot tolerate a server failure.'
-			: `${quorum.reachable} of ${quorum.voters} servers ${quorum.reachable === 1 ? 'is' : 'are'} reachable${!available ? `. A quorum requires ${quorum.needed}.`
+			: `${quorum.reachable} of ${quorum.voters} servers ${quorum.reachable === 1 ? 'is' : 'are'} reachable${electing ? ', which is enough for a quorum. Writes wait until the servers have elected a Raft leader.'
+				: !available ? `. A quorum requires ${quorum.needed}.`
 				: spare > 0 ? `. The cluster can tolerate ${count(spare, 'server failure')}.` : '. If one of the reachable servers fails, the cluster loses its quorum.'}`;
-	return { tone, title, lines: [voters, reason && sentence(reason),
+	const onlyJobs = tone === 'good' && jobs.needAttention;
+	return { tone: onlyJobs ? 'warn' : tone, title: onlyJobs ? `${title}, but jobs need attention` : title, lines: [voters, reason && sentence(reason),
 		waitingFor && !reason?.includes(waitingFor) && [h('b', {}, 'Waiting: '), sentence(waitingFor)],
 		serverFailure && [h('b', {}, 'This server has failed: '), sentence(serverFailure)],
+		...jobs.lines,
 		!available && status.status !== 'STARTING' && 'The information below is the last state known to this instance and may be out of date.'] };
+}
+
+/** Returns the banner's lines about jobs. A paused job is listed so that nobody forgets it, but it is not a problem. */
+function jobReport(app, summary) {
+	const kinds = Object.entries({ overdue: 'Overdue', longRunning: 'Long-running', failed: 'Last run failed', paused: 'Paused' }).filter(([kind]) => summary?.[kind].length);
+	const links = (names) => [names.slice(0, 3).map((name, index) => [index > 0 && ', ', h('a', { href: app.link({ view: 'jobs', search: name }) }, text(name))]),
+		names.length > 3 && ` and ${number(names.length - 3)} more`];
+	return { needAttention: kinds.some(([kind]) => kind !== 'paused'), lines: kinds.map(([kind, label]) => [h('b', {}, `${label}: `), links(summary[kind])]) };
 }
 
 function figures(status) {
@@ -368,15 +382,29 @@ function gauge(title, used, capacity, format) {
 const JOB_TONES = { RUNNING: 'accent', SUCCEEDED: 'good', FAILED: 'bad', INTERRUPTED: 'warn' };
 const CHANGE_TONES = { PUT: 'accent', JOINED: 'good', RECOVERED: 'good', SUSPECT: 'warn', LOST: 'bad' };
 
-function lastRun({ lastRun: run }) {
-	if (!run) {
-		return 'None yet';
-	}
-	const took = run.ended && Date.parse(run.ended) - Date.parse(run.started);
-	return [badge(capitalized(run.outcome), JOB_TONES[run.outcome]), time(run.started),
-		h('small', {}, 'on ', text(run.instance), isPresent(took) && `, ${took < 1000 ? `${took} ms` : duration(took)}`),
-		run.failure ? h('small', {}, text(run.failure)) : null];
+function jobRun(run) {
+	const took = run.duration && isoMillis(run.duration);
+	return [badge(capitalized(run.outcome), JOB_TONES[run.outcome]), run.manual && badge('Manual'), time(run.started),
+		h('small', {}, 'on ', text(run.instance), isPresent(took) && `, took ${took < 1000 ? `${Math.round(took)} ms` : duration(took)}`),
+		run.failure && h('small', { class: 'failure' }, text(run.failure), isPresent(run.message) && [': ', h('bdi', {}, visible(run.message))])];
 }
+
+function jobRuns({ lastRun, lastFailure, history: runs }) {
+	const item = (run) => h('div', { class: 'job-run', 'data-key': run.token }, jobRun(run), h('small', {}, 'started ', new Date(run.started).toLocaleString()));
+	return !lastRun ? 'None yet' : [jobRun(lastRun),
+		lastFailure && lastFailure.token !== lastRun.token && h('details', { 'data-key': 'failure' }, h('summary', {}, 'Last failure ', time(lastFailure.started)), item(lastFailure)),
+		runs.length > 1 && h('details', { 'data-key': 'history' }, h('summary', {}, `Last ${runs.length} runs`), runs.map(item))];
+}
+
+function nextJobRun({ nextRun, lastRun, runRequested, overdue }) {
+	const blocked = nextRun && lastRun?.outcome === 'RUNNING' && age(nextRun) > 0;
+	return [overdue && h('div', {}, badge('Overdue', 'warn')),
+		blocked ? 'After the current run' : nextRun ? [time(nextRun), h('small', {}, new Date(nextRun).toLocaleString())] : !runRequested && '–',
+		runRequested && h('small', {}, 'Manual run requested ', time(runRequested))];
+}
+
+/** Replaces the generated name of a job election with its meaning. The full name remains available as a tooltip. */
+const lockName = (name) => (name.startsWith(JOB_ELECTIONS) ? h('bdi', { title: name }, 'Scheduled jobs') : text(name));
 
 function waiters({ waiters: all }) {
 	const first = all.slice(0, PAGE_SIZE).map((waiter) => h('small', {}, text(waiter)));
@@ -388,7 +416,9 @@ function changed(app, { kind, about, details }) {
 	if (kind === 'EVENT') {
 		return text(details.type ?? about);
 	}
-	return kind === 'PUT' && app.settings.showEntries !== 'NONE' ? h('a', { href: app.link({ view: 'entries', key: about }) }, text(about)) : text(about);
+	const lock = about.startsWith(TICKETS) && about.slice(TICKETS.length).replace(/\/![^/]*$/, '');
+	const label = lock ? h('span', { title: about }, 'Lock: ', lockName(lock)) : text(about);
+	return kind === 'PUT' && app.settings.showEntries !== 'NONE' ? h('a', { href: app.link({ view: 'entries', key: about }) }, label) : label;
 }
 
 /** Defines the lists. The overview shows the first few rows of each list, and each list also has a view that shows all rows. */
@@ -398,7 +428,7 @@ const LISTS = {
 		remark: (app, { suspect }) => suspect > 0 && h('a', { class: 'badge warn', href: app.link({ view: 'members', search: 'suspect' }) }, `${number(suspect)} suspect`),
 		columns: (app) => [
 			{ title: 'Member', kind: 'wide', cell: ({ id, state, kind, host, port, startedAt, heartbeat, incarnation, attributes }) => h('details', {},
-				h('summary', {}, text(id), kind === 'SERVER' ? null : badge(capitalized(kind)), state !== 'UP' && badge(capitalized(state), 'warn'),
+				h('summary', {}, text(id), attributes.service && badge(visible(attributes.service).slice(0, 30)), kind === 'SERVER' ? null : badge(capitalized(kind)), state !== 'UP' && badge(capitalized(state), 'warn'),
 					// A member remains UP until its heartbeats are overdue. Without this badge, the row would contradict the
 					// "Servers" table above.
 					app.route.view === 'overview' && app.unreachable.includes(id) && badge('Unreachable', 'bad')),
@@ -413,21 +443,23 @@ const LISTS = {
 	},
 	jobs: {
 		title: 'Jobs', empty: 'No jobs yet. To create a job, annotate a method with @Scheduled(scheduler = "clusterScheduler").', key: ({ name }) => name,
-		columns: () => [
-			// Remove the example time that follows a cron expression. It only serves to distinguish schedules in different time
-			// zones.
-			{ title: 'Job', kind: 'wide', cell: ({ name, schedule }) => [text(name), h('small', { title: schedule }, text(schedule.replace(/, such as \S+$/, '')))] },
-			{ title: 'Last run', kind: 'wide', cell: lastRun },
-			{ title: 'Next run', cell: ({ nextRun, lastRun: run }) => (nextRun ? [age(nextRun) > 60_000 && run?.outcome !== 'RUNNING' && badge('Overdue', 'warn'),
-				time(nextRun), h('small', {}, new Date(nextRun).toLocaleString())] : '–') },
+		footnote: (app, { jobs }) => app.settings.showEntries !== 'VALUES' && jobs.some(({ lastFailure }) => lastFailure)
+			&& note('Exception messages are hidden because they can contain private data. Set ', showEntriesHint('values'), ' to show them.'),
+		columns: (app) => [
+			{ title: 'Job', kind: 'wide', cell: ({ name, schedule, paused, disabled, removed, longRunning }) => [text(name), paused && badge('Paused', 'warn'),
+				disabled && badge('Disabled'), removed && badge('Not on any instance'), longRunning && badge('Long-running', 'warn'), h('small', {}, text(schedule))] },
+			{ title: 'Last run', kind: 'wide', cell: jobRuns },
+			{ title: 'Next run', cell: nextJobRun },
 			{ title: 'Missed runs', cell: ({ missed }) => (missed ? badge(number(missed), 'warn') : 0) },
+			app.writable && { title: 'Actions', kind: 'actions', cell: ({ name, paused, disabled }) => h('div', { class: 'row' },
+				!disabled && jobButton(app, name, 'run'), jobButton(app, name, paused ? 'resume' : 'pause')) },
 		],
 	},
 	locks: {
 		title: 'Locks', empty: 'No locks are held, and no leader elections are active.', key: ({ name }) => name,
 		footnote: (app, { hidden }) => hidden > 0 && note('Lock names are hidden, and a search does not find them. Set ', showEntriesHint('keys'), ' to show them.'),
 		columns: () => [
-			{ title: 'Lock', kind: 'wide', cell: ({ name, purpose }) => [text(name), purpose && badge(visible(purpose).slice(0, 20))] },
+			{ title: 'Lock', kind: 'wide', cell: ({ name, purpose }) => [lockName(name), purpose && badge(visible(purpose).slice(0, 20))] },
 			{ title: 'Holder', cell: ({ holder, since }) => [text(holder), h('small', {}, 'requested ', time(since))] },
 			{ title: 'Waiters', cell: waiters },
 			{ title: 'Fencing token', cell: ({ token }) => token },
@@ -493,7 +525,6 @@ function serversSection(app) {
 			{ title: 'Role', cell: role },
 			{ title: 'State', cell: ({ reachable }) => (reachable ? badge('Reachable', 'good') : reachable === false ? badge('Unreachable', 'bad') : 'Unknown') },
 			{ title: 'Log entries behind', cell: ({ lag, reachable }) => (reachable && isPresent(lag) ? number(lag) : '–') },
-			{ title: 'Disk ID', cell: ({ id }) => id ?? '–' },
 			app.writable && { title: 'Actions', kind: 'actions', cell: ({ address, self, voter, reachable }) => leads && !self && voter && reachable
 				&& button('Make leader', () => transferLeadership(app, address), { 'aria-label': `Make leader: ${visible(address)}` }) },
 		], peers.toSorted((a, b) => Boolean(a.standby) - Boolean(b.standby)), ({ address }) => address);
@@ -684,6 +715,20 @@ const expel = (app, member) => confirmOperation(app, {
 	content: h('p', {}, 'The member is removed from the member directory. If the instance is still running, it registers again automatically.'),
 });
 
+const JOB_OPERATIONS = {
+	run: ['Run now', 'The job runs once, even if it is paused. If a run is in progress, the new run starts when that run has finished.'],
+	pause: ['Pause', 'No instance starts a scheduled run until you resume the job, even after a deployment. A run that is in progress continues.'],
+	resume: ['Resume', 'Cron runs that were due during the pause are not caught up. A job with a fixed rate or delay runs immediately if its interval has elapsed.'],
+};
+
+/** The buttons for pausing and resuming share a key, so that the keyboard focus survives the change. */
+function jobButton(app, job, verb) {
+	const [action, explanation] = JOB_OPERATIONS[verb];
+	return button(action, () => confirmOperation(app, {
+		operation: `${verb}-job`, action, title: [`${capitalized(verb)} `, text(job), '?'], parameters: () => ({ job }), content: h('p', {}, explanation),
+	}), { 'aria-label': `${action}: ${visible(job)}`, 'data-key': verb === 'run' ? 'run' : 'pause' });
+}
+
 function recover(app, lostServers) {
 	const { self } = app.status;
 	// The list may be empty. With DNS discovery, the lost servers may already have been removed from DNS.
@@ -773,6 +818,8 @@ class ClusterConsole extends HTMLElement {
 
 	#paused = false;
 	#answeredAt;
+	#jobs;
+	#jobsPoller;
 	#selfChanges = 0;
 	#head = h('header', { class: 'row' });
 	#verdict = h('div', { class: 'verdict', role: 'status' });
@@ -856,6 +903,11 @@ class ClusterConsole extends HTMLElement {
 			if (isOther) {
 				this.#openView();
 			}
+			// The jobs are polled separately, so that a slow response does not delay the status.
+			this.#jobsPoller ??= new Poller(this, this.#summary, () => this.read('jobs', { limit: 1 }), (page) => {
+				this.#jobs = page?.summary;
+				this.#draw();
+			});
 		}
 		this.#draw();
 	}
@@ -900,7 +952,7 @@ class ClusterConsole extends HTMLElement {
 	#draw() {
 		const { status, settings, failure } = this;
 		const asOf = this.#answeredAt && `The information below was last updated at ${this.#answeredAt.toLocaleTimeString()}.`;
-		const { tone, title, lines } = !failure ? verdict(status)
+		const { tone, title, lines } = !failure ? verdict(status, jobReport(this, this.#jobs))
 			: failure.kind === 'login' ? { tone: 'warn', title: 'Signed out', lines: [['Your session has expired. ', button('Sign in', () => location.reload())], asOf] }
 				: { tone: 'bad', title: failure.kind === 'forbidden' ? 'Access denied' : 'No response',
 					lines: [sentence(failure.message), failure.kind === 'unanswered' && 'The cluster may still be working without this instance. To check, open the console on another instance.', asOf] };
@@ -910,16 +962,16 @@ class ClusterConsole extends HTMLElement {
 			this.#selfChanges > 1 && 'Several instances respond at this URL, so the sections of this page may be inconsistent. Open the console directly on one instance instead of through a load balancer.']
 			.filter(Boolean).map((line) => h('p', {}, line)));
 		if (document.documentElement.classList.contains('cluster-console-page')) {
-			document.title = `${title} – ${this.cluster ?? 'Cluster'}`;
+			document.title = `${title} – ${status?.application ?? this.cluster ?? 'Cluster'}`;
 		}
 		if (!status) {
 			return;
 		}
 		show(this.#figures, figures(status));
-		show(this.#head, h('h1', {}, text(status.cluster)),
+		show(this.#head, h('h1', {}, text(status.application ?? status.cluster)), status.application && settings.clusters.length > 1 && badge(status.cluster),
 			settings.clusters.filter((name) => name !== status.cluster).map((name) => h('a', { href: this.link({ cluster: name, view: this.route.view }) }, text(name))),
 			h('small', { class: 'rest' }, 'as seen by ', text(status.self)), status.drained && badge('Drained', 'warn'), !this.writable && badge('View only'),
-			button('Pause', () => this.#togglePause(), { 'aria-pressed': String(this.#paused) }));
+			button('Pause updates', () => this.#togglePause(), { 'aria-pressed': String(this.#paused) }));
 		show(this.#tabs, Object.keys(VIEWS).map((view) => h('a', { href: this.link({ view }), 'aria-current': view === this.route.view && 'page' }, capitalized(view))));
 	}
 

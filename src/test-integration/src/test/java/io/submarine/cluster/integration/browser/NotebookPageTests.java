@@ -163,7 +163,7 @@ class NotebookPageTests {
 		cluster.awaitTextIn("[aria-label=Servers] [data-key='%s']".formatted(servers.address(0)), "Unreachable");
 		cluster.awaitTextIn(".verdict",
 				"2 of 3 servers are reachable. If one of the reachable servers fails, the cluster loses its quorum.");
-		cluster.awaitTextIn("[aria-label=Locks]", "scheduled-tasks");
+		cluster.awaitTextIn("[aria-label=Locks]", "Scheduled jobs");
 		cluster.takeScreenshot("server-down");
 		cluster.press("Stop interpreter-1");
 		cluster.find("dialog .primary").click();
@@ -184,7 +184,7 @@ class NotebookPageTests {
 		cluster.reload();
 		cluster.awaitTextIn(".verdict", "No quorum");
 		cluster.awaitTextIn("[aria-label=Members]", servers.address(1));
-		cluster.awaitTextIn("[aria-label=Locks]", "scheduled-tasks");
+		cluster.awaitTextIn("[aria-label=Locks]", "Scheduled jobs");
 		cluster.takeScreenshot("no-quorum");
 		servers.restart(2);
 		cluster.awaitTextIn(".verdict", "Degraded");

@@ -27,7 +27,7 @@ import org.springframework.security.web.SecurityFilterChain;
 
 import static org.awaitility.Awaitility.await;
 
-/** An application that is a cluster of its own, with the endpoint exposed. */
+/** An instance with the endpoint exposed. By default, it is a single-instance cluster. */
 final class ConsoleApplication implements AutoCloseable {
 
 	static final String WRITABLE = "management.endpoint.cluster.access=unrestricted";
@@ -39,6 +39,10 @@ final class ConsoleApplication implements AutoCloseable {
 	private final ConfigurableApplicationContext context;
 
 	ConsoleApplication(Path directory, List<Class<?>> configurations, String... properties) {
+		this(directory, true, configurations, properties);
+	}
+
+	ConsoleApplication(Path directory, boolean awaitQuorum, List<Class<?>> configurations, String... properties) {
 		List<Class<?>> sources = new ArrayList<>(configurations);
 		sources.add(Automatic.class);
 		this.context = SpringApplication.run(sources.toArray(Class<?>[]::new), Stream
@@ -49,7 +53,9 @@ final class ConsoleApplication implements AutoCloseable {
 							"spring.security.user.name=operator", "spring.security.user.password=" + PASSWORD))
 			.map((property) -> "--" + property)
 			.toArray(String[]::new));
-		await().atMost(Duration.ofMinutes(1)).until(() -> cluster().view().status() == ClusterStatus.AVAILABLE);
+		if (awaitQuorum) {
+			await().atMost(Duration.ofMinutes(1)).until(() -> cluster().view().status() == ClusterStatus.AVAILABLE);
+		}
 	}
 
 	Cluster cluster() {

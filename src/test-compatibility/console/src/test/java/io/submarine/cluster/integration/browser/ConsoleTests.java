@@ -288,6 +288,10 @@ class ConsoleTests {
 		this.window.run(
 				"changes.peers.peers.push({ address: document.querySelector('cluster-console').status.self, voter: true, reachable: false })");
 		this.window.awaitText("[aria-label=Members]", "Unreachable");
+		this.window.run(
+				"changes.status = { status: 'READ_ONLY', leader: null, quorum: { voters: 3, reachable: 2, needed: 2 } }");
+		this.window.awaitText(".verdict", "Electing a leader",
+				"2 of 3 servers are reachable, which is enough for a quorum");
 		this.window.run("changes.status = { status: 'READ_ONLY', quorum: { voters: 5, reachable: 2, needed: 3 } }");
 		this.window.awaitText(".verdict", "No quorum", "A quorum requires 3");
 		this.window.click(".view", "Recover");
