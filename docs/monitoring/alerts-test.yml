@@ -475,7 +475,7 @@ tests:
   - name: JobOverdue fires while a run is overdue by more than 15 minutes
     interval: 1m
     input_series:
-      - {series: 'submarine_cluster_jobs_overdue_seconds{cluster="c",instance="a"}', values: '0+60x20 0x10'}
+      - {series: 'submarine_cluster_jobs_overdue_seconds{cluster="c",instance="a",name="shop/a.run"}', values: '0+60x20 0x10'}
     alert_rule_test:
       - eval_time: 10m
         alertname: SubmarineClusterJobOverdue
@@ -483,10 +483,26 @@ tests:
       - eval_time: 18m
         alertname: SubmarineClusterJobOverdue
         exp_alerts:
-          - exp_labels: {cluster: c, instance: a, severity: warning}
-            exp_annotations: {summary: "A job of a in cluster c is overdue by more than 15 minutes"}
+          - exp_labels: {name: shop/a.run, cluster: c, instance: a, severity: warning}
+            exp_annotations: {summary: "Job shop/a.run on a in cluster c is overdue by more than 15 minutes"}
       - eval_time: 25m
         alertname: SubmarineClusterJobOverdue
+        exp_alerts: []
+  - name: JobLongRunning fires while a run has been running for more than 15 minutes
+    interval: 1m
+    input_series:
+      - {series: 'submarine_cluster_jobs_running_seconds{cluster="c",instance="a",name="shop/a.run"}', values: '0+60x20 0x10'}
+    alert_rule_test:
+      - eval_time: 10m
+        alertname: SubmarineClusterJobLongRunning
+        exp_alerts: []
+      - eval_time: 18m
+        alertname: SubmarineClusterJobLongRunning
+        exp_alerts:
+          - exp_labels: {name: shop/a.run, cluster: c, instance: a, severity: warning}
+            exp_annotations: {summary: "Job shop/a.run on a in cluster c has been running for more than 15 minutes"}
+      - eval_time: 25m
+        alertname: SubmarineClusterJobLongRunning
         exp_alerts: []
   - name: JobMissed fires when a counter increases or starts above 0, and then resolves
     interval: 1m

@@ -163,7 +163,13 @@ groups:
         expr: submarine_cluster_jobs_overdue_seconds > 900
         labels: {severity: warning}
         annotations:
-          summary: "A job of {{ $labels.instance }} in cluster {{ $labels.cluster }} is overdue by more than 15 minutes"
+          summary: "Job {{ $labels.name }} on {{ $labels.instance }} in cluster {{ $labels.cluster }} is overdue by more than 15 minutes"
+      - alert: SubmarineClusterJobLongRunning
+        # The threshold is the default of submarine.cluster.jobs.long-run-threshold.
+        expr: submarine_cluster_jobs_running_seconds > 900
+        labels: {severity: warning}
+        annotations:
+          summary: "Job {{ $labels.name }} on {{ $labels.instance }} in cluster {{ $labels.cluster }} has been running for more than 15 minutes"
       - alert: SubmarineClusterJobMissed
         # An instance often detects a missed run during startup, before Prometheus has scraped the counter at 0.
         # increase() does not count that run, so the "or" clause also matches a new counter that starts above 0.
