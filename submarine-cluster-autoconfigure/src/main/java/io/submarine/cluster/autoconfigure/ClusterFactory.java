@@ -18,6 +18,7 @@ import io.submarine.cluster.ClusterMember;
 import io.submarine.cluster.ClusterServer;
 import io.submarine.cluster.ClusterView;
 import io.submarine.cluster.autoconfigure.ClusterProperties.Role;
+import io.submarine.cluster.bridge.locking.AcquiredLocks;
 import io.submarine.cluster.discovery.ClusterMemberCustomizer;
 import io.submarine.cluster.discovery.MemberEvent;
 import io.submarine.cluster.internal.client.ClusterClient;
@@ -221,6 +222,7 @@ final class ClusterFactory implements BeanFactoryInitializer<ListableBeanFactory
 		String clientName = clientName();
 		ClusterNode node = new ClusterNode(settings.node(data, clientName, stopTimeout()),
 				new SpringBeans(name, processRole, properties, settings, data, clientName), this.closer::add);
+		node.locks().onAcquired(AcquiredLocks::register);
 		if (properties.events().allowShutdown()) {
 			obeyShutdownRequests(name, node.events());
 		}

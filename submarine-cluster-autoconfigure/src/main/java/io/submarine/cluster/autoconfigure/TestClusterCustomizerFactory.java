@@ -22,6 +22,7 @@ import org.springframework.test.context.ContextConfigurationAttributes;
 import org.springframework.test.context.ContextCustomizer;
 import org.springframework.test.context.ContextCustomizerFactory;
 import org.springframework.test.context.MergedContextConfiguration;
+import org.springframework.util.ClassUtils;
 import org.springframework.util.FileSystemUtils;
 
 /**
@@ -72,6 +73,9 @@ final class TestClusterCustomizerFactory implements ContextCustomizerFactory {
 				// directory is deleted after the server has been closed.
 				beans.registerDisposableBean("submarineClusterTestFolder",
 						() -> FileSystemUtils.deleteRecursively(cluster.directory()));
+			}
+			if (ClassUtils.isPresent("org.mockito.Mockito", TestCluster.class.getClassLoader())) {
+				context.getBeanFactory().addBeanPostProcessor(new MockElections(context.getBeanFactory()));
 			}
 			if (context.getBeanFactory() instanceof BeanDefinitionRegistry registry) {
 				define(registry, ScheduledJobsRegistrar.BEAN, ScheduledJobsRegistrar.class);

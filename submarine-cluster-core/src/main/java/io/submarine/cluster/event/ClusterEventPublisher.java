@@ -11,11 +11,20 @@ import io.submarine.cluster.metadata.WatchOptions;
  * {@link ClusterEventListener} methods. Implementations are thread-safe. You can mock
  * this interface in tests.
  * <p>
- * When a blocking method returns, a majority of the servers have written the event to
- * disk. All receivers see events and all other changes in the same order, and events that
- * are published by one thread keep their order. A call blocks for no longer than the
- * operation timeout. Within that time, the library retries failed requests, but it
- * publishes the event at most once.
+ * When a blocking method returns outside a transaction, a majority of the servers have
+ * written the event to disk. All receivers see events and all other changes in the same
+ * order, and events that are published by one thread keep their order. A call blocks for
+ * no longer than the operation timeout. Within that time, the library retries failed
+ * requests, but it publishes the event at most once.
+ * <p>
+ * <b>Database transactions.</b> If the calling thread is in a Spring transaction, the
+ * event is serialized immediately, published after the commit, and discarded after a
+ * rollback. The call returns a {@link PublishedEvent} with revision 0, and the futures of
+ * the asynchronous methods complete without waiting for the commit. If publishing fails
+ * after the commit, an error is logged and no exception is thrown. The event is also lost
+ * if the process crashes between the commit and the publication. Use
+ * {@link #immediately()} to publish regardless of the transaction. Events are not
+ * deferred in reactive transactions, and a call that may be part of one logs a warning.
  */
 public interface ClusterEventPublisher {
 
@@ -61,6 +70,14 @@ public interface ClusterEventPublisher {
 	 * @return a future that behaves like the future returned by {@link #publishAsync}
 	 */
 	CompletableFuture<PublishedEvent> sendAsync(String memberId, Object event);
+
+	/**
+	 * Returns a publisher that ignores the caller's database transaction. Listeners can
+	 * receive its events before the commit, and a rollback does not withdraw them. All
+	 * failures are reported to the caller.
+	 * @return a thread-safe publisher for the same cluster
+	 */
+	ClusterEventPublisher immediately();
 
 	/**
 	 * Subscribes to events until the returned watch is closed. This is useful in a

@@ -15,6 +15,10 @@ import java.lang.annotation.Target;
  * public void cancel(long orderId) { ... }
  * </pre>
  * <p>
+ * You can use this annotation as a meta-annotation, and override its attributes with
+ * {@code @AliasFor}. The application fails to start if a composed annotation is placed on
+ * a class, or if a method declares more than one lock.
+ * <p>
  * <b>Advice order.</b> From outermost to innermost, the advice is applied in this order:
  * {@code @Async}, {@code @Retryable}, this lock, {@code @Transactional},
  * {@code @Cacheable}. The lock is therefore released after the method's transaction has
@@ -26,17 +30,26 @@ import java.lang.annotation.Target;
  * completes, the same thread can call other methods that are annotated with the same
  * lock.
  * <p>
- * <b>Losing the lock.</b> If the lock is lost, the method keeps running, but its
- * transaction fails just before the commit. Reactive transactions are not checked.
- * Because a process can pause after any check, use {@link ClusterLock#current()} to fence
- * any write that could cause harm if it were delayed.
+ * <b>JPA.</b> Entities that were loaded before the lock was acquired are refreshed if
+ * that is safe, as described for {@link ClusterLocks}.
+ * <p>
+ * <b>Losing the lock.</b> If the lock is lost, the method keeps running, but every
+ * transaction on its thread is rolled back with a
+ * {@link io.submarine.cluster.NotAppliedException} instead of committing. The transaction
+ * manager must be a bean. In a reactive method, the check covers the reactive
+ * transactions of {@code @Transactional} methods, but not a {@code TransactionalOperator}
+ * alone. Because a process can pause after any check, use {@link ClusterLock#current()}
+ * to fence any write that could cause harm if it were delayed.
  * <p>
  * <b>Asynchronous methods.</b> A method that returns a {@code CompletionStage} waits for
  * the lock on the caller's thread and holds the lock until the stage completes. Canceling
  * the returned stage does not release the lock. A method that returns a {@code Mono}, or
  * a Kotlin suspending function, is invoked on a separate thread for each subscription, as
- * with {@link ClusterLocks#withLock}. The lock is not reentrant for such a method. Once
- * the method has started, it runs to completion even if the subscription is canceled.
+ * with {@link ClusterLocks#withLock}. Such a method can call other reactive or suspending
+ * methods with the same lock. Those nested calls run one at a time, and the outer call
+ * completes after all of them. The lock is not reentrant between blocking and reactive
+ * methods. Once the method has started, it runs to completion even if the subscription is
+ * canceled.
  * <p>
  * <b>Failed calls.</b> In the following cases, a call throws an exception without running
  * the method:
@@ -56,7 +69,7 @@ import java.lang.annotation.Target;
  * that it detects. If the application context has no cluster, as in a test slice,
  * annotated methods run without a lock and a single warning is logged.
  */
-@Target(ElementType.METHOD)
+@Target({ ElementType.METHOD, ElementType.ANNOTATION_TYPE })
 @Retention(RetentionPolicy.RUNTIME)
 @Documented
 public @interface ClusterLocked {

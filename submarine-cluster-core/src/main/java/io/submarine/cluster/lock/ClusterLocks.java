@@ -23,7 +23,22 @@ import org.jspecify.annotations.Nullable;
  * <b>These locks are not reentrant.</b> A lock is owned by its {@link ClusterLock} object
  * and not by a thread, so a thread that requests a lock that it already holds ends up
  * waiting for itself. The first such call logs a warning. If you need a lock that is
- * reentrant and aware of Spring transactions, use {@link ClusterLocked}.
+ * reentrant and is held until the caller's transaction completes, use
+ * {@link ClusterLocked}.
+ * <p>
+ * <b>Transactions.</b> If a lock is lost during a Spring transaction of the thread that
+ * acquired it, the commit fails with a {@link io.submarine.cluster.NotAppliedException}
+ * and the transaction is rolled back. A transaction that starts after the loss only logs
+ * a warning, because the thread may have moved on to unrelated work. With
+ * {@link #withLock}, every transaction that the function commits on its own thread is
+ * checked.
+ * <p>
+ * <b>JPA.</b> If the thread has an open persistence context, as with open-in-view,
+ * {@link #acquire} and {@link #tryAcquire} refresh its entities after acquiring the lock.
+ * They log a warning instead if a transaction is active, there are unsaved changes or
+ * more than 50 entities, an entity has a version attribute, or the provider is not
+ * Hibernate. If the database fails, the lock is released and the provider's exception is
+ * thrown.
  * <p>
  * A lock name can be any non-empty string. Names are not hierarchical, so the locks
  * {@code orders} and {@code orders/7} are independent. If a name is not a valid key, is

@@ -307,6 +307,7 @@ final class MetadataCalls {
 	 * only if the transaction has no {@code otherwise} steps.
 	 */
 	ReplyReader<?, AppliedTransaction> commit(String what, Transaction transaction) {
+		transaction.warnIfPublishingBeforeCommit();
 		return commit(what, transaction, transaction.otherwiseSteps.isEmpty());
 	}
 

@@ -3,6 +3,8 @@ package io.submarine.cluster.metadata;
 import java.util.ArrayList;
 import java.util.List;
 
+import io.submarine.cluster.internal.caller.CallSiteWarning;
+import io.submarine.cluster.internal.caller.CallingThread;
 import io.submarine.cluster.metadata.WriteOptions.Condition;
 import org.jspecify.annotations.Nullable;
 
@@ -22,10 +24,16 @@ import org.jspecify.annotations.Nullable;
  *     .thenPublish(new NoteTrashed("7")));
  * </pre>
  * <p>
+ * A key-value transaction is independent of the caller's database transaction. Its
+ * changes and events take effect immediately, and a database rollback does not undo them.
+ * Committing events inside a database transaction therefore logs a warning.
+ * <p>
  * The builder methods modify and return the same object, so this class is not
  * thread-safe. You can commit the same transaction more than once.
  */
 public final class Transaction {
+
+	private static final CallSiteWarning EARLY_EVENT = new CallSiteWarning(Transaction.class);
 
 	final List<KeyCondition> conditions = new ArrayList<>();
 
@@ -34,6 +42,20 @@ public final class Transaction {
 	final List<Step> otherwiseSteps = new ArrayList<>();
 
 	private Transaction() {
+	}
+
+	/**
+	 * Warns about events that cannot wait for the caller's database transaction, because
+	 * they are atomic with writes whose result the caller needs immediately.
+	 */
+	void warnIfPublishingBeforeCommit() {
+		if (CallingThread.isInTransaction()
+				&& this.thenSteps.stream().anyMatch((step) -> step.kind() == Step.Kind.PUBLISH)) {
+			EARLY_EVENT.log("A key-value transaction with an event was committed inside a database transaction. "
+					+ "Listeners receive the event before the database commit, and even after a rollback. Commit the "
+					+ "key-value transaction in a @TransactionalEventListener method, or use ClusterEventPublisher, "
+					+ "which waits for the database commit.");
+		}
 	}
 
 	/**

@@ -17,6 +17,8 @@ import java.util.stream.Collectors;
 import io.submarine.cluster.FeedGap;
 import io.submarine.cluster.event.ClusterEvent;
 import io.submarine.cluster.event.ClusterEventPublisher;
+import io.submarine.cluster.internal.caller.CallingThread;
+import io.submarine.cluster.internal.caller.ReactiveTransactions;
 import io.submarine.cluster.metadata.WatchListener;
 import io.submarine.cluster.metadata.WatchOptions;
 import org.aopalliance.intercept.MethodInterceptor;
@@ -85,6 +87,8 @@ final class CacheEvictions implements BeanPostProcessor, SmartInitializingSingle
 
 	private final Set<String> warned = ConcurrentHashMap.newKeySet();
 
+	private final Set<String> warnedOfReactiveTransaction = ConcurrentHashMap.newKeySet();
+
 	CacheEvictions(Set<String> names, Supplier<Optional<ClusterEventPublisher>> events) {
 		this.names = names;
 		this.events = events;
@@ -133,7 +137,7 @@ final class CacheEvictions implements BeanPostProcessor, SmartInitializingSingle
 		// missed.
 		events.subscribe(Eviction.Batch.class, this, WatchOptions.after(0));
 		this.outbox.start("cluster-cache-evictions",
-				(evictions) -> events.publish(new Eviction.Batch(this.sender, evictions)));
+				(evictions) -> events.immediately().publish(new Eviction.Batch(this.sender, evictions)));
 	}
 
 	@Override
@@ -154,6 +158,14 @@ final class CacheEvictions implements BeanPostProcessor, SmartInitializingSingle
 
 	void send(Eviction eviction) {
 		if (!isLocalOnly()) {
+			if (ReactiveTransactions.isAnyOpen() && !CallingThread.isInTransaction()
+					&& this.warnedOfReactiveTransaction.add(eviction.cache())) {
+				logger
+					.warn("Cache '{}' was changed while a reactive transaction was open. If the change is part of that "
+							+ "transaction, instances can cache the old value again before the commit. Evict the entry "
+							+ "after the transaction has completed. This warning is logged only once.",
+							eviction.cache());
+			}
 			this.outbox.add(eviction);
 			// Send the eviction again after the transaction, because other instances can
 			// reload the old value until the transaction commits.
@@ -163,7 +175,8 @@ final class CacheEvictions implements BeanPostProcessor, SmartInitializingSingle
 
 	/**
 	 * Runs a task after the current Spring transaction completes, and passes it whether
-	 * the transaction was committed. Does nothing if no transaction is active.
+	 * the transaction was committed without a later rollback to a savepoint. Does nothing
+	 * if no transaction is active.
 	 */
 	static void afterTransaction(Consumer<Boolean> task) {
 		if (TRANSACTIONS) {
@@ -264,7 +277,15 @@ final class CacheEvictions implements BeanPostProcessor, SmartInitializingSingle
 	 * Runs a task after a transaction completes. This code is in a separate class because
 	 * spring-tx is an optional dependency.
 	 */
-	private record AfterTransaction(Consumer<Boolean> task) implements TransactionSynchronization {
+	private static final class AfterTransaction implements TransactionSynchronization {
+
+		private final Consumer<Boolean> task;
+
+		private boolean partlyRolledBack;
+
+		private AfterTransaction(Consumer<Boolean> task) {
+			this.task = task;
+		}
 
 		static void register(Consumer<Boolean> task) {
 			if (TransactionSynchronizationManager.isSynchronizationActive()) {
@@ -272,9 +293,23 @@ final class CacheEvictions implements BeanPostProcessor, SmartInitializingSingle
 			}
 		}
 
+		/**
+		 * Runs first, so that event listeners and the next holder of a lock do not find a
+		 * stale value in the local cache.
+		 */
+		@Override
+		public int getOrder() {
+			return HIGHEST_PRECEDENCE;
+		}
+
+		@Override
+		public void savepointRollback(Object savepoint) {
+			this.partlyRolledBack = true;
+		}
+
 		@Override
 		public void afterCompletion(int status) {
-			this.task.accept(status == STATUS_COMMITTED);
+			this.task.accept(status == STATUS_COMMITTED && !this.partlyRolledBack);
 		}
 
 	}

@@ -119,8 +119,16 @@ final class SharedCache implements Cache {
 		if (load != null) {
 			evictIfChanged(load);
 			// Check again after the transaction, because a transaction-aware cache does
-			// not store the value until the commit.
-			CacheEvictions.afterTransaction((committed) -> evictIfChanged(load));
+			// not store the value until the commit. After a rollback, the value may
+			// contain changes that were never committed.
+			CacheEvictions.afterTransaction((committed) -> {
+				if (committed) {
+					evictIfChanged(load);
+				}
+				else {
+					CacheEvictions.locally(() -> this.local.evictIfPresent(load.key()));
+				}
+			});
 		}
 	}
 

@@ -12,6 +12,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.NotAppliedException.Reason;
 import io.submarine.cluster.internal.concurrent.Clock;
+import io.submarine.cluster.internal.lock.ThreadLocks;
 import io.submarine.cluster.lock.ClusterLock;
 import io.submarine.cluster.lock.ClusterLocks;
 import org.jspecify.annotations.Nullable;
@@ -126,6 +127,9 @@ final class ClusterLockRegistry implements LockRegistry<Lock> {
 		private boolean lockInCluster(InUse lock, Duration wait) throws InterruptedException {
 			if (lock.held == null) {
 				lock.held = acquire(wait);
+				if (lock.held != null) {
+					ThreadLocks.bindUntilClosed(lock.held);
+				}
 			}
 			else if (!lock.held.isHeld()) {
 				// Throw instead of returning false, because a

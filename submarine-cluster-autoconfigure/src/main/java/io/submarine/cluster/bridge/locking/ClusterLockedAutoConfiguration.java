@@ -5,6 +5,7 @@ import io.submarine.cluster.lock.ClusterLocks;
 import org.aopalliance.aop.Advice;
 
 import org.springframework.aop.Advisor;
+import org.springframework.aop.Pointcut;
 import org.springframework.aop.config.AopConfigUtils;
 import org.springframework.aop.support.DefaultPointcutAdvisor;
 import org.springframework.aop.support.annotation.AnnotationMatchingPointcut;
@@ -27,7 +28,7 @@ import org.springframework.core.type.AnnotationMetadata;
 /**
  * Auto-configuration for {@link ClusterLocked}. It runs after the transaction
  * auto-configuration because advisors with the same order are applied in the order of
- * their bean definitions, and {@link CommitCheck} must run inside the transaction
+ * their bean definitions, and {@link ReactiveCommitCheck} must run inside the transaction
  * advisor.
  */
 @AutoConfiguration(afterName = { "io.submarine.cluster.autoconfigure.ClusterAutoConfiguration",
@@ -50,19 +51,27 @@ final class ClusterLockedAutoConfiguration {
 		@Bean(LockedMethodCheck.ADVISOR)
 		@Role(BeanDefinition.ROLE_INFRASTRUCTURE)
 		static Advisor clusterLockedAdvisor(ConfigurableBeanFactory beans) {
-			return advisor(new LockInterceptor(beans), Ordered.LOWEST_PRECEDENCE - 1);
+			return advisor(new AnnotationMatchingPointcut(null, ClusterLocked.class, true), new LockInterceptor(beans),
+					Ordered.LOWEST_PRECEDENCE - 1);
 		}
 
-		@Bean("submarine.clusterLockedCommitAdvisor")
-		@ConditionalOnClass(name = "org.springframework.transaction.support.TransactionSynchronization")
+		@Bean("submarine.transactionManagerPostProcessor")
+		@ConditionalOnClass(name = "org.springframework.transaction.ConfigurableTransactionManager")
 		@Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-		static Advisor clusterLockedCommitAdvisor() {
-			return advisor(new CommitCheck(), Ordered.LOWEST_PRECEDENCE);
+		static TransactionManagerPostProcessor transactionManagerPostProcessor(ConfigurableBeanFactory beans) {
+			return new TransactionManagerPostProcessor(beans);
 		}
 
-		private static Advisor advisor(Advice advice, int order) {
-			DefaultPointcutAdvisor advisor = new DefaultPointcutAdvisor(
-					new AnnotationMatchingPointcut(null, ClusterLocked.class, true), advice);
+		@Bean("submarine.reactiveCommitAdvisor")
+		@ConditionalOnBean(type = "org.springframework.transaction.ReactiveTransactionManager")
+		@Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+		static Advisor reactiveCommitAdvisor() {
+			ReactiveCommitCheck check = new ReactiveCommitCheck();
+			return advisor(check, check, Ordered.LOWEST_PRECEDENCE);
+		}
+
+		private static Advisor advisor(Pointcut pointcut, Advice advice, int order) {
+			DefaultPointcutAdvisor advisor = new DefaultPointcutAdvisor(pointcut, advice);
 			advisor.setOrder(order);
 			return advisor;
 		}

@@ -3,21 +3,84 @@ package io.submarine.cluster.bridge.locking;
 import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.NotAppliedException.Reason;
 import io.submarine.cluster.internal.caller.CallingThread;
+import io.submarine.cluster.internal.lock.ThreadLocks;
 import io.submarine.cluster.lock.ClusterLock;
-import org.aopalliance.intercept.MethodInterceptor;
-import org.aopalliance.intercept.MethodInvocation;
+import io.submarine.cluster.lock.ClusterLocked;
+import io.submarine.cluster.lock.ClusterLocks;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
+import org.springframework.transaction.TransactionExecution;
+import org.springframework.transaction.TransactionExecutionListener;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
- * Prevents the transaction of a {@code @ClusterLocked} method from committing if the lock
- * has been lost. This is a separate interceptor that runs inside the transaction
- * interceptor, because {@link LockInterceptor} runs outside the transaction and cannot
- * intercept the commit. Requires spring-tx on the classpath.
+ * Prevents a transaction from committing if a lock that protects it has been lost. Spring
+ * rolls the transaction back when a callback throws an exception before the commit. See
+ * {@link ThreadLocks} for the difference between bound and acquired locks. Requires
+ * spring-tx on the classpath.
  */
-final class CommitCheck implements MethodInterceptor {
+final class CommitCheck implements TransactionExecutionListener {
+
+	private static final Logger logger = LoggerFactory.getLogger(ClusterLocks.class);
+
+	@Override
+	public void afterBegin(TransactionExecution transaction, @Nullable Throwable failure) {
+		if (failure != null || !transaction.isNewTransaction() || !CallingThread.isInTransaction()) {
+			return;
+		}
+		// A bound lock can be closed before the commit, so remember it now.
+		ThreadLocks.bound().forEach(CommitCheck::checkBeforeCommit);
+		for (ClusterLock lock : ThreadLocks.acquired()) {
+			if (ThreadLocks.wasLost(lock)) {
+				// Failing here would let one forgotten lock break all future transactions
+				// of a pooled thread.
+				ThreadLocks.removeAcquired(lock);
+				logger.warn("A transaction is starting on a thread that acquired {}, which has been lost. The "
+						+ "transaction is allowed to commit because it may be unrelated to the lock. If it needs the "
+						+ "lock, check ClusterLock.isHeld() inside the transaction, or use @ClusterLocked.", lock);
+			}
+			else {
+				checkBeforeCommit(lock);
+			}
+		}
+	}
+
+	/**
+	 * Checks the bound locks at the last possible moment. Spring calls this method even
+	 * if the transaction manager does not support synchronizations.
+	 */
+	@Override
+	public void beforeCommit(TransactionExecution transaction) {
+		if (transaction.isNewTransaction()) {
+			ThreadLocks.bound().forEach(CommitCheck::check);
+		}
+	}
+
+	static void check(ClusterLock lock) {
+		if (ThreadLocks.wasLost(lock)) {
+			throw new NotAppliedException(Reason.LEASE_NOT_FOUND,
+					"The transaction was not committed because %s has been lost. Another caller may now hold the lock."
+						.formatted(lock),
+					null);
+		}
+	}
+
+	/**
+	 * Makes the commit of the current transaction depend on the given lock.
+	 */
+	static void checkBeforeCommit(ClusterLock lock) {
+		TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+
+			@Override
+			public void beforeCommit(boolean readOnly) {
+				check(lock);
+			}
+
+		});
+	}
 
 	/**
 	 * Runs a task after the current transaction has been committed or rolled back.
@@ -28,31 +91,6 @@ final class CommitCheck implements MethodInterceptor {
 			@Override
 			public void afterCompletion(int status) {
 				task.run();
-			}
-
-		});
-	}
-
-	@Override
-	public @Nullable Object invoke(MethodInvocation invocation) throws Throwable {
-		if (CallingThread.isInTransaction()) {
-			ClusterLock.current().ifPresent(CommitCheck::checkBeforeCommit);
-		}
-		return invocation.proceed();
-	}
-
-	private static void checkBeforeCommit(ClusterLock lock) {
-		TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
-
-			@Override
-			public void beforeCommit(boolean readOnly) {
-				if (!lock.isHeld()) {
-					throw new NotAppliedException(Reason.LEASE_NOT_FOUND,
-							("The transaction was not committed because %s has been lost. Another caller may now hold "
-									+ "the lock.")
-								.formatted(lock),
-							null);
-				}
 			}
 
 		});

@@ -16,6 +16,7 @@ import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.NotAppliedException.Reason;
 import io.submarine.cluster.internal.caller.CallingThread;
 import io.submarine.cluster.internal.concurrent.Scheduler;
+import io.submarine.cluster.internal.lock.ThreadLocks;
 import io.submarine.cluster.lock.ClusterLock;
 import io.submarine.cluster.lock.ClusterLocked;
 import io.submarine.cluster.lock.ClusterLocks;
@@ -38,7 +39,7 @@ final class LockInterceptor implements MethodInterceptor {
 
 	private static final Logger logger = LoggerFactory.getLogger(ClusterLocked.class);
 
-	private static final int MAX_RELEASING_THREADS = 256;
+	private static final int MAX_THREADS = 256;
 
 	private final ConfigurableBeanFactory beans;
 
@@ -61,7 +62,13 @@ final class LockInterceptor implements MethodInterceptor {
 	 * Releases the locks of methods that returned a {@code CompletionStage}. Releasing a
 	 * lock blocks, and the thread that completes the stage may not be allowed to block.
 	 */
-	private final Executor releases = Scheduler.SYSTEM.newPool("cluster-unlock", MAX_RELEASING_THREADS);
+	private final Executor releases = Scheduler.SYSTEM.newPool("cluster-unlock", MAX_THREADS);
+
+	/**
+	 * Invokes reactive methods that reenter a lock. They may block, and must not delay
+	 * the release of other locks.
+	 */
+	private final Executor nestedCalls = Scheduler.SYSTEM.newPool("cluster-locked", MAX_THREADS);
 
 	LockInterceptor(ConfigurableBeanFactory beans) {
 		this.beans = beans;
@@ -77,9 +84,12 @@ final class LockInterceptor implements MethodInterceptor {
 				(absent) -> LockedMethod.of(AopUtils.getMostSpecificMethod(called, type), type, this.beans));
 		String name = method.lockName(target, invocation.getArguments());
 		if (method.reactive) {
-			return LockedMono.of(this.locks.get(), name, method, invocation);
+			return LockedMono.of(this.locks.get(), name, method, invocation, this.nestedCalls);
 		}
 		Hold hold = enter(name, method);
+		// The lock of the enclosing job or method still protects this call's
+		// transactions.
+		Runnable unbindOuter = ThreadLocks.bind(ClusterLock.current().orElse(null));
 		AutoCloseable outer = CallingThread.setLock(hold.lock);
 		try {
 			if (CallingThread.isInTransaction()) {
@@ -89,6 +99,7 @@ final class LockInterceptor implements MethodInterceptor {
 		}
 		finally {
 			CallingThread.setLock(outer);
+			unbindOuter.run();
 			hold.leave();
 		}
 	}

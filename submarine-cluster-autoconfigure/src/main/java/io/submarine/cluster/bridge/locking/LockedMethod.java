@@ -19,6 +19,10 @@ import org.springframework.core.KotlinDetector;
 import org.springframework.core.MethodParameter;
 import org.springframework.core.ReactiveAdapterRegistry;
 import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.core.annotation.MergedAnnotation;
+import org.springframework.core.annotation.MergedAnnotationPredicates;
+import org.springframework.core.annotation.MergedAnnotations;
+import org.springframework.core.annotation.MergedAnnotations.SearchStrategy;
 import org.springframework.format.annotation.DurationFormat;
 import org.springframework.format.datetime.standard.DurationFormatterUtils;
 import org.springframework.util.ClassUtils;
@@ -67,6 +71,7 @@ final class LockedMethod {
 		try {
 			checkModifiers(method, type);
 			checkResult(method);
+			checkSingleLock(method);
 			return new LockedMethod(method, beans);
 		}
 		catch (RuntimeException ex) {
@@ -98,6 +103,20 @@ final class LockedMethod {
 			throw new IllegalArgumentException(
 					"The bean's class is final or a record, so a proxy cannot intercept the method to "
 							+ "acquire the lock. Use a non-final class" + kotlin + ".");
+		}
+	}
+
+	private static void checkSingleLock(Method method) {
+		long locks = MergedAnnotations.from(method, SearchStrategy.TYPE_HIERARCHY)
+			.stream(ClusterLocked.class)
+			.filter(MergedAnnotationPredicates.firstRunOf(MergedAnnotation::getAggregateIndex))
+			.map(MergedAnnotation::synthesize)
+			.distinct()
+			.count();
+		if (locks > 1) {
+			throw new IllegalArgumentException(("The method's annotations declare %s locks, but a method can acquire "
+					+ "only one. Move each additional lock to a method of a different bean.")
+				.formatted(locks));
 		}
 	}
 

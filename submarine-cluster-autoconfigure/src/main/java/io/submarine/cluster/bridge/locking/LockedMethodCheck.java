@@ -73,6 +73,11 @@ public final class LockedMethodCheck implements BeanPostProcessor, BeanFactoryAw
 	}
 
 	private Set<Method> check(Class<?> type) {
+		if (AnnotatedElementUtils.hasAnnotation(type, ClusterLocked.class)) {
+			throw new IllegalStateException(("Class %s has an annotation that is composed of @ClusterLocked, which has "
+					+ "no effect on a class. Move the annotation to the methods that need the lock.")
+				.formatted(type.getName()));
+		}
 		Set<Method> methods = lockedMethods(type);
 		if (methods.isEmpty()) {
 			return Set.of();

@@ -11,6 +11,7 @@ import io.submarine.cluster.ClusterException;
 import io.submarine.cluster.ConditionFailedException;
 import io.submarine.cluster.internal.concurrent.Loop;
 import io.submarine.cluster.internal.concurrent.Scheduler;
+import io.submarine.cluster.internal.lock.ThreadLocks;
 import io.submarine.cluster.lock.ClusterLock;
 import io.submarine.cluster.lock.ClusterLocks;
 import io.submarine.cluster.metadata.ClusterMetadataOperations;
@@ -69,6 +70,7 @@ final class ClusterLockProvider implements ExtensibleLockProvider {
 				if (!configuration.getLockAtLeastFor().isZero()) {
 					storeEnd(lock, configuration);
 				}
+				ThreadLocks.bindUntilClosed(lock);
 				locked = Optional.of(new TaskLock(lock, configuration));
 			}
 			return locked;

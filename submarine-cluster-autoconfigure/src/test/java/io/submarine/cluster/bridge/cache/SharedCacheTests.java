@@ -163,6 +163,36 @@ class SharedCacheTests {
 		assertThat(writer.keys("prices")).containsOnly("milk");
 	}
 
+	@Test
+	void uncommittedValuesAreEvictedAfterAFullOrPartialRollback() {
+		Instance writer = start(Prices.class);
+		inTransaction(TransactionSynchronization.STATUS_ROLLED_BACK, () -> writer.prices().find("tea", () -> 1));
+		inTransaction(TransactionSynchronization.STATUS_COMMITTED, () -> {
+			writer.prices().update("milk", 2);
+			TransactionSynchronizationManager.getSynchronizations()
+				.forEach((callback) -> callback.savepointRollback("savepoint"));
+		});
+		assertThat(writer.keys("prices")).isEmpty();
+	}
+
+	@Test
+	void evictionPrecedesOtherCompletionCallbacksSuchAsTheReleaseOfALock() {
+		Instance writer = start(Prices.class);
+		CompletableFuture<Boolean> evicted = new CompletableFuture<>();
+		inTransaction(TransactionSynchronization.STATUS_ROLLED_BACK, () -> {
+			TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+
+				@Override
+				public void afterCompletion(int status) {
+					evicted.complete(writer.keys("prices").isEmpty());
+				}
+
+			});
+			writer.prices().update("milk", 2);
+		});
+		assertThat(evicted).isCompletedWithValue(true);
+	}
+
 	private static void inTransaction(int outcome, Runnable work) {
 		TransactionSynchronizationManager.initSynchronization();
 		try {

@@ -1,5 +1,7 @@
 package io.submarine.cluster.bridge.locking;
 
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -36,6 +38,7 @@ import org.springframework.cache.concurrent.ConcurrentMapCacheManager;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Import;
+import org.springframework.core.annotation.AliasFor;
 import org.springframework.resilience.annotation.EnableResilientMethods;
 import org.springframework.resilience.annotation.Retryable;
 import org.springframework.scheduling.annotation.Async;
@@ -272,6 +275,20 @@ class ClusterLockedTests {
 		await().until(() -> !isHeld("orders/7"));
 	}
 
+	@Test
+	void composedAnnotationAcquiresTheLock() {
+		assertThat(this.orders.composed(7, () -> isHeld("orders/7"))).isTrue();
+	}
+
+	@Retention(RetentionPolicy.RUNTIME)
+	@ClusterLocked(name = "orders")
+	@interface OrderLock {
+
+		@AliasFor(annotation = ClusterLocked.class, attribute = "key")
+		String value();
+
+	}
+
 	@EnableAsync
 	@EnableCaching
 	@EnableResilientMethods
@@ -290,6 +307,11 @@ class ClusterLockedTests {
 	}
 
 	static class Orders {
+
+		@OrderLock("#id")
+		public <T> T composed(long id, Supplier<T> work) {
+			return work.get();
+		}
 
 		@ClusterLocked(name = "${prefix}", key = "#id", acquireTimeout = "${timeout:0}")
 		public <T> T locked(Object id, Supplier<T> work) {

@@ -51,7 +51,7 @@ class LockedMethodCheckTests {
 				arguments(ExpressionAsName.class, "name attribute '#id' looks like a SpEL expression"),
 				arguments(MissingProperty.class,
 						"name attribute '${missing}' is blank or contains an unresolved placeholder"),
-				arguments(NoUnit.class, "acquireTimeout '10' must be"),
+				arguments(TwoLocks.class, "declare 2 locks"), arguments(NoUnit.class, "acquireTimeout '10' must be"),
 				arguments(NoDuration.class, "acquireTimeout 'soon' must be"),
 				arguments(NotInItsInterface.class, "none of its interfaces declares this method"));
 	}
@@ -62,6 +62,12 @@ class LockedMethodCheckTests {
 		this.runner.withBean(bean)
 			.run((context) -> assertThat(context).getFailure()
 				.hasMessageContainingAll("@ClusterLocked method " + bean.getName() + ".work", problem));
+	}
+
+	@Test
+	void startupFailsForAComposedAnnotationOnAClass() {
+		this.runner.withBean(LockedClass.class)
+			.run((context) -> assertThat(context).getFailure().hasMessageContaining("has no effect on a class"));
 	}
 
 	@Test
@@ -262,6 +268,20 @@ class LockedMethodCheckTests {
 	static class MissingProperty {
 
 		@ClusterLocked(name = "${missing}")
+		void work() {
+		}
+
+	}
+
+	@ClusterLockedTests.OrderLock("7")
+	static class LockedClass {
+
+	}
+
+	static class TwoLocks {
+
+		@ClusterLockedTests.OrderLock("7")
+		@ClusterLocked(name = "other")
 		void work() {
 		}
 

@@ -13,10 +13,13 @@ import io.submarine.cluster.event.ClusterEvent;
 import io.submarine.cluster.event.ClusterEventPublisher;
 import io.submarine.cluster.event.ClusterEventType;
 import io.submarine.cluster.event.PublishedEvent;
+import io.submarine.cluster.internal.caller.CallSiteWarning;
+import io.submarine.cluster.internal.caller.CallingThread;
+import io.submarine.cluster.internal.caller.ReactiveTransactions;
 import io.submarine.cluster.internal.client.AsyncCalls;
 import io.submarine.cluster.internal.client.ClusterClient;
-import io.submarine.cluster.internal.client.ReplyReader;
 import io.submarine.cluster.internal.client.OperationTimeout;
+import io.submarine.cluster.internal.client.ReplyReader;
 import io.submarine.cluster.internal.feed.EventMessage;
 import io.submarine.cluster.internal.feed.FeedFilter;
 import io.submarine.cluster.internal.observation.ObservedClient;
@@ -56,6 +59,10 @@ public final class ClusterEventTemplate implements ClusterEventPublisher {
 
 	private final ClusterMember.Kind memberKind;
 
+	private final ClusterEventPublisher immediate = new Immediate();
+
+	private final CallSiteWarning reactiveWarning = new CallSiteWarning(ClusterEventPublisher.class);
+
 	/**
 	 * Creates a template that publishes events under the given member ID.
 	 * @param client the cluster client
@@ -90,27 +97,51 @@ public final class ClusterEventTemplate implements ClusterEventPublisher {
 
 	@Override
 	public PublishedEvent publish(Object event) {
-		return awaitAndPublish(event, "");
+		return awaitAndPublish(event, "", mustDefer());
 	}
 
 	@Override
 	public PublishedEvent send(String memberId, Object event) {
-		return awaitAndPublish(event, target(memberId));
+		return awaitAndPublish(event, target(memberId), mustDefer());
 	}
 
-	private PublishedEvent awaitAndPublish(Object event, String target) {
+	private PublishedEvent awaitAndPublish(Object event, String target, boolean deferred) {
 		this.client.startupWait().await(false);
-		return publish(encode(event, target));
+		EventMessage message = encode(event, target);
+		return deferred ? defer(message, true) : publish(message);
 	}
 
 	@Override
 	public CompletableFuture<PublishedEvent> publishAsync(Object event) {
-		return submitAsync(event, "");
+		return submitAsync(event, "", mustDefer());
 	}
 
 	@Override
 	public CompletableFuture<PublishedEvent> sendAsync(String memberId, Object event) {
-		return submitAsync(event, target(memberId));
+		return submitAsync(event, target(memberId), mustDefer());
+	}
+
+	@Override
+	public ClusterEventPublisher immediately() {
+		return this.immediate;
+	}
+
+	private boolean mustDefer() {
+		if (CallingThread.isInTransaction()) {
+			return true;
+		}
+		if (ReactiveTransactions.isAnyOpen()) {
+			this.reactiveWarning.log("An event was published while a reactive transaction was open. If the call is "
+					+ "part of that transaction, listeners receive the event before the commit, and even after a "
+					+ "rollback. Publish the event after the transaction has completed, and use "
+					+ "ClusterEventPublisher.immediately() to turn off this check.");
+		}
+		return false;
+	}
+
+	private PublishedEvent defer(EventMessage message, boolean blocking) {
+		DeferredEvents.add(this, message, blocking);
+		return new PublishedEvent(message.id(), 0);
 	}
 
 	private static String target(String memberId) {
@@ -121,10 +152,18 @@ public final class ClusterEventTemplate implements ClusterEventPublisher {
 		return memberId;
 	}
 
-	private CompletableFuture<PublishedEvent> submitAsync(Object event, String target) {
-		AsyncCalls async = new AsyncCalls(this.client.callbacks());
-		return async.start(() -> async
-			.chain(write(encode(event, target), this.client.startupWait().extend(this.settings.timeout()))));
+	private CompletableFuture<PublishedEvent> submitAsync(Object event, String target, boolean deferred) {
+		return new AsyncCalls(this.client.callbacks()).start(() -> {
+			EventMessage message = encode(event, target);
+			// A future that waited for the commit would deadlock a caller that joins the
+			// future inside the transaction.
+			return deferred ? CompletableFuture.completedFuture(defer(message, false)) : submit(message);
+		});
+	}
+
+	CompletableFuture<PublishedEvent> submit(EventMessage message) {
+		return new AsyncCalls(this.client.callbacks())
+			.chain(write(message, this.client.startupWait().extend(this.settings.timeout())));
 	}
 
 	@Override
@@ -165,6 +204,40 @@ public final class ClusterEventTemplate implements ClusterEventPublisher {
 	 */
 	FeedFilter filter() {
 		return FeedFilter.nothing().withEventsFor(memberId(), this.memberKind.name());
+	}
+
+	private final class Immediate implements ClusterEventPublisher {
+
+		@Override
+		public PublishedEvent publish(Object event) {
+			return awaitAndPublish(event, "", false);
+		}
+
+		@Override
+		public PublishedEvent send(String memberId, Object event) {
+			return awaitAndPublish(event, target(memberId), false);
+		}
+
+		@Override
+		public CompletableFuture<PublishedEvent> publishAsync(Object event) {
+			return submitAsync(event, "", false);
+		}
+
+		@Override
+		public CompletableFuture<PublishedEvent> sendAsync(String memberId, Object event) {
+			return submitAsync(event, target(memberId), false);
+		}
+
+		@Override
+		public ClusterEventPublisher immediately() {
+			return this;
+		}
+
+		@Override
+		public <T> Watch subscribe(Class<T> type, WatchListener<ClusterEvent<T>> listener, WatchOptions... options) {
+			return ClusterEventTemplate.this.subscribe(type, listener, options);
+		}
+
 	}
 
 	/**

@@ -52,6 +52,11 @@ final class HeldLock implements ClusterLock {
 
 	private volatile boolean closed;
 
+	/**
+	 * Completes when the lock is released, with whether it had been lost by then.
+	 */
+	private final CompletableFuture<Boolean> lostAtRelease = new CompletableFuture<>();
+
 	HeldLock(LockCalls lockCalls, LockLease lease, String key, long token, Supplier<CompletableFuture<?>> release) {
 		this.lockCalls = lockCalls;
 		this.lease = lease;
@@ -82,6 +87,14 @@ final class HeldLock implements ClusterLock {
 
 	void onLost(Runnable task, Executor executor) {
 		var unused = this.lost.thenRunAsync(() -> run(task), executor);
+	}
+
+	void onClosed(Runnable task) {
+		var unused = this.lostAtRelease.thenRun(task);
+	}
+
+	boolean wasLost() {
+		return this.lostAtRelease.getNow(!this.lease.isHeld());
 	}
 
 	void lost() {
@@ -148,6 +161,7 @@ final class HeldLock implements ClusterLock {
 	private synchronized CompletableFuture<?> delete() {
 		this.closed = true;
 		if (this.deletion == null) {
+			this.lostAtRelease.complete(!this.lease.isHeld());
 			this.deletion = this.release.get();
 		}
 		return this.deletion;

@@ -72,6 +72,8 @@ public final class TicketLocks implements ClusterLocks {
 
 	private volatile @Nullable Observer observer;
 
+	private volatile @Nullable Consumer<ClusterLock> onAcquired;
+
 	private volatile boolean stopped;
 
 	/**
@@ -139,7 +141,27 @@ public final class TicketLocks implements ClusterLocks {
 
 	@Override
 	public @Nullable ClusterLock tryAcquire(String name, Duration wait) {
-		return tryAcquire(name, wait, "");
+		ClusterLock lock = tryAcquire(name, wait, "");
+		Consumer<ClusterLock> callback = this.onAcquired;
+		if (lock != null && callback != null) {
+			try {
+				callback.accept(lock);
+			}
+			catch (RuntimeException | Error ex) {
+				lock.close();
+				throw ex;
+			}
+		}
+		return lock;
+	}
+
+	/**
+	 * Sets a callback that runs on the application's thread after that thread has
+	 * acquired a lock. If the callback fails, the lock is released and the application
+	 * receives the exception.
+	 */
+	public void onAcquired(Consumer<ClusterLock> callback) {
+		this.onAcquired = callback;
 	}
 
 	/**
@@ -171,7 +193,15 @@ public final class TicketLocks implements ClusterLocks {
 	@Override
 	public <T extends @Nullable Object> CompletableFuture<T> withLock(String name, Duration wait,
 			Function<ClusterLock, ? extends CompletionStage<T>> work) {
-		return withLock(name, wait, this.lockCalls.client.callbacks(), this.lockCalls.client.startupWait(), work);
+		return withLock(name, wait, this.lockCalls.client.callbacks(), this.lockCalls.client.startupWait(), (lock) -> {
+			Runnable unbind = ThreadLocks.bind(lock);
+			try {
+				return work.apply(lock);
+			}
+			finally {
+				unbind.run();
+			}
+		});
 	}
 
 	/**

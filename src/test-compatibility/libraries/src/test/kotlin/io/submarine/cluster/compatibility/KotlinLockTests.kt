@@ -66,6 +66,26 @@ class KotlinLockTests(
 	}
 
 	@Test
+	fun childCoroutinesReenterTheLockOneAtATime() = runBlocking<Unit> {
+		var count = 0
+		stock.locked("nested") {
+			withContext(Dispatchers.Default) {
+				repeat(8) {
+					launch {
+						stock.locked("nested") {
+							val read = count
+							stock.withShortWait("nested")
+							count = read + 1
+						}
+					}
+				}
+			}
+		}
+		assertThat(count).isEqualTo(8)
+		assertThat(locks.holder("stock/nested")).isEmpty()
+	}
+
+	@Test
 	fun nullComesBack() {
 		assertThat(runBlocking { stock.locked<String?>("null") { null } }).isNull()
 	}

@@ -1,0 +1,98 @@
+package io.submarine.cluster.internal.lock;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+
+import io.submarine.cluster.internal.caller.CallingThread;
+import io.submarine.cluster.lock.ClusterLock;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tracks which locks protect the work of each thread, so that a database transaction can
+ * be rolled back if one of those locks is lost.
+ * <p>
+ * A <em>bound</em> lock is known to protect everything that the thread does, like the
+ * lock of a job. A lock that the thread has merely <em>acquired</em> may have been stored
+ * or passed to another thread, while the acquiring thread has returned to its pool.
+ */
+public final class ThreadLocks {
+
+	// The sets are synchronized because any thread can close a lock.
+
+	private static final ThreadLocal<Set<ClusterLock>> BOUND = ThreadLocal.withInitial(ThreadLocks::newSet);
+
+	private static final ThreadLocal<Set<ClusterLock>> ACQUIRED = ThreadLocal.withInitial(ThreadLocks::newSet);
+
+	private ThreadLocks() {
+	}
+
+	private static Set<ClusterLock> newSet() {
+		return Collections.synchronizedSet(new LinkedHashSet<>());
+	}
+
+	/**
+	 * Binds a lock to the current thread, and returns the action that undoes this call.
+	 */
+	public static Runnable bind(@Nullable ClusterLock lock) {
+		Set<ClusterLock> bound = BOUND.get();
+		boolean added = lock != null && bound.add(lock);
+		return () -> {
+			if (added) {
+				bound.remove(lock);
+			}
+		};
+	}
+
+	public static void bindUntilClosed(ClusterLock lock) {
+		addUntilClosed(BOUND.get(), lock);
+	}
+
+	public static void addAcquired(ClusterLock lock) {
+		addUntilClosed(ACQUIRED.get(), lock);
+	}
+
+	public static void removeAcquired(ClusterLock lock) {
+		ACQUIRED.get().remove(lock);
+	}
+
+	private static void addUntilClosed(Set<ClusterLock> locks, ClusterLock lock) {
+		if (lock instanceof HeldLock held) {
+			locks.add(lock);
+			held.onClosed(() -> locks.remove(lock));
+		}
+	}
+
+	/**
+	 * Returns the bound locks of the current thread, including
+	 * {@link ClusterLock#current()}.
+	 */
+	public static List<ClusterLock> bound() {
+		List<ClusterLock> locks = new ArrayList<>(BOUND.get());
+		ClusterLock.current().ifPresent(locks::add);
+		return locks;
+	}
+
+	/**
+	 * Returns the open locks that the current thread has acquired, except for locks that
+	 * are bound or are known to protect asynchronous work.
+	 */
+	public static List<ClusterLock> acquired() {
+		List<ClusterLock> locks = new ArrayList<>(ACQUIRED.get());
+		locks.removeAll(bound());
+		locks.removeIf(CallingThread::isHandedOver);
+		return locks;
+	}
+
+	/**
+	 * Returns whether a lock was lost while it was open. The result is false for a lock
+	 * that was closed in time. Other implementations, such as mocks, are treated as lost
+	 * whenever they are not held.
+	 */
+	public static boolean wasLost(ClusterLock lock) {
+		return (lock instanceof HeldLock held) ? held.wasLost() : !lock.isHeld();
+	}
+
+}
