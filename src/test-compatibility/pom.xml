@@ -17,6 +17,7 @@
 	<modules>
 		<module>spring-boot</module>
 		<module>libraries</module>
+		<module>database</module>
 		<module>console</module>
 	</modules>
 

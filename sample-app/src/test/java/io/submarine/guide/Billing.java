@@ -1,6 +1,5 @@
 package io.submarine.guide;
 
-import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
@@ -49,8 +48,7 @@ class Billing {
 
 	@Scheduled(fixedDelay = 1000, scheduler = "clusterScheduler")
 	void sendDueReminders() {
-		List<Long> due = this.jdbc.sql("select id from reminder where due <= ?")
-			.param(Instant.now())
+		List<Long> due = this.jdbc.sql("select id from reminder where due <= current_timestamp")
 			.query(Long.class)
 			.list();
 		for (long id : due) {
