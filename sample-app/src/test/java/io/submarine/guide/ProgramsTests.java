@@ -87,7 +87,7 @@ class ProgramsTests {
 		// @formatter:off
 		this.metadata.put("notes/7", new Note("Shopping", "milk")); // as JSON
 		Note note = this.metadata.get("notes/7", Note.class).orElseThrow();
-		this.metadata.update("visits", Long.class, (visits) -> (visits != null) ? visits + 1 : 1);
+		this.metadata.increment("visits");
 		this.metadata.put("codes/ann", 4711, WriteOptions.expireAfter(Duration.ofMinutes(5)));
 
 		// a local copy that stays current: present entries first, then each change
@@ -125,15 +125,33 @@ class ProgramsTests {
 	}
 
 	@Test
-	void updatesAreRepeatedIfAnotherWasFaster() {
+	void rateLimiterRejectsRequestsBeyondItsLimit() {
+		String userId = "ann";
+		for (int i = 1; i <= 101; i++) {
+			long requests = this.metadata.increment("requests/" + userId,
+					WriteOptions.expireAfter(Duration.ofMinutes(1)));
+			boolean allowed = requests <= 100;
+			assertThat(allowed).isEqualTo(i <= 100);
+		}
+	}
+
+	@Test
+	void concurrentUpdatesKeepTheHighestScore() {
+		LongStream.rangeClosed(1, 40).parallel().forEach((score) -> {
+			this.metadata.update("high-score", Long.class, (best) -> (best != null) ? Math.max(best, score) : score);
+		});
+		assertThat(this.metadata.get("high-score", Long.class)).contains(40L);
+	}
+
+	@Test
+	void concurrentIncrementsReturnDistinctValues() {
 		assertThat(IntStream.range(0, 40).parallel().mapToObj((i) -> visit()))
 			.containsExactlyInAnyOrderElementsOf(LongStream.rangeClosed(1, 40).boxed().toList());
 	}
 
 	private long visit() {
 		// @formatter:off
-		// repeated if another was faster
-		long visits = this.metadata.update("visits", Long.class, (n) -> (n != null) ? n + 1 : 1).value();
+		long visits = this.metadata.increment("visits");
 		// @formatter:on
 		return visits;
 	}

@@ -71,17 +71,19 @@ class MetadataController {
 		// A local read uses list(), whose result includes the revision and staleness. A
 		// key with a trailing slash is invalid, but list() would accept it as a prefix,
 		// so such a key is passed to getEntry(), which rejects it.
-		return (consistency == Consistency.LOCAL && !key.endsWith("/"))
-				? cluster.metadata().async().list(key, byte[].class, ReadOptions.local()).thenApply((found) -> {
-					HttpHeaders headers = new HttpHeaders();
-					headers.set("X-Revision", Long.toString(found.revision()));
-					headers.set("X-Staleness-Millis", Long.toString(found.staleness().toMillis()));
-					return answer(key, found.entries().stream().findFirst(), headers);
-				})
-				: cluster.metadata()
-					.async()
-					.getEntry(key, byte[].class)
-					.thenApply((entry) -> answer(key, entry, new HttpHeaders()));
+		return (consistency == Consistency.LOCAL && !key.endsWith("/")) ? cluster.metadata()
+			.async()
+			.list(key, byte[].class, ReadOptions.local(), ReadOptions.limit(1))
+			.thenApply((found) -> {
+				HttpHeaders headers = new HttpHeaders();
+				headers.set("X-Revision", Long.toString(found.revision()));
+				headers.set("X-Staleness-Millis", Long.toString(found.staleness().toMillis()));
+				return answer(key, found.entries().stream().filter((entry) -> entry.key().equals(key)).findFirst(),
+						headers);
+			}) : cluster.metadata()
+				.async()
+				.getEntry(key, byte[].class)
+				.thenApply((entry) -> answer(key, entry, new HttpHeaders()));
 	}
 
 	private static ResponseEntity<EntryJson> answer(String key, Optional<MetadataEntry<byte[]>> found,

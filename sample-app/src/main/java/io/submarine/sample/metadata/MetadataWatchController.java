@@ -36,21 +36,14 @@ class MetadataWatchController {
 			@RequestHeader(name = "Last-Event-ID", required = false) @Nullable Long lastEventId) {
 		Long first = FirstRevision.of(from, lastEventId);
 		WatchOptions begin = (first != null) ? WatchOptions.after(first - 1) : WatchOptions.fromNow();
-		// The library only watches prefixes that consist of whole key segments. Watch
-		// the prefix up to its last slash, and let Sender filter out keys that do not
-		// match the rest.
-		String folder = prefix.substring(0, prefix.lastIndexOf('/') + 1);
 		return this.streams.open((stream) -> cluster.metadata()
-			.watch(folder, byte[].class, new Sender(stream, prefix), begin, WatchOptions.executor(stream.executor())));
+			.watch(prefix, byte[].class, new Sender(stream), begin, WatchOptions.executor(stream.executor())));
 	}
 
-	private record Sender(EventStream stream, String prefix) implements WatchListener<MetadataChange<byte[]>> {
+	private record Sender(EventStream stream) implements WatchListener<MetadataChange<byte[]>> {
 
 		@Override
 		public void onNext(MetadataChange<byte[]> change) {
-			if (!change.key().startsWith(this.prefix)) {
-				return;
-			}
 			change.entry()
 				.ifPresentOrElse((entry) -> this.stream.send(change.revision(), "PUT", EntryJson.of(entry)),
 						() -> this.stream.send(change.revision(), "DELETE",

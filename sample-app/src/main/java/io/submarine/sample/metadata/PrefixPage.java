@@ -11,10 +11,6 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One page of the entries whose keys start with a given prefix.
- * <p>
- * The REST API accepts any prefix, but the library only lists prefixes that consist of
- * whole key segments. This class therefore lists the prefix up to its last slash and
- * selects the range of keys that match the full prefix.
  *
  * @param revision the revision at which the entries were read
  * @param entries the entries on this page
@@ -27,28 +23,12 @@ record PrefixPage(long revision, List<EntryJson> entries, @Nullable String next)
 
 	static CompletableFuture<PrefixPage> read(AsyncClusterMetadataOperations metadata, String prefix, int limit,
 			String after, Consistency consistency) {
-		String folder = prefix.substring(0, prefix.lastIndexOf('/') + 1);
 		List<ReadOptions> options = new ArrayList<>(List.of(consistency.options()));
 		options.add(ReadOptions.limit(limit));
-		options.add(ReadOptions.after((after.compareTo(prefix) >= 0) ? after : justBefore(prefix)));
-		return metadata.list(folder, byte[].class, options.toArray(ReadOptions[]::new)).thenApply((page) -> {
-			List<EntryJson> entries = page.entries()
-				.stream()
-				.filter((entry) -> entry.key().startsWith(prefix))
-				.map(EntryJson::of)
-				.toList();
-			boolean more = page.more() && entries.size() == page.entries().size();
-			return new PrefixPage(page.revision(), entries, more ? entries.get(entries.size() - 1).key() : null);
-		});
-	}
-
-	/**
-	 * Returns a string that sorts before the given prefix but after all smaller keys.
-	 * Listing the keys after this string therefore starts at the prefix itself.
-	 */
-	private static String justBefore(String prefix) {
-		int last = prefix.length() - 1;
-		return (last < 0) ? "" : prefix.substring(0, last) + (char) (prefix.charAt(last) - 1) + Character.MAX_VALUE;
+		options.add(ReadOptions.after(after));
+		return metadata.list(prefix, byte[].class, options.toArray(ReadOptions[]::new))
+			.thenApply((page) -> new PrefixPage(page.revision(), page.entries().stream().map(EntryJson::of).toList(),
+					page.more() ? page.lastKey().orElseThrow() : null));
 	}
 
 }

@@ -76,28 +76,28 @@ public interface AsyncClusterMetadataOperations {
 	/**
 	 * Reads the entries whose keys start with the given prefix. This is the asynchronous
 	 * variant of {@link ClusterMetadataOperations#list}.
-	 * @param keyOrPrefix a single key, or a prefix that ends with a slash
+	 * @param prefix the text that the keys must start with
 	 * @param type the type to deserialize the values to
 	 * @param options options that control the consistency of the read or request a single
 	 * page
 	 * @param <T> the value type
 	 * @return a future that completes with the matching entries, sorted by key
 	 */
-	default <T> CompletableFuture<MetadataList<T>> list(String keyOrPrefix, Class<T> type, ReadOptions... options) {
-		return list(keyOrPrefix, ParameterizedTypeReference.<T>forType(type), options);
+	default <T> CompletableFuture<MetadataList<T>> list(String prefix, Class<T> type, ReadOptions... options) {
+		return list(prefix, ParameterizedTypeReference.<T>forType(type), options);
 	}
 
 	/**
 	 * Variant of {@link #list(String, Class, ReadOptions...)} that accepts a generic
 	 * type, such as {@code List<Note>}.
-	 * @param keyOrPrefix a single key, or a prefix that ends with a slash
+	 * @param prefix the text that the keys must start with
 	 * @param type the type to deserialize the values to
 	 * @param options options that control the consistency of the read or request a single
 	 * page
 	 * @param <T> the value type
 	 * @return a future that completes with the matching entries, sorted by key
 	 */
-	<T> CompletableFuture<MetadataList<T>> list(String keyOrPrefix, ParameterizedTypeReference<T> type,
+	<T> CompletableFuture<MetadataList<T>> list(String prefix, ParameterizedTypeReference<T> type,
 			ReadOptions... options);
 
 	/**
@@ -159,6 +159,31 @@ public interface AsyncClusterMetadataOperations {
 			Function<@Nullable T, T> change, WriteOptions... options);
 
 	/**
+	 * Atomically adds 1 to a counter. See
+	 * {@link #increment(String, long, WriteOptions...)} for details.
+	 * @param key the key of the counter
+	 * @param options an optional time to live or lease, which applies only if this call
+	 * creates the entry; conditions are not allowed
+	 * @return a future that completes with the new value
+	 * @throws IllegalArgumentException if the options contain a condition
+	 */
+	default CompletableFuture<Long> increment(String key, WriteOptions... options) {
+		return increment(key, 1, options);
+	}
+
+	/**
+	 * Atomically adds a number to a counter. This is the asynchronous variant of
+	 * {@link ClusterMetadataOperations#increment(String, long, WriteOptions...)}.
+	 * @param key the key of the counter
+	 * @param delta the number to add, which may be negative
+	 * @param options an optional time to live or lease, which applies only if this call
+	 * creates the entry; conditions are not allowed
+	 * @return a future that completes with the new value
+	 * @throws IllegalArgumentException if the options contain a condition
+	 */
+	CompletableFuture<Long> increment(String key, long delta, WriteOptions... options);
+
+	/**
 	 * Deletes the entry with the given key. This is the asynchronous variant of
 	 * {@link ClusterMetadataOperations#delete}.
 	 * @param key the key of the entry
@@ -177,10 +202,11 @@ public interface AsyncClusterMetadataOperations {
 	CompletableFuture<TransactionResult> commit(Transaction transaction);
 
 	/**
-	 * Watches a key or a prefix for changes. This is the asynchronous variant of
-	 * {@link ClusterMetadataOperations#watch}. Unlike the blocking variant, it never
-	 * calls the listener on the calling thread.
-	 * @param keyOrPrefix the key or prefix to watch
+	 * Watches all keys that start with a prefix. To watch a single key, use
+	 * {@link #watchKey(String, Class, WatchListener, WatchOptions...) watchKey}. This is
+	 * the asynchronous variant of {@link ClusterMetadataOperations#watch}. Unlike the
+	 * blocking variant, it never calls the listener on the calling thread.
+	 * @param prefix the prefix to watch
 	 * @param type the type to deserialize the values to
 	 * @param listener the listener that receives the existing entries and subsequent
 	 * changes
@@ -190,15 +216,15 @@ public interface AsyncClusterMetadataOperations {
 	 * @return a future that completes with the watch when the blocking variant would
 	 * return, which is normally after the listener has processed the existing entries
 	 */
-	default <T> CompletableFuture<Watch> watch(String keyOrPrefix, Class<T> type,
-			WatchListener<MetadataChange<T>> listener, WatchOptions... options) {
-		return watch(keyOrPrefix, ParameterizedTypeReference.<T>forType(type), listener, options);
+	default <T> CompletableFuture<Watch> watch(String prefix, Class<T> type, WatchListener<MetadataChange<T>> listener,
+			WatchOptions... options) {
+		return watch(prefix, ParameterizedTypeReference.<T>forType(type), listener, options);
 	}
 
 	/**
 	 * Variant of {@link #watch(String, Class, WatchListener, WatchOptions...)} that
 	 * accepts a generic type, such as {@code List<Note>}.
-	 * @param keyOrPrefix the key or prefix to watch
+	 * @param prefix the prefix to watch
 	 * @param type the type to deserialize the values to
 	 * @param listener the listener that receives the existing entries and subsequent
 	 * changes
@@ -208,7 +234,42 @@ public interface AsyncClusterMetadataOperations {
 	 * @return a future that completes with the watch when the blocking variant would
 	 * return, which is normally after the listener has processed the existing entries
 	 */
-	<T> CompletableFuture<Watch> watch(String keyOrPrefix, ParameterizedTypeReference<T> type,
+	<T> CompletableFuture<Watch> watch(String prefix, ParameterizedTypeReference<T> type,
+			WatchListener<MetadataChange<T>> listener, WatchOptions... options);
+
+	/**
+	 * Watches a single key, and ignores longer keys that start with it. In all other
+	 * respects, this method behaves like
+	 * {@link #watch(String, Class, WatchListener, WatchOptions...) watch}.
+	 * @param key the key to watch, which does not have to exist
+	 * @param type the type to deserialize the values to
+	 * @param listener the listener that receives the existing entry and subsequent
+	 * changes
+	 * @param options options that control where the watch starts and which executor calls
+	 * the listener
+	 * @param <T> the value type
+	 * @return a future that completes with the watch when the blocking variant would
+	 * return, which is normally after the listener has processed the existing entry
+	 */
+	default <T> CompletableFuture<Watch> watchKey(String key, Class<T> type, WatchListener<MetadataChange<T>> listener,
+			WatchOptions... options) {
+		return watchKey(key, ParameterizedTypeReference.<T>forType(type), listener, options);
+	}
+
+	/**
+	 * Variant of {@link #watchKey(String, Class, WatchListener, WatchOptions...)} that
+	 * accepts a generic type, such as {@code List<Note>}.
+	 * @param key the key to watch, which does not have to exist
+	 * @param type the type to deserialize the values to
+	 * @param listener the listener that receives the existing entry and subsequent
+	 * changes
+	 * @param options options that control where the watch starts and which executor calls
+	 * the listener
+	 * @param <T> the value type
+	 * @return a future that completes with the watch when the blocking variant would
+	 * return, which is normally after the listener has processed the existing entry
+	 */
+	<T> CompletableFuture<Watch> watchKey(String key, ParameterizedTypeReference<T> type,
 			WatchListener<MetadataChange<T>> listener, WatchOptions... options);
 
 }

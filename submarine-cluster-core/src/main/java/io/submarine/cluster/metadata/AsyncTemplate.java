@@ -53,9 +53,9 @@ final class AsyncTemplate implements AsyncClusterMetadataOperations {
 	}
 
 	@Override
-	public <T> CompletableFuture<MetadataList<T>> list(String keyOrPrefix, ParameterizedTypeReference<T> type,
+	public <T> CompletableFuture<MetadataList<T>> list(String prefix, ParameterizedTypeReference<T> type,
 			ReadOptions... options) {
-		return start(() -> this.metadataCalls.nonBlocking().list(keyOrPrefix, type, ReadOptions.of(options)));
+		return start(() -> this.metadataCalls.nonBlocking().list(prefix, type, ReadOptions.of(options)));
 	}
 
 	@Override
@@ -74,14 +74,13 @@ final class AsyncTemplate implements AsyncClusterMetadataOperations {
 		return this.async.start(() -> {
 			Update<T> update = new Update<>(this.metadataCalls.nonBlocking(), key, type, change,
 					WriteOptions.unconditional("update", options));
-			return this.async.chain(update.begin(), (step) -> next(update, step));
+			return update.toFuture();
 		});
 	}
 
-	private <T> CompletableFuture<MetadataEntry<T>> next(Update<T> update, Update.Step<T> step) {
-		MetadataEntry<T> stored = step.stored();
-		return (stored != null) ? CompletableFuture.completedFuture(stored) : this.async
-			.start(() -> this.async.chain(update.attempt(step.found()), (tried) -> next(update, tried)));
+	@Override
+	public CompletableFuture<Long> increment(String key, long delta, WriteOptions... options) {
+		return start(() -> this.metadataCalls.nonBlocking().increment(key, delta, options));
 	}
 
 	@Override
@@ -96,13 +95,22 @@ final class AsyncTemplate implements AsyncClusterMetadataOperations {
 	}
 
 	@Override
-	public <T> CompletableFuture<Watch> watch(String keyOrPrefix, ParameterizedTypeReference<T> type,
+	public <T> CompletableFuture<Watch> watch(String prefix, ParameterizedTypeReference<T> type,
 			WatchListener<MetadataChange<T>> listener, WatchOptions... options) {
+		return open(() -> MetadataWatch.ofPrefix(this.metadataCalls, prefix, type, listener, WatchOptions.of(options)));
+	}
+
+	@Override
+	public <T> CompletableFuture<Watch> watchKey(String key, ParameterizedTypeReference<T> type,
+			WatchListener<MetadataChange<T>> listener, WatchOptions... options) {
+		return open(() -> MetadataWatch.ofKey(this.metadataCalls, key, type, listener, WatchOptions.of(options)));
+	}
+
+	private CompletableFuture<Watch> open(Supplier<Watch> opener) {
 		CompletableFuture<Watch> opened = new CompletableFuture<>();
 		this.metadataCalls.client.callbacks().execute(() -> {
 			try {
-				Watch watch = MetadataWatch.open(this.metadataCalls, keyOrPrefix, type, listener,
-						WatchOptions.of(options));
+				Watch watch = opener.get();
 				if (!opened.complete(watch)) {
 					// The caller canceled the future or let it time out, so it will
 					// never receive the watch. Close the watch here to avoid a leak.

@@ -121,41 +121,42 @@ public interface ClusterMetadataOperations {
 	 * snapshot at a single revision. The number of entries is not limited unless you
 	 * request a page with {@link ReadOptions#limit} or {@link ReadOptions#after}.
 	 * <p>
+	 * The prefix is compared character by character, so {@code "notes/1"} also selects
+	 * {@code notes/10}. End the prefix with your separator if you do not want that,
+	 * especially if you delete the listed keys. Reserved keys are selected only if the
+	 * first segment of the prefix is {@code _cluster}.
+	 * <p>
 	 * If a value under the prefix cannot be deserialized to the requested type, the other
 	 * entries are still returned. The affected entry is omitted from the list and
 	 * reported in {@link MetadataList#unreadable()}, and a warning is logged.
-	 * @param keyOrPrefix a prefix that ends with a slash, such as {@code "notes/"}, to
-	 * select all keys that start with it; an empty string to select all keys except those
-	 * under {@code _cluster/}; or a key, such as {@code "notes"}, to select only that key
+	 * @param prefix the text that the keys must start with, or an empty string for all
+	 * keys of the application
 	 * @param type the type to deserialize the values to
 	 * @param options options that control the consistency of the read or request a single
 	 * page
 	 * @param <T> the value type
 	 * @return the matching entries, sorted by key
 	 * @throws io.submarine.cluster.ReadFailedException if the read does not complete
-	 * within the timeout, or if a single key was given and its value cannot be
-	 * deserialized to the given type
+	 * within the timeout
 	 */
-	default <T> MetadataList<T> list(String keyOrPrefix, Class<T> type, ReadOptions... options) {
-		return list(keyOrPrefix, ParameterizedTypeReference.<T>forType(type), options);
+	default <T> MetadataList<T> list(String prefix, Class<T> type, ReadOptions... options) {
+		return list(prefix, ParameterizedTypeReference.<T>forType(type), options);
 	}
 
 	/**
 	 * Variant of {@link #list(String, Class, ReadOptions...)} that accepts a generic
 	 * type, such as {@code List<Note>}.
-	 * @param keyOrPrefix a prefix that ends with a slash, such as {@code "notes/"}, to
-	 * select all keys that start with it; an empty string to select all keys except those
-	 * under {@code _cluster/}; or a key, such as {@code "notes"}, to select only that key
+	 * @param prefix the text that the keys must start with, or an empty string for all
+	 * keys of the application
 	 * @param type the type to deserialize the values to
 	 * @param options options that control the consistency of the read or request a single
 	 * page
 	 * @param <T> the value type
 	 * @return the matching entries, sorted by key
 	 * @throws io.submarine.cluster.ReadFailedException if the read does not complete
-	 * within the timeout, or if a single key was given and its value cannot be
-	 * deserialized to the given type
+	 * within the timeout
 	 */
-	<T> MetadataList<T> list(String keyOrPrefix, ParameterizedTypeReference<T> type, ReadOptions... options);
+	<T> MetadataList<T> list(String prefix, ParameterizedTypeReference<T> type, ReadOptions... options);
 
 	/**
 	 * Stores a value under the given key, creating the entry or replacing its current
@@ -200,6 +201,13 @@ public interface ClusterMetadataOperations {
 	 * Atomically replaces the value of an entry with a value computed from the current
 	 * one. If another writer modifies the entry concurrently, the function is applied
 	 * again to the newer value, so the function should be free of side effects.
+	 * <p>
+	 * Updates of the same key on this instance run one at a time, in arrival order, so
+	 * the function must not block or update the same key. After repeated conflicts with
+	 * other writers, the call backs off for a random time. All waiting counts toward the
+	 * timeout. If the call does not get its turn in time, it throws a
+	 * {@code NotAppliedException} with the reason {@code QUEUE_FULL}. For counters, use
+	 * {@link #increment(String, long, WriteOptions...) increment}, which never conflicts.
 	 * <p>
 	 * If the new value serializes to the same bytes as the current value and no option is
 	 * given, nothing is written. In that case, the entry keeps its version and watches
@@ -250,6 +258,51 @@ public interface ClusterMetadataOperations {
 			WriteOptions... options);
 
 	/**
+	 * Atomically adds 1 to a counter. See
+	 * {@link #increment(String, long, WriteOptions...)} for details.
+	 * @param key the key of the counter
+	 * @param options an optional time to live or lease, which applies only if this call
+	 * creates the entry; conditions are not allowed
+	 * @return the new value
+	 * @throws io.submarine.cluster.NotAppliedException if the change was not applied. The
+	 * reason is {@code INVALID_REQUEST} if the current value is not a 64-bit integer, or
+	 * if the result would overflow
+	 * @throws io.submarine.cluster.OutcomeUnknownException if the change may have been
+	 * applied. Calling this method again could count twice, so use {@link #retry} instead
+	 * @throws IllegalArgumentException if the options contain a condition
+	 */
+	default long increment(String key, WriteOptions... options) {
+		return increment(key, 1, options);
+	}
+
+	/**
+	 * Atomically adds a number to a counter. The servers perform the addition, so
+	 * concurrent increments never conflict. If this method returns, the increment was
+	 * applied exactly once.
+	 * <p>
+	 * If the key does not exist, or its time to live has elapsed, a new counter starts at
+	 * 0. An existing counter always keeps its expiration time and lease, so
+	 * {@link WriteOptions#expireAfter} defines a fixed time window that starts with the
+	 * first increment.
+	 * <p>
+	 * The counter is stored as decimal text, regardless of the
+	 * {@link MetadataSerializer}. With the default serializer, you can read, watch and
+	 * overwrite it as a {@code Long}.
+	 * @param key the key of the counter
+	 * @param delta the number to add, which may be negative
+	 * @param options an optional time to live or lease, which applies only if this call
+	 * creates the entry; conditions are not allowed
+	 * @return the new value
+	 * @throws io.submarine.cluster.NotAppliedException if the change was not applied. The
+	 * reason is {@code INVALID_REQUEST} if the current value is not a 64-bit integer, or
+	 * if the result would overflow
+	 * @throws io.submarine.cluster.OutcomeUnknownException if the change may have been
+	 * applied. Calling this method again could count twice, so use {@link #retry} instead
+	 * @throws IllegalArgumentException if the options contain a condition
+	 */
+	long increment(String key, long delta, WriteOptions... options);
+
+	/**
 	 * Deletes the entry with the given key.
 	 * @param key the key of the entry
 	 * @param options an optional condition; a time to live or lease is not allowed
@@ -280,19 +333,19 @@ public interface ClusterMetadataOperations {
 	TransactionResult commit(Transaction transaction);
 
 	/**
-	 * Watches a key or a prefix for changes. By default, the listener first receives
-	 * every existing entry and then every subsequent change, which allows it to maintain
-	 * an up-to-date local copy. If a value cannot be deserialized to the requested type,
-	 * the entry is reported as absent and {@link MetadataChange#unreadable()} contains
-	 * the cause.
+	 * Watches all keys that start with a prefix. To watch a single key, use
+	 * {@link #watchKey(String, Class, WatchListener, WatchOptions...) watchKey}. By
+	 * default, the listener first receives every existing entry and then every subsequent
+	 * change, which allows it to maintain an up-to-date local copy. If a value cannot be
+	 * deserialized to the requested type, the entry is reported as absent and
+	 * {@link MetadataChange#unreadable()} contains the cause.
 	 * <p>
 	 * The existing entries are delivered on the calling thread, and this method returns
 	 * after the listener has processed all of them. If you call this method before the
 	 * application has started, for example in a bean's constructor, it returns
 	 * immediately instead. Application startup then waits up to 10 seconds for the
 	 * listener to process the existing entries.
-	 * @param keyOrPrefix the key or prefix to watch, interpreted in the same way as by
-	 * {@link #list}
+	 * @param prefix the prefix to watch, interpreted in the same way as by {@link #list}
 	 * @param type the type to deserialize the values to
 	 * @param listener the listener that receives the existing entries and subsequent
 	 * changes
@@ -302,16 +355,15 @@ public interface ClusterMetadataOperations {
 	 * @return the watch, which remains active until it is closed or the application shuts
 	 * down
 	 */
-	default <T> Watch watch(String keyOrPrefix, Class<T> type, WatchListener<MetadataChange<T>> listener,
+	default <T> Watch watch(String prefix, Class<T> type, WatchListener<MetadataChange<T>> listener,
 			WatchOptions... options) {
-		return watch(keyOrPrefix, ParameterizedTypeReference.<T>forType(type), listener, options);
+		return watch(prefix, ParameterizedTypeReference.<T>forType(type), listener, options);
 	}
 
 	/**
 	 * Variant of {@link #watch(String, Class, WatchListener, WatchOptions...)} that
 	 * accepts a generic type, such as {@code List<Note>}.
-	 * @param keyOrPrefix the key or prefix to watch, interpreted in the same way as by
-	 * {@link #list}
+	 * @param prefix the prefix to watch, interpreted in the same way as by {@link #list}
 	 * @param type the type to deserialize the values to
 	 * @param listener the listener that receives the existing entries and subsequent
 	 * changes
@@ -321,7 +373,42 @@ public interface ClusterMetadataOperations {
 	 * @return the watch, which remains active until it is closed or the application shuts
 	 * down
 	 */
-	<T> Watch watch(String keyOrPrefix, ParameterizedTypeReference<T> type, WatchListener<MetadataChange<T>> listener,
+	<T> Watch watch(String prefix, ParameterizedTypeReference<T> type, WatchListener<MetadataChange<T>> listener,
+			WatchOptions... options);
+
+	/**
+	 * Watches a single key, and ignores longer keys that start with it. In all other
+	 * respects, this method behaves like
+	 * {@link #watch(String, Class, WatchListener, WatchOptions...) watch}.
+	 * @param key the key to watch, which does not have to exist
+	 * @param type the type to deserialize the values to
+	 * @param listener the listener that receives the existing entry and subsequent
+	 * changes
+	 * @param options options that control where the watch starts and which executor calls
+	 * the listener
+	 * @param <T> the value type
+	 * @return the watch, which remains active until it is closed or the application shuts
+	 * down
+	 */
+	default <T> Watch watchKey(String key, Class<T> type, WatchListener<MetadataChange<T>> listener,
+			WatchOptions... options) {
+		return watchKey(key, ParameterizedTypeReference.<T>forType(type), listener, options);
+	}
+
+	/**
+	 * Variant of {@link #watchKey(String, Class, WatchListener, WatchOptions...)} that
+	 * accepts a generic type, such as {@code List<Note>}.
+	 * @param key the key to watch, which does not have to exist
+	 * @param type the type to deserialize the values to
+	 * @param listener the listener that receives the existing entry and subsequent
+	 * changes
+	 * @param options options that control where the watch starts and which executor calls
+	 * the listener
+	 * @param <T> the value type
+	 * @return the watch, which remains active until it is closed or the application shuts
+	 * down
+	 */
+	<T> Watch watchKey(String key, ParameterizedTypeReference<T> type, WatchListener<MetadataChange<T>> listener,
 			WatchOptions... options);
 
 	/**
@@ -370,7 +457,8 @@ public interface ClusterMetadataOperations {
 	 * @param request the request ID obtained from
 	 * {@link io.submarine.cluster.OutcomeUnknownException#request()}
 	 * @return a result that provides the revision of the write and indicates whether its
-	 * conditions were met. The result does not contain the affected entries
+	 * conditions were met. The result does not contain the affected entries or the value
+	 * of a counter
 	 * @throws io.submarine.cluster.NotAppliedException if the write was not applied and
 	 * never will be
 	 * @throws io.submarine.cluster.OutcomeUnknownException if the outcome is still

@@ -54,9 +54,9 @@ public final class ClusterMetadataTemplate implements ClusterMetadataOperations 
 	}
 
 	@Override
-	public <T> MetadataList<T> list(String keyOrPrefix, ParameterizedTypeReference<T> type, ReadOptions... options) {
+	public <T> MetadataList<T> list(String prefix, ParameterizedTypeReference<T> type, ReadOptions... options) {
 		ReadOptions all = ReadOptions.of(options);
-		return this.metadataCalls.blocking(all.local).list(keyOrPrefix, type, all).await();
+		return this.metadataCalls.blocking(all.local).list(prefix, type, all).await();
 	}
 
 	@Override
@@ -74,13 +74,12 @@ public final class ClusterMetadataTemplate implements ClusterMetadataOperations 
 			WriteOptions... options) {
 		Update<T> update = new Update<>(this.metadataCalls.blocking(), key, type, change,
 				WriteOptions.unconditional("update", options));
-		Update.Step<T> step = update.begin().await();
-		MetadataEntry<T> stored = null;
-		while (stored == null) {
-			step = update.attempt(step.found()).await();
-			stored = step.stored();
-		}
-		return stored;
+		return update.await();
+	}
+
+	@Override
+	public long increment(String key, long delta, WriteOptions... options) {
+		return this.metadataCalls.blocking().increment(key, delta, options).await();
 	}
 
 	@Override
@@ -94,9 +93,15 @@ public final class ClusterMetadataTemplate implements ClusterMetadataOperations 
 	}
 
 	@Override
-	public <T> Watch watch(String keyOrPrefix, ParameterizedTypeReference<T> type,
-			WatchListener<MetadataChange<T>> listener, WatchOptions... options) {
-		return MetadataWatch.open(this.metadataCalls, keyOrPrefix, type, listener, WatchOptions.of(options));
+	public <T> Watch watch(String prefix, ParameterizedTypeReference<T> type, WatchListener<MetadataChange<T>> listener,
+			WatchOptions... options) {
+		return MetadataWatch.ofPrefix(this.metadataCalls, prefix, type, listener, WatchOptions.of(options));
+	}
+
+	@Override
+	public <T> Watch watchKey(String key, ParameterizedTypeReference<T> type, WatchListener<MetadataChange<T>> listener,
+			WatchOptions... options) {
+		return MetadataWatch.ofKey(this.metadataCalls, key, type, listener, WatchOptions.of(options));
 	}
 
 	@Override

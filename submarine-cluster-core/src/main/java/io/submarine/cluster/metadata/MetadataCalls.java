@@ -19,7 +19,9 @@ import io.submarine.cluster.internal.protocol.Compare;
 import io.submarine.cluster.internal.protocol.Delete;
 import io.submarine.cluster.internal.protocol.Entry;
 import io.submarine.cluster.internal.protocol.EventContent;
+import io.submarine.cluster.internal.protocol.ExpiryTime;
 import io.submarine.cluster.internal.protocol.Get;
+import io.submarine.cluster.internal.protocol.Increment;
 import io.submarine.cluster.internal.protocol.Keys;
 import io.submarine.cluster.internal.protocol.LeaseGrant;
 import io.submarine.cluster.internal.protocol.LeaseRevoke;
@@ -61,6 +63,10 @@ final class MetadataCalls {
 
 	final Duration timeout;
 
+	final UpdateQueues updates;
+
+	private final CounterWarnings counterWarnings;
+
 	/**
 	 * Whether the startup timeout applies. It does not apply if the caller has chosen a
 	 * timeout explicitly.
@@ -68,11 +74,13 @@ final class MetadataCalls {
 	private final boolean waitsAtStartup;
 
 	MetadataCalls(ClusterClient client, ObservedClient observed, ValueCodec codec, Duration timeout) {
-		this(client, observed, codec, timeout, true);
+		this(client, observed, codec, timeout, true, new UpdateQueues(), new CounterWarnings());
 	}
 
 	private MetadataCalls(ClusterClient client, ObservedClient observed, ValueCodec codec, Duration timeout,
-			boolean waitsAtStartup) {
+			boolean waitsAtStartup, UpdateQueues updates, CounterWarnings counterWarnings) {
+		this.updates = updates;
+		this.counterWarnings = counterWarnings;
 		this.waitsAtStartup = waitsAtStartup;
 		this.client = client;
 		this.observed = observed;
@@ -81,7 +89,8 @@ final class MetadataCalls {
 	}
 
 	MetadataCalls withTimeout(Duration newTimeout) {
-		return new MetadataCalls(this.client, this.observed, this.codec, newTimeout, false);
+		return new MetadataCalls(this.client, this.observed, this.codec, newTimeout, false, this.updates,
+				this.counterWarnings);
 	}
 
 	StartupWait startupWait() {
@@ -129,7 +138,7 @@ final class MetadataCalls {
 		if (server == null || !options.local) {
 			return null;
 		}
-		checkRead("get", "key", key, key);
+		checkKey("get", key);
 		// Read the revision before the entry. If the entry is written in between, the
 		// result uses the entry's own, newer revision. If the entry is deleted in
 		// between, a watch that starts after the returned revision reports the deletion
@@ -149,11 +158,11 @@ final class MetadataCalls {
 	}
 
 	<T> ReplyReader<?, MetadataList<T>> get(String key, ParameterizedTypeReference<T> type, ReadOptions options) {
-		checkRead("get", "key", key, key);
+		checkKey("get", key);
 		if (options.isPage()) {
 			throw new IllegalArgumentException(
-					("ReadOptions.limit() and ReadOptions.after() can only be used to list a prefix that ends "
-							+ "with a slash, but '%s' is a single key")
+					("ReadOptions.limit() and ReadOptions.after() can only be used to list a prefix, "
+							+ "but '%s' is a single key")
 						.formatted(key));
 		}
 		String what = "get '" + key + "'";
@@ -167,19 +176,11 @@ final class MetadataCalls {
 		});
 	}
 
-	/**
-	 * Reads the entries under a prefix. An argument that is not empty and does not end
-	 * with a slash is treated as a single key.
-	 */
-	<T> ReplyReader<?, MetadataList<T>> list(String keyOrPrefix, ParameterizedTypeReference<T> type,
-			ReadOptions options) {
-		if (!isPrefix(keyOrPrefix)) {
-			return get(keyOrPrefix, type, options);
-		}
-		checkPrefix("list", keyOrPrefix);
-		String what = "list '" + keyOrPrefix + "'";
-		return ReplyReader.ofRead(what, readPrefix(what, keyOrPrefix, options), (found) -> {
-			options.checkStaleness("list", keyOrPrefix, Duration.ofMillis(found.getStalenessMillis()));
+	<T> ReplyReader<?, MetadataList<T>> list(String prefix, ParameterizedTypeReference<T> type, ReadOptions options) {
+		checkPrefix("list", prefix);
+		String what = "list '" + prefix + "'";
+		return ReplyReader.ofRead(what, readPrefix(what, prefix, options), (found) -> {
+			options.checkStaleness("list", prefix, Duration.ofMillis(found.getStalenessMillis()));
 			return this.codec.list(what, found, type);
 		});
 	}
@@ -197,14 +198,13 @@ final class MetadataCalls {
 				: this.observed.listAll(what, query, this.timeout);
 	}
 
-	static boolean isPrefix(String keyOrPrefix) {
-		return keyOrPrefix.isEmpty() || keyOrPrefix.endsWith("/");
+	static void checkKey(String operation, String key) {
+		checkRead(operation, "key", key, key);
 	}
 
 	/**
-	 * Validates a key or prefix. The empty prefix is always valid. For a prefix that ends
-	 * with a slash, a dummy character is appended so that the rules for keys can be
-	 * applied.
+	 * Validates a prefix. The empty prefix is always valid. For a prefix that ends with a
+	 * slash, a dummy character is appended so that the rules for keys can be applied.
 	 */
 	static void checkPrefix(String operation, String prefix) {
 		if (!prefix.isEmpty()) {
@@ -263,9 +263,27 @@ final class MetadataCalls {
 		return commit(what("put", key), transaction, false).map(TransactionResult::succeeded);
 	}
 
+	ReplyReader<?, Long> increment(String key, long delta, WriteOptions... options) {
+		Life life = WriteOptions.unconditional("increment", options).life;
+		String what = what("increment", key);
+		checkWrite(what, key);
+		Increment.Builder increment = Increment.newBuilder().setKey(key).setDelta(delta);
+		if (life != null) {
+			switch (life.kind()) {
+				case LEASE -> increment.setLeaseId(life.number());
+				case KEEP, EXPIRE -> increment.setTtlMillis(life.number());
+			}
+		}
+		Command command = Command.newBuilder().setIncrement(increment).build();
+		return write(what, command, (reply) -> {
+			this.counterWarnings.check(command.getIncrement(), reply.getIncrement(), this.codec);
+			return reply.getIncrement().getValue();
+		});
+	}
+
 	static <T> MetadataEntry<T> stored(String key, T value, PutResult result) {
 		return new MetadataEntry<>(key, value, result.getCreateRevision(), result.getModRevision(), result.getVersion(),
-				result.getLeaseId());
+				result.getLeaseId(), ExpiryTime.of(result));
 	}
 
 	ReplyReader<?, Boolean> delete(String key, WriteOptions options) {
@@ -363,7 +381,7 @@ final class MetadataCalls {
 		Life life = step.life();
 		if (life != null) {
 			switch (life.kind()) {
-				case KEEP -> put.setKeepLease(true);
+				case KEEP -> put.setKeepLease(true).setTtlMillis(life.number());
 				case LEASE -> put.setLeaseId(life.number());
 				case EXPIRE -> put.setTtlMillis(life.number());
 			}

@@ -10,7 +10,7 @@ import io.submarine.cluster.ReadFailedException;
  * An empty {@code entry} does not always mean that the key was deleted. The entry is also
  * empty if the new value cannot be deserialized. A listener that maintains a local copy
  * should remove the old value in both cases. A listener that takes other actions on
- * deletion must check {@code unreadable} first.
+ * deletion must check {@code kind} first.
  *
  * @param key the key of the entry
  * @param entry the entry after the change, or an empty {@code Optional} if the entry was
@@ -18,12 +18,13 @@ import io.submarine.cluster.ReadFailedException;
  * @param revision the revision that uniquely identifies the change. As an exception, if a
  * watch has missed changes and reloads the entries, all deletions that it detects carry
  * the revision of that reload
+ * @param kind whether the entry was written, or why it was removed
  * @param unreadable the exception that explains why the new value cannot be deserialized
  * to the watched type, or an empty {@code Optional} if the value was deserialized or the
  * entry no longer exists
  * @param <T> the value type
  */
-public record MetadataChange<T>(String key, Optional<MetadataEntry<T>> entry, long revision,
+public record MetadataChange<T>(String key, Optional<MetadataEntry<T>> entry, long revision, Kind kind,
 		Optional<ReadFailedException> unreadable) {
 
 	/**
@@ -31,7 +32,7 @@ public record MetadataChange<T>(String key, Optional<MetadataEntry<T>> entry, lo
 	 * write whose value was deserialized successfully.
 	 */
 	public MetadataChange(String key, Optional<MetadataEntry<T>> entry, long revision) {
-		this(key, entry, revision, Optional.empty());
+		this(key, entry, revision, entry.isPresent() ? Kind.PUT : Kind.DELETED, Optional.empty());
 	}
 
 	/**
@@ -41,6 +42,53 @@ public record MetadataChange<T>(String key, Optional<MetadataEntry<T>> entry, lo
 	 */
 	public Optional<T> value() {
 		return this.entry.map(MetadataEntry::value);
+	}
+
+	/**
+	 * Returns whether the entry is known to have been removed because its time to live
+	 * elapsed or its lease expired.
+	 * @return {@code true} for {@link Kind#EXPIRED} and {@link Kind#LEASE_EXPIRED}
+	 */
+	public boolean expired() {
+		return this.kind == Kind.EXPIRED || this.kind == Kind.LEASE_EXPIRED;
+	}
+
+	/**
+	 * The kinds of change. The entry no longer exists after any kind except {@link #PUT}.
+	 */
+	public enum Kind {
+
+		/**
+		 * The entry was created or modified, or it existed when the watch started.
+		 */
+		PUT,
+
+		/**
+		 * The application or an operator deleted the entry.
+		 */
+		DELETED,
+
+		/**
+		 * The time to live of the entry elapsed.
+		 */
+		EXPIRED,
+
+		/**
+		 * The lease of the entry was not renewed in time.
+		 */
+		LEASE_EXPIRED,
+
+		/**
+		 * The lease of the entry was closed or revoked.
+		 */
+		LEASE_REVOKED,
+
+		/**
+		 * The entry was removed for an unknown reason, typically because the watch missed
+		 * the change and noticed the removal only when it reloaded the entries.
+		 */
+		MISSING
+
 	}
 
 }

@@ -24,6 +24,7 @@ import io.submarine.cluster.internal.feed.FeedWatch;
 import io.submarine.cluster.internal.protocol.Entry;
 import io.submarine.cluster.internal.protocol.Keys;
 import io.submarine.cluster.internal.protocol.QueryReply;
+import io.submarine.cluster.metadata.MetadataChange.Kind;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,6 +46,8 @@ final class MetadataWatch<T> extends FeedWatch implements Watch {
 
 	private final String keyOrPrefix;
 
+	private final boolean singleKey;
+
 	private final String what;
 
 	private final ParameterizedTypeReference<T> type;
@@ -58,22 +61,32 @@ final class MetadataWatch<T> extends FeedWatch implements Watch {
 	 */
 	private final @Nullable Map<String, Long> present;
 
-	private MetadataWatch(MetadataCalls metadataCalls, String keyOrPrefix, ParameterizedTypeReference<T> type,
-			WatchListener<MetadataChange<T>> listener, WatchOptions options) {
+	private MetadataWatch(MetadataCalls metadataCalls, String keyOrPrefix, boolean singleKey,
+			ParameterizedTypeReference<T> type, WatchListener<MetadataChange<T>> listener, WatchOptions options) {
 		super(metadataCalls.client, "watch '" + keyOrPrefix + "'", FeedFilter.nothing().withEntries(keyOrPrefix),
 				options.executorOr(metadataCalls.client.watchers()), options.revision(), metadataCalls.timeout);
 		this.metadataCalls = metadataCalls;
 		this.keyOrPrefix = keyOrPrefix;
+		this.singleKey = singleKey;
 		this.what = "watch '" + keyOrPrefix + "'";
 		this.type = type;
 		this.listener = listener;
 		this.present = options.beginsWithPresent() ? new HashMap<>() : null;
 	}
 
-	static <T> MetadataWatch<T> open(MetadataCalls metadataCalls, String keyOrPrefix,
-			ParameterizedTypeReference<T> type, WatchListener<MetadataChange<T>> listener, WatchOptions options) {
-		MetadataCalls.checkPrefix("watch", keyOrPrefix);
-		MetadataWatch<T> watch = new MetadataWatch<>(metadataCalls, keyOrPrefix, type, listener, options);
+	static <T> MetadataWatch<T> ofPrefix(MetadataCalls metadataCalls, String prefix, ParameterizedTypeReference<T> type,
+			WatchListener<MetadataChange<T>> listener, WatchOptions options) {
+		MetadataCalls.checkPrefix("watch", prefix);
+		return opened(new MetadataWatch<>(metadataCalls, prefix, false, type, listener, options));
+	}
+
+	static <T> MetadataWatch<T> ofKey(MetadataCalls metadataCalls, String key, ParameterizedTypeReference<T> type,
+			WatchListener<MetadataChange<T>> listener, WatchOptions options) {
+		MetadataCalls.checkKey("watch", key);
+		return opened(new MetadataWatch<>(metadataCalls, key, true, type, listener, options));
+	}
+
+	private static <T> MetadataWatch<T> opened(MetadataWatch<T> watch) {
 		watch.open();
 		return watch;
 	}
@@ -84,9 +97,10 @@ final class MetadataWatch<T> extends FeedWatch implements Watch {
 		if (known == null) {
 			return null;
 		}
+		// A key sorts before all longer keys that start with it.
+		ReadOptions options = this.singleKey ? ReadOptions.limit(1) : ReadOptions.of();
 		return ReplyReader
-			.ofRead(this.what, this.metadataCalls.readPrefix(this.what, this.keyOrPrefix, ReadOptions.of()),
-					(found) -> found)
+			.ofRead(this.what, this.metadataCalls.readPrefix(this.what, this.keyOrPrefix, options), (found) -> found)
 			.toFuture(this.metadataCalls.client.callbacks())
 			.thenApply((found) -> () -> reportDifferences(known, found));
 	}
@@ -123,7 +137,7 @@ final class MetadataWatch<T> extends FeedWatch implements Watch {
 		});
 		for (String key : deleted) {
 			known.remove(key);
-			changes.add(new MetadataChange<>(key, Optional.empty(), found.getRevision()));
+			changes.add(removal(key, found.getRevision(), Kind.MISSING));
 		}
 		if (notify(changes)) {
 			advance(found.getRevision());
@@ -145,17 +159,28 @@ final class MetadataWatch<T> extends FeedWatch implements Watch {
 				if (this.present != null) {
 					this.present.remove(deletion.key());
 				}
-				changes.add(new MetadataChange<>(deletion.key(), Optional.empty(), deletion.revision()));
+				changes.add(removal(deletion.key(), deletion.revision(), kindOf(deletion)));
 			}
 		}
 		notify(changes);
 	}
 
 	private boolean isWatched(String key) {
-		if (this.keyOrPrefix.isEmpty()) {
-			return !Keys.isReserved(key);
-		}
-		return MetadataCalls.isPrefix(this.keyOrPrefix) || this.keyOrPrefix.equals(key);
+		return this.singleKey ? this.keyOrPrefix.equals(key) : Keys.selects(this.keyOrPrefix, key);
+	}
+
+	private MetadataChange<T> removal(String key, long revision, Kind kind) {
+		return new MetadataChange<>(key, Optional.empty(), revision, kind, Optional.empty());
+	}
+
+	private static Kind kindOf(EntryDeleted deletion) {
+		return switch (deletion.cause()) {
+			case DELETED -> Kind.DELETED;
+			case EXPIRED -> Kind.EXPIRED;
+			case LEASE_EXPIRED -> Kind.LEASE_EXPIRED;
+			case LEASE_REVOKED -> Kind.LEASE_REVOKED;
+			case UNRECOGNIZED -> Kind.MISSING;
+		};
 	}
 
 	/**
@@ -169,8 +194,8 @@ final class MetadataWatch<T> extends FeedWatch implements Watch {
 					Optional.of(this.metadataCalls.codec.entry(entry, this.type)), entry.getModRevision()));
 		}
 		catch (ReadFailedException ex) {
-			changes
-				.add(new MetadataChange<>(entry.getKey(), Optional.empty(), entry.getModRevision(), Optional.of(ex)));
+			changes.add(new MetadataChange<>(entry.getKey(), Optional.empty(), entry.getModRevision(), Kind.PUT,
+					Optional.of(ex)));
 			report(ex);
 		}
 	}

@@ -1,26 +1,49 @@
 package io.submarine.cluster.metadata;
 
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 import com.google.protobuf.UnsafeByteOperations;
 import io.submarine.cluster.ConditionFailedException;
 import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.NotAppliedException.Reason;
 import io.submarine.cluster.internal.client.ReplyReader;
+import io.submarine.cluster.internal.concurrent.Loop;
 import io.submarine.cluster.metadata.WriteOptions.Life;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.core.ParameterizedTypeReference;
 
 /**
- * The state of the compare-and-swap loop for one {@code update} call. Each attempt stores
- * the new value only if the entry has not changed since the value was computed from it. A
- * failed attempt returns the current entry, so the next attempt does not need a separate
- * read.
+ * The compare-and-swap loop for one {@code update} call. The call waits for its turn in
+ * the {@link UpdateQueues} and reads the entry. Each attempt then stores the new value
+ * only if the entry has not changed since the value was computed from it.
+ * <p>
+ * A failed attempt returns the current entry, and the winner is likely to leave a gap, so
+ * one retry follows immediately. If that retry also fails, the call backs off and starts
+ * again with a read. All pauses are multiples of the duration of the last write, so that
+ * they suit both fast and slow clusters.
  */
 final class Update<T> {
+
+	private static final long MIN_WRITE_NANOS = Duration.ofMillis(1).toNanos();
+
+	private static final long MAX_WRITE_NANOS = Duration.ofMillis(100).toNanos();
+
+	/**
+	 * How often the backoff doubles. A call with a longer backoff would miss most of the
+	 * gaps that other instances leave.
+	 */
+	private static final int MAX_DOUBLINGS = 3;
+
+	/**
+	 * The length of a gap, in writes. Another instance needs time to receive the reply to
+	 * its failed attempt and to send the next attempt.
+	 */
+	private static final int GAP_WRITES = 2;
 
 	private final MetadataCalls metadataCalls;
 
@@ -38,7 +61,13 @@ final class Update<T> {
 
 	private final long deadline;
 
-	private boolean tried;
+	/**
+	 * Completes with {@code true} when the update may start, or with {@code false} when
+	 * it gives up waiting.
+	 */
+	private final CompletableFuture<Boolean> turn = new CompletableFuture<>();
+
+	private int conflicts;
 
 	Update(MetadataCalls metadataCalls, String key, ParameterizedTypeReference<T> type, Function<@Nullable T, T> change,
 			WriteOptions options) {
@@ -54,22 +83,117 @@ final class Update<T> {
 	}
 
 	/**
-	 * Reads the current entry, which is the input for the first attempt.
+	 * Runs the update, including the application's function, on the calling thread.
 	 */
-	ReplyReader<?, Step<T>> begin() {
-		return this.metadataCalls.get(this.key, ValueCodec.BYTES, ReadOptions.of())
-			.map((found) -> new Step<>(found.first().orElse(null), null));
+	MetadataEntry<T> await() {
+		try {
+			Step<T> step = begin().await();
+			while (step instanceof Next<T> next) {
+				step = next.action().get().await();
+			}
+			return ((Done<T>) step).entry();
+		}
+		finally {
+			leave();
+		}
+	}
+
+	/**
+	 * Runs the update on the callback threads.
+	 */
+	CompletableFuture<MetadataEntry<T>> toFuture() {
+		CompletableFuture<MetadataEntry<T>> result = new CompletableFuture<>();
+		run(this::begin, result);
+		return result;
+	}
+
+	// The update leaves the queue before it completes the result, because a dependent
+	// stage may block or update the same key.
+	private void run(Supplier<ReplyReader<?, Step<T>>> action, CompletableFuture<MetadataEntry<T>> result) {
+		Function<Throwable, Boolean> fail = (failure) -> {
+			leave();
+			return result.completeExceptionally(failure);
+		};
+		try {
+			var unused = action.get().map((step) -> {
+				if (step instanceof Next<T> next) {
+					run(next.action(), result);
+					return false;
+				}
+				leave();
+				return result.complete(((Done<T>) step).entry());
+			}).toFuture(this.metadataCalls.client.callbacks()).exceptionally(fail);
+		}
+		catch (Throwable ex) {
+			var unused = fail.apply(ex);
+		}
+	}
+
+	private ReplyReader<?, Step<T>> begin() {
+		this.metadataCalls.updates.enter(this.key, this.turn);
+		if (this.turn.isDone()) {
+			return readAfterGap();
+		}
+		Loop.Task timeout = schedule(() -> this.turn.complete(false), remainingNanos());
+		var unused = this.turn.thenRun(timeout::cancel);
+		return ReplyReader.ofRead(this.what, this.turn, (granted) -> {
+			if (!granted) {
+				throw new NotAppliedException(Reason.QUEUE_FULL,
+						("%s was not applied within %s (submarine.cluster.operation-timeout) because earlier updates "
+								+ "of the same key on this instance have not finished. Use increment for counters, or "
+								+ "spread the data across more keys. An update function must not block or update its "
+								+ "own key.")
+							.formatted(this.what, this.metadataCalls.timeout),
+						null);
+			}
+			return new Next<>(this::readAfterGap);
+		});
+	}
+
+	private void leave() {
+		this.turn.complete(false);
+		this.metadataCalls.updates.leave(this.key, this.turn);
+	}
+
+	/**
+	 * Returns how much longer the call may wait or retry. The last tenth of the timeout
+	 * is reserved for the final attempt, because a write that is sent just before the
+	 * deadline would have an unknown outcome.
+	 */
+	private long remainingNanos() {
+		return Math.max(0, this.deadline - this.metadataCalls.timeout.toNanos() / 10 - this.metadataCalls.nanoTime());
+	}
+
+	private Loop.Task schedule(Runnable task, long nanos) {
+		return this.metadataCalls.client.scheduler()
+			.schedule(task, Duration.ofNanos(nanos), this.metadataCalls.client.ownTasks());
+	}
+
+	private ReplyReader<?, Step<T>> readAfterGap() {
+		return readAfter(this.metadataCalls.updates.remainingGap(this.key, this.metadataCalls.nanoTime()).toNanos());
+	}
+
+	private ReplyReader<?, Step<T>> readAfter(long pauseNanos) {
+		long nanos = Math.min(pauseNanos, remainingNanos() / 2);
+		if (nanos == 0) {
+			return readEntry();
+		}
+		CompletableFuture<Step<T>> paused = new CompletableFuture<>();
+		schedule(() -> paused.complete(new Next<>(this::readEntry)), nanos);
+		return ReplyReader.ofRead(this.what, paused, (step) -> step);
+	}
+
+	private ReplyReader<?, Step<T>> readEntry() {
+		return this.metadataCalls.until(this.deadline)
+			.get(this.key, ValueCodec.BYTES, ReadOptions.of())
+			.map((found) -> new Next<>(() -> attempt(found.first().orElse(null))));
 	}
 
 	/**
 	 * Computes the new value from the given entry ({@code null} if the key does not
 	 * exist) and tries to store it with a conditional write.
 	 */
-	ReplyReader<?, Step<T>> attempt(@Nullable MetadataEntry<byte[]> found) {
-		if (this.tried && this.deadline - this.metadataCalls.nanoTime() <= 0) {
-			throw timedOut(found);
-		}
-		this.tried = true;
+	private ReplyReader<?, Step<T>> attempt(@Nullable MetadataEntry<byte[]> found) {
 		T present = (found != null) ? read(found, this.type) : null;
 		T value = this.change.apply(present);
 		if (value == null) {
@@ -84,18 +208,36 @@ final class Update<T> {
 			// because the entry was read during this call and the update can be
 			// considered to have taken effect at that moment.
 			MetadataEntry<T> unchanged = new MetadataEntry<>(this.key, value, found.createRevision(),
-					found.modRevision(), found.version(), found.leaseId());
-			return ReplyReader.ofRead(this.what, CompletableFuture.completedFuture(unchanged),
-					(entry) -> new Step<>(null, entry));
+					found.modRevision(), found.version(), found.leaseId(), found.expiresAt());
+			return ReplyReader.ofRead(this.what, CompletableFuture.completedFuture(unchanged), Done::new);
 		}
 		Transaction transaction = ((found != null) ? Transaction.when(this.key).isUnchanged(found)
 				: Transaction.when(this.key).isAbsent())
 			.then(new Transaction.Step(Transaction.Step.Kind.PUT, this.key, encoded, this.life))
 			.otherwiseGet(this.key);
-		return this.metadataCalls.until(this.deadline)
-			.commit(this.what, transaction)
-			.map((result) -> result.succeeded() ? new Step<>(null, result.stored(0, value))
-					: new Step<>(result.entry(this.key, ValueCodec.BYTES).orElse(null), null));
+		long sent = this.metadataCalls.nanoTime();
+		return this.metadataCalls.until(this.deadline).commit(this.what, transaction).map((result) -> {
+			long now = this.metadataCalls.nanoTime();
+			long writeNanos = Math.min(now - sent, MAX_WRITE_NANOS);
+			if (!result.succeeded()) {
+				return retry(result.entry(this.key, ValueCodec.BYTES).orElse(null), writeNanos);
+			}
+			MetadataEntry<T> stored = result.stored(0, value);
+			this.metadataCalls.updates.written(stored, this.conflicts > 0, now, GAP_WRITES * writeNanos);
+			return new Done<>(stored);
+		});
+	}
+
+	private Step<T> retry(@Nullable MetadataEntry<byte[]> found, long writeNanos) {
+		if (remainingNanos() == 0) {
+			throw timedOut(found);
+		}
+		this.conflicts++;
+		if (this.conflicts % 2 == 1) {
+			return new Next<>(() -> attempt(found));
+		}
+		long bound = Math.max(writeNanos, MIN_WRITE_NANOS) << Math.min(this.conflicts / 2, MAX_DOUBLINGS);
+		return new Next<>(() -> readAfter(this.metadataCalls.client.scheduler().newRandom().nextLong(bound)));
 	}
 
 	private <V> V read(MetadataEntry<byte[]> found, ParameterizedTypeReference<V> as) {
@@ -112,11 +254,19 @@ final class Update<T> {
 	}
 
 	/**
-	 * The result of the initial read or of an attempt. If the update succeeded,
-	 * {@code stored} holds the committed entry. Otherwise, {@code found} holds the
-	 * current entry for the next attempt, or {@code null} if the key does not exist.
+	 * The result of a pause, a read or an attempt, which tells the blocking and the
+	 * asynchronous loop how to continue.
 	 */
-	record Step<T>(@Nullable MetadataEntry<byte[]> found, @Nullable MetadataEntry<T> stored) {
+	@SuppressWarnings("UnusedTypeParameter") // Ties both records to the value type.
+	private sealed interface Step<V> {
+
+	}
+
+	private record Next<V>(Supplier<ReplyReader<?, Step<V>>> action) implements Step<V> {
+
+	}
+
+	private record Done<V>(MetadataEntry<V> entry) implements Step<V> {
 
 	}
 

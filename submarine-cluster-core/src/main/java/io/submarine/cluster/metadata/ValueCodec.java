@@ -15,6 +15,7 @@ import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.NotAppliedException.Reason;
 import io.submarine.cluster.ReadFailedException;
 import io.submarine.cluster.internal.protocol.Entry;
+import io.submarine.cluster.internal.protocol.ExpiryTime;
 import io.submarine.cluster.internal.protocol.QueryReply;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -97,7 +98,8 @@ final class ValueCodec {
 
 	<T> MetadataEntry<T> entry(Entry entry, ParameterizedTypeReference<T> type) {
 		return new MetadataEntry<>(entry.getKey(), read(entry.getKey(), entry.getValue(), type),
-				entry.getCreateRevision(), entry.getModRevision(), entry.getVersion(), entry.getLeaseId());
+				entry.getCreateRevision(), entry.getModRevision(), entry.getVersion(), entry.getLeaseId(),
+				ExpiryTime.of(entry));
 	}
 
 	/**

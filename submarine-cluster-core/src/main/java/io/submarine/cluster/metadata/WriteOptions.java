@@ -80,6 +80,10 @@ public final class WriteOptions {
 	 * measured from this write, and neither Raft leader elections nor server restarts
 	 * change when the entry expires.
 	 * <p>
+	 * Each {@code put} or {@code update} with this option restarts the time to live. To
+	 * prevent that, use {@link #expireAfterCreation}. An {@code increment} never restarts
+	 * it.
+	 * <p>
 	 * The deletion can be up to one second late, or later if tens of thousands of entries
 	 * expire at the same time. If the cluster has no quorum when the entry expires, the
 	 * entry is deleted as soon as the quorum is restored.
@@ -93,11 +97,28 @@ public final class WriteOptions {
 	 * @throws IllegalArgumentException if the time is out of range
 	 */
 	public static WriteOptions expireAfter(Duration time) {
+		return expiry(Life.Kind.EXPIRE, time);
+	}
+
+	/**
+	 * Sets a time to live only if the write creates the entry. An existing entry keeps
+	 * its expiration time and lease, so an entry that is written continuously still
+	 * expires. An existing entry without a time to live does not get one. The time is
+	 * measured as described for {@link #expireAfter}.
+	 * @param time the time to live, from 1 ms to 10 years
+	 * @return the option
+	 * @throws IllegalArgumentException if the time is out of range
+	 */
+	public static WriteOptions expireAfterCreation(Duration time) {
+		return expiry(Life.Kind.KEEP, time);
+	}
+
+	private static WriteOptions expiry(Life.Kind kind, Duration time) {
 		if (time.compareTo(Duration.ofMillis(1)) < 0 || time.compareTo(Duration.ofDays(3_653)) > 0) {
 			throw new IllegalArgumentException(
 					"The time to live must be between 1 ms and 10 years, but is %s".formatted(time));
 		}
-		return new WriteOptions(null, new Life(Life.Kind.EXPIRE, time.toMillis()));
+		return new WriteOptions(null, new Life(kind, time.toMillis()));
 	}
 
 	/**
@@ -222,8 +243,8 @@ public final class WriteOptions {
 
 	/**
 	 * The lifetime option of a write. The {@code number} is the time to live in
-	 * milliseconds for {@code EXPIRE} and the lease ID for {@code LEASE}. It is unused
-	 * for {@code KEEP}.
+	 * milliseconds for {@code EXPIRE} and the lease ID for {@code LEASE}. For
+	 * {@code KEEP}, it is the time to live of a newly created entry, or 0 for none.
 	 */
 	record Life(Kind kind, long number) {
 

@@ -2,6 +2,7 @@ package io.submarine.cluster.metadata;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 import io.submarine.cluster.ConditionFailedException;
@@ -54,6 +55,16 @@ abstract class ClusterMetadataOperationsContract {
 		assertThat(metadata().getEntry("local/1", String.class, seen)).contains(stored);
 		assertThat(metadata().list("local/", String.class, seen).entries()).containsExactly(stored);
 		assertThat(metadata().list("local/1", String.class, seen).entries()).containsExactly(stored);
+	}
+
+	@Test
+	void counterExpiresAtTheTimeThatItsFirstIncrementSet() {
+		assertThat(metadata().increment("counter:1", WriteOptions.expireAfter(Duration.ofHours(1)))).isOne();
+		MetadataEntry<Long> first = metadata().getEntry("counter:1", Long.class).orElseThrow();
+		assertThat(metadata().async().increment("counter:1", 4, WriteOptions.expireAfter(Duration.ofHours(2))).join())
+			.isEqualTo(5);
+		assertThat(metadata().list("counter:", Long.class).entries().get(0).expiresAt()).isPresent()
+			.isEqualTo(first.expiresAt());
 	}
 
 	@Test
@@ -137,12 +148,13 @@ abstract class ClusterMetadataOperationsContract {
 	}
 
 	@Test
-	void listIsAllBelowAPrefixOrOneKeyInTheOrderOfKeys() {
+	void listReturnsAllKeysThatStartWithThePrefixInOrder() {
 		for (String key : List.of("list/c", "list/a", "list/b", "listing", "list")) {
 			metadata().put(key, key);
 		}
 		assertThat(metadata().list("list/", String.class).values()).containsExactly("list/a", "list/b", "list/c");
-		assertThat(metadata().list("list", String.class).values()).containsExactly("list");
+		assertThat(metadata().list("list", String.class).values()).containsExactly("list", "list/a", "list/b", "list/c",
+				"listing");
 		assertThat(metadata().list("list/none/", String.class).entries()).isEmpty();
 		MetadataList<String> first = metadata().list("list/", String.class, ReadOptions.limit(2));
 		MetadataList<String> second = metadata().list("list/", String.class, ReadOptions.limit(2),
@@ -180,8 +192,8 @@ abstract class ClusterMetadataOperationsContract {
 			.otherwiseGet("tx/notes/1");
 		TransactionResult moved = metadata().commit(move);
 		assertThat(moved.succeeded()).isTrue();
-		assertThat(moved.entry("tx/trash/1", Note.class)).contains(
-				new MetadataEntry<>("tx/trash/1", note.value(), moved.revision() - 1, moved.revision() - 1, 1, 0));
+		assertThat(moved.entry("tx/trash/1", Note.class)).contains(new MetadataEntry<>("tx/trash/1", note.value(),
+				moved.revision() - 1, moved.revision() - 1, 1, 0, Optional.empty()));
 		assertThat(moved.deleted("tx/notes/1")).isTrue();
 		TransactionResult again = metadata().commit(move);
 		assertThat(again.succeeded()).isFalse();
@@ -293,7 +305,7 @@ abstract class ClusterMetadataOperationsContract {
 		metadata().put("watch/after/all", 7);
 		metadata().put("watch/after", 3);
 		List<Integer> seen = new CopyOnWriteArrayList<>();
-		try (Watch watch = metadata().watch("watch/after", Integer.class,
+		try (Watch watch = metadata().watchKey("watch/after", Integer.class,
 				(change) -> seen.add(change.value().orElseThrow()), WatchOptions.after(first.modRevision()))) {
 			await().until(() -> seen.size() == 2);
 			assertThat(watch.revision()).isGreaterThan(first.modRevision());

@@ -3,11 +3,14 @@ package io.submarine.cluster.metadata;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 
 import com.google.protobuf.ByteString;
 import io.submarine.cluster.ConditionFailedException;
@@ -112,8 +115,8 @@ class UpdateTests {
 		beOvertaken(2, () -> this.client.apply(put("a", "7")));
 		this.metadata.withTimeout(Duration.ofSeconds(30)).update("a", Integer.class, UpdateTests::increment);
 		List<Duration> limits = this.client.timeouts();
-		assertThat(limits).hasSize(5);
-		assertThat(limits.subList(1, 5)).allMatch((limit) -> limit.compareTo(Duration.ofSeconds(30)) <= 0)
+		assertThat(limits).hasSize(6);
+		assertThat(limits.subList(1, 6)).allMatch((limit) -> limit.compareTo(Duration.ofSeconds(30)) <= 0)
 			.isSortedAccordingTo((x, y) -> y.compareTo(x));
 	}
 
@@ -162,6 +165,48 @@ class UpdateTests {
 		assertThat(
 				this.metadata.update("a", Integer.class, UpdateTests::increment, WriteOptions.lease(second)).leaseId())
 			.isEqualTo(second);
+	}
+
+	@Test
+	void updatesOfOneInstanceRunInOrderWithoutConflicts() {
+		List<Integer> calls = new CopyOnWriteArrayList<>();
+		IntStream.range(0, 50)
+			.mapToObj((i) -> this.metadata.withTimeout(Duration.ofMinutes(1))
+				.async()
+				.update("a", Integer.class, (present) -> {
+					calls.add(i);
+					return increment(present);
+				}))
+			.toList()
+			.forEach(CompletableFuture::join);
+		assertThat(calls).hasSize(50).isSorted();
+	}
+
+	@Test
+	void waitingUpdateEndsAtItsTimeoutOrInterruptAndDoesNotBlockLaterUpdates() {
+		this.metadata.withTimeout(Duration.ofMinutes(1)).update("a", Integer.class, (present) -> {
+			assertThatNotApplied(Reason.QUEUE_FULL)
+				.isThrownBy(() -> this.metadata.withTimeout(Duration.ofMillis(10))
+					.update("a", Integer.class, UpdateTests::increment))
+				.withMessageContaining("earlier updates of the same key");
+			Thread.currentThread().interrupt();
+			assertThatExceptionOfType(ReadFailedException.class)
+				.isThrownBy(() -> this.metadata.update("a", Integer.class, UpdateTests::increment));
+			assertThat(Thread.interrupted()).isTrue();
+			return this.metadata.update("other", Integer.class, UpdateTests::increment).value();
+		});
+		assertThat(this.metadata.update("a", Integer.class, UpdateTests::increment).value()).isEqualTo(2);
+	}
+
+	@Test
+	void dependentStageCanUpdateTheSameKeyAfterAFailureOrASuccess() {
+		assertThat(this.metadata.async().update("a", Integer.class, (present) -> {
+			throw new AssertionError("Thrown by the function");
+		})
+			.exceptionallyCompose((failure) -> this.metadata.async().update("a", Integer.class, UpdateTests::increment))
+			.thenApply((first) -> this.metadata.update("a", Integer.class, UpdateTests::increment))
+			.join()
+			.value()).isEqualTo(2);
 	}
 
 	private void beOvertaken(int times, Runnable other) {

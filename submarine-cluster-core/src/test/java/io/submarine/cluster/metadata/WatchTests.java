@@ -154,7 +154,7 @@ class WatchTests {
 		this.metadata.put("ab", 2);
 		this.metadata.put("a/b", 3);
 		Recorder recorder = new Recorder();
-		try (Watch watch = this.metadata.watch("a", Integer.class, recorder)) {
+		try (Watch watch = this.metadata.watchKey("a", Integer.class, recorder)) {
 			assertThat(recorder.values()).containsExactly(1);
 			assertThat(watch.revision()).isEqualTo(3);
 		}
@@ -344,6 +344,9 @@ class WatchTests {
 		}
 		assertThat(recorder.seen).noneMatch(FeedGap.class::isInstance);
 		assertThat(recorder.changes()).filteredOn((change) -> change.key().equals("a/kept")).hasSize(1);
+		assertThat(recorder.changes()).filteredOn((change) -> change.key().equals("a/deleted"))
+			.extracting(MetadataChange::kind)
+			.containsExactly(MetadataChange.Kind.PUT, MetadataChange.Kind.MISSING);
 	}
 
 	@Test

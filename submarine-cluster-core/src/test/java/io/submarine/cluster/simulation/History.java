@@ -47,6 +47,12 @@ final class History implements SimulatedCluster.Observer {
 	/** The key whose value ends with the number of times that it was updated. */
 	static final String COUNTER = PREFIX + "counter";
 
+	/**
+	 * The key that all processes increment. Each increment has a unique delta, so the
+	 * difference between two consecutive values identifies the call that was applied.
+	 */
+	static final String SUM = "sum";
+
 	/** How far the log time may drift, because servers apply log entries late. */
 	private static final Duration LOG_TIME_DRIFT = Duration.ofMillis(300);
 
@@ -63,6 +69,11 @@ final class History implements SimulatedCluster.Observer {
 
 	/** Each applied write and each published event, by its unique ID. */
 	private final Map<String, Write> writes = new HashMap<>();
+
+	private final Map<Long, String> incrementsByDelta = new HashMap<>();
+
+	/** The value that each applied increment has produced, by its unique ID. */
+	private final Map<String, Long> sums = new HashMap<>();
 
 	private final Set<String> notApplied = new HashSet<>();
 
@@ -153,9 +164,34 @@ final class History implements SimulatedCluster.Observer {
 					.getItemsList()
 					.forEach((item) -> changed(item, data));
 			}
+			incremented(before.get(SUM), data.state.get(SUM), data);
 			this.onCommit.accept(command);
 		}
 		data.trimmedTo = applied.state().feedFirstRevision() - 1;
+	}
+
+	private void incremented(@Nullable Entry before, @Nullable Entry after, DataSet data) {
+		if (after == null || after.equals(before)) {
+			return;
+		}
+		long sum = Long.parseLong(idOf(after));
+		String id = this.incrementsByDelta.get(sum - ((before != null) ? Long.parseLong(idOf(before)) : 0));
+		check(id != null, "a counter changes by an amount that no call has added", before, after);
+		applied(id, new Write(data, after.getModRevision()));
+		this.sums.put(id, sum);
+	}
+
+	long newDelta(String id) {
+		long delta = this.incrementsByDelta.size() + 1L;
+		this.incrementsByDelta.put(delta, id);
+		return delta;
+	}
+
+	/** Checks the value that an increment has returned, and returns its revision. */
+	long revisionOfIncrement(String id, Long value) {
+		check(value.equals(this.sums.get(id)), "an increment returns a value that it has not produced", id, value);
+		failIfViolated();
+		return this.writes.get(id).revision();
 	}
 
 	private void granted(LeaseResult result, DataSet data) {

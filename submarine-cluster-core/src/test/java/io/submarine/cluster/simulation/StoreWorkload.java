@@ -4,6 +4,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
@@ -52,7 +53,7 @@ final class StoreWorkload implements Workload {
 
 	@Override
 	public void act() {
-		switch (this.process.random.nextInt(12)) {
+		switch (this.process.random.nextInt(14)) {
 			case 0, 1, 2 -> {
 				// The writes are spread out, so that some follow a rejection closely.
 				for (int left = this.process.random.nextInt(1, 6); left > 0; left--) {
@@ -64,9 +65,10 @@ final class StoreWorkload implements Workload {
 			});
 			case 5 -> putIfUnchanged();
 			case 6 -> putIfAbsent();
-			case 7 -> increment();
+			case 7 -> update();
 			case 8 -> putAndPublish();
 			case 9 -> publish();
+			case 10, 11 -> increment();
 			default -> read();
 		}
 	}
@@ -147,7 +149,7 @@ final class StoreWorkload implements Workload {
 		return write.data().at(write.revision() - 1);
 	}
 
-	private void increment() {
+	private void update() {
 		String id = nextId();
 		// An update consists of several calls, so it has no single timeout and no place
 		// in the order of writes.
@@ -162,6 +164,13 @@ final class StoreWorkload implements Workload {
 				this.history.reportedAsNotApplied(id);
 			}
 		});
+	}
+
+	private void increment() {
+		String id = nextId();
+		expectWrite(id, this.store.increment(History.SUM, this.history.newDelta(id)),
+				(value) -> this.history.revisionOfIncrement(id, value), (value) -> {
+				});
 	}
 
 	private void putAndPublish() {
@@ -238,6 +247,10 @@ final class StoreWorkload implements Workload {
 		String key = this.process.random.nextBoolean() ? History.PREFIX : anyKey();
 		ReadOptions[] options = (this.process.random.nextInt(3) == 0)
 				? new ReadOptions[] { ReadOptions.notBefore(committed) } : new ReadOptions[0];
+		if (!key.equals(History.PREFIX) && this.process.random.nextBoolean()) {
+			get(key, options, committed);
+			return;
+		}
 		this.process.expect(this.store.list(key, byte[].class, options), (list) -> {
 			Map<String, String> found = new TreeMap<>();
 			for (MetadataEntry<byte[]> entry : list.entries()) {
@@ -252,6 +265,20 @@ final class StoreWorkload implements Workload {
 				expected.keySet().removeIf((other) -> !other.startsWith(key));
 				return expected.equals(found);
 			}), "a read differs from the store at its revision", list.revision(), found);
+		});
+	}
+
+	private void get(String key, ReadOptions[] options, long committed) {
+		this.process.expect(this.store.getEntry(key, byte[].class, options), (entry) -> {
+			entry.ifPresent((present) -> this.known = present);
+			String found = entry.map((present) -> History.idOf(present.value())).orElse(null);
+			NavigableMap<Long, Map<String, Entry>> states = this.history.current().entries;
+			this.history.check(
+					this.history.dataSets.size() > 1 || states.tailMap(states.floorKey(committed))
+						.values()
+						.stream()
+						.anyMatch((entries) -> Objects.equals(History.ids(entries).get(key), found)),
+					"a read is stale", key, found);
 		});
 	}
 

@@ -384,6 +384,8 @@ function waiters({ waiters: all }) {
 		: all.length ? all.map((waiter) => h('div', {}, text(waiter))) : 'None';
 }
 
+const changeLabel = ({ kind, details }) => (details.cause?.endsWith('EXPIRED') ? 'Expired' : capitalized(kind));
+
 function changed(app, { kind, about, details }) {
 	if (kind === 'EVENT') {
 		return text(details.type ?? about);
@@ -443,7 +445,7 @@ const LISTS = {
 		searchLabel: 'Search the last 1,000 changes',
 		footnote: (app) => app.settings.showEntries === 'NONE' && note('Keys are hidden, and a search does not find them. Set ', showEntriesHint('keys'), ' to show them.'),
 		columns: (app) => [
-			{ title: 'Change', kind: 'wide', cell: (change) => h('div', { class: 'change' }, badge(capitalized(change.kind), CHANGE_TONES[change.kind]), changed(app, change)) },
+			{ title: 'Change', kind: 'wide', cell: (change) => h('div', { class: 'change' }, badge(changeLabel(change), CHANGE_TONES[change.kind]), changed(app, change)) },
 			{ title: 'Details', kind: 'wide', cell: ({ details }) => h('small', {},
 				text(Object.entries(details).filter(([name]) => name !== 'type').sort().map((detail) => detail.join(' ')).join(', '))) },
 			{ title: 'Time', cell: (change) => time(change.time) },
@@ -542,7 +544,7 @@ function entriesSection(app) {
 	};
 	const leaf = (entry, prefix) => h('li', { 'data-key': entry.key },
 		h('a', { class: 'node', href: app.link({ ...app.route, key: entry.key }), 'aria-current': entry.key === app.route.key && 'true' },
-			text(entry.key.slice(prefix.length)), h('small', {}, bytes(entry.bytes))));
+			text(entry.key.slice(prefix.length)), h('small', {}, entry.expiresAt && ['expires ', time(entry.expiresAt), ', '], bytes(entry.bytes))));
 	const toggle = (prefix) => {
 		if (!open.delete(prefix)) {
 			open.set(prefix, new Pages());
@@ -589,7 +591,8 @@ function entryDetail(app, entry) {
 	const value = representation(entry);
 	const reserved = entry.key.startsWith(RESERVED);
 	return [h('h2', {}, text(entry.key)),
-		facts({ Version: number(entry.version), 'Modified at revision': number(entry.modRevision), Size: bytes(entry.bytes), Format: value?.format, Lease: entry.leaseId }),
+		facts({ Version: number(entry.version), 'Modified at revision': number(entry.modRevision), Size: bytes(entry.bytes), Format: value?.format, Lease: entry.leaseId,
+			Expires: entry.expiresAt ? time(entry.expiresAt) : entry.leaseId ? 'With its lease' : 'Never' }),
 		value ? h('pre', { tabindex: 0 }, visible(value.content)) : note('Values are hidden. Set ', showEntriesHint('values'), ' to show them.'),
 		app.writable && (reserved ? note('This entry is managed by the library and cannot be edited or deleted.')
 			: h('div', { class: 'row' }, button(value ? 'Edit' : 'Replace', () => put(app, entry)), button('Delete', () => remove(app, entry))))];

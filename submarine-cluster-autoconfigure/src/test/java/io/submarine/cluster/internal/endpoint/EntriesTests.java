@@ -126,6 +126,13 @@ class EntriesTests {
 	}
 
 	@Test
+	void entryShowsItsExpirationTimeAndKeepsItWhenEdited() {
+		var entry = metadata.put("expiring", 1, WriteOptions.expireAfter(Duration.ofHours(1)));
+		assertThat(put("expiring", entry.modRevision(), "2", null).getStatus()).isEqualTo(200);
+		assertThat(json(ShowEntries.KEYS, "tree")).contains("\"expiresAt\":\"" + entry.expiresAt().orElseThrow());
+	}
+
+	@Test
 	void entryKeepsItsLeaseAndIsDeleted() {
 		try (ClusterLease lease = metadata.leases().hold(Duration.ofMinutes(1))) {
 			long revision = metadata.put("leased", 1, WriteOptions.lease(lease.id())).modRevision();

@@ -2,7 +2,6 @@ package io.submarine.cluster.internal.client;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.function.Function;
 import java.util.function.Supplier;
 
 import io.submarine.cluster.ClusterException;
@@ -35,29 +34,6 @@ public final class AsyncCalls {
 
 	public <R> CompletableFuture<R> chain(ReplyReader<?, R> call) {
 		return call.toFuture(this.callbacks);
-	}
-
-	/**
-	 * Starts a second request with the result of the first one, and returns a future for
-	 * the result of the second request.
-	 */
-	public <R, S> CompletableFuture<S> chain(ReplyReader<?, R> call, Function<R, CompletableFuture<S>> next) {
-		CompletableFuture<S> result = new CompletableFuture<>();
-		var unused = chain(call.map((answer) -> forward(next.apply(answer), result)))
-			.exceptionally(result::completeExceptionally);
-		return result;
-	}
-
-	private static <S> boolean forward(CompletableFuture<S> from, CompletableFuture<S> to) {
-		var unused = from.whenComplete((value, failure) -> {
-			if (failure != null) {
-				to.completeExceptionally(failure);
-			}
-			else {
-				to.complete(value);
-			}
-		});
-		return true;
 	}
 
 }

@@ -52,6 +52,7 @@ public final class ObservedClient {
 	private static String operation(Command command) {
 		return switch (command.getOperationCase()) {
 			case PUT -> "put";
+			case INCREMENT -> "increment";
 			case DELETE -> "delete";
 			case TRANSACTION -> "commit";
 			case LEASE_GRANT -> "grant";

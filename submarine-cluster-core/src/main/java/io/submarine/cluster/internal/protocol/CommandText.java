@@ -21,6 +21,7 @@ public final class CommandText {
 	public static boolean isValid(Command command) {
 		return switch (command.getOperationCase()) {
 			case PUT -> isValid(command.getPut().getKey());
+			case INCREMENT -> isValid(command.getIncrement().getKey());
 			case DELETE -> isValid(command.getDelete().getKey());
 			case PUBLISH -> isValid(command.getPublish().getEvent());
 			case TRANSACTION -> isValid(command.getTransaction());

@@ -74,6 +74,11 @@ public final class FailureText {
 			case NO_VERSION_IN_TRANSACTION ->
 				"an operation in a transaction must not specify an expected version. Use a transaction "
 						+ "condition instead";
+			case COUNTER_FORMAT -> ("the current value (%s bytes) is not a 64-bit integer in decimal notation. "
+					+ "Store an integer, delete the entry, or use a different key for the counter")
+				.formatted(actual);
+			case COUNTER_RANGE ->
+				"adding %s to the current value %s would overflow a 64-bit integer".formatted(bound, actual);
 			case VALUE_SIZE -> "the value is %s bytes long, which exceeds the limit of %s bytes (%s)".formatted(actual,
 					bound, MAX_VALUE);
 			case VALUE_SIZE_SETTING ->

@@ -96,4 +96,16 @@ public final class Keys {
 		return key.startsWith(RESERVED) && (key.length() == RESERVED.length() || key.charAt(RESERVED.length()) == '/');
 	}
 
+	/**
+	 * Returns whether a prefix selects a key. Only a reserved prefix selects reserved
+	 * keys, so that a prefix such as {@code _} does not mix the library's entries into
+	 * the application's data.
+	 * @param prefix the prefix, which may be empty
+	 * @param key a valid key
+	 * @return {@code true} if a list or a watch of the prefix includes the key
+	 */
+	public static boolean selects(String prefix, String key) {
+		return key.startsWith(prefix) && (!isReserved(key) || isReserved(prefix));
+	}
+
 }

@@ -21,6 +21,8 @@
  * after the cluster has reached its format level.</li>
  * <li>If clients send strings in the command, add a case to
  * {@link io.submarine.cluster.internal.protocol.CommandText}.</li>
+ * <li>If the command writes entries, add its keys in
+ * {@code internal.client.retry.QueuedWrite}, so that it cannot overtake submissions.</li>
  * <li>Send the command with the {@code write} method of
  * {@code internal.client.ClusterClient}, and give it a name for metrics and traces in
  * {@code internal.observation.ObservedClient}.</li>

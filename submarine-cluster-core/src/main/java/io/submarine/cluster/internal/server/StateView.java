@@ -11,6 +11,7 @@ import java.util.TreeMap;
 import com.google.protobuf.ByteString;
 import io.submarine.cluster.internal.protocol.Entry;
 import io.submarine.cluster.internal.protocol.Event;
+import io.submarine.cluster.internal.protocol.ExpiryTime;
 import io.submarine.cluster.internal.protocol.FeedChunk;
 import io.submarine.cluster.internal.protocol.FeedItem;
 import io.submarine.cluster.internal.protocol.FeedRequest;
@@ -88,7 +89,8 @@ final class StateView implements ReplicaView {
 		ByteString value = entry.getValue();
 		boolean text = withValue && value.isValidUtf8();
 		return new StoredEntry(entry.getKey(), entry.getVersion(), entry.getModRevision(),
-				(entry.getLeaseId() != 0) ? entry.getLeaseId() : null, value.size(), text ? value.toStringUtf8() : null,
+				(entry.getLeaseId() != 0) ? entry.getLeaseId() : null, ExpiryTime.of(entry).orElse(null), value.size(),
+				text ? value.toStringUtf8() : null,
 				(withValue && !text) ? Base64.getEncoder().encodeToString(value.toByteArray()) : null);
 	}
 

@@ -1,14 +1,21 @@
 package io.submarine.cluster.internal.state;
 
+import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
+import com.google.protobuf.ByteString;
 import io.submarine.cluster.internal.protocol.Delete;
 import io.submarine.cluster.internal.protocol.DeleteResult;
 import io.submarine.cluster.internal.protocol.Deletion;
 import io.submarine.cluster.internal.protocol.Entry;
+import io.submarine.cluster.internal.protocol.ExpiryTime;
 import io.submarine.cluster.internal.protocol.Failure;
 import io.submarine.cluster.internal.protocol.Failure.Rule;
+import io.submarine.cluster.internal.protocol.Increment;
+import io.submarine.cluster.internal.protocol.IncrementResult;
 import io.submarine.cluster.internal.protocol.Keys;
 import io.submarine.cluster.internal.protocol.MemberChange;
 import io.submarine.cluster.internal.protocol.Put;
@@ -20,6 +27,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class EntryOperations {
 
+	private static final Pattern JSON_INTEGER = Pattern.compile("\\s*+(-?(?:0|[1-9][0-9]{0,18}))\\s*+");
+
 	private EntryOperations() {
 	}
 
@@ -30,6 +39,41 @@ final class EntryOperations {
 			checkVersion(put.getKey(), put.getExpectedVersion(), present);
 		}
 		return write(draft, put, present);
+	}
+
+	static IncrementResult increment(Draft draft, Increment increment) {
+		String key = increment.getKey();
+		checkKey(key, false);
+		Entry present = draft.entries.get(key);
+		// The leader deletes expired entries with a delay. An increment during that delay
+		// belongs to the next time window, and must not be deleted with the old counter.
+		if (present != null && present.getExpiresAtMillis() != 0 && present.getExpiresAtMillis() <= draft.timeMillis) {
+			remove(draft, present, Deletion.Cause.EXPIRED);
+			present = null;
+		}
+		long current = (present != null) ? counterValue(present) : 0;
+		long delta = increment.getDelta();
+		if ((delta > 0) ? current > Long.MAX_VALUE - delta : current < Long.MIN_VALUE - delta) {
+			throw RejectedException.invalid(Rule.COUNTER_RANGE, key, current, delta);
+		}
+		Put put = Put.newBuilder()
+			.setKey(key)
+			.setValue(ByteString.copyFromUtf8(Long.toString(current + delta)))
+			.setKeepLease(true)
+			.setLeaseId(increment.getLeaseId())
+			.setTtlMillis(increment.getTtlMillis())
+			.build();
+		checkPut(draft, put, false);
+		return IncrementResult.newBuilder().setValue(current + delta).setPut(write(draft, put, present)).build();
+	}
+
+	private static long counterValue(Entry entry) {
+		Matcher integer = JSON_INTEGER.matcher(entry.getValue().toString(StandardCharsets.US_ASCII));
+		BigInteger value = integer.matches() ? new BigInteger(integer.group(1)) : null;
+		if (value == null || value.bitLength() >= Long.SIZE) {
+			throw RejectedException.invalid(Rule.COUNTER_FORMAT, entry.getKey(), entry.getValue().size(), 0);
+		}
+		return value.longValue();
 	}
 
 	static DeleteResult delete(Draft draft, Delete delete, boolean reserved) {
@@ -89,12 +133,14 @@ final class EntryOperations {
 		// Represent a missing entry by the default instance, in which all numeric fields
 		// are 0.
 		Entry before = (present != null) ? present : Entry.getDefaultInstance();
-		long lease = put.getKeepLease() ? before.getLeaseId() : put.getLeaseId();
+		boolean keep = put.getKeepLease() && present != null;
+		long lease = keep ? before.getLeaseId() : put.getLeaseId();
 		if (lease != 0 && !draft.leases.containsKey(lease)) {
 			throw RejectedException.leaseNotFound(lease);
 		}
 		Ownership.checkPut(draft, put.getKey(), present, lease);
 		long expiresAt = (put.getTtlMillis() != 0) ? draft.timeMillis + put.getTtlMillis() : 0;
+		long wallOffset = (put.getTtlMillis() != 0) ? draft.wallOffsetMillis : 0;
 		long revision = draft.revision + 1;
 		Entry entry = Entry.newBuilder()
 			.setKey(put.getKey())
@@ -103,7 +149,8 @@ final class EntryOperations {
 			.setCreateRevision((present != null) ? present.getCreateRevision() : revision)
 			.setModRevision(revision)
 			.setLeaseId(lease)
-			.setExpiresAtMillis(put.getKeepLease() ? before.getExpiresAtMillis() : expiresAt)
+			.setExpiresAtMillis(keep ? before.getExpiresAtMillis() : expiresAt)
+			.setExpiryWallOffsetMillis(keep ? before.getExpiryWallOffsetMillis() : wallOffset)
 			.build();
 		draft.replace(put.getKey(), present, entry);
 		draft.change().setPut(entry);
@@ -115,6 +162,7 @@ final class EntryOperations {
 			.setCreateRevision(entry.getCreateRevision())
 			.setModRevision(revision)
 			.setLeaseId(lease)
+			.setExpiresAtWallMillis(ExpiryTime.wallMillis(entry))
 			.build();
 	}
 

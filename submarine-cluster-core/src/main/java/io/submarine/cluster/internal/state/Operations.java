@@ -20,6 +20,7 @@ final class Operations {
 		Reply.Builder reply = Reply.newBuilder().setDone(Done.getDefaultInstance());
 		switch (command.getOperationCase()) {
 			case PUT -> reply.setPut(EntryOperations.put(draft, command.getPut(), reserved));
+			case INCREMENT -> reply.setIncrement(EntryOperations.increment(draft, command.getIncrement()));
 			case DELETE -> reply.setDelete(EntryOperations.delete(draft, command.getDelete(), reserved));
 			case TRANSACTION ->
 				reply.setTransaction(TransactionOperation.apply(draft, command.getTransaction(), reserved));

@@ -90,7 +90,7 @@ final class Queries {
 			if (!entry.getKey().startsWith(prefix)) {
 				break;
 			}
-			if (prefix.isEmpty() && Keys.isReserved(entry.getKey())) {
+			if (!Keys.selects(prefix, entry.getKey())) {
 				continue;
 			}
 			bytes += entry.getSerializedSize();

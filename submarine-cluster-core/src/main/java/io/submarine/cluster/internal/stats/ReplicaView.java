@@ -88,14 +88,15 @@ public interface ReplicaView {
 	 * @param version the number of writes to the entry since it was created
 	 * @param modRevision the revision of the last write
 	 * @param leaseId the ID of the lease that the entry is attached to, if any
+	 * @param expiresAt when the time to live of the entry elapses, if it has one
 	 * @param bytes the size of the value in bytes
 	 * @param value the value as text, if values were requested and the value is valid
 	 * UTF-8
 	 * @param valueBase64 the Base64-encoded value, if values were requested and the value
 	 * is not valid UTF-8
 	 */
-	record StoredEntry(String key, long version, long modRevision, @Nullable Long leaseId, int bytes,
-			@Nullable String value, @Nullable String valueBase64) {
+	record StoredEntry(String key, long version, long modRevision, @Nullable Long leaseId, @Nullable Instant expiresAt,
+			int bytes, @Nullable String value, @Nullable String valueBase64) {
 
 	}
 

@@ -89,6 +89,10 @@ public final class StateMachineClient implements ClusterClient {
 
 	private volatile boolean silent;
 
+	private volatile long timeMillis = 1_000;
+
+	private volatile long wallOffsetMillis;
+
 	private volatile EventEncoder eventEncoder = EventEncoder.NONE;
 
 	private volatile boolean scansSilent;
@@ -198,7 +202,11 @@ public final class StateMachineClient implements ClusterClient {
 
 	/** Applies a command at once, as another client's. */
 	public Reply apply(Command command) {
-		CommandBatch batch = CommandBatch.newBuilder().setTimeMillis(1_000).addCommands(command).build();
+		CommandBatch batch = CommandBatch.newBuilder()
+			.setTimeMillis(this.timeMillis)
+			.setWallOffsetMillis(this.wallOffsetMillis)
+			.addCommands(command)
+			.build();
 		Reply reply;
 		synchronized (this) {
 			ClusterStateMachine.Applied applied = ClusterStateMachine.apply(this.state, batch);
@@ -207,6 +215,12 @@ public final class StateMachineClient implements ClusterClient {
 		}
 		this.feeds.forEach((feed) -> this.engine.execute(feed::advance));
 		return reply;
+	}
+
+	/** Sets the log time and the leader's system time for the following commands. */
+	public void setTime(long logMillis, long wallMillis) {
+		this.timeMillis = logMillis;
+		this.wallOffsetMillis = wallMillis - logMillis;
 	}
 
 	/** Ends a lease as the leader does. */

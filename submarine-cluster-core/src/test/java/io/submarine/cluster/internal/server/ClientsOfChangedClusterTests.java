@@ -56,7 +56,7 @@ class ClientsOfChangedClusterTests {
 		this.clients.add(client);
 		client.start();
 		ClusterMetadataTemplate metadata = MetadataTemplates.of(client, new JsonMetadataSerializer(), LIMIT);
-		metadata.watch("k", String.class, (change) -> this.watched.add(change.key()));
+		metadata.watchKey("k", String.class, (change) -> this.watched.add(change.key()));
 		return metadata;
 	}
 

@@ -14,6 +14,7 @@ import io.submarine.cluster.internal.protocol.Delete;
 import io.submarine.cluster.internal.protocol.Event;
 import io.submarine.cluster.internal.protocol.Expire;
 import io.submarine.cluster.internal.protocol.Get;
+import io.submarine.cluster.internal.protocol.Increment;
 import io.submarine.cluster.internal.protocol.LeaseExpire;
 import io.submarine.cluster.internal.protocol.LeaseGrant;
 import io.submarine.cluster.internal.protocol.LeaseRevoke;
@@ -79,7 +80,7 @@ final class RandomCommands {
 	}
 
 	private void operation(Command.Builder command) {
-		switch (this.random.nextInt(25)) {
+		switch (this.random.nextInt(27)) {
 			case 0, 1, 2, 3, 4, 5, 6 -> command.setPut(put(this.random.nextInt(4) == 0));
 			case 7, 8 -> command.setDelete(delete(this.random.nextInt(3) == 0));
 			case 9, 10, 11, 12 -> command.setTransaction(transaction());
@@ -106,6 +107,7 @@ final class RandomCommands {
 			}
 			case 22 -> command.setConfigure(configure());
 			case 23 -> command.setExpire(Expire.getDefaultInstance());
+			case 24, 25 -> command.setIncrement(increment());
 			default -> command.setPut(put(false).setLeaseId(0));
 		}
 	}
@@ -134,6 +136,15 @@ final class RandomCommands {
 			put.setTtlMillis(this.random.nextInt(40) - 1);
 		}
 		return put.setKeepLease(this.random.nextInt(5) == 0);
+	}
+
+	private Increment.Builder increment() {
+		Put.Builder put = put(false);
+		return Increment.newBuilder()
+			.setKey(this.random.nextBoolean() ? "counter" : put.getKey())
+			.setDelta(this.random.nextBoolean() ? this.random.nextLong() : 1)
+			.setLeaseId(put.getLeaseId())
+			.setTtlMillis(put.getTtlMillis());
 	}
 
 	private Delete.Builder delete(boolean conditional) {

@@ -16,6 +16,8 @@ import io.submarine.cluster.internal.protocol.Event;
 import io.submarine.cluster.internal.protocol.Failure;
 import io.submarine.cluster.internal.protocol.FeedItem;
 import io.submarine.cluster.internal.protocol.GetResult;
+import io.submarine.cluster.internal.protocol.Increment;
+import io.submarine.cluster.internal.protocol.IncrementResult;
 import io.submarine.cluster.internal.protocol.Keys;
 import io.submarine.cluster.internal.protocol.LeaseResult;
 import io.submarine.cluster.internal.protocol.MemberChange;
@@ -68,6 +70,7 @@ final class ReferenceCommands {
 						command.getDelete().getExpectedVersion());
 				reply.setDelete(delete(command.getDelete().getKey()));
 			}
+			case INCREMENT -> reply.setIncrement(increment(command.getIncrement()));
 			case TRANSACTION -> reply.setTransaction(transaction(command.getTransaction()));
 			case PUBLISH -> {
 				check(command.getPublish().getEvent());
@@ -181,7 +184,7 @@ final class ReferenceCommands {
 		String key = put.getKey();
 		Entry old = this.model.entries.get(key);
 		long oldLease = (old == null) ? 0 : old.getLeaseId();
-		long lease = put.getKeepLease() ? oldLease : put.getLeaseId();
+		long lease = (put.getKeepLease() && old != null) ? oldLease : put.getLeaseId();
 		if (lease != 0 && !this.model.leases.containsKey(lease)) {
 			throw Refused.because(Failure.Code.LEASE_NOT_FOUND, "" + lease);
 		}
@@ -193,8 +196,8 @@ final class ReferenceCommands {
 		entry.setModRevision(this.model.revision + 1);
 		entry.setCreateRevision((old == null) ? this.model.revision + 1 : old.getCreateRevision());
 		entry.setVersion((old == null) ? 1 : old.getVersion() + 1);
-		if (put.getKeepLease()) {
-			entry.setExpiresAtMillis((old == null) ? 0 : old.getExpiresAtMillis());
+		if (put.getKeepLease() && old != null) {
+			entry.setExpiresAtMillis(old.getExpiresAtMillis());
 		}
 		else if (put.getTtlMillis() != 0) {
 			entry.setExpiresAtMillis(this.model.time + put.getTtlMillis());
@@ -210,7 +213,38 @@ final class ReferenceCommands {
 			.setCreateRevision(entry.getCreateRevision())
 			.setModRevision(entry.getModRevision())
 			.setLeaseId(lease)
+			.setExpiresAtWallMillis(entry.getExpiresAtMillis())
 			.build();
+	}
+
+	private IncrementResult increment(Increment increment) {
+		String key = increment.getKey();
+		checkKey(key);
+		if (key.startsWith("_cluster/")) {
+			throw Refused.because(Failure.Code.RESERVED_KEY, key);
+		}
+		long expiry = this.model.entries.getOrDefault(key, Entry.getDefaultInstance()).getExpiresAtMillis();
+		if (expiry != 0 && expiry <= this.model.time) {
+			remove(key, Deletion.Cause.EXPIRED);
+		}
+		Entry old = this.model.entries.get(key);
+		long sum;
+		try {
+			sum = Math.addExact((old == null) ? 0 : Long.parseLong(old.getValue().toStringUtf8()),
+					increment.getDelta());
+		}
+		catch (NumberFormatException | ArithmeticException ex) {
+			throw Refused.because(Failure.Code.INVALID, key);
+		}
+		Put put = Put.newBuilder()
+			.setKey(key)
+			.setValue(ByteString.copyFromUtf8(Long.toString(sum)))
+			.setKeepLease(old != null)
+			.setLeaseId(increment.getLeaseId())
+			.setTtlMillis(increment.getTtlMillis())
+			.build();
+		check(put);
+		return IncrementResult.newBuilder().setValue(sum).setPut(put(put)).build();
 	}
 
 	private void checkOwner(String key, long lease) {

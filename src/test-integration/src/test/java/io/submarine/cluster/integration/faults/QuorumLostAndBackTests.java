@@ -107,8 +107,9 @@ class QuorumLostAndBackTests {
 			.returns(Reason.NO_QUORUM, NotAppliedException::reason);
 		assertThatExceptionOfType(ReadFailedException.class)
 			.isThrownBy(() -> metadata.withTimeout(LONG).get(storedKey, String.class));
-		MetadataList<String> local = metadata.list(storedKey, String.class, ReadOptions.local());
+		MetadataList<String> local = metadata.list(storedKey, String.class, ReadOptions.local(), ReadOptions.limit(1));
 		assertThat(local.values()).hasSize(1);
+		assertThat(local.lastKey()).contains(storedKey);
 		assertThat(local.revision()).isPositive();
 		assertThat(local.staleness()).isPositive();
 	}

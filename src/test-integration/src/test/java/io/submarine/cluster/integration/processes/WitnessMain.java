@@ -42,7 +42,7 @@ public class WitnessMain {
 					"submarine.interpreter.group-id=" + name)
 			.run();
 		Cluster cluster = context.getBean(Cluster.class);
-		cluster.metadata().watch("witnessed/" + name, String.class, new Printer(), WatchOptions.fromNow());
+		cluster.metadata().watchKey("witnessed/" + name, String.class, new Printer(), WatchOptions.fromNow());
 		ClusterLease lease = cluster.metadata().leases().hold(Duration.ofHours(1));
 		lease.onLost(() -> System.out.println("lease lost"));
 		await().atMost(ClusterProcesses.LIMIT).until(() -> cluster.self().isPresent());

@@ -144,6 +144,7 @@ abstract sealed class QueuedWrite {
 		private static Set<String> keys(Command command) {
 			Set<String> keys = new HashSet<>(Set.of(command.getPut().getKey()));
 			keys.add(command.getDelete().getKey());
+			keys.add(command.getIncrement().getKey());
 			Transaction transaction = command.getTransaction();
 			transaction.getCompareList().forEach((compare) -> keys.add(compare.getKey()));
 			Stream.concat(transaction.getSuccessList().stream(), transaction.getFailureList().stream())

@@ -15,6 +15,7 @@ import io.submarine.cluster.OutcomeUnknownException;
 import io.submarine.cluster.internal.concurrent.Loop;
 import io.submarine.cluster.internal.concurrent.Scheduler;
 import io.submarine.cluster.internal.protocol.Command;
+import io.submarine.cluster.internal.protocol.Increment;
 import io.submarine.cluster.internal.protocol.Reply;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
@@ -189,6 +190,16 @@ class RetryQueueTests {
 		IntStream.range(0, 3).forEach((round) -> this.cluster.apply());
 		assertThat(direct.join().getPut().getVersion()).isEqualTo(2);
 		assertThat(this.cluster.seen).containsExactly(List.of("first=1"), List.of("a=old"), List.of("a=new"));
+	}
+
+	@Test
+	void incrementDoesNotOvertakeSubmissionsOfItsKey() {
+		occupy();
+		put("a", "10");
+		Command increment = Command.newBuilder().setIncrement(Increment.newBuilder().setKey("a").setDelta(1)).build();
+		CompletableFuture<Reply> direct = this.queue.direct("increment 'a'", increment, Duration.ofMinutes(1));
+		IntStream.range(0, 3).forEach((round) -> this.cluster.apply());
+		assertThat(direct.join().getIncrement().getValue()).isEqualTo(11);
 	}
 
 	@Test

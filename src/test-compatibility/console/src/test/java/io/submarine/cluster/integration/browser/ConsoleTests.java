@@ -2,6 +2,7 @@ package io.submarine.cluster.integration.browser;
 
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
@@ -9,6 +10,7 @@ import java.util.stream.IntStream;
 import io.submarine.cluster.lock.ClusterLock;
 import io.submarine.cluster.metadata.ClusterMetadataOperations;
 import io.submarine.cluster.metadata.Transaction;
+import io.submarine.cluster.metadata.WriteOptions;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -138,6 +140,20 @@ class ConsoleTests {
 		this.window.click("dialog", "Delete");
 		this.window.awaitText(".entry", "No entry exists with the key prices/tea");
 		assertThat(metadata.get("prices/tea", byte[].class)).isEmpty();
+	}
+
+	@Test
+	void entriesAndChangesShowExpiration() {
+		metadata.put("code", 1, WriteOptions.expireAfter(Duration.ofMinutes(30)));
+		open("operator", "view=entries&key=code");
+		this.window.awaitText(".entry [data-key=Expires]", "in ");
+		this.window.awaitText(".tree [aria-current]", "expires in ");
+		this.window.takeScreenshot("expiring-entry");
+		metadata.put("code", 2);
+		this.window.awaitText(".entry [data-key=Expires]", "Never");
+		metadata.put("code", 3, WriteOptions.expireAfter(Duration.ofMillis(1)));
+		this.window.run("location.hash = 'view=changes&search=code'");
+		this.window.awaitText("[aria-label=Changes]", "Expired");
 	}
 
 	@Test

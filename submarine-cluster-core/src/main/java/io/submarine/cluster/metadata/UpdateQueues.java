@@ -1,0 +1,105 @@
+package io.submarine.cluster.metadata;
+
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Decides when each {@code update} call of an instance may start. Updates of the same key
+ * take turns in arrival order, because all but one of them would otherwise conflict.
+ * <p>
+ * An instance with a steady supply of updates learns of its own write first, so its next
+ * write would always beat the other instances, whose calls would time out. The instance
+ * therefore leaves a gap after each update while it sees other writers. It cannot see
+ * writers that always lose, so it also leaves an occasional gap when it seems to be
+ * alone.
+ * <p>
+ * This class is thread-safe. It affects only efficiency and fairness, because the
+ * conditional write alone makes an update atomic.
+ */
+final class UpdateQueues {
+
+	/**
+	 * The number of consecutive updates after which the instance assumes that it is the
+	 * only writer, and also the number of updates between two gaps from then on.
+	 */
+	private static final int STREAK = 16;
+
+	private static final int MAX_RECENT_KEYS = 256;
+
+	/**
+	 * The turns for each key. The first one belongs to the running update.
+	 */
+	private final Map<String, Set<CompletableFuture<Boolean>>> queues = new HashMap<>();
+
+	/**
+	 * The last write of the most recently updated keys, oldest first. It outlives the
+	 * queue, so that a single thread that updates a key in a loop also leaves gaps.
+	 */
+	private final Map<String, LastWrite> recent = new LinkedHashMap<>();
+
+	/**
+	 * Adds a turn to the queue of a key. The turn is completed with {@code true} when all
+	 * earlier turns have left. The caller must always call {@link #leave} afterward.
+	 */
+	synchronized void enter(String key, CompletableFuture<Boolean> turn) {
+		Set<CompletableFuture<Boolean>> queue = this.queues.computeIfAbsent(key, (absent) -> new LinkedHashSet<>());
+		queue.add(turn);
+		if (queue.size() == 1) {
+			turn.complete(true);
+		}
+	}
+
+	/**
+	 * Removes a turn, which may be running or still waiting.
+	 */
+	void leave(String key, CompletableFuture<Boolean> turn) {
+		CompletableFuture<Boolean> first;
+		synchronized (this) {
+			Set<CompletableFuture<Boolean>> queue = this.queues.get(key);
+			if (queue == null || !queue.remove(turn)) {
+				return;
+			}
+			if (queue.isEmpty()) {
+				this.queues.remove(key);
+				return;
+			}
+			first = queue.iterator().next();
+		}
+		first.complete(true);
+	}
+
+	/**
+	 * Records a successful update.
+	 * @param conflicted whether an earlier attempt of the update had a conflict
+	 * @param now the time of the monotonic clock, in nanoseconds
+	 * @param gapNanos the length of the gap, in case one is due
+	 */
+	synchronized void written(MetadataEntry<?> entry, boolean conflicted, long now, long gapNanos) {
+		LastWrite last = this.recent.remove(entry.key());
+		boolean contended = conflicted || (last != null && entry.version() > last.version() + 1);
+		long streak = contended ? 0 : ((last != null) ? last.streak() : STREAK) + 1;
+		boolean gap = streak < STREAK || streak % STREAK == 0;
+		this.recent.put(entry.key(), new LastWrite(entry.version(), streak, gap ? now + gapNanos : now));
+		if (this.recent.size() > MAX_RECENT_KEYS) {
+			this.recent.remove(this.recent.keySet().iterator().next());
+		}
+	}
+
+	/**
+	 * Returns how much longer the next update should leave the key to other instances.
+	 */
+	synchronized Duration remainingGap(String key, long now) {
+		LastWrite last = this.recent.get(key);
+		return Duration.ofNanos((last != null) ? Math.max(0, last.gapEnd() - now) : 0);
+	}
+
+	private record LastWrite(long version, long streak, long gapEnd) {
+
+	}
+
+}
