@@ -31,6 +31,20 @@ enum Operation {
 		CompletableFuture<?> begin(Target target, String key, byte[] value) {
 			return target.transaction(key, value);
 		}
+	},
+
+	INCREMENT {
+		@Override
+		CompletableFuture<?> begin(Target target, String key, byte[] value) {
+			return target.increment("hot/increment");
+		}
+	},
+
+	UPDATE {
+		@Override
+		CompletableFuture<?> begin(Target target, String key, byte[] value) {
+			return target.update("hot/update");
+		}
 	};
 
 	abstract CompletableFuture<?> begin(Target target, String key, byte[] value);

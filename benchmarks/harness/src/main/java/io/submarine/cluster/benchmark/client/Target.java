@@ -41,6 +41,24 @@ public interface Target {
 	CompletableFuture<?> transaction(String key, byte[] value);
 
 	/**
+	 * Adds 1 to a counter with an operation that the servers execute.
+	 * @param key the key
+	 * @return completes when acknowledged
+	 */
+	default CompletableFuture<?> increment(String key) {
+		throw new UnsupportedOperationException("This system does not support increment");
+	}
+
+	/**
+	 * Adds 1 to a counter with a compare-and-swap loop.
+	 * @param key the key
+	 * @return completes when acknowledged
+	 */
+	default CompletableFuture<?> update(String key) {
+		throw new UnsupportedOperationException("This system does not support update");
+	}
+
+	/**
 	 * Watches a key through one server. The key's values are numbers, eight bytes each.
 	 * @param server the server, host:port
 	 * @param key the key

@@ -5,15 +5,15 @@ import java.util.Locale;
 /**
  * One kind of load.
  *
- * @param operation PUT, READ, LOCAL_READ or TRANSACTION
- * @param bytes the size of a value
+ * @param operation PUT, READ, LOCAL_READ, TRANSACTION, INCREMENT or UPDATE
+ * @param bytes the size of a value, or 0 for a counter that all callers share
  * @param callers the number of operations in flight
  */
 record Cell(String operation, int bytes, int callers) {
 
-	/** Plain JRaft has no transactions. */
+	/** Plain JRaft has only puts and reads. */
 	boolean isFor(String system) {
-		return !this.operation.equals("TRANSACTION") || !system.equals("plain");
+		return this.operation.equals("PUT") || isRead() || !system.equals("plain");
 	}
 
 	boolean isRead() {
@@ -22,8 +22,8 @@ record Cell(String operation, int bytes, int callers) {
 
 	@Override
 	public String toString() {
-		return "%s %s B x%s".formatted(this.operation.toLowerCase(Locale.ROOT).replace('_', ' '), this.bytes,
-				this.callers);
+		return "%s %s x%s".formatted(this.operation.toLowerCase(Locale.ROOT).replace('_', ' '),
+				(this.bytes > 0) ? this.bytes + " B" : "hot key", this.callers);
 	}
 
 }

@@ -54,6 +54,10 @@ record Plan(String name, long heatMillis, int rounds, long warmMillis, long meas
 		add(cells, "READ", 128);
 		add(cells, "LOCAL_READ", 128);
 		add(cells, "TRANSACTION", 128);
+		for (String operation : List.of("INCREMENT", "UPDATE")) {
+			cells.add(new Cell(operation, 0, 1));
+			cells.add(new Cell(operation, 0, 64));
+		}
 		return List.copyOf(cells);
 	}
 

@@ -180,7 +180,7 @@ public final class MemberSwarm {
 	private Message watch(Message request) {
 		for (int i = 0; i < request.number("watchers"); i++) {
 			MetadataTemplates.of(this.clients.get(i % this.clients.size()))
-				.watch(request.text("key"), byte[].class, (change) -> change.value().ifPresent((value) -> {
+				.watchKey(request.text("key"), byte[].class, (change) -> change.value().ifPresent((value) -> {
 					long sentAt = ByteBuffer.wrap(value).getLong();
 					this.latencies.record(Math.max(0, System.nanoTime() - sentAt));
 				}), WatchOptions.fromNow());

@@ -52,10 +52,20 @@ final class ProductTarget implements Target {
 	}
 
 	@Override
+	public CompletableFuture<?> increment(String key) {
+		return this.metadata.increment(key);
+	}
+
+	@Override
+	public CompletableFuture<?> update(String key) {
+		return this.metadata.update(key, Long.class, (count) -> (count != null) ? count + 1 : 1L);
+	}
+
+	@Override
 	public Watch watch(String server, String key, LongConsumer onNumber) {
 		ClusterMetadataTemplate client = this.watching.computeIfAbsent(server, (address) -> MetadataTemplates
 			.of(ProductClient.start("watcher", List.of(ServerAddress.parse(address)))));
-		var watch = client.watch(key, byte[].class,
+		var watch = client.watchKey(key, byte[].class,
 				(change) -> change.value().ifPresent((value) -> onNumber.accept(ByteBuffer.wrap(value).getLong())),
 				WatchOptions.fromNow());
 		return watch::close;
