@@ -248,7 +248,11 @@ final class WriteDispatcher {
 		else {
 			write.fail(ExceptionTranslator.ofCommand(write.what, reply.getFailure(), write.id()));
 		}
-		if (this.queue.isWindowFull()) {
+		flushIfBlocked();
+	}
+
+	private void flushIfBlocked() {
+		if (this.queue.isBlocked()) {
 			flushAfter(0);
 		}
 	}
@@ -266,6 +270,7 @@ final class WriteDispatcher {
 				if (this.queue.reject(attempt)) {
 					fail(write, "a retry was rejected: " + refusal.getMessage(),
 							() -> ExceptionTranslator.ofRefusal(write.what, refusal));
+					flushIfBlocked();
 				}
 			}
 			case NOT_LEADER, NO_QUORUM, UNAVAILABLE -> retry(attempt, refusal, false);
@@ -300,6 +305,7 @@ final class WriteDispatcher {
 			String limit = ExceptionTranslator.describe(write.limit);
 			fail(write, "no result was received within " + limit,
 					() -> ExceptionTranslator.notAccepted(write.what, limit, write.refusal, write.failure));
+			flushIfBlocked();
 		}
 	}
 

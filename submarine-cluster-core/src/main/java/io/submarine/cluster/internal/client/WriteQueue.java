@@ -64,10 +64,15 @@ final class WriteQueue {
 	private boolean interrupted;
 
 	/**
-	 * Whether writes are waiting because the window is full. If so, each response
-	 * triggers another attempt to send them, because it may have freed a slot.
+	 * Whether writes are waiting because the window is full or an earlier flow has
+	 * unanswered writes. If so, each outcome triggers another attempt to send them.
 	 */
-	private volatile boolean windowFull;
+	private volatile boolean blocked;
+
+	/**
+	 * Whether writes of an earlier flow may still be awaiting a response.
+	 */
+	private boolean flowEnding;
 
 	private boolean closed;
 
@@ -118,7 +123,7 @@ final class WriteQueue {
 				this.window.add(write);
 				return attempt(write, this.window, this.target, this.targetTerm);
 			}
-			this.windowFull = true;
+			this.blocked = true;
 		}
 		this.target = null;
 		this.waiting.add(write);
@@ -159,16 +164,16 @@ final class WriteQueue {
 	}
 
 	/**
-	 * Resets the failure and window-full flags. The client thread calls this method
-	 * before it starts sending the waiting writes.
+	 * Resets the failure and blocked flags. The client thread calls this method before it
+	 * starts sending the waiting writes.
 	 */
 	synchronized void begin() {
 		this.interrupted = false;
-		this.windowFull = false;
+		this.blocked = false;
 	}
 
-	boolean isWindowFull() {
-		return this.windowFull;
+	boolean isBlocked() {
+		return this.blocked;
 	}
 
 	/**
@@ -188,6 +193,11 @@ final class WriteQueue {
 		if (present == null || this.interrupted) {
 			return null;
 		}
+		if (this.flowEnding && hasUnansweredEarlierFlow(present)) {
+			this.blocked = true;
+			return null;
+		}
+		this.flowEnding = false;
 		while (!this.waiting.isEmpty()) {
 			PendingWrite write = this.waiting.first();
 			if (write.window != present) {
@@ -197,7 +207,7 @@ final class WriteQueue {
 					continue;
 				}
 				if (!present.hasRoom()) {
-					this.windowFull = true;
+					this.blocked = true;
 					return null;
 				}
 				present.add(write);
@@ -208,6 +218,21 @@ final class WriteQueue {
 		this.target = leader;
 		this.targetTerm = term;
 		return null;
+	}
+
+	/**
+	 * Returns whether the next flow has to wait. The leader may have queued the first
+	 * writes of a flow before it rejected a later one. It can still reject those writes,
+	 * and the writes of the next flow would then overtake them.
+	 */
+	private boolean hasUnansweredEarlierFlow(Window present) {
+		for (PendingWrite write : present.from(0)) {
+			Attempt sent = write.inFlight();
+			if (sent != null && sent.flow < this.flow) {
+				return true;
+			}
+		}
+		return false;
 	}
 
 	/**
@@ -270,7 +295,11 @@ final class WriteQueue {
 	 * response arrives.
 	 */
 	private void endFlow(Attempt rejected, Refusal refusal) {
-		this.flow = Math.max(this.flow, rejected.flow + 1);
+		// A rejection in an earlier session does not affect the current session's flow.
+		if (rejected.window == this.window) {
+			this.flow = Math.max(this.flow, rejected.flow + 1);
+			this.flowEnding = true;
+		}
 		for (PendingWrite later : rejected.window.from(rejected.number + 1)) {
 			Attempt sent = later.inFlight();
 			if (sent != null && sent.flow <= rejected.flow) {

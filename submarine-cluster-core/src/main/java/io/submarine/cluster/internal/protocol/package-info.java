@@ -161,6 +161,9 @@
  * how late a command arrives, and even if the server could accept the command by then.
  * The server forgets a rejected flow only when the session ends, or when the server stops
  * and its connections are closed.</li>
+ * <li><b>The client starts to send a new flow only when no write of an earlier flow is
+ * awaiting a response.</b> The leader can still reject a write that it has queued, and
+ * that rejection does not stop the new flow.</li>
  * <li><b>A server accepts a command only in the term specified in the request.</b>
  * Otherwise, a server that is re-elected could accept a delayed command from its earlier
  * term after newer writes that the client has sent since.</li>

@@ -76,6 +76,17 @@ class WriteQueueTests {
 	}
 
 	@Test
+	void nextFlowDoesNotOvertakeAWriteThatIsRejectedLate() {
+		Attempt first = this.queue.admit(write("a"));
+		Attempt second = this.queue.admit(write("b"));
+		this.queue.retry(second, false, NOT_LEADER, null);
+		assertThat(next()).isNull();
+		this.queue.retry(first, false, NOT_LEADER, null);
+		assertThat(next().write).isSameAs(first.write);
+		assertThat(next().write).isSameAs(second.write);
+	}
+
+	@Test
 	void sizeOfWritesInFlightIsLimited() {
 		WriteQueue small = new WriteQueue(10, 1);
 		PendingWrite alone = write("a");
