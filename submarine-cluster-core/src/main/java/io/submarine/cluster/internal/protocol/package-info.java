@@ -21,6 +21,8 @@
  * after the cluster has reached its format level.</li>
  * <li>If clients send strings in the command, add a case to
  * {@link io.submarine.cluster.internal.protocol.CommandText}.</li>
+ * <li>If the command writes entries, add its keys in
+ * {@code internal.client.retry.QueuedWrite}, so that it cannot overtake submissions.</li>
  * <li>Send the command with the {@code write} method of
  * {@code internal.client.ClusterClient}, and give it a name for metrics and traces in
  * {@code internal.observation.ObservedClient}.</li>
@@ -159,6 +161,9 @@
  * how late a command arrives, and even if the server could accept the command by then.
  * The server forgets a rejected flow only when the session ends, or when the server stops
  * and its connections are closed.</li>
+ * <li><b>The client starts to send a new flow only when no write of an earlier flow is
+ * awaiting a response.</b> The leader can still reject a write that it has queued, and
+ * that rejection does not stop the new flow.</li>
  * <li><b>A server accepts a command only in the term specified in the request.</b>
  * Otherwise, a server that is re-elected could accept a delayed command from its earlier
  * term after newer writes that the client has sent since.</li>
