@@ -45,6 +45,8 @@ final class FeedWorkload implements Workload {
 
 	private boolean stopDuringCall;
 
+	private boolean interruptedGap;
+
 	FeedWorkload(SimulatedProcess process, @Nullable FeedWorkload predecessor) {
 		this.process = process;
 		this.history = process.history;
@@ -57,7 +59,7 @@ final class FeedWorkload implements Workload {
 		boolean resumes = predecessor != null && process.events.hasSavedPosition();
 		this.events = resumes ? predecessor.events : new Sequence("a listener", (data) -> data.events);
 		this.events.mayRepeat = resumes;
-		this.listener = process.events.newListener(this::handle, this.events::gap, this.events::startAfterNow);
+		this.listener = process.events.newListener(this::handle, this::handleGap, this.events::startAfterNow);
 		this.listener.start();
 	}
 
@@ -85,6 +87,19 @@ final class FeedWorkload implements Workload {
 	}
 
 	private void handle(long revision, String id) {
+		failIfRequested();
+		this.events.next(revision, id);
+	}
+
+	private void handleGap(FeedGap gap) {
+		// Gaps are rare, so a stop at a random time would hardly ever interrupt one.
+		this.stopDuringCall |= !this.interruptedGap && this.process.random.nextBoolean();
+		this.interruptedGap = this.stopDuringCall;
+		failIfRequested();
+		this.events.gap(gap);
+	}
+
+	private void failIfRequested() {
 		if (this.stopDuringCall) {
 			this.stopDuringCall = false;
 			restartListener();
@@ -94,7 +109,6 @@ final class FeedWorkload implements Workload {
 			this.failures--;
 			throw new IllegalStateException("The listener has failed");
 		}
-		this.events.next(revision, id);
 	}
 
 	@Override

@@ -14,6 +14,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
+import com.google.protobuf.ByteString;
 import io.submarine.cluster.internal.concurrent.SimulatedScheduler;
 import io.submarine.cluster.internal.event.SimulatedEvents;
 import io.submarine.cluster.internal.protocol.Command;
@@ -156,6 +157,15 @@ final class History implements SimulatedCluster.Observer {
 			this.onCommit.accept(command);
 		}
 		data.trimmedTo = applied.state().feedFirstRevision() - 1;
+		if (batch.getCommandsCount() > 1) {
+			// Few responses are really lost, so check what a retry would have returned.
+			check(results(data.state, batch).equals(results(applied.state(), batch)),
+					"a batch or a snapshot changes the result of a retry", batch);
+		}
+	}
+
+	private static List<ByteString> results(ClusterState state, CommandBatch batch) {
+		return ClusterStateMachine.apply(state, batch).replies().stream().map(Reply::toByteString).toList();
 	}
 
 	private void granted(LeaseResult result, DataSet data) {

@@ -58,6 +58,15 @@ final class SimulatedCluster {
 	/** The share of commands and log entries that the leader rejects. */
 	double refusals;
 
+	/** Whether followers also apply log entries while they are sending changes. */
+	boolean appliesWhileSending;
+
+	/** How long the result of a query is held back while other responses overtake it. */
+	Duration queryDelay = Duration.ZERO;
+
+	/** How long the leader pauses during its next leadership confirmation. */
+	Duration confirmationPause = Duration.ZERO;
+
 	private final SimulatedScheduler time;
 
 	private final Loop loop;
@@ -195,6 +204,12 @@ final class SimulatedCluster {
 	void isolate(SimulatedServer server, Duration duration, Duration election) {
 		server.isolate(duration);
 		electIfNeeded(server, election);
+	}
+
+	/** Pauses a server, which learns about a new leader only after it has resumed. */
+	void pause(SimulatedServer server, Duration duration) {
+		server.scheduler.pause(duration);
+		isolate(server, duration.plusMillis(this.random.nextInt(300)), Duration.ofMillis(this.random.nextInt(1_000)));
 	}
 
 	void crash(SimulatedServer server, Duration downtime, Duration election) {

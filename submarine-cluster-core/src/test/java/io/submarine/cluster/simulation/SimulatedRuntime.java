@@ -79,12 +79,17 @@ final class SimulatedRuntime implements ClusterService, GroupCommit.Host, Livene
 
 	private final Ticker ticker;
 
+	private final ObservedFeeds feeds;
+
 	/** The log entries that this server has proposed and that have no outcome yet. */
 	private final Set<GroupCommit.LogEntry> proposed = new LinkedHashSet<>();
 
 	private @Nullable SimulatedServer leader;
 
 	private long term;
+
+	/** The index of the last log entry that this server knows to be committed. */
+	private long commitIndex;
 
 	private boolean leading;
 
@@ -104,6 +109,7 @@ final class SimulatedRuntime implements ClusterService, GroupCommit.Host, Livene
 		this.ticker = new Ticker(this.loop, Liveness.TICK_NANOS, Liveness.IDLE_TICK_NANOS);
 		this.reader = new StateReader(this.replica, this, (retry) -> this.loop.schedule(retry, Duration.ofMillis(100)),
 				this.loop, this.loop, Duration.ofSeconds(1), clock());
+		this.feeds = new ObservedFeeds(server.scheduler, this::applyWhileSending);
 		this.commits = new GroupCommit(LIMITS, this.loop, this);
 		this.commits.setRoundTrip(this.random.nextLong(4_000_000));
 		this.liveness = new Liveness(server.address, Duration.ofSeconds(10), this);
@@ -122,7 +128,15 @@ final class SimulatedRuntime implements ClusterService, GroupCommit.Host, Livene
 		this.leader = this.cluster.leader;
 		this.term = this.cluster.term;
 		if (this.leader == this.server || (this.leader != null && !this.server.isLagging())) {
-			applyLog();
+			this.commitIndex = this.cluster.log.size();
+			if (this.cluster.appliesWhileSending && this.leader != this.server
+					&& lastApplied() < this.commitIndex - 1) {
+				// The last log entry races with the streams that the earlier ones resume.
+				applyLog(this.commitIndex - 1);
+				this.server.followAfter(1);
+				return;
+			}
+			applyLog(this.commitIndex);
 			this.logClock.caughtUp();
 		}
 		if (this.leader == this.server && !this.leading && !this.transferring) {
@@ -133,8 +147,15 @@ final class SimulatedRuntime implements ClusterService, GroupCommit.Host, Livene
 		}
 	}
 
-	private void applyLog() {
-		while (lastApplied() < this.cluster.log.size()) {
+	private void applyWhileSending() {
+		if (lastApplied() < this.commitIndex && this.random.nextBoolean()) {
+			applyLog(this.commitIndex);
+		}
+	}
+
+	private void applyLog(long toIndex) {
+		this.feeds.beforePublishing(state());
+		while (lastApplied() < toIndex) {
 			SimulatedCluster.Committed next = this.cluster.log.get((int) lastApplied());
 			this.logClock.applied(next.state().timeMillis(), next.state().wallOffsetMillis());
 			this.replica.publish(next.state(), lastApplied() + 1);
@@ -210,12 +231,20 @@ final class SimulatedRuntime implements ClusterService, GroupCommit.Host, Livene
 		else if (request.hasQuery()) {
 			Query query = request.getQuery();
 			this.reader.await(query.getConsistency(), query.getMinRevision(), null,
-					new PendingRead(deadline(request.getTimeoutMillis()),
-							() -> respond.accept(CallReply.newBuilder().setQuery(state().query(paged(query)))),
-							reject));
+					new PendingRead(deadline(request.getTimeoutMillis()), () -> query(query, respond), reject));
 		}
 		else {
 			keepAlive(request, respond);
+		}
+	}
+
+	private void query(Query query, Consumer<CallReply.Builder> respond) {
+		CallReply.Builder result = CallReply.newBuilder().setQuery(state().query(paged(query)));
+		if (this.cluster.queryDelay.isZero()) {
+			respond.accept(result);
+		}
+		else {
+			this.loop.schedule(() -> respond.accept(result), this.cluster.queryDelay);
 		}
 	}
 
@@ -245,7 +274,13 @@ final class SimulatedRuntime implements ClusterService, GroupCommit.Host, Livene
 
 	private void keepAlive(CallRequest request, Consumer<CallReply.Builder> respond) {
 		Duration arrival = this.server.scheduler.elapsed();
+		long arrivalTerm = this.term;
+		boolean superseded = this.leading && this.term != this.cluster.term;
 		this.liveness.take(request, (reply) -> {
+			// A server that has been elected again may confirm the renewal in its new
+			// term.
+			History.require(!superseded || this.term != arrivalTerm || !reply.hasKeepAlive(),
+					"a deposed leader confirms a renewal that arrived after the next election", this.server.address);
 			CallReply.Builder response = reply.toBuilder();
 			for (int i = 0; i < reply.getKeepAlive().getTtlMillisCount(); i++) {
 				this.cluster.observer.renewed(request.getKeepAlive().getLeaseIds(i), arrival,
@@ -266,8 +301,8 @@ final class SimulatedRuntime implements ClusterService, GroupCommit.Host, Livene
 
 	@Override
 	public StreamCall feed(FeedRequest request, StreamReceiver<FeedChunk> receiver) {
-		return this.reader.feed(request, () -> state().dataSet(), receiver, deadline(0),
-				() -> otherData(request.getDataSet()));
+		return this.feeds.open(request, receiver, (observed) -> this.reader.feed(request, () -> state().dataSet(),
+				observed, deadline(0), () -> otherData(request.getDataSet())));
 	}
 
 	private StatusReply status() {
@@ -323,6 +358,15 @@ final class SimulatedRuntime implements ClusterService, GroupCommit.Host, Livene
 		boolean confirmed = asked != null && this.server.isConnected() && this.cluster.isLeader(asked, this.term);
 		done.setResponse(
 				ReadIndexResponse.newBuilder().setSuccess(confirmed).setIndex(this.cluster.log.size()).build());
+		Duration pause = this.cluster.confirmationPause;
+		if (confirmed && asked == this.server && !pause.isZero()) {
+			// When the leader resumes, it handles the requests that have arrived during
+			// the pause before it handles the outdated confirmation.
+			this.cluster.confirmationPause = Duration.ZERO;
+			this.loop.execute(() -> this.cluster.pause(this.server, pause));
+			this.loop.schedule(() -> done.run(Status.OK()), pause.plusMillis(10));
+			return;
+		}
 		// A lagging server also receives responses late, when the index is outdated.
 		this.loop.schedule(() -> done.run(Status.OK()),
 				this.random.nextLong(this.server.isLagging() ? 400_000_000 : 3_000_000));

@@ -69,6 +69,7 @@ final class Simulation {
 	void run() {
 		PROCESSES.forEach((name) -> this.processes.add(start(name, null)));
 		this.cluster.refusals = this.random.nextBoolean() ? this.random.nextDouble(0.2) : 0;
+		this.cluster.appliesWhileSending = this.random.nextBoolean();
 		Stream.of(Fault.values()).filter((fault) -> this.random.nextInt(4) == 0).forEach(this.faults::add);
 		// If a clock is set back and also stands still, no code can measure the time.
 		if (this.faults.contains(Fault.MACHINE_SLEEP)) {
@@ -90,6 +91,9 @@ final class Simulation {
 		}
 		recover();
 		checkRecovered();
+		if (this.faults.contains(Fault.RELEASE_IN_GAP)) {
+			checkHandoverInGap();
+		}
 	}
 
 	private SimulatedProcess start(String name, @Nullable SimulatedProcess predecessor) {
@@ -115,13 +119,12 @@ final class Simulation {
 		this.history.note(fault + " " + process.name + " " + server.address + " " + duration);
 		switch (fault) {
 			case ELECTION -> this.cluster.elect(upTo(this.random.nextBoolean() ? 50 : 3_000));
+			case ELECTION_DURING_WRITES -> electDuringWrites(process);
 			case SERVER_CRASH -> this.cluster.crash(server, duration, upTo(2_000));
 			case ALL_SERVERS_CRASH -> this.cluster.crashAll(upTo(2_000));
 			case SERVER_PARTITION -> this.cluster.isolate(server, duration, upTo(1_000));
-			case SERVER_PAUSE -> {
-				server.scheduler.pause(duration);
-				this.cluster.isolate(server, duration.plus(upTo(300)), upTo(1_000));
-			}
+			case SERVER_PAUSE -> this.cluster.pause(server, duration);
+			case PAUSE_DURING_CONFIRMATION -> this.cluster.confirmationPause = upTo(4_000);
 			case SERVER_LAG -> server.lag(duration);
 			case SERVER_CLOCK_STEP -> server.scheduler.stepWallClock(upTo(20_000).minusSeconds(10));
 			case DISK_PAUSE -> this.cluster.pauseDisks(duration.dividedBy(2));
@@ -167,6 +170,20 @@ final class Simulation {
 		}
 	}
 
+	/**
+	 * Deposes the leader while several writes of a process are in its log, and keeps the
+	 * process from asking the next leader for their outcome until they time out.
+	 */
+	private void electDuringWrites(SimulatedProcess process) {
+		this.cluster.pauseDisks(Duration.ofMillis(60));
+		for (int i = 0; i < 4; i++) {
+			process.loop.schedule(process.store::put, Duration.ofMillis(10L * i));
+		}
+		this.loop.schedule(() -> this.cluster.elect(Duration.ofMillis(500)), Duration.ofMillis(50));
+		// The deposed leader can still reject the first retries.
+		this.loop.schedule(() -> process.network.requests.stall(SimulatedProcess.LIMIT), upTo(500).plusMillis(50));
+	}
+
 	/** Lets a transfer fail while slow disks keep the leader's log entries in flight. */
 	private void failTransfer() {
 		this.cluster.pauseDisks(upTo(3_000));
@@ -190,6 +207,7 @@ final class Simulation {
 	private void recover() {
 		this.history.note("faults end");
 		this.cluster.refusals = 0;
+		this.cluster.confirmationPause = Duration.ZERO;
 		this.processes.forEach((process) -> process.network.losses = 0);
 		advance(RECOVERY.dividedBy(2));
 		if (this.faults.contains(Fault.OLDER_TERM)) {
@@ -243,6 +261,30 @@ final class Simulation {
 		this.history.failIfViolated();
 	}
 
+	/**
+	 * Releases two locks during a gap in the change feed, while the waiter may still be
+	 * listing the tickets. This check runs without other faults, because any later gap or
+	 * lost lease would rescue a waiter that has missed the release.
+	 */
+	private void checkHandoverInGap() {
+		SimulatedProcess holder = anyOf(this.processes);
+		SimulatedProcess waiter = anyOf(this.processes.stream().filter((other) -> other != holder).toList());
+		holder.locks.request("x", true);
+		holder.locks.request("x/y", true);
+		advance(Duration.ofMillis(500));
+		// The first request opens the subscription that both requests share.
+		waiter.locks.request("x", true);
+		advance(Duration.ofMillis(500));
+		this.cluster.queryDelay = upTo(1_000).plusMillis(900);
+		waiter.locks.request("x/y", true);
+		advance(Duration.ofMillis(100));
+		releaseInGap();
+		advance(Duration.ofSeconds(1));
+		this.cluster.queryDelay = Duration.ZERO;
+		advance(Duration.ofSeconds(4));
+		History.require(waiter.locks.heldTokens().size() == 2, "a waiter misses a release during a gap", waiter.name);
+	}
+
 	private List<Long> leaderTokens() {
 		return this.processes.stream().map((each) -> each.locks.leaderToken()).filter((token) -> token != 0).toList();
 	}
@@ -260,7 +302,8 @@ final class Simulation {
 
 		ELECTION, SERVER_CRASH, ALL_SERVERS_CRASH, SERVER_PARTITION, SERVER_PAUSE, SERVER_LAG, SERVER_CLOCK_STEP,
 		DISK_PAUSE, FAILED_TRANSFER, OLDER_TERM, DATA_REPLACED, PROCESS_CRASH, PROCESS_PAUSE, MACHINE_SLEEP, CLOCK_STEP,
-		NETWORK_STALL, REQUESTS_STALL, RESPONSES_STALL, LATE_RESPONSES, CONNECTION_LOSS, RELEASE_IN_GAP, TICKET_DELETED
+		NETWORK_STALL, REQUESTS_STALL, RESPONSES_STALL, LATE_RESPONSES, CONNECTION_LOSS, RELEASE_IN_GAP, TICKET_DELETED,
+		PAUSE_DURING_CONFIRMATION, ELECTION_DURING_WRITES
 
 	}
 

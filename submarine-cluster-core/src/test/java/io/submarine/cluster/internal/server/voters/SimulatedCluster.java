@@ -4,7 +4,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.server.storage.IdentityFile;
@@ -14,6 +13,9 @@ import org.jspecify.annotations.Nullable;
 final class SimulatedCluster extends SimulatedNetwork<SimulatedServer> {
 
 	private final Map<ServerAddress, Disk> disks = new TreeMap<>();
+
+	/** The data set from which each recovered data set was created. */
+	private final Map<Long, Long> recoveredFrom = new TreeMap<>();
 
 	private int lastId;
 
@@ -76,6 +78,12 @@ final class SimulatedCluster extends SimulatedNetwork<SimulatedServer> {
 		start(server.address, server.listed);
 	}
 
+	/** Returns whether one or more recoveries lead from the ancestor to the data set. */
+	boolean descendsFrom(long dataSet, long ancestor) {
+		Long parent = this.recoveredFrom.get(dataSet);
+		return parent != null && (parent == ancestor || descendsFrom(parent, ancestor));
+	}
+
 	/** Does what the operator's call does, and returns the refusal. */
 	@Nullable String recover(SimulatedServer server, List<ServerAddress> lost) {
 		String refusal = recoveryRefusal(server, lost);
@@ -93,10 +101,11 @@ final class SimulatedCluster extends SimulatedNetwork<SimulatedServer> {
 		require(!Objects.requireNonNull(server.disk.voters())
 			.isQuorum((voter) -> survivors.stream().anyMatch((other) -> other.peer.equals(voter))),
 				() -> server + " recovers, although most voters run");
+		List<Long> replaces = server.driver.dataSetsToReplace();
 		wipe(server.address);
 		Disk disk = disk(server.address);
-		disk.identity = newDataSet(disk.identity,
-				Stream.concat(old.replaces().stream(), Stream.of(old.dataSet())).toList());
+		disk.identity = newDataSet(disk.identity, replaces);
+		this.recoveredFrom.put(disk.identity.dataSet(), old.dataSet());
 		disk.term = 1;
 		disk.log.add(new Entry(1, Voters.of(disk.identity.voters())));
 		disk.log.add(new Entry(1, null));

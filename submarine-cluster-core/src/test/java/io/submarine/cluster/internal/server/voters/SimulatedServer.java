@@ -66,7 +66,7 @@ final class SimulatedServer extends SimulatedNode {
 			boolean couldKnow = this.listed.contains(other.address) && this.createdNanos - other.createdNanos > 0
 					&& this.cluster.hasBeenReliableSince(this.createdNanos);
 			require(!couldKnow || !other.stored
-					|| !other.disk.identity.replaces().contains(this.disk.identity.dataSet()),
+					|| !this.cluster.descendsFrom(other.disk.identity.dataSet(), this.disk.identity.dataSet()),
 					() -> this + " leads with data that " + other + " has replaced");
 		}
 	}

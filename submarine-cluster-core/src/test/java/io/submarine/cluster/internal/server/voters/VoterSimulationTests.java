@@ -1,11 +1,13 @@
 package io.submarine.cluster.internal.server.voters;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
+import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.testing.Seeds;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -39,6 +41,36 @@ class VoterSimulationTests {
 				events.forEach(System.out::println);
 			}
 		});
+	}
+
+	@Test
+	void serversThatReturnAfterSeveralRecoveriesRetire() {
+		SimulatedCluster cluster = new SimulatedCluster(1);
+		ServerAddress survivor = SimulatedCluster.address('a');
+		List<String> generations = List.of("bc", "de", "fg");
+		for (String others : generations) {
+			List<ServerAddress> list = SimulatedCluster.addresses("a" + others);
+			list.forEach((server) -> cluster.start(server, list));
+			advance(cluster);
+			List<ServerAddress> lost = SimulatedCluster.addresses(others);
+			lost.forEach(cluster::stop);
+			advance(cluster);
+			assertThat(cluster.recover(cluster.servers.get(survivor), lost)).isNull();
+			advance(cluster);
+		}
+		for (String others : generations) {
+			List<ServerAddress> returning = SimulatedCluster.addresses(others);
+			returning.forEach((server) -> cluster.start(server, SimulatedCluster.addresses("a" + others)));
+			advance(cluster);
+			assertThat(returning).allMatch((server) -> cluster.disk(server).replaced, "has retired");
+		}
+	}
+
+	private static void advance(SimulatedCluster cluster) {
+		for (int round = 0; round < 10; round++) {
+			cluster.round(Duration.ofMillis(1100), () -> {
+			});
+		}
 	}
 
 	@Test
