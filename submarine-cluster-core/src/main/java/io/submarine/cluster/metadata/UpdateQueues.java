@@ -57,6 +57,7 @@ final class UpdateQueues {
 	/**
 	 * Removes a turn, which may be running or still waiting.
 	 */
+	@SuppressWarnings("CollectionUndefinedEquality") // Turns are compared by identity.
 	void leave(String key, CompletableFuture<Boolean> turn) {
 		CompletableFuture<Boolean> first;
 		synchronized (this) {
