@@ -1,6 +1,9 @@
 package io.submarine.cluster.bridge.locking;
 
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 
 import io.submarine.cluster.internal.caller.CallSiteWarning;
 import io.submarine.cluster.lock.ClusterLock;
@@ -11,6 +14,15 @@ import org.hibernate.Hibernate;
 import org.hibernate.Session;
 import org.hibernate.TransientObjectException;
 import org.hibernate.UnresolvableObjectException;
+import org.hibernate.engine.spi.CascadeStyle;
+import org.hibernate.engine.spi.CascadingActions;
+import org.hibernate.engine.spi.SessionFactoryImplementor;
+import org.hibernate.engine.spi.SessionImplementor;
+import org.hibernate.persister.entity.EntityPersister;
+import org.hibernate.type.CollectionType;
+import org.hibernate.type.ComponentType;
+import org.hibernate.type.EntityType;
+import org.hibernate.type.Type;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.orm.jpa.EntityManagerHolder;
@@ -46,7 +58,7 @@ final class StaleEntities {
 	static void refresh(ClusterLock lock) {
 		for (Object resource : List.copyOf(TransactionSynchronizationManager.getResourceMap().values())) {
 			if (resource instanceof EntityManagerHolder holder && holder.getEntityManager().isOpen()) {
-				String obstacle = HIBERNATE ? Sessions.refresh(holder.getEntityManager()) : OTHER_PROVIDER;
+				String obstacle = HIBERNATE ? Sessions.refresh(holder.getEntityManager(), lock) : OTHER_PROVIDER;
 				if (obstacle != null) {
 					WARNING.log(("JPA entities that were loaded before %s was acquired may be stale, and cannot be "
 							+ "refreshed because %s. Changing such an entity can overwrite or conflict with an update "
@@ -69,7 +81,7 @@ final class StaleEntities {
 		/**
 		 * Returns the reason why stale entities may remain, or null if none remain.
 		 */
-		static @Nullable String refresh(EntityManager manager) {
+		static @Nullable String refresh(EntityManager manager, ClusterLock lock) {
 			if (!SUPPORTED || !(manager.getDelegate() instanceof Session session)) {
 				return OTHER_PROVIDER;
 			}
@@ -93,37 +105,79 @@ final class StaleEntities {
 				.stream()
 				.filter((entity) -> entity != null && Hibernate.isInitialized(entity))
 				.toList();
+			EntityCollections collections = new EntityCollections(session, entities);
+			List<String> versioned = entities.stream()
+				.map((entity) -> persister(session, entity))
+				.filter(EntityPersister::isVersioned)
+				.map(EntityPersister::getEntityName)
+				.toList();
 			String obstacle = null;
 			for (Object entity : entities) {
 				Class<?> type = Hibernate.getClass(entity);
-				if (isVersioned(manager, type)) {
+				Set<String> refreshed = new HashSet<>();
+				collectRefreshedTypes(persister(session, entity), refreshed);
+				if (!Collections.disjoint(refreshed, versioned)) {
 					// The caller may have compared the version, for example with an ETag.
-					obstacle = "refreshing %s would bypass its @Version check".formatted(type.getName());
+					obstacle = "refreshing %s would bypass its @Version check or that of an associated entity"
+						.formatted(type.getName());
 				}
-				else if (manager.contains(entity) && !refreshOrDetach(session, entity)) {
+				else if (manager.contains(entity) && !refreshOrDetach(session, entity, collections)) {
 					obstacle = "%s refers to a deleted or detached entity (it is now detached too, so load it again to change it)"
 						.formatted(type.getName());
 				}
 			}
+			collections.reload(lock);
 			return obstacle;
 		}
 
-		private static boolean isVersioned(EntityManager manager, Class<?> type) {
-			return manager.getMetamodel()
-				.getEntities()
-				.stream()
-				.anyMatch((entity) -> type.equals(entity.getJavaType())
-						&& entity.getSingularAttributes().stream().anyMatch((attribute) -> attribute.isVersion()));
+		private static EntityPersister persister(Session session, Object entity) {
+			return session.unwrap(SessionImplementor.class).getEntityPersister(null, Hibernate.unproxy(entity));
+		}
+
+		/**
+		 * Collects the names of the entity types that a refresh can overwrite. This
+		 * depends on the mapping and not on the loaded objects, because Hibernate also
+		 * joins lazy associations that cascade.
+		 */
+		private static void collectRefreshedTypes(EntityPersister persister, Set<String> names) {
+			if (names.add(persister.getEntityName())) {
+				Type[] types = persister.getPropertyTypes();
+				for (int i = 0; i < types.length; i++) {
+					followCascade(persister.getFactory(), types[i], persister.getPropertyCascadeStyles()[i], names);
+				}
+			}
+		}
+
+		private static void followCascade(SessionFactoryImplementor factory, Type type, CascadeStyle style,
+				Set<String> names) {
+			if (!style.doCascade(CascadingActions.REFRESH)) {
+				return;
+			}
+			if (type instanceof CollectionType collection) {
+				followCascade(factory, collection.getElementType(factory), style, names);
+			}
+			else if (type instanceof ComponentType embedded) {
+				for (int i = 0; i < embedded.getSubtypes().length; i++) {
+					followCascade(factory, embedded.getSubtypes()[i], embedded.getCascadeStyle(i), names);
+				}
+			}
+			else if (type instanceof EntityType association) {
+				EntityPersister target = association.getAssociatedEntityPersister(factory);
+				collectRefreshedTypes(target, names);
+				target.getSubclassEntityNames()
+					.forEach((name) -> collectRefreshedTypes(factory.getMappingMetamodel().getEntityDescriptor(name),
+							names));
+			}
 		}
 
 		/**
 		 * Returns false if the entity had to be detached although its row still exists,
 		 * which happens if the refresh cascades to a deleted or detached entity.
 		 */
-		private static boolean refreshOrDetach(Session session, Object entity) {
+		private static boolean refreshOrDetach(Session session, Object entity, EntityCollections collections) {
 			Object id = session.getIdentifier(entity);
 			try {
-				session.refresh(entity);
+				collections.refresh(entity);
 				return true;
 			}
 			catch (EntityNotFoundException | UnresolvableObjectException | TransientObjectException

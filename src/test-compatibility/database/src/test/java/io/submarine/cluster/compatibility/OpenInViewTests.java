@@ -1,6 +1,7 @@
 package io.submarine.cluster.compatibility;
 
 import java.util.List;
+import java.util.Set;
 
 import io.submarine.cluster.lock.ClusterLocked;
 import io.submarine.cluster.lock.ClusterLocks;
@@ -10,6 +11,7 @@ import jakarta.persistence.Entity;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.Id;
 import jakarta.persistence.JoinColumn;
+import jakarta.persistence.ManyToOne;
 import jakarta.persistence.OneToMany;
 import jakarta.persistence.PersistenceException;
 import jakarta.persistence.Version;
@@ -62,7 +64,9 @@ class OpenInViewTests extends PostgresTestSupport {
 
 	@BeforeEach
 	void loadAnItemThatBecomesStale() {
-		this.jdbc.sql("delete from item; insert into item (id, amount) select generate_series(1, 51), 0").update();
+		this.jdbc.sql(
+				"truncate item, customer, account cascade; insert into item (id, amount) select generate_series(1, 51), 0")
+			.update();
 		this.openInView.preHandle(this.request);
 		this.item = this.entities.find(Item.class, 7);
 		this.jdbc.sql("update item set amount = 10").update();
@@ -161,6 +165,65 @@ class OpenInViewTests extends PostgresTestSupport {
 			.isThrownBy(() -> this.transactions.execute((status) -> account.balance++));
 	}
 
+	@ParameterizedTest
+	@ValueSource(strings = { "loaded collection", "lazy collection", "reference" })
+	void cascadingRefreshDoesNotBypassOptimisticLocking(String association) {
+		this.jdbc.sql(
+				"insert into customer (id) values (8); insert into account (id, version, balance, customer) values (1, 0, 0, 8)")
+			.update();
+		if (association.equals("reference")) {
+			this.jdbc.sql("update account set customer = null; update customer set payer_id = 1 where id = 8").update();
+		}
+		Customer parent = this.entities.find(Customer.class, 8);
+		Account account = association.equals("loaded collection") ? parent.accounts.iterator().next()
+				: this.entities.find(Account.class, 1);
+		this.jdbc.sql("update account set version = 1").update();
+		this.locks.acquire("stock").close();
+		assertThatExceptionOfType(OptimisticLockingFailureException.class)
+			.isThrownBy(() -> this.transactions.execute((status) -> account.balance++));
+	}
+
+	@Test
+	void eagerReferenceWithoutCascadeKeepsItsVersion() {
+		this.jdbc.sql("insert into account (id, version, balance) values (1, 0, 0); update item set supplier_id = 1")
+			.update();
+		Item supplied = this.entities.find(Item.class, 8);
+		this.jdbc.sql("update account set version = 1; update item set amount = 20").update();
+		this.locks.acquire("stock").close();
+		assertThat(supplied.supplier.version).isZero();
+		assertThat(supplied.amount).isEqualTo(20);
+	}
+
+	@Test
+	void referencesToLazyCollectionsRemainUsable() {
+		List<String> tags = this.item.tags;
+		List<Item> parts = this.item.parts;
+		this.jdbc.sql("update item set parent = 7 where id = 8").update();
+		this.stock.restock(() -> tags.add("sale"));
+		assertThat(parts).hasSize(1).isSameAs(this.item.parts);
+		assertThat(this.jdbc.sql("select tags from item_tags").query(String.class).list()).containsExactly("sale");
+	}
+
+	@Test
+	void loadedCollectionRemainsReadableAfterItsEntityIsDetached() {
+		assertThat(this.item.tags).isEmpty();
+		this.jdbc.sql("insert into item_tags (item_id, tags) values (7, 'sale')").update();
+		this.locks.acquire("stock").close();
+		this.entities.clear();
+		assertThat(this.item.tags).containsExactly("sale");
+	}
+
+	@Test
+	void changeToAReplacedCollectionIsReported(CapturedOutput output) {
+		List<String> tags = this.item.tags;
+		assertThat(tags).isEmpty();
+		assertThat(this.item.parts).isEmpty();
+		this.stock.restock(() -> tags.add("sale"));
+		completeRequest();
+		this.openInView.preHandle(this.request);
+		assertThat(output).contains("Item.tags was not saved").doesNotContain("Item.parts was not saved");
+	}
+
 	@Test
 	void lockIsReleasedIfTheRefreshFails() {
 		this.jdbc.sql("alter table item rename to moved").update();
@@ -188,9 +251,27 @@ class OpenInViewTests extends PostgresTestSupport {
 		@JoinColumn(name = "parent")
 		List<Item> parts;
 
+		@ManyToOne
+		Account supplier;
+
 		public int getAmount() {
 			return this.amount;
 		}
+
+	}
+
+	@Entity(name = "Customer")
+	static class Customer {
+
+		@Id
+		int id;
+
+		@OneToMany(cascade = CascadeType.ALL)
+		@JoinColumn(name = "customer")
+		Set<Account> accounts;
+
+		@ManyToOne(cascade = CascadeType.ALL)
+		Account payer;
 
 	}
 
