@@ -89,7 +89,8 @@ final class DeferredEvents implements TransactionSynchronization {
 		boolean available = true;
 		for (Event event : this.events) {
 			try {
-				if (event.blocking() && available) {
+				// An interrupted wait would report a failure for an event that arrives.
+				if (event.blocking() && available && !Thread.currentThread().isInterrupted()) {
 					event.template().publish(event.message());
 				}
 				else {

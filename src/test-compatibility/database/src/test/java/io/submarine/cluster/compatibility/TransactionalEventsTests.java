@@ -129,6 +129,17 @@ class TransactionalEventsTests extends PostgresTestSupport {
 	}
 
 	@Test
+	void interruptedThreadPublishesWithoutReportingAFailure(CapturedOutput output) {
+		this.transactions.executeWithoutResult((status) -> {
+			publish("a");
+			Thread.currentThread().interrupt();
+		});
+		assertThat(Thread.interrupted()).isTrue();
+		assertThat(received()).containsExactly("a");
+		assertThat(output).doesNotContain("Failed to publish event");
+	}
+
+	@Test
 	void invalidEventIsRejectedBeforeTheCommit() {
 		this.transactions.executeWithoutResult((status) -> assertThatExceptionOfType(NotAppliedException.class)
 			.isThrownBy(() -> this.events.publish("not an event")));
