@@ -15,7 +15,7 @@ import io.submarine.cluster.ReadFailedException;
  * All operations apply to the whole cluster and work on any instance, including one that
  * does not define the job. Changes are stored in the cluster, so they survive
  * deployments. They take effect immediately, and are not part of the caller's database
- * transaction.
+ * transaction. Running or resuming a job inside a transaction logs a warning.
  * <p>
  * Implementations are thread-safe. Every method needs a quorum, and blocks for a few
  * requests, each of which is limited by {@code submarine.cluster.operation-timeout}.

@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
  * interrupted
  * @param outcome the outcome of the run
  * @param failure the class name of the exception that the job threw, or {@code null}
- * @param message the first 500 characters of the exception's message, or {@code null}.
- * The message can contain private data
+ * @param message the exception's message and its root cause, shortened to 500 characters,
+ * or {@code null}. The message can contain private data
  * @param instance the member ID of the instance that ran the job
  * @param token the fencing token of the job's lock, which identifies the run
  * @param manual whether the run started only because of {@link ClusterJobs#runNow}

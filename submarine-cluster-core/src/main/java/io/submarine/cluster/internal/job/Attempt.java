@@ -38,6 +38,11 @@ public final class Attempt {
 	private static final int MAX_MESSAGE_LENGTH = 500;
 
 	/**
+	 * Limits the search for a root cause, because causes can form a cycle.
+	 */
+	private static final int MAX_CAUSES = 32;
+
+	/**
 	 * Completes with the job's stored record after the lock has been released.
 	 */
 	final CompletableFuture<Stored> finished = new CompletableFuture<>();
@@ -155,16 +160,49 @@ public final class Attempt {
 
 	private static @Nullable String message(Throwable thrown) {
 		try {
-			String message = thrown.getMessage();
+			String message = withRootCause(thrown);
 			// Encoding replaces unpaired surrogates, which the truncation can produce.
-			return (message != null) ? new String(message.substring(0, Math.min(message.length(), MAX_MESSAGE_LENGTH))
-				.getBytes(StandardCharsets.UTF_8), StandardCharsets.UTF_8) : null;
+			return (message != null)
+					? new String(truncate(message, MAX_MESSAGE_LENGTH).getBytes(StandardCharsets.UTF_8),
+							StandardCharsets.UTF_8)
+					: null;
 		}
 		catch (RuntimeException | Error ex) {
 			// getMessage is application code, and must not prevent the release of the
 			// lock.
 			return null;
 		}
+	}
+
+	/**
+	 * Appends the root cause to the message of an exception, unless the stored part of
+	 * the message already contains that cause.
+	 */
+	private static @Nullable String withRootCause(Throwable thrown) {
+		String message = thrown.getMessage();
+		Throwable root = null;
+		Throwable next = thrown.getCause();
+		for (int i = 0; next != null && i < MAX_CAUSES; i++) {
+			root = next;
+			next = next.getCause();
+		}
+		if (root == null) {
+			return message;
+		}
+		String cause = "Caused by: " + root;
+		if (message == null) {
+			return cause;
+		}
+		if (truncate(message, MAX_MESSAGE_LENGTH).contains(root.toString())) {
+			return message;
+		}
+		String suffix = truncate(" | " + cause,
+				Math.max(MAX_MESSAGE_LENGTH / 2, MAX_MESSAGE_LENGTH - message.length()));
+		return truncate(message, MAX_MESSAGE_LENGTH - suffix.length()) + suffix;
+	}
+
+	private static String truncate(String text, int length) {
+		return text.substring(0, Math.min(text.length(), length));
 	}
 
 	private CompletableFuture<Stored> storeStart(Stored stored, ClusterLock lock) {

@@ -11,6 +11,8 @@ import java.util.stream.Stream;
 import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.NotAppliedException.Reason;
 import io.submarine.cluster.ReadFailedException;
+import io.submarine.cluster.internal.caller.CallSiteWarning;
+import io.submarine.cluster.internal.caller.CallingThread;
 import io.submarine.cluster.internal.client.ClusterClient;
 import io.submarine.cluster.internal.client.ReplyReader;
 import io.submarine.cluster.internal.concurrent.Loop;
@@ -37,6 +39,8 @@ public final class JobControl implements ClusterJobs {
 	private final ClusterClient client;
 
 	private final Loop loop;
+
+	private final CallSiteWarning transactionWarning = new CallSiteWarning(Jobs.class);
 
 	public JobControl(Jobs jobs) {
 		this.jobs = jobs;
@@ -97,6 +101,13 @@ public final class JobControl implements ClusterJobs {
 
 	private void await(String name, Instruction instruction) {
 		awaitClient();
+		if (instruction != Instruction.PAUSE && CallingThread.isInTransaction()) {
+			this.transactionWarning.log(("Job '%.400s' was told to run or resume inside a database transaction. The "
+					+ "job can start before the commit and miss the changes of the transaction, and a rollback does "
+					+ "not undo the request. Call ClusterJobs after the commit, for example in a "
+					+ "@TransactionalEventListener method.")
+				.formatted(name));
+		}
 		try {
 			ReplyReader.ofWrite("change job '" + name + "'", submit(name, instruction), (record) -> record).await();
 		}
@@ -173,7 +184,8 @@ public final class JobControl implements ClusterJobs {
 	private static NotAppliedException unknown(String name) {
 		return new NotAppliedException(Reason.INVALID_REQUEST,
 				("The cluster has no job named '%.400s'. Job names have the form <spring.application.name>/<bean name>.<method name>. "
-						+ "A job is not known until an instance has enabled it.")
+						+ "A job is not known until an instance has enabled it, so during startup, "
+						+ "use an ApplicationRunner instead of @PostConstruct.")
 					.formatted(name),
 				null);
 	}
