@@ -36,9 +36,9 @@ import org.jspecify.annotations.Nullable;
  * <b>JPA.</b> If the thread has an open persistence context, as with open-in-view,
  * {@link #acquire} and {@link #tryAcquire} refresh its entities after acquiring the lock.
  * They log a warning instead if a transaction is active, there are unsaved changes or
- * more than 50 entities, an entity has a version attribute, or the provider is not
- * Hibernate. If the database fails, the lock is released and the provider's exception is
- * thrown.
+ * more than 50 entities, an entity has a version attribute, a collection, an embeddable
+ * or a cascading association, or the provider is not Hibernate. If the database fails,
+ * the lock is released and the provider's exception is thrown.
  * <p>
  * A lock name can be any non-empty string. Names are not hierarchical, so the locks
  * {@code orders} and {@code orders/7} are independent. If a name is not a valid key, is

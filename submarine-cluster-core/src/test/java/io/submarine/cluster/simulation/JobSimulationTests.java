@@ -182,7 +182,8 @@ class JobSimulationTests {
 				simulation.advance(upTo(simulation, 4_000));
 				Instance operator = simulation.instances.get(simulation.random.nextInt(3));
 				if (!operator.scheduler.isPaused()) {
-					var unused = operator.instruct("often", Instruction.values()[simulation.random.nextInt(3)]);
+					var unused = operator.instruct("often",
+							List.of(Instruction.values()).get(simulation.random.nextInt(3)));
 				}
 				if (simulation.random.nextInt(3) == 0) {
 					disturb(simulation, start);

@@ -1,9 +1,7 @@
 package io.submarine.cluster.bridge.locking;
 
-import java.util.Collections;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
+import java.util.stream.Stream;
 
 import io.submarine.cluster.internal.caller.CallSiteWarning;
 import io.submarine.cluster.lock.ClusterLock;
@@ -12,17 +10,11 @@ import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityNotFoundException;
 import org.hibernate.Hibernate;
 import org.hibernate.Session;
-import org.hibernate.TransientObjectException;
 import org.hibernate.UnresolvableObjectException;
-import org.hibernate.engine.spi.CascadeStyle;
-import org.hibernate.engine.spi.CascadingActions;
-import org.hibernate.engine.spi.SessionFactoryImplementor;
 import org.hibernate.engine.spi.SessionImplementor;
 import org.hibernate.persister.entity.EntityPersister;
 import org.hibernate.type.CollectionType;
 import org.hibernate.type.ComponentType;
-import org.hibernate.type.EntityType;
-import org.hibernate.type.Type;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.orm.jpa.EntityManagerHolder;
@@ -58,7 +50,7 @@ final class StaleEntities {
 	static void refresh(ClusterLock lock) {
 		for (Object resource : List.copyOf(TransactionSynchronizationManager.getResourceMap().values())) {
 			if (resource instanceof EntityManagerHolder holder && holder.getEntityManager().isOpen()) {
-				String obstacle = HIBERNATE ? Sessions.refresh(holder.getEntityManager(), lock) : OTHER_PROVIDER;
+				String obstacle = HIBERNATE ? Sessions.refresh(holder.getEntityManager()) : OTHER_PROVIDER;
 				if (obstacle != null) {
 					WARNING.log(("JPA entities that were loaded before %s was acquired may be stale, and cannot be "
 							+ "refreshed because %s. Changing such an entity can overwrite or conflict with an update "
@@ -81,7 +73,7 @@ final class StaleEntities {
 		/**
 		 * Returns the reason why stale entities may remain, or null if none remain.
 		 */
-		static @Nullable String refresh(EntityManager manager, ClusterLock lock) {
+		static @Nullable String refresh(EntityManager manager) {
 			if (!SUPPORTED || !(manager.getDelegate() instanceof Session session)) {
 				return OTHER_PROVIDER;
 			}
@@ -105,86 +97,47 @@ final class StaleEntities {
 				.stream()
 				.filter((entity) -> entity != null && Hibernate.isInitialized(entity))
 				.toList();
-			EntityCollections collections = new EntityCollections(session, entities);
-			List<String> versioned = entities.stream()
-				.map((entity) -> persister(session, entity))
-				.filter(EntityPersister::isVersioned)
-				.map(EntityPersister::getEntityName)
-				.toList();
-			String obstacle = null;
+			String firstObstacle = null;
 			for (Object entity : entities) {
-				Class<?> type = Hibernate.getClass(entity);
-				Set<String> refreshed = new HashSet<>();
-				collectRefreshedTypes(persister(session, entity), refreshed);
-				if (!Collections.disjoint(refreshed, versioned)) {
-					// The caller may have compared the version, for example with an ETag.
-					obstacle = "refreshing %s would bypass its @Version check or that of an associated entity"
-						.formatted(type.getName());
+				String obstacle = obstacle(
+						session.unwrap(SessionImplementor.class).getEntityPersister(null, Hibernate.unproxy(entity)));
+				if (obstacle == null) {
+					refreshOrDetach(session, entity);
 				}
-				else if (manager.contains(entity) && !refreshOrDetach(session, entity, collections)) {
-					obstacle = "%s refers to a deleted or detached entity (it is now detached too, so load it again to change it)"
-						.formatted(type.getName());
+				else if (firstObstacle == null) {
+					firstObstacle = obstacle;
 				}
 			}
-			collections.reload(lock);
-			return obstacle;
-		}
-
-		private static EntityPersister persister(Session session, Object entity) {
-			return session.unwrap(SessionImplementor.class).getEntityPersister(null, Hibernate.unproxy(entity));
+			return firstObstacle;
 		}
 
 		/**
-		 * Collects the names of the entity types that a refresh can overwrite. This
-		 * depends on the mapping and not on the loaded objects, because Hibernate also
-		 * joins lazy associations that cascade.
+		 * Returns why a refresh of this entity type could break correct code, or null if
+		 * it is safe.
 		 */
-		private static void collectRefreshedTypes(EntityPersister persister, Set<String> names) {
-			if (names.add(persister.getEntityName())) {
-				Type[] types = persister.getPropertyTypes();
-				for (int i = 0; i < types.length; i++) {
-					followCascade(persister.getFactory(), types[i], persister.getPropertyCascadeStyles()[i], names);
-				}
+		private static @Nullable String obstacle(EntityPersister type) {
+			if (type.isVersioned()) {
+				// The caller may have compared the version, for example with an ETag.
+				return "refreshing %s would bypass its @Version check".formatted(type.getEntityName());
 			}
+			// A refresh replaces collections and embeddables, so changes through a
+			// reference
+			// that the caller already holds would not be saved.
+			boolean affectsOtherObjects = type.hasCascades() || Stream.of(type.getPropertyTypes())
+				.anyMatch((property) -> property instanceof CollectionType || property instanceof ComponentType);
+			return affectsOtherObjects
+					? "%s has a collection, an embeddable or a cascading association".formatted(type.getEntityName())
+					: null;
 		}
 
-		private static void followCascade(SessionFactoryImplementor factory, Type type, CascadeStyle style,
-				Set<String> names) {
-			if (!style.doCascade(CascadingActions.REFRESH)) {
-				return;
-			}
-			if (type instanceof CollectionType collection) {
-				followCascade(factory, collection.getElementType(factory), style, names);
-			}
-			else if (type instanceof ComponentType embedded) {
-				for (int i = 0; i < embedded.getSubtypes().length; i++) {
-					followCascade(factory, embedded.getSubtypes()[i], embedded.getCascadeStyle(i), names);
-				}
-			}
-			else if (type instanceof EntityType association) {
-				EntityPersister target = association.getAssociatedEntityPersister(factory);
-				collectRefreshedTypes(target, names);
-				target.getSubclassEntityNames()
-					.forEach((name) -> collectRefreshedTypes(factory.getMappingMetamodel().getEntityDescriptor(name),
-							names));
-			}
-		}
-
-		/**
-		 * Returns false if the entity had to be detached although its row still exists,
-		 * which happens if the refresh cascades to a deleted or detached entity.
-		 */
-		private static boolean refreshOrDetach(Session session, Object entity, EntityCollections collections) {
-			Object id = session.getIdentifier(entity);
+		private static void refreshOrDetach(Session session, Object entity) {
 			try {
-				collections.refresh(entity);
-				return true;
+				session.refresh(entity);
 			}
-			catch (EntityNotFoundException | UnresolvableObjectException | TransientObjectException
-					| IllegalArgumentException ex) {
-				// A lookup under the lock must not find the stale object.
+			catch (EntityNotFoundException | UnresolvableObjectException ex) {
+				// The row was deleted, so a lookup under the lock must not find the
+				// object.
 				session.detach(entity);
-				return session.find(Hibernate.getClass(entity), id) == null;
 			}
 		}
 

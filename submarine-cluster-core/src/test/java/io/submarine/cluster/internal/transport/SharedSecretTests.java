@@ -69,8 +69,9 @@ class SharedSecretTests {
 	@Test
 	void abortedHandshakeIsNotReportedAsADifferentSecurityMode() throws IOException {
 		byte[] internalErrorAlert = { 21, 3, 3, 0, 2, 2, 80 };
-		try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
-			Connection connection = this.loopback.connect(new ServerAddress("127.0.0.1", server.getLocalPort()),
+		try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+			Connection connection = this.loopback.connect(
+					new ServerAddress(server.getInetAddress().getHostAddress(), server.getLocalPort()),
 					Secrets.settings(OLD));
 			try (Socket socket = server.accept()) {
 				assertThat(socket.getInputStream().read()).isPositive();

@@ -65,7 +65,7 @@ class OpenInViewTests extends PostgresTestSupport {
 	@BeforeEach
 	void loadAnItemThatBecomesStale() {
 		this.jdbc.sql(
-				"truncate item, customer, account cascade; insert into item (id, amount) select generate_series(1, 51), 0")
+				"truncate item, article, customer, account cascade; insert into item (id, amount) select generate_series(1, 51), 0")
 			.update();
 		this.openInView.preHandle(this.request);
 		this.item = this.entities.find(Item.class, 7);
@@ -92,13 +92,8 @@ class OpenInViewTests extends PostgresTestSupport {
 	}
 
 	@Test
-	void callersEntityRemainsManagedAndItsCollectionsAreReloaded() {
-		assertThat(this.item.tags).isEmpty();
-		this.jdbc.sql("insert into item_tags (item_id, tags) values (7, 'sale')").update();
+	void callersEntityRemainsManaged() {
 		this.stock.restock(() -> this.item.amount++);
-		List<String> tags = List.copyOf(this.item.tags);
-		this.jdbc.sql("delete from item_tags").update();
-		assertThat(tags).containsExactly("sale");
 		assertThat(amount()).isEqualTo(11);
 	}
 
@@ -116,18 +111,6 @@ class OpenInViewTests extends PostgresTestSupport {
 	void deletedEntityIsNotFoundUnderTheLock() {
 		this.jdbc.sql("delete from item").update();
 		this.stock.restock(() -> assertThat(this.entities.find(Item.class, 7)).isNull());
-	}
-
-	@ParameterizedTest
-	@ValueSource(ints = { 6, 8 })
-	void parentOfADeletedEntityRemainsManaged(int part) {
-		this.jdbc.sql("update item set parent = 7 where id = ?").param(part).update();
-		assertThat(this.item.parts).hasSize(1);
-		this.jdbc.sql("delete from item where parent = 7").update();
-		this.locks.acquire("stock").close();
-		this.transactions.execute((status) -> this.item.amount++);
-		assertThat(amount()).isEqualTo(11);
-		assertThat(this.entities.find(Item.class, 7).parts).isEmpty();
 	}
 
 	@Test
@@ -195,33 +178,14 @@ class OpenInViewTests extends PostgresTestSupport {
 	}
 
 	@Test
-	void referencesToLazyCollectionsRemainUsable() {
-		List<String> tags = this.item.tags;
-		List<Item> parts = this.item.parts;
-		this.jdbc.sql("update item set parent = 7 where id = 8").update();
-		this.stock.restock(() -> tags.add("sale"));
-		assertThat(parts).hasSize(1).isSameAs(this.item.parts);
-		assertThat(this.jdbc.sql("select tags from item_tags").query(String.class).list()).containsExactly("sale");
-	}
-
-	@Test
-	void loadedCollectionRemainsReadableAfterItsEntityIsDetached() {
-		assertThat(this.item.tags).isEmpty();
-		this.jdbc.sql("insert into item_tags (item_id, tags) values (7, 'sale')").update();
-		this.locks.acquire("stock").close();
-		this.entities.clear();
-		assertThat(this.item.tags).containsExactly("sale");
-	}
-
-	@Test
-	void changeToAReplacedCollectionIsReported(CapturedOutput output) {
-		List<String> tags = this.item.tags;
+	void changeToACollectionThatWasLoadedBeforeTheLockIsSaved(CapturedOutput output) {
+		this.jdbc.sql("insert into article (id) values (1)").update();
+		List<String> tags = this.entities.find(Article.class, 1).tags;
 		assertThat(tags).isEmpty();
-		assertThat(this.item.parts).isEmpty();
-		this.stock.restock(() -> tags.add("sale"));
-		completeRequest();
-		this.openInView.preHandle(this.request);
-		assertThat(output).contains("Item.tags was not saved").doesNotContain("Item.parts was not saved");
+		this.locks.acquire("stock").close();
+		this.transactions.execute((status) -> tags.add("sale"));
+		assertThat(this.jdbc.sql("select tags from article_tags").query(String.class).list()).containsExactly("sale");
+		assertThat(output).contains("may be stale", "Article has a collection");
 	}
 
 	@Test
@@ -244,19 +208,23 @@ class OpenInViewTests extends PostgresTestSupport {
 
 		int amount;
 
-		@ElementCollection
-		List<String> tags;
-
-		@OneToMany(cascade = CascadeType.ALL)
-		@JoinColumn(name = "parent")
-		List<Item> parts;
-
 		@ManyToOne
 		Account supplier;
 
 		public int getAmount() {
 			return this.amount;
 		}
+
+	}
+
+	@Entity(name = "Article")
+	static class Article {
+
+		@Id
+		int id;
+
+		@ElementCollection
+		List<String> tags;
 
 	}
 
