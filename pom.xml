@@ -52,6 +52,7 @@
 		<!-- The library is generated and compiled for this one: such code also runs with later versions, but not with earlier ones. -->
 		<oldest-protobuf.version>3.25.5</oldest-protobuf.version>
 		<protobuf-plugin.version>3.10.2</protobuf-plugin.version>
+		<bucket4j.version>8.19.0</bucket4j.version>
 		<shedlock.version>7.10.1</shedlock.version>
 		<!-- 5.1 requires Boot 4.2. -->
 		<spring-cloud-commons.version>5.0.5</spring-cloud-commons.version>
@@ -159,6 +160,11 @@
 				<groupId>com.tngtech.archunit</groupId>
 				<artifactId>archunit</artifactId>
 				<version>${archunit.version}</version>
+			</dependency>
+			<dependency>
+				<groupId>com.bucket4j</groupId>
+				<artifactId>bucket4j_jdk17-core</artifactId>
+				<version>${bucket4j.version}</version>
 			</dependency>
 			<dependency>
 				<groupId>net.javacrumbs.shedlock</groupId>

@@ -99,6 +99,10 @@ import org.springframework.util.unit.DataSize;
  * @param metadata Limits of the key-value store.
  * @param retryQueue Settings for the retry queue, which holds submitted changes until
  * they are committed.
+ * @param web Settings that HTTP sessions, STOMP messages and rate limits have in common.
+ * @param sessions Settings for HTTP sessions.
+ * @param rateLimits Settings for rate limits with Bucket4j.
+ * @param localState Settings for the report of state that is local to each instance.
  * @param security Authentication between instances.
  */
 @ConfigurationProperties(ClusterProperties.PREFIX)
@@ -113,7 +117,9 @@ record ClusterProperties(@DefaultValue("true") boolean enabled, @DefaultValue("a
 		@DefaultValue("9s") Duration heartbeatTimeout, @DefaultValue List<String> caches, @DefaultValue Member member,
 		@DefaultValue Discovery discovery, @DefaultValue Feed feed, @DefaultValue Server server,
 		@DefaultValue Events events, @DefaultValue Jobs jobs, @DefaultValue Client client,
-		@DefaultValue Metadata metadata, @DefaultValue RetryQueue retryQueue, @DefaultValue Security security) {
+		@DefaultValue Metadata metadata, @DefaultValue RetryQueue retryQueue, @DefaultValue Web web,
+		@DefaultValue Sessions sessions, @DefaultValue RateLimits rateLimits, @DefaultValue LocalState localState,
+		@DefaultValue Security security) {
 
 	static final String PREFIX = "submarine.cluster";
 
@@ -295,6 +301,71 @@ record ClusterProperties(@DefaultValue("true") boolean enabled, @DefaultValue("a
 	 * to 16MB.
 	 */
 	record RetryQueue(@Nullable Path journal, @DefaultValue("10000") int maxSubmissions, @Nullable DataSize maxSize) {
+
+	}
+
+	/**
+	 * Settings that HTTP sessions, STOMP messages and rate limits have in common.
+	 *
+	 * @param namespace Name that separates the HTTP sessions, STOMP destinations and rate
+	 * limits of applications that share a cluster. Defaults to the application name.
+	 */
+	record Web(@Nullable String namespace) {
+
+	}
+
+	/**
+	 * Settings for HTTP sessions.
+	 *
+	 * @param enabled Whether to store HTTP sessions in the cluster when Spring Session is
+	 * on the class path.
+	 * @param maxSize Maximum amount of memory for the sessions of authenticated users.
+	 * When the limit is reached, new logins fail. Defaults to one quarter of the maximum
+	 * store size, and is additional to it. The value configured on the Raft leader
+	 * applies to the whole cluster.
+	 * @param anonymousMaxSize Maximum amount of memory for sessions without an
+	 * authenticated user. When the limit is reached, the sessions that expire first are
+	 * evicted. Defaults to one sixteenth of the maximum store size, and is additional to
+	 * it. The value configured on the Raft leader applies to the whole cluster.
+	 * @param maxStaleness Maximum time without contact with a Raft leader during which
+	 * sessions are read from a server's local data. A partitioned instance can accept a
+	 * revoked login for this long. Set to 0 to disable local reads.
+	 * @param finalBackupMaxSize Maximum total size of the sessions that are saved in the
+	 * database when the last instance stops in database mode. If the sessions are larger,
+	 * none are saved. Set to 0 to never store sessions in the database.
+	 */
+	record Sessions(@DefaultValue("true") boolean enabled, @Nullable DataSize maxSize,
+			@Nullable DataSize anonymousMaxSize, @DefaultValue("30s") Duration maxStaleness,
+			@DefaultValue("16MB") DataSize finalBackupMaxSize) {
+
+	}
+
+	/**
+	 * Settings for rate limits with Bucket4j.
+	 *
+	 * @param enabled Whether to provide a Bucket4j proxy manager when Bucket4j is on the
+	 * class path.
+	 * @param maxSize Maximum amount of memory for buckets. When the limit is reached, the
+	 * buckets that are closest to being refilled are evicted. Defaults to one sixteenth
+	 * of the maximum store size, and is additional to it. The value configured on the
+	 * Raft leader applies to the whole cluster.
+	 * @param timeout Maximum time for which a call to a bucket waits for the cluster
+	 * before it uses a local bucket.
+	 */
+	record RateLimits(@DefaultValue("true") boolean enabled, @Nullable DataSize maxSize,
+			@DefaultValue("2s") Duration timeout) {
+
+	}
+
+	/**
+	 * Settings for the report of state that is local to each instance.
+	 *
+	 * @param enabled Whether to report the state that is local to each instance when a
+	 * second instance of the application joins the cluster.
+	 * @param ignore IDs of the findings to omit from the report, such as 'scheduled' for
+	 * all local scheduled methods or 'cache:countries' for one cache.
+	 */
+	record LocalState(@DefaultValue("true") boolean enabled, @DefaultValue List<String> ignore) {
 
 	}
 

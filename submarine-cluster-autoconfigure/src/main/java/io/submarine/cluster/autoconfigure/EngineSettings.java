@@ -106,6 +106,7 @@ final class EngineSettings {
 				.localReadsWithoutQuorum(this.properties.onQuorumLoss() == OnQuorumLoss.DEGRADE)
 				.reportInterval(this.options.reportInterval)
 				.limits(limits())
+				.finalBackupMaxSessionBytes(this.properties.sessions().finalBackupMaxSize().toBytes())
 				.snapshots(new SnapshotPolicy.Triggers(this.options.snapshotInterval,
 						positive("server.snapshot-log-size", this.properties.server().snapshotLogSize().toBytes()),
 						SnapshotPolicy.Triggers.DEFAULT.replayCost()))
@@ -242,6 +243,10 @@ final class EngineSettings {
 			.setMaxLeases((int) positive("metadata.max-leases", metadata.maxLeases()))
 			.setFeedMaxItems(positive("feed.max-items", this.properties.feed().maxItems()))
 			.setFeedMaxBytes(positiveIfSet("feed.max-size", this.properties.feed().maxSize()))
+			.setSessionsBytes(positiveIfSet("sessions.max-size", this.properties.sessions().maxSize()))
+			.setAnonymousSessionsBytes(
+					positiveIfSet("sessions.anonymous-max-size", this.properties.sessions().anonymousMaxSize()))
+			.setRateLimitsBytes(positiveIfSet("rate-limits.max-size", this.properties.rateLimits().maxSize()))
 			.setMaxSessionWindow((int) positive("client.max-pending", this.properties.client().maxPending()))
 			.build();
 	}

@@ -35,6 +35,7 @@ import io.submarine.cluster.internal.event.EventSource;
 import io.submarine.cluster.internal.job.JobControl;
 import io.submarine.cluster.internal.job.Jobs;
 import io.submarine.cluster.internal.lock.TicketLocks;
+import io.submarine.cluster.internal.quota.TransientEntries;
 import io.submarine.cluster.internal.registration.ClusterRegistration;
 import io.submarine.cluster.internal.registration.ClusterRegistration.Registrant;
 import io.submarine.cluster.internal.registration.HeartbeatSettings;
@@ -90,6 +91,8 @@ public final class ClusterNode implements EventSource {
 	private final ClusterEventTemplate events;
 
 	private final TicketLocks locks;
+
+	private final TransientEntries transientEntries;
 
 	private final Jobs jobs;
 
@@ -157,6 +160,7 @@ public final class ClusterNode implements EventSource {
 		closeLater.accept(this.locks::stop);
 		this.jobs = new Jobs(this.client, this.locks, self::id, timeout, settings.maxJobDelay(),
 				settings.longRunThreshold());
+		this.transientEntries = new TransientEntries(this.client, timeout, settings.client().maxPending());
 		this.jobControl = new JobControl(this.jobs);
 		this.events = application.events(this.client, self::id);
 		this.metadata = application.metadata(this.client);
@@ -242,6 +246,10 @@ public final class ClusterNode implements EventSource {
 	@Override
 	public ClusterJobs jobs() {
 		return this.jobControl;
+	}
+
+	public TransientEntries transientEntries() {
+		return this.transientEntries;
 	}
 
 	public Jobs localJobs() {

@@ -39,7 +39,27 @@ public final class Keys {
 	 */
 	public static final String JOBS = RESERVED + "/jobs/";
 
+	/**
+	 * The key prefix of transient entries. They count toward a {@link Quota} instead of
+	 * the store size, and their changes take no revision and never enter the change feed.
+	 */
+	public static final String TRANSIENT = RESERVED + "/transient/";
+
+	/**
+	 * The key prefix of the transient entries that store HTTP sessions.
+	 */
+	public static final String HTTP_SESSIONS = TRANSIENT + "sessions/";
+
 	private Keys() {
+	}
+
+	/**
+	 * Returns whether a key or prefix refers to transient entries.
+	 * @param key a key or a prefix
+	 * @return {@code true} if it starts with {@link #TRANSIENT}
+	 */
+	public static boolean isTransient(String key) {
+		return key.startsWith(TRANSIENT);
 	}
 
 	/**

@@ -46,7 +46,7 @@ final class Backup {
 		if (state.dataSet() == 0) {
 			throw refused("this server has no data yet", null);
 		}
-		return SnapshotWriter.stream(state);
+		return SnapshotWriter.stream(state.forBackup());
 	}
 
 	private static void awaitAcknowledgedChanges(ServerRuntime server) {

@@ -27,6 +27,8 @@ import io.submarine.cluster.internal.protocol.FailureText;
 import io.submarine.cluster.internal.protocol.Limits;
 import io.submarine.cluster.internal.protocol.OperationResult;
 import io.submarine.cluster.internal.protocol.Query;
+import io.submarine.cluster.internal.protocol.Quota;
+import io.submarine.cluster.internal.protocol.Quotas;
 import io.submarine.cluster.internal.protocol.Reply;
 import io.submarine.cluster.internal.protocol.RequestRefusals;
 import io.submarine.cluster.internal.protocol.ServerReport;
@@ -290,6 +292,12 @@ final class RaftStateMachine extends StateMachineAdapter {
 				limits.setFeedMaxBytes(reports.minimum(servers, (report) -> report.getStoreBytes() / STORE_PER_FEED,
 						limits.getFeedMaxBytes()));
 			}
+			// Set every quota, so that it returns to its default when its property is
+			// removed.
+			Limits quotas = configured.toBuilder().setMaxStoreBytes(limits.getMaxStoreBytes()).build();
+			limits.setSessionsBytes(Quotas.maxBytes(Quota.SESSIONS, quotas))
+				.setAnonymousSessionsBytes(Quotas.maxBytes(Quota.ANONYMOUS_SESSIONS, quotas))
+				.setRateLimitsBytes(Quotas.maxBytes(Quota.RATE_LIMITS, quotas));
 		}
 		int level = Math.max(state.formatLevel(),
 				Math.min((int) reports.minimum(servers, ServerReport::getFormatLevel, state.formatLevel()),

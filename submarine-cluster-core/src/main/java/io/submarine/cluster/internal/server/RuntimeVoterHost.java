@@ -65,7 +65,7 @@ final class RuntimeVoterHost implements VoterHost {
 		// other servers must always be sufficient.
 		Limits configured = this.server.settings.limits();
 		long neededBytes = (configured != null && configured.getMaxStoreBytes() == 0)
-				? Math.min(state.storeBytes(), state.limits().getMaxStoreBytes()) : 0;
+				? Math.min(state.storeBytes() + state.transientBytes(), state.limits().getMaxStoreBytes()) : 0;
 		return new Store(state.dataSet() != 0, state.formatLevel(), neededBytes, state.revision());
 	}
 

@@ -42,6 +42,8 @@ import org.jspecify.annotations.Nullable;
  * @param storeShare the size in bytes of the largest key-value store that fits in this
  * server's heap, alongside a change feed of a quarter of that size. If {@code limits}
  * sets no store size, the smallest value among the servers applies
+ * @param finalBackupMaxSessionBytes the size in bytes up to which the final backup in
+ * database mode includes the HTTP sessions
  * @param snapshots the conditions that trigger a snapshot
  * @param writes the limits for writes that are queued on the leader
  * @param minFreeDisk the number of bytes of disk space to keep free in addition to the
@@ -55,15 +57,15 @@ import org.jspecify.annotations.Nullable;
 public record ServerSettings(String cluster, ServerAddress self, List<ServerAddress> peers, Path dataDirectory,
 		ServerAddress bind, Duration electionTimeout, Duration stallTimeout, Duration quorumLossAfter,
 		Duration recoveryDelay, boolean localReadsWithoutQuorum, Duration reportInterval, int formatLevel,
-		@Nullable Limits limits, long storeShare, SnapshotPolicy.Triggers snapshots, GroupCommit.Limits writes,
-		long minFreeDisk, @Nullable Path restoreFrom, @Nullable InstanceSettings instance,
+		@Nullable Limits limits, long storeShare, long finalBackupMaxSessionBytes, SnapshotPolicy.Triggers snapshots,
+		GroupCommit.Limits writes, long minFreeDisk, @Nullable Path restoreFrom, @Nullable InstanceSettings instance,
 		Consumer<NodeOptions> nodeOptions) {
 
 	/**
 	 * The ratio between the maximum heap size and the default size limit of the key-value
-	 * store. The rest of the heap is needed for the change feed, the application and the
-	 * garbage collector, and for loading a snapshot while the previous state is still in
-	 * use.
+	 * store. The rest of the heap is needed for the change feed, the transient entries,
+	 * the application and the garbage collector, and for loading a snapshot while the
+	 * previous state is still in use.
 	 */
 	private static final int HEAP_PER_STORE = 4;
 
@@ -105,6 +107,9 @@ public record ServerSettings(String cluster, ServerAddress self, List<ServerAddr
 					.formatted(quorumLossAfter, electionTimeout));
 		check(reportInterval.toMillis() >= 1,
 				"reportInterval is %s, but must be at least 1 ms".formatted(reportInterval));
+		check(finalBackupMaxSessionBytes >= 0,
+				"submarine.cluster.sessions.final-backup-max-size is %s, but must not be negative"
+					.formatted(finalBackupMaxSessionBytes));
 		check(minFreeDisk >= 0,
 				"submarine.cluster.min-free-disk is %s, but must not be negative".formatted(minFreeDisk));
 	}
@@ -165,6 +170,8 @@ public record ServerSettings(String cluster, ServerAddress self, List<ServerAddr
 
 		private long storeShare = Math.min(DefaultLimits.limits().getMaxStoreBytes(),
 				Runtime.getRuntime().maxMemory() / HEAP_PER_STORE);
+
+		private long finalBackupMaxSessionBytes = 16L << 20;
 
 		private SnapshotPolicy.Triggers snapshots = SnapshotPolicy.Triggers.DEFAULT;
 
@@ -276,6 +283,15 @@ public record ServerSettings(String cluster, ServerAddress self, List<ServerAddr
 		}
 
 		/**
+		 * Sets the size up to which the final backup includes the HTTP sessions. Defaults
+		 * to 16 MiB.
+		 */
+		public Builder finalBackupMaxSessionBytes(long bytes) {
+			this.finalBackupMaxSessionBytes = bytes;
+			return this;
+		}
+
+		/**
 		 * Sets the conditions that trigger a snapshot. Defaults to
 		 * {@link SnapshotPolicy.Triggers#DEFAULT}.
 		 */
@@ -341,8 +357,8 @@ public record ServerSettings(String cluster, ServerAddress self, List<ServerAddr
 							: Duration.ofMillis(Math.max(5000, 7 * this.electionTimeout.toMillis())),
 					(this.quorumLossAfter != null) ? this.quorumLossAfter : this.electionTimeout.multipliedBy(4),
 					this.recoveryDelay, this.localReadsWithoutQuorum, this.reportInterval, this.formatLevel,
-					this.limits, this.storeShare, this.snapshots, this.writes, this.minFreeDisk, this.restoreFrom,
-					this.instance, this.nodeOptions);
+					this.limits, this.storeShare, this.finalBackupMaxSessionBytes, this.snapshots, this.writes,
+					this.minFreeDisk, this.restoreFrom, this.instance, this.nodeOptions);
 		}
 
 	}

@@ -15,14 +15,18 @@ import io.submarine.cluster.internal.protocol.ExpiryTime;
 import io.submarine.cluster.internal.protocol.FeedChunk;
 import io.submarine.cluster.internal.protocol.FeedItem;
 import io.submarine.cluster.internal.protocol.FeedRequest;
+import io.submarine.cluster.internal.protocol.Keys;
 import io.submarine.cluster.internal.protocol.Limits;
 import io.submarine.cluster.internal.protocol.ListResult;
+import io.submarine.cluster.internal.protocol.Quotas;
 import io.submarine.cluster.internal.state.ClusterState;
+import io.submarine.cluster.internal.stats.QuotaUsage;
 import io.submarine.cluster.internal.stats.ReplicaView;
 
 /**
  * Exposes an immutable {@link ClusterState} as a read-only {@link ReplicaView} for
- * operators.
+ * operators. The view omits transient entries, because they contain session IDs and
+ * tokens.
  */
 final class StateView implements ReplicaView {
 
@@ -56,6 +60,11 @@ final class StateView implements ReplicaView {
 	}
 
 	@Override
+	public List<QuotaUsage> quotas() {
+		return Quotas.ALL.stream().map(this.state::quota).toList();
+	}
+
+	@Override
 	public long feedFirstRevision() {
 		return this.state.feedFirstRevision();
 	}
@@ -80,7 +89,8 @@ final class StateView implements ReplicaView {
 
 	@Override
 	public Page entries(String prefix, String after, int limit, boolean values) {
-		ListResult page = this.state.list(prefix, after, limit);
+		ListResult page = Keys.isTransient(prefix) ? ListResult.getDefaultInstance()
+				: this.state.list(prefix, after, limit);
 		List<StoredEntry> entries = page.getEntriesList().stream().map((entry) -> entry(entry, values)).toList();
 		return new Page(entries, page.getMore() ? entries.get(entries.size() - 1).key() : null);
 	}

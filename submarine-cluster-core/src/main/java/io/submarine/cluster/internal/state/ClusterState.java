@@ -6,14 +6,18 @@ import io.submarine.cluster.internal.protocol.Entry;
 import io.submarine.cluster.internal.protocol.FeedChunk;
 import io.submarine.cluster.internal.protocol.FeedRequest;
 import io.submarine.cluster.internal.protocol.Gap;
+import io.submarine.cluster.internal.protocol.Keys;
 import io.submarine.cluster.internal.protocol.Limits;
 import io.submarine.cluster.internal.protocol.ListResult;
 import io.submarine.cluster.internal.protocol.MemberStatus;
 import io.submarine.cluster.internal.protocol.MembersResult;
 import io.submarine.cluster.internal.protocol.Query;
 import io.submarine.cluster.internal.protocol.QueryReply;
+import io.submarine.cluster.internal.protocol.Quota;
+import io.submarine.cluster.internal.protocol.Quotas;
 import io.submarine.cluster.internal.protocol.ScanPage;
 import io.submarine.cluster.internal.protocol.ScanRequest;
+import io.submarine.cluster.internal.stats.QuotaUsage;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePMap;
 import org.pcollections.TreePSet;
@@ -47,6 +51,8 @@ public final class ClusterState {
 
 	final TreePSet<Expiry> expiries;
 
+	final TransientStore transients;
+
 	final TreePMap<Long, Lease> leases;
 
 	final long nextLeaseId;
@@ -75,6 +81,7 @@ public final class ClusterState {
 		this.limits = draft.limits;
 		this.entries = draft.entries;
 		this.expiries = draft.expiries;
+		this.transients = draft.transients;
 		this.leases = draft.leases;
 		this.nextLeaseId = draft.nextLeaseId;
 		this.sessions = draft.sessions;
@@ -101,8 +108,8 @@ public final class ClusterState {
 
 	/**
 	 * Returns the initial state of a new data set that is created from this state by a
-	 * restore or a recovery. Leases, sessions, the entries attached to them, and the
-	 * change feed are dropped.
+	 * restore or a recovery. Leases, sessions, the entries attached to them, transient
+	 * entries, and the change feed are dropped.
 	 * <p>
 	 * Revisions and lease IDs jump forward to the current time in microseconds. The old
 	 * cluster may have advanced beyond this state, and applications may still remember
@@ -112,6 +119,18 @@ public final class ClusterState {
 	 * @return the initial state of the new data set
 	 */
 	public ClusterState restored(long newDataSet, long nowMillis) {
+		return restored(newDataSet, nowMillis, false);
+	}
+
+	/**
+	 * Like {@link #restored(long, long)}, but can keep the transient entries.
+	 * @param newDataSet the ID of the new data set, or 0 to let the first command set it
+	 * @param nowMillis the current system time
+	 * @param complete whether this state is known to contain every acknowledged write.
+	 * Only then are transient entries kept, because an older state would undo logouts.
+	 * @return the initial state of the new data set
+	 */
+	public ClusterState restored(long newDataSet, long nowMillis, boolean complete) {
 		Draft draft = new Draft(this.cluster);
 		draft.timeMillis = Math.max(this.timeMillis, nowMillis - this.wallOffsetMillis);
 		draft.wallOffsetMillis = nowMillis - draft.timeMillis;
@@ -122,12 +141,68 @@ public final class ClusterState {
 		draft.formatLevel = this.formatLevel;
 		draft.dataSet = newDataSet;
 		draft.limits = this.limits;
+		draft.transients = complete ? this.transients.withEndedSessions(0) : TransientStore.EMPTY;
 		for (Entry entry : this.entries.values()) {
 			if (entry.getLeaseId() == 0) {
 				draft.replace(entry.getKey(), null, entry);
 			}
 		}
 		return new ClusterState(draft);
+	}
+
+	/**
+	 * Returns this state without transient entries, so that a backup contains no session
+	 * IDs or tokens.
+	 * @return the state to write to a backup
+	 */
+	public ClusterState forBackup() {
+		return forFinalBackup(0);
+	}
+
+	/**
+	 * Returns the state for the backup of a cluster that accepts no further writes. Its
+	 * only transient entries are the sessions of authenticated users.
+	 * @param maxSessionBytes the usage of {@link Quota#SESSIONS} above which all sessions
+	 * are omitted
+	 * @return the state to write to the backup
+	 */
+	public ClusterState forFinalBackup(long maxSessionBytes) {
+		Draft draft = new Draft(this);
+		draft.transients = TransientStore.EMPTY;
+		TransientStore.Usage usage = this.transients.usage(Quota.SESSIONS);
+		if (usage.bytes() <= maxSessionBytes) {
+			usage.expiries().forEach((expiry) -> draft.replace(expiry.key(), null, get(expiry.key())));
+		}
+		return new ClusterState(draft);
+	}
+
+	/**
+	 * Returns the usage of a quota.
+	 * @param quota one of {@link Quotas#ALL}
+	 * @return the usage
+	 */
+	public QuotaUsage quota(Quota quota) {
+		TransientStore.Usage usage = this.transients.usage(quota);
+		return new QuotaUsage(Quotas.label(quota), usage.expiries().size(), usage.bytes(),
+				Quotas.maxBytes(quota, this.limits), usage.evictions(), usage.rejections());
+	}
+
+	/**
+	 * Returns the memory usage of all transient entries, which is not included in
+	 * {@link #storeBytes()}.
+	 * @return the size in bytes
+	 */
+	public long transientBytes() {
+		return this.transients.bytes();
+	}
+
+	/**
+	 * Returns the number of the most recent {@link EndedSession}.
+	 * @return the number, or 0 if no HTTP session has expired or been evicted in this
+	 * data set
+	 */
+	public long endedSessionCount() {
+		return this.transients.endedSessions();
 	}
 
 	/**
@@ -209,11 +284,12 @@ public final class ClusterState {
 	 */
 	public long snapshotBytes() {
 		// Allow up to 16 bytes per record for its framing and its number.
-		return this.encodedBytes + this.feed.bytes() + 16 * (storeSize() + this.feed.size());
+		return this.encodedBytes + this.feed.bytes() + transientBytes() + 16 * (storeSize() + this.feed.size());
 	}
 
 	/**
-	 * Returns the number of entries, including those under {@code _cluster/}.
+	 * Returns the number of entries, including those under {@code _cluster/} but
+	 * excluding transient entries.
 	 * @return the number
 	 */
 	public int entryCount() {
@@ -226,7 +302,15 @@ public final class ClusterState {
 	 * @return the entry, or {@code null} if the key does not exist
 	 */
 	public @Nullable Entry get(String key) {
-		return this.entries.get(key);
+		return entriesFor(key).get(key);
+	}
+
+	/**
+	 * Returns the map that contains the given key or prefix. A shorter prefix, such as
+	 * {@code _cluster/}, therefore never selects transient entries.
+	 */
+	TreePMap<String, Entry> entriesFor(String key) {
+		return Keys.isTransient(key) ? this.transients.entries() : this.entries;
 	}
 
 	/**
@@ -361,7 +445,9 @@ public final class ClusterState {
 	 * time to live
 	 */
 	public long nextExpiryMillis() {
-		return this.expiries.isEmpty() ? Long.MAX_VALUE : this.expiries.first().atMillis();
+		long next = this.expiries.isEmpty() ? Long.MAX_VALUE : this.expiries.first().atMillis();
+		Expiry nextTransient = this.transients.nextExpiry();
+		return (nextTransient != null) ? Math.min(next, nextTransient.atMillis()) : next;
 	}
 
 	/**

@@ -53,7 +53,7 @@ public final class ClusterStateMachine {
 						RejectedException.of(Failure.Code.INTERNAL, command.getOperationCase().name())));
 			}
 		}
-		return new Applied(draft.toState(), replies, faults);
+		return new Applied(draft.toState(), replies, faults, draft.endedSessions);
 	}
 
 	/**
@@ -63,8 +63,10 @@ public final class ClusterStateMachine {
 	 * @param replies one reply per command, in order
 	 * @param faults the exceptions that caused {@code INTERNAL} replies, which the caller
 	 * should log. They indicate bugs in the state machine, so the list is normally empty.
+	 * @param endedSessions the HTTP sessions that expired or were evicted, in order
 	 */
-	public record Applied(ClusterState state, List<Reply> replies, List<RuntimeException> faults) {
+	public record Applied(ClusterState state, List<Reply> replies, List<RuntimeException> faults,
+			List<EndedSession> endedSessions) {
 
 	}
 

@@ -48,6 +48,9 @@ final class ConfigureOperation {
 		rejectNegative("max_session_window", wanted.getMaxSessionWindow());
 		rejectNegative("reserve_bytes", wanted.getReserveBytes());
 		rejectNegative("reserve_leases", wanted.getReserveLeases());
+		rejectNegative("sessions_bytes", wanted.getSessionsBytes());
+		rejectNegative("anonymous_sessions_bytes", wanted.getAnonymousSessionsBytes());
+		rejectNegative("rate_limits_bytes", wanted.getRateLimitsBytes());
 		draft.limits = draft.limits.toBuilder()
 			.mergeFrom(wanted)
 			.setUnknownFields(UnknownFieldSet.getDefaultInstance())

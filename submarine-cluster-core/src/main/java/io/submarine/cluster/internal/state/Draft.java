@@ -11,6 +11,7 @@ import io.submarine.cluster.internal.protocol.FeedItem;
 import io.submarine.cluster.internal.protocol.Keys;
 import io.submarine.cluster.internal.protocol.Limits;
 import io.submarine.cluster.internal.protocol.MemberStatus;
+import io.submarine.cluster.internal.protocol.Quota;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePMap;
 import org.pcollections.TreePSet;
@@ -41,6 +42,19 @@ final class Draft {
 	TreePMap<String, Entry> entries;
 
 	TreePSet<Expiry> expiries;
+
+	TransientStore transients;
+
+	/**
+	 * The HTTP sessions that have expired or were evicted during this batch.
+	 */
+	final List<EndedSession> endedSessions = new ArrayList<>();
+
+	/**
+	 * The keys of the transient entries that the current command has written, which must
+	 * not be evicted to make room for that command.
+	 */
+	final List<String> writtenTransients = new ArrayList<>();
 
 	TreePMap<Long, Lease> leases;
 
@@ -129,6 +143,7 @@ final class Draft {
 		this.limits = DefaultLimits.limits();
 		this.entries = TreePMap.empty();
 		this.expiries = TreePSet.empty();
+		this.transients = TransientStore.EMPTY;
 		this.leases = TreePMap.empty();
 		this.nextLeaseId = 1;
 		this.sessions = TreePMap.empty();
@@ -146,6 +161,7 @@ final class Draft {
 		this.limits = before.limits();
 		this.entries = before.entries;
 		this.expiries = before.expiries;
+		this.transients = before.transients;
 		this.leases = before.leases;
 		this.nextLeaseId = before.nextLeaseId;
 		this.sessions = before.sessions;
@@ -178,6 +194,18 @@ final class Draft {
 		this.needsSpace = false;
 		this.needsReserve = false;
 		this.copiedBytes = 0;
+		this.writtenTransients.clear();
+	}
+
+	@Nullable Entry get(String key) {
+		return (Keys.isTransient(key) ? this.transients.entries() : this.entries).get(key);
+	}
+
+	/**
+	 * Returns the number of bytes that a quota used before the current command.
+	 */
+	long quotaBytesBefore(Quota quota) {
+		return Objects.requireNonNull(this.before).transients.usage(quota).bytes();
 	}
 
 	/**
@@ -214,6 +242,8 @@ final class Draft {
 		this.needsSpace = false;
 		this.needsReserve = false;
 		this.copiedBytes = 0;
+		this.writtenTransients.clear();
+		this.endedSessions.removeIf((ended) -> ended.number() > this.transients.endedSessions());
 		this.last = null;
 		this.items.subList((int) (this.revision - this.feed.last()), this.items.size()).clear();
 	}
@@ -225,6 +255,7 @@ final class Draft {
 		this.limits = source.limits;
 		this.entries = source.entries;
 		this.expiries = source.expiries;
+		this.transients = source.transients;
 		this.leases = source.leases;
 		this.nextLeaseId = source.nextLeaseId;
 		this.sessions = source.sessions;
@@ -271,6 +302,10 @@ final class Draft {
 	 * @param next the new entry, or {@code null} to delete the entry
 	 */
 	void replace(String key, @Nullable Entry present, @Nullable Entry next) {
+		if (Keys.isTransient(key)) {
+			this.transients = this.transients.replace(key, present, next);
+			return;
+		}
 		// Represent a missing entry by the default instance, in which all numeric fields
 		// are 0.
 		Entry before = (present != null) ? present : Entry.getDefaultInstance();

@@ -34,7 +34,7 @@ final class EntryOperations {
 
 	static PutResult put(Draft draft, Put put, boolean reserved) {
 		checkPut(draft, put, reserved);
-		Entry present = draft.entries.get(put.getKey());
+		Entry present = draft.get(put.getKey());
 		if (put.hasExpectedVersion()) {
 			checkVersion(put.getKey(), put.getExpectedVersion(), present);
 		}
@@ -44,7 +44,7 @@ final class EntryOperations {
 	static IncrementResult increment(Draft draft, Increment increment) {
 		String key = increment.getKey();
 		checkKey(key, false);
-		Entry present = draft.entries.get(key);
+		Entry present = draft.get(key);
 		// The leader deletes expired entries with a delay. An increment during that delay
 		// belongs to the next time window, and must not be deleted with the old counter.
 		if (present != null && present.getExpiresAtMillis() != 0 && present.getExpiresAtMillis() <= draft.timeMillis) {
@@ -78,7 +78,7 @@ final class EntryOperations {
 
 	static DeleteResult delete(Draft draft, Delete delete, boolean reserved) {
 		checkKey(delete.getKey(), reserved);
-		Entry present = draft.entries.get(delete.getKey());
+		Entry present = draft.get(delete.getKey());
 		if (delete.hasExpectedVersion()) {
 			checkVersion(delete.getKey(), delete.getExpectedVersion(), present);
 		}
@@ -95,6 +95,7 @@ final class EntryOperations {
 			throw RejectedException.invalid(Rule.ENTRY_TTL_RANGE, put.getKey(), put.getTtlMillis(),
 					Expiry.MAX_TTL_MILLIS);
 		}
+		TransientOperations.check(put);
 	}
 
 	/**
@@ -129,6 +130,9 @@ final class EntryOperations {
 	 * {@link #checkPut}.
 	 */
 	static PutResult write(Draft draft, Put put, @Nullable Entry present) {
+		if (Keys.isTransient(put.getKey())) {
+			return TransientOperations.write(draft, put, present);
+		}
 		draft.needSpaceFor(put.getKey());
 		// Represent a missing entry by the default instance, in which all numeric fields
 		// are 0.
@@ -173,6 +177,10 @@ final class EntryOperations {
 		if (present == null) {
 			return DeleteResult.getDefaultInstance();
 		}
+		if (Keys.isTransient(present.getKey())) {
+			draft.replace(present.getKey(), present, null);
+			return DeleteResult.newBuilder().setDeleted(true).build();
+		}
 		Ownership.checkDelete(draft, present);
 		long revision = draft.revision + 1;
 		remove(draft, present, Deletion.Cause.DELETED);
@@ -189,7 +197,7 @@ final class EntryOperations {
 			if (next.atMillis() > draft.timeMillis) {
 				return;
 			}
-			remove(draft, Objects.requireNonNull(draft.entries.get(next.key())), Deletion.Cause.EXPIRED);
+			remove(draft, Objects.requireNonNull(draft.get(next.key())), Deletion.Cause.EXPIRED);
 			draft.endFeedBatch();
 		}
 	}

@@ -3,6 +3,7 @@ package io.submarine.cluster.internal.state;
 import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.Failure;
 import io.submarine.cluster.internal.protocol.Failure.Rule;
+import io.submarine.cluster.internal.protocol.Quota;
 import io.submarine.cluster.internal.protocol.Reply;
 import org.jspecify.annotations.Nullable;
 
@@ -39,11 +40,15 @@ final class ExactlyOnce {
 
 	/**
 	 * Rolls back a rejected command and returns its failure reply. Only the session
-	 * changes, because it caches that reply for retries.
+	 * changes, because it caches that reply for retries, apart from the counter of a
+	 * quota that has rejected the command.
 	 */
 	static Reply reject(Draft draft, Command command, RejectedException refusal) {
 		draft.rollBack();
 		long bytesBefore = draft.storeBytes();
+		if (refusal.failure().getRule() == Rule.QUOTA_SIZE) {
+			draft.transients = draft.transients.count(Quota.valueOf(refusal.failure().getSubject()), 0, 1);
+		}
 		if (refusal.failure().hasFound()) {
 			draft.needSpaceForCopy(refusal.failure().getFound());
 		}

@@ -34,9 +34,13 @@ final class Operations {
 			case SESSION_CLOSE -> LeaseOperations.closeSession(draft, command.getSession());
 			case MEMBER_REPORT -> MemberOperations.report(draft, command.getMemberReport());
 			case CONFIGURE -> ConfigureOperation.apply(draft, command.getConfigure());
-			case EXPIRE -> EntryOperations.expire(draft);
+			case EXPIRE -> {
+				EntryOperations.expire(draft);
+				TransientOperations.expire(draft);
+			}
 			case OPERATION_NOT_SET -> throw RejectedException.unsupported("command");
 		}
+		TransientOperations.enforceQuotas(draft);
 		return reply;
 	}
 

@@ -143,7 +143,7 @@ final class Queries {
 	 * lookup.
 	 */
 	private static Iterable<Entry> entriesFrom(ClusterState state, String prefix, String after) {
-		TreePMap<String, Entry> entries = state.entries;
+		TreePMap<String, Entry> entries = state.entriesFor(prefix);
 		boolean resumed = after.compareTo(prefix) >= 0 && !after.isEmpty();
 		return (resumed ? entries.tailMap(after, false) : entries.tailMap(prefix, true)).values();
 	}

@@ -13,8 +13,11 @@ import io.submarine.cluster.internal.protocol.CachedReply;
 import io.submarine.cluster.internal.protocol.Entry;
 import io.submarine.cluster.internal.protocol.FeedItem;
 import io.submarine.cluster.internal.protocol.FormatLevel;
+import io.submarine.cluster.internal.protocol.Keys;
 import io.submarine.cluster.internal.protocol.LeaseRecord;
 import io.submarine.cluster.internal.protocol.MemberStatus;
+import io.submarine.cluster.internal.protocol.QuotaCounters;
+import io.submarine.cluster.internal.protocol.Quotas;
 import io.submarine.cluster.internal.protocol.SessionRecord;
 import io.submarine.cluster.internal.protocol.SnapshotHead;
 import io.submarine.cluster.internal.protocol.SnapshotRecord;
@@ -166,6 +169,12 @@ public final class SnapshotReader {
 		this.draft.formatLevel = head.getFormatLevel();
 		this.draft.dataSet = head.getDataSet();
 		this.draft.feed = RetainedFeed.after(head.getFeedTrimmedTo());
+		this.draft.transients = TransientStore.EMPTY.withEndedSessions(head.getEndedSessions());
+		for (QuotaCounters counters : head.getQuotasList()) {
+			check(Quotas.ALL.contains(counters.getQuota()), "the header record contains an unknown quota");
+			this.draft.transients = this.draft.transients.count(counters.getQuota(), counters.getEvictions(),
+					counters.getRejections());
+		}
 	}
 
 	private void add(LeaseRecord lease) throws SnapshotFormatException {
@@ -191,10 +200,11 @@ public final class SnapshotReader {
 	private void add(Entry entry) throws SnapshotFormatException {
 		String key = entry.getKey();
 		// The messages omit the key, because the health endpoint reports them.
-		check(!this.draft.entries.containsKey(key),
+		check(this.draft.get(key) == null,
 				"the key of the entry with revision " + entry.getModRevision() + " appears more than once");
 		check(entry.getLeaseId() == 0 || this.draft.leases.containsKey(entry.getLeaseId()),
 				"the entry with revision " + entry.getModRevision() + " is attached to a lease that does not exist");
+		check(!Keys.isTransient(key) || Quotas.ALL.contains(entry.getQuota()), "a transient entry has no valid quota");
 		this.draft.replace(key, null, entry);
 	}
 

@@ -8,6 +8,7 @@ import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Iterator;
+import java.util.List;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 
@@ -15,6 +16,8 @@ import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.WireFormat;
 import io.submarine.cluster.internal.protocol.CachedReply;
 import io.submarine.cluster.internal.protocol.LeaseRecord;
+import io.submarine.cluster.internal.protocol.QuotaCounters;
+import io.submarine.cluster.internal.protocol.Quotas;
 import io.submarine.cluster.internal.protocol.SessionRecord;
 import io.submarine.cluster.internal.protocol.SnapshotEnd;
 import io.submarine.cluster.internal.protocol.SnapshotHead;
@@ -139,6 +142,8 @@ public final class SnapshotWriter {
 				.setLimits(state.limits())
 				.setFormatLevel(state.formatLevel())
 				.setFeedTrimmedTo(state.feed.trimmedTo())
+				.setEndedSessions(state.endedSessionCount())
+				.addAllQuotas(counters(state.transients))
 				.setDataSet(state.dataSet())));
 		Stream<SnapshotRecord.Builder> leases = state.leases.entrySet()
 			.stream()
@@ -151,8 +156,8 @@ public final class SnapshotWriter {
 		Stream<SnapshotRecord.Builder> sessions = state.sessions.entrySet()
 			.stream()
 			.flatMap((session) -> records(session.getKey(), session.getValue()));
-		Stream<SnapshotRecord.Builder> entries = state.entries.values()
-			.stream()
+		Stream<SnapshotRecord.Builder> entries = Stream
+			.concat(state.entries.values().stream(), state.transients.entries().values().stream())
 			.map((entry) -> SnapshotRecord.newBuilder().setEntry(entry));
 		Stream<SnapshotRecord.Builder> members = state.statuses.values()
 			.stream()
@@ -160,6 +165,17 @@ public final class SnapshotWriter {
 		// Use concat instead of flatMap, whose iterator would buffer all records of one
 		// type in memory.
 		return Stream.of(leases, sessions, entries, members).reduce(head, Stream::concat);
+	}
+
+	private static List<QuotaCounters> counters(TransientStore transients) {
+		return Quotas.ALL.stream()
+			.map((quota) -> QuotaCounters.newBuilder()
+				.setQuota(quota)
+				.setEvictions(transients.usage(quota).evictions())
+				.setRejections(transients.usage(quota).rejections())
+				.build())
+			.filter((counters) -> counters.getEvictions() != 0 || counters.getRejections() != 0)
+			.toList();
 	}
 
 	/**

@@ -36,7 +36,7 @@ final class TransactionOperation {
 		check(draft, transaction, reserved);
 		boolean succeeded = transaction.getCompareList()
 			.stream()
-			.allMatch((compare) -> holds(compare, draft.entries.get(compare.getKey())));
+			.allMatch((compare) -> holds(compare, draft.get(compare.getKey())));
 		TransactionResult.Builder result = TransactionResult.newBuilder().setSucceeded(succeeded);
 		forEach(Part.OPERATION, succeeded ? transaction.getSuccessList() : transaction.getFailureList(),
 				(operation) -> result.addResults(run(draft, operation)));
@@ -146,10 +146,9 @@ final class TransactionOperation {
 	private static OperationResult run(Draft draft, Operation operation) {
 		OperationResult.Builder result = OperationResult.newBuilder();
 		switch (operation.getOperationCase()) {
-			case PUT -> result.setPut(
-					EntryOperations.write(draft, operation.getPut(), draft.entries.get(operation.getPut().getKey())));
-			case DELETE ->
-				result.setDelete(EntryOperations.erase(draft, draft.entries.get(operation.getDelete().getKey())));
+			case PUT ->
+				result.setPut(EntryOperations.write(draft, operation.getPut(), draft.get(operation.getPut().getKey())));
+			case DELETE -> result.setDelete(EntryOperations.erase(draft, draft.get(operation.getDelete().getKey())));
 			case GET -> result.setGet(get(draft, operation.getGet().getKey()));
 			case PUBLISH -> result.setPublish(PublishOperation.send(draft, operation.getPublish().getEvent()));
 			case OPERATION_NOT_SET -> throw RejectedException.unsupported("operation");
@@ -162,7 +161,7 @@ final class TransactionOperation {
 	 * is full, because the session caches the result, which contains a copy of the entry.
 	 */
 	private static GetResult get(Draft draft, String key) {
-		GetResult result = Queries.get(draft.entries.get(key));
+		GetResult result = Queries.get(draft.get(key));
 		if (result.hasEntry()) {
 			draft.needSpaceForCopy(result.getEntry());
 		}

@@ -20,6 +20,10 @@
  * revisions, followed by the retained items.</li>
  * </ol>
  * <p>
+ * Transient entries, which hold HTTP sessions and rate limits, skip the last step.
+ * {@code TransientOperations} keeps them in a separate {@code TransientStore} and
+ * enforces their quotas.
+ * <p>
  * {@link io.submarine.cluster.internal.state.SnapshotWriter} and
  * {@link io.submarine.cluster.internal.state.SnapshotReader} save and load a state as a
  * snapshot, which replaces the log up to that state.

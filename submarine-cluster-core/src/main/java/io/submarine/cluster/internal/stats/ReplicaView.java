@@ -27,6 +27,12 @@ public interface ReplicaView {
 	Limits limits();
 
 	/**
+	 * Returns the usage of the quotas for HTTP sessions and rate limits.
+	 * @return one element per quota
+	 */
+	List<QuotaUsage> quotas();
+
+	/**
 	 * Returns the revision of the oldest change that the change feed still retains.
 	 * @return the revision, or {@link #revision()} + 1 if the change feed is empty
 	 */

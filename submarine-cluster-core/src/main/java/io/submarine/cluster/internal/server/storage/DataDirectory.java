@@ -335,7 +335,9 @@ public final class DataDirectory implements AutoCloseable {
 	 */
 	private IdentityFile move(IdentityFile identity, ServerAddress self, SnapshotFiles snapshots) throws IOException {
 		IdentityFile moved = identity.moved(self);
-		Path old = replaceFiles(moved, read(identity, snapshots).restored(moved.dataSet(), Clock.SYSTEM.wallMillis()));
+		// The log of the only server contains every acknowledged write.
+		Path old = replaceFiles(moved,
+				read(identity, snapshots).restored(moved.dataSet(), Clock.SYSTEM.wallMillis(), true));
 		Path kept = this.root.resolve(BEFORE_MOVE);
 		DataReplacement.delete(kept);
 		logKept(Files.move(old, kept));

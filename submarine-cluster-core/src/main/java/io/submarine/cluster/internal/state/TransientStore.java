@@ -1,0 +1,115 @@
+package io.submarine.cluster.internal.state;
+
+import io.submarine.cluster.internal.protocol.Entry;
+import io.submarine.cluster.internal.protocol.Quota;
+import io.submarine.cluster.internal.protocol.Quotas;
+import org.jspecify.annotations.Nullable;
+import org.pcollections.TreePMap;
+import org.pcollections.TreePSet;
+
+/**
+ * The transient entries and the usage of their quotas. They are stored apart from the
+ * other entries, so that listings, backups and the store size exclude them without having
+ * to filter them. This class is immutable.
+ *
+ * @param entries the transient entries by key
+ * @param quotas the usage of each quota, except for quotas that are {@link Usage#UNUSED}
+ * @param endedSessions the number of HTTP sessions that have expired or were evicted
+ */
+record TransientStore(TreePMap<String, Entry> entries, TreePMap<Quota, Usage> quotas, long endedSessions) {
+
+	static final TransientStore EMPTY = new TransientStore(TreePMap.empty(), TreePMap.empty(), 0);
+
+	/**
+	 * The heap usage of an entry in addition to its key and value, including its place in
+	 * the expiry index.
+	 */
+	private static final long OVERHEAD = StoreCost.OVERHEAD + 64;
+
+	Usage usage(Quota quota) {
+		return this.quotas.getOrDefault(quota, Usage.UNUSED);
+	}
+
+	long bytes() {
+		return this.quotas.values().stream().mapToLong(Usage::bytes).sum();
+	}
+
+	/**
+	 * Returns the earliest expiry in any quota, or {@code null} if there are no entries.
+	 */
+	@Nullable Expiry nextExpiry() {
+		Expiry next = null;
+		for (Quota quota : Quotas.ALL) {
+			TreePSet<Expiry> expiries = usage(quota).expiries();
+			if (!expiries.isEmpty() && (next == null || expiries.first().compareTo(next) < 0)) {
+				next = expiries.first();
+			}
+		}
+		return next;
+	}
+
+	/**
+	 * Returns a store in which an entry is created, replaced or deleted. The two versions
+	 * of the entry may belong to different quotas.
+	 */
+	TransientStore replace(String key, @Nullable Entry present, @Nullable Entry next) {
+		TransientStore store = new TransientStore(
+				(next != null) ? this.entries.plus(key, next) : this.entries.minus(key), this.quotas,
+				this.endedSessions);
+		if (present != null) {
+			store = store.with(present.getQuota(), store.usage(present.getQuota()).minus(present));
+		}
+		return (next != null) ? store.with(next.getQuota(), store.usage(next.getQuota()).plus(next)) : store;
+	}
+
+	/**
+	 * Returns a store in which the given numbers are added to the counters of a quota.
+	 */
+	TransientStore count(Quota quota, long evictions, long rejections) {
+		Usage usage = usage(quota);
+		return with(quota, new Usage(usage.bytes(), usage.expiries(), usage.evictions() + evictions,
+				usage.rejections() + rejections));
+	}
+
+	TransientStore withEndedSessions(long count) {
+		return new TransientStore(this.entries, this.quotas, count);
+	}
+
+	private TransientStore with(Quota quota, Usage usage) {
+		return new TransientStore(this.entries,
+				usage.equals(Usage.UNUSED) ? this.quotas.minus(quota) : this.quotas.plus(quota, usage),
+				this.endedSessions);
+	}
+
+	/**
+	 * The size, the expiry index and the counters of one quota.
+	 */
+	record Usage(long bytes, TreePSet<Expiry> expiries, long evictions, long rejections) {
+
+		static final Usage UNUSED = new Usage(0, TreePSet.empty(), 0, 0);
+
+		private Usage plus(Entry entry) {
+			return new Usage(this.bytes + cost(entry), this.expiries.plus(expiry(entry)), this.evictions,
+					this.rejections);
+		}
+
+		private Usage minus(Entry entry) {
+			return new Usage(this.bytes - cost(entry), this.expiries.minus(expiry(entry)), this.evictions,
+					this.rejections);
+		}
+
+		private static Expiry expiry(Entry entry) {
+			return new Expiry(entry.getExpiresAtMillis(), entry.getKey());
+		}
+
+		/**
+		 * Returns the cost of an entry. The encoded size is unsuitable because it grows
+		 * with the version, so a full quota would reject some renewals.
+		 */
+		private static long cost(Entry entry) {
+			return OVERHEAD + entry.getKey().length() + entry.getValue().size();
+		}
+
+	}
+
+}

@@ -1,0 +1,17 @@
+package io.submarine.cluster.internal.stats;
+
+/**
+ * The usage of one quota for transient entries. The counters are replicated, so they
+ * cover the whole cluster and survive restarts.
+ *
+ * @param name {@code sessions}, {@code anonymous-sessions} or {@code rate-limits}
+ * @param entries the number of entries, including the index entries of sessions
+ * @param bytes the size of the entries in bytes, measured in the same way as for the
+ * limit
+ * @param maxBytes the size of the quota in bytes
+ * @param evictions the number of entries that were deleted to make room for other entries
+ * @param rejections the number of writes that were rejected because the quota was full
+ */
+public record QuotaUsage(String name, int entries, long bytes, long maxBytes, long evictions, long rejections) {
+
+}
