@@ -31,6 +31,8 @@ final class Layers {
 	/** What the API packages are made of, but never show. */
 	private static final Set<String> ENGINE = Set.of("internal.client", "internal.protocol", "internal.lease");
 
+	private static final String DATABASE = "internal.database";
+
 	private static final Set<String> API = Set.of(ROOT, "metadata", "event", "discovery", "lock", "job", "workbench");
 
 	private static final Map<String, Set<String>> MAY_USE = Map.ofEntries(entry(ROOT, Set.of()),
@@ -70,7 +72,7 @@ final class Layers {
 							"internal.job", "internal.quota", "internal.registration", "internal.server",
 							"internal.transport")),
 			entry("internal.quota", plus(ENGINE, ROOT, "internal.feed")), entry("internal.protocol", Set.of(ROOT)),
-			entry("internal.state", Set.of(ROOT, "internal.protocol")), entry("internal.security", Set.of(ROOT)),
+			entry("internal.state", Set.of(ROOT, "internal.protocol")), entry("internal.security", Set.of(ROOT)), entry(DATABASE, Set.of(ROOT, "internal.protocol", "internal.state")),
 			entry("internal.transport.guard", Set.of(ROOT, "internal.security")),
 			entry("internal.transport",
 					Set.of(ROOT, "internal.protocol", "internal.security", "internal.transport.guard")),
@@ -84,7 +86,7 @@ final class Layers {
 			entry("internal.server.storage",
 					Set.of(ROOT, "internal.protocol", "internal.file", "internal.state", "internal.transport.raft")),
 			entry("internal.server.voters",
-					Set.of(ROOT, "internal.protocol", "internal.transport.raft", "internal.server.storage")),
+					Set.of(ROOT, DATABASE, "internal.protocol", "internal.transport.raft", "internal.server.storage")),
 			entry("internal.server.raft",
 					Set.of(ROOT, "internal.server.voters", "internal.protocol", "internal.state", "internal.transport",
 							"internal.transport.raft", "internal.server.storage")),
@@ -96,7 +98,7 @@ final class Layers {
 					Set.of(ROOT, "internal.protocol", "internal.state", "internal.transport",
 							"internal.transport.guard", "internal.transport.raft", "internal.server.storage",
 							"internal.server.raft", "internal.server.write", "internal.server.read",
-							"internal.server.liveness", "internal.server.voters")),
+							"internal.server.liveness", "internal.server.voters", DATABASE)),
 			entry("internal.registration", plus(ENGINE, ROOT)));
 
 	private final String base;

@@ -50,6 +50,14 @@ public final class Keys {
 	 */
 	public static final String HTTP_SESSIONS = TRANSIENT + "sessions/";
 
+	/**
+	 * The key that records the last takeover in database mode that may have lost writes.
+	 * The value is a JSON object with the system time of the takeover in
+	 * {@code takeoverMillis}, and the system time of the restored state in
+	 * {@code stateMillis}, which is 0 if no data was left.
+	 */
+	public static final String POSSIBLE_DATA_LOSS = RESERVED + "/possible-data-loss";
+
 	private Keys() {
 	}
 

@@ -5,9 +5,12 @@ import java.util.List;
 import java.util.function.Supplier;
 
 import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.database.DatabaseSettings;
+import io.submarine.cluster.internal.database.RegistryPoller;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The settings of an instance that uses DNS discovery to find the other instances.
+ * The settings of an instance that finds the other instances through DNS or a database.
  *
  * @param name the DNS name, together with the cluster port that all instances use
  * @param voters the desired number of voters, which is reached if enough instances are
@@ -23,9 +26,17 @@ import io.submarine.cluster.ServerAddress;
  * @param stopTimeout how long a graceful shutdown waits for other instances to take over
  * @param lookUp resolves the DNS name and returns its addresses, or an empty list if
  * there are none; may block
+ * @param database the poller of the database in database mode, or {@code null} with DNS
+ * discovery
  */
 public record InstanceSettings(ServerAddress name, int voters, String zone, boolean ephemeral, Duration bootstrapDelay,
-		Duration heartbeatTimeout, Duration stopTimeout, Supplier<List<ServerAddress>> lookUp) {
+		Duration heartbeatTimeout, Duration stopTimeout, Supplier<List<ServerAddress>> lookUp, @Nullable RegistryPoller database) {
+
+	/**
+	 * The longest time that a shutdown spends on a handover in database mode. The rest of
+	 * the platform's grace period is needed for the final backup.
+	 */
+	private static final Duration MAX_HANDOVER = Duration.ofSeconds(10);
 
 	/**
 	 * The upper limit for the number of voters. Every additional voter slows down all
@@ -57,6 +68,22 @@ public record InstanceSettings(ServerAddress name, int voters, String zone, bool
 			throw new IllegalArgumentException(
 					"zone is %s characters long, but the maximum is %s".formatted(zone.length(), MAX_ZONE_LENGTH));
 		}
+	}
+
+	/**
+	 * Creates the settings for DNS discovery.
+	 */
+	public InstanceSettings(ServerAddress name, int voters, String zone, boolean ephemeral, Duration bootstrapDelay,
+			Duration heartbeatTimeout, Duration stopTimeout, Supplier<List<ServerAddress>> lookUp) {
+		this(name, voters, zone, ephemeral, bootstrapDelay, heartbeatTimeout, stopTimeout, lookUp, null);
+	}
+
+	/**
+	 * Creates the settings for database mode. The server starts and stops the poller.
+	 */
+	public static InstanceSettings ofDatabase(RegistryPoller database, int voters, String zone, Duration heartbeatTimeout) {
+		return new InstanceSettings(DatabaseSettings.NAME, voters, zone, true, Duration.ZERO, heartbeatTimeout,
+				MAX_HANDOVER, database::addresses, database);
 	}
 
 }

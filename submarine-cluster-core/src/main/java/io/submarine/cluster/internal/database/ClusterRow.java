@@ -1,0 +1,42 @@
+package io.submarine.cluster.internal.database;
+
+/**
+ * The row of a cluster in the table {@code submarine_cluster}.
+ *
+ * @param dataSet the only data set that may serve, or 0 before the first bootstrap
+ * @param version a random number that every update replaces. A counter could repeat after
+ * a database restore
+ * @param leaseMillis the longest lease that a voter of the data set may hold
+ * @param lockMillis the longest time for which an instance trusts a lock of the data set
+ * @param idleMillis how long instances have watched the row without seeing a renewal
+ * @param releasedAt the position of the final backup if the last voter has released the
+ * cluster, and otherwise {@link LogPosition#NONE}
+ * @param revision the highest revision that a voter has reported
+ * @param secret the generated secret with which the instances authenticate each other
+ */
+public record ClusterRow(long dataSet, long version, long leaseMillis, long lockMillis, long idleMillis,
+		LogPosition releasedAt, long revision, String secret) {
+
+	ClusterRow withIdleTime(long newVersion, long addedMillis) {
+		return new ClusterRow(this.dataSet, newVersion, this.leaseMillis, this.lockMillis,
+				this.idleMillis + addedMillis, this.releasedAt, this.revision, this.secret);
+	}
+
+	/**
+	 * Returns a revision that the data set cannot have reached before its lease expired,
+	 * assuming that a cluster makes less than one change per microsecond.
+	 */
+	long unreachedRevision() {
+		return this.revision + 1000 * this.leaseMillis + 1;
+	}
+
+	/**
+	 * Describes the row without its secret.
+	 */
+	@Override
+	public String toString() {
+		return "data set %s, lease %s ms, lock time %s ms, idle for %s ms%s".formatted(this.dataSet, this.leaseMillis,
+				this.lockMillis, this.idleMillis, this.releasedAt.exists() ? ", released" : "");
+	}
+
+}

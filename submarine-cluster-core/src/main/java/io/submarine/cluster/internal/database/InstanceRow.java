@@ -1,0 +1,23 @@
+package io.submarine.cluster.internal.database;
+
+import io.submarine.cluster.ServerAddress;
+
+/**
+ * The row of a server or standby in the table {@code submarine_instance}.
+ *
+ * @param processId a random number that identifies the process
+ * @param address the address at which other instances reach the instance
+ * @param hostName the name of the machine or container, which appears in messages
+ * @param heartbeat a counter that the instance increments while it is running
+ * @param position the end of the log from which the instance could recover the cluster,
+ * or {@link LogPosition#NONE} if the instance has no such log or knows a leader
+ */
+public record InstanceRow(long processId, ServerAddress address, String hostName, long heartbeat,
+		LogPosition position) {
+
+	@Override
+	public String toString() {
+		return "%s on host %s".formatted(this.address, this.hostName);
+	}
+
+}

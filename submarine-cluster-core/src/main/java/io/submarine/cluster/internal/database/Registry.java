@@ -1,0 +1,88 @@
+package io.submarine.cluster.internal.database;
+
+import java.util.List;
+
+import com.google.protobuf.ByteString;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The rows of one cluster in the application's database.
+ * <p>
+ * Implementations must be thread-safe. Each statement commits on its own, so that a
+ * paused process holds no row locks. Every operation blocks for a bounded time, and
+ * throws a {@link RegistryException} if it fails. Reads may be stale, but updates must
+ * evaluate their conditions against the current rows. Transferring or deleting backups
+ * must not delay the other operations.
+ */
+public interface Registry {
+
+	/**
+	 * Prepares the registry for use, on the thread that starts the cluster. Does nothing
+	 * if the registry is open. An exception fails the startup.
+	 */
+	void open();
+
+	/**
+	 * Closes the connections. The registry can be opened again.
+	 */
+	void close();
+
+	@Nullable ClusterRow readCluster();
+
+	/**
+	 * Inserts the cluster row, and returns {@code false} if it already exists.
+	 */
+	boolean insertCluster(ClusterRow row);
+
+	/**
+	 * Replaces the cluster row if it has the expected version, and returns whether it
+	 * did.
+	 */
+	boolean replaceCluster(long expectedVersion, ClusterRow row);
+
+	/**
+	 * Renews a lease if the cluster row names the given data set, and returns whether it
+	 * did. The update sets the version, clears the idle time and the release, and raises
+	 * the lease, the lock time and the revision to at least the given values.
+	 */
+	boolean renew(long dataSet, long version, long leaseMillis, long lockMillis, long revision);
+
+	List<InstanceRow> readInstances();
+
+	/**
+	 * Updates the row of an instance, or inserts the row if it is missing.
+	 */
+	void writeInstance(InstanceRow row);
+
+	void deleteInstance(long processId);
+
+	/**
+	 * Returns the highest position for which the last chunk and all earlier chunks exist,
+	 * or {@link LogPosition#NONE}.
+	 */
+	LogPosition newestBackup();
+
+	/**
+	 * Inserts a chunk of a backup. Does nothing if the chunk already exists.
+	 * @param number the number of the chunk, starting at 0
+	 */
+	void writeChunk(LogPosition backup, int number, Chunk chunk);
+
+	@Nullable Chunk readChunk(LogPosition backup, int number);
+
+	/**
+	 * Deletes all chunks with a lower position than the given one.
+	 */
+	void deleteBackupsBefore(LogPosition backup);
+
+	/**
+	 * A part of a backup, with at most {@link #MAX_BYTES} bytes. The last chunk may be
+	 * empty.
+	 */
+	record Chunk(ByteString content, boolean last) {
+
+		public static final int MAX_BYTES = 512 * 1024;
+
+	}
+
+}

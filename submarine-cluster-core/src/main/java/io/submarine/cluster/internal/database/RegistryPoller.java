@@ -1,0 +1,365 @@
+package io.submarine.cluster.internal.database;
+
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
+
+import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.concurrent.Loop;
+import io.submarine.cluster.internal.concurrent.Scheduler;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Polls the {@link Registry} for one instance. On a server or standby, the poller also
+ * writes the heartbeat, renews the lease, accumulates idle time while there is no leader,
+ * and corrects the cluster row after a database restore. The poller keeps running while
+ * the server restarts.
+ * <p>
+ * This class is thread-safe. Of the public methods, only {@link #start} and {@link #stop}
+ * block.
+ */
+public final class RegistryPoller {
+
+	private static final Logger logger = LoggerFactory.getLogger(RegistryPoller.class);
+
+	/**
+	 * The most time that one poll adds to the idle time, so that a pause of this process
+	 * or of the database does not count.
+	 */
+	private static final long MAX_STEP_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+	/**
+	 * How long a change of the cluster row is treated as a sign of ongoing activity.
+	 */
+	private static final long RECENT_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+	private static final int SECRET_BYTES = 32;
+
+	private static final int RANDOM_BITS = 20;
+
+	final Registry registry;
+
+	final Scheduler scheduler;
+
+	final RandomGenerator random;
+
+	private final DatabaseSettings settings;
+
+	private final long processId;
+
+	private final DatabaseLease lease;
+
+	private final Admissions admissions = new Admissions();
+
+	private volatile Supplier<Participation> participation = () -> Participation.NONE;
+
+	private volatile @Nullable Loop loop;
+
+	private volatile @Nullable Tables tables;
+
+	private volatile @Nullable String problem;
+
+	private volatile long renewalSeenNanos;
+
+	private volatile long idlingSeenNanos;
+
+	// The remaining fields are used only by the polling thread.
+
+	private long heartbeat;
+
+	private long polledNanos;
+
+	private Participation polledFor = Participation.NONE;
+
+	/**
+	 * When the read of {@link #tables} returned, or {@code null} if the last poll failed.
+	 */
+	private @Nullable Long readNanos;
+
+	public RegistryPoller(DatabaseSettings settings, Registry registry) {
+		this(settings, registry, Scheduler.SYSTEM, new SecureRandom());
+	}
+
+	public RegistryPoller(DatabaseSettings settings, Registry registry, Scheduler scheduler, RandomGenerator random) {
+		this.settings = settings;
+		this.registry = registry;
+		this.scheduler = scheduler;
+		this.random = random;
+		this.processId = random.nextLong(1, Long.MAX_VALUE);
+		this.lease = new DatabaseLease(settings, registry, scheduler.clock(), random);
+		this.polledNanos = scheduler.clock().nanoTime() - RECENT_NANOS;
+		this.renewalSeenNanos = this.polledNanos;
+		this.idlingSeenNanos = this.polledNanos;
+	}
+
+	/**
+	 * Opens the registry and starts polling, unless the poller is already running.
+	 */
+	public void start() {
+		if (this.loop != null) {
+			return;
+		}
+		// Opening can run database migrations that use the cluster, so hold no lock.
+		this.registry.open();
+		synchronized (this) {
+			if (this.loop == null) {
+				Loop started = this.scheduler.newLoop("database-" + this.settings.cluster());
+				this.loop = started;
+				started.repeat(this::pollIfDue, this.settings.shortIntervalNanos() / 4);
+			}
+		}
+	}
+
+	/**
+	 * Stops polling, deletes the row of this instance, and closes the registry.
+	 */
+	public synchronized void stop() {
+		Loop running = this.loop;
+		if (running == null) {
+			return;
+		}
+		this.loop = null;
+		running.close(Duration.ofNanos(RECENT_NANOS));
+		try {
+			if (this.settings.self() != null && this.problem == null) {
+				this.registry.deleteInstance(this.processId);
+			}
+		}
+		catch (RegistryException ex) {
+			logger.debug("Failed to delete the row of this instance. A Raft leader will delete it later.", ex);
+		}
+		finally {
+			this.registry.close();
+		}
+	}
+
+	void participate(Supplier<Participation> server) {
+		this.participation = server;
+	}
+
+	private void pollIfDue() {
+		Participation server = this.participation.get();
+		Tables last = this.tables;
+		boolean urgent = last == null || this.readNanos == null || server.waits(last.row())
+				|| !this.admissions.pending().isEmpty() || (server.renews() && !this.lease.isHeld(server.dataSet()))
+				|| (this.settings.self() == null && last.row().idleMillis() > 0);
+		boolean changed = server.duty() != this.polledFor.duty() || server.dataSet() != this.polledFor.dataSet();
+		long now = this.scheduler.clock().nanoTime();
+		if (this.loop == null || (!changed && now - this.polledNanos < (urgent ? this.settings.shortIntervalNanos()
+				: this.settings.intervalNanos()))) {
+			return;
+		}
+		this.polledNanos = now;
+		this.polledFor = server;
+		try {
+			poll(server, last);
+			if (this.problem != null) {
+				this.problem = null;
+				logger.info("Cluster '{}' can use its database again", this.settings.cluster());
+			}
+		}
+		catch (RegistryException ex) {
+			this.readNanos = null;
+			if (this.problem == null) {
+				logger.warn("Cluster '{}' cannot use its database and will keep trying. If no server can use the "
+						+ "database for {} s (submarine.cluster.database.lease), the cluster pauses until the database "
+						+ "is available again. Cause: {}", this.settings.cluster(), this.settings.lease().toSeconds(),
+						ex.getMessage());
+			}
+			this.problem = String.valueOf(ex.getMessage());
+		}
+	}
+
+	private void poll(Participation server, @Nullable Tables last) {
+		Long previous = this.readNanos;
+		long watchedNanos = (previous != null) ? Math.min(this.scheduler.clock().nanoTime() - previous, MAX_STEP_NANOS) : 0;
+		this.readNanos = null;
+		this.lease.renew(this.participation);
+		ServerAddress self = this.settings.self();
+		boolean waits = last == null || server.waits(last.row());
+		if (self != null) {
+			this.registry.writeInstance(new InstanceRow(this.processId, self, this.settings.hostName(),
+					++this.heartbeat, waits ? server.position() : LogPosition.NONE));
+		}
+		if (waits && last != null && watchedNanos > 0) {
+			addIdleTime(last.row(), watchedNanos);
+		}
+		ClusterRow row = readCurrentRow((last != null) ? last.row() : null);
+		if (row == null) {
+			return;
+		}
+		long now = this.scheduler.clock().nanoTime();
+		List<InstanceRow> others = readOthers();
+		this.admissions.observe(others, now, watchedNanos);
+		if (last != null && row.version() != last.row().version()) {
+			if (row.idleMillis() > last.row().idleMillis() || row.releasedAt().exists()) {
+				this.idlingSeenNanos = now;
+			}
+			else {
+				this.renewalSeenNanos = now;
+			}
+		}
+		this.tables = complete(row, others, server.waits(row));
+		this.readNanos = now;
+		if (server.duty() == Participation.Duty.LEAD && this.lease.isHeld(row.dataSet())) {
+			this.admissions.abandoned().forEach((crashed) -> this.registry.deleteInstance(crashed.processId()));
+		}
+	}
+
+	/**
+	 * Records that nobody has renewed the lease since this instance read the row. Unlike
+	 * an expiry timestamp, this measurement excludes database outages.
+	 */
+	private void addIdleTime(ClusterRow row, long nanos) {
+		// Stop when no rule needs more, because each update makes a takeover retry.
+		if (row.idleMillis() < TakeoverRules.expiryMillis(row, this.settings)) {
+			this.registry.replaceCluster(row.version(),
+					row.withIdleTime(this.random.nextLong(), TimeUnit.NANOSECONDS.toMillis(nanos)));
+		}
+	}
+
+	/**
+	 * Reads the cluster row. A server creates the row if it is missing, and corrects it
+	 * if it is older than the known row. Returns {@code null} if there is no usable row.
+	 */
+	private @Nullable ClusterRow readCurrentRow(@Nullable ClusterRow known) {
+		ClusterRow row = this.registry.readCluster();
+		if (row != null && (known == null || row.dataSet() >= known.dataSet())) {
+			return row;
+		}
+		if (this.settings.self() == null) {
+			return row;
+		}
+		boolean restored = known != null && known.dataSet() != 0;
+		ClusterRow next = (known != null && restored) ? fence(known, (row != null) ? row : known)
+				: new ClusterRow(0, this.random.nextLong(), 0, 0, 0, LogPosition.NONE, 0, newSecret());
+		// The update fails if the read was merely stale.
+		if (!((row != null) ? this.registry.replaceCluster(row.version(), next) : this.registry.insertCluster(next))) {
+			return null;
+		}
+		if (restored) {
+			logger.warn("The row of cluster '{}' in the table submarine_cluster was deleted or restored to an earlier "
+					+ "state. The cluster pauses for about {} s and all locks are lost. It then continues with the "
+					+ "most recent data of the running instances.", this.settings.cluster(),
+					TimeUnit.MILLISECONDS.toSeconds(next.leaseMillis() + next.lockMillis()));
+		}
+		return next;
+	}
+
+	/**
+	 * Returns a row that names a data set that nobody has. An ordinary takeover follows,
+	 * which waits for all leases and locks and then chooses the most recent log.
+	 */
+	private ClusterRow fence(ClusterRow known, ClusterRow restored) {
+		long leaseMillis = Math.max(known.leaseMillis(), restored.leaseMillis());
+		long lockMillis = Math.max(known.lockMillis(), restored.lockMillis());
+		return new ClusterRow(newDataSet(known.dataSet()), this.random.nextLong(),
+				Math.max(leaseMillis, this.settings.lease().toMillis()),
+				Math.max(lockMillis, this.settings.lockTime().toMillis()), 0, LogPosition.NONE,
+				Math.max(known.unreachedRevision(), restored.unreachedRevision()), known.secret());
+	}
+
+	/**
+	 * Generates a data set ID from the current time, as the other modes do. The ID exceeds
+	 * the given ID even if the clock of this machine is behind.
+	 */
+	long newDataSet(long above) {
+		return Math.max(above, this.scheduler.clock().wallMillis() << RANDOM_BITS) + this.random.nextInt(1, 1 << RANDOM_BITS);
+	}
+
+	private String newSecret() {
+		byte[] bytes = new byte[SECRET_BYTES];
+		this.random.nextBytes(bytes);
+		return Base64.getEncoder().encodeToString(bytes);
+	}
+
+	/**
+	 * Reads all tables on the calling thread. Returns {@code null} if the cluster row is
+	 * missing.
+	 */
+	@Nullable Tables readNow() {
+		ClusterRow row = this.registry.readCluster();
+		return (row != null) ? complete(row, readOthers(), true) : null;
+	}
+
+	private List<InstanceRow> readOthers() {
+		return this.registry.readInstances().stream().filter((row) -> row.processId() != this.processId).toList();
+	}
+
+	/**
+	 * Reads the backups last, because a stopping instance stores its backup before it
+	 * releases the cluster row or deletes its own row.
+	 */
+	private Tables complete(ClusterRow row, List<InstanceRow> others, boolean withBackup) {
+		return new Tables(row, others.stream().filter(this.admissions::mayBeRunning).toList(),
+				withBackup ? this.registry.newestBackup() : null);
+	}
+
+	public DatabaseSettings settings() {
+		return this.settings;
+	}
+
+	public long processId() {
+		return this.processId;
+	}
+
+	public DatabaseLease lease() {
+		return this.lease;
+	}
+
+	/**
+	 * Returns the result of the last successful poll, or {@code null} if no cluster row
+	 * has been read yet.
+	 */
+	public @Nullable Tables tables() {
+		return this.tables;
+	}
+
+	/**
+	 * Returns why the last poll failed, or {@code null} if it succeeded.
+	 */
+	public @Nullable String problem() {
+		return this.problem;
+	}
+
+	/**
+	 * Returns whether reports from the given process may be trusted.
+	 */
+	public boolean isAdmitted(long otherProcessId) {
+		return this.admissions.isAdmitted(otherProcessId);
+	}
+
+	/**
+	 * Returns the addresses of the admitted instances and of this instance.
+	 */
+	public List<ServerAddress> addresses() {
+		return Stream
+			.concat(Stream.ofNullable(this.settings.self()),
+					this.admissions.admitted().stream().map(InstanceRow::address))
+			.distinct()
+			.toList();
+	}
+
+	/**
+	 * Returns whether some voter has recently renewed its lease.
+	 */
+	boolean seesRenewals() {
+		return this.scheduler.clock().nanoTime() - this.renewalSeenNanos < RECENT_NANOS;
+	}
+
+	/**
+	 * Returns whether the idle time is growing without interruption, so that an instance
+	 * will take over when the lease of the previous voters has expired.
+	 */
+	public boolean isTakeoverPending() {
+		return !seesRenewals() && this.scheduler.clock().nanoTime() - this.idlingSeenNanos < RECENT_NANOS;
+	}
+
+}
