@@ -43,9 +43,9 @@ final class Admissions {
 		});
 		for (InstanceRow row : rows) {
 			Watched known = before.get(row.processId());
-			next.put(row.processId(), (known == null) ? new Watched(row, true, false, null, 0)
-					: (row.heartbeat() > known.row.heartbeat()) ? known.advanced(row, nowNanos)
-							: known.unchanged(true, watchedNanos));
+			next.put(row.processId(),
+					(known == null) ? new Watched(row, true, false, null, 0) : (row.heartbeat() > known.row.heartbeat())
+							? known.advanced(row, nowNanos) : known.unchanged(true, watchedNanos));
 		}
 		this.watched = next;
 	}

@@ -17,6 +17,14 @@ package io.submarine.cluster.internal.database;
 public record ClusterRow(long dataSet, long version, long leaseMillis, long lockMillis, long idleMillis,
 		LogPosition releasedAt, long revision, String secret) {
 
+	/**
+	 * Returns the idle time after which no voter has a lease and no instance trusts a
+	 * lock.
+	 */
+	public long expiryMillis() {
+		return this.leaseMillis + this.lockMillis;
+	}
+
 	ClusterRow withIdleTime(long newVersion, long addedMillis) {
 		return new ClusterRow(this.dataSet, newVersion, this.leaseMillis, this.lockMillis,
 				this.idleMillis + addedMillis, this.releasedAt, this.revision, this.secret);

@@ -152,8 +152,8 @@ public final class RegistryPoller {
 				|| (this.settings.self() == null && last.row().idleMillis() > 0);
 		boolean changed = server.duty() != this.polledFor.duty() || server.dataSet() != this.polledFor.dataSet();
 		long now = this.scheduler.clock().nanoTime();
-		if (this.loop == null || (!changed && now - this.polledNanos < (urgent ? this.settings.shortIntervalNanos()
-				: this.settings.intervalNanos()))) {
+		if (this.loop == null || (!changed && now
+				- this.polledNanos < (urgent ? this.settings.shortIntervalNanos() : this.settings.intervalNanos()))) {
 			return;
 		}
 		this.polledNanos = now;
@@ -179,7 +179,8 @@ public final class RegistryPoller {
 
 	private void poll(Participation server, @Nullable Tables last) {
 		Long previous = this.readNanos;
-		long watchedNanos = (previous != null) ? Math.min(this.scheduler.clock().nanoTime() - previous, MAX_STEP_NANOS) : 0;
+		long watchedNanos = (previous != null) ? Math.min(this.scheduler.clock().nanoTime() - previous, MAX_STEP_NANOS)
+				: 0;
 		this.readNanos = null;
 		this.lease.renew(this.participation);
 		ServerAddress self = this.settings.self();
@@ -219,7 +220,7 @@ public final class RegistryPoller {
 	 */
 	private void addIdleTime(ClusterRow row, long nanos) {
 		// Stop when no rule needs more, because each update makes a takeover retry.
-		if (row.idleMillis() < TakeoverRules.expiryMillis(row, this.settings)) {
+		if (row.idleMillis() < row.expiryMillis()) {
 			this.registry.replaceCluster(row.version(),
 					row.withIdleTime(this.random.nextLong(), TimeUnit.NANOSECONDS.toMillis(nanos)));
 		}
@@ -267,11 +268,12 @@ public final class RegistryPoller {
 	}
 
 	/**
-	 * Generates a data set ID from the current time, as the other modes do. The ID exceeds
-	 * the given ID even if the clock of this machine is behind.
+	 * Generates a data set ID from the current time, as the other modes do. The ID
+	 * exceeds the given ID even if the clock of this machine is behind.
 	 */
 	long newDataSet(long above) {
-		return Math.max(above, this.scheduler.clock().wallMillis() << RANDOM_BITS) + this.random.nextInt(1, 1 << RANDOM_BITS);
+		return Math.max(above, this.scheduler.clock().wallMillis() << RANDOM_BITS)
+				+ this.random.nextInt(1, 1 << RANDOM_BITS);
 	}
 
 	private String newSecret() {

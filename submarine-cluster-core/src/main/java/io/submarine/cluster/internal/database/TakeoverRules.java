@@ -17,7 +17,7 @@ public final class TakeoverRules {
 	 * @param log the local log, which must not come from another database
 	 * @param leaving whether this instance is shutting down
 	 */
-	public static Verdict judge(Tables tables, LocalLog log, boolean leaving, DatabaseSettings settings) {
+	public static Verdict judge(Tables tables, LocalLog log, boolean leaving) {
 		ClusterRow row = tables.row();
 		if (tables.backup() == null) {
 			return Verdict.WAIT;
@@ -32,7 +32,7 @@ public final class TakeoverRules {
 		if (row.releasedAt().exists() && !row.releasedAt().isAfter(source)) {
 			return (row.idleMillis() >= row.lockMillis()) ? Verdict.COMPLETE : Verdict.WAIT;
 		}
-		if (row.idleMillis() < expiryMillis(row, settings)) {
+		if (row.idleMillis() < row.expiryMillis()) {
 			return Verdict.WAIT;
 		}
 		if (!ahead(tables, log).isEmpty()) {
@@ -49,15 +49,6 @@ public final class TakeoverRules {
 	private static boolean isSurvivorOfTwo(ClusterRow row, LocalLog log) {
 		boolean essential = log.inEveryQuorum() && log.position().dataSet() == row.dataSet();
 		return essential && log.leaderlessMillis() >= row.lockMillis() && row.idleMillis() >= row.lockMillis();
-	}
-
-	/**
-	 * Returns the idle time after which any instance may take over. A released row has no
-	 * lease, but an instance that cannot find the final backup waits for its own lease,
-	 * because its read may be stale.
-	 */
-	public static long expiryMillis(ClusterRow row, DatabaseSettings settings) {
-		return (row.releasedAt().exists() ? settings.lease().toMillis() : row.leaseMillis()) + row.lockMillis();
 	}
 
 	/**

@@ -28,6 +28,11 @@ import io.submarine.cluster.ClusterView;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.concurrent.Clock;
 import io.submarine.cluster.internal.concurrent.DaemonThreads;
+import io.submarine.cluster.internal.database.DatabaseDriver;
+import io.submarine.cluster.internal.database.DatabaseHost;
+import io.submarine.cluster.internal.database.LogPosition;
+import io.submarine.cluster.internal.database.RegistryPoller;
+import io.submarine.cluster.internal.database.ServerState;
 import io.submarine.cluster.internal.protocol.LocalServer;
 import io.submarine.cluster.internal.server.raft.NodeHandle;
 import io.submarine.cluster.internal.server.storage.DataDirectory;
@@ -90,6 +95,10 @@ public final class JRaftClusterServer implements MonitoredServer {
 
 	private final Node node = NodeHandle.to(this::currentNode);
 
+	private final @Nullable DatabaseDriver database;
+
+	private volatile boolean applicationStopped;
+
 	private volatile boolean starting;
 
 	/**
@@ -136,6 +145,8 @@ public final class JRaftClusterServer implements MonitoredServer {
 		this.settings = settings;
 		this.transport = transport;
 		this.freeSpace = freeSpace;
+		RegistryPoller poller = settings.database();
+		this.database = (poller != null) ? new DatabaseDriver(poller, new DatabaseAccess()) : null;
 	}
 
 	@Override
@@ -202,7 +213,14 @@ public final class JRaftClusterServer implements MonitoredServer {
 	 * the remedy
 	 */
 	@Override
-	public synchronized void start() {
+	public void start() {
+		if (this.database != null) {
+			this.database.start();
+		}
+		startRun();
+	}
+
+	private synchronized void startRun() {
 		if (this.running.get() != null) {
 			return;
 		}
@@ -264,6 +282,9 @@ public final class JRaftClusterServer implements MonitoredServer {
 			Long leaving = this.leavingNanos;
 			if (leaving != null) {
 				server.voters.applicationStopping(leaving);
+				if (this.applicationStopped) {
+					server.voters.applicationStopped(leaving);
+				}
 			}
 			else if (this.applicationReady) {
 				server.voters.applicationReady();
@@ -281,7 +302,7 @@ public final class JRaftClusterServer implements MonitoredServer {
 			change.accept(directory);
 		}
 		finally {
-			start();
+			startRun();
 		}
 	}
 
@@ -289,12 +310,21 @@ public final class JRaftClusterServer implements MonitoredServer {
 	public void stop() {
 		InstanceSettings instance = this.settings.instance();
 		if (instance != null) {
+			this.applicationStopped = this.database != null;
 			applicationStopping();
 			awaitRelease(instance.stopTimeout());
 		}
 		synchronized (this) {
-			halt();
+			this.started = false;
+			if (this.database != null) {
+				new DatabaseAccess().stopAndRelease(this.database);
+			}
+			endRun();
 			this.leavingNanos = null;
+			this.applicationStopped = false;
+		}
+		if (this.database != null) {
+			this.database.stop();
 		}
 	}
 
@@ -307,12 +337,18 @@ public final class JRaftClusterServer implements MonitoredServer {
 		if (since == null) {
 			return;
 		}
-		StopDeadline deadline = new StopDeadline(since, limit);
+		StopDeadline deadline = new StopDeadline((this.database != null) ? Clock.SYSTEM.nanoTime() : since, limit);
 		boolean logged = false;
 		while (!mayStop() && !Thread.currentThread().isInterrupted()) {
 			long now = Clock.SYSTEM.nanoTime();
 			ServerRuntime server = this.running.get();
-			if (deadline.hasPassed(now, server != null && !server.voters.newcomers().isEmpty())) {
+			if (this.database != null && deadline.hasPassed(now, false)) {
+				logger.warn("The server of cluster '{}' at {} is shutting down although its handover did not complete "
+						+ "within {} s.", cluster(), address(), limit.toSeconds());
+				return;
+			}
+			if (this.database == null
+					&& deadline.hasPassed(now, server != null && !server.voters.newcomers().isEmpty())) {
 				logger.warn("The server of cluster '{}' at {} is shutting down although no other instance took over "
 						+ "within {} s (spring.lifecycle.timeout-per-shutdown-phase). If this server is the last "
 						+ "voter, the data now exists only in {}.", cluster(), address(), limit.toSeconds(),
@@ -338,9 +374,14 @@ public final class JRaftClusterServer implements MonitoredServer {
 	/**
 	 * Stops the server without waiting for another instance to take over.
 	 */
-	synchronized void halt() {
-		this.started = false;
-		endRun();
+	void halt() {
+		synchronized (this) {
+			this.started = false;
+			endRun();
+		}
+		if (this.database != null) {
+			this.database.stop();
+		}
 	}
 
 	private void endRun() {
@@ -520,6 +561,92 @@ public final class JRaftClusterServer implements MonitoredServer {
 	}
 
 	/**
+	 * Gives the {@link DatabaseDriver} access to the current runtime.
+	 */
+	private final class DatabaseAccess implements DatabaseHost {
+
+		private @Nullable ServerRuntime healthy() {
+			ServerRuntime server = JRaftClusterServer.this.running.get();
+			return (server != null && !server.failure.hasHappened()) ? server : null;
+		}
+
+		@Override
+		public @Nullable ServerState server() {
+			ServerRuntime server = healthy();
+			return (server != null) ? server.voters.serverState() : null;
+		}
+
+		@Override
+		public @Nullable Snapshot leaderSnapshot() {
+			ServerRuntime server = healthy();
+			if (server == null) {
+				return null;
+			}
+			ServerStatus status = server.status.now();
+			return !status.leading() ? null : server.replica.withIndex((state,
+					index) -> new Snapshot(new LogPosition(server.voters.dataSet(), status.term(), index), state));
+		}
+
+		@Override
+		public int formatLevel() {
+			return JRaftClusterServer.this.settings.formatLevel();
+		}
+
+		@Override
+		public void whileStopped(Consumer<StoppedServer> task) {
+			synchronized (JRaftClusterServer.this) {
+				ServerRuntime server = healthy();
+				if (server == null) {
+					return;
+				}
+				try {
+					JRaftClusterServer.this
+						.whileStopped((directory) -> task.accept(new StoppedRuntime(server, directory, false)));
+				}
+				finally {
+					if (!isRunning()) {
+						// Keep trying to start on another thread, without renewing the
+						// lease.
+						new Launcher().restart(server, (directory) -> {
+						});
+					}
+				}
+			}
+		}
+
+		void stopAndRelease(DatabaseDriver driver) {
+			ServerRuntime server = JRaftClusterServer.this.running.get();
+			if (server == null) {
+				return;
+			}
+			ServerState last = server();
+			boolean leading = server.status.now().leading();
+			endRun();
+			// The directory cannot be locked unless the Raft node has really stopped.
+			try (DataDirectory directory = DataDirectory.open(dataDirectory(), 0)) {
+				driver.release(last, new StoppedRuntime(server, directory, leading),
+						server.settings.finalBackupMaxSessionBytes());
+			}
+			catch (ServerStartException ex) {
+				reportDataLoss("could not read its files for a final backup. If it was the last server, the writes "
+						+ "since the last backup are lost. Cause: " + ex.getMessage());
+			}
+		}
+
+		@Override
+		public void reportDataLoss(String message) {
+			logger.error("The server of cluster '{}' at {} {}.", cluster(), address(), message);
+			JRaftClusterServer.this.dataLossReports.incrementAndGet();
+		}
+
+		@Override
+		public void pause() {
+			LockSupport.parkNanos(RETRY_NANOS / 10);
+		}
+
+	}
+
+	/**
 	 * Creates the first {@link ServerRuntime} of this server, and a new one for each
 	 * restart.
 	 */
@@ -564,7 +691,7 @@ public final class JRaftClusterServer implements MonitoredServer {
 			synchronized (JRaftClusterServer.this) {
 				try {
 					if (JRaftClusterServer.this.started) {
-						JRaftClusterServer.this.start();
+						startRun();
 					}
 					return true;
 				}
@@ -573,6 +700,11 @@ public final class JRaftClusterServer implements MonitoredServer {
 					return false;
 				}
 			}
+		}
+
+		@Override
+		public @Nullable DatabaseDriver database() {
+			return JRaftClusterServer.this.database;
 		}
 
 		@Override

@@ -358,7 +358,7 @@ final class RaftStateMachine extends StateMachineAdapter {
 	 */
 	void catchUp() {
 		StatusTracker status = this.server.status;
-		if (status.canCatchUp() && this.server.voters.hasVote() && status.leader() != null
+		if (status.canCatchUp() && this.server.voters.hasVote() && status.leader() != null && !this.server.lacksLease()
 				&& this.catchingUp.compareAndSet(false, true)) {
 			this.server.reader.await(Query.Consistency.LINEARIZABLE, 0, null,
 					new PendingRead(Clock.SYSTEM.nanoTime() + CATCH_UP_NANOS, () -> {

@@ -40,6 +40,11 @@ record RuntimeLivenessHost(ServerRuntime server) implements Liveness.Host {
 	}
 
 	@Override
+	public boolean isPaused() {
+		return this.server.status.now().leading() && this.server.lacksLease();
+	}
+
+	@Override
 	public ClusterState state() {
 		return this.server.replica.state();
 	}

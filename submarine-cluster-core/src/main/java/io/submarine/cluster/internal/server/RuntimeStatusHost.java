@@ -1,9 +1,11 @@
 package io.submarine.cluster.internal.server;
 
 import java.time.Duration;
+import java.util.function.LongSupplier;
 
 import com.alipay.sofa.jraft.entity.PeerId;
 import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.database.DatabaseLease;
 import io.submarine.cluster.internal.server.raft.RaftNode;
 import io.submarine.cluster.internal.server.voters.ServerReports;
 import org.jspecify.annotations.Nullable;
@@ -11,7 +13,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Gives the {@link StatusTracker} access to the Raft node and to the state of the disks.
  */
-record RuntimeStatusHost(RaftNode node, ServerReports reports) implements StatusTracker.Host {
+record RuntimeStatusHost(RaftNode node, ServerReports reports, @Nullable DatabaseLease lease,
+		LongSupplier dataSet) implements StatusTracker.Host {
 
 	@Override
 	public ServerAddress address(PeerId server) {
@@ -21,6 +24,17 @@ record RuntimeStatusHost(RaftNode node, ServerReports reports) implements Status
 	@Override
 	public long lastContactNanos() {
 		return this.node.lastContactNanos();
+	}
+
+	@Override
+	public boolean lacksLease() {
+		// The tracker asks while the runtime is being created, when it has no data set.
+		return this.lease != null && !(this.node.isStarted() && this.lease.isHeld(this.dataSet.getAsLong()));
+	}
+
+	@Override
+	public long leaseLostMillis() {
+		return (this.lease != null) ? this.lease.lostMillis() : 0;
 	}
 
 	@Override

@@ -13,6 +13,7 @@ import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.entity.PeerId;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.concurrent.Clock;
+import io.submarine.cluster.internal.database.DatabaseDriver;
 import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.Configure;
 import io.submarine.cluster.internal.protocol.Limits;
@@ -67,6 +68,16 @@ final class RuntimeVoterHost implements VoterHost {
 		long neededBytes = (configured != null && configured.getMaxStoreBytes() == 0)
 				? Math.min(state.storeBytes() + state.transientBytes(), state.limits().getMaxStoreBytes()) : 0;
 		return new Store(state.dataSet() != 0, state.formatLevel(), neededBytes, state.revision());
+	}
+
+	@Override
+	public @Nullable DatabaseDriver database() {
+		return this.server.restarts.database();
+	}
+
+	@Override
+	public long leaderlessMillis() {
+		return this.server.status.leaderlessMillis();
 	}
 
 	@Override
@@ -282,15 +293,25 @@ final class RuntimeVoterHost implements VoterHost {
 
 	@Override
 	public void switchDataSet(long dataSet, List<Long> replaces, @Nullable String reason) {
-		if (reason != null) {
+		if (reason != null && database() != null) {
+			// The winner of the takeover knows whether writes may be lost, and reports
+			// that.
+			logger.warn("The server of cluster '{}' at {} is archiving its local data and joining again because {}.",
+					this.server.settings.cluster(), this.server.address, reason);
+		}
+		else if (reason != null) {
 			reportDataLoss(
 					("is discarding its local data and joining another cluster because %s. Writes that exist only in "
 							+ "the discarded data are lost, unless you restore the archive (before-...) in %s")
 						.formatted(reason, this.server.directory.root()));
 			this.server.restarts.dataDiscarded();
 		}
-		this.server.restarts.restart(this.server,
-				(directory) -> directory.switchDataSet(dataSet, replaces, reason != null));
+		this.server.restarts.restart(this.server, (directory) -> {
+			directory.switchDataSet(dataSet, replaces, reason != null);
+			if (database() != null) {
+				directory.keepNewestArchive();
+			}
+		});
 	}
 
 	@Override

@@ -128,6 +128,10 @@ class ServerCalls implements ClusterService {
 		if (server.failure.hasHappened()) {
 			return RequestRefusals.unavailable("this server has failed because " + server.failure.reason());
 		}
+		if (server.lacksLease() && server.status.now().linearizableReadRefusal() == null) {
+			// After a pause of this process, the periodic update would come too late.
+			server.status.update();
+		}
 		return (dataSet != 0 && dataSet != server.voters.dataSet()) ? OTHER_DATA : null;
 	}
 

@@ -34,6 +34,8 @@ import io.submarine.cluster.internal.concurrent.Clock;
 import io.submarine.cluster.internal.concurrent.DaemonThreads;
 import io.submarine.cluster.internal.concurrent.Loop;
 import io.submarine.cluster.internal.concurrent.Ticker;
+import io.submarine.cluster.internal.database.DatabaseDriver;
+import io.submarine.cluster.internal.database.RegistryPoller;
 import io.submarine.cluster.internal.protocol.ClusterService;
 import io.submarine.cluster.internal.protocol.RequestRefusals;
 import io.submarine.cluster.internal.protocol.ServerReport;
@@ -160,6 +162,8 @@ final class ServerRuntime implements Supervisor.Server {
 
 	final StateReader reader;
 
+	private final RuntimeStatusHost statusHost;
+
 	final StatusTracker status;
 
 	final LogClock clock = new LogClock();
@@ -236,10 +240,12 @@ final class ServerRuntime implements Supervisor.Server {
 		List<ServerAddress> peers = (settings.self().port() == 0) ? List.of(this.address)
 				: (identity.isVoter() && !identity.instance()) ? PeerIds.addresses(identity.voters())
 						: settings.peers().stream().sorted().toList();
+		RegistryPoller database = settings.database();
+		this.statusHost = new RuntimeStatusHost(this.node, this.reports, (database != null) ? database.lease() : null,
+				this::dataSet);
 		this.status = new StatusTracker(settings, this.address, peers,
-				RaftMetaFile.read(this.directory.metaDirectory()).term(), this.replica,
-				new RuntimeStatusHost(this.node, this.reports), Clock.SYSTEM, listeners, this.threads.listeners, before,
-				recovering, this.reader::quorumLost);
+				RaftMetaFile.read(this.directory.metaDirectory()).term(), this.replica, this.statusHost, Clock.SYSTEM,
+				listeners, this.threads.listeners, before, recovering, this.reader::quorumLost);
 		this.replicators = new Replicators(this.node, this.raft::replicators);
 		CommitNotifier followers = new CommitNotifier(this.threads.timer, this.replicators);
 		this.raft.afterResponseToEntries(followers::sendHeartbeats);
@@ -255,7 +261,7 @@ final class ServerRuntime implements Supervisor.Server {
 		this.transfer = new LeadershipTransfer(this.address, this.node, this.reports, this.threads.timer,
 				settings.electionTimeout());
 		Path old = settings.restoreFrom();
-		OldDirectory.Replaced kept = (identity.instance() && !this.directory.hasData())
+		OldDirectory.Replaced kept = (identity.instance() && database == null && !this.directory.hasData())
 				? OldDirectory.replaced(settings.dataDirectory(), identity) : null;
 		this.restoredDataSet = (kept != null) ? kept.dataSet() : 0;
 		this.restoredEnd = (kept != null) ? kept.end()
@@ -364,6 +370,17 @@ final class ServerRuntime implements Supervisor.Server {
 			long longest = this.reports.longestLockTrustMillis();
 			this.lockTrust.store((longest > this.settings.recoveryDelay().toMillis()) ? longest : 0);
 		}
+	}
+
+	private long dataSet() {
+		return this.voters.dataSet();
+	}
+
+	/**
+	 * Returns whether this server must not serve because it holds no database lease.
+	 */
+	boolean lacksLease() {
+		return this.statusHost.lacksLease();
 	}
 
 	private long nanoTime() {
@@ -770,6 +787,12 @@ final class ServerRuntime implements Supervisor.Server {
 		 * loss.
 		 */
 		void dataLossReported();
+
+		/**
+		 * Returns the driver that performs takeovers, or {@code null} unless database
+		 * mode is used.
+		 */
+		@Nullable DatabaseDriver database();
 
 	}
 

@@ -7,6 +7,7 @@ import java.util.function.Consumer;
 
 import com.alipay.sofa.jraft.option.NodeOptions;
 import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.database.RegistryPoller;
 import io.submarine.cluster.internal.protocol.FormatLevel;
 import io.submarine.cluster.internal.protocol.Limits;
 import io.submarine.cluster.internal.server.storage.SnapshotPolicy;
@@ -127,6 +128,13 @@ public record ServerSettings(String cluster, ServerAddress self, List<ServerAddr
 	public Duration bootstrapWait() {
 		return (this.instance != null)
 				? this.instance.heartbeatTimeout().multipliedBy(2).plus(this.instance.bootstrapDelay()) : Duration.ZERO;
+	}
+
+	/**
+	 * Returns the poller of the database, or {@code null} unless database mode is used.
+	 */
+	public @Nullable RegistryPoller database() {
+		return (this.instance != null) ? this.instance.database() : null;
 	}
 
 	/**

@@ -72,6 +72,8 @@ final class StatusTracker {
 
 	private boolean quorumLost;
 
+	private boolean hasServed;
+
 	/**
 	 * The description of the failure that ended this runtime, or {@code null} if it has
 	 * not failed.
@@ -357,11 +359,17 @@ final class StatusTracker {
 			return ofClient((this.waiting != null) ? restarted + "; " + this.waiting : restarted, this.leader,
 					this.term);
 		}
-		if (!this.caughtUp) {
-			return starting();
+		boolean lacksLease = this.host.lacksLease();
+		if (!this.caughtUp || (lacksLease && !this.hasServed)) {
+			return lacksLease ? startingWithoutLease() : starting();
 		}
+		this.hasServed = true;
 		if (isQuorumLost()) {
 			return withoutQuorum();
+		}
+		if (lacksLease) {
+			return paused("this server is paused because it has no lease in the database "
+					+ "(submarine.cluster.database.lease)" + ((this.waiting != null) ? "; " + this.waiting : ""));
 		}
 		if (this.leading) {
 			String stalled = this.writesStalled;
@@ -408,6 +416,11 @@ final class StatusTracker {
 		return status(ClusterStatus.AVAILABLE, null, null, null, null);
 	}
 
+	private ServerStatus startingWithoutLease() {
+		String detail = Objects.requireNonNullElse(this.waiting, "this server has no lease in the database yet");
+		return refusingAll(ClusterStatus.STARTING, detail, RequestRefusals.unavailable(detail));
+	}
+
 	private ServerStatus starting() {
 		String detail = (this.leader != null) ? "the server is applying the writes that it missed"
 				: (this.waiting != null) ? this.waiting : "no leader has been found since startup";
@@ -431,6 +444,10 @@ final class StatusTracker {
 				: "check the CPU load, the disks and the network of the servers";
 		String detail = "there has been no leader for more than %s ms%s; %s".formatted(
 				this.settings.quorumLossAfter().toMillis(), cause, Objects.requireNonNullElse(this.waiting, advice));
+		return paused(detail);
+	}
+
+	private ServerStatus paused(String detail) {
 		Refusal refusal = RequestRefusals.noQuorum(detail);
 		return this.settings.localReadsWithoutQuorum() ? status(ClusterStatus.READ_ONLY, detail, refusal, refusal, null)
 				: refusingAll(ClusterStatus.UNAVAILABLE, detail, refusal);
@@ -448,9 +465,21 @@ final class StatusTracker {
 
 	/**
 	 * Returns how far this server's state may be out of date, in milliseconds. On the
-	 * leader, the result is 0 unless the machine has just resumed from suspension.
+	 * leader, the result is 0 unless the machine has just resumed from suspension or the
+	 * database lease is lost.
 	 */
 	long stalenessMillis() {
+		return Math.max(raftStalenessMillis(), this.host.leaseLostMillis());
+	}
+
+	/**
+	 * Returns for how long this server has neither been the leader nor heard from one.
+	 */
+	long leaderlessMillis() {
+		return this.status.leading() ? 0 : TimeUnit.NANOSECONDS.toMillis(sinceLeaderNanos());
+	}
+
+	private long raftStalenessMillis() {
 		if (this.status.leading()) {
 			// A leader that was replaced while its machine was suspended steps down
 			// within this time after resuming.
@@ -532,6 +561,16 @@ final class StatusTracker {
 		long lastContactNanos();
 
 		boolean isCandidate();
+
+		/**
+		 * Returns whether this server is in database mode and holds no lease.
+		 */
+		boolean lacksLease();
+
+		/**
+		 * Returns for how long the database lease has been lost, or 0 if it has not.
+		 */
+		long leaseLostMillis();
 
 		/**
 		 * Returns whether the connections to at least half of the voters are down.

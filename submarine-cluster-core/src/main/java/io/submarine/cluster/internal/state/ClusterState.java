@@ -2,6 +2,7 @@ package io.submarine.cluster.internal.state;
 
 import java.util.List;
 
+import com.google.protobuf.ByteString;
 import io.submarine.cluster.internal.protocol.Entry;
 import io.submarine.cluster.internal.protocol.FeedChunk;
 import io.submarine.cluster.internal.protocol.FeedRequest;
@@ -135,7 +136,7 @@ public final class ClusterState {
 		draft.timeMillis = Math.max(this.timeMillis, nowMillis - this.wallOffsetMillis);
 		draft.wallOffsetMillis = nowMillis - draft.timeMillis;
 		long micros = Math.max(draft.timeMillis, nowMillis) * 1000;
-		draft.revision = Math.max(this.revision + 1, micros);
+		draft.revision = restoredRevision(nowMillis);
 		draft.nextLeaseId = Math.max(this.nextLeaseId, micros);
 		draft.feed = RetainedFeed.after(draft.revision);
 		draft.formatLevel = this.formatLevel;
@@ -148,6 +149,78 @@ public final class ClusterState {
 			}
 		}
 		return new ClusterState(draft);
+	}
+
+	/**
+	 * Returns the revision at which a data set that is {@linkplain #restored restored}
+	 * from this state would start.
+	 * @param nowMillis the current system time
+	 * @return the first revision of the new data set
+	 */
+	public long restoredRevision(long nowMillis) {
+		long millis = Math.max(this.timeMillis, Math.max(nowMillis - this.wallOffsetMillis, nowMillis));
+		return Math.max(this.revision + 1, millis * 1000);
+	}
+
+	/**
+	 * Returns this initial state of a data set with revisions and lease IDs that do not
+	 * start below the given number.
+	 * @param minRevision a revision that no earlier data set has reached
+	 * @return the initial state
+	 */
+	public ClusterState startingAt(long minRevision) {
+		Draft draft = new Draft(this);
+		draft.revision = Math.max(this.revision, minRevision);
+		draft.nextLeaseId = Math.max(this.nextLeaseId, minRevision);
+		draft.feed = RetainedFeed.after(draft.revision);
+		return new ClusterState(draft);
+	}
+
+	/**
+	 * Returns this initial state of a data set with an additional or replaced entry.
+	 * @param key the key of the entry
+	 * @param value the value of the entry
+	 * @return the initial state
+	 */
+	public ClusterState withInitialEntry(String key, ByteString value) {
+		Draft draft = new Draft(this);
+		draft.replace(key, get(key),
+				Entry.newBuilder()
+					.setKey(key)
+					.setValue(value)
+					.setVersion(1)
+					.setCreateRevision(this.revision)
+					.setModRevision(this.revision)
+					.build());
+		return new ClusterState(draft);
+	}
+
+	/**
+	 * Returns this state without its change feed, which a restore would drop anyway.
+	 * @return the state to write to a backup
+	 */
+	public ClusterState withoutFeed() {
+		Draft draft = new Draft(this);
+		draft.feed = RetainedFeed.after(this.revision);
+		return new ClusterState(draft);
+	}
+
+	/**
+	 * Summarizes the entries that survive a restore. Within a data set, every write of
+	 * such an entry raises their highest revision, and deletions alone lower their
+	 * number.
+	 * @return a value that differs between two states if those entries differ
+	 */
+	public List<Long> persistentFingerprint() {
+		long count = 0;
+		long newest = 0;
+		for (Entry entry : this.entries.values()) {
+			if (entry.getLeaseId() == 0) {
+				count++;
+				newest = Math.max(newest, entry.getModRevision());
+			}
+		}
+		return List.of(count, newest);
 	}
 
 	/**

@@ -15,6 +15,9 @@ import java.util.stream.Stream;
 import io.submarine.cluster.ClusterRole;
 import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.database.DatabaseSettings;
+import io.submarine.cluster.internal.database.Registry;
+import io.submarine.cluster.internal.database.RegistryPoller;
 import io.submarine.cluster.internal.protocol.CallReply;
 import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.FormatLevel;
@@ -142,6 +145,15 @@ final class ChangingCluster implements BeforeEachCallback, AfterEachCallback {
 					.instance(new InstanceSettings(new ServerAddress("instances", 1), 3, "zone-" + name, this.ephemeral,
 							Duration.ZERO, Duration.ofMillis(1500), Duration.ofSeconds(20),
 							() -> addresses(this.named))));
+	}
+
+	/** Starts an instance in database mode whose application is ready. */
+	void startWithDatabase(char name, Registry registry, Duration lease) {
+		RegistryPoller poller = new RegistryPoller(
+				new DatabaseSettings(TestCluster.NAME, address(name), "host-" + name, lease, Duration.ofSeconds(2)),
+				registry);
+		start(name, settings(name, String.valueOf(name))
+			.instance(InstanceSettings.ofDatabase(poller, 3, "", Duration.ofSeconds(3)))).applicationReady();
 	}
 
 	private ServerSettings.Builder settings(char name, String list) {

@@ -159,6 +159,16 @@ class StatusTrackerTests {
 		}
 
 		@Override
+		public boolean lacksLease() {
+			return false;
+		}
+
+		@Override
+		public long leaseLostMillis() {
+			return 0;
+		}
+
+		@Override
 		public boolean isCandidate() {
 			return false;
 		}

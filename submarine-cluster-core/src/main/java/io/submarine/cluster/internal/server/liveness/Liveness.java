@@ -128,6 +128,12 @@ public final class Liveness {
 		// If there are requests, tick again soon, to retry them or to report the members
 		// that sent them.
 		boolean requests = !this.relay.isEmpty() || !this.heartbeats.isEmpty();
+		if (this.host.isPaused()) {
+			this.time.skip(now);
+			this.relay.tick(now);
+			this.heartbeats.tick(now);
+			return 0;
+		}
 		this.time.tick(now);
 		this.relay.tick(now);
 		this.heartbeats.tick(now);
@@ -187,6 +193,14 @@ public final class Liveness {
 		 * {@code null} if it can.
 		 */
 		@Nullable Refusal notLeading();
+
+		/**
+		 * Returns whether this leader rejects all heartbeats because it has no database
+		 * lease. Nothing expires during that time.
+		 */
+		default boolean isPaused() {
+			return false;
+		}
 
 		/**
 		 * Returns the latest state that this server has applied.

@@ -42,6 +42,13 @@ final class RunningTime {
 		this.lastTick = nowNanos;
 	}
 
+	/**
+	 * Excludes the time since the last tick, during which heartbeats were rejected.
+	 */
+	synchronized void skip(long nowNanos) {
+		this.lastTick = nowNanos;
+	}
+
 	private long timeAt(long nowNanos) {
 		return this.time + Math.min(nowNanos - this.lastTick, this.maxStepNanos);
 	}

@@ -542,18 +542,23 @@ final class JRaftNode extends NodeImpl {
 
 	/**
 	 * Returns whether JRaft's ReadIndex implementation is safe to use with the current
-	 * configuration. It is unsafe in two cases.
+	 * configuration. It is unsafe in three cases.
 	 * <p>
 	 * First, JRaft only contacts the voters of the latest configuration, and counts the
 	 * leader toward their majority even if the leader is being removed. Second, if there
 	 * is only one voter, JRaft responds immediately, even before a new leader knows the
 	 * commit index. Every leader starts its term with a configuration entry, so the
 	 * commit index is known once that log entry is committed.
+	 * <p>
+	 * Third, a leader that adds a voter to two voters could confirm reads and lock
+	 * renewals with the new voter alone. In database mode, the second voter takes over if
+	 * it has not heard from a leader, so it must know of the new voter first.
 	 */
 	private boolean canConfirmReads() {
 		ConfigurationEntry newest = Objects.requireNonNull(this.storage).lastConfiguration();
 		return newest != null && newest.getConf().contains(getServerId())
-				&& (newest.getConf().size() > 1 || getLastCommittedIndex() >= newest.getId().getIndex());
+				&& ((newest.getConf().size() > 1 && newest.getOldConf().size() != 2)
+						|| getLastCommittedIndex() >= newest.getId().getIndex());
 	}
 
 	/**

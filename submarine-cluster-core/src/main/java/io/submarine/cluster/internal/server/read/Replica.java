@@ -2,6 +2,7 @@ package io.submarine.cluster.internal.server.read;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiFunction;
 
 import io.submarine.cluster.internal.protocol.Member;
 import io.submarine.cluster.internal.protocol.MembersResult;
@@ -52,10 +53,18 @@ public final class Replica {
 	}
 
 	/**
+	 * Passes the state and its exact log index to the given function, which must not
+	 * block.
+	 */
+	public synchronized <T> T withIndex(BiFunction<ClusterState, Long, T> function) {
+		return function.apply(this.state, this.appliedIndex);
+	}
+
+	/**
 	 * Publishes a new state and its log index. The state is written first, so a thread
 	 * that sees the new index is guaranteed to see the new state.
 	 */
-	public void publish(ClusterState newState, long index) {
+	public synchronized void publish(ClusterState newState, long index) {
 		this.state = newState;
 		this.appliedIndex = index;
 	}

@@ -6,9 +6,11 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.concurrent.Clock;
@@ -300,6 +302,44 @@ public final class DataDirectory implements AutoCloseable {
 		IdentityFile recovered = identity.recovered(replaces);
 		replace(recovered, state.restored(recovered.dataSet(), Clock.SYSTEM.wallMillis()));
 		return state;
+	}
+
+	/**
+	 * Returns the state that results from all log entries of the stopped server.
+	 */
+	public ClusterState replay() {
+		failIfDiverged();
+		IdentityFile identity = IdentityFile.read(this.root);
+		return read(identity, new SnapshotFiles(identity.cluster()));
+	}
+
+	/**
+	 * Rewrites the files of the stopped server so that it becomes the only voter of the
+	 * data set of the given initial state.
+	 */
+	public void takeOver(ClusterState state) {
+		this.hasData = hasLog();
+		replace(IdentityFile.read(this.root).renewed().onlyVoterOf(state.dataSet()), state);
+		keepNewestArchive();
+	}
+
+	/**
+	 * Deletes all archives except the newest. In database mode, takeovers are routine,
+	 * and their archives would fill the disk.
+	 */
+	public void keepNewestArchive() {
+		try (Stream<Path> files = Files.list(this.root)) {
+			for (Path archive : files.filter(
+					(file) -> file.getFileName().toString().matches(DataReplacement.OLD_PREFIX + "\\d{8}T\\d{6}Z-\\d+"))
+				.sorted(Comparator.comparingLong((Path file) -> file.toFile().lastModified()).reversed())
+				.skip(1)
+				.toList()) {
+				DataReplacement.delete(archive);
+			}
+		}
+		catch (IOException ex) {
+			logger.warn("Failed to delete old archives (before-...) in {}. Cause: {}", this.root, ex.toString());
+		}
 	}
 
 	/**

@@ -148,7 +148,14 @@ public record IdentityFile(String cluster, ServerAddress server, boolean instanc
 			// on a machine whose clock was ahead.
 			begun = Math.max(begun, replaced + ThreadLocalRandom.current().nextInt(1, 1 << RANDOM_BITS));
 		}
-		return new IdentityFile(this.cluster, this.server, this.instance, this.id, begun, this.replaces,
+		return onlyVoterOf(begun);
+	}
+
+	/**
+	 * Returns a copy of this identity as the only voter of the given new data set.
+	 */
+	IdentityFile onlyVoterOf(long created) {
+		return new IdentityFile(this.cluster, this.server, this.instance, this.id, created, this.replaces,
 				List.of(peer()), false);
 	}
 

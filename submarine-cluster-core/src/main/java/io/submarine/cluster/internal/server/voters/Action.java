@@ -29,7 +29,7 @@ sealed interface Action {
 		 */
 		ASK_OTHERS,
 
-		DECIDE_AGAIN, CHECK_BACKUP, REFUSE_EMPTY_START, RESTART_AS_NEW, ELECT_NOW, RETIRE,
+		DECIDE_AGAIN, CHECK_BACKUP, REFUSE_EMPTY_START, RESTART_AS_NEW, ELECT_NOW, RETIRE, TAKE_OVER,
 
 		/**
 		 * Has the same effect as {@link VoteWith}, but uses the voters that the most

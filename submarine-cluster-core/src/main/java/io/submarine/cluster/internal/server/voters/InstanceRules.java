@@ -47,6 +47,10 @@ import org.jspecify.annotations.Nullable;
  * </ol>
  * Each change adds or removes a single server. The leader starts a change only if a
  * majority of both the old and the new voters is responding.
+ * <p>
+ * Database mode uses the same rules with two changes. A lost voter is always removed,
+ * because either of two voters can take over without a loss of data. There is also no
+ * last resort, because a final backup is safer than a standby that may fail to start.
  */
 final class InstanceRules {
 
@@ -164,11 +168,14 @@ final class InstanceRules {
 		boolean mayAdd = lacksVoters() && !fit.isEmpty();
 		boolean addsFirst = (mayAdd || (lacksVoters() && standbys().stream().anyMatch(this::awaitsListing)))
 				&& removalCanWait() && !this.leaving.contains(leader);
-		if (!this.lost.isEmpty()
-				&& (!fit.isEmpty() || !this.leaving.isEmpty() || before.size() > wanted || lowersQuorum)) {
+		if (!this.lost.isEmpty() && (!fit.isEmpty() || !this.leaving.isEmpty() || before.size() > wanted || lowersQuorum
+				|| this.settings.hasDatabase())) {
 			after.remove(this.lost.get(0));
 		}
 		else if (!this.exited.isEmpty() && !fit.isEmpty()) {
+			after.remove(this.exited.get(0));
+		}
+		else if (!this.exited.isEmpty() && !this.leaving.isEmpty() && this.settings.hasDatabase()) {
 			after.remove(this.exited.get(0));
 		}
 		else if (!this.leaving.isEmpty() && before.size() > 1 && !addsFirst) {
@@ -261,7 +268,7 @@ final class InstanceRules {
 	 * to exit before it starts a replacement.
 	 */
 	List<Integer> dispensable() {
-		boolean handsOver = this.settings.ephemeral() && this.staying.isEmpty()
+		boolean handsOver = this.settings.ephemeral() && !this.settings.hasDatabase() && this.staying.isEmpty()
 				&& standbys().stream().anyMatch((standby) -> canHoldData(standby).proceeds());
 		return this.reports.stream()
 			.filter((report) -> report.getLeaving() && !(handsOver && report.getHasData()))
@@ -323,7 +330,8 @@ final class InstanceRules {
 		// resort. If a new release crashed during startup after its promotion, the old
 		// release could lose its quorum. That standby could also end up with the only
 		// copy of the data, although a healthy replacement might still have appeared.
-		boolean lastResort = this.staying.isEmpty() && (!this.settings.ephemeral() || isHalfOfStopTimeoutOver());
+		boolean lastResort = this.staying.isEmpty() && !this.settings.hasDatabase()
+				&& (!this.settings.ephemeral() || isHalfOfStopTimeoutOver());
 		return (standby.getReady() || lastResort || sharesLongStartup(standby)) ? Decision.proceed()
 				: Reason.APPLICATION_STARTING.with(standby.getAddress());
 	}
@@ -373,7 +381,7 @@ final class InstanceRules {
 			.filter((report) -> report.getHasData() && report.getDataSet() != this.dataSet)
 			.map(ServerReport::getAddress)
 			.toList();
-		if (!foreign.isEmpty()) {
+		if (!foreign.isEmpty() && !this.settings.hasDatabase()) {
 			reasons.add(Reason.INSTANCES_WITH_OTHER_DATA.with(foreign));
 		}
 		return Decision.all(reasons);

@@ -30,7 +30,8 @@ import org.jspecify.annotations.Nullable;
  * discovery
  */
 public record InstanceSettings(ServerAddress name, int voters, String zone, boolean ephemeral, Duration bootstrapDelay,
-		Duration heartbeatTimeout, Duration stopTimeout, Supplier<List<ServerAddress>> lookUp, @Nullable RegistryPoller database) {
+		Duration heartbeatTimeout, Duration stopTimeout, Supplier<List<ServerAddress>> lookUp,
+		@Nullable RegistryPoller database) {
 
 	/**
 	 * The longest time that a shutdown spends on a handover in database mode. The rest of
@@ -79,9 +80,17 @@ public record InstanceSettings(ServerAddress name, int voters, String zone, bool
 	}
 
 	/**
+	 * Returns whether a database arbitrates and holds backups of the data.
+	 */
+	public boolean hasDatabase() {
+		return this.database != null;
+	}
+
+	/**
 	 * Creates the settings for database mode. The server starts and stops the poller.
 	 */
-	public static InstanceSettings ofDatabase(RegistryPoller database, int voters, String zone, Duration heartbeatTimeout) {
+	public static InstanceSettings ofDatabase(RegistryPoller database, int voters, String zone,
+			Duration heartbeatTimeout) {
 		return new InstanceSettings(DatabaseSettings.NAME, voters, zone, true, Duration.ZERO, heartbeatTimeout,
 				MAX_HANDOVER, database::addresses, database);
 	}

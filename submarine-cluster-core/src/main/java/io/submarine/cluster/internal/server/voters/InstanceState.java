@@ -10,7 +10,7 @@ import io.submarine.cluster.internal.server.voters.Decision.Wait;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state that an instance needs for DNS discovery, in addition to the
+ * The state that an instance needs for DNS discovery or database mode, in addition to the
  * {@link VoterState} that every server has. It is immutable, and only
  * {@link InstanceStep} computes the next state.
  *
@@ -20,14 +20,16 @@ import org.jspecify.annotations.Nullable;
  * @param lifecycle the startup and shutdown of the application
  * @param history what this instance remembers about its data set
  * @param risk the dangers to the data during a shutdown
+ * @param transferWantedNanos in database mode, since when this leader has failed to renew
+ * its lease while another voter has succeeded
  */
 record InstanceState(KnownInstances known, LeaderContact contact, Progress progress, Lifecycle lifecycle,
-		History history, DataRisk risk) implements VoterState.Discovery {
+		History history, DataRisk risk, @Nullable Long transferWantedNanos) implements VoterState.Discovery {
 
 	static InstanceState initial(long nanos) {
 		return new InstanceState(KnownInstances.NONE, new LeaderContact(List.of(), nanos, false, null, nanos),
 				new Progress(null, null, null, false), new Lifecycle(Application.STARTING, nanos, List.of()),
-				new History(List.of(), false), DataRisk.NONE);
+				new History(List.of(), false), DataRisk.NONE, null);
 	}
 
 	@Override
@@ -153,13 +155,19 @@ record InstanceState(KnownInstances known, LeaderContact contact, Progress progr
 		LEAVING,
 
 		/**
+		 * The application has stopped and no longer uses the cluster. Only database mode
+		 * distinguishes this phase from the previous one.
+		 */
+		STOPPED,
+
+		/**
 		 * The instance may exit, either because the cluster no longer needs it or because
 		 * no other instance can take over.
 		 */
 		RELEASED;
 
 		boolean isLeaving() {
-			return this == LEAVING || this == RELEASED;
+			return compareTo(LEAVING) >= 0;
 		}
 
 	}

@@ -1,14 +1,13 @@
 package io.submarine.cluster.internal.server.voters;
 
 import java.util.Collection;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -16,7 +15,6 @@ import com.alipay.sofa.jraft.entity.PeerId;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.concurrent.Moment;
 import io.submarine.cluster.internal.protocol.DiscoveryName;
-import io.submarine.cluster.internal.protocol.LockTrust;
 import io.submarine.cluster.internal.protocol.ServerReport;
 import io.submarine.cluster.internal.server.voters.Action.Plain;
 import io.submarine.cluster.internal.server.voters.Decision.Wait;
@@ -28,9 +26,9 @@ import io.submarine.cluster.internal.transport.raft.PeerIds;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The {@link VoterStep} for DNS discovery. On the Raft leader, it applies
- * {@link InstanceRules} to choose the voters. When there is no leader, it applies
- * {@link RollCall} to decide whether to bootstrap or recover the cluster.
+ * The {@link VoterStep} for DNS discovery and database mode. On the Raft leader, it
+ * applies {@link InstanceRules} to choose the voters. When there is no leader, its
+ * {@link Arbiter} decides whether to bootstrap or recover the cluster.
  * <p>
  * The leader polls every instance for its report. Each request carries the leader's own
  * report, which tells the instance who the voters are and at which addresses they can be
@@ -52,7 +50,7 @@ final class InstanceStep extends VoterStep {
 	 * The minimum time for which a copy of the data to a new voter runs before the leader
 	 * may cancel it. Most copies finish sooner than a cancellation would take effect.
 	 */
-	private static final long SHORT_COPY_NANOS = TimeUnit.SECONDS.toNanos(2);
+	static final long SHORT_COPY_NANOS = TimeUnit.SECONDS.toNanos(2);
 
 	/**
 	 * The time that each known instance adds to the interval at which all instances are
@@ -67,21 +65,21 @@ final class InstanceStep extends VoterStep {
 	 */
 	private static final long STANDBYS_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-	private static final long LOOK_UP_NANOS = TimeUnit.SECONDS.toNanos(1);
+	final InstanceSettings settings;
 
-	private final InstanceSettings settings;
+	KnownInstances known;
 
-	private KnownInstances known;
+	InstanceState.LeaderContact contact;
 
-	private InstanceState.LeaderContact contact;
+	InstanceState.Progress progress;
 
-	private InstanceState.Progress progress;
+	InstanceState.Lifecycle lifecycle;
 
-	private InstanceState.Lifecycle lifecycle;
+	InstanceState.History history;
 
-	private InstanceState.History history;
+	DataRisk risk;
 
-	private DataRisk risk;
+	@Nullable Long transferWantedNanos;
 
 	InstanceStep(VoterState state, InstanceState instance, Moment now) {
 		super(state, now);
@@ -92,11 +90,17 @@ final class InstanceStep extends VoterStep {
 		this.lifecycle = instance.lifecycle();
 		this.history = instance.history();
 		this.risk = instance.risk();
+		this.transferWantedNanos = instance.transferWantedNanos();
 	}
 
 	@Override
 	InstanceState discovery() {
-		return new InstanceState(this.known, this.contact, this.progress, this.lifecycle, this.history, this.risk);
+		return new InstanceState(this.known, this.contact, this.progress, this.lifecycle, this.history, this.risk,
+				this.transferWantedNanos);
+	}
+
+	private Arbiter arbiter() {
+		return this.settings.hasDatabase() ? new DatabaseArbiter(this) : new DnsArbiter(this);
 	}
 
 	private Phase phase() {
@@ -180,43 +184,29 @@ final class InstanceStep extends VoterStep {
 		ServerReport leader = leader(reports.values());
 		boolean led = leading() || leader != null || (role() == Role.VOTER && survey.status().leader() != null);
 		learn(survey, reports, leader, led);
-		RollCall rollCall = rollCall(survey.answers(), reports);
-		if (led) {
-			this.progress = this.progress.withAttendance(null);
-		}
-		DataSets dataSets = new DataSets(survey.answers().own(), reports.values());
-		if (led) {
-			this.history = new InstanceState.History(dataSets.servicePeriods(this.now.wallMillis()).periods(),
-					(leader != null) ? !leader.getEphemeral() : this.history.persistentLeader());
-		}
-		boolean outlives = dataSets.outlivesRecoveries(wasLedRecently(), this.now.wallMillis());
-		if (switchesDataSet(survey, rollCall, dataSets, outlives, led)) {
+		Arbiter arbiter = arbiter();
+		Arbiter.Round round = new Arbiter.Round(survey, reports, leader, led);
+		if (arbiter.switchesDataSet(round)) {
 			return;
 		}
-		Action.Overrule overrule = (outlives && survey.status().leading()) ? dataSets.overrule(this.now.wallMillis())
-				: null;
-		if (overrule != null) {
-			this.actions.add(overrule);
-		}
-		Decision waitingFor = survey.data().nodeStarted() ? Decision.proceed()
-				: begin(survey, reports.values(), rollCall);
+		Decision waitingFor = survey.data().nodeStarted() ? Decision.proceed() : arbiter.startNode(round);
 		if (leading()) {
-			waitingFor = lead(survey, reports.values(), rollCall);
+			waitingFor = Decision
+				.all(List.of(lead(survey, reports.values(), arbiter.listed(round)), arbiter.withLeader(round)));
 		}
 		else if (survey.data().nodeStarted()) {
-			waitingFor = (leader != null) ? follow(leader, survey.answers().own())
-					: led ? Decision.proceed() : withoutLeader(survey, rollCall);
-			this.actions.add(new Action.HoldElections((!outlives && DataSets.isReplaced(dataSet(), reports.values()))
+			Decision following = (leader != null) ? follow(leader, survey.answers().own()) : Decision.proceed();
+			waitingFor = led ? Decision.all(List.of(following, arbiter.withLeader(round))) : withoutLeader(round);
+			this.actions.add(new Action.HoldElections(arbiter.holdsElections(round)
 					|| instanceWithSameId(reports.values()) != null || (leader != null && role() != Role.VOTER)));
 		}
-		boolean networkGone = watchForDataLoss(survey, reports.values(), rollCall, led);
-		if (this.lifecycle.application() == Application.LEAVING
-				&& (networkGone || mayStop(survey, reports.values(), rollCall, leader, led))) {
+		if (arbiter.mayStopWithoutHandover(round)
+				|| (this.lifecycle.application().isLeaving() && isDispensable(survey, leader))) {
 			this.lifecycle = this.lifecycle.progressedTo(Application.RELEASED, this.lifecycle.leavingNanos());
 		}
 		List<PeerId> shown = (leader != null && !leading()) ? this.contact.reportedVoters() : lastVoters();
 		this.actions.add(new Action.Show(
-				Overviews.ofInstances(shown, this.known, rollCall.silent(0), reports, dataSet()), waitingFor));
+				Overviews.ofInstances(shown, this.known, arbiter.unresponsive(round), reports, dataSet()), waitingFor));
 		this.actions.add(Plain.STORE_IDENTITY);
 	}
 
@@ -305,7 +295,7 @@ final class InstanceStep extends VoterStep {
 	 * instance has either responded or is known to be down, or when the time to wait for
 	 * responses has elapsed.
 	 */
-	private boolean hasAskedAll(Survey survey) {
+	boolean hasAskedAll(Survey survey) {
 		Long since = this.contact.asksAllNanos();
 		if (since == null) {
 			return false;
@@ -320,73 +310,6 @@ final class InstanceStep extends VoterStep {
 		return instances;
 	}
 
-	/**
-	 * Requests a restart into another data set if {@link DataSets} gives that data set
-	 * precedence over the local one, and returns whether it did.
-	 */
-	private boolean switchesDataSet(Survey survey, RollCall rollCall, DataSets dataSets, boolean outlives,
-			boolean led) {
-		if (dataSet() == 0) {
-			return false;
-		}
-		boolean hasData = survey.answers().own().getHasData();
-		// After a restart, the first response may come from a mistaken recovery, while
-		// the leader of the local data set has not responded yet.
-		boolean informed = this.contact.leaderNanos() != null || hasAskedAll(survey);
-		ServerReport other = (outlives || !informed) ? null : dataSets.successor();
-		if (other == null && !hasData && !led) {
-			other = dataSets.otherLeader(rollCall.checkName().proceeds() && rollCall.silent(0).isEmpty());
-		}
-		if (other == null) {
-			return false;
-		}
-		String reason = (other.getDataSet() > dataSet())
-				? " holds recovered data that supersedes the data of this instance"
-				: " belongs to an older cluster that has kept its quorum, which takes precedence";
-		this.actions.add(new Action.SwitchDataSet(other.getDataSet(), other.getReplacesList(),
-				hasData ? other.getAddress() + reason : null));
-		return true;
-	}
-
-	/**
-	 * Returns whether this instance has known a leader more recently than a roll call
-	 * lasts. An ordinary election therefore does not make it give in to a mistaken
-	 * recovery.
-	 */
-	private boolean wasLedRecently() {
-		Long ledNanos = this.contact.leaderNanos();
-		return ledNanos != null
-				&& this.now.nanos() - ledNanos < LockTrust.of(this.settings.heartbeatTimeout()).toNanos();
-	}
-
-	/**
-	 * Reports a shutdown that endangers the data. Returns whether this instance should
-	 * exit because it has lost its network.
-	 */
-	private boolean watchForDataLoss(Survey survey, Collection<ServerReport> reports, RollCall rollCall, boolean led) {
-		if (!this.settings.ephemeral() || !survey.answers().own().getHasData()) {
-			return false;
-		}
-		List<ServerAddress> otherVoters = this.before.otherVoters();
-		boolean refused = !led && reports.size() == 1 && survey.closed().containsAll(otherVoters)
-				&& !Collections.disjoint(otherVoters, rollCall.silent(0));
-		this.risk = this.risk.refused(refused, this.contact.leaderNanos(), this.now.nanos());
-		if (this.lifecycle.application() != Application.LEAVING) {
-			return false;
-		}
-		if (this.risk.isNetworkGone(this.now.nanos())) {
-			this.actions.add(new Action.ReportDataLoss(Reason.NETWORK_GONE.with(otherVoters)));
-			return true;
-		}
-		if (!this.risk.reported() && identity().isVoter() && this.before.newcomers().isEmpty()
-				&& this.now.nanos() - this.lifecycle.leavingNanos() >= DataRisk.PATIENCE.toNanos()
-				&& reports.stream().noneMatch((report) -> report.getHasData() && !report.getLeaving())) {
-			this.risk = this.risk.withReport();
-			this.actions.add(new Action.ReportDataLoss(Reason.NO_SUCCESSOR.with(DataRisk.PATIENCE.toSeconds())));
-		}
-		return false;
-	}
-
 	private @Nullable ServerReport instanceWithSameId(Collection<ServerReport> reports) {
 		String self = this.run.address().toString();
 		return reports.stream()
@@ -396,23 +319,9 @@ final class InstanceStep extends VoterStep {
 	}
 
 	/**
-	 * Starts the Raft node if that is safe, joining or creating a data set first if
-	 * necessary. Proceeds if the node is being started with the existing data set.
+	 * Checks that no other instance uses the server ID of this instance.
 	 */
-	private Decision begin(Survey survey, Collection<ServerReport> reports, RollCall rollCall) {
-		if (dataSet() == 0) {
-			ServerReport member = new DataSets(survey.answers().own(), reports).toJoin();
-			if (this.lifecycle.application().isLeaving()) {
-				return Reason.SHUTTING_DOWN.with();
-			}
-			if (member == null) {
-				return advanceRollCall(survey, rollCall);
-			}
-			this.progress = this.progress.withAttendance(null);
-			ignoreBackup("this instance receives its data from the other instances");
-			this.actions.add(new Action.Join(identity().joining(member.getDataSet(), member.getReplacesList())));
-			return Reason.JOINING_CLUSTER.with();
-		}
+	Decision checkServerId(Collection<ServerReport> reports) {
 		ServerReport twin = instanceWithSameId(reports);
 		if (twin != null && twin.getNodeRunning()) {
 			// Reject the start permanently, even if the other instance stops later. The
@@ -428,58 +337,7 @@ final class InstanceStep extends VoterStep {
 		if (twin != null) {
 			return Reason.SERVER_ID_SHARED.with(twin.getAddress(), this.run.address().toString());
 		}
-		if (!hasAskedAll(survey)) {
-			return Reason.CHECKING_OTHER_INSTANCES.with();
-		}
-		// Do not start the node while an unrelated data set is present, in two cases. If
-		// this instance is the only voter, it would become the leader immediately,
-		// possibly alongside another cluster. If the other data set is newer, its
-		// instances would discard their data as soon as this older data set elected a
-		// leader.
-		boolean mayEndOthers = survey.answers().own().getHasData() && leader(reports) == null;
-		List<String> strangers = reports.stream()
-			.filter((report) -> report.getDataSet() != 0 && report.getDataSet() != dataSet()
-					&& !identity().replaces().contains(report.getDataSet()))
-			.filter((report) -> identity().isOnlyVoter()
-					|| (mayEndOthers && report.getHasData() && report.getDataSet() > dataSet()))
-			.map(ServerReport::getAddress)
-			.toList();
-		if (!strangers.isEmpty()) {
-			if (!this.settings.ephemeral()
-					&& reports.stream().anyMatch((report) -> report.getHasData() && report.getDataSet() > dataSet())) {
-				// Reject the start permanently. DNS omits the other instances whenever
-				// they restart, so a later check could miss them and let the older data
-				// win.
-				Wait conflict = Reason.NEWER_DATA_PROTECTED.with(strangers);
-				this.progress = this.progress.refusedFor(conflict);
-				return conflict;
-			}
-			return Reason.DATA_SETS_CONFLICT.with(strangers, advanceRollCall(survey, rollCall));
-		}
-		if (identity().isOnlyVoter() && rollCall.checkName() instanceof Wait problem) {
-			return problem;
-		}
-		// The first node of a data set waits for slow instances without a timeout. A
-		// slow instance may hold newer data, which it would discard as soon as this
-		// older data set had a leader.
-		boolean isFirst = identity().isOnlyVoter() || (mayEndOthers && !this.settings.ephemeral()
-				&& reports.stream().noneMatch((report) -> report.getDataSet() == dataSet() && report.getNodeRunning()));
-		List<ServerAddress> slow = slow(survey, rollCall);
-		if (isFirst && !slow.isEmpty()) {
-			return Reason.INSTANCES_SLOW.with(slow);
-		}
-		this.actions.add(new Action.StartNode(null));
-		this.actions.add(Plain.DECIDE_AGAIN);
 		return Decision.proceed();
-	}
-
-	/**
-	 * Returns the addresses in DNS that are not responding although a process may be
-	 * running there, for example a paused or overloaded one. Addresses to which the last
-	 * connection attempt failed are excluded.
-	 */
-	private static List<ServerAddress> slow(Survey survey, RollCall rollCall) {
-		return rollCall.silent(0).stream().filter((address) -> !survey.absent().contains(address)).toList();
 	}
 
 	/**
@@ -516,9 +374,8 @@ final class InstanceStep extends VoterStep {
 		return Decision.proceed();
 	}
 
-	private Decision withoutLeader(Survey survey, RollCall rollCall) {
-		Decision reason = (this.contact.asksAllNanos() != null) ? advanceRollCall(survey, rollCall)
-				: Decision.proceed();
+	private Decision withoutLeader(Arbiter.Round round) {
+		Decision reason = arbiter().withoutLeader(round);
 		if (role() == Role.CLIENT) {
 			becomeClient(reason.then(() -> STANDBY), null, addresses(this.contact.reportedVoters()));
 		}
@@ -528,85 +385,7 @@ final class InstanceStep extends VoterStep {
 		return reason;
 	}
 
-	/**
-	 * Advances the roll call, and bootstraps or recovers the cluster if the roll call
-	 * allows it and has selected this instance. Returns what this instance is waiting
-	 * for.
-	 */
-	private Decision advanceRollCall(Survey survey, RollCall rollCall) {
-		if (rollCall.checkComplete(this.progress.announcement(), survey.rejected()) instanceof Wait gap) {
-			RollCall.Attendance earlier = this.progress.attendance();
-			this.progress = this.progress
-				.withAttendance((earlier != null && rollCall.lacksOnlyLookUp()) ? earlier.announced(null) : null);
-			return gap;
-		}
-		RollCall.Attendance present = rollCall.attend(this.progress.attendance());
-		this.progress = this.progress.withAttendance(present);
-		if (!rollCall.hasLasted(present)) {
-			return Reason.ROLL_CALL_RUNNING.with();
-		}
-		if (!rollCall.showsAllLogs()) {
-			return survey.waitingFor().then(Reason.COMPARING_LOGS::with);
-		}
-		ServerReport first = rollCall.withMostRecentLog();
-		boolean acts = first.equals(survey.answers().own());
-		Decision delay = mayCreateDataSet(rollCall, first, acts);
-		if (!delay.proceeds() || !acts) {
-			this.progress = this.progress.withAttendance(present.announced(null));
-			return delay.then(() -> Reason.OTHER_INSTANCE_SELECTED.with(first.getAddress()));
-		}
-		Long announced = present.announcedNanos();
-		if (announced == null) {
-			this.progress = this.progress.withAttendance(present.announced(this.now.nanos()));
-			this.actions.add(Plain.ASK_OTHERS);
-		}
-		else if (recent(survey, announced).size() == present.processes().size()) {
-			if (rollCall.dataSets().isEmpty()) {
-				this.actions.add(new Action.Bootstrap(identity()));
-				List<ServerAddress> vanished = this.known.vanished(rollCall.answering());
-				if (!vanished.isEmpty() && this.settings.ephemeral() && !this.run.restores()) {
-					this.actions.add(new Action.ReportDataLoss(Reason.PREDECESSORS_VANISHED.with(vanished)));
-				}
-			}
-			else {
-				this.actions.add(new Action.Recover(rollCall.dataSets()));
-			}
-		}
-		return Reason.CREATING_DATA_SET.with();
-	}
-
-	/**
-	 * Checks whether the instance with the most recent log may create a new data set,
-	 * given that the roll call is complete.
-	 */
-	private Decision mayCreateDataSet(RollCall rollCall, ServerReport first, boolean isThis) {
-		if (rollCall.canBeElected(first, isThis ? voters() : Voters.of(peers(first.getVotersList())))) {
-			return Reason.ELECTION_RUNNING.with();
-		}
-		if (first.getLeaving() && RollCall.storedDataSet(first) == 0) {
-			return Reason.ALL_SHUTTING_DOWN.with();
-		}
-		List<String> young = rollCall.inBootstrapDelay();
-		if (!young.isEmpty()) {
-			return Reason.BOOTSTRAP_DELAY.with(this.settings.bootstrapDelay().toSeconds(), young);
-		}
-		if (rollCall.dataSets().isEmpty()) {
-			return Decision.proceed();
-		}
-		if (rollCall.hasPersistentStorage()) {
-			List<ServerAddress> missing = addresses(rollCall.missing(lastVoters())).stream()
-				.filter(PeerIds::isKnown)
-				.toList();
-			return Reason.VOTERS_MISSING.with(missing, first.getAddress());
-		}
-		// Measure up to the last DNS lookup instead of the current time, because the
-		// result of that lookup may be several seconds old.
-		return (this.known.lookedUpNanos() - this.contact.votersChangedNanos() >= RollCall.AFTER_CHANGE_NANOS)
-				? Decision.proceed() : Reason.VOTERS_CHANGED_RECENTLY.with(first.getAddress(),
-						TimeUnit.NANOSECONDS.toSeconds(RollCall.AFTER_CHANGE_NANOS));
-	}
-
-	private List<PeerId> lastVoters() {
+	List<PeerId> lastVoters() {
 		return (role() == Role.VOTER || this.contact.reportedVoters().isEmpty()) ? voters().all()
 				: this.contact.reportedVoters();
 	}
@@ -615,11 +394,14 @@ final class InstanceStep extends VoterStep {
 	 * Performs the leader's part of a decision by starting or canceling a membership
 	 * change where necessary. Returns what the leader is waiting for.
 	 */
-	private Decision lead(Survey survey, Collection<ServerReport> reports, RollCall rollCall) {
+	private Decision lead(Survey survey, Collection<ServerReport> reports, Predicate<ServerReport> isListed) {
 		PeerId self = identity().peer();
-		InstanceRules rules = rules(survey, reports, rollCall);
+		InstanceRules rules = rules(survey, reports, isListed);
 		this.lifecycle = this.lifecycle.withDispensable(rules.dispensable());
-		if (mayChangeVoters()) {
+		// A last voter that is about to store its final backup must remain the only
+		// voter.
+		boolean exits = this.settings.hasDatabase() && mayExit();
+		if (mayChangeVoters() && !exits) {
 			long since = lastChangeOrStopNanos(survey);
 			// If the removal of a leaving voter can be postponed, wait for the responses
 			// of all instances instead of only the voters. Otherwise the leader could
@@ -632,7 +414,7 @@ final class InstanceStep extends VoterStep {
 			VoterState.Attempt attempt = this.leadership.attempt();
 			boolean failed = attempt != null && attempt.failure() != null;
 			List<PeerId> next = informed
-					? rules(survey, sinceChange.values(), rollCall).next(self, failed ? survey.random() : null) : null;
+					? rules(survey, sinceChange.values(), isListed).next(self, failed ? survey.random() : null) : null;
 			if (next == null || next.contains(self) || knowsWhoElseStops()) {
 				changeTo(next, rules.successor(self));
 			}
@@ -641,13 +423,9 @@ final class InstanceStep extends VoterStep {
 				&& this.now.nanos() - this.leadership.proposedNanos() > SHORT_COPY_NANOS) {
 			this.actions.add(new Action.CancelCopy(this.before.newcomers()));
 		}
-		List<ServerAddress> silent = rollCall.silent(KnownInstances.MEMORY_NANOS);
 		Decision change = this.before.newcomers().isEmpty() ? rules.waitingFor(this.known)
 				: Reason.COPYING_DATA.with(addresses(this.before.newcomers()));
-		return Decision
-			.all(List.of(withAttempt(change), (this.known.named() != null) ? rollCall.checkName() : Decision.proceed(),
-					silent.isEmpty() ? Decision.proceed()
-							: Reason.LEADER_GETS_NO_RESPONSE.with(silent, this.settings.name().host())));
+		return withAttempt(change);
 	}
 
 	/**
@@ -678,54 +456,32 @@ final class InstanceStep extends VoterStep {
 		return since != null && this.now.nanos() - since >= InstanceRules.STOP_SPREAD.toNanos();
 	}
 
-	private InstanceRules rules(Survey survey, Collection<ServerReport> reports, RollCall rollCall) {
+	private InstanceRules rules(Survey survey, Collection<ServerReport> reports, Predicate<ServerReport> isListed) {
 		long lostNanos = this.settings.heartbeatTimeout().plus(survey.timeoutExtension()).toNanos();
 		return new InstanceRules(this.settings, voters(), dataSet(), survey.store(), reports,
 				(voter) -> this.known.silenceNanos(voter, this.now.nanos()) >= lostNanos,
-				(voter) -> survey.closed().contains(this.known.address(voter)), rollCall::isListed);
+				(voter) -> survey.closed().contains(this.known.address(voter)), isListed);
 	}
 
 	/**
-	 * Returns whether this instance, which is shutting down, may exit. The local log is
-	 * not enough to decide that, because the leader may be in the middle of promoting
-	 * this standby, or the removal of this voter may not be committed yet. The instance
-	 * therefore normally waits until the leader reports it as released, or until it is
-	 * clear that no other instance can take over.
+	 * Returns whether the cluster no longer needs this instance. The local log is not
+	 * enough to decide that, because the leader may be in the middle of promoting this
+	 * standby, or the removal of this voter may not be committed yet.
 	 */
-	private boolean mayStop(Survey survey, Collection<ServerReport> reports, RollCall rollCall,
-			@Nullable ServerReport leader, boolean led) {
+	private boolean isDispensable(Survey survey, @Nullable ServerReport leader) {
 		if (!survey.data().nodeStarted() && (dataSet() == 0 || phase() == Phase.REFUSED)) {
 			return true;
 		}
-		if (leader != null && leader.getReleasedList().contains(identity().id())
-				&& leader.getTerm() >= survey.data().term()) {
-			return true;
-		}
-		// With ephemeral storage, keep running even if no other instance is visible. A
-		// replacement that is still starting will need the data.
-		if (this.settings.ephemeral() && (led || identity().isVoter())) {
-			return false;
-		}
-		// A voter needs a DNS lookup from after the start of its shutdown, and then a
-		// response from every address. An instance that is paused or has only just
-		// started may be the only one that keeps running.
-		if (identity().isVoter() && this.known.lookedUpNanos() - this.lifecycle.leavingNanos() < 0) {
-			return false;
-		}
-		List<ServerAddress> awaited = identity().isVoter() ? rollCall.silent(0) : slow(survey, rollCall);
-		return hasAskedAll(survey) && awaited.isEmpty() && reports.stream()
-			.allMatch((report) -> report.getLeaving() || (report.getHasData() && report.getDataSet() != dataSet()));
+		return leader != null && leader.getReleasedList().contains(identity().id())
+				&& leader.getTerm() >= survey.data().term();
 	}
 
 	@Override
 	Polling polling(boolean stable, boolean serving) {
 		// An instance that follows a leader does not poll, because the leader's requests
-		// tell it everything that it needs. It queries DNS rarely, to notice when it is
-		// no longer listed and to have a recent result if it becomes the leader.
+		// tell it everything that it needs.
 		long pause = stable ? STANDBYS_NANOS : Math.min(others().size() * NANOS_PER_INSTANCE, STANDBYS_NANOS);
-		long lookUpPause = stable ? STANDBYS_NANOS : LOOK_UP_NANOS;
-		return new Polling((leading() || !stable) ? pause : Polling.NEVER,
-				(this.contact.asksAllNanos() != null) ? lookUpPause : RollCall.LOOK_UP_VALID_NANOS, leading());
+		return new Polling((leading() || !stable) ? pause : Polling.NEVER, arbiter().lookUpNanos(stable), leading());
 	}
 
 	@Override
@@ -774,8 +530,7 @@ final class InstanceStep extends VoterStep {
 	int formatLevelOfInstances(int present, Supplier<ServerReports.Answers> answers) {
 		ServerReports.Answers current = answers.get();
 		Map<ServerAddress, ServerReport> recent = current.since(this.run.createdNanos());
-		RollCall rollCall = rollCall(current, recent);
-		return (!rollCall.checkName().proceeds() || !rollCall.silent(0).isEmpty()) ? present
+		return !arbiter().mayRaiseFormatLevel(current, recent) ? present
 				: recent.values().stream().mapToInt(ServerReport::getFormatLevel).min().orElse(present);
 	}
 
@@ -822,20 +577,14 @@ final class InstanceStep extends VoterStep {
 
 	@Override
 	Decision mayRecover(RecoveryRequest request) {
-		Map<ServerAddress, ServerReport> recent = new TreeMap<>(request.reports());
-		request.down().get().forEach(recent::remove);
-		recent.put(this.run.address(), request.answers().own());
-		return rollCall(request.answers(), recent).mayRecoverManually(voters(), request.lost())
-			.then(() -> needsLookUp(request.calledNanos()) ? Reason.LOOK_UP_TIMED_OUT.with() : Decision.proceed());
+		return arbiter().mayRecover(request);
 	}
 
 	@Override
 	List<Long> dataSetsToReplace(ServerReports.Answers answers) {
-		return rollCall(answers, answers.since(this.run.createdNanos())).dataSets();
-	}
-
-	private RollCall rollCall(ServerReports.Answers answers, Map<ServerAddress, ServerReport> reports) {
-		return new RollCall(this.settings, this.known, answers, reports, this.now.nanos());
+		return new RollCall(this.settings, this.known, answers, answers.since(this.run.createdNanos()),
+				this.now.nanos())
+			.dataSets();
 	}
 
 	private long millisSince(long nanos) {

@@ -169,6 +169,30 @@ final class Messages {
 						+ "writes that only the previous cluster has acknowledged are lost. To rejoin the cluster, "
 						+ "stop this server, archive its data directory, and restart it with an empty one";
 
+			// Database mode
+			case READING_DATABASE -> "this instance has not read the state of the cluster from the database yet";
+			case DATABASE_UNAVAILABLE -> "this instance cannot use the database: %s";
+			case ADDRESS_REGISTERED_TWICE -> "another running instance on host %s has registered the address of this "
+					+ "instance, %s, so one of them cannot be reached. Set submarine.cluster.self on each instance "
+					+ "to the host and port at which the other instances can reach it";
+			case INSTANCES_UNREACHABLE -> "this instance cannot reach %s, which uses the same database. Only one "
+					+ "group of instances can serve. Allow connections between the instances, or set "
+					+ "submarine.cluster.self to addresses that they can reach. If an instance does not belong to this "
+					+ "deployment, stop it, or give it a different submarine.cluster.environment";
+			case AWAITING_LEASE -> "no server is renewing the lease in the database. Unless the previous servers "
+					+ "return, the instance with the most recent data takes over after at most %s s "
+					+ "(submarine.cluster.database.lease, plus the time for which locks are trusted)";
+			case AWAITING_LOCKS -> "the previous servers have shut down. An instance takes over within %s s, when "
+					+ "the locks of other instances have expired";
+			case AWAITING_FIRST_BACKUP -> "%s has taken over the cluster. This instance keeps its previous data and "
+					+ "joins when that server has stored a backup. If this persists, check the health of that server";
+			case TAKEOVER_FAILED -> "this instance cannot take over the cluster and will retry: %s";
+			case BACKUP_FAILED -> "the Raft leader cannot store a backup in the database and will retry. If all "
+					+ "instances stop now, the writes since the last backup are lost. Cause: %s";
+			case RECOVERY_IS_AUTOMATIC -> "a manual recovery is not possible in database mode, because it could create "
+					+ "a second cluster. The instance with the most recent data takes over automatically when the "
+					+ "lease has expired (submarine.cluster.database.lease)";
+
 			// Both modes: adding a voter
 			case RELEASE_TOO_OLD -> "%s needs a newer release to become a voter, because the cluster "
 					+ "stores its data in format level %s";

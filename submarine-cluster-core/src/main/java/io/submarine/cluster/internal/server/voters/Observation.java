@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.List;
 
 import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.database.DatabaseStatus;
 import io.submarine.cluster.internal.protocol.ServerReport;
 import io.submarine.cluster.internal.server.storage.IdentityFile;
 import org.jspecify.annotations.Nullable;
@@ -120,11 +121,12 @@ sealed interface Observation {
 	 * @param timeoutExtension how much longer than usual this server waits for responses
 	 * @param random a random number for choosing among equally suitable membership
 	 * changes
+	 * @param database what is known about the database, or {@code null} in other modes
 	 */
 	record Survey(List<ServerAddress> down, List<ServerAddress> absent, List<ServerAddress> closed, boolean rejected,
 			ServerReports.Answers answers, VoterHost.Data data, VoterHost.Store store, VoterHost.Status status,
-			int connected, @Nullable String unlistedCaller, Decision waitingFor, Duration timeoutExtension,
-			int random) implements Observation {
+			int connected, @Nullable String unlistedCaller, Decision waitingFor, Duration timeoutExtension, int random,
+			@Nullable DatabaseStatus database) implements Observation {
 	}
 
 }

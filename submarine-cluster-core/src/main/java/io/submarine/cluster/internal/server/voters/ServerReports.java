@@ -11,6 +11,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
@@ -101,6 +102,8 @@ public final class ServerReports {
 
 	private volatile @Nullable String refusal;
 
+	private volatile Predicate<ServerReport> accepted = (report) -> true;
+
 	/**
 	 * The longest lock trust that another server has reported. It is never lowered,
 	 * because that server may have confirmed a lock just before it disappeared.
@@ -125,6 +128,13 @@ public final class ServerReports {
 		this.storeShare = storeShare;
 		this.identity = identity;
 		this.exchange = exchange;
+	}
+
+	/**
+	 * Ignores all responses that do not meet the given condition.
+	 */
+	void acceptOnly(Predicate<ServerReport> condition) {
+		this.accepted = condition;
 	}
 
 	public DiskMonitor disk() {
@@ -169,7 +179,8 @@ public final class ServerReports {
 			this.exchange.ask(server, own, (report) -> {
 				// Ignore empty reports, which a server sends while it is still checking
 				// its files.
-				if (!report.getAddress().isEmpty() && receive(server, new Received(report, now), own)) {
+				if (!report.getAddress().isEmpty() && this.accepted.test(report)
+						&& receive(server, new Received(report, now), own)) {
 					news.run();
 				}
 			});
@@ -295,7 +306,7 @@ public final class ServerReports {
 		return List.of(report.getStartedMillis(), report.getDataSet(), report.getHasData(),
 				report.getLastLogIndex() > 0, report.getConfirmedVotersList(), report.getNodeRunning(),
 				report.getReady(), report.getLeaving(), report.getBegins(), report.getReleasedList(),
-				report.getReplacesList());
+				report.getReplacesList(), report.getRenewsLease());
 	}
 
 	/**

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -18,6 +19,11 @@ import com.alipay.sofa.jraft.entity.PeerId;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.concurrent.Clock;
 import io.submarine.cluster.internal.concurrent.Moment;
+import io.submarine.cluster.internal.database.DatabaseDriver;
+import io.submarine.cluster.internal.database.LocalLog;
+import io.submarine.cluster.internal.database.LogPosition;
+import io.submarine.cluster.internal.database.RegistryPoller;
+import io.submarine.cluster.internal.database.ServerState;
 import io.submarine.cluster.internal.protocol.Overview;
 import io.submarine.cluster.internal.protocol.ServerReport;
 import io.submarine.cluster.internal.server.storage.IdentityFile;
@@ -107,6 +113,11 @@ public final class VoterDriver {
 	 */
 	private volatile boolean undecided;
 
+	/**
+	 * The end of the Raft log when it could last be read.
+	 */
+	private volatile LogPosition logEnd = LogPosition.NONE;
+
 	private long roundNanos;
 
 	private long askedAllNanos;
@@ -127,6 +138,7 @@ public final class VoterDriver {
 		this.state = VoterState.initial(run, identity, knowsData);
 		this.host = host;
 		this.reports = reports;
+		reports.acceptOnly(run::admits);
 		this.loop = loop;
 		this.blocking = blocking;
 		this.clock = clock;
@@ -223,6 +235,45 @@ public final class VoterDriver {
 	}
 
 	/**
+	 * Notifies the driver, in database mode, that the application no longer uses the
+	 * cluster.
+	 */
+	public void applicationStopped(long leavingNanos) {
+		step(new Observation.Progressed(InstanceState.Application.STOPPED, leavingNanos));
+	}
+
+	/**
+	 * Describes this server to the {@link DatabaseDriver}. Never blocks.
+	 */
+	public ServerState serverState() {
+		VoterState present = this.state;
+		InstanceState instance = (InstanceState) present.discovery();
+		boolean nodeStarted = this.host.data().nodeStarted();
+		ServerState.Role role = this.host.isLeader() ? ServerState.Role.LEADER
+				: (present.hasVote() && this.host.status().leader() != null) ? ServerState.Role.FOLLOWER
+						: (nodeStarted && instance.contact().led()) ? ServerState.Role.STANDBY
+								: ServerState.Role.LEADERLESS;
+		return new ServerState(present.identity().dataSet(), role, instance.lifecycle().application().isLeaving(),
+				this.reports.disk().problem() == null && instance.progress().refusal() == null,
+				this.host.store().revision(), localLog());
+	}
+
+	private LocalLog localLog() {
+		VoterState present = this.state;
+		RegistryPoller poller = Objects.requireNonNull(this.run.database());
+		// Reading the log takes the lock of the Raft node, so avoid it while serving.
+		if (this.host.status().leader() == null || !poller.lease().isHeld(dataSet())) {
+			LogId last = this.host.lastLogId();
+			if (last.getIndex() > 0) {
+				this.logEnd = new LogPosition(present.identity().dataSet(), last.getTerm(), last.getIndex());
+			}
+		}
+		return present.voters()
+			.describe(present.identity().peer(), this.logEnd,
+					this.host.data().nodeStarted() ? this.host.leaderlessMillis() : 0);
+	}
+
+	/**
 	 * Returns whether the process may exit after {@link #applicationStopping} has been
 	 * called. Always {@code true} with a server list.
 	 */
@@ -254,6 +305,9 @@ public final class VoterDriver {
 	 * If that report shows progress, this server therefore polls the caller immediately.
 	 */
 	public ServerReport answer(ServerReport caller) {
+		if (!this.run.admits(caller)) {
+			return this.reports.own();
+		}
 		step(new Observation.Asked(caller));
 		if (rules().storesRequestOf(caller) && this.reports.receiveQuestion(caller)) {
 			decideSoon();
@@ -312,10 +366,11 @@ public final class VoterDriver {
 		List<ServerAddress> down = down();
 		List<ServerAddress> absent = this.state.others().stream().filter(this.host::isAbsent).toList();
 		List<ServerAddress> closed = absent.stream().filter(this.host::isPortClosed).toList();
+		DatabaseDriver database = this.host.database();
 		step(new Observation.Survey(down, absent, closed, !this.host.rejectedConnections().isEmpty(),
 				this.reports.answers(), this.host.data(), this.host.store(), this.host.status(), this.host.connected(),
 				this.reports.unlistedCaller(), this.overviews.waitingFor(), this.host.timeoutExtension(),
-				this.random.nextInt()), now);
+				this.random.nextInt(), (database != null) ? database.status(localLog()) : null), now);
 	}
 
 	private List<ServerAddress> down() {
@@ -448,6 +503,7 @@ public final class VoterDriver {
 			case RESTART_AS_NEW -> this.host.restartAsNew();
 			case ELECT_NOW -> this.host.electNow();
 
+			case TAKE_OVER -> Objects.requireNonNull(this.host.database()).takeOver();
 			case RETIRE -> this.host.retire();
 			case VOTE_WITH_LOGGED -> voteWithLogged();
 			case STORE_IDENTITY -> this.host.storeIdentity(this.state.identity());
@@ -539,6 +595,10 @@ public final class VoterDriver {
 			.addAllListed(VoterStep.texts(this.run.listed()))
 			.addAllVoters(VoterStep.texts(identity.voters()));
 		rules.describe(report, data, this.host.store());
+		RegistryPoller poller = this.run.database();
+		if (poller != null) {
+			report.setProcessId(poller.processId()).setRenewsLease(poller.lease().isBeingRenewed(identity.dataSet()));
+		}
 		if (this.host.isLeader()) {
 			report.setLeader(this.run.address().toString()).setOverview(this.overviews.current());
 			// Report the voters only when the server is serving as leader. Until then,
@@ -650,6 +710,21 @@ public final class VoterDriver {
 	 */
 	public record Run(ServerAddress address, List<ServerAddress> listed, boolean hasFreePort, boolean restores,
 			Duration electionTimeout, long createdNanos, @Nullable InstanceSettings instance) {
+
+		@Nullable RegistryPoller database() {
+			return (this.instance != null) ? this.instance.database() : null;
+		}
+
+		/**
+		 * Returns whether a report may be used. In database mode, a system that was
+		 * restored from a dump has the same secret, and one of its instances can receive
+		 * the address of a stopped instance.
+		 */
+		boolean admits(ServerReport report) {
+			RegistryPoller poller = database();
+			return poller == null || poller.isAdmitted(report.getProcessId());
+		}
+
 	}
 
 }

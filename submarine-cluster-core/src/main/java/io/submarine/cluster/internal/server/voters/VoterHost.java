@@ -8,6 +8,7 @@ import java.util.function.Consumer;
 import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.entity.PeerId;
 import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.database.DatabaseDriver;
 import io.submarine.cluster.internal.server.storage.IdentityFile;
 import io.submarine.cluster.internal.server.storage.ServerStartException;
 import org.jspecify.annotations.Nullable;
@@ -24,6 +25,18 @@ public interface VoterHost {
 	Data data();
 
 	Store store();
+
+	/**
+	 * Returns the connection to the database, or {@code null} unless database mode is
+	 * used.
+	 */
+	@Nullable DatabaseDriver database();
+
+	/**
+	 * Returns for how long this server has neither been the leader nor received a message
+	 * from a leader.
+	 */
+	long leaderlessMillis();
 
 	/**
 	 * Returns whether the local Raft node is the leader. This can be true before the

@@ -5,6 +5,8 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 import com.alipay.sofa.jraft.entity.PeerId;
+import io.submarine.cluster.internal.database.LocalLog;
+import io.submarine.cluster.internal.database.LogPosition;
 
 /**
  * The voters of the latest configuration in a server's Raft log. Raft uses this
@@ -38,6 +40,19 @@ public record Voters(List<PeerId> current, List<PeerId> previous) {
 	 */
 	boolean isQuorum(Predicate<PeerId> agrees) {
 		return isMajority(this.current, agrees) && (this.previous.isEmpty() || isMajority(this.previous, agrees));
+	}
+
+	/**
+	 * Describes a log whose newest configuration is this one, for database mode.
+	 */
+	public LocalLog describe(PeerId self, LogPosition position, long leaderlessMillis) {
+		boolean essential = isOneOfTwo(this.current, self)
+				&& (this.previous.isEmpty() || isOneOfTwo(this.previous, self));
+		return new LocalLog(position, essential, all().equals(List.of(self)), leaderlessMillis);
+	}
+
+	private static boolean isOneOfTwo(List<PeerId> voters, PeerId self) {
+		return voters.size() <= 2 && voters.contains(self);
 	}
 
 	private static boolean isMajority(List<PeerId> voters, Predicate<PeerId> agrees) {

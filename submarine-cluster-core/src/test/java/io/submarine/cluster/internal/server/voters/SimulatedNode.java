@@ -16,6 +16,7 @@ import java.util.stream.Stream;
 import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.entity.PeerId;
 import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.database.DatabaseDriver;
 import io.submarine.cluster.internal.protocol.ServerReport;
 import io.submarine.cluster.internal.server.storage.DiskMonitor;
 import io.submarine.cluster.internal.server.storage.ServerStartException;
@@ -103,6 +104,9 @@ abstract class SimulatedNode implements VoterHost {
 
 	private boolean deciding;
 
+	/** When this node was last the leader or received a message from one. */
+	private long leaderMillis;
+
 	SimulatedNode(SimulatedNetwork<?> network, ServerAddress address, Disk disk, List<ServerAddress> listed,
 			@Nullable InstanceSettings settings) {
 		this.network = network;
@@ -112,6 +116,7 @@ abstract class SimulatedNode implements VoterHost {
 		this.stored = !disk.log.isEmpty();
 		this.createdNanos = network.nanoTime();
 		long startedMillis = network.wallMillis();
+		this.leaderMillis = startedMillis;
 		this.reports = new ServerReports(address, DISK_SPACE, 0, () -> report(startedMillis),
 				(to, own, answer) -> network.exchange(this, to, own, answer), network);
 		this.driver = new VoterDriver(
@@ -328,6 +333,7 @@ abstract class SimulatedNode implements VoterHost {
 			}
 			if (follower != null) {
 				alive.add(id);
+				follower.leaderMillis = this.network.wallMillis();
 				if (follower == this || (delivers(follower) && !this.network.mishap(5))) {
 					if (follower != this) {
 						follower.copy(this);
@@ -444,6 +450,7 @@ abstract class SimulatedNode implements VoterHost {
 	}
 
 	void stepDown() {
+		this.leaderMillis = this.network.wallMillis();
 		this.leader = false;
 		this.status = new Status(false, null, this.status.term());
 		endChange("the leader has stepped down");
@@ -534,6 +541,16 @@ abstract class SimulatedNode implements VoterHost {
 		return new Store(this.appliedWrite != null, (this.appliedWrite != null) ? this.appliedWrite.formatLevel : 0,
 				(this.appliedWrite != null) ? this.network.storeBytes : 0,
 				(this.appliedWrite != null) ? this.network.dataSet(this.disk).revision : 0);
+	}
+
+	@Override
+	public @Nullable DatabaseDriver database() {
+		return null;
+	}
+
+	@Override
+	public long leaderlessMillis() {
+		return this.leader ? 0 : this.network.wallMillis() - this.leaderMillis;
 	}
 
 	@Override

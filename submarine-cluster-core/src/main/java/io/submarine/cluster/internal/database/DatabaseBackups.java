@@ -1,0 +1,192 @@
+package io.submarine.cluster.internal.database;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.SequenceInputStream;
+import java.io.UncheckedIOException;
+import java.util.Enumeration;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+
+import com.google.protobuf.ByteString;
+import io.submarine.cluster.internal.concurrent.Clock;
+import io.submarine.cluster.internal.state.ClusterState;
+import io.submarine.cluster.internal.state.SnapshotReader;
+import io.submarine.cluster.internal.state.SnapshotWriter;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Stores the cluster state in the database, in the format of a snapshot, and loads it
+ * again. Only one thread may call {@link #storeIfDue}.
+ */
+final class DatabaseBackups {
+
+	private static final Logger logger = LoggerFactory.getLogger(DatabaseBackups.class);
+
+	private static final long MIN_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+	/**
+	 * Limits the backups of a constantly changing store to 100 KB per second.
+	 */
+	private static final long NANOS_PER_BYTE = TimeUnit.SECONDS.toNanos(1) / 100_000;
+
+	/**
+	 * How often the leader checks that its last backup still exists. A database restore
+	 * can remove the backup without changing the data set in the cluster row.
+	 */
+	private static final long VERIFY_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+	private final Registry registry;
+
+	private final String cluster;
+
+	private final Clock clock;
+
+	private LogPosition stored = LogPosition.NONE;
+
+	private List<Long> storedFingerprint = List.of();
+
+	private long intervalNanos;
+
+	private long checkedNanos;
+
+	private long verifiedNanos;
+
+	/**
+	 * The backup whose last attempt failed. It is retried instead of a newer state, so
+	 * that repeated failures do not fill the table with incomplete backups.
+	 */
+	private DatabaseHost.@Nullable Snapshot unfinished;
+
+	private volatile @Nullable String problem;
+
+	DatabaseBackups(Registry registry, String cluster, Clock clock) {
+		this.registry = registry;
+		this.cluster = cluster;
+		this.clock = clock;
+	}
+
+	@Nullable String problem() {
+		return this.problem;
+	}
+
+	/**
+	 * Stores a backup if this leader has not stored one in its term, or if the last
+	 * backup lacks persistent changes and the interval has elapsed.
+	 * @param current the leader's state, or {@code null} if this server must not store
+	 * backups
+	 * @param leaving whether the process may be killed soon, so that backups must not
+	 * wait
+	 */
+	void storeIfDue(DatabaseHost.@Nullable Snapshot current, boolean leaving, BooleanSupplier canceled) {
+		if (current == null) {
+			this.unfinished = null;
+			this.problem = null;
+			return;
+		}
+		try {
+			if (isDue(current, leaving)) {
+				DatabaseHost.Snapshot next = Objects.requireNonNullElse(this.unfinished, current);
+				this.unfinished = next;
+				this.checkedNanos = this.clock.nanoTime();
+				long bytes = store(next.position(), next.state().forBackup(), canceled);
+				this.unfinished = null;
+				this.stored = next.position();
+				this.storedFingerprint = next.state().persistentFingerprint();
+				this.intervalNanos = Math.max(MIN_INTERVAL_NANOS, bytes * NANOS_PER_BYTE);
+				this.verifiedNanos = this.clock.nanoTime();
+				this.problem = null;
+			}
+		}
+		catch (RegistryException ex) {
+			// The membership rules show the problem in the health details and log it if
+			// it persists.
+			logger.debug("Failed to store or verify a backup of cluster '{}'", this.cluster, ex);
+			this.problem = (this.unfinished != null) ? String.valueOf(ex.getMessage()) : null;
+		}
+	}
+
+	private boolean isDue(DatabaseHost.Snapshot current, boolean leaving) {
+		long now = this.clock.nanoTime();
+		if (this.unfinished != null) {
+			return leaving || now - this.checkedNanos >= MIN_INTERVAL_NANOS;
+		}
+		if (current.position().dataSet() != this.stored.dataSet() || current.position().term() != this.stored.term()) {
+			return true;
+		}
+		if (now - this.verifiedNanos >= VERIFY_NANOS) {
+			this.verifiedNanos = now;
+			if (this.stored.isAfter(this.registry.newestBackup())) {
+				return true;
+			}
+		}
+		if (!leaving && now - this.checkedNanos < this.intervalNanos) {
+			return false;
+		}
+		// The comparison reads all entries, so it also runs only once per interval.
+		this.checkedNanos = now;
+		return !current.state().persistentFingerprint().equals(this.storedFingerprint);
+	}
+
+	/**
+	 * Stores a backup, deletes the older backups, and returns the size in bytes.
+	 */
+	long store(LogPosition position, ClusterState state, BooleanSupplier canceled) {
+		long bytes = 0;
+		try (InputStream content = SnapshotWriter.stream(state.withoutFeed())) {
+			boolean last = false;
+			for (int number = 0; !last; number++) {
+				if (canceled.getAsBoolean()) {
+					throw new RegistryException("the backup was canceled because the server is stopping", null);
+				}
+				byte[] chunk = content.readNBytes(Registry.Chunk.MAX_BYTES);
+				last = chunk.length < Registry.Chunk.MAX_BYTES;
+				this.registry.writeChunk(position, number, new Registry.Chunk(ByteString.copyFrom(chunk), last));
+				bytes += chunk.length;
+			}
+		}
+		catch (IOException ex) {
+			throw new UncheckedIOException(ex);
+		}
+		// Keep the newest complete backup, in case a failover has lost one of the chunks.
+		LogPosition complete = this.registry.newestBackup();
+		this.registry.deleteBackupsBefore(position.isAfter(complete) ? complete : position);
+		return bytes;
+	}
+
+	/**
+	 * Downloads and verifies a backup.
+	 * @throws IOException if the backup is corrupt or requires a newer release
+	 */
+	ClusterState load(LogPosition position, int formatLevel) throws IOException {
+		Enumeration<InputStream> chunks = new Enumeration<>() {
+
+			private int number;
+
+			private boolean finished;
+
+			@Override
+			public boolean hasMoreElements() {
+				return !this.finished;
+			}
+
+			@Override
+			public InputStream nextElement() {
+				Registry.Chunk chunk = DatabaseBackups.this.registry.readChunk(position, this.number++);
+				if (chunk == null) {
+					throw new RegistryException("the backup was replaced while it was being downloaded", null);
+				}
+				this.finished = chunk.last();
+				return chunk.content().newInput();
+			}
+
+		};
+		// The stream is not closed, because closing it would download all other chunks.
+		return SnapshotReader.read(new SequenceInputStream(chunks), this.cluster, formatLevel);
+	}
+
+}

@@ -1,0 +1,151 @@
+package io.submarine.cluster.internal.database;
+
+import java.time.Duration;
+import java.util.List;
+
+import io.submarine.cluster.internal.concurrent.Loop;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Connects a server or standby to its database. The driver tells the
+ * {@link RegistryPoller} what the server needs, and runs backups and takeovers on a
+ * separate thread, so that they never delay a renewal. The driver outlives the restarts
+ * of its server. This class is thread-safe.
+ */
+public final class DatabaseDriver {
+
+	private final RegistryPoller poller;
+
+	private final DatabaseHost host;
+
+	private final DatabaseBackups backups;
+
+	private final Takeover takeover;
+
+	private final Release release;
+
+	private volatile @Nullable Loop loop;
+
+	/**
+	 * What the poller does while the server is stopped for a takeover or a final backup.
+	 */
+	private volatile Participation whileStopped = Participation.NONE;
+
+	private volatile boolean takeoverRequested;
+
+	private volatile boolean stopping;
+
+	public DatabaseDriver(RegistryPoller poller, DatabaseHost host) {
+		this.poller = poller;
+		this.host = host;
+		this.backups = new DatabaseBackups(poller.registry, poller.settings().cluster(), poller.scheduler.clock());
+		this.takeover = new Takeover(poller, host, this.backups, (next) -> this.whileStopped = next);
+		this.release = new Release(poller, host, this.backups, (next) -> this.whileStopped = next);
+	}
+
+	/**
+	 * Starts the driver and its poller, unless they are already running.
+	 */
+	public void start() {
+		this.poller.participate(this::participation);
+		this.poller.start();
+		synchronized (this) {
+			if (this.loop == null) {
+				this.stopping = false;
+				Loop started = this.poller.scheduler.newLoop("database-backup-" + this.poller.settings().cluster());
+				this.loop = started;
+				started.repeat(this::work, this.poller.settings().shortIntervalNanos() / 2);
+			}
+		}
+	}
+
+	private Participation participation() {
+		ServerState server = this.host.server();
+		if (server == null) {
+			return this.whileStopped;
+		}
+		Participation.Duty duty = switch (server.role()) {
+			case LEADER -> Participation.Duty.LEAD;
+			// The renewal of a follower that is shutting down could undo the release.
+			case FOLLOWER -> server.leaving() ? Participation.Duty.OBSERVE : Participation.Duty.RENEW;
+			case STANDBY -> Participation.Duty.OBSERVE;
+			case LEADERLESS -> Participation.Duty.WAIT;
+		};
+		LogPosition position = this.takeover.usable(server.log()).position();
+		return new Participation(server.dataSet(), duty, server.revision(),
+				(server.canRecover() && !this.takeover.isFailing()) ? position : LogPosition.NONE);
+	}
+
+	private void work() {
+		if (this.takeoverRequested && !this.stopping) {
+			try {
+				this.takeover.attempt();
+			}
+			finally {
+				this.takeoverRequested = false;
+				this.whileStopped = Participation.NONE;
+			}
+		}
+		ServerState server = this.host.server();
+		DatabaseHost.Snapshot snapshot = this.host.leaderSnapshot();
+		boolean serves = snapshot != null && this.poller.lease().isHeld(snapshot.position().dataSet());
+		this.backups.storeIfDue(serves ? snapshot : null, server != null && server.leaving(), () -> this.stopping);
+	}
+
+	/**
+	 * Requests a takeover, which checks all conditions again. Never blocks.
+	 */
+	public void takeOver() {
+		this.takeoverRequested = true;
+	}
+
+	/**
+	 * Returns the input for a membership decision of the server with the given log. Never
+	 * blocks.
+	 */
+	public DatabaseStatus status(LocalLog log) {
+		Tables tables = this.poller.tables();
+		List<InstanceRow> admitted = (tables == null) ? List.of()
+				: tables.running().stream().filter((row) -> this.poller.isAdmitted(row.processId())).toList();
+		return new DatabaseStatus(tables, this.poller.problem(), admitted, this.poller.seesRenewals(),
+				this.takeover.usable(log), this.takeover.problem(), this.backups.problem());
+	}
+
+	/**
+	 * Saves the data of the server after a graceful shutdown, and releases the cluster if
+	 * the server was its last voter. Blocks until that has succeeded or failed.
+	 * @param last the state of the server just before it stopped, or {@code null} if the
+	 * server had failed
+	 * @param maxSessionBytes the size above which the final backup omits the HTTP
+	 * sessions
+	 */
+	public void release(@Nullable ServerState last, DatabaseHost.StoppedServer stopped, long maxSessionBytes) {
+		this.stopping = true;
+		Tables tables = this.poller.tables();
+		boolean led = last != null && tables != null && last.isLed(tables.row())
+				&& last.role() != ServerState.Role.LEADER;
+		LocalLog log = this.takeover.usable(stopped.log());
+		try {
+			this.whileStopped = new Participation(0, Participation.Duty.WAIT, 0,
+					led ? LogPosition.NONE : log.position());
+			this.release.run(stopped, log, led, maxSessionBytes);
+		}
+		finally {
+			this.whileStopped = Participation.NONE;
+		}
+	}
+
+	/**
+	 * Stops the driver and its poller. The server must already be stopped.
+	 */
+	public synchronized void stop() {
+		this.stopping = true;
+		Loop running = this.loop;
+		this.loop = null;
+		if (running != null) {
+			running.close(Duration.ofSeconds(1));
+		}
+		this.poller.stop();
+	}
+
+}

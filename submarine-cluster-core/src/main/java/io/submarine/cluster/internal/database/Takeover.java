@@ -1,0 +1,256 @@
+package io.submarine.cluster.internal.database;
+
+import java.io.IOException;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+import com.google.protobuf.ByteString;
+import io.submarine.cluster.internal.concurrent.Clock;
+import io.submarine.cluster.internal.protocol.Keys;
+import io.submarine.cluster.internal.state.ClusterState;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Takes over the cluster with a new data set, which starts from the local log or from the
+ * newest backup. The first bootstrap is a takeover without any data.
+ * <p>
+ * The Raft node is stopped before the decisive read, because a running node could
+ * acknowledge further writes or lock renewals. The data is loaded before the cluster row
+ * is changed, so that an instance with unreadable data does not block the others. Only
+ * one thread may call {@link #attempt}.
+ */
+final class Takeover {
+
+	private static final Logger logger = LoggerFactory.getLogger(Takeover.class);
+
+	/**
+	 * How long the compare-and-set is retried, and how long an instance leaves the
+	 * takeover to others after a failure.
+	 */
+	private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+	private final RegistryPoller poller;
+
+	private final DatabaseHost host;
+
+	private final DatabaseBackups backups;
+
+	private final Clock clock;
+
+	private final Consumer<Participation> whileStopped;
+
+	private volatile long foreignDataSet;
+
+	private volatile long createdDataSet;
+
+	/**
+	 * The position of a log that is known to lack acknowledged writes.
+	 */
+	private volatile LogPosition outdated = LogPosition.NONE;
+
+	private volatile @Nullable Failure failure;
+
+	/**
+	 * Creates an instance for the lifetime of the process.
+	 * @param whileStopped tells the poller what to do until the server is running again
+	 */
+	Takeover(RegistryPoller poller, DatabaseHost host, DatabaseBackups backups, Consumer<Participation> whileStopped) {
+		this.poller = poller;
+		this.host = host;
+		this.backups = backups;
+		this.clock = poller.scheduler.clock();
+		this.whileStopped = whileStopped;
+	}
+
+	/**
+	 * Returns the local log as the rules may use it. A log whose data set is higher than
+	 * the row's may come from another database. Such a log remains excluded when a later
+	 * takeover has raised the row above it.
+	 */
+	LocalLog usable(LocalLog log) {
+		Tables tables = this.poller.tables();
+		if (tables == null) {
+			return LocalLog.EMPTY;
+		}
+		long dataSet = log.position().dataSet();
+		if (dataSet == tables.row().dataSet() || dataSet == this.createdDataSet) {
+			this.foreignDataSet = 0;
+		}
+		else if (dataSet > tables.row().dataSet()) {
+			this.foreignDataSet = dataSet;
+		}
+		if (dataSet == this.foreignDataSet) {
+			return LocalLog.EMPTY;
+		}
+		return log.position().equals(this.outdated) ? new LocalLog(log.position(), false, false, 0) : log;
+	}
+
+	@Nullable String problem() {
+		Failure last = this.failure;
+		return (last != null && this.clock.nanoTime() - last.nanos < 2 * RETRY_NANOS) ? last.message : null;
+	}
+
+	void attempt() {
+		Tables tables = this.poller.tables();
+		ServerState server = this.host.server();
+		Failure last = this.failure;
+		if (tables == null || server == null || !server.canRecover()
+				|| (last != null && this.clock.nanoTime() - last.nanos < RETRY_NANOS)) {
+			return;
+		}
+		try {
+			LocalLog log = usable(server.log());
+			Tables current = this.poller.readNow();
+			if (current == null || current.row().dataSet() != tables.row().dataSet()
+					|| !TakeoverRules.judge(current, log, server.leaving()).allowsTakeover()) {
+				return;
+			}
+			LogPosition source = TakeoverRules.source(current, log);
+			DatabaseHost.Snapshot backup = source.isAfter(log.position())
+					? new DatabaseHost.Snapshot(source, this.backups.load(source, this.host.formatLevel())) : null;
+			this.whileStopped.accept(new Participation(server.dataSet(), Participation.Duty.WAIT, 0, log.position()));
+			this.host.whileStopped((stopped) -> takeOver(stopped, current.row().dataSet(), backup, server.leaving()));
+		}
+		catch (IOException ex) {
+			fail(("the newest backup in the table submarine_backup %s. The cluster does not start with older or empty "
+					+ "data. If a newer release wrote the backup, deploy that release again. To give up the data in "
+					+ "the backup, delete the rows of this cluster from that table")
+				.formatted(ex.getMessage()));
+		}
+		catch (RegistryException ex) {
+			// Retry immediately, but show the cause in case the failure persists.
+			this.failure = new Failure(String.valueOf(ex.getMessage()), this.clock.nanoTime() - RETRY_NANOS, false);
+		}
+		catch (RuntimeException | OutOfMemoryError ex) {
+			logger.debug("The takeover failed", ex);
+			fail(ex.toString());
+		}
+	}
+
+	private void fail(String message) {
+		this.failure = new Failure(message, this.clock.nanoTime(), true);
+	}
+
+	/**
+	 * Returns whether the other instances should not wait for this instance, because it
+	 * has recently failed to load or install its data.
+	 */
+	boolean isFailing() {
+		Failure last = this.failure;
+		return last != null && last.local && problem() != null;
+	}
+
+	private void takeOver(DatabaseHost.StoppedServer stopped, long replaced, DatabaseHost.@Nullable Snapshot backup,
+			boolean leaving) {
+		LocalLog log = usable(stopped.log());
+		DatabaseHost.Snapshot source = (backup != null) ? backup : new DatabaseHost.Snapshot(log.position(),
+				log.position().exists() ? stopped.state() : stopped.initialState());
+		Claim claim = claim(replaced, log, source, leaving);
+		if (claim == null) {
+			return;
+		}
+		long dataSet = claim.row.dataSet();
+		this.createdDataSet = dataSet;
+		this.failure = null;
+		this.whileStopped
+			.accept(new Participation(dataSet, Participation.Duty.RENEW, claim.row.revision(), log.position()));
+		long now = this.clock.wallMillis();
+		ClusterState state = source.state().restored(dataSet, now, claim.complete).startingAt(claim.row.revision());
+		if (!log.position().exists() && stopped.log().position().exists()) {
+			this.host.reportDataLoss("is archiving the data in its data directory, because the database does not know "
+					+ "that data. The database may have been restored or replaced. To use the data, stop all "
+					+ "instances, delete the rows of this cluster from the database, and set "
+					+ "submarine.cluster.restore-from to a copy of the archive (before-...)");
+		}
+		if (claim.complete) {
+			logger.info("This instance is {} cluster '{}'{}",
+					source.position().exists() ? "taking over" : "bootstrapping", state.cluster(),
+					source.position().exists() ? " with all acknowledged writes" : "");
+		}
+		stopped.install(claim.complete ? state : reportLoss(source.state(), state, backup != null, now));
+	}
+
+	/**
+	 * Writes a new data set ID to the cluster row, and retries for as long as the rules
+	 * allow the takeover. Returns {@code null} if this instance has not won or cannot
+	 * find out. In the second case, the row may name a data set that nobody has, as it
+	 * does if a winner crashes.
+	 */
+	private @Nullable Claim claim(long replaced, LocalLog log, DatabaseHost.Snapshot source, boolean leaving) {
+		long dataSet = this.poller.newDataSet(Math.max(replaced, source.position().dataSet()));
+		Map<Long, Claim> sent = new HashMap<>();
+		long begun = this.clock.nanoTime();
+		do {
+			try {
+				Tables tables = this.poller.readNow();
+				if (tables == null || tables.row().dataSet() != replaced) {
+					// An update whose response was lost may have succeeded.
+					return (tables != null && tables.row().dataSet() == dataSet) ? sent.get(tables.row().revision())
+							: null;
+				}
+				ClusterRow row = tables.row();
+				if (source.position().equals(log.position()) && source.state().revision() < row.revision()) {
+					this.outdated = log.position();
+				}
+				TakeoverRules.Verdict verdict = TakeoverRules.judge(tables, usable(log), leaving);
+				if (!verdict.allowsTakeover() || !TakeoverRules.source(tables, log).equals(source.position())) {
+					return null;
+				}
+				Claim claim = new Claim(successor(row, dataSet, source.state()),
+						verdict == TakeoverRules.Verdict.COMPLETE);
+				sent.merge(claim.row.revision(), claim, (one, other) -> one.complete ? other : one);
+				if (this.poller.registry.replaceCluster(row.version(), claim.row)) {
+					return claim;
+				}
+			}
+			catch (RegistryException ex) {
+				logger.debug("A statement of the takeover failed and will be retried", ex);
+			}
+			this.host.pause();
+		}
+		while (this.clock.nanoTime() - begun < RETRY_NANOS);
+		return null;
+	}
+
+	private ClusterRow successor(ClusterRow row, long dataSet, ClusterState state) {
+		// The second of two voters may still have its lease. If this instance crashed now
+		// and restarted its old Raft node after a stale read, that voter could serve
+		// again,
+		// so the next takeover must wait for that lease as well.
+		long remaining = row.releasedAt().exists() ? 0 : row.expiryMillis() - row.idleMillis();
+		long revision = Math.max(state.restoredRevision(this.clock.wallMillis()), row.unreachedRevision());
+		DatabaseSettings settings = this.poller.settings();
+		return new ClusterRow(dataSet, this.poller.random.nextLong(), Math.max(settings.lease().toMillis(), remaining),
+				settings.lockTime().toMillis(), 0, LogPosition.NONE, revision, row.secret());
+	}
+
+	/**
+	 * Reports that writes may be lost, and records that in the new state for the health
+	 * details and for the jobs, whose records may be outdated.
+	 */
+	private ClusterState reportLoss(ClusterState source, ClusterState state, boolean fromBackup, long now) {
+		long stateMillis = source.timeMillis() + source.wallOffsetMillis();
+		String consequence = (stateMillis == 0) ? "No log and no backup is left, so all previous data is lost"
+				: "The cluster continues with the data as of %s from %s, and any later writes are lost"
+					.formatted(Instant.ofEpochMilli(stateMillis), fromBackup ? "the last backup" : "this instance");
+		this.host
+			.reportDataLoss(("has taken over the cluster because the previous servers stopped renewing their lease "
+					+ "without a final backup. %s. If no instance has crashed and the database was not restored, check "
+					+ "that the JVM receives SIGTERM and can use the database until it exits")
+				.formatted(consequence));
+		return state.withInitialEntry(Keys.POSSIBLE_DATA_LOSS,
+				ByteString.copyFromUtf8("{\"takeoverMillis\":%s,\"stateMillis\":%s}".formatted(now, stateMillis)));
+	}
+
+	private record Claim(ClusterRow row, boolean complete) {
+	}
+
+	private record Failure(String message, long nanos, boolean local) {
+	}
+
+}

@@ -1,0 +1,48 @@
+package io.submarine.cluster.internal.server;
+
+import io.submarine.cluster.internal.database.DatabaseHost;
+import io.submarine.cluster.internal.database.LocalLog;
+import io.submarine.cluster.internal.database.LogPosition;
+import io.submarine.cluster.internal.server.storage.DataDirectory;
+import io.submarine.cluster.internal.server.storage.StoredLog;
+import io.submarine.cluster.internal.server.voters.Voters;
+import io.submarine.cluster.internal.state.ClusterState;
+
+/**
+ * Gives database mode access to the files of a {@link ServerRuntime} that has stopped.
+ *
+ * @param wasLeader whether the server was the leader when it started to reject calls
+ */
+record StoppedRuntime(ServerRuntime server, DataDirectory directory,
+		boolean wasLeader) implements DatabaseHost.StoppedServer {
+
+	@Override
+	public LocalLog log() {
+		StoredLog log = StoredLog.read(this.directory);
+		if (log.end().getIndex() == 0) {
+			return LocalLog.EMPTY;
+		}
+		return new Voters(log.voters(), log.oldVoters()).describe(log.identity().peer(),
+				new LogPosition(log.identity().dataSet(), log.end().getTerm(), log.end().getIndex()),
+				this.server.status.leaderlessMillis());
+	}
+
+	@Override
+	public ClusterState state() {
+		// The only voter has applied all writes that it has acknowledged, so its final
+		// backup does not have to wait for a replay of the log.
+		return (this.wasLeader && !this.server.failure.hasHappened() && log().onlyVoter()) ? this.server.replica.state()
+				: this.directory.replay();
+	}
+
+	@Override
+	public ClusterState initialState() {
+		return this.server.firstState();
+	}
+
+	@Override
+	public void install(ClusterState state) {
+		this.directory.takeOver(state);
+	}
+
+}

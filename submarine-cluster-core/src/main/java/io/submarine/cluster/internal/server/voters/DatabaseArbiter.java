@@ -1,0 +1,315 @@
+package io.submarine.cluster.internal.server.voters;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+
+import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.database.ClusterRow;
+import io.submarine.cluster.internal.database.DatabaseStatus;
+import io.submarine.cluster.internal.database.InstanceRow;
+import io.submarine.cluster.internal.database.LogPosition;
+import io.submarine.cluster.internal.database.Tables;
+import io.submarine.cluster.internal.database.TakeoverRules;
+import io.submarine.cluster.internal.protocol.ServerReport;
+import io.submarine.cluster.internal.server.voters.Action.Plain;
+import io.submarine.cluster.internal.server.voters.Decision.Wait;
+import io.submarine.cluster.internal.server.voters.InstanceState.Application;
+import io.submarine.cluster.internal.transport.raft.PeerIds;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The {@link Arbiter} for database mode, in which the cluster row names the only data set
+ * that may serve. The row may have changed since it was read, so safety does not depend
+ * on these decisions alone. A voter also needs a lease, and a takeover checks its
+ * conditions again.
+ */
+record DatabaseArbiter(InstanceStep step) implements Arbiter {
+
+	/**
+	 * How long another voter must renew its lease while the leader cannot, before
+	 * leadership is transferred. The voters notice the start and the end of a general
+	 * outage at slightly different times, and a transfer would not help in that case.
+	 */
+	private static final long TRANSFER_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+	private static DatabaseStatus status(Round round) {
+		return Objects.requireNonNull(round.survey().database());
+	}
+
+	/**
+	 * Discards the local data only after the new data set has a reachable leader and a
+	 * backup. Until then, the local log is needed if the winner of the takeover crashes.
+	 */
+	@Override
+	public boolean switchesDataSet(Round round) {
+		Tables tables = status(round).tables();
+		ServerReport serving = servingLeader(round);
+		if (tables == null || serving == null || this.step.dataSet() == 0) {
+			return false;
+		}
+		boolean isOldCopy = !round.survey().data().nodeStarted() && this.step.identity().isOnlyVoter()
+				&& serving.getId() != this.step.identity().id();
+		boolean hasData = round.own().getHasData();
+		LogPosition backup = tables.backup();
+		if ((serving.getDataSet() == this.step.dataSet() && !isOldCopy)
+				|| (hasData && (backup == null || backup.dataSet() != serving.getDataSet()))) {
+			return false;
+		}
+		this.step.actions.add(new Action.SwitchDataSet(serving.getDataSet(), List.of(),
+				hasData ? serving.getAddress() + " has taken over the cluster" : null));
+		return true;
+	}
+
+	/**
+	 * Returns the report of a leader that holds a lease for the row's data set, if any.
+	 */
+	private static @Nullable ServerReport servingLeader(Round round) {
+		Tables tables = status(round).tables();
+		return round.all()
+			.stream()
+			.filter((report) -> tables != null && report.getDataSet() == tables.row().dataSet()
+					&& report.getConfirmedVotersCount() > 0 && report.getRenewsLease())
+			.findFirst()
+			.orElse(null);
+	}
+
+	private boolean isCurrent(Round round) {
+		Tables tables = status(round).tables();
+		return tables != null && this.step.dataSet() != 0 && tables.row().dataSet() == this.step.dataSet();
+	}
+
+	@Override
+	public Decision startNode(Round round) {
+		ServerReport serving = servingLeader(round);
+		if (this.step.dataSet() == 0 && this.step.lifecycle.application().isLeaving()) {
+			return Reason.SHUTTING_DOWN.with();
+		}
+		if (this.step.dataSet() == 0 && serving != null) {
+			this.step.ignoreBackup("this instance receives its data from the other instances");
+			this.step.actions.add(new Action.Join(this.step.identity().joining(serving.getDataSet(), List.of())));
+			return Reason.JOINING_CLUSTER.with();
+		}
+		if (!isCurrent(round)) {
+			return withoutLeader(round);
+		}
+		if (this.step.checkServerId(round.all()) instanceof Wait shared) {
+			return shared;
+		}
+		// A process that holds the lease has just taken over or has restarted its server.
+		if (round.own().getHasData() && !round.own().getRenewsLease()) {
+			if (!hasMetAll(round)) {
+				return Reason.CHECKING_OTHER_INSTANCES.with();
+			}
+			if (this.step.identity().isOnlyVoter() && mayBeOldCopy(round)) {
+				return withoutLeader(round);
+			}
+		}
+		this.step.actions.add(new Action.StartNode(null));
+		this.step.actions.add(Plain.DECIDE_AGAIN);
+		return Decision.proceed();
+	}
+
+	/**
+	 * Returns whether all running instances have been admitted and have had time to
+	 * respond. A row with this instance's address is left over from before its restart.
+	 */
+	private boolean hasMetAll(Round round) {
+		return this.step.hasAskedAll(round.survey()) && Objects.requireNonNull(status(round).tables())
+			.running()
+			.stream()
+			.map(InstanceRow::address)
+			.allMatch((address) -> round.reports().containsKey(address)
+					|| this.step.known
+						.silent(round.reports().keySet(), ServerReports.VALID_NANOS, this.step.now.nanos())
+						.contains(address)
+					|| this.step.now.nanos() - this.step.run.createdNanos() > 3 * ServerReports.VALID_NANOS);
+	}
+
+	/**
+	 * Returns whether the data set has continued without this server, although its files
+	 * describe it as the only voter. It would elect itself and obtain a lease.
+	 */
+	private boolean mayBeOldCopy(Round round) {
+		DatabaseStatus status = status(round);
+		LogPosition backup = Objects.requireNonNull(status.tables()).backup();
+		return status.renewed() || backup == null || backup.isAfter(status.log().position().next());
+	}
+
+	@Override
+	public Decision withoutLeader(Round round) {
+		return Decision.all(List.of(checkAddress(round), checkDatabase(round).then(() -> awaitTakeover(round))));
+	}
+
+	private static Decision checkDatabase(Round round) {
+		String problem = status(round).problem();
+		return (problem != null) ? Reason.DATABASE_UNAVAILABLE.with(problem) : Decision.proceed();
+	}
+
+	private Decision checkAddress(Round round) {
+		List<String> hosts = status(round).admitted()
+			.stream()
+			.filter((other) -> other.address().equals(this.step.run.address()))
+			.map(InstanceRow::hostName)
+			.toList();
+		return hosts.isEmpty() ? Decision.proceed()
+				: Reason.ADDRESS_REGISTERED_TWICE.with(hosts, this.step.run.address());
+	}
+
+	private Decision awaitTakeover(Round round) {
+		DatabaseStatus status = status(round);
+		Tables tables = status.tables();
+		if (tables == null) {
+			return Reason.READING_DATABASE.with();
+		}
+		TakeoverRules.Verdict verdict = TakeoverRules.judge(tables, status.log(),
+				this.step.lifecycle.application().isLeaving());
+		if (verdict.allowsTakeover()) {
+			this.step.actions.add(Plain.TAKE_OVER);
+			String problem = round.own().getDiskProblem().isEmpty() ? status.takeoverProblem()
+					: round.own().getDiskProblem();
+			return (problem != null) ? Reason.TAKEOVER_FAILED.with(problem) : Reason.CREATING_DATA_SET.with();
+		}
+		if (verdict == TakeoverRules.Verdict.DEFER) {
+			return Reason.OTHER_INSTANCE_SELECTED.with(TakeoverRules.ahead(tables, status.log()).get(0));
+		}
+		ServerReport serving = servingLeader(round);
+		if (serving != null) {
+			return Reason.AWAITING_FIRST_BACKUP.with(serving.getAddress());
+		}
+		ClusterRow row = tables.row();
+		if (row.releasedAt().exists() && row.idleMillis() < row.lockMillis()) {
+			return Reason.AWAITING_LOCKS.with(TimeUnit.MILLISECONDS.toSeconds(row.lockMillis()));
+		}
+		if (status.renewed()) {
+			return checkReachable(round, 0).then(Reason.JOINING_CLUSTER::with);
+		}
+		return Reason.AWAITING_LEASE.with(TimeUnit.MILLISECONDS.toSeconds(row.expiryMillis()));
+	}
+
+	private Decision checkReachable(Round round, long nanos) {
+		List<ServerAddress> silent = this.step.known.silent(round.reports().keySet(), nanos, this.step.now.nanos());
+		List<InstanceRow> unreachable = status(round).admitted()
+			.stream()
+			.filter((other) -> silent.contains(other.address()))
+			.toList();
+		return unreachable.isEmpty() ? Decision.proceed() : Reason.INSTANCES_UNREACHABLE.with(unreachable);
+	}
+
+	@Override
+	public Decision withLeader(Round round) {
+		if (!isCurrent(round)) {
+			return withoutLeader(round);
+		}
+		transferWithoutLease(round);
+		String backupProblem = status(round).backupProblem();
+		return checkDatabase(round).then(() -> Decision.all(List.of(checkAddress(round),
+				this.step.leading() ? checkReachable(round, this.step.settings.heartbeatTimeout().toNanos())
+						: Decision.proceed(),
+				(backupProblem != null) ? Reason.BACKUP_FAILED.with(backupProblem) : Decision.proceed())));
+	}
+
+	/**
+	 * Transfers leadership if this leader cannot renew its lease but another voter can.
+	 */
+	private void transferWithoutLease(Round round) {
+		ServerReport renewing = round.all()
+			.stream()
+			.filter((report) -> report.getRenewsLease() && this.step.voters().current().contains(PeerIds.of(report)))
+			.findFirst()
+			.orElse(null);
+		if (!this.step.leading() || renewing == null || round.own().getRenewsLease()) {
+			this.step.transferWantedNanos = null;
+		}
+		else if (this.step.transferWantedNanos == null) {
+			this.step.transferWantedNanos = this.step.now.nanos();
+		}
+		else if (this.step.now.nanos() - this.step.transferWantedNanos >= TRANSFER_NANOS) {
+			this.step.transferWantedNanos = null;
+			this.step.actions.add(new Action.TransferLeadership(ServerAddress.parse(renewing.getAddress())));
+		}
+	}
+
+	@Override
+	public boolean holdsElections(Round round) {
+		return !isCurrent(round);
+	}
+
+	/**
+	 * Decides only after the application has stopped, because a standby may become ready
+	 * until then. The last voter waits only for a standby that is being promoted, since
+	 * the final backup preserves the data. A voter without a leader waits for an
+	 * election.
+	 */
+	@Override
+	public boolean mayStopWithoutHandover(Round round) {
+		if (this.step.lifecycle.application() != Application.STOPPED) {
+			return false;
+		}
+		if (!isCurrent(round)) {
+			return true;
+		}
+		if (this.step.leading()) {
+			boolean promotes = !this.step.before.newcomers().isEmpty()
+					|| this.step.actions.stream().anyMatch(Action.ChangeVoters.class::isInstance);
+			boolean late = this.step.now.nanos()
+					- this.step.lifecycle.leavingNanos() >= this.step.settings.stopTimeout().toNanos();
+			boolean informed = round.survey()
+				.answers()
+				.areComplete(
+						Objects.requireNonNullElse(this.step.known.named(), List.<ServerAddress>of())
+							.stream()
+							.filter((other) -> !other.equals(this.step.run.address()))
+							.toList(),
+						round.survey().down(), this.step.lifecycle.leavingNanos(), this.step.now.nanos());
+			boolean copyIsLong = !this.step.before.newcomers().isEmpty()
+					&& this.step.now.nanos() - this.step.leadership.proposedNanos() > InstanceStep.SHORT_COPY_NANOS;
+			return this.step.voters().all().size() == 1
+					&& (round.own().getRenewsLease() || status(round).problem() != null)
+					&& (promotes ? late && copyIsLong : informed);
+		}
+		return !round.led() && (!this.step.identity().isVoter()
+				|| Objects.requireNonNull(status(round).tables()).row().releasedAt().exists());
+	}
+
+	@Override
+	public Predicate<ServerReport> listed(Round round) {
+		// The reports of instances that have not been admitted never reach the rules.
+		return (report) -> true;
+	}
+
+	@Override
+	public List<ServerAddress> unresponsive(Round round) {
+		return status(round).admitted()
+			.stream()
+			.map(InstanceRow::address)
+			.filter((address) -> !round.reports().containsKey(address))
+			.distinct()
+			.toList();
+	}
+
+	@Override
+	public long lookUpNanos(boolean stable) {
+		// A lookup only reads the result of the last poll.
+		return 0;
+	}
+
+	/**
+	 * Waits until all instances are ready, so that a release that fails to start leaves a
+	 * backup that the previous release can read.
+	 */
+	@Override
+	public boolean mayRaiseFormatLevel(ServerReports.Answers answers, Map<ServerAddress, ServerReport> reports) {
+		List<ServerAddress> named = this.step.known.named();
+		return named != null && reports.keySet().containsAll(named)
+				&& reports.values().stream().allMatch(ServerReport::getReady);
+	}
+
+	@Override
+	public Decision mayRecover(VoterStep.RecoveryRequest request) {
+		return Reason.RECOVERY_IS_AUTOMATIC.with();
+	}
+
+}

@@ -1,0 +1,137 @@
+package io.submarine.cluster.internal.database;
+
+import java.lang.reflect.Proxy;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Function;
+
+import org.jspecify.annotations.Nullable;
+import org.pcollections.TreePMap;
+
+import org.springframework.util.ReflectionUtils;
+
+/** The tables of one cluster, for tests of the rules that do not need SQL. */
+public final class InMemoryRegistry implements Registry {
+
+	private @Nullable ClusterRow cluster;
+
+	private TreePMap<Long, InstanceRow> instances = TreePMap.empty();
+
+	private TreePMap<LogPosition, TreePMap<Integer, Chunk>> backups = TreePMap.empty();
+
+	public synchronized InMemoryRegistry dump() {
+		InMemoryRegistry copy = new InMemoryRegistry();
+		copy.restore(this);
+		return copy;
+	}
+
+	public synchronized void restore(InMemoryRegistry dump) {
+		this.cluster = dump.cluster;
+		this.instances = dump.instances;
+		this.backups = dump.backups;
+	}
+
+	public synchronized Set<LogPosition> backups() {
+		return this.backups.keySet();
+	}
+
+	/** Returns a registry that passes each statement to the given connection. */
+	public static Registry through(Link link) {
+		return (Registry) Proxy.newProxyInstance(Registry.class.getClassLoader(), new Class<?>[] { Registry.class },
+				(proxy, method, arguments) -> Set.of("open", "close").contains(method.getName()) ? null : link
+					.execute(method.getName(), (tables) -> ReflectionUtils.invokeMethod(method, tables, arguments)));
+	}
+
+	@Override
+	public void open() {
+	}
+
+	@Override
+	public void close() {
+	}
+
+	@Override
+	public synchronized @Nullable ClusterRow readCluster() {
+		return this.cluster;
+	}
+
+	@Override
+	public synchronized boolean insertCluster(ClusterRow row) {
+		return this.cluster == null && set(row);
+	}
+
+	@Override
+	public synchronized boolean replaceCluster(long expectedVersion, ClusterRow row) {
+		return this.cluster != null && this.cluster.version() == expectedVersion && set(row);
+	}
+
+	@Override
+	public synchronized boolean renew(long dataSet, long version, long leaseMillis, long lockMillis, long revision) {
+		ClusterRow row = this.cluster;
+		return row != null && row.dataSet() == dataSet
+				&& set(new ClusterRow(dataSet, version, Math.max(row.leaseMillis(), leaseMillis),
+						Math.max(row.lockMillis(), lockMillis), 0, LogPosition.NONE, Math.max(row.revision(), revision),
+						row.secret()));
+	}
+
+	private boolean set(ClusterRow row) {
+		this.cluster = row;
+		return true;
+	}
+
+	@Override
+	public synchronized List<InstanceRow> readInstances() {
+		return List.copyOf(this.instances.values());
+	}
+
+	@Override
+	public synchronized void writeInstance(InstanceRow row) {
+		this.instances = this.instances.plus(row.processId(), row);
+	}
+
+	@Override
+	public synchronized void deleteInstance(long processId) {
+		this.instances = this.instances.minus(processId);
+	}
+
+	@Override
+	public synchronized LogPosition newestBackup() {
+		LogPosition newest = LogPosition.NONE;
+		for (LogPosition position : this.backups.keySet()) {
+			TreePMap<Integer, Chunk> chunks = this.backups.get(position);
+			if (chunks.lastEntry().getValue().last() && chunks.size() == chunks.lastKey() + 1) {
+				newest = position;
+			}
+		}
+		return newest;
+	}
+
+	@Override
+	public synchronized void writeChunk(LogPosition backup, int number, Chunk chunk) {
+		if (readChunk(backup, number) == null) {
+			this.backups = this.backups.plus(backup, chunks(backup).plus(number, chunk));
+		}
+	}
+
+	private TreePMap<Integer, Chunk> chunks(LogPosition backup) {
+		return this.backups.getOrDefault(backup, TreePMap.empty());
+	}
+
+	@Override
+	public synchronized @Nullable Chunk readChunk(LogPosition backup, int number) {
+		return chunks(backup).get(number);
+	}
+
+	@Override
+	public synchronized void deleteBackupsBefore(LogPosition backup) {
+		this.backups = this.backups.tailMap(backup, true);
+	}
+
+	/** A connection that can delay a statement, fail it, or run it on other tables. */
+	public interface Link {
+
+		Object execute(String operation, Function<Registry, Object> statement);
+
+	}
+
+}

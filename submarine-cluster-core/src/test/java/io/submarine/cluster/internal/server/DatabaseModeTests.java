@@ -1,0 +1,148 @@
+package io.submarine.cluster.internal.server;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+import io.submarine.cluster.internal.database.InMemoryRegistry;
+import io.submarine.cluster.internal.database.RegistryException;
+import io.submarine.cluster.internal.protocol.Command;
+import io.submarine.cluster.internal.protocol.Keys;
+import io.submarine.cluster.internal.protocol.LeaseGrant;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+import static io.submarine.cluster.internal.server.ChangingCluster.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+
+/** Runs real servers in database mode, with tables that are held in memory. */
+@Tag("server")
+class DatabaseModeTests {
+
+	/** A lease that no test can wait for, which shows that a takeover did not need to. */
+	private static final Duration LONG_LEASE = Duration.ofMinutes(10);
+
+	private static final Duration SHORT_LEASE = Duration.ofSeconds(3);
+
+	@RegisterExtension
+	final ChangingCluster cluster = new ChangingCluster();
+
+	private final InMemoryRegistry tables = new InMemoryRegistry();
+
+	/** The letters of the instances that cannot reach the database. */
+	private volatile String disconnected = "";
+
+	@Test
+	void entriesSurviveTheReplacementOfAllInstances() {
+		start("abc", LONG_LEASE);
+		long revision = this.cluster.put("before");
+		this.cluster.handOver("abc");
+		assertThat(this.tables.readInstances()).isEmpty();
+		start("d", LONG_LEASE);
+		assertThat(this.cluster.has('d', "before")).isTrue();
+		assertThat(this.cluster.put("after")).isGreaterThan(revision);
+		assertThat(this.cluster.server('d').dataLossReports()).isZero();
+		assertThatIllegalStateException().isThrownBy(() -> this.cluster.server('d').recover(List.of()))
+			.withMessageContaining("not possible in database mode");
+	}
+
+	@Test
+	void survivorOfTwoTakesOverAndTheOtherRejoins() {
+		start("ab", LONG_LEASE);
+		this.cluster.put("before");
+		this.cluster.stop("a");
+		this.cluster.awaitVoters("b");
+		assertThat(this.cluster.server('b').dataLossReports()).isZero();
+		launch("a", LONG_LEASE);
+		this.cluster.awaitVoters("ab");
+		assertThat(this.cluster.has('a', "before")).isTrue();
+	}
+
+	@Test
+	void replacementRestoresTheBackupAndReportsThePossibleLoss() {
+		start("a", SHORT_LEASE);
+		this.cluster.put("before");
+		long index = this.cluster.server('a').view().appliedIndex();
+		eventually().until(() -> this.tables.newestBackup().index() >= index);
+		this.cluster.wipe("a");
+		start("b", SHORT_LEASE);
+		assertThat(this.cluster.has('b', "before")).isTrue();
+		assertThat(this.cluster.server('b').dataLossReports()).isOne();
+		assertThat(this.cluster.state('b').get(Keys.POSSIBLE_DATA_LOSS)).isNotNull();
+	}
+
+	@Test
+	void serverWithoutLeaseRejectsCallsAndExpiresNothing() {
+		start("a", SHORT_LEASE);
+		long lease = this.cluster
+			.apply(Command.newBuilder().setLeaseGrant(LeaseGrant.newBuilder().setTtlMillis(6_000)).build())
+			.getLease()
+			.getId();
+		this.disconnected = "a";
+		JRaftClusterServer server = this.cluster.server('a');
+		eventually().until(() -> server.view().staleness().toSeconds() >= 5);
+		assertThat(TestClient.await(TestClient.of(server).submit(TestClient.put("key", "v"))).getRefusal().getMessage())
+			.contains("no lease in the database", "Connection refused");
+		assertThat(this.cluster.state('a').hasLeaseEnded(lease)).isFalse();
+		long dataSet = this.cluster.state('a').dataSet();
+		this.disconnected = "";
+		this.cluster.put("after");
+		assertThat(this.cluster.state('a').dataSet()).isEqualTo(dataSet);
+	}
+
+	@Test
+	void leaseIsCheckedForEachCallEvenIfTheTimerIsLate() {
+		start("a", SHORT_LEASE);
+		ServerRuntime runtime = this.cluster.runtime('a');
+		CompletableFuture<Void> resumed = new CompletableFuture<>();
+		CompletableFuture<Void> blocked = new CompletableFuture<>();
+		runtime.threads.background.execute(resumed::join);
+		runtime.threads.timer.execute(() -> {
+			blocked.complete(null);
+			resumed.join();
+		});
+		try {
+			blocked.join();
+			this.tables.restore(new InMemoryRegistry());
+			eventually().until(runtime::lacksLease);
+			assertThat(TestClient.await(TestClient.of(this.cluster.server('a')).submit(TestClient.put("key", "v")))
+				.getRefusal()
+				.getMessage()).contains("no lease in the database");
+		}
+		finally {
+			resumed.complete(null);
+		}
+	}
+
+	@Test
+	void takeoversAfterDatabaseRestoresKeepTheEntriesAndOneArchive() {
+		start("a", SHORT_LEASE);
+		for (long restores = 1; restores <= 2; restores++) {
+			this.cluster.put("key" + restores);
+			this.tables.restore(new InMemoryRegistry());
+			eventually().until(this.cluster.server('a')::dataLossReports, Long.valueOf(restores)::equals);
+			this.cluster.awaitVoters("a");
+			assertThat(this.cluster.has('a', "key" + restores)).isTrue();
+		}
+		assertThat(this.cluster.directory('a').toFile().list((parent, name) -> name.startsWith("before-"))).hasSize(1);
+	}
+
+	private void start(String instances, Duration lease) {
+		launch(instances, lease);
+		this.cluster.awaitVoters(instances);
+	}
+
+	private void launch(String instances, Duration lease) {
+		instances.chars()
+			.forEach((name) -> this.cluster.startWithDatabase((char) name,
+					InMemoryRegistry.through((operation, statement) -> {
+						if (this.disconnected.indexOf(name) >= 0) {
+							throw new RegistryException("Connection refused", null);
+						}
+						return statement.apply(this.tables);
+					}), lease));
+	}
+
+}
