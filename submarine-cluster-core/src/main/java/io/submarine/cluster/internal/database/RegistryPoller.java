@@ -144,6 +144,19 @@ public final class RegistryPoller {
 		this.participation = server;
 	}
 
+	/**
+	 * Renews the lease on the calling thread, so that the winner of a takeover can serve
+	 * without waiting for the next poll.
+	 */
+	void renewNow() {
+		try {
+			this.lease.renew(this.participation);
+		}
+		catch (RegistryException ex) {
+			logger.debug("Failed to renew the lease. The next poll will retry.", ex);
+		}
+	}
+
 	private void pollIfDue() {
 		Participation server = this.participation.get();
 		Tables last = this.tables;

@@ -56,6 +56,11 @@ final class Takeover {
 	private volatile @Nullable Failure failure;
 
 	/**
+	 * For how long the current attempt has blocked the row, or 0 if it has not won.
+	 */
+	private long claimedNanos;
+
+	/**
 	 * Creates an instance for the lifetime of the process.
 	 * @param whileStopped tells the poller what to do until the server is running again
 	 */
@@ -103,6 +108,7 @@ final class Takeover {
 				|| (last != null && this.clock.nanoTime() - last.nanos < RETRY_NANOS)) {
 			return;
 		}
+		this.claimedNanos = 0;
 		try {
 			LocalLog log = usable(server.log());
 			Tables current = this.poller.readNow();
@@ -132,8 +138,12 @@ final class Takeover {
 		}
 	}
 
+	/**
+	 * Suspends the attempts of this instance. If it has failed after winning, the others
+	 * have to wait for its lease, so it must not compete again until they had their turn.
+	 */
 	private void fail(String message) {
-		this.failure = new Failure(message, this.clock.nanoTime(), true);
+		this.failure = new Failure(message, this.clock.nanoTime() + this.claimedNanos, true);
 	}
 
 	/**
@@ -157,6 +167,7 @@ final class Takeover {
 		long dataSet = claim.row.dataSet();
 		this.createdDataSet = dataSet;
 		this.failure = null;
+		this.claimedNanos = TimeUnit.MILLISECONDS.toNanos(claim.row.expiryMillis());
 		this.whileStopped
 			.accept(new Participation(dataSet, Participation.Duty.RENEW, claim.row.revision(), log.position()));
 		long now = this.clock.wallMillis();
@@ -173,6 +184,7 @@ final class Takeover {
 					source.position().exists() ? " with all acknowledged writes" : "");
 		}
 		stopped.install(claim.complete ? state : reportLoss(source.state(), state, backup != null, now));
+		this.poller.renewNow();
 	}
 
 	/**

@@ -138,6 +138,15 @@ abstract class SimulatedNode implements VoterHost {
 	void checkElection() {
 	}
 
+	/** A quorum has confirmed this leader, which can therefore renew locks. */
+	void confirmed() {
+	}
+
+	/** Returns the number of log entries that this node has applied. */
+	int appliedIndex() {
+		return this.commitIndex;
+	}
+
 	/** Another server has answered. */
 	void received(ServerReport report) {
 	}
@@ -346,6 +355,7 @@ abstract class SimulatedNode implements VoterHost {
 			stepDown();
 			return false;
 		}
+		confirmed();
 		if (!voters.isQuorum(matching::contains)) {
 			return false;
 		}

@@ -1,0 +1,124 @@
+package io.submarine.cluster.internal.database;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.stream.IntStream;
+
+import com.google.protobuf.ByteString;
+import io.submarine.cluster.internal.concurrent.SimulatedScheduler;
+import io.submarine.cluster.internal.protocol.Command;
+import io.submarine.cluster.internal.protocol.CommandBatch;
+import io.submarine.cluster.internal.protocol.Delete;
+import io.submarine.cluster.internal.protocol.FormatLevel;
+import io.submarine.cluster.internal.protocol.LeaseGrant;
+import io.submarine.cluster.internal.protocol.Put;
+import io.submarine.cluster.internal.protocol.Reply;
+import io.submarine.cluster.internal.state.ClusterState;
+import io.submarine.cluster.internal.state.ClusterStateMachine;
+import io.submarine.cluster.internal.state.DefaultLimits;
+import org.junit.jupiter.api.Test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+class DatabaseBackupsTests {
+
+	private final SimulatedScheduler clock = new SimulatedScheduler();
+
+	private final InMemoryRegistry tables = new InMemoryRegistry();
+
+	private InMemoryRegistry.Link link = (operation, statement) -> statement.apply(this.tables);
+
+	private final DatabaseBackups backups = new DatabaseBackups(
+			InMemoryRegistry.through((operation, statement) -> this.link.execute(operation, statement)), "test",
+			this.clock);
+
+	private ClusterState state = ClusterState.empty("test", DefaultLimits.limits()).restored(1, 1_000);
+
+	private long index = 1;
+
+	@Test
+	void largeStoreIsSplitIntoChunksAndStoredLessOften() throws IOException {
+		fillOneMegabyte();
+		assertThat(isStoredAfter(0)).isTrue();
+		ClusterState loaded = this.backups.load(this.tables.newestBackup(), FormatLevel.NEWEST);
+		assertThat(loaded.entryCount()).isEqualTo(100);
+		assertThat(loaded.feedFirstRevision()).isEqualTo(loaded.revision() + 1);
+		assertThat(this.tables.readChunk(this.tables.newestBackup(), 1).last()).isTrue();
+		put("more", 0);
+		assertThat(isStoredAfter(9)).isFalse();
+		assertThat(isStoredAfter(2)).isTrue();
+		assertThat(this.tables.backups()).hasSize(1);
+	}
+
+	@Test
+	void onlyPersistentChangesTriggerABackup() {
+		put("old", 0);
+		put("new", 0);
+		assertThat(isStoredAfter(0)).isTrue();
+		put("leased", apply(Command.newBuilder().setLeaseGrant(LeaseGrant.newBuilder().setTtlMillis(60_000))).getLease()
+			.getId());
+		assertThat(isStoredAfter(60)).isFalse();
+		apply(Command.newBuilder().setDelete(Delete.newBuilder().setKey("old")));
+		assertThat(isStoredAfter(5)).isTrue();
+	}
+
+	@Test
+	void leaderThatIsShuttingDownDoesNotWait() {
+		assertThat(isStoredAfter(0)).isTrue();
+		put("last", 0);
+		this.backups.storeIfDue(snapshot(), true, () -> false);
+		assertThat(this.tables.newestBackup()).isEqualTo(snapshot().position());
+	}
+
+	@Test
+	void backupThatADatabaseRestoreRemovedIsStoredAgain() {
+		assertThat(isStoredAfter(0)).isTrue();
+		this.tables.restore(new InMemoryRegistry());
+		assertThat(isStoredAfter(30)).isTrue();
+	}
+
+	@Test
+	void failingBackupsNeitherFillTheTableNorDeleteTheLastBackup() {
+		assertThat(isStoredAfter(0)).isTrue();
+		fillOneMegabyte();
+		this.link = (operation, statement) -> {
+			statement.apply(this.tables);
+			throw new RegistryException("Read timed out", null);
+		};
+		for (int attempt = 0; attempt < 3; attempt++) {
+			put("more", 0);
+			assertThat(isStoredAfter(5)).isFalse();
+		}
+		assertThat(this.tables.backups()).hasSize(2);
+		assertThat(this.backups.problem()).isEqualTo("Read timed out");
+	}
+
+	private boolean isStoredAfter(int seconds) {
+		this.clock.advance(Duration.ofSeconds(seconds));
+		this.backups.storeIfDue(snapshot(), false, () -> false);
+		return this.tables.newestBackup().equals(snapshot().position());
+	}
+
+	private DatabaseHost.Snapshot snapshot() {
+		return new DatabaseHost.Snapshot(new LogPosition(1, 1, this.index), this.state);
+	}
+
+	private void fillOneMegabyte() {
+		IntStream.range(0, 100).forEach((number) -> put("key" + number, 0));
+	}
+
+	private void put(String key, long lease) {
+		apply(Command.newBuilder()
+			.setPut(Put.newBuilder().setKey(key).setLeaseId(lease).setValue(ByteString.copyFrom(new byte[10_000]))));
+	}
+
+	private Reply apply(Command.Builder command) {
+		ClusterStateMachine.Applied applied = ClusterStateMachine.apply(this.state,
+				CommandBatch.newBuilder().addCommands(command).build());
+		assertThat(applied.replies().get(0).hasFailure()).isFalse();
+		this.state = applied.state();
+		this.index++;
+		return applied.replies().get(0);
+	}
+
+}

@@ -1,0 +1,54 @@
+package io.submarine.cluster.internal.database;
+
+import java.util.List;
+
+import io.submarine.cluster.ServerAddress;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+class TakeoverRulesTests {
+
+	private static final LogPosition END = new LogPosition(5, 2, 100);
+
+	@ParameterizedTest(name = "{0}")
+	@CsvSource({ "all conditions hold, 5, true, 6000, 6000, 100, COMPLETE",
+			"the row names a later data set, 6, true, 6000, 6000, 100, WAIT",
+			"a quorum exists without this voter, 5, false, 6000, 6000, 100, WAIT",
+			"a leader has sent a message recently, 5, true, 5999, 6000, 100, WAIT",
+			"a lease was renewed recently, 5, true, 6000, 5999, 100, WAIT",
+			"a backup is ahead of the log, 5, true, 6000, 6000, 101, WAIT",
+			"a lock may still be trusted, 5, false, 6000, 35999, 100, WAIT",
+			"all leases and locks have expired, 5, false, 6000, 36000, 100, POSSIBLE_LOSS" })
+	void survivorTakesOverEarlyOnlyIfAllConditionsHold(String situation, long dataSet, boolean inEveryQuorum,
+			long leaderlessMillis, long idleMillis, long backupIndex, TakeoverRules.Verdict expected) {
+		Tables tables = new Tables(row(dataSet, idleMillis), List.of(), new LogPosition(5, 2, backupIndex));
+		assertThat(TakeoverRules.judge(tables, new LocalLog(END, inEveryQuorum, false, leaderlessMillis), false))
+			.as(situation)
+			.isEqualTo(expected);
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "5, DEFER", "4, POSSIBLE_LOSS" })
+	void instanceDoesNotDeferToALogFromAnotherDatabase(long dataSet, TakeoverRules.Verdict expected) {
+		InstanceRow other = new InstanceRow(1, new ServerAddress("other", 1), "other", 1, END);
+		assertThat(TakeoverRules.judge(new Tables(row(dataSet, 36_000), List.of(other), LogPosition.NONE),
+				LocalLog.EMPTY, false))
+			.isEqualTo(expected);
+	}
+
+	@Test
+	void textOfAPositionSortsLikeThePosition() {
+		List<LogPosition> positions = List.of(LogPosition.NONE, new LogPosition(5, 2, 99), END,
+				new LogPosition(5, 10, 1), new LogPosition(Long.MAX_VALUE, 1, 1));
+		assertThat(positions).isSorted();
+		assertThat(positions.stream().map(LogPosition::toString).sorted().map(LogPosition::parse)).isEqualTo(positions);
+	}
+
+	private static ClusterRow row(long dataSet, long idleMillis) {
+		return new ClusterRow(dataSet, 1, 30_000, 6_000, idleMillis, LogPosition.NONE, 0, "secret");
+	}
+
+}

@@ -1,0 +1,87 @@
+package io.submarine.cluster.internal.server.voters;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** Injects random faults into a {@link DatabaseSimulation}. */
+record DatabaseFaults(DatabaseSimulation simulation, int replicas) {
+
+	/** Injects faults for five minutes, and then requires that the service resumes. */
+	static void run(DatabaseSimulation simulation) {
+		DatabaseFaults faults = new DatabaseFaults(simulation, 1 + simulation.random.nextInt(4));
+		simulation.usesLocks = simulation.random.nextInt(4) > 0;
+		simulation.setUnreliable(true);
+		simulation.faults = faults::inject;
+		simulation.runSeconds(300);
+		simulation.setUnreliable(false);
+		simulation.faults = faults::replace;
+		simulation.runSeconds(90);
+		simulation.settle();
+	}
+
+	private int random(int bound) {
+		return this.simulation.random.nextInt(bound);
+	}
+
+	private void replace() {
+		if (this.simulation.processes.size() < this.replicas && random(12) == 0) {
+			configure(this.simulation.add());
+		}
+	}
+
+	private void configure(DatabaseProcess process) {
+		process.lease = Duration.ofSeconds(List.of(10, 10, 30, 60).get(random(4)));
+		process.lockTime = Duration.ofSeconds(List.of(3, 6, 20).get(random(3)));
+		process.clockError = Duration.ofHours(random(3) - 1L);
+	}
+
+	private void inject() {
+		replace();
+		List<DatabaseProcess> all = List.copyOf(this.simulation.processes);
+		if (all.isEmpty() || random(50) > 0) {
+			return;
+		}
+		DatabaseProcess one = all.get(random(all.size()));
+		List<DatabaseProcess> some = all.stream().filter((process) -> process == one || random(3) == 0).toList();
+		Duration duration = Duration.ofSeconds(1L + random((random(2) == 0) ? 12 : 80));
+		switch (random(10)) {
+			case 0 -> some.forEach(DatabaseProcess::crash);
+			case 1 -> some.forEach((process) -> {
+				process.crash();
+				this.simulation.after(duration, () -> configure(this.simulation.add(process.disk)));
+			});
+			case 2 -> all.forEach(DatabaseProcess::stop);
+			case 3 -> {
+				configure(this.simulation.add());
+				this.simulation.after(duration, one::stop);
+			}
+			case 4 -> some.forEach((process) -> process.freeze(duration, random(2) == 0));
+			case 5 -> partition(some, duration);
+			case 6 -> disconnect(some, duration);
+			case 7 -> {
+				partition(some, duration);
+				disconnect(some, duration);
+			}
+			case 8 -> during(duration, "the database is down", (on) -> this.simulation.databaseIsDown = on);
+			default -> during(duration, some + " read stale rows",
+					(on) -> some.forEach((process) -> process.readsFromReplica = on));
+		}
+	}
+
+	private void partition(List<DatabaseProcess> some, Duration duration) {
+		during(duration, some + " are partitioned", (on) -> this.simulation
+			.cutOff(on ? some.stream().map((process) -> process.address).toList() : List.of()));
+	}
+
+	private void disconnect(List<DatabaseProcess> some, Duration duration) {
+		during(duration, some + " lose the database", (on) -> some.forEach((process) -> process.reachesDatabase = !on));
+	}
+
+	private void during(Duration duration, String event, Consumer<Boolean> fault) {
+		this.simulation.note(event + " for " + duration);
+		fault.accept(true);
+		this.simulation.after(duration, () -> fault.accept(false));
+	}
+
+}

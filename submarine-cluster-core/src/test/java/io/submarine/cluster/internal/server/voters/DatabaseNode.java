@@ -1,0 +1,165 @@
+package io.submarine.cluster.internal.server.voters;
+
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+
+import com.alipay.sofa.jraft.entity.PeerId;
+import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.database.ClusterRow;
+import io.submarine.cluster.internal.database.DatabaseDriver;
+import io.submarine.cluster.internal.server.storage.IdentityFile;
+import io.submarine.cluster.internal.server.voters.SimulatedNetwork.Entry;
+import io.submarine.cluster.internal.state.ClusterState;
+import org.jspecify.annotations.Nullable;
+
+/** One run of the server of a {@link DatabaseProcess}. */
+final class DatabaseNode extends SimulatedNode {
+
+	private final DatabaseSimulation simulation;
+
+	private final DatabaseProcess process;
+
+	private Map<Integer, ServerAddress> located = Map.of();
+
+	private long writtenMillis;
+
+	DatabaseNode(DatabaseSimulation simulation, DatabaseProcess process, InstanceSettings settings) {
+		super(simulation, process.address, process.disk, List.of(process.address), settings);
+		this.simulation = simulation;
+		this.process = process;
+	}
+
+	ClusterState state() {
+		return this.simulation.state(this.disk, appliedIndex());
+	}
+
+	/**
+	 * Serves the clients, which write once per second and trust locks for as long as they
+	 * may.
+	 */
+	@Override
+	void confirmed() {
+		if (this.process.serves() && this.process.tables == this.simulation.tables) {
+			ClusterRow row = this.process.poller.tables().row();
+			this.simulation.serves(state(), (row.dataSet() == this.driver.dataSet()) ? row.lockMillis() : 0);
+			if (this.simulation.wallMillis() - this.writtenMillis >= 1_000) {
+				this.writtenMillis = this.simulation.wallMillis();
+				this.loop.add(() -> {
+					if (this.process.serves() && write()) {
+						this.simulation.accepted(this.disk.log.get(this.disk.log.size() - 1));
+					}
+				});
+			}
+		}
+	}
+
+	@Override
+	void acknowledge(Entry write, int disks) {
+		this.simulation.acknowledged(this.disk, write);
+	}
+
+	@Override
+	boolean delivers(SimulatedNode follower) {
+		return !((DatabaseNode) follower).process.lags;
+	}
+
+	@Override
+	@Nullable ServerAddress addressOf(PeerId id) {
+		return this.located.get(id.getIdx());
+	}
+
+	@Override
+	void checkChange(List<PeerId> before, List<PeerId> after) {
+		SimulatedNetwork.require(Math.abs(before.size() - after.size()) == 1, () -> this + " changes several voters");
+	}
+
+	@Override
+	int formatLevel() {
+		return this.process.formatLevel;
+	}
+
+	@Override
+	public Store store() {
+		return (appliedIndex() == 0) ? super.store() : new Store(true, state().formatLevel(), 0, state().revision());
+	}
+
+	@Override
+	public DatabaseDriver database() {
+		return this.process.database;
+	}
+
+	@Override
+	public void storeIdentity(IdentityFile identity) {
+		this.disk.identity = identity;
+	}
+
+	@Override
+	public void lookUp(Consumer<List<ServerAddress>> found) {
+		this.loop.add(() -> found.accept(this.process.poller.addresses()));
+	}
+
+	@Override
+	public void keepConnected(List<ServerAddress> servers) {
+		this.process.contacted.addAll(servers);
+		super.keepConnected(servers);
+	}
+
+	@Override
+	public void locate(Map<Integer, ServerAddress> addresses) {
+		this.located = addresses;
+	}
+
+	@Override
+	public void cancelCopy(List<PeerId> newcomers) {
+		note("cancels the copy");
+	}
+
+	@Override
+	public void switchDataSet(long dataSet, List<Long> replaces, @Nullable String reason) {
+		this.process.restart(() -> {
+			if (reason != null || this.disk.log.isEmpty()) {
+				note("discards its log");
+				this.disk.identity = this.simulation.newIdentity(this.address).joining(dataSet, replaces);
+				this.disk.log.clear();
+				this.disk.term = 0;
+			}
+		});
+	}
+
+	@Override
+	public boolean isDown(ServerAddress server) {
+		return !this.simulation.isRunning(server);
+	}
+
+	@Override
+	public IdentityFile bootstrap(IdentityFile identity) {
+		throw new UnsupportedOperationException("Not used in database mode");
+	}
+
+	@Override
+	public void recover(List<Long> replaces) {
+		throw new UnsupportedOperationException("Not used in database mode");
+	}
+
+	@Override
+	public void retire() {
+		throw new UnsupportedOperationException("Not used in database mode");
+	}
+
+	@Override
+	public void restartAsNew() {
+		throw new UnsupportedOperationException("Not used in database mode");
+	}
+
+	@Override
+	public void rememberData(boolean known) {
+		throw new UnsupportedOperationException("Not used in database mode");
+	}
+
+	@Override
+	public String toString() {
+		return this.process.toString();
+	}
+
+}

@@ -1,0 +1,459 @@
+package io.submarine.cluster.internal.server.voters;
+
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.random.RandomGenerator;
+
+import com.alipay.sofa.jraft.entity.LogId;
+import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.concurrent.Clock;
+import io.submarine.cluster.internal.concurrent.Loop;
+import io.submarine.cluster.internal.concurrent.Pool;
+import io.submarine.cluster.internal.concurrent.Scheduler;
+import io.submarine.cluster.internal.database.DatabaseDriver;
+import io.submarine.cluster.internal.database.DatabaseHost;
+import io.submarine.cluster.internal.database.DatabaseSettings;
+import io.submarine.cluster.internal.database.InMemoryRegistry;
+import io.submarine.cluster.internal.database.LocalLog;
+import io.submarine.cluster.internal.database.LogPosition;
+import io.submarine.cluster.internal.database.Registry;
+import io.submarine.cluster.internal.database.RegistryException;
+import io.submarine.cluster.internal.database.RegistryPoller;
+import io.submarine.cluster.internal.database.ServerState;
+import io.submarine.cluster.internal.server.voters.SimulatedNetwork.Disk;
+import io.submarine.cluster.internal.state.ClusterState;
+import io.submarine.cluster.internal.state.DefaultLimits;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A process in a {@link DatabaseSimulation}. It provides clocks, threads and a database
+ * connection, and treats its server as {@code JRaftClusterServer} does. The settings can
+ * be changed until the first turn.
+ */
+final class DatabaseProcess implements DatabaseHost, Scheduler, Clock {
+
+	final ServerAddress address;
+
+	final Disk disk;
+
+	final Set<ServerAddress> contacted = new TreeSet<>();
+
+	Duration lease = Duration.ofSeconds(30);
+
+	Duration lockTime = Duration.ofSeconds(6);
+
+	Duration clockError = Duration.ZERO;
+
+	int formatLevel = 1;
+
+	boolean becomesReady = true;
+
+	/** Whether the Raft node receives heartbeats but no log entries. */
+	boolean lags;
+
+	boolean reachesDatabase = true;
+
+	boolean readsFromReplica;
+
+	InMemoryRegistry tables;
+
+	/**
+	 * Executes the statements that reach the database. Scenarios replace it to add
+	 * faults.
+	 */
+	InMemoryRegistry.Link link = (operation, statement) -> statement.apply(this.tables);
+
+	/** Runs when the Raft node is about to stop for a takeover. */
+	Runnable beforeNodeStop = () -> {
+	};
+
+	/** Runs when this process has won a takeover, but has not changed its files yet. */
+	Runnable beforeInstall = () -> {
+	};
+
+	RegistryPoller poller;
+
+	DatabaseDriver database;
+
+	@Nullable DatabaseNode node;
+
+	private final DatabaseSimulation simulation;
+
+	private final List<SimulatedThread> threads = new ArrayList<>();
+
+	private final Loop main;
+
+	private final long readyMillis;
+
+	/** Whether a thread holds the monitor of the server. */
+	private boolean restarting;
+
+	private long resumeMillis;
+
+	private long sleptNanos;
+
+	private @Nullable Long leavingNanos;
+
+	private long applicationStopMillis;
+
+	DatabaseProcess(DatabaseSimulation simulation, Disk disk) {
+		this.simulation = simulation;
+		this.disk = disk;
+		this.address = disk.identity.server();
+		this.tables = simulation.tables;
+		this.readyMillis = simulation.wallMillis() + simulation.random.nextInt(1_000, 6_000);
+		this.main = newLoop("main");
+		this.main.execute(this::start);
+		this.main.repeat(this::runApplication, 1);
+	}
+
+	private void start() {
+		note("starts");
+		this.poller = new RegistryPoller(
+				new DatabaseSettings("test", this.address, "host-" + this, this.lease, this.lockTime),
+				InMemoryRegistry.through(this::execute), this, this.simulation.random);
+		this.database = new DatabaseDriver(this.poller, this);
+		this.database.start();
+		startServer();
+	}
+
+	private void startServer() {
+		this.node = new DatabaseNode(this.simulation, this,
+				InstanceSettings.ofDatabase(this.poller, 3, "", this.lockTime.multipliedBy(3).dividedBy(2)));
+		this.simulation.servers.put(this.address, this.node);
+		this.node.start();
+	}
+
+	private Files stopServer() {
+		DatabaseNode stopped = this.node;
+		stopped.running = false;
+		this.node = null;
+		LogId end = this.disk.lastLogId();
+		return new Files(this.disk.log.isEmpty() ? LocalLog.EMPTY : this.disk.voters()
+			.describe(stopped.peer, new LogPosition(this.disk.identity.dataSet(), end.getTerm(), end.getIndex()),
+					stopped.leaderlessMillis()));
+	}
+
+	void restart(Runnable change) {
+		DatabaseNode requester = this.node;
+		this.main.execute(() -> {
+			if (this.node == requester && !this.restarting) {
+				stopServer();
+				change.run();
+				startServer();
+			}
+		});
+	}
+
+	private void runApplication() {
+		long now = this.simulation.wallMillis();
+		if (this.restarting) {
+			return;
+		}
+		if (this.leavingNanos == null) {
+			if (this.becomesReady && now >= this.readyMillis) {
+				this.node.driver.applicationReady();
+			}
+			return;
+		}
+		this.node.driver.applicationStopping(this.leavingNanos);
+		if (now >= this.applicationStopMillis) {
+			this.node.driver.applicationStopped(this.leavingNanos);
+			if (this.node.driver.mayStop() || now >= this.applicationStopMillis + 10_000) {
+				exit();
+			}
+		}
+	}
+
+	private void exit() {
+		this.restarting = true;
+		ServerState last = server();
+		maybeBlock(3);
+		this.database.release(last, stopServer(), 0);
+		this.database.stop();
+		note("exits and leaves " + this.tables.readCluster());
+		this.simulation.processes.remove(this);
+	}
+
+	void turn() {
+		if (this.node != null && !this.node.running) {
+			crash();
+		}
+		if (this.node != null) {
+			this.node.paused = isPaused();
+		}
+		List.copyOf(this.threads).forEach(SimulatedThread::turn);
+	}
+
+	/** Starts a graceful shutdown. */
+	void stop() {
+		if (this.leavingNanos == null) {
+			note("is told to stop");
+			this.leavingNanos = this.simulation.nanoTime();
+			this.applicationStopMillis = this.simulation.wallMillis() + this.simulation.random.nextInt(2_000);
+		}
+	}
+
+	void crash() {
+		if (this.simulation.processes.remove(this)) {
+			note("crashes");
+			if (this.node != null) {
+				stopServer();
+			}
+		}
+	}
+
+	/** Pauses the process. If the machine sleeps, the monotonic clock stops as well. */
+	void freeze(Duration duration, boolean sleeps) {
+		if (!isPaused()) {
+			note("is frozen for " + duration);
+			this.resumeMillis = this.simulation.wallMillis() + duration.toMillis();
+			this.sleptNanos += sleeps ? duration.toNanos() : 0;
+			if (this.node != null) {
+				this.node.paused = true;
+			}
+		}
+	}
+
+	boolean isRunning() {
+		return this.simulation.processes.contains(this);
+	}
+
+	private boolean isPaused() {
+		return this.simulation.wallMillis() < this.resumeMillis;
+	}
+
+	boolean serves() {
+		return this.node != null && this.node.status().leading()
+				&& this.poller.lease().isHeld(this.node.driver.dataSet());
+	}
+
+	String waitingFor() {
+		return (this.node != null) ? String.valueOf(this.node.waitingFor) : "is stopped";
+	}
+
+	/** Blocks the calling thread, and ends it if the process has crashed meanwhile. */
+	void block(Duration duration) {
+		this.simulation.blocked++;
+		this.simulation.run(duration);
+		while (isRunning() && isPaused()) {
+			this.simulation.run(DatabaseSimulation.ROUND);
+		}
+		this.simulation.blocked--;
+		if (!isRunning()) {
+			throw new Killed();
+		}
+	}
+
+	private void maybeBlock(int calls) {
+		if (this.simulation.blocked < 2 && this.simulation.mishap(calls)) {
+			block(Duration.ofMillis(this.simulation.random.nextInt(this.simulation.mishap(20) ? 50_000 : 1_500)));
+		}
+	}
+
+	private Object execute(String operation, Function<Registry, Object> statement) {
+		maybeBlock(100);
+		if (!this.reachesDatabase || this.simulation.databaseIsDown) {
+			throw new RegistryException("Connection refused", null);
+		}
+		if (this.simulation.mishap(this.restarting ? 8 : 100)) {
+			this.simulation.after(
+					Duration.ofSeconds(this.simulation.mishap(2) ? this.simulation.random.nextInt(60) : 0),
+					() -> statement.apply(this.tables));
+			throw new RegistryException("Read timed out", null);
+		}
+		boolean reads = operation.startsWith("read") || operation.equals("newestBackup");
+		Object result = (reads && this.readsFromReplica) ? statement.apply(this.simulation.replica())
+				: this.link.execute(operation, statement);
+		maybeBlock(this.restarting ? 10 : 100);
+		return result;
+	}
+
+	private void note(String event) {
+		this.simulation.note(this + " " + event);
+	}
+
+	@Override
+	public @Nullable ServerState server() {
+		return (this.node != null) ? this.node.driver.serverState() : null;
+	}
+
+	@Override
+	public @Nullable Snapshot leaderSnapshot() {
+		return (this.node == null || !this.node.status().leading()) ? null : new Snapshot(
+				new LogPosition(this.node.driver.dataSet(), this.node.status().term(), this.node.appliedIndex()),
+				this.node.state());
+	}
+
+	@Override
+	public int formatLevel() {
+		return this.formatLevel;
+	}
+
+	@Override
+	public void whileStopped(Consumer<StoppedServer> task) {
+		if (this.restarting) {
+			return;
+		}
+		this.restarting = true;
+		this.beforeNodeStop.run();
+		maybeBlock(2);
+		try {
+			task.accept(stopServer());
+		}
+		finally {
+			if (isRunning()) {
+				startServer();
+				this.restarting = false;
+			}
+		}
+	}
+
+	@Override
+	public void reportDataLoss(String message) {
+		note(message);
+		this.simulation.reportedLosses++;
+	}
+
+	@Override
+	public void pause() {
+		block(DatabaseSimulation.ROUND);
+	}
+
+	@Override
+	public long nanoTime() {
+		return this.simulation.nanoTime() - this.sleptNanos;
+	}
+
+	@Override
+	public long wallMillis() {
+		return 1_700_000_000_000L + this.simulation.wallMillis() + this.clockError.toMillis();
+	}
+
+	@Override
+	public Clock clock() {
+		return this;
+	}
+
+	@Override
+	public RandomGenerator newRandom() {
+		return this.simulation.random;
+	}
+
+	@Override
+	public Loop newLoop(String name) {
+		SimulatedThread thread = new SimulatedThread();
+		this.threads.add(thread);
+		return thread;
+	}
+
+	@Override
+	public Pool newPool(String name, int maxThreads) {
+		throw new UnsupportedOperationException("Not used in database mode");
+	}
+
+	@Override
+	public Loop.Task schedule(Runnable task, Duration delay, Executor executor) {
+		throw new UnsupportedOperationException("Not used in database mode");
+	}
+
+	@Override
+	public String toString() {
+		return this.address.host();
+	}
+
+	private final class Files implements StoppedServer {
+
+		private final LocalLog log;
+
+		Files(LocalLog log) {
+			this.log = log;
+		}
+
+		@Override
+		public LocalLog log() {
+			return this.log;
+		}
+
+		@Override
+		public ClusterState state() {
+			return DatabaseProcess.this.simulation.state(DatabaseProcess.this.disk,
+					DatabaseProcess.this.disk.log.size());
+		}
+
+		@Override
+		public ClusterState initialState() {
+			return ClusterState.empty("test", DefaultLimits.limits());
+		}
+
+		@Override
+		public void install(ClusterState state) {
+			note("takes over");
+			DatabaseProcess.this.beforeInstall.run();
+			block(Duration.ZERO);
+			maybeBlock(2);
+			DatabaseProcess.this.simulation.install(DatabaseProcess.this.disk, state);
+		}
+
+	}
+
+	/**
+	 * Runs its tasks in the next round, which is as long as any delay that the code uses.
+	 */
+	private final class SimulatedThread implements Loop {
+
+		private final Queue<Runnable> tasks = new ArrayDeque<>();
+
+		private boolean busy;
+
+		private boolean closed;
+
+		void turn() {
+			for (int count = this.tasks.size(); count > 0 && !this.busy && !this.closed && isRunning()
+					&& !isPaused(); count--) {
+				this.busy = true;
+				try {
+					this.tasks.remove().run();
+					this.busy = false;
+				}
+				catch (Killed ex) {
+					this.closed = true;
+				}
+			}
+		}
+
+		@Override
+		public Clock clock() {
+			return DatabaseProcess.this;
+		}
+
+		@Override
+		public Task schedule(Runnable task, long delayNanos) {
+			this.tasks.add(task);
+			return () -> this.tasks.remove(task);
+		}
+
+		@Override
+		public void close(Duration limit) {
+			this.closed = true;
+		}
+
+	}
+
+	private static final class Killed extends Error {
+
+		Killed() {
+			super(null, null, false, false);
+		}
+
+	}
+
+}

@@ -1,0 +1,316 @@
+package io.submarine.cluster.internal.server.voters;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+
+import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.database.InMemoryRegistry;
+import io.submarine.cluster.internal.protocol.CommandBatch;
+import io.submarine.cluster.internal.protocol.Keys;
+import io.submarine.cluster.internal.server.storage.IdentityFile;
+import io.submarine.cluster.internal.state.ClusterState;
+import io.submarine.cluster.internal.state.ClusterStateMachine;
+import io.submarine.cluster.testing.Seeds;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs the real code of database mode on models of Raft, the network and the database,
+ * and checks the following invariants:
+ * <ul>
+ * <li>A data set never serves after a later one has served, or while a lock of an earlier
+ * one is trusted.</li>
+ * <li>Revisions, which are the fencing tokens, increase from one data set to the
+ * next.</li>
+ * <li>A takeover loses no acknowledged write unless it reports a possible loss.</li>
+ * </ul>
+ * A thread that blocks lets the rest of the simulation {@linkplain #run run} inside its
+ * call, so anything can happen between two statements although there are no real threads.
+ */
+final class DatabaseSimulation extends SimulatedNetwork<DatabaseNode> {
+
+	static final Duration ROUND = Duration.ofMillis(250);
+
+	private static final int HISTORY_ROUNDS = 240;
+
+	final InMemoryRegistry tables = new InMemoryRegistry();
+
+	final List<DatabaseProcess> processes = new ArrayList<>();
+
+	/** The data sets that have served, in order. */
+	final List<Long> served = new ArrayList<>();
+
+	/** Whether a client that outlives all servers holds a lock. */
+	boolean usesLocks = true;
+
+	boolean databaseIsDown;
+
+	/** Runs in every round, also while threads are blocked. */
+	Runnable faults = () -> {
+	};
+
+	int reportedLosses;
+
+	int lostWrites;
+
+	long longestPauseMillis;
+
+	/** The number of threads that are blocked. */
+	int blocked;
+
+	private final Map<Long, DataSet> byId = new HashMap<>();
+
+	private final IdentityHashMap<Entry, ClusterState> states = new IdentityHashMap<>();
+
+	private final IdentityHashMap<Entry, String> keys = new IdentityHashMap<>();
+
+	private final Set<String> acknowledged = new TreeSet<>();
+
+	private final List<InMemoryRegistry> history = new ArrayList<>();
+
+	private final List<Timer> timers = new ArrayList<>();
+
+	private @Nullable Object lossRecord;
+
+	private long lastLossyDataSet;
+
+	private long locksTrustedUntil;
+
+	private long highestRevision;
+
+	private long servedMillis;
+
+	private int lastId;
+
+	DatabaseSimulation(long seed) {
+		super(seed);
+	}
+
+	/** Runs a scenario with several seeds, and adds the events to a failure. */
+	static void simulate(long seeds, Consumer<DatabaseSimulation> scenario) {
+		Seeds.forEach(seeds, (seed) -> {
+			DatabaseSimulation simulation = new DatabaseSimulation(seed);
+			try {
+				scenario.accept(simulation);
+			}
+			catch (AssertionError | RuntimeException ex) {
+				List<String> events = simulation.events;
+				throw new AssertionError(
+						"Seed %s: %s%n%s".formatted(seed, ex.getMessage(), String.join("\n",
+								events.subList(Seeds.isReplay() ? 0 : Math.max(0, events.size() - 40), events.size()))),
+						ex);
+			}
+		});
+	}
+
+	@Override
+	void note(String event) {
+		super.note(wallMillis() + " " + event);
+	}
+
+	@Override
+	DataSet dataSet(Disk disk) {
+		return this.byId.computeIfAbsent(disk.identity.dataSet(), (id) -> new DataSet(true));
+	}
+
+	IdentityFile newIdentity(ServerAddress address) {
+		return new IdentityFile("test", address, true, ++this.lastId, 0, List.of(), List.of(), false);
+	}
+
+	/** Adds a process with an empty disk, which starts in the next round. */
+	DatabaseProcess add() {
+		return add(new ServerAddress("i" + (this.lastId + 1), 1));
+	}
+
+	DatabaseProcess add(ServerAddress address) {
+		return add(new Disk(newIdentity(address)));
+	}
+
+	DatabaseProcess add(Disk disk) {
+		DatabaseProcess process = new DatabaseProcess(this, disk);
+		this.processes.add(process);
+		return process;
+	}
+
+	/** Adds processes, waits until the cluster is stable, and returns all processes. */
+	List<DatabaseProcess> start(int count) {
+		IntStream.range(0, count).forEach((index) -> add());
+		settle();
+		return List.copyOf(this.processes);
+	}
+
+	DatabaseProcess leader() {
+		return this.processes.stream().filter(DatabaseProcess::serves).findFirst().orElseThrow();
+	}
+
+	List<DatabaseProcess> followers() {
+		return this.processes.stream().filter((process) -> !process.serves()).toList();
+	}
+
+	/** Waits until one leader has served all instances with enough voters for a while. */
+	void settle() {
+		int[] stableRounds = { 0 };
+		await(() -> {
+			stableRounds[0] = isStable() ? stableRounds[0] + 1 : 0;
+			return stableRounds[0] > 20;
+		});
+	}
+
+	private boolean isStable() {
+		DatabaseNode leader = this.processes.stream().anyMatch(DatabaseProcess::serves) ? leader().node : null;
+		return leader != null && leader.disk.voters().all().size() == Math.min(3, this.processes.size())
+				&& this.processes.stream()
+					.map((process) -> process.node)
+					.allMatch((node) -> node != null && leader.address.equals(node.status().leader())
+							&& node.waitingFor == null);
+	}
+
+	void await(BooleanSupplier condition) {
+		long end = wallMillis() + Duration.ofMinutes(6).toMillis();
+		while (!condition.getAsBoolean()) {
+			require(wallMillis() < end, () -> "no progress with " + this.tables.readCluster() + ": "
+					+ this.processes.stream().map((process) -> process + " " + process.waitingFor()).toList());
+			run(ROUND);
+		}
+	}
+
+	void runSeconds(int seconds) {
+		run(Duration.ofSeconds(seconds));
+	}
+
+	void run(Duration duration) {
+		long end = wallMillis() + duration.toMillis();
+		while (wallMillis() < end) {
+			this.history.add(0, this.tables.dump());
+			if (this.history.size() > HISTORY_ROUNDS) {
+				this.history.remove(HISTORY_ROUNDS);
+			}
+			this.faults.run();
+			List<Timer> due = this.timers.stream().filter((timer) -> timer.millis <= wallMillis()).toList();
+			this.timers.removeAll(due);
+			due.forEach((timer) -> timer.task.run());
+			round(ROUND, () -> {
+			});
+			List<DatabaseProcess> order = new ArrayList<>(this.processes);
+			Collections.shuffle(order, this.random);
+			order.forEach(DatabaseProcess::turn);
+		}
+	}
+
+	void after(Duration delay, Runnable task) {
+		this.timers.add(new Timer(wallMillis() + delay.toMillis(), task));
+	}
+
+	/** Returns the tables of a read replica that lags by up to a minute. */
+	InMemoryRegistry replica() {
+		return this.history.get(this.random.nextInt(1 + this.random.nextInt(this.history.size())));
+	}
+
+	void install(Disk disk, ClusterState state) {
+		IdentityFile created = newIdentity(disk.identity.server());
+		disk.identity = created.joining(state.dataSet(), List.of()).withVoters(List.of(created.peer()));
+		disk.term = 1;
+		disk.log.clear();
+		disk.log.add(new Entry(1, Voters.of(disk.identity.voters())));
+		disk.log.add(new Entry(1, null, state.formatLevel()));
+		disk.log.forEach((entry) -> this.states.put(entry, state));
+		require(dataSet(disk).committed.isEmpty(), () -> "two instances create the same data set");
+		dataSet(disk).committed.addAll(disk.log);
+	}
+
+	/** Returns the state after the given number of log entries. */
+	ClusterState state(Disk disk, int length) {
+		int known = length;
+		while (!this.states.containsKey(disk.log.get(known - 1))) {
+			known--;
+		}
+		ClusterState state = this.states.get(disk.log.get(known - 1));
+		for (Entry entry : disk.log.subList(known, length)) {
+			state = (entry.voters == null) ? apply(state, entry) : state;
+			this.states.put(entry, state);
+		}
+		return state;
+	}
+
+	private ClusterState apply(ClusterState state, Entry entry) {
+		CommandBatch.Builder batch = CommandBatch.newBuilder().setTimeMillis(state.timeMillis());
+		if (entry.formatLevel > state.formatLevel()) {
+			batch.addCommandsBuilder().getConfigureBuilder().setFormatLevel(entry.formatLevel);
+		}
+		if (this.keys.containsKey(entry)) {
+			batch.addCommandsBuilder().getPutBuilder().setKey(this.keys.get(entry));
+			if (this.usesLocks && state.leaseCount() == 0) {
+				batch.addCommandsBuilder().getLeaseGrantBuilder().setTtlMillis(60_000);
+			}
+		}
+		return ClusterStateMachine.apply(state, batch.build()).state();
+	}
+
+	void accepted(Entry write) {
+		this.keys.put(write, "key" + this.keys.size());
+	}
+
+	void acknowledged(Disk disk, Entry write) {
+		if (!this.keys.containsKey(write) || write.term != disk.term) {
+			return;
+		}
+		long dataSet = disk.identity.dataSet();
+		if (dataSet == current()) {
+			this.acknowledged.add(this.keys.get(write));
+			this.highestRevision = state(disk, disk.log.lastIndexOf(write) + 1).revision();
+		}
+		else {
+			// The leader accepted the write under its lease, and was then paused.
+			require(dataSet < this.lastLossyDataSet, () -> "a replaced data set acknowledges a write");
+		}
+	}
+
+	private long current() {
+		return this.served.isEmpty() ? 0 : this.served.get(this.served.size() - 1);
+	}
+
+	/** Records that a leader with a lease and a quorum is serving the given state. */
+	void serves(ClusterState state, long lockMillis) {
+		if (state.dataSet() != current()) {
+			note("the next data set serves");
+			require(state.dataSet() > current(), () -> "two data sets serve");
+			require(wallMillis() >= this.locksTrustedUntil, () -> "a lock has two holders");
+			require(state.revision() > this.highestRevision, () -> "fencing tokens decrease");
+			List<String> lost = this.acknowledged.stream().filter((key) -> state.get(key) == null).toList();
+			if (Objects.equals(this.lossRecord, state.get(Keys.POSSIBLE_DATA_LOSS))) {
+				require(lost.isEmpty(), () -> "the loss of " + lost + " is not reported");
+			}
+			else {
+				this.lossRecord = state.get(Keys.POSSIBLE_DATA_LOSS);
+				this.lastLossyDataSet = state.dataSet();
+			}
+			this.lostWrites += lost.size();
+			lost.forEach(this.acknowledged::remove);
+			this.served.add(state.dataSet());
+		}
+		if (state.leaseCount() > 0) {
+			this.locksTrustedUntil = Math.max(this.locksTrustedUntil, wallMillis() + lockMillis);
+		}
+		this.longestPauseMillis = (this.servedMillis == 0) ? 0
+				: Math.max(this.longestPauseMillis, wallMillis() - this.servedMillis);
+		this.servedMillis = wallMillis();
+	}
+
+	int acknowledgedWrites() {
+		return this.acknowledged.size();
+	}
+
+	private record Timer(long millis, Runnable task) {
+	}
+
+}
