@@ -12,6 +12,7 @@ import io.submarine.cluster.internal.database.LogPosition;
 import io.submarine.cluster.internal.database.RegistryException;
 import io.submarine.cluster.internal.server.voters.SimulatedNetwork.Disk;
 import io.submarine.cluster.testing.Seeds;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -20,6 +21,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * Runs database mode with random faults, and through a scenario for each of its rules.
  * {@link DatabaseSimulation} checks the safety invariants in all tests.
  */
+@Tag("simulation")
 class DatabaseSimulationTests {
 
 	private static final long SEEDS = Seeds.count(40);
