@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 
 import com.google.protobuf.ByteString;
 import io.submarine.cluster.internal.concurrent.Clock;
@@ -93,7 +94,12 @@ final class DatabaseBackups {
 				DatabaseHost.Snapshot next = Objects.requireNonNullElse(this.unfinished, current);
 				this.unfinished = next;
 				this.checkedNanos = this.clock.nanoTime();
-				long bytes = store(next.position(), next.state().forBackup(), canceled);
+				long bytes = store(next.position(), next.state().forBackup(), (write) -> {
+					if (canceled.getAsBoolean()) {
+						throw new RegistryException("the backup was canceled because the server is stopping", null);
+					}
+					write.run();
+				});
 				this.unfinished = null;
 				this.stored = next.position();
 				this.storedFingerprint = next.state().persistentFingerprint();
@@ -134,27 +140,34 @@ final class DatabaseBackups {
 
 	/**
 	 * Stores a backup, deletes the older backups, and returns the size in bytes.
+	 * @param writer runs the statement for each chunk, which it may retry or reject
 	 */
-	long store(LogPosition position, ClusterState state, BooleanSupplier canceled) {
+	long store(LogPosition position, ClusterState state, Consumer<Runnable> writer) {
 		long bytes = 0;
 		try (InputStream content = SnapshotWriter.stream(state.withoutFeed())) {
 			boolean last = false;
 			for (int number = 0; !last; number++) {
-				if (canceled.getAsBoolean()) {
-					throw new RegistryException("the backup was canceled because the server is stopping", null);
-				}
 				byte[] chunk = content.readNBytes(Registry.Chunk.MAX_BYTES);
 				last = chunk.length < Registry.Chunk.MAX_BYTES;
-				this.registry.writeChunk(position, number, new Registry.Chunk(ByteString.copyFrom(chunk), last));
+				int written = number;
+				Registry.Chunk next = new Registry.Chunk(ByteString.copyFrom(chunk), last);
+				writer.accept(() -> this.registry.writeChunk(position, written, next));
 				bytes += chunk.length;
 			}
 		}
 		catch (IOException ex) {
 			throw new UncheckedIOException(ex);
 		}
-		// Keep the newest complete backup, in case a failover has lost one of the chunks.
-		LogPosition complete = this.registry.newestBackup();
-		this.registry.deleteBackupsBefore(position.isAfter(complete) ? complete : position);
+		try {
+			// Keep the newest complete backup, in case a failover has lost one of the
+			// chunks.
+			LogPosition complete = this.registry.newestBackup();
+			this.registry.deleteBackupsBefore(position.isAfter(complete) ? complete : position);
+		}
+		catch (RegistryException ex) {
+			logger.warn("Failed to delete the older backups of cluster '{}'. The next backup will retry. Cause: {}",
+					this.cluster, ex.getMessage());
+		}
 		return bytes;
 	}
 

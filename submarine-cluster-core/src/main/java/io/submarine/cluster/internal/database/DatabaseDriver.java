@@ -2,6 +2,7 @@ package io.submarine.cluster.internal.database;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 
 import io.submarine.cluster.internal.concurrent.Loop;
 import org.jspecify.annotations.Nullable;
@@ -13,6 +14,13 @@ import org.jspecify.annotations.Nullable;
  * of its server. This class is thread-safe.
  */
 public final class DatabaseDriver {
+
+	/**
+	 * The minimum time for which a stopped server keeps its claim to the cluster. The
+	 * claim must end eventually, because no watchdog notices if the disk hangs at that
+	 * point.
+	 */
+	private static final long CLAIM_NANOS = TimeUnit.MINUTES.toNanos(2);
 
 	private final RegistryPoller poller;
 
@@ -31,6 +39,8 @@ public final class DatabaseDriver {
 	 */
 	private volatile Participation whileStopped = Participation.NONE;
 
+	private volatile long whileStoppedNanos;
+
 	private volatile boolean takeoverRequested;
 
 	private volatile boolean stopping;
@@ -39,8 +49,8 @@ public final class DatabaseDriver {
 		this.poller = poller;
 		this.host = host;
 		this.backups = new DatabaseBackups(poller.registry, poller.settings().cluster(), poller.scheduler.clock());
-		this.takeover = new Takeover(poller, host, this.backups, (next) -> this.whileStopped = next);
-		this.release = new Release(poller, host, this.backups, (next) -> this.whileStopped = next);
+		this.takeover = new Takeover(poller, host, this.backups, this::whileStopped);
+		this.release = new Release(poller, host, this.backups, this::whileStopped);
 	}
 
 	/**
@@ -59,15 +69,29 @@ public final class DatabaseDriver {
 		}
 	}
 
+	private void whileStopped(Participation next) {
+		this.whileStoppedNanos = this.poller.scheduler.clock().nanoTime();
+		this.whileStopped = next;
+	}
+
 	private Participation participation() {
 		ServerState server = this.host.server();
 		if (server == null) {
-			return this.whileStopped;
+			long limit = Math.max(CLAIM_NANOS, 2 * this.poller.settings().lease().toNanos());
+			return (this.poller.scheduler.clock().nanoTime() - this.whileStoppedNanos < limit) ? this.whileStopped
+					: Participation.NONE;
 		}
+		// A voter whose state is behind the row has not caught up yet, or was started
+		// with
+		// an old copy of its data directory. It would issue the same fencing tokens
+		// again.
+		Tables tables = this.poller.tables();
+		boolean behind = !this.poller.lease().wasHeld(server.dataSet())
+				&& (tables == null || server.revision() < tables.row().revision());
 		Participation.Duty duty = switch (server.role()) {
-			case LEADER -> Participation.Duty.LEAD;
+			case LEADER -> behind ? Participation.Duty.WAIT : Participation.Duty.LEAD;
 			// The renewal of a follower that is shutting down could undo the release.
-			case FOLLOWER -> server.leaving() ? Participation.Duty.OBSERVE : Participation.Duty.RENEW;
+			case FOLLOWER -> (behind || server.leaving()) ? Participation.Duty.OBSERVE : Participation.Duty.RENEW;
 			case STANDBY -> Participation.Duty.OBSERVE;
 			case LEADERLESS -> Participation.Duty.WAIT;
 		};
@@ -83,13 +107,21 @@ public final class DatabaseDriver {
 			}
 			finally {
 				this.takeoverRequested = false;
-				this.whileStopped = Participation.NONE;
+				whileStopped(Participation.NONE);
 			}
 		}
 		ServerState server = this.host.server();
 		DatabaseHost.Snapshot snapshot = this.host.leaderSnapshot();
 		boolean serves = snapshot != null && this.poller.lease().isHeld(snapshot.position().dataSet());
 		this.backups.storeIfDue(serves ? snapshot : null, server != null && server.leaving(), () -> this.stopping);
+	}
+
+	/**
+	 * Returns whether a local data set is unrelated to the one in the row, because the
+	 * database was emptied, restored or replaced. No other instance can report its loss.
+	 */
+	public boolean isUnknownToDatabase(long dataSet) {
+		return this.takeover.isForeign(dataSet) || this.poller.wasForgotten(dataSet);
 	}
 
 	/**
@@ -126,12 +158,11 @@ public final class DatabaseDriver {
 				&& last.role() != ServerState.Role.LEADER;
 		LocalLog log = this.takeover.usable(stopped.log());
 		try {
-			this.whileStopped = new Participation(0, Participation.Duty.WAIT, 0,
-					led ? LogPosition.NONE : log.position());
+			whileStopped(new Participation(0, Participation.Duty.WAIT, 0, led ? LogPosition.NONE : log.position()));
 			this.release.run(stopped, log, led, maxSessionBytes);
 		}
 		finally {
-			this.whileStopped = Participation.NONE;
+			whileStopped(Participation.NONE);
 		}
 	}
 

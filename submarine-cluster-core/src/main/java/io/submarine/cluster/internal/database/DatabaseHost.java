@@ -28,6 +28,8 @@ public interface DatabaseHost {
 	 */
 	int formatLevel();
 
+	boolean isShuttingDown();
+
 	/**
 	 * Stops the server, runs the task, and starts the server again. Does nothing if the
 	 * server is not running.
@@ -68,8 +70,9 @@ public interface DatabaseHost {
 		/**
 		 * Archives the files of the server, and makes the server the only voter of the
 		 * data set of the given state.
+		 * @param keepArchive whether later takeovers must not delete the archive
 		 */
-		void install(ClusterState state);
+		void install(ClusterState state, boolean keepArchive);
 
 	}
 

@@ -66,6 +66,8 @@ public final class RegistryPoller {
 
 	private volatile @Nullable String problem;
 
+	private volatile long forgottenDataSet;
+
 	private volatile long renewalSeenNanos;
 
 	private volatile long idlingSeenNanos;
@@ -220,6 +222,9 @@ public final class RegistryPoller {
 				this.renewalSeenNanos = now;
 			}
 		}
+		if (last != null && !row.secret().equals(last.row().secret())) {
+			this.forgottenDataSet = last.row().dataSet();
+		}
 		this.tables = complete(row, others, server.waits(row));
 		this.readNanos = now;
 		if (server.duty() == Participation.Duty.LEAD && this.lease.isHeld(row.dataSet())) {
@@ -360,6 +365,14 @@ public final class RegistryPoller {
 					this.admissions.admitted().stream().map(InstanceRow::address))
 			.distinct()
 			.toList();
+	}
+
+	/**
+	 * Returns whether the row of the given data set was deleted, and a new instance
+	 * bootstrapped a cluster before this instance could correct that.
+	 */
+	boolean wasForgotten(long dataSet) {
+		return dataSet == this.forgottenDataSet;
 	}
 
 	/**

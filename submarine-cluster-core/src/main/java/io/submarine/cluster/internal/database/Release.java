@@ -54,7 +54,7 @@ final class Release {
 			else if (!led && log.position().exists()) {
 				retry(() -> {
 					if (log.position().isAfter(this.poller.registry.newestBackup())) {
-						this.backups.store(log.position(), stopped.state().forBackup(), () -> false);
+						this.backups.store(log.position(), stopped.state().forBackup(), this::retryChunk);
 					}
 					return true;
 				});
@@ -79,7 +79,7 @@ final class Release {
 		// Keep the lease, so that nobody takes over with older data during a long upload.
 		this.whileStopped
 			.accept(new Participation(position.dataSet(), Participation.Duty.RENEW, state.revision(), position));
-		retry(() -> this.backups.store(position, state.forFinalBackup(maxSessionBytes), () -> false) > 0);
+		this.backups.store(position, state.forFinalBackup(maxSessionBytes), this::retryChunk);
 		this.whileStopped.accept(Participation.NONE);
 		this.poller.lease().end();
 		retry(() -> releaseRow(position, state));
@@ -102,6 +102,13 @@ final class Release {
 		return this.poller.registry.replaceCluster(row.version(),
 				new ClusterRow(row.dataSet(), this.poller.random.nextLong(), row.leaseMillis(), row.lockMillis(),
 						idleMillis, position, Math.max(row.revision(), state.revision()), row.secret()));
+	}
+
+	private void retryChunk(Runnable write) {
+		retry(() -> {
+			write.run();
+			return true;
+		});
 	}
 
 	private void retry(BooleanSupplier step) {

@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 
 import com.google.protobuf.ByteString;
@@ -49,9 +50,9 @@ final class Takeover {
 	private volatile long createdDataSet;
 
 	/**
-	 * The position of a log that is known to lack acknowledged writes.
+	 * The data set whose local log is known to lack acknowledged writes.
 	 */
-	private volatile LogPosition outdated = LogPosition.NONE;
+	private volatile long outdatedDataSet;
 
 	private volatile @Nullable Failure failure;
 
@@ -92,7 +93,21 @@ final class Takeover {
 		if (dataSet == this.foreignDataSet) {
 			return LocalLog.EMPTY;
 		}
-		return log.position().equals(this.outdated) ? new LocalLog(log.position(), false, false, 0) : log;
+		if (this.poller.lease().isBeingRenewed(dataSet)) {
+			this.outdatedDataSet = 0;
+		}
+		if (dataSet != this.outdatedDataSet) {
+			return log;
+		}
+		// After an election, an old copy can have a higher position than the final
+		// backup.
+		boolean hasFinalBackup = tables.row().releasedAt().exists()
+				&& tables.row().releasedAt().equals(tables.backup());
+		return hasFinalBackup ? LocalLog.EMPTY : new LocalLog(log.position(), false, false, 0);
+	}
+
+	boolean isForeign(long dataSet) {
+		return dataSet == this.foreignDataSet;
 	}
 
 	@Nullable String problem() {
@@ -117,10 +132,15 @@ final class Takeover {
 				return;
 			}
 			LogPosition source = TakeoverRules.source(current, log);
-			DatabaseHost.Snapshot backup = source.isAfter(log.position())
-					? new DatabaseHost.Snapshot(source, this.backups.load(source, this.host.formatLevel())) : null;
+			// The reference is cleared before the server restarts and loads a second
+			// copy.
+			AtomicReference<DatabaseHost.@Nullable Snapshot> backup = new AtomicReference<>();
+			if (source.isAfter(log.position())) {
+				backup.set(new DatabaseHost.Snapshot(source, this.backups.load(source, this.host.formatLevel())));
+			}
 			this.whileStopped.accept(new Participation(server.dataSet(), Participation.Duty.WAIT, 0, log.position()));
-			this.host.whileStopped((stopped) -> takeOver(stopped, current.row().dataSet(), backup, server.leaving()));
+			this.host.whileStopped(
+					(stopped) -> takeOver(stopped, current.row().dataSet(), backup.getAndSet(null), server.leaving()));
 		}
 		catch (IOException ex) {
 			fail(("the newest backup in the table submarine_backup %s. The cluster does not start with older or empty "
@@ -130,7 +150,9 @@ final class Takeover {
 		}
 		catch (RegistryException ex) {
 			// Retry immediately, but show the cause in case the failure persists.
-			this.failure = new Failure(String.valueOf(ex.getMessage()), this.clock.nanoTime() - RETRY_NANOS, false);
+			if (this.claimedNanos == 0) {
+				this.failure = new Failure(String.valueOf(ex.getMessage()), this.clock.nanoTime() - RETRY_NANOS, false);
+			}
 		}
 		catch (RuntimeException | OutOfMemoryError ex) {
 			logger.debug("The takeover failed", ex);
@@ -172,7 +194,10 @@ final class Takeover {
 			.accept(new Participation(dataSet, Participation.Duty.RENEW, claim.row.revision(), log.position()));
 		long now = this.clock.wallMillis();
 		ClusterState state = source.state().restored(dataSet, now, claim.complete).startingAt(claim.row.revision());
-		if (!log.position().exists() && stopped.log().position().exists()) {
+		LogPosition archived = stopped.log().position();
+		boolean unknown = archived.exists() && !archived.equals(source.position())
+				&& (isForeign(archived.dataSet()) || this.poller.wasForgotten(archived.dataSet()));
+		if (unknown) {
 			this.host.reportDataLoss("is archiving the data in its data directory, because the database does not know "
 					+ "that data. The database may have been restored or replaced. To use the data, stop all "
 					+ "instances, delete the rows of this cluster from the database, and set "
@@ -183,7 +208,18 @@ final class Takeover {
 					source.position().exists() ? "taking over" : "bootstrapping", state.cluster(),
 					source.position().exists() ? " with all acknowledged writes" : "");
 		}
-		stopped.install(claim.complete ? state : reportLoss(source.state(), state, backup != null, now));
+		try {
+			stopped.install(claim.complete ? state : reportLoss(source.state(), state, backup != null, now), unknown);
+		}
+		catch (RuntimeException ex) {
+			logger.debug("Failed to write the files of the new data set", ex);
+			fail(ex.toString());
+			if (backup == null && source.position().exists()) {
+				// Another instance takes over next, and would otherwise use older data.
+				this.backups.store(source.position(), source.state().forBackup(), Runnable::run);
+			}
+			return;
+		}
 		this.poller.renewNow();
 	}
 
@@ -197,6 +233,7 @@ final class Takeover {
 		long dataSet = this.poller.newDataSet(Math.max(replaced, source.position().dataSet()));
 		Map<Long, Claim> sent = new HashMap<>();
 		long begun = this.clock.nanoTime();
+		boolean inDoubt = false;
 		do {
 			try {
 				Tables tables = this.poller.readNow();
@@ -207,25 +244,28 @@ final class Takeover {
 				}
 				ClusterRow row = tables.row();
 				if (source.position().equals(log.position()) && source.state().revision() < row.revision()) {
-					this.outdated = log.position();
+					this.outdatedDataSet = log.position().dataSet();
 				}
 				TakeoverRules.Verdict verdict = TakeoverRules.judge(tables, usable(log), leaving);
-				if (!verdict.allowsTakeover() || !TakeoverRules.source(tables, log).equals(source.position())) {
+				if (!verdict.allowsTakeover() || !TakeoverRules.source(tables, usable(log)).equals(source.position())) {
 					return null;
 				}
 				Claim claim = new Claim(successor(row, dataSet, source.state()),
-						verdict == TakeoverRules.Verdict.COMPLETE);
+						verdict == TakeoverRules.Verdict.COMPLETE && source.state().revision() >= row.revision());
 				sent.merge(claim.row.revision(), claim, (one, other) -> one.complete ? other : one);
+				boolean wasInDoubt = inDoubt;
+				inDoubt = true;
 				if (this.poller.registry.replaceCluster(row.version(), claim.row)) {
 					return claim;
 				}
+				inDoubt = wasInDoubt;
 			}
 			catch (RegistryException ex) {
 				logger.debug("A statement of the takeover failed and will be retried", ex);
 			}
 			this.host.pause();
 		}
-		while (this.clock.nanoTime() - begun < RETRY_NANOS);
+		while (this.clock.nanoTime() - begun < RETRY_NANOS || (inDoubt && !this.host.isShuttingDown()));
 		return null;
 	}
 

@@ -42,6 +42,8 @@ import io.submarine.cluster.internal.server.storage.ServerStartException;
 import io.submarine.cluster.internal.server.voters.InstanceSettings;
 import io.submarine.cluster.internal.server.voters.StopDeadline;
 import io.submarine.cluster.internal.server.voters.VoterRules;
+import io.submarine.cluster.internal.state.ClusterState;
+import io.submarine.cluster.internal.state.DefaultLimits;
 import io.submarine.cluster.internal.stats.MonitoredServer;
 import io.submarine.cluster.internal.stats.ReplicaView;
 import io.submarine.cluster.internal.stats.ServerObserver;
@@ -588,6 +590,11 @@ public final class JRaftClusterServer implements MonitoredServer {
 		}
 
 		@Override
+		public boolean isShuttingDown() {
+			return JRaftClusterServer.this.leavingNanos != null;
+		}
+
+		@Override
 		public int formatLevel() {
 			return JRaftClusterServer.this.settings.formatLevel();
 		}
@@ -600,8 +607,11 @@ public final class JRaftClusterServer implements MonitoredServer {
 					return;
 				}
 				try {
-					JRaftClusterServer.this
-						.whileStopped((directory) -> task.accept(new StoppedRuntime(server, directory, false)));
+					JRaftClusterServer.this.whileStopped((directory) -> {
+						// Free the heap for the state of the new data set.
+						server.replica.publish(ClusterState.empty(cluster(), DefaultLimits.limits()), 0);
+						task.accept(new StoppedRuntime(server, directory, false));
+					});
 				}
 				finally {
 					if (!isRunning()) {

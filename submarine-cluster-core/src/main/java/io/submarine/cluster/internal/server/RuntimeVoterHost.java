@@ -293,7 +293,10 @@ final class RuntimeVoterHost implements VoterHost {
 
 	@Override
 	public void switchDataSet(long dataSet, List<Long> replaces, @Nullable String reason) {
-		if (reason != null && database() != null) {
+		DatabaseDriver database = database();
+		boolean unknown = reason != null && database != null
+				&& database.isUnknownToDatabase(this.server.voters.dataSet());
+		if (reason != null && database != null && !unknown) {
 			// The winner of the takeover knows whether writes may be lost, and reports
 			// that.
 			logger.warn("The server of cluster '{}' at {} is archiving its local data and joining again because {}.",
@@ -308,8 +311,8 @@ final class RuntimeVoterHost implements VoterHost {
 		}
 		this.server.restarts.restart(this.server, (directory) -> {
 			directory.switchDataSet(dataSet, replaces, reason != null);
-			if (database() != null) {
-				directory.keepNewestArchive();
+			if (database != null) {
+				directory.pruneArchives(unknown);
 			}
 		});
 	}

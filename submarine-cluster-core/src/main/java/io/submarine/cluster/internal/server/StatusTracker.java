@@ -527,7 +527,10 @@ final class StatusTracker {
 		}
 		else if (before.status() != now.status()) {
 			boolean impaired = now.status() == ClusterStatus.READ_ONLY || now.status() == ClusterStatus.UNAVAILABLE;
-			logger.atLevel(impaired ? Level.WARN : Level.INFO)
+			// In database mode, an ordinary startup stops the server once for the
+			// takeover.
+			boolean routine = before.status() == ClusterStatus.STARTING && now.status() == ClusterStatus.STOPPED;
+			logger.atLevel(impaired ? Level.WARN : routine ? Level.DEBUG : Level.INFO)
 				.log("{} at {} is {}{}", now.cluster(), now.self(), now.status(),
 						(now.detail() != null) ? ": " + now.detail() : "");
 		}

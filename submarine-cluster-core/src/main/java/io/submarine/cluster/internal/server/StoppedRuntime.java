@@ -41,8 +41,9 @@ record StoppedRuntime(ServerRuntime server, DataDirectory directory,
 	}
 
 	@Override
-	public void install(ClusterState state) {
+	public void install(ClusterState state, boolean keepArchive) {
 		this.directory.takeOver(state);
+		this.directory.pruneArchives(keepArchive);
 	}
 
 }

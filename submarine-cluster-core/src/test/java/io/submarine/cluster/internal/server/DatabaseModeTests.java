@@ -129,6 +129,21 @@ class DatabaseModeTests {
 		assertThat(this.cluster.directory('a').toFile().list((parent, name) -> name.startsWith("before-"))).hasSize(1);
 	}
 
+	@Test
+	void dataThatAnEmptiedDatabaseHasReplacedIsReportedAndStaysArchived() {
+		start("a", LONG_LEASE);
+		this.disconnected = "a";
+		this.cluster.awaitWaiting('a', "Connection refused");
+		this.tables.restore(new InMemoryRegistry());
+		start("b", LONG_LEASE);
+		this.disconnected = "";
+		this.cluster.awaitVoters("ab");
+		assertThat(this.cluster.server('a').dataLossReports()).isOne();
+		this.cluster.stop("b");
+		this.cluster.awaitVoters("a");
+		assertThat(this.cluster.directory('a').toFile().list((parent, name) -> name.startsWith("before-"))).hasSize(2);
+	}
+
 	private void start(String instances, Duration lease) {
 		launch(instances, lease);
 		this.cluster.awaitVoters(instances);

@@ -53,6 +53,8 @@ public final class DataDirectory implements AutoCloseable {
 
 	private static final String REPLACED = "replaced";
 
+	private static final String KEEP = "keep";
+
 	private final Path root;
 
 	private final LockFile lock;
@@ -320,21 +322,30 @@ public final class DataDirectory implements AutoCloseable {
 	public void takeOver(ClusterState state) {
 		this.hasData = hasLog();
 		replace(IdentityFile.read(this.root).renewed().onlyVoterOf(state.dataSet()), state);
-		keepNewestArchive();
 	}
 
 	/**
 	 * Deletes all archives except the newest. In database mode, takeovers are routine,
 	 * and their archives would fill the disk.
+	 * @param keepNewest whether to mark the newest archive so that it is never deleted,
+	 * because it may be the only copy of its data
 	 */
-	public void keepNewestArchive() {
+	public void pruneArchives(boolean keepNewest) {
 		try (Stream<Path> files = Files.list(this.root)) {
-			for (Path archive : files.filter(
+			List<Path> archives = files.filter(
 					(file) -> file.getFileName().toString().matches(DataReplacement.OLD_PREFIX + "\\d{8}T\\d{6}Z-\\d+"))
+				.filter((file) -> !Files.exists(file.resolve(KEEP)))
 				.sorted(Comparator.comparingLong((Path file) -> file.toFile().lastModified()).reversed())
-				.skip(1)
-				.toList()) {
-				DataReplacement.delete(archive);
+				.toList();
+			for (Path archive : archives) {
+				if (!archive.equals(archives.get(0))) {
+					DataReplacement.delete(archive);
+				}
+				else if (keepNewest) {
+					DurableFile.write(archive.resolve(KEEP),
+							"This archive is not deleted automatically, because the database has no backup of its data.\n"
+								.getBytes(StandardCharsets.UTF_8));
+				}
 			}
 		}
 		catch (IOException ex) {

@@ -161,7 +161,7 @@ record DatabaseArbiter(InstanceStep step) implements Arbiter {
 	private Decision awaitTakeover(Round round) {
 		DatabaseStatus status = status(round);
 		Tables tables = status.tables();
-		if (tables == null) {
+		if (tables == null || tables.backup() == null) {
 			return Reason.READING_DATABASE.with();
 		}
 		TakeoverRules.Verdict verdict = TakeoverRules.judge(tables, status.log(),
@@ -200,7 +200,7 @@ record DatabaseArbiter(InstanceStep step) implements Arbiter {
 
 	@Override
 	public Decision withLeader(Round round) {
-		if (!isCurrent(round)) {
+		if (!isCurrent(round) || leadsOldCopy(round)) {
 			return withoutLeader(round);
 		}
 		transferWithoutLease(round);
@@ -209,6 +209,15 @@ record DatabaseArbiter(InstanceStep step) implements Arbiter {
 				this.step.leading() ? checkReachable(round, this.step.settings.heartbeatTimeout().toNanos())
 						: Decision.proceed(),
 				(backupProblem != null) ? Reason.BACKUP_FAILED.with(backupProblem) : Decision.proceed())));
+	}
+
+	/**
+	 * Returns whether this leader lacks changes that a voter has reported to the
+	 * database. It gets no lease in that case, so the cluster needs a takeover.
+	 */
+	private static boolean leadsOldCopy(Round round) {
+		return round.survey().status().leading()
+				&& round.own().getRevision() < Objects.requireNonNull(status(round).tables()).row().revision();
 	}
 
 	/**

@@ -170,7 +170,7 @@ final class Messages {
 						+ "stop this server, archive its data directory, and restart it with an empty one";
 
 			// Database mode
-			case READING_DATABASE -> "this instance has not read the state of the cluster from the database yet";
+			case READING_DATABASE -> "this instance is reading the state of the cluster from the database";
 			case DATABASE_UNAVAILABLE -> "this instance cannot use the database: %s";
 			case ADDRESS_REGISTERED_TWICE -> "another running instance on host %s has registered the address of this "
 					+ "instance, %s, so one of them cannot be reached. Set submarine.cluster.self on each instance "

@@ -39,6 +39,11 @@
  * on an assumption about DNS instead of on a Raft majority.</li>
  * </ul>
  * <p>
+ * <b>Database mode</b> also uses {@code InstanceStep} and {@code InstanceRules}. The two
+ * modes differ only in their {@code Arbiter}. {@code DnsArbiter} applies {@code DataSets}
+ * and {@code RollCall}, whereas {@code DatabaseArbiter} follows the cluster row in the
+ * database, which the package {@code internal.database} maintains.
+ * <p>
  * With DNS discovery, an instance is always in one {@code Phase}:
  *
  * <pre>

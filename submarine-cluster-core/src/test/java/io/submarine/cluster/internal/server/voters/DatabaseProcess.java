@@ -294,6 +294,11 @@ final class DatabaseProcess implements DatabaseHost, Scheduler, Clock {
 	}
 
 	@Override
+	public boolean isShuttingDown() {
+		return this.leavingNanos != null;
+	}
+
+	@Override
 	public int formatLevel() {
 		return this.formatLevel;
 	}
@@ -395,7 +400,7 @@ final class DatabaseProcess implements DatabaseHost, Scheduler, Clock {
 		}
 
 		@Override
-		public void install(ClusterState state) {
+		public void install(ClusterState state, boolean keepArchive) {
 			note("takes over");
 			DatabaseProcess.this.beforeInstall.run();
 			block(Duration.ZERO);

@@ -142,6 +142,14 @@ final class DatabaseSimulation extends SimulatedNetwork<DatabaseNode> {
 		return process;
 	}
 
+	/**
+	 * Adds a process whose disk has lost log entries, which Raft itself cannot tolerate.
+	 */
+	void addOldCopy(Disk disk) {
+		dataSet(disk).committed.retainAll(disk.log);
+		add(disk);
+	}
+
 	/** Adds processes, waits until the cluster is stable, and returns all processes. */
 	List<DatabaseProcess> start(int count) {
 		IntStream.range(0, count).forEach((index) -> add());

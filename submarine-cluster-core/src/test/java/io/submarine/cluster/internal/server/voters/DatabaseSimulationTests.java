@@ -368,6 +368,8 @@ class DatabaseSimulationTests {
 			cluster.add().link = (operation, statement) -> {
 				Object result = statement.apply(cluster.tables);
 				if (operation.equals("replaceCluster") && !cluster.tables.readCluster().releasedAt().exists()) {
+					cluster.databaseIsDown = true;
+					cluster.after(Duration.ofSeconds(20), () -> cluster.databaseIsDown = false);
 					throw new RegistryException("Connection reset", null);
 				}
 				return result;
@@ -408,7 +410,9 @@ class DatabaseSimulationTests {
 			cluster.leader().crash();
 			DatabaseProcess healthy = cluster.add();
 			cluster.await(healthy::serves);
+			cluster.runSeconds(1);
 			assertThat(cluster.served).hasSize(2);
+			assertThat(cluster.lostWrites).isZero();
 		});
 	}
 
@@ -559,9 +563,7 @@ class DatabaseSimulationTests {
 	void oldCopyOfADataDirectoryDoesNotReplaceTheRunningCluster() {
 		scenario((cluster) -> {
 			DatabaseProcess original = cluster.start(1 + cluster.random.nextInt(2)).get(0);
-			Disk copy = new Disk(original.disk.identity);
-			copy.log.addAll(original.disk.log);
-			copy.term = original.disk.term;
+			Disk copy = copyOfDisk(original);
 			cluster.start(2);
 			original.stop();
 			cluster.await(() -> !original.isRunning());
@@ -586,6 +588,93 @@ class DatabaseSimulationTests {
 			cluster.runSeconds(10);
 			assertThat(first.waitingFor()).contains("on host other has registered the address");
 		});
+	}
+
+	@Test
+	void winnerWhoseDiskHangsDoesNotBlockTheOthers() {
+		scenario((cluster) -> {
+			cluster.start(1);
+			stopAll(cluster);
+			DatabaseProcess hanging = cluster.add();
+			hanging.beforeInstall = () -> cluster.await(cluster.add()::serves);
+			cluster.settle();
+			assertThat(cluster.lostWrites).isZero();
+		});
+	}
+
+	@Test
+	void votersThatAllStartWithOldCopiesDoNotReuseFencingTokens() {
+		scenario((cluster) -> {
+			List<DatabaseProcess> all = cluster.start(1 + cluster.random.nextInt(3));
+			List<Disk> copies = all.stream().map(DatabaseSimulationTests::copyOfDisk).toList();
+			all.forEach(DatabaseSimulationTests::failBackups);
+			cluster.runSeconds(10);
+			all.forEach(DatabaseProcess::crash);
+			copies.forEach(cluster::addOldCopy);
+			cluster.settle();
+			assertThat(cluster.served).hasSize(2);
+			assertThat(cluster.reportedLosses).isOne();
+		});
+	}
+
+	@Test
+	void finalBackupIsPreferredToOldCopiesThatHaveElectedALeader() {
+		scenario((cluster) -> {
+			List<Disk> copies = cluster.start(3).stream().map(DatabaseSimulationTests::copyOfDisk).toList();
+			cluster.runSeconds(10);
+			stopAll(cluster);
+			copies.forEach((copy) -> copy.term += 10);
+			copies.forEach(cluster::addOldCopy);
+			cluster.settle();
+			assertNothingLost(cluster, 2);
+		});
+	}
+
+	@Test
+	void finalBackupSurvivesAFailedStatementAndAFailedCleanup() {
+		scenario((cluster) -> {
+			DatabaseProcess last = cluster.start(1).get(0);
+			Runnable reset = once(() -> {
+				throw new RegistryException("Connection reset", null);
+			});
+			last.link = (operation, statement) -> {
+				if (operation.equals("deleteBackupsBefore")) {
+					throw new RegistryException("Lock wait timeout", null);
+				}
+				if (operation.equals("writeChunk") && last.node == null) {
+					reset.run();
+				}
+				return statement.apply(cluster.tables);
+			};
+			stopAll(cluster);
+			cluster.start(1);
+			assertNothingLost(cluster, 2);
+		});
+	}
+
+	@Test
+	void renewalJustBeforeTheTakeoverPreventsIt() {
+		scenario((cluster) -> {
+			DatabaseProcess old = cluster.start(1).get(0);
+			old.reachesDatabase = false;
+			DatabaseProcess candidate = cluster.add();
+			candidate.beforeNodeStop = () -> candidate.link = (operation, statement) -> {
+				if (operation.equals("newestBackup") && !old.reachesDatabase) {
+					old.reachesDatabase = true;
+					candidate.block(Duration.ofSeconds(2));
+				}
+				return statement.apply(cluster.tables);
+			};
+			cluster.settle();
+			assertNothingLost(cluster, 1);
+		});
+	}
+
+	private static Disk copyOfDisk(DatabaseProcess process) {
+		Disk copy = new Disk(process.disk.identity);
+		copy.log.addAll(process.disk.log);
+		copy.term = process.disk.term;
+		return copy;
 	}
 
 	private static void scenario(Consumer<DatabaseSimulation> scenario) {
