@@ -24,6 +24,16 @@
 			<artifactId>archunit</artifactId>
 			<scope>test</scope>
 		</dependency>
+		<dependency>
+			<groupId>com.zaxxer</groupId>
+			<artifactId>HikariCP</artifactId>
+			<scope>test</scope>
+		</dependency>
+		<dependency>
+			<groupId>org.springframework.boot</groupId>
+			<artifactId>spring-boot-sql</artifactId>
+			<scope>test</scope>
+		</dependency>
 		<!-- These let the tests verify that the optional JPA support links against each version. -->
 		<dependency>
 			<groupId>org.springframework</groupId>

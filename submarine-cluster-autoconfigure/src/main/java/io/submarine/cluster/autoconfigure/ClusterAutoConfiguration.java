@@ -35,6 +35,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
+import org.springframework.context.annotation.ImportRuntimeHints;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.context.annotation.Primary;
 
@@ -44,7 +45,7 @@ import org.springframework.context.annotation.Primary;
  * The {@code submarine.server.addr} property configures the {@code submarine-server}
  * cluster. If the property contains a server list, an instance that has one of the listed
  * addresses is a server, and all other instances are clients. If the property contains
- * {@code dns:} followed by a DNS name, the instances discover each other through DNS.
+ * {@code dns:} followed by a DNS name, the instances discover each other through DNS. With {@code database:} followed by a name, they use the application's database instead (see {@link ClusterDataSource}).
  * Some of them become servers, and the rest are standbys. The
  * {@code workbench.server.addr} property configures the {@code workbench-server} cluster
  * in the same way. If neither property is set, the application runs
@@ -59,6 +60,7 @@ import org.springframework.context.annotation.Primary;
 @AutoConfiguration(before = ApplicationAvailabilityAutoConfiguration.class)
 @ConditionalOnCluster
 @Import(ClusterPropertiesConfiguration.class)
+@ImportRuntimeHints(DatabaseMode.Hints.class)
 public final class ClusterAutoConfiguration {
 
 	private static final String SUBMARINE = "submarine.cluster";
@@ -228,7 +230,7 @@ public final class ClusterAutoConfiguration {
 		return new IsolatingListenerFactory();
 	}
 
-	@Bean("submarine.clusterCloser")
+	@Bean(ClusterCloser.NAME)
 	static ClusterCloser clusterCloser() {
 		return new ClusterCloser();
 	}

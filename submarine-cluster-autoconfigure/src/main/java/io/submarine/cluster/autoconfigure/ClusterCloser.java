@@ -18,6 +18,8 @@ import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
  */
 final class ClusterCloser implements BeanFactoryPostProcessor, DisposableBean {
 
+	static final String NAME = "submarine.clusterCloser";
+
 	/**
 	 * Name of the bean that exposes this instance's server in the primary cluster.
 	 */

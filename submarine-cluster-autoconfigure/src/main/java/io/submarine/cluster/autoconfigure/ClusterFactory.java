@@ -203,7 +203,7 @@ final class ClusterFactory implements BeanFactoryInitializer<ListableBeanFactory
 
 	ClusterNode create(ClusterName name) {
 		ClusterProperties properties = name.bind(this.environment);
-		ProcessRole processRole = ProcessRoleResolver.roleIn(name, this.environment, properties);
+		ProcessRole processRole = ProcessRoleResolver.claimRoleIn(name, this.environment, properties, this.closer);
 		this.deployment.rejectUnsupportedPlatform(name, processRole);
 		// OnClusterCondition also checks the libraries, but conditions are not evaluated
 		// at runtime in an AOT-processed application.
@@ -213,7 +213,7 @@ final class ClusterFactory implements BeanFactoryInitializer<ListableBeanFactory
 			JRaftVersion.check(ClusterFactory.class.getClassLoader(), name, properties.untestedJraftVersion());
 		}
 		EngineSettings settings = new EngineSettings(name, processRole, properties, options(name),
-				this.context.getBeanProvider(SslBundles.class).getIfAvailable());
+				this.context.getBeanProvider(SslBundles.class).getIfAvailable(), DatabaseMode.poller(name, processRole, properties, this.context));
 		// The closer works in reverse order. Add the data directory first so that it is
 		// released after the server has been closed.
 		Path data = processRole.server()
@@ -236,7 +236,9 @@ final class ClusterFactory implements BeanFactoryInitializer<ListableBeanFactory
 			this.needsProbe = true;
 		}
 		this.created.add(node.name());
-		if (!endsOnRefresh()) {
+		// In database mode, starting the cluster creates beans such as the DataSource,
+		// which must not happen on a background thread.
+		if (!endsOnRefresh() && processRole.database() == null) {
 			node.startInBackground();
 		}
 		return node;

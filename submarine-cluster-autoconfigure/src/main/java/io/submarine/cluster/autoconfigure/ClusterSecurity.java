@@ -2,6 +2,7 @@ package io.submarine.cluster.autoconfigure;
 
 import java.net.InetAddress;
 import java.util.List;
+import java.util.function.Supplier;
 
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.autoconfigure.ClusterProperties.Security.Mode;
@@ -33,7 +34,13 @@ final class ClusterSecurity {
 
 	private final @Nullable SslBundles bundles;
 
-	ClusterSecurity(ClusterName name, ClusterProperties.Security properties, @Nullable SslBundles bundles) {
+	/**
+	 * Supplies the secret from the database, or is {@code null} unless database mode is used.
+	 */
+	private final @Nullable Supplier<List<String>> generated;
+
+	ClusterSecurity(ClusterName name, ClusterProperties.Security properties, @Nullable SslBundles bundles, @Nullable Supplier<List<String>> generated) {
+		this.generated = generated;
 		this.name = name;
 		this.properties = properties;
 		this.bundles = bundles;
@@ -46,6 +53,12 @@ final class ClusterSecurity {
 		if (mode == Mode.MTLS || (mode == Mode.AUTO && certificates)) {
 			checkJava(Runtime.version());
 			return new MutualTls(tls(), names(servers, dnsDiscovery));
+		}
+		if (this.generated != null && !secret && mode != Mode.NONE) {
+			checkJava(Runtime.version());
+			log.info("The instances of cluster '{}' authenticate each other with a generated secret from the table "
+					+ "submarine_cluster. If dumps of the database are shared, set {} instead.", this.name.cluster(), property("secret"));
+			return new SharedSecret(this.generated);
 		}
 		if (mode == Mode.SECRET || (mode == Mode.AUTO && secret)) {
 			checkJava(Runtime.version());
@@ -105,6 +118,11 @@ final class ClusterSecurity {
 	 */
 	private ServerNames names(List<ServerAddress> servers, boolean dnsDiscovery) {
 		List<String> configured = this.properties.ssl().serverNames();
+		if (configured.isEmpty() && this.generated != null) {
+			throw new ClusterStartException(("Mutual TLS in database mode requires %s, because there is no server list or DNS name "
+					+ "that identifies the certificates of servers.").formatted(property("ssl.server-names")),
+					"Set the property to a subject alternative name that the certificates of all servers and standbys contain.");
+		}
 		return configured.isEmpty() ? new ServerNames(servers.stream().map(ServerAddress::host).toList(), dnsDiscovery)
 				: new ServerNames(configured, true);
 	}

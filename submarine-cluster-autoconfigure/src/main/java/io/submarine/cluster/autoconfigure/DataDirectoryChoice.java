@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
@@ -32,6 +33,7 @@ import org.springframework.util.FileSystemUtils;
  * data-dir is set:      (data-dir)/(cluster)
  * server list:          ~/.submarine-cluster/(cluster)/(host)_(port)
  * DNS discovery:        ~/.submarine-cluster/(cluster)/dns-(name)_(port)
+ * database mode:        ~/.submarine-cluster/(cluster)/database-(name)
  * no addresses:         ~/.submarine-cluster/(cluster)/embedded-(application)
  * </pre>
  *
@@ -69,6 +71,9 @@ final class DataDirectoryChoice implements AutoCloseable {
 			return (configured != null) ? new DataDirectoryChoice(configured.resolve(name.cluster()), null, false)
 					: claim(embedded(defaultRoot(name.cluster()), application), application);
 		}
+		if (role.database() != null) {
+			return firstFree((configured != null) ? configured.resolve(name.cluster()) : defaultRoot(name.cluster()).resolve("database-" + fileName(DatabaseMode.qualifiedName(role, properties))), configured != null);
+		}
 		if (role.dnsDiscovery()) {
 			return new DataDirectoryChoice(
 					(configured != null) ? configured.resolve(name.cluster())
@@ -87,6 +92,44 @@ final class DataDirectoryChoice implements AutoCloseable {
 							+ "and replace {} with that directory.{}", self, old, path, grow));
 		}
 		return new DataDirectoryChoice(path, null, false);
+	}
+
+	/**
+	 * Claims the given directory for database mode, or the first numbered sibling that no
+	 * running instance uses. The lock files are outside the directories, whose content a
+	 * takeover replaces. Containers often have no writable home directory, in which case a
+	 * temporary directory is sufficient, because the database stores the backups.
+	 */
+	private static DataDirectoryChoice firstFree(Path preferred, boolean configured) {
+		try {
+			Path parent = Objects.requireNonNull(preferred.toAbsolutePath().getParent());
+			if (!Files.isDirectory(parent)) {
+				Files.createDirectories(parent);
+			}
+			for (int number = 1;; number++) {
+				String directory = preferred.getFileName() + ((number > 1) ? "+" + number : "");
+				LockFile claim = LockFile.tryLock(parent, directory + ".lock");
+				if (claim != null) {
+					return new DataDirectoryChoice(parent.resolve(directory), claim, false);
+				}
+			}
+		}
+		catch (IOException ex) {
+			if (!configured) {
+				try {
+					Path temporary = Files.createTempDirectory("submarine-cluster-");
+					log.warn("The default data directory {} is not writable, so this instance uses the temporary directory "
+							+ "{}. To keep its copy of the data after a crash, set submarine.cluster.data-dir.", preferred, temporary);
+					return new DataDirectoryChoice(temporary, null, true);
+				}
+				catch (IOException second) {
+					ex.addSuppressed(second);
+				}
+			}
+			// The server reports an unusable directory when it starts.
+			log.debug("Cannot lock the data directory {}", preferred, ex);
+			return new DataDirectoryChoice(preferred, null, false);
+		}
 	}
 
 	/**

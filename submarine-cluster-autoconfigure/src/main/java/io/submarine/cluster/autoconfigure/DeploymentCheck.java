@@ -60,7 +60,9 @@ final class DeploymentCheck {
 							+ "tasks from its DNS responses and returns at most eight addresses, so two separate "
 							+ "clusters could form and one of them would lose its data.")
 						.formatted(name.addressProperty()),
-					("Run three servers on machines with fixed addresses, and list them in %s. If you maintain a "
+					("Run three servers on machines with fixed addresses, and list them in %s. If the application has a "
++ "relational database, you can set that property to 'database:<name>' instead."
++ " If you maintain a "
 							+ "DNS name that always lists every running task, you can disable this check by setting "
 							+ "spring.main.cloud-platform=none.")
 						.formatted(name.addressProperty()));
@@ -72,6 +74,12 @@ final class DeploymentCheck {
 	 * {@code null} if this instance is a client.
 	 */
 	void check(ClusterName name, ProcessRole role, ClusterProperties properties, @Nullable Path data) {
+		if (role.database() != null) {
+			if (data != null) {
+				checkSignal("pause the cluster and lose the most recent writes");
+			}
+			return;
+		}
 		boolean kubernetes = this.platform.isKubernetes();
 		ServerAddress dnsName = role.name();
 		if (kubernetes && dnsName != null) {
@@ -80,7 +88,7 @@ final class DeploymentCheck {
 		if (data == null || role.embedded() || (!kubernetes && dnsName == null)) {
 			return;
 		}
-		checkSignal();
+		checkSignal("lose all data");
 		if (kubernetes) {
 			checkVolume(name, data);
 		}
@@ -99,13 +107,13 @@ final class DeploymentCheck {
 		}
 	}
 
-	private void checkSignal() {
+	private void checkSignal(String consequence) {
 		String shell = this.container.shellThatIgnoresSigterm();
 		if (shell != null) {
 			log.warn("This JVM will not receive SIGTERM, because process 1 of its container is the shell '{}', which "
 					+ "does not forward signals. This instance will be killed without a graceful shutdown and cannot "
-					+ "hand over its data, so a rolling update can lose all data. Use the exec form of ENTRYPOINT, "
-					+ "or start the JVM with 'exec java' in your script.", shell);
+					+ "hand over its data, so a rolling update can {}. Use the exec form of ENTRYPOINT, "
+					+ "or start the JVM with 'exec java' in your script.", shell, consequence);
 		}
 	}
 

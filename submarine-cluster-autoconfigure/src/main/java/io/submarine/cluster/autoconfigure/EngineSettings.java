@@ -12,6 +12,8 @@ import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.autoconfigure.ClusterProperties.OnQuorumLoss;
 import io.submarine.cluster.internal.client.ClientSettings;
 import io.submarine.cluster.internal.client.retry.RetryQueueSettings;
+import io.submarine.cluster.internal.database.DatabaseSettings;
+import io.submarine.cluster.internal.database.RegistryPoller;
 import io.submarine.cluster.internal.event.ClusterEventTemplate;
 import io.submarine.cluster.internal.node.ClusterNode;
 import io.submarine.cluster.internal.node.ClusterStartException;
@@ -58,13 +60,16 @@ final class EngineSettings {
 
 	private final ConnectionSecurity security;
 
+	private final @Nullable RegistryPoller database;
+
 	EngineSettings(ClusterName name, ProcessRole role, ClusterProperties properties, ClusterOptions options,
-			@Nullable SslBundles bundles) {
+			@Nullable SslBundles bundles, @Nullable RegistryPoller database) {
+		this.database = database;
 		this.name = name;
 		this.role = role;
 		this.properties = properties;
 		this.options = options;
-		this.security = new ClusterSecurity(name, properties.security(), bundles).decide(servers(), role.dnsDiscovery(),
+		this.security = new ClusterSecurity(name, properties.security(), bundles, (database != null) ? DatabaseMode.generatedSecret(database) : null).decide(servers(), role.dnsDiscovery(),
 				role.server() ? bind(self()) : null);
 	}
 
@@ -88,6 +93,9 @@ final class EngineSettings {
 					"%s is %s, but it must be either 0 or between 1 second and 1 hour."
 						.formatted(this.name.property("startup-timeout"), timeout),
 					"Specify a duration with a unit, such as '2m', or 0 if calls should not wait longer during startup.");
+		}
+		if (this.database != null && !timeout.isZero()) {
+			return timeout.plus(this.database.settings().lease()).plus(this.database.settings().lockTime());
 		}
 		return (this.role.dnsDiscovery() && !timeout.isZero()) ? timeout.plus(this.properties.bootstrapDelay())
 				: timeout;
@@ -122,8 +130,7 @@ final class EngineSettings {
 	}
 
 	private @Nullable InstanceSettings instance(ServerAddress self, Duration stopTimeout) {
-		ServerAddress dnsName = this.role.name();
-		if (dnsName == null) {
+		if (!this.role.discovers()) {
 			return null;
 		}
 		Path backup = this.properties.restoreFrom();
@@ -132,6 +139,10 @@ final class EngineSettings {
 					"%s points to the directory %s, which is neither a data directory nor an archive (before-...)"
 						.formatted(this.name.property("restore-from"), backup));
 		}
+		if (this.database != null) {
+			return InstanceSettings.ofDatabase(this.database, this.properties.voters(), Objects.requireNonNullElse(this.properties.zone(), ""), this.properties.heartbeatTimeout());
+		}
+		ServerAddress dnsName = Objects.requireNonNull(this.role.name());
 		return new InstanceSettings(dnsName, this.properties.voters(),
 				Objects.requireNonNullElse(this.properties.zone(), ""), this.properties.ephemeral(),
 				this.properties.bootstrapDelay(), this.properties.heartbeatTimeout(), stopTimeout,
@@ -144,14 +155,14 @@ final class EngineSettings {
 	 * initially knows only its own address and discovers the other instances later.
 	 */
 	private List<ServerAddress> firstServers() {
-		return (this.role.dnsDiscovery() && this.role.server()) ? List.of(self()) : servers();
+		return (this.role.discovers() && this.role.server()) ? List.of(self()) : servers();
 	}
 
 	private ClientSettings client(String memberName) {
-		return checked(() -> new ClientSettings(this.role.cluster(), memberName, firstServers(), this.role.name(),
+		return checked(() -> new ClientSettings(this.role.cluster(), memberName, firstServers(), (this.database != null) ? DatabaseSettings.NAME : this.role.name(),
 				this.properties.operationTimeout(), this.options.sessionTimeout, this.properties.client().maxPending(),
 				ClientSettings.STATUS_INTERVAL, ClientSettings.MAX_BACK_OFF, this.options.watchThreads, retryQueue(),
-				this.properties.onQuorumLoss() == OnQuorumLoss.DEGRADE));
+				this.properties.onQuorumLoss() == OnQuorumLoss.DEGRADE, this.database));
 	}
 
 	private RetryQueueSettings retryQueue() {

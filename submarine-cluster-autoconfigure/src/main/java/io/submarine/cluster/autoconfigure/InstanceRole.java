@@ -1,11 +1,13 @@
 package io.submarine.cluster.autoconfigure;
 
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.autoconfigure.ClusterProperties.Role;
+import io.submarine.cluster.internal.database.DatabaseSettings;
 import io.submarine.cluster.internal.node.ClusterStartException;
 import io.submarine.cluster.internal.node.ProcessRole;
 import io.submarine.cluster.internal.protocol.DiscoveryName;
@@ -18,13 +20,19 @@ import org.springframework.boot.cloud.CloudPlatform;
 import org.springframework.core.env.Environment;
 
 /**
- * Determines the role and address of this instance when DNS discovery is used. Unless it
+ * Determines the role and address of this instance with DNS discovery and in database mode. Unless it
  * is configured as a client, the instance gets the server role, which here means that it
  * is either a server or a standby. {@link ProcessRoleResolver} handles server lists.
  */
 final class InstanceRole {
 
 	private static final Logger log = LoggerFactory.getLogger(InstanceRole.class);
+
+	/**
+	 * Addresses that are reserved for documentation, and are therefore reached through the
+	 * default route. No packet is sent to them.
+	 */
+	private static final List<String> REMOTE = List.of("203.0.113.1", "2001:db8::1");
 
 	private final ClusterName name;
 
@@ -44,6 +52,49 @@ final class InstanceRole {
 		String bind = (bindAddress != null || this.local.isLoopback(own.host())) ? bindAddress : "0.0.0.0";
 		return new ProcessRole(this.name.cluster(), List.of(dnsName), true, own, bind, true,
 				"it discovers the other instances through DNS", false);
+	}
+
+	ProcessRole resolveInDatabaseMode(String database, Role role, @Nullable String self, @Nullable String bindAddress) {
+		List<ServerAddress> servers = List.of(DatabaseSettings.NAME);
+		if (role == Role.CLIENT) {
+			return new ProcessRole(this.name.cluster(), servers, false, null, null, false, "%s is 'client'".formatted(this.name.property("role")), false, database);
+		}
+		ServerAddress own = new ServerAddress(advertisedHost(self, bindAddress), Objects.requireNonNullElse(configuredPort(this.name, self, bindAddress), ServerAddress.DEFAULT_PORT));
+		String bind = (bindAddress != null || this.local.isLoopback(own.host())) ? bindAddress : "0.0.0.0";
+		return new ProcessRole(this.name.cluster(), servers, false, own, bind, true, "it discovers the other instances through the database", false, database);
+	}
+
+	private String advertisedHost(@Nullable String self, @Nullable String bindAddress) {
+		if (self == null) {
+			ServerAddress bind = (bindAddress != null) ? ServerAddresses.parse(this.name.property("bind-address"), bindAddress) : null;
+			return (bind != null && !isWildcard(bind)) ? bind.host() : detectHost();
+		}
+		ServerAddress own = ServerAddresses.parse(this.name.property("self"), self);
+		if (isWildcard(own)) {
+			throw new ClusterStartException("%s is the wildcard address %s, which does not identify a single instance.".formatted(this.name.property("self"), own.host()),
+					"Set the property to the address at which other instances reach this instance, or remove it.");
+		}
+		return own.host();
+	}
+
+	/**
+	 * Returns the port that is configured for database mode, or {@code null} if any free
+	 * port can be used.
+	 */
+	static @Nullable Integer configuredPort(ClusterName name, @Nullable String self, @Nullable String bindAddress) {
+		if (self != null && hasPort(self)) {
+			return ServerAddresses.parse(name.property("self"), self).port();
+		}
+		return (bindAddress != null && hasPort(bindAddress)) ? ServerAddresses.parse(name.property("bind-address"), bindAddress).port() : null;
+	}
+
+	/**
+	 * Detects the address of this machine without knowing any other instance. A machine
+	 * without a network uses the loopback address, because its database must be local too.
+	 */
+	String detectHost() {
+		return Stream.of(this.local.addresses(LocalAddresses.hostName()), List.of(this.local.sourceAddress(REMOTE, ServerAddress.DEFAULT_PORT)), this.local.describe())
+			.flatMap(List::stream).filter(this::isReachable).findFirst().orElse("127.0.0.1");
 	}
 
 	private ServerAddress configured(ServerAddress dnsName, String self) {
@@ -159,7 +210,12 @@ final class InstanceRole {
 	 */
 	static void warnOfMistakes(ClusterName name, ProcessRole role, ClusterProperties properties,
 			Environment environment) {
-		if (!role.dnsDiscovery()) {
+		List<String> ignored = ((role.database() != null) ? Stream.of("ephemeral", "bootstrap-delay") : Stream.of("database.lease", "database.initialize-schema"))
+			.map(name::property).filter(environment::containsProperty).toList();
+		if (!ignored.isEmpty() && !role.embedded()) {
+			log.warn("Ignoring {} because {} does not select {}.", String.join(" and ", ignored), name.addressProperty(), (role.database() != null) ? "DNS discovery" : "database mode");
+		}
+		if (!role.discovers()) {
 			List<String> unused = Stream.of("voters", "zone", "ephemeral", "bootstrap-delay")
 				.map(name::property)
 				.filter(environment::containsProperty)
@@ -176,6 +232,9 @@ final class InstanceRole {
 					"{} is {}, but that many servers tolerate no more failures than {} would, because a "
 							+ "quorum requires more than half of the servers. Use an odd number.",
 					name.property("voters"), properties.voters(), properties.voters() - 1);
+		}
+		if (!role.dnsDiscovery()) {
+			return;
 		}
 		String host = role.servers().get(0).host();
 		if (CloudPlatform.KUBERNETES.isActive(environment) && !DiscoveryName.of(role.servers().get(0)).contains(".")) {

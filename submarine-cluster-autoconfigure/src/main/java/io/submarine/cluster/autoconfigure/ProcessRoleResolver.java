@@ -6,6 +6,7 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.WeakHashMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
@@ -80,16 +81,31 @@ final class ProcessRoleResolver {
 	static ProcessRole roleIn(ClusterName name, Environment environment, ClusterProperties properties) {
 		List<ServerAddress> servers = ServerAddresses.read(environment, name.addressProperty());
 		boolean dnsDiscovery = ServerAddresses.isName(environment, name.addressProperty());
-		List<?> inputs = Arrays.asList(name, servers, dnsDiscovery, properties.role(), properties.self(),
+		String database = ServerAddresses.databaseName(environment, name.addressProperty());
+		List<?> inputs = Arrays.asList(name, servers, dnsDiscovery, database, properties.role(), properties.self(),
 				properties.dataDir(), properties.bindAddress());
-		return DECIDED.computeIfAbsent(environment, (key) -> new ConcurrentHashMap<>())
-			.computeIfAbsent(inputs,
+		Map<List<?>, ProcessRole> decided = DECIDED.computeIfAbsent(environment, (key) -> new ConcurrentHashMap<>());
+		if (database != null) {
+			return decided.computeIfAbsent(inputs, (key) -> new InstanceRole(name, LocalAddresses.ofThisMachine()).resolveInDatabaseMode(database, properties.role(), properties.self(), properties.bindAddress()));
+		}
+		return decided.computeIfAbsent(inputs,
 					(key) -> dnsDiscovery
 							? new InstanceRole(name, LocalAddresses.ofThisMachine()).resolve(servers.get(0),
 									properties.role(), properties.self(), properties.bindAddress())
 							: new ProcessRoleResolver(name, LocalAddresses.ofThisMachine(), properties.dataDir(),
 									properties.bindAddress(), NAME_TIMEOUT)
 								.resolve(servers, properties.role(), properties.self()));
+	}
+
+	/**
+	 * Resolves the role for the creation of the cluster. In database mode, this reserves a
+	 * free port, which later calls of {@link #roleIn} also return.
+	 */
+	static ProcessRole claimRoleIn(ClusterName name, Environment environment, ClusterProperties properties, ClusterCloser closer) {
+		ProcessRole preferred = roleIn(name, environment, properties);
+		ProcessRole claimed = DatabaseMode.withFreePort(name, preferred, properties, closer);
+		Objects.requireNonNull(DECIDED.get(environment)).replaceAll((inputs, role) -> role.equals(preferred) ? claimed : role);
+		return claimed;
 	}
 
 	ProcessRole resolve(List<ServerAddress> servers, Role role, @Nullable String self) {

@@ -6,7 +6,9 @@ import java.util.List;
 import java.util.Set;
 
 import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.database.DatabaseSettings;
 import io.submarine.cluster.internal.node.ClusterStartException;
+import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
@@ -14,11 +16,13 @@ import org.springframework.core.env.Environment;
 
 /**
  * Parses an address property such as {@code submarine.server.addr}, which contains either
- * a server list or a name for DNS discovery.
+ * a server list or a name for DNS discovery or database mode.
  */
 final class ServerAddresses {
 
 	private static final String DNS = "dns:";
+
+	private static final String DATABASE = "database:";
 
 	private ServerAddresses() {
 	}
@@ -41,10 +45,35 @@ final class ServerAddresses {
 	 * it is the address of a host named "dns".
 	 */
 	static boolean isName(Environment environment, String property) {
+		return hasPrefix(environment, property, DNS);
+	}
+
+	/**
+	 * Returns the name after {@code database:}, or {@code null} if the property does not
+	 * select database mode.
+	 */
+	static @Nullable String databaseName(Environment environment, String property) {
+		if (!hasPrefix(environment, property, DATABASE)) {
+			return null;
+		}
+		List<String> listed = list(environment, property);
+		String text = String.join(", ", listed).strip();
+		String name = text.substring(DATABASE.length()).strip();
+		if (listed.size() > 1 || !name.matches("[\\w.-]+")) {
+			// The value may be a JDBC URL that contains a password.
+			throw new ClusterStartException(("%s is '%s', but database mode requires a single name that consists of letters, digits, "
+					+ "'.', '_' and '-'.").formatted(property, text.replaceFirst("(//|[?;]).*", "$1...")),
+					"Specify a name for the cluster, such as 'database:shop'. The cluster connects to the database of "
+							+ "the application's DataSource.");
+		}
+		return name;
+	}
+
+	private static boolean hasPrefix(Environment environment, String property, String prefix) {
 		return list(environment, property).stream()
 			.map(String::strip)
-			.anyMatch((text) -> text.regionMatches(true, 0, DNS, 0, DNS.length())
-					&& !text.substring(DNS.length()).matches("\\d+"));
+			.anyMatch((text) -> text.regionMatches(true, 0, prefix, 0, prefix.length())
+					&& !text.substring(prefix.length()).matches("\\d+"));
 	}
 
 	private static ServerAddress name(String property, List<String> listed) {
@@ -66,10 +95,13 @@ final class ServerAddresses {
 
 	/**
 	 * Returns the listed server addresses. With DNS discovery, returns the DNS name and
-	 * port as the only element.
+	 * port as the only element. In database mode, returns a placeholder.
 	 */
 	static List<ServerAddress> read(Environment environment, String property) {
 		List<String> listed = list(environment, property);
+		if (databaseName(environment, property) != null) {
+			return List.of(DatabaseSettings.NAME);
+		}
 		if (isName(environment, property)) {
 			return List.of(name(property, listed));
 		}

@@ -3,6 +3,7 @@ package io.submarine.cluster.internal.health;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.function.Supplier;
 
 import io.submarine.cluster.Cluster;
 import io.submarine.cluster.ClusterRole;
@@ -10,6 +11,7 @@ import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.ClusterView;
 import io.submarine.cluster.RetryQueueView;
 import io.submarine.cluster.internal.node.ClusterParts;
+import io.submarine.cluster.internal.stats.DatabaseView;
 import io.submarine.cluster.internal.stats.MonitoredServer;
 import io.submarine.cluster.internal.stats.ServerStats;
 import io.submarine.cluster.internal.stats.VotersView;
@@ -36,10 +38,13 @@ public class ClusterHealthIndicator extends AbstractHealthIndicator {
 
 	private final @Nullable MonitoredServer server;
 
+	private final @Nullable Supplier<DatabaseView> database;
+
 	public ClusterHealthIndicator(ClusterParts parts) {
 		super("Cluster health check failed");
 		this.cluster = parts.cluster();
 		this.server = parts.server();
+		this.database = parts.database();
 	}
 
 	@Override
@@ -78,8 +83,23 @@ public class ClusterHealthIndicator extends AbstractHealthIndicator {
 				builder.withDetail("waitingFor", voters.waitingFor());
 			}
 		}
+		if (this.database != null) {
+			addDetails(builder, this.database.get());
+		}
 		if (view.detail() != null) {
 			builder.withDetail("reason", view.detail());
+		}
+	}
+
+	private static void addDetails(Health.Builder builder, DatabaseView database) {
+		if (database.problem() != null) {
+			builder.withDetail("databaseProblem", database.problem());
+		}
+		DatabaseView.DataLoss loss = database.dataLoss();
+		if (loss != null) {
+			builder.withDetail("possibleDataLoss", (loss.restoredState() != null)
+					? "The takeover at %s restored the state of %s. Writes between those times may have been lost.".formatted(loss.takeover(), loss.restoredState())
+					: "The takeover at %s found no data. All earlier writes were lost.".formatted(loss.takeover()));
 		}
 	}
 

@@ -4,6 +4,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
@@ -17,6 +18,7 @@ import io.submarine.cluster.internal.event.ClusterEventListeners;
 import io.submarine.cluster.internal.job.Jobs;
 import io.submarine.cluster.internal.lock.TicketLocks;
 import io.submarine.cluster.internal.node.ClusterParts;
+import io.submarine.cluster.internal.stats.DatabaseView;
 import io.submarine.cluster.internal.stats.LeaderChangedEvent;
 import io.submarine.cluster.internal.stats.MonitoredServer;
 import org.jspecify.annotations.Nullable;
@@ -85,6 +87,11 @@ public final class ClusterMetrics implements MeterBinder {
 			Jobs jobs = parts.jobs();
 			if (jobs != null) {
 				jobs.observe(new JobMeters(jobs, meters));
+			}
+			Supplier<DatabaseView> database = parts.database();
+			if (database != null) {
+				meters.gauge("database.available", "Whether the last poll of the database succeeded (1) or not (0)", () -> (database.get().problem() == null) ? 1 : 0);
+				meters.time("database.idle", "Time for which instances have waited without any server renewing its lease", () -> database.get().idle());
 			}
 			MonitoredServer server = parts.server();
 			if (server != null) {

@@ -5,6 +5,8 @@ import java.util.List;
 
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.client.retry.RetryQueueSettings;
+import io.submarine.cluster.internal.database.DatabaseSettings;
+import io.submarine.cluster.internal.database.RegistryPoller;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,11 +32,13 @@ import org.jspecify.annotations.Nullable;
  * @param retryQueue the settings of the retry queue
  * @param readsWithoutQuorum whether local reads are allowed while the cluster has no
  * quorum
+ * @param database the poller of the database in database mode, and otherwise {@code null}.
+ * The client starts the poller if necessary, but does not stop it
  */
 public record ClientSettings(String cluster, String memberName, List<ServerAddress> servers,
 		@Nullable ServerAddress name, Duration operationTimeout, Duration sessionTtl, int maxPending,
 		Duration statusInterval, Duration maxBackOff, int callbackThreads, RetryQueueSettings retryQueue,
-		boolean readsWithoutQuorum) {
+		boolean readsWithoutQuorum, @Nullable RegistryPoller database) {
 
 	/**
 	 * The default interval between status requests.
@@ -68,6 +72,21 @@ public record ClientSettings(String cluster, String memberName, List<ServerAddre
 		requirePositive("maxBackOff", maxBackOff);
 		requireBetween(MAX_PENDING_PROPERTY, maxPending, 1, 65_536);
 		requireBetween("watchThreads", callbackThreads, 1, 1_024);
+	}
+
+	/**
+	 * Creates the settings for a server list or for DNS discovery.
+	 */
+	public ClientSettings(String cluster, String memberName, List<ServerAddress> servers, @Nullable ServerAddress name, Duration operationTimeout, Duration sessionTtl, int maxPending, Duration statusInterval, Duration maxBackOff, int callbackThreads, RetryQueueSettings retryQueue, boolean readsWithoutQuorum) {
+		this(cluster, memberName, servers, name, operationTimeout, sessionTtl, maxPending, statusInterval, maxBackOff, callbackThreads, retryQueue, readsWithoutQuorum, null);
+	}
+
+	/**
+	 * Returns the seed servers that can be shown to users. In database mode, a client's
+	 * only seed is a placeholder.
+	 */
+	List<ServerAddress> shownServers() {
+		return this.servers.contains(DatabaseSettings.NAME) ? List.of() : this.servers;
 	}
 
 	private static void requirePositive(String what, Duration value) {

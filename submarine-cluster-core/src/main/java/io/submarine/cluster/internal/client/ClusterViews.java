@@ -14,6 +14,7 @@ import io.submarine.cluster.ClusterView;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.concurrent.Clock;
 import io.submarine.cluster.internal.concurrent.SerialExecutor;
+import io.submarine.cluster.internal.database.RegistryPoller;
 import io.submarine.cluster.internal.protocol.LocalServer;
 import io.submarine.cluster.internal.protocol.StatusReply;
 import org.jspecify.annotations.Nullable;
@@ -171,7 +172,12 @@ final class ClusterViews {
 		return asReported(answer, router, leader != null && leader == router.readServer());
 	}
 
-	private static String noServer(Router router, String otherwise) {
+	private String noServer(Router router, String otherwise) {
+		RegistryPoller database = this.settings.database();
+		String problem = (database != null && this.local == null) ? database.problem() : null;
+		if (problem != null) {
+			return "%s, and this instance cannot read the addresses of the servers from the database: %s".formatted(otherwise, problem);
+		}
 		String skipReason = router.skipReason();
 		return (skipReason != null) ? "no usable server was found: " + skipReason : otherwise;
 	}
@@ -209,7 +215,7 @@ final class ClusterViews {
 			@Nullable String detail) {
 		StatusReply reply = (answer != null) ? answer.reply() : StatusReply.getDefaultInstance();
 		List<ServerAddress> peers = (reply.getPeersCount() > 0)
-				? reply.getPeersList().stream().map(ServerAddress::parse).toList() : this.settings.servers();
+				? reply.getPeersList().stream().map(ServerAddress::parse).toList() : this.settings.shownServers();
 		ServerRoute leader = (router != null) ? router.leader() : null;
 		long term = (router != null) ? Math.max(router.term(), reply.getTerm()) : 0;
 		Duration staleness = (answer != null) ? age(answer).plusMillis(reply.getStalenessMillis()) : Duration.ZERO;

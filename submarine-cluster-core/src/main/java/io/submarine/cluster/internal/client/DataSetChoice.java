@@ -8,7 +8,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.LongPredicate;
+import java.util.function.Supplier;
 
+import io.submarine.cluster.internal.database.ClusterRow;
+import io.submarine.cluster.internal.database.Tables;
 import io.submarine.cluster.internal.protocol.StatusReply;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -22,6 +25,7 @@ import org.slf4j.LoggerFactory;
  * Initially, the client selects the data set of the local server, or else the data set
  * that most servers report. It keeps that selection until a recovery replaces the data
  * set, or until only servers with a different data set have responded for three seconds.
+ * In database mode, the client selects only the data set that the cluster row names.
  * <p>
  * Must be used only on the client thread, except for {@link #chosen} and
  * {@link #limitLockTrust}.
@@ -76,9 +80,29 @@ final class DataSetChoice {
 
 	private boolean conflictLogged;
 
+	/**
+	 * Supplies the last result of polling the database, or is {@code null} unless database
+	 * mode is used.
+	 */
+	private final @Nullable Supplier<@Nullable Tables> database;
+
 	DataSetChoice(String cluster, int listed) {
+		this(cluster, listed, null);
+	}
+
+	DataSetChoice(String cluster, int listed, @Nullable Supplier<@Nullable Tables> database) {
+		this.database = database;
 		this.cluster = cluster;
 		this.listed = listed;
+	}
+
+	boolean followsDatabase() {
+		return this.database != null;
+	}
+
+	private @Nullable ClusterRow row() {
+		Tables tables = (this.database != null) ? this.database.get() : null;
+		return (tables != null) ? tables.row() : null;
 	}
 
 	/**
@@ -101,6 +125,10 @@ final class DataSetChoice {
 	 * server that has no data yet reports 0, which is always allowed.
 	 */
 	boolean allows(long dataSet) {
+		ClusterRow row = row();
+		if (row != null && row.dataSet() > this.chosen) {
+			return dataSet == 0;
+		}
 		return dataSet == 0 || (dataSet == this.chosen && !this.replaced.containsKey(dataSet));
 	}
 
@@ -113,6 +141,10 @@ final class DataSetChoice {
 	 * time and none of them knows a leader for the selected data set
 	 */
 	void answered(StatusReply reply, boolean serves, boolean local, LongPredicate isLeaderlessSince, long now) {
+		if (followsDatabase()) {
+			followRow(reply, serves, isLeaderlessSince, now);
+			return;
+		}
 		long dataSet = reply.getDataSet();
 		int half = ((this.listed > 0) ? this.listed : reply.getPeersCount()) / 2;
 		noteReplaced(dataSet, reply.getReplacesList(), now);
@@ -154,6 +186,35 @@ final class DataSetChoice {
 		if (dataSet == this.chosen) {
 			this.maxLockTrustMillis = reply.getMaxLockTrustMillis();
 		}
+	}
+
+	/**
+	 * Selects the data set of the cluster row as soon as a server serves it. A row with an
+	 * earlier data set may be a stale read, so it is followed only after the selected data
+	 * set has had no leader for some time.
+	 */
+	private void followRow(StatusReply reply, boolean serves, LongPredicate isLeaderlessSince, long now) {
+		ClusterRow row = row();
+		long dataSet = reply.getDataSet();
+		if (row == null || dataSet == 0 || dataSet != row.dataSet() || !serves) {
+			return;
+		}
+		if (dataSet < this.chosen) {
+			long since = (this.doubtedSince != null) ? this.doubtedSince : now;
+			this.doubtedSince = since;
+			if (now - since < WAIT_NANOS || !isLeaderlessSince.test(since)) {
+				return;
+			}
+		}
+		if (this.chosen != 0 && dataSet != this.chosen) {
+			logger.warn("Cluster '{}' continues with data set {} instead of {} after a takeover. All locks and leases of "
+					+ "this instance are lost, and its watches and listeners will be notified of a gap in the "
+					+ "change feed.", this.cluster, dataSet, this.chosen);
+		}
+		// A takeover waits only for the lock time in the row.
+		long announced = reply.getMaxLockTrustMillis();
+		this.maxLockTrustMillis = Math.max(1, (announced != 0) ? Math.min(announced, row.lockMillis()) : row.lockMillis());
+		choose(dataSet);
 	}
 
 	private void noteReplaced(long dataSet, List<Long> replaces, long now) {

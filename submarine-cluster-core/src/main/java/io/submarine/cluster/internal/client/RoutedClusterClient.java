@@ -18,6 +18,7 @@ import io.submarine.cluster.RetryQueueView;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.concurrent.Pool;
 import io.submarine.cluster.internal.concurrent.Scheduler;
+import io.submarine.cluster.internal.database.RegistryPoller;
 import io.submarine.cluster.internal.lease.HeldLeases;
 import io.submarine.cluster.internal.protocol.ClusterService;
 import io.submarine.cluster.internal.protocol.Command;
@@ -112,7 +113,8 @@ public final class RoutedClusterClient implements ClusterClient {
 	public RoutedClusterClient(ClientSettings settings, Connector connector, @Nullable LocalServer local,
 			Scheduler scheduler) {
 		this.settings = settings;
-		this.connector = connector;
+		RegistryPoller database = settings.database();
+		this.connector = (database != null) ? new DatabaseConnector(connector, database) : connector;
 		this.local = local;
 		this.scheduler = scheduler;
 		this.callbacks = scheduler.newPool("cluster-callback-" + settings.cluster(), MAX_CALLBACKS);
@@ -120,7 +122,7 @@ public final class RoutedClusterClient implements ClusterClient {
 		this.ownTasks = scheduler.newPool("cluster-task-" + settings.cluster(), 1);
 		this.views = new ClusterViews(settings, local, scheduler.clock(), this.callbacks);
 		this.dataSets = new DataSetChoice(settings.cluster(),
-				(settings.name() != null) ? 0 : settings.servers().size());
+				(settings.name() != null) ? 0 : settings.servers().size(), (database != null) ? database::tables : null);
 	}
 
 	@Override
@@ -155,7 +157,7 @@ public final class RoutedClusterClient implements ClusterClient {
 	 */
 	public List<ServerAddress> unreached() {
 		RunningClient running = this.run;
-		return this.settings.servers()
+		return this.settings.shownServers()
 			.stream()
 			.filter((server) -> running == null || !running.routes.isReached(server))
 			.toList();
@@ -178,9 +180,21 @@ public final class RoutedClusterClient implements ClusterClient {
 	private @Nullable RunningClient begun() {
 		RunningClient running = this.run;
 		if (running == null && !this.stopped) {
+			startPoller();
 			running = begin();
 		}
 		return running;
+	}
+
+	/**
+	 * Must be called without holding this client's monitor, because opening the database
+	 * can run migrations that use the cluster from other threads.
+	 */
+	private void startPoller() {
+		RegistryPoller database = this.settings.database();
+		if (database != null) {
+			database.start();
+		}
 	}
 
 	@Override
@@ -224,6 +238,7 @@ public final class RoutedClusterClient implements ClusterClient {
 	 * description
 	 */
 	public Map<String, CompletableFuture<?>> startAndOpen() {
+		startPoller();
 		run();
 		Map<String, Supplier<CompletableFuture<?>>> tasks;
 		synchronized (this.startTasks) {

@@ -6,6 +6,7 @@ import java.util.function.LongPredicate;
 
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.concurrent.BackOff;
+import io.submarine.cluster.internal.database.DatabaseSettings;
 import io.submarine.cluster.internal.protocol.DiscoveryName;
 import io.submarine.cluster.internal.protocol.LinkException;
 import io.submarine.cluster.internal.protocol.Refusal;
@@ -343,9 +344,14 @@ final class Router implements StatusRequests.Listener {
 	 */
 	private @Nullable String otherName(StatusReply reply) {
 		return (this.name == null || DiscoveryName.isSameCluster(DiscoveryName.of(this.name), reply.getName())) ? null
-				: "server %s has submarine.server.addr set to %s, but this instance has it set to dns:%s".formatted(
-						reply.getSelf(), reply.getName().isEmpty() ? "a server list" : "dns:" + reply.getName(),
-						this.name);
+				: "server %s has submarine.server.addr set to %s, but this instance has it set to %s".formatted(reply.getSelf(), describeName(reply.getName()), describeName(this.name.toString()));
+	}
+
+	private static String describeName(String name) {
+		if (name.equals(DatabaseSettings.NAME.toString())) {
+			return "a database";
+		}
+		return name.isEmpty() ? "a server list" : "dns:" + name;
 	}
 
 	private void chooseDataSet(ServerRoute route, ReportedStatus status) {

@@ -99,7 +99,7 @@ final class RunningClient implements Router.Listener {
 		this.maxPending = settings.maxPending();
 		this.queue = new WriteQueue(this.maxPending);
 		this.router = new Router(settings, this.thread, this.routes,
-				new InstanceSearch((local != null) ? null : settings.name(), this.thread, this.routes, connector,
+				new InstanceSearch((local != null && settings.database() == null) ? null : settings.name(), this.thread, this.routes, connector,
 						random),
 				dataSets, backOff.get(), this);
 		this.keepAlives = new KeepAlives(this.thread, this.router, backOff.get());

@@ -81,7 +81,7 @@ final class ServerChoice {
 	 * different one
 	 */
 	boolean chooseDataSet(ServerRoute route, ReportedStatus status) {
-		if (route.isLocal()) {
+		if (route.isLocal() && !this.dataSets.followsDatabase()) {
 			this.localDataSet = status.isClient() ? null : status.dataSet();
 		}
 		if (status.isClient() || (this.localDataSet != null && this.localDataSet != status.dataSet())) {

@@ -149,6 +149,10 @@ final class ServerRoute {
 		}
 		Connection present = this.connection;
 		if (present == null) {
+			String objection = this.connector.objection(this.address);
+			if (objection != null) {
+				return new ClosedService(objection);
+			}
 			present = this.connector.connect(this.address);
 			this.connection = present;
 		}

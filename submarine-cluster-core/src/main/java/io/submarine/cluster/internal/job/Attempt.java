@@ -206,11 +206,15 @@ public final class Attempt {
 	}
 
 	private CompletableFuture<Stored> storeStart(Stored stored, ClusterLock lock) {
+		return this.jobs.checksDataLoss ? this.timer.store.readDataLoss().thenComposeAsync((dataLoss) -> storeStart(stored, dataLoss, lock), this.jobs.loop) : storeStart(stored, Instant.MIN, lock);
+	}
+
+	private CompletableFuture<Stored> storeStart(Stored stored, Instant dataLoss, ClusterLock lock) {
 		if (stored.record() == null || !this.timer.isLeader()) {
 			return CompletableFuture.completedFuture(stored);
 		}
 		Instant now = this.timer.now();
-		JobRecord next = this.timer.plan(stored, now, this.jobs.self.get(), lock.token());
+		JobRecord next = this.timer.plan(stored, now, dataLoss, this.jobs.self.get(), lock.token());
 		if (next.equals(stored.record())) {
 			return CompletableFuture.completedFuture(stored);
 		}

@@ -23,6 +23,7 @@ import io.submarine.cluster.internal.protocol.Operation;
 import io.submarine.cluster.internal.protocol.Put;
 import io.submarine.cluster.internal.protocol.Query;
 import io.submarine.cluster.internal.protocol.Transaction;
+import io.submarine.cluster.internal.stats.DatabaseView;
 import io.submarine.cluster.job.JobRun;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -79,6 +80,18 @@ final class JobStore {
 			.whenCompleteAsync((reply, failure) -> {
 			}, this.loop)
 			.thenApply((reply) -> Stored.of(reply.getGet()));
+	}
+
+	/**
+	 * Reads the time of the last takeover that may have lost writes, which is
+	 * {@link Instant#MIN} if there was none.
+	 */
+	CompletableFuture<Instant> readDataLoss() {
+		Query query = Query.newBuilder().setGet(Get.newBuilder().setKey(Keys.POSSIBLE_DATA_LOSS)).build();
+		return this.client.query("get '" + Keys.POSSIBLE_DATA_LOSS + "'", query, this.timeout).thenApplyAsync((reply) -> {
+			DatabaseView.DataLoss loss = DatabaseView.DataLoss.parse(reply.getGet().getEntry().getValue().toStringUtf8());
+			return (loss != null) ? loss.takeover() : Instant.MIN;
+		}, this.loop);
 	}
 
 	/**

@@ -55,6 +55,9 @@ final class JobTimer {
 	 */
 	private static final Duration PUNCTUAL = Duration.ofSeconds(2);
 
+	private static final String MAY_HAVE_RUN = "The cluster may have lost recent writes in a takeover, so the job may "
+			+ "already have run. Check whether its work was completed, and start it manually if necessary.";
+
 	final Job job;
 
 	final JobStore store;
@@ -425,12 +428,18 @@ final class JobTimer {
 	/**
 	 * Computes the record that should replace the one that was read while holding the
 	 * job's lock, and reports any runs that were missed or interrupted.
+	 * @param dataLoss the time of the last takeover that may have lost writes
 	 * @return the new record, which is {@linkplain JobRecord#isRunning() marked as
 	 * running} if the job is due
 	 */
-	JobRecord plan(Stored stored, Instant now, String instance, long token) {
+	JobRecord plan(Stored stored, Instant now, Instant dataLoss, String instance, long token) {
 		know(stored);
 		JobRecord record = settle(Objects.requireNonNull(stored.record()), now).withElection(this.jobs.electionName());
+		// A time far in the future comes from a wrong clock, and would stop the job.
+		if (dataLoss.isBefore(now.plus(MAX_CLOCK_SKEW))) {
+			Instant until = Collections.min(List.of(dataLoss, now));
+			record = missUnrecorded(dropRequest(record, until), Objects.requireNonNull(stored.record()).control(), until);
+		}
 		Schedule schedule = this.job.schedule();
 		if (!Duration.ZERO.equals(untilDue(record, now))) {
 			if (record.control().requested() != null) {
@@ -501,6 +510,53 @@ final class JobTimer {
 			}
 		}
 		return skipWhileOff(record, now);
+	}
+
+	private static JobRecord dropRequest(JobRecord record, Instant dataLoss) {
+		Instant requested = record.control().requested();
+		if (requested == null || !requested.isBefore(dataLoss)) {
+			return record;
+		}
+		logger.warn("Job '{}' does not start the manual run that was requested at {}. {}", record.name(), requested, MAY_HAVE_RUN);
+		return record.with(record.control().withoutRequest());
+	}
+
+	/**
+	 * Counts the runs that were due before a possible data loss as missed. They may have
+	 * started although the restored record does not show them.
+	 * @param control the stored instructions, before they were settled
+	 */
+	private JobRecord missUnrecorded(JobRecord record, Control control, Instant dataLoss) {
+		Schedule schedule = this.job.schedule();
+		Instant due = schedule.next(record);
+		if (due == null || due.isAfter(dataLoss)) {
+			return record;
+		}
+		if (schedule instanceof Cron cron) {
+			return reportUnrecorded(record, due, dataLoss, cron.count(record.coveredUntil(), dataLoss)).covering(dataLoss);
+		}
+		Duration overdue = Duration.between(due, dataLoss);
+		if (control.isOff() || overdue.compareTo((record.scheduledRun() != null) ? Duration.ZERO : schedule.initialDelay()) <= 0) {
+			return record;
+		}
+		// An interval is measured from the last run, so record the latest run that may
+		// have started. Its outcome is unknown, as after a crash.
+		Instant last = dataLoss;
+		if (schedule instanceof Schedule.FixedRate rate && !rate.interval().isZero()) {
+			last = due.plus(rate.interval().multipliedBy(overdue.dividedBy(rate.interval())));
+		}
+		return reportUnrecorded(record, due, dataLoss, 1)
+			.startRun(new JobRun(last, last, null, Outcome.INTERRUPTED, null, null, "unknown", 0, false))
+			.with(record.control());
+	}
+
+	private JobRecord reportUnrecorded(JobRecord record, Instant due, Instant dataLoss, int count) {
+		if (dataLoss.isAfter(this.reportedUntil)) {
+			this.reportedUntil = dataLoss;
+			this.jobs.missed(record.name(), Cause.LATE, count);
+			logger.warn("Job '{}' does not catch up the runs that were due from {} to {}. {}", record.name(), due, dataLoss, MAY_HAVE_RUN);
+		}
+		return record.plusMissed(count);
 	}
 
 	/**

@@ -63,6 +63,11 @@ public final class Jobs {
 	 */
 	final Executor spareThreads;
 
+	/**
+	 * Whether attempts check for a takeover that may have lost the records of recent runs.
+	 */
+	volatile boolean checksDataLoss;
+
 	private final Duration longRunThreshold;
 
 	private final List<Job> definitions = new CopyOnWriteArrayList<>();
@@ -126,6 +131,14 @@ public final class Jobs {
 		this.longRunThreshold = longRunThreshold;
 		this.spareThreads = scheduler.newPool("cluster-spare-scheduling", MAX_SPARE_THREADS);
 		this.feed = new JobFeed(this, this.timers);
+	}
+
+	/**
+	 * Prevents runs from starting if they were due before a takeover that may have lost
+	 * writes. The check costs one read for each run, and is needed only in database mode.
+	 */
+	public void checkDataLoss() {
+		this.checksDataLoss = true;
 	}
 
 	public Duration longRunThreshold() {

@@ -12,6 +12,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.StreamSupport;
@@ -29,12 +30,15 @@ import io.submarine.cluster.internal.client.ClusterClient;
 import io.submarine.cluster.internal.client.RoutedClusterClient;
 import io.submarine.cluster.internal.concurrent.Clock;
 import io.submarine.cluster.internal.concurrent.DaemonThreads;
+import io.submarine.cluster.internal.database.RegistryPoller;
+import io.submarine.cluster.internal.database.Tables;
 import io.submarine.cluster.internal.discovery.FeedClusterDirectory;
 import io.submarine.cluster.internal.event.ClusterEventTemplate;
 import io.submarine.cluster.internal.event.EventSource;
 import io.submarine.cluster.internal.job.JobControl;
 import io.submarine.cluster.internal.job.Jobs;
 import io.submarine.cluster.internal.lock.TicketLocks;
+import io.submarine.cluster.internal.protocol.Keys;
 import io.submarine.cluster.internal.quota.TransientEntries;
 import io.submarine.cluster.internal.registration.ClusterRegistration;
 import io.submarine.cluster.internal.registration.ClusterRegistration.Registrant;
@@ -42,6 +46,7 @@ import io.submarine.cluster.internal.registration.HeartbeatSettings;
 import io.submarine.cluster.internal.registration.UsageSampler;
 import io.submarine.cluster.internal.server.JRaftClusterServer;
 import io.submarine.cluster.internal.server.ServerSettings;
+import io.submarine.cluster.internal.stats.DatabaseView;
 import io.submarine.cluster.internal.transport.GrpcConnector;
 import io.submarine.cluster.internal.transport.TransportSettings;
 import io.submarine.cluster.job.ClusterJobs;
@@ -62,6 +67,14 @@ public final class ClusterNode implements EventSource {
 	private static final Logger log = LoggerFactory.getLogger(ClusterNode.class);
 
 	private static final Duration WATCH_LIMIT = Duration.ofSeconds(10);
+
+	/**
+	 * How long the startup of a client waits until it has seen the heartbeats of the
+	 * instances in the database. That can take longer than the timeout of a call.
+	 */
+	private static final Duration ADMISSION_LIMIT = Duration.ofSeconds(10);
+
+	private final @Nullable RegistryPoller database;
 
 	private final Application application;
 
@@ -122,6 +135,10 @@ public final class ClusterNode implements EventSource {
 	public ClusterNode(Settings settings, Application application, Consumer<AutoCloseable> closeLater) {
 		this.application = application;
 		this.role = settings.role();
+		this.database = settings.client().database();
+		if (this.database != null) {
+			closeLater.accept(this.database::stop);
+		}
 		this.quorumWait = new QuorumWait(settings.awaitQuorum());
 		this.bootstrapWait = (settings.server() != null) ? settings.server().bootstrapWait() : Duration.ZERO;
 		this.server = (settings.server() != null) ? new JRaftClusterServer(settings.server(), settings.transport())
@@ -160,6 +177,9 @@ public final class ClusterNode implements EventSource {
 		closeLater.accept(this.locks::stop);
 		this.jobs = new Jobs(this.client, this.locks, self::id, timeout, settings.maxJobDelay(),
 				settings.longRunThreshold());
+		if (this.database != null) {
+			this.jobs.checkDataLoss();
+		}
 		this.transientEntries = new TransientEntries(this.client, timeout, settings.client().maxPending());
 		this.jobControl = new JobControl(this.jobs);
 		this.events = application.events(this.client, self::id);
@@ -170,7 +190,7 @@ public final class ClusterNode implements EventSource {
 		// With DNS discovery, the servers are not known in advance. The details of the
 		// view
 		// name the instances that do not respond.
-		return new WaitLog(this.client::view, this.role.dnsDiscovery() ? List::of : this.client::unreached);
+		return new WaitLog(this.client::view, this.role.discovers() ? List::of : this.client::unreached);
 	}
 
 	private static void publishViews(@Nullable JRaftClusterServer server, RoutedClusterClient client,
@@ -329,14 +349,42 @@ public final class ClusterNode implements EventSource {
 		Map<String, CompletableFuture<?>> watches = this.client.startAndOpen();
 		this.quorumWait.await(this.client, newWaitLog());
 		boolean mustJoin = !this.bootstrapWait.isZero() && this.application.isReadyWhenStarted();
-		QuorumWait.awaitJoin(this::hasJoined, mustJoin ? ChronoUnit.FOREVER.getDuration() : this.bootstrapWait,
-				newWaitLog());
+		QuorumWait.awaitJoin(this::hasJoined, mustJoin ? ChronoUnit.FOREVER.getDuration() : this.bootstrapWait, () -> this.database != null && this.database.isTakeoverPending(), newWaitLog());
+		awaitAdmissions();
 		awaitWatches(watches);
 		this.members.start();
 		if (!this.publishing) {
 			this.publishing = true;
 			this.members.listen(this.application::memberChanged);
 		}
+	}
+
+	private void awaitAdmissions() {
+		RegistryPoller poller = this.database;
+		if (poller != null && this.server == null) {
+			BooleanSupplier done = () -> {
+				Tables tables = poller.tables();
+				return hasJoined() || poller.problem() != null || (tables != null && tables.running().isEmpty());
+			};
+			QuorumWait.awaitJoin(done, ADMISSION_LIMIT, () -> false, newWaitLog());
+		}
+	}
+
+	/**
+	 * Returns the source of the state of database mode, or {@code null} in other modes.
+	 */
+	@Nullable Supplier<DatabaseView> databaseView() {
+		RegistryPoller poller = this.database;
+		return (poller == null) ? null : () -> {
+			Tables tables = poller.tables();
+			return new DatabaseView(poller.problem(), Duration.ofMillis((tables != null) ? tables.row().idleMillis() : 0), dataLoss());
+		};
+	}
+
+	private DatabaseView.@Nullable DataLoss dataLoss() {
+		return Optional.ofNullable(this.server).flatMap(JRaftClusterServer::replica)
+			.flatMap((replica) -> replica.entries(Keys.POSSIBLE_DATA_LOSS, "", 1, true).entries().stream().findFirst())
+			.map((entry) -> DatabaseView.DataLoss.parse(entry.value())).orElse(null);
 	}
 
 	/**
@@ -386,6 +434,9 @@ public final class ClusterNode implements EventSource {
 		finally {
 			if (this.server != null) {
 				this.server.stop();
+			}
+			if (this.database != null) {
+				this.database.stop();
 			}
 		}
 	}

@@ -22,12 +22,32 @@ import org.jspecify.annotations.Nullable;
  * @param reason why this instance is a server or a client, for use in log messages
  * @param suspicious whether the role may be the result of a misconfiguration, in which
  * case it is logged as a warning
+ * @param database the name after {@code database:} in database mode, in which
+ * {@code servers} contains only a placeholder, and otherwise {@code null}
  */
 public record ProcessRole(String cluster, List<ServerAddress> servers, boolean dnsDiscovery,
-		@Nullable ServerAddress self, @Nullable String bindAddress, boolean server, String reason, boolean suspicious) {
+		@Nullable ServerAddress self, @Nullable String bindAddress, boolean server, String reason, boolean suspicious, @Nullable String database) {
 
 	public ProcessRole {
 		servers = List.copyOf(servers);
+	}
+
+	/**
+	 * Creates a role for any mode other than database mode.
+	 */
+	public ProcessRole(String cluster, List<ServerAddress> servers, boolean dnsDiscovery, @Nullable ServerAddress self, @Nullable String bindAddress, boolean server, String reason, boolean suspicious) {
+		this(cluster, servers, dnsDiscovery, self, bindAddress, server, reason, suspicious, null);
+	}
+
+	public ProcessRole withSelf(ServerAddress address) {
+		return new ProcessRole(this.cluster, this.servers, this.dnsDiscovery, address, this.bindAddress, this.server, this.reason, this.suspicious, this.database);
+	}
+
+	/**
+	 * Returns whether the servers are found at run time, through DNS or a database.
+	 */
+	public boolean discovers() {
+		return this.dnsDiscovery || this.database != null;
 	}
 
 	/**
@@ -54,10 +74,9 @@ public record ProcessRole(String cluster, List<ServerAddress> servers, boolean d
 			return "This instance runs cluster '%s' as a single-instance cluster at %s: %s".formatted(this.cluster,
 					address, this.reason);
 		}
-		if (this.dnsDiscovery) {
-			return "This instance %s cluster '%s' (DNS discovery with dns:%s): %s".formatted(
-					this.server ? "has the address " + address + " in" : "is a client of", this.cluster,
-					join(this.servers), this.reason);
+		if (discovers()) {
+			return "This instance %s cluster '%s' (%s): %s".formatted(
+					this.server ? "has the address " + address + " in" : "is a client of", this.cluster, this.dnsDiscovery ? "DNS discovery with dns:" + join(this.servers) : "database mode with database:" + this.database, this.reason);
 		}
 		return this.server
 				? "This instance is server %s of cluster '%s' (server list %s): %s".formatted(address, this.cluster,

@@ -63,15 +63,19 @@ public final class QuorumWait {
 
 	/**
 	 * Waits up to the given time for this instance to join the cluster, and then returns
-	 * normally even if it has not joined.
+	 * normally even if it has not joined. In database mode, the time starts again for as long as the instances are waiting for the lease of crashed servers to expire.
 	 * <p>
 	 * This wait takes place before the web server starts. Any readiness probe, even one
 	 * that only opens a TCP connection, therefore fails until the wait is over.
 	 */
-	static void awaitJoin(BooleanSupplier joined, Duration limit, WaitLog log) {
+	static void awaitJoin(BooleanSupplier joined, Duration limit, BooleanSupplier takeoverPending, WaitLog log) {
 		long begun = Clock.SYSTEM.nanoTime();
 		Duration waited = Duration.ZERO;
-		while (waited.compareTo(limit) < 0 && !joined.getAsBoolean() && pause()) {
+		Duration exempt = Duration.ZERO;
+		while (waited.minus(exempt).compareTo(limit) < 0 && !joined.getAsBoolean() && pause()) {
+			if (takeoverPending.getAsBoolean()) {
+				exempt = waited;
+			}
 			waited = Duration.ofNanos(Clock.SYSTEM.nanoTime() - begun);
 			log.waited(waited);
 		}
@@ -111,7 +115,7 @@ public final class QuorumWait {
 		return new ClusterStartException(
 				"Cluster '%s' is not available after waiting %s ms at startup. Its status is %s.%s%s".formatted(
 						view.cluster(), waited.toMillis(), view.status(),
-						client.isRefused() ? "" : " " + reached(client.unreached()), detail),
+						(client.isRefused() || view.peers().isEmpty()) ? "" : " " + reached(client.unreached()), detail),
 				(client.isRefused()
 						? "Configure this instance with the same secret as the servers, or with a certificate from "
 								+ "the same certificate authority (submarine.cluster.security.*), and with the same "

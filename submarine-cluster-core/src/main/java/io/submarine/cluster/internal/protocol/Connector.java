@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.function.Consumer;
 
 import io.submarine.cluster.ServerAddress;
+import org.jspecify.annotations.Nullable;
 
 /** Opens connections to the servers of one cluster. Thread-safe. */
 public interface Connector extends AutoCloseable {
@@ -15,6 +16,15 @@ public interface Connector extends AutoCloseable {
 	 * @return the connection, which the caller must close
 	 */
 	Connection connect(ServerAddress address);
+
+	/**
+	 * Returns why no connection to an address may be opened at the moment.
+	 * @param address the address of a server
+	 * @return the reason, or {@code null} if {@link #connect} may be called
+	 */
+	default @Nullable String objection(ServerAddress address) {
+		return null;
+	}
 
 	/**
 	 * Resolves a DNS name to the addresses of the instances listed under it, without

@@ -1,0 +1,273 @@
+package io.submarine.cluster.internal.jdbc;
+
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
+
+import javax.sql.DataSource;
+
+import com.google.protobuf.ByteString;
+import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.database.ClusterRow;
+import io.submarine.cluster.internal.database.InstanceRow;
+import io.submarine.cluster.internal.database.LogPosition;
+import io.submarine.cluster.internal.database.Registry;
+import io.submarine.cluster.internal.database.RegistryException;
+import io.submarine.cluster.internal.node.ClusterStartException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The {@link Registry} for PostgreSQL, MySQL, MariaDB and H2. Backups use a second
+ * connection, so that they cannot delay the renewal of the lease. This class is thread-safe.
+ */
+public final class JdbcRegistry implements Registry {
+
+	/**
+	 * The length of the columns that contain names.
+	 */
+	public static final int MAX_NAME_LENGTH = 255;
+
+	private static final Logger logger = LoggerFactory.getLogger(JdbcRegistry.class);
+
+	private static final int TIMEOUT_SECONDS = 4;
+
+	private static final int BACKUP_TIMEOUT_SECONDS = 30;
+
+	private final String name;
+
+	private final Access access;
+
+	private final Supplier<DataSource> dataSource;
+
+	private final Runnable migrations;
+
+	private final AtomicReference<@Nullable Connections> connections = new AtomicReference<>();
+
+	private volatile String schemaFile = Schema.FILES;
+
+	/**
+	 * Creates a registry without connecting to the database.
+	 * @param name the value of the column {@code name} in all rows of the cluster
+	 * @param dataSource called each time the registry is opened
+	 * @param migrations runs the application's database migrations if a table is missing.
+	 * A migration may open this registry again
+	 */
+	public JdbcRegistry(String name, Access access, Supplier<DataSource> dataSource, Runnable migrations) {
+		this.name = name;
+		this.access = access;
+		this.dataSource = dataSource;
+		this.migrations = migrations;
+	}
+
+	@Override
+	public void open() {
+		if (this.connections.get() != null) {
+			return;
+		}
+		Connections opened = connect(this.dataSource.get());
+		boolean kept = false;
+		try {
+			prepare(opened);
+			kept = this.connections.compareAndSet(null, opened);
+		}
+		catch (SQLException ex) {
+			SqlFailure failure = SqlFailure.of(ex);
+			throw new ClusterStartException("Cluster '%s' cannot start in database mode. %s".formatted(this.name, failure.describe(ex)), failure.remedy(this.schemaFile), ex);
+		}
+		finally {
+			if (!kept) {
+				opened.close();
+			}
+		}
+	}
+
+	private Connections connect(DataSource source) {
+		if (isHikari(source)) {
+			return new Connections(new PrivatePool(source, "submarine-cluster-lease"), new PrivatePool(source, "submarine-cluster-backup"));
+		}
+		logger.warn("Cluster '{}' shares the connections of its DataSource ({}), because only a Hikari pool can be "
+				+ "copied. If the application uses all connections for longer than submarine.cluster.database.lease, "
+				+ "the cluster pauses and all locks are lost. Use HikariCP, or make sure that the cluster has a "
+				+ "dedicated DataSource bean with @ClusterDataSource.", this.name, source.getClass().getName());
+		return new Connections(source::getConnection, source::getConnection);
+	}
+
+	private static boolean isHikari(DataSource source) {
+		try {
+			Class.forName("com.zaxxer.hikari.util.Credentials", false, JdbcRegistry.class.getClassLoader());
+			return PrivatePool.canCopy(source);
+		}
+		catch (ClassNotFoundException | SQLException ex) {
+			return false;
+		}
+	}
+
+	private void prepare(Connections opened) throws SQLException {
+		Schema schema = opened.polls.withConnection(Schema::of);
+		this.schemaFile = schema.file();
+		if (schema.inMemory()) {
+			logger.warn("Cluster '{}' uses an in-memory database, which other processes cannot access. Each process forms "
+					+ "a separate cluster, and all data is lost when it exits. Set spring.datasource.url to a database "
+					+ "that all instances share.", this.name);
+		}
+		if (this.access == Access.READ) {
+			// A client can start before the first server has created the tables.
+			return;
+		}
+		// This also opens the second connection while the password is known to be valid.
+		if (!Schema.exists(opened.backups)) {
+			// Flyway refuses to start in a schema that already contains other tables.
+			this.migrations.run();
+			if (this.access == Access.CREATE && !Schema.exists(opened.backups)) {
+				schema.create(opened.backups);
+				logger.info("Created the missing tables of cluster '{}' from {}", this.name, schema.file());
+			}
+		}
+		Schema.checkWritable(opened.backups);
+	}
+
+	@Override
+	public void close() {
+		Connections opened = this.connections.getAndSet(null);
+		if (opened != null) {
+			opened.close();
+		}
+	}
+
+	@Override
+	public @Nullable ClusterRow readCluster() {
+		List<ClusterRow> rows = call((open) -> open.polls.query("SELECT " + Schema.CLUSTER_COLUMNS + " FROM submarine_cluster WHERE name = ?", JdbcRegistry::clusterRow, this.name));
+		return rows.isEmpty() ? null : rows.get(0);
+	}
+
+	private static ClusterRow clusterRow(ResultSet row) throws SQLException {
+		return new ClusterRow(row.getLong("data_set"), row.getLong("version"), row.getLong("lease_ms"), row.getLong("lock_ms"), row.getLong("idle_ms"), position(row.getString("released_at")), row.getLong("revision"), row.getString("secret"));
+	}
+
+	@Override
+	public boolean insertCluster(ClusterRow row) {
+		return call((open) -> open.polls.insert("INSERT INTO submarine_cluster (" + Schema.CLUSTER_COLUMNS + ") VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?)", row.dataSet(), row.version(), row.leaseMillis(), row.lockMillis(), row.idleMillis(), text(row.releasedAt()), row.revision(), row.secret(), this.name));
+	}
+
+	@Override
+	public boolean replaceCluster(long expectedVersion, ClusterRow row) {
+		String sql = """
+				UPDATE submarine_cluster
+				SET data_set = ?, version = ?, lease_ms = ?, lock_ms = ?, idle_ms = ?, released_at = ?,
+					revision = ?, secret = ?
+				WHERE name = ? AND version = ?""";
+		return call((open) -> open.polls.update(sql, row.dataSet(), row.version(), row.leaseMillis(), row.lockMillis(), row.idleMillis(), text(row.releasedAt()), row.revision(), row.secret(), this.name, expectedVersion) > 0);
+	}
+
+	@Override
+	public boolean renew(long dataSet, long version, long leaseMillis, long lockMillis, long revision) {
+		String sql = """
+				UPDATE submarine_cluster
+				SET version = ?, idle_ms = 0, released_at = NULL, lease_ms = GREATEST(lease_ms, ?),
+					lock_ms = GREATEST(lock_ms, ?), revision = GREATEST(revision, ?)
+				WHERE name = ? AND data_set = ?""";
+		return call((open) -> open.polls.update(sql, version, leaseMillis, lockMillis, revision, this.name, dataSet) > 0);
+	}
+
+	@Override
+	public List<InstanceRow> readInstances() {
+		return call((open) -> open.polls.query("SELECT " + Schema.INSTANCE_COLUMNS + " FROM submarine_instance WHERE name = ? ORDER BY process_id", JdbcRegistry::instanceRow, this.name));
+	}
+
+	private static InstanceRow instanceRow(ResultSet row) throws SQLException {
+		return new InstanceRow(row.getLong("process_id"), ServerAddress.parse(row.getString("address")), row.getString("host_name"), row.getLong("heartbeat"), position(row.getString("log_position")));
+	}
+
+	@Override
+	public void writeInstance(InstanceRow row) {
+		String update = """
+				UPDATE submarine_instance SET address = ?, host_name = ?, heartbeat = ?, log_position = ?
+				WHERE name = ? AND process_id = ?""";
+		String insert = "INSERT INTO submarine_instance (" + Schema.INSTANCE_COLUMNS + ") VALUES (?, ?, ?, ?, ?, ?)";
+		Object[] values = { row.address().toString(), row.hostName(), row.heartbeat(), row.position().toString(), this.name, row.processId() };
+		call((open) -> open.polls.update(update, values) > 0 || open.polls.insert(insert, values));
+	}
+
+	@Override
+	public void deleteInstance(long processId) {
+		call((open) -> open.polls.update("DELETE FROM submarine_instance WHERE name = ? AND process_id = ?", this.name, processId));
+	}
+
+	@Override
+	public LogPosition newestBackup() {
+		String sql = """
+				SELECT log_position FROM submarine_backup WHERE name = ? GROUP BY log_position
+				HAVING COUNT(*) = MAX(chunk) + 1 AND MAX(CASE WHEN last_chunk THEN 1 ELSE 0 END) = 1""";
+		List<LogPosition> complete = call((open) -> open.polls.query(sql, (row) -> position(row.getString(1)), this.name));
+		return complete.isEmpty() ? LogPosition.NONE : Collections.max(complete);
+	}
+
+	@Override
+	public void writeChunk(LogPosition backup, int number, Chunk chunk) {
+		call((open) -> open.backups.insert("INSERT INTO submarine_backup (" + Schema.BACKUP_COLUMNS + ") VALUES (?, ?, ?, ?, ?)", chunk.content().toByteArray(), chunk.last(), this.name, backup.toString(), number));
+	}
+
+	@Override
+	public @Nullable Chunk readChunk(LogPosition backup, int number) {
+		List<Chunk> rows = call((open) -> open.backups.query("SELECT content, last_chunk FROM submarine_backup WHERE name = ? AND log_position = ? AND chunk = ?", (row) -> new Chunk(ByteString.copyFrom(row.getBytes(1)), row.getBoolean(2)), this.name, backup.toString(), number));
+		return rows.isEmpty() ? null : rows.get(0);
+	}
+
+	@Override
+	public void deleteBackupsBefore(LogPosition backup) {
+		call((open) -> open.backups.update("DELETE FROM submarine_backup WHERE name = ? AND log_position < ?", this.name, backup.toString()));
+	}
+
+	private <T> T call(Statements.Work<Connections, T> work) {
+		Connections opened = this.connections.get();
+		if (opened == null) {
+			throw new RegistryException("The cluster is not connected to its database.", null);
+		}
+		try {
+			return work.apply(opened);
+		}
+		catch (SQLException ex) {
+			SqlFailure failure = SqlFailure.of(ex);
+			throw new RegistryException(failure.describe(ex) + " " + failure.remedy(this.schemaFile), ex);
+		}
+		catch (RuntimeException ex) {
+			throw new RegistryException("The DataSource failed, or a row of the cluster is invalid (%s).".formatted(ex), ex);
+		}
+	}
+
+	private static LogPosition position(@Nullable String text) {
+		return (text != null) ? LogPosition.parse(text) : LogPosition.NONE;
+	}
+
+	private static @Nullable String text(LogPosition position) {
+		return position.exists() ? position.toString() : null;
+	}
+
+	/**
+	 * Whether an instance only reads the tables, also writes them, or even creates them.
+	 */
+	public enum Access {
+
+		READ, WRITE, CREATE
+
+	}
+
+	private record Connections(Statements polls, Statements backups) {
+
+		Connections(ConnectionSource polls, ConnectionSource backups) {
+			this(new Statements(polls, TIMEOUT_SECONDS), new Statements(backups, BACKUP_TIMEOUT_SECONDS));
+		}
+
+		void close() {
+			this.polls.close();
+			this.backups.close();
+		}
+
+	}
+
+}

@@ -1,0 +1,215 @@
+package io.submarine.cluster.internal.jdbc;
+
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.util.Properties;
+
+import javax.sql.DataSource;
+
+import com.zaxxer.hikari.HikariConfig;
+import com.zaxxer.hikari.HikariDataSource;
+import com.zaxxer.hikari.pool.HikariPool;
+import com.zaxxer.hikari.util.Credentials;
+import io.submarine.cluster.internal.concurrent.DaemonThreads;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A pool of one connection with the configuration of the application's Hikari pool. The
+ * lease can therefore be renewed while the application's pool is exhausted. The connection
+ * is kept until it fails, because its password may no longer be valid for a new one. After
+ * a failure, the configuration is copied again.
+ */
+final class PrivatePool implements ConnectionSource {
+
+	private static final Logger logger = LoggerFactory.getLogger(PrivatePool.class);
+
+	private static final long RECONNECT_MILLIS = 5_000;
+
+	private static final long VALIDATION_MILLIS = 3_000;
+
+	/**
+	 * Shorter than the idle timeouts of common NAT gateways and proxies.
+	 */
+	private static final long KEEPALIVE_MILLIS = 50_000;
+
+	private static final long BORROW_MILLIS = 250;
+
+	private static final Object LOGIN_TIMEOUT_LOCK = new Object();
+
+	/**
+	 * The number of pools that are connecting. Guarded by {@link #LOGIN_TIMEOUT_LOCK}, as
+	 * is the next field.
+	 */
+	private static int connecting;
+
+	private static int applicationLoginTimeout;
+
+	private final DataSource application;
+
+	private final String name;
+
+	private @Nullable HikariPool pool;
+
+	private boolean hasConnected;
+
+	PrivatePool(DataSource application, String name) {
+		this.application = application;
+		this.name = name;
+	}
+
+	static boolean canCopy(DataSource dataSource) throws SQLException {
+		return dataSource.isWrapperFor(HikariDataSource.class);
+	}
+
+	@Override
+	public Connection get() throws SQLException {
+		HikariPool current = this.pool;
+		if (current != null) {
+			try {
+				return current.getConnection(BORROW_MILLIS);
+			}
+			catch (SQLException ex) {
+				logger.debug("The connection of pool {} has failed and will be replaced", this.name, ex);
+				this.pool = null;
+				// The shutdown waits for the pool's own attempt to reconnect.
+				DaemonThreads.create(this.name + "-close", () -> shutDown(current)).start();
+			}
+		}
+		HikariPool created = connect();
+		this.pool = created;
+		this.hasConnected = true;
+		return created.getConnection();
+	}
+
+	/**
+	 * Connects on the calling thread, which reports the actual cause of a failure and
+	 * avoids Hikari's back-off.
+	 */
+	private HikariPool connect() throws SQLException {
+		saveLoginTimeout();
+		try {
+			return new HikariPool(configuration());
+		}
+		catch (RuntimeException ex) {
+			throw (ex.getCause() instanceof SQLException cause) ? cause : new SQLException(ex.getMessage(), ex);
+		}
+		finally {
+			restoreLoginTimeout();
+		}
+	}
+
+	/**
+	 * Saves the JVM-wide login timeout, which Hikari overwrites. Our short timeout must not
+	 * remain in effect for the application's connections.
+	 */
+	private static void saveLoginTimeout() {
+		synchronized (LOGIN_TIMEOUT_LOCK) {
+			if (connecting++ == 0) {
+				applicationLoginTimeout = DriverManager.getLoginTimeout();
+			}
+		}
+	}
+
+	private static void restoreLoginTimeout() {
+		synchronized (LOGIN_TIMEOUT_LOCK) {
+			if (--connecting == 0 && applicationLoginTimeout != 0) {
+				DriverManager.setLoginTimeout(applicationLoginTimeout);
+			}
+		}
+	}
+
+	private HikariConfig configuration() throws SQLException {
+		HikariConfig config = new Copy(this.application.unwrap(HikariDataSource.class));
+		config.setPoolName(this.name);
+		config.setMaximumPoolSize(1);
+		config.setMinimumIdle(1);
+		config.setMaxLifetime(0);
+		config.setIdleTimeout(0);
+		config.setKeepaliveTime(KEEPALIVE_MILLIS);
+		// The first connection also loads the driver and the TLS classes.
+		config.setConnectionTimeout(this.hasConnected ? RECONNECT_MILLIS : Math.max(RECONNECT_MILLIS, config.getConnectionTimeout()));
+		config.setValidationTimeout(VALIDATION_MILLIS);
+		config.setInitializationFailTimeout(1);
+		config.setLeakDetectionThreshold(0);
+		config.setAutoCommit(true);
+		config.setTransactionIsolation("TRANSACTION_READ_COMMITTED");
+		config.setRegisterMbeans(false);
+		config.setAllowPoolSuspension(false);
+		config.setScheduledExecutor(null);
+		config.setHealthCheckRegistry(null);
+		// Each of these setters fails if the other property is set.
+		if (config.getMetricRegistry() != null) {
+			config.setMetricRegistry(null);
+		}
+		config.setMetricsTrackerFactory(null);
+		config.validate();
+		return config;
+	}
+
+	@Override
+	public void reset() {
+		HikariPool current = this.pool;
+		this.pool = null;
+		if (current != null) {
+			shutDown(current);
+		}
+	}
+
+	private static void shutDown(HikariPool pool) {
+		try {
+			pool.shutdown();
+		}
+		catch (InterruptedException ex) {
+			Thread.currentThread().interrupt();
+		}
+	}
+
+	/**
+	 * A copy of a configuration that always uses the current credentials of the original,
+	 * which may be a subclass that generates short-lived tokens.
+	 */
+	private static final class Copy extends HikariConfig {
+
+		private final HikariConfig original;
+
+		Copy(HikariConfig original) {
+			this.original = original;
+			original.copyStateTo(this);
+		}
+
+		@Override
+		public Credentials getCredentials() {
+			return this.original.getCredentials();
+		}
+
+		@Override
+		public String getUsername() {
+			return this.original.getUsername();
+		}
+
+		@Override
+		public String getPassword() {
+			return this.original.getPassword();
+		}
+
+		/**
+		 * Disables PostgreSQL's named prepared statements, which are session state and fail
+		 * behind PgBouncer. The inherited properties are shared with the original, so they
+		 * must not be modified.
+		 */
+		@Override
+		public Properties getDataSourceProperties() {
+			Properties properties = new Properties();
+			properties.putAll(super.getDataSourceProperties());
+			if (String.valueOf(getJdbcUrl()).contains(":postgresql:")) {
+				properties.setProperty("prepareThreshold", "0");
+			}
+			return properties;
+		}
+
+	}
+
+}

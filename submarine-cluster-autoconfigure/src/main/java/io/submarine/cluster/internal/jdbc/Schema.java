@@ -1,0 +1,121 @@
+package io.submarine.cluster.internal.jdbc;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Objects;
+
+import javax.sql.DataSource;
+
+import io.submarine.cluster.internal.node.ClusterStartException;
+
+/**
+ * Creates and checks the tables.
+ *
+ * @param file the class path resource that contains the DDL for the database
+ * @param inMemory whether the database exists only in this JVM
+ */
+record Schema(String file, boolean inMemory) {
+
+	static final String CLUSTER_COLUMNS = "data_set, version, lease_ms, lock_ms, idle_ms, released_at, revision, secret, name";
+
+	static final String INSTANCE_COLUMNS = "address, host_name, heartbeat, log_position, name, process_id";
+
+	static final String BACKUP_COLUMNS = "content, last_chunk, name, log_position, chunk";
+
+	static final String FILES = "io/submarine/cluster/jdbc/schema-*.sql";
+
+	/**
+	 * The tables in the order of their statements in the DDL files.
+	 */
+	private static final List<Table> TABLES = List.of(new Table("submarine_cluster", CLUSTER_COLUMNS), new Table("submarine_instance", INSTANCE_COLUMNS), new Table("submarine_backup", BACKUP_COLUMNS));
+
+	static Schema of(Connection connection) throws SQLException {
+		String product = connection.getMetaData().getDatabaseProductName();
+		String platform = switch (product) {
+			case "PostgreSQL" -> "postgresql";
+			case "MySQL", "MariaDB" -> "mysql";
+			case "H2" -> "h2";
+			default -> throw new ClusterStartException(
+					"Database mode does not support %s. It supports PostgreSQL, MySQL, MariaDB and H2.".formatted(product),
+					"Annotate a DataSource bean for a supported database with @ClusterDataSource, or use DNS "
+							+ "discovery or a server list.");
+		};
+		return new Schema(FILES.replace("*", platform), String.valueOf(connection.getMetaData().getURL()).startsWith("jdbc:h2:mem:"));
+	}
+
+	static boolean exists(Statements statements) throws SQLException {
+		for (Table table : TABLES) {
+			if (!table.exists(statements)) {
+				return false;
+			}
+		}
+		return true;
+	}
+
+	void create(Statements statements) throws SQLException {
+		String[] ddl = read().replaceAll("(?m)^--.*$", "").split(";", -1);
+		for (int i = 0; i < TABLES.size(); i++) {
+			try {
+				statements.update(ddl[i].strip());
+			}
+			catch (SQLException ex) {
+				// Even with IF NOT EXISTS, the statement can fail if another instance
+				// creates the table at the same time.
+				if (!TABLES.get(i).exists(statements)) {
+					throw ex;
+				}
+			}
+		}
+	}
+
+	private String read() {
+		try (InputStream in = Objects.requireNonNull(Schema.class.getResourceAsStream("/" + this.file), this.file)) {
+			return new String(in.readAllBytes(), StandardCharsets.UTF_8);
+		}
+		catch (IOException ex) {
+			throw new UncheckedIOException(ex);
+		}
+	}
+
+	/**
+	 * Tries each kind of change without affecting any row. Otherwise, a missing privilege
+	 * could remain unnoticed until the final backup fails.
+	 */
+	static void checkWritable(Statements statements) throws SQLException {
+		if (statements.withConnection(Connection::isReadOnly)) {
+			throw new SQLException("the connection is in read-only mode", "25006");
+		}
+		for (Table table : TABLES) {
+			statements.update("INSERT INTO %1$s (%2$s) SELECT %2$s FROM %1$s WHERE 1 = 0".formatted(table.name(), table.columns()));
+		}
+		statements.update("UPDATE submarine_cluster SET version = 0 WHERE name = ''");
+		statements.update("UPDATE submarine_instance SET heartbeat = 0 WHERE name = ''");
+		statements.update("DELETE FROM submarine_instance WHERE name = ''");
+		statements.update("DELETE FROM submarine_backup WHERE name = ''");
+	}
+
+	private record Table(String name, String columns) {
+
+		boolean exists(Statements statements) throws SQLException {
+			try {
+				statements.query("SELECT %s FROM %s WHERE 1 = 0".formatted(this.columns, this.name), ResultSet::getRow);
+				return true;
+			}
+			catch (SQLException ex) {
+				// MySQL reports a missing table as a missing privilege to some users.
+				if (SqlFailure.of(ex) == SqlFailure.NO_TABLE || SqlFailure.of(ex) == SqlFailure.NO_PRIVILEGE) {
+					return false;
+				}
+				throw ex;
+			}
+		}
+
+	}
+
+}

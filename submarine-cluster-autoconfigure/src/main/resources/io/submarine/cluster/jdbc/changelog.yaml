@@ -1,0 +1,29 @@
+# Creates the tables for the database mode of Submarine Cluster. Include this file in your Liquibase changelog.
+databaseChangeLog:
+  - changeSet:
+      id: create-tables-postgresql
+      author: submarine-cluster
+      dbms: postgresql
+      changes:
+        - sqlFile:
+            path: schema-postgresql.sql
+            relativeToChangelogFile: true
+            stripComments: true
+  - changeSet:
+      id: create-tables-mysql
+      author: submarine-cluster
+      dbms: mysql,mariadb
+      changes:
+        - sqlFile:
+            path: schema-mysql.sql
+            relativeToChangelogFile: true
+            stripComments: true
+  - changeSet:
+      id: create-tables-h2
+      author: submarine-cluster
+      dbms: h2
+      changes:
+        - sqlFile:
+            path: schema-h2.sql
+            relativeToChangelogFile: true
+            stripComments: true
