@@ -52,7 +52,8 @@ final class ClusterSecurity {
 		boolean certificates = this.properties.ssl().bundle() != null || !this.properties.ssl().serverNames().isEmpty();
 		if (mode == Mode.MTLS || (mode == Mode.AUTO && certificates)) {
 			checkJava(Runtime.version());
-			return new MutualTls(tls(), names(servers, dnsDiscovery));
+			ServerNames names = names(servers, dnsDiscovery);
+			return new MutualTls(tls(), names);
 		}
 		if (this.generated != null && !secret && mode != Mode.NONE) {
 			checkJava(Runtime.version());

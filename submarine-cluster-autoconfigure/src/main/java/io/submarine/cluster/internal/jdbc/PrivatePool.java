@@ -69,7 +69,7 @@ final class PrivatePool implements ConnectionSource {
 		HikariPool current = this.pool;
 		if (current != null) {
 			try {
-				return current.getConnection(BORROW_MILLIS);
+				return borrow(current);
 			}
 			catch (SQLException ex) {
 				logger.debug("The connection of pool {} has failed and will be replaced", this.name, ex);
@@ -82,6 +82,19 @@ final class PrivatePool implements ConnectionSource {
 		this.pool = created;
 		this.hasConnected = true;
 		return created.getConnection();
+	}
+
+	private static Connection borrow(HikariPool pool) throws SQLException {
+		try {
+			return pool.getConnection(BORROW_MILLIS);
+		}
+		catch (SQLException ex) {
+			if (pool.getTotalConnections() == 0) {
+				throw ex;
+			}
+			// The connection has not failed, but the pool is sending a keepalive.
+			return pool.getConnection(VALIDATION_MILLIS);
+		}
 	}
 
 	/**

@@ -80,7 +80,10 @@ final class Statements {
 				});
 			}
 			catch (SQLException ex) {
-				if (SqlFailure.of(ex) != SqlFailure.ROLLED_BACK || attempt == MAX_ATTEMPTS) {
+				// Neither failure has changed a row. A new connection may lead to the new primary.
+				SqlFailure failure = SqlFailure.of(ex);
+				boolean retry = (failure == SqlFailure.ROLLED_BACK && attempt < MAX_ATTEMPTS) || (failure == SqlFailure.READ_ONLY && attempt == 1);
+				if (!retry) {
 					throw ex;
 				}
 			}

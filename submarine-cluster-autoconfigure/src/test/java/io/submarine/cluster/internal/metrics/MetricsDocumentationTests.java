@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
 import io.micrometer.core.instrument.Meter;
@@ -30,6 +31,7 @@ import io.submarine.cluster.internal.job.Jobs;
 import io.submarine.cluster.internal.job.Schedule;
 import io.submarine.cluster.internal.lock.TicketLocks;
 import io.submarine.cluster.internal.node.ClusterParts;
+import io.submarine.cluster.internal.stats.DatabaseView;
 import io.submarine.cluster.internal.stats.MonitoredServer;
 import io.submarine.cluster.internal.stats.ServerStats;
 import org.junit.jupiter.api.Test;
@@ -49,6 +51,19 @@ class MetricsDocumentationTests {
 	private final Cluster cluster = mock(Cluster.class);
 
 	private final MonitoredServer server = mock(MonitoredServer.class);
+
+	private Supplier<DatabaseView> database;
+
+	@Test
+	void tablesListTheMetersOfDatabaseMode() throws IOException {
+		this.database = () -> new DatabaseView("The database is read-only", Duration.ofSeconds(7), null);
+		bind(Optional.empty());
+		Map<String, String> documented = documented("All instances");
+		documented.putAll(documented("Database mode"));
+		assertThat(registered()).isEqualTo(documented);
+		assertThat(this.registry.get("submarine.cluster.database.available").gauge().value()).isZero();
+		assertThat(this.registry.get("submarine.cluster.database.idle").gauge().value()).isEqualTo(7);
+	}
 
 	@Test
 	void tablesListTheMetersOfAServer() throws IOException {
@@ -117,7 +132,7 @@ class MetricsDocumentationTests {
 		given(this.server.stats()).willReturn(ServerStats.NONE);
 		given(this.server.address()).willReturn(new ServerAddress("a", 1));
 		given(this.server.view()).willReturn(view);
-		new ClusterMetrics(List.of(new ClusterParts(this.cluster, server.orElse(null), null, locks, jobs)), null)
+		new ClusterMetrics(List.of(new ClusterParts(this.cluster, server.orElse(null), null, locks, jobs, null, this.database)), null)
 			.bindTo(this.registry);
 	}
 

@@ -1,0 +1,97 @@
+package io.submarine.cluster.testing;
+
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * A MySQL or MariaDB server for tests, which listens on a free loopback port and stores its
+ * data in a temporary directory. The test module must provide the JDBC driver. Thread-safe.
+ */
+public final class MySqlServer implements AutoCloseable {
+
+	private final int port = FreePorts.next();
+
+	private final String password = UUID.randomUUID().toString();
+
+	private final AtomicInteger databases = new AtomicInteger();
+
+	private final Product product;
+
+	private final ServerScript script;
+
+	/**
+	 * Starts a server and waits until it accepts connections.
+	 * @param product the product, which must be installed
+	 */
+	public MySqlServer(Product product) {
+		this.product = product;
+		this.script = new ServerScript("""
+				server='%s'
+				set -- --no-defaults --user="$(id -un)" --datadir="$PWD/data" --innodb-flush-log-at-trx-commit=0
+				%s
+				cat > init.sql << END
+				CREATE USER test IDENTIFIED BY '%s';
+				GRANT ALL ON *.* TO test WITH GRANT OPTION;
+				END
+				exec "$server" "$@" --bind-address=127.0.0.1 --port=%s --socket="$PWD/socket" --init-file="$PWD/init.sql" \
+					--skip-name-resolve --skip-log-bin --loose-mysqlx=OFF
+				""".formatted(product.program().orElseThrow(), (product == Product.MYSQL) ? "\"$server\" \"$@\" --initialize-insecure" : "mariadb-install-db \"$@\" --skip-test-db", this.password, this.port), url("mysql"));
+	}
+
+	/**
+	 * Creates an empty database.
+	 * @return the JDBC URL of the database, including the user name and the password
+	 */
+	public String createDatabase() {
+		String name = "shop" + this.databases.incrementAndGet();
+		try (Connection connection = DriverManager.getConnection(url("mysql")); Statement statement = connection.createStatement()) {
+			statement.execute("create database " + name);
+			return url(name);
+		}
+		catch (SQLException ex) {
+			throw new IllegalStateException("Cannot create the database " + name, ex);
+		}
+	}
+
+	private String url(String database) {
+		return "jdbc:%s://127.0.0.1:%s/%s?user=test&password=%s".formatted(this.product.name().toLowerCase(Locale.ROOT), this.port, database, this.password);
+	}
+
+	@Override
+	public void close() {
+		this.script.stop();
+	}
+
+	/**
+	 * The products that this class can start.
+	 */
+	public enum Product {
+
+		/** MySQL, whose program {@code mysqld} the environment variable {@code MYSQLD} names. */
+		MYSQL,
+
+		/** MariaDB, on the path or in Debian's location. */
+		MARIADB;
+
+		/**
+		 * Returns whether the product is installed.
+		 * @return whether a server can be started
+		 */
+		public boolean isInstalled() {
+			return program().isPresent();
+		}
+
+		private Optional<Path> program() {
+			return (this == MARIADB) ? ServerScript.find("mariadbd") : Optional.ofNullable(System.getenv("MYSQLD")).map(Path::of);
+		}
+
+	}
+
+}

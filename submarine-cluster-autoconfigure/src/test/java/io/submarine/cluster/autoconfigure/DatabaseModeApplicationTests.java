@@ -1,0 +1,372 @@
+package io.submarine.cluster.autoconfigure;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.SocketTimeoutException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+import javax.sql.DataSource;
+
+import com.zaxxer.hikari.HikariDataSource;
+import com.zaxxer.hikari.metrics.micrometer.MicrometerMetricsTrackerFactory;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.submarine.cluster.Cluster;
+import io.submarine.cluster.ClusterStatus;
+import io.submarine.cluster.internal.database.LogPosition;
+import io.submarine.cluster.internal.health.ClusterHealthIndicator;
+import io.submarine.cluster.internal.job.Job;
+import io.submarine.cluster.internal.job.Schedule;
+import io.submarine.cluster.internal.node.ClusterNode;
+import io.submarine.cluster.internal.node.ClusterParts;
+import io.submarine.cluster.lock.ClusterLock;
+import io.submarine.cluster.testing.FreePorts;
+import io.submarine.cluster.testing.PostgresServer;
+import org.flywaydb.core.api.migration.BaseJavaMigration;
+import org.flywaydb.core.api.migration.Context;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+
+import org.springframework.beans.factory.DisposableBean;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.flyway.autoconfigure.FlywayAutoConfiguration;
+import org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.context.ApplicationContext;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy;
+import org.springframework.transaction.support.TransactionTemplate;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+/**
+ * Applications in database mode on PostgreSQL.
+ */
+@Tag("server")
+@ExtendWith(OutputCaptureExtension.class)
+class DatabaseModeApplicationTests {
+
+	private static final Duration LIMIT = Duration.ofSeconds(40);
+
+	private static PostgresServer postgres;
+
+	private final String url = postgres.createDatabase();
+
+	private final JdbcTemplate admin = new JdbcTemplate(new DriverManagerDataSource(this.url));
+
+	@TempDir
+	private Path directory;
+
+	@BeforeAll
+	static void startPostgres() {
+		assumeTrue(PostgresServer.isInstalled(), "PostgreSQL is not installed");
+		postgres = PostgresServer.start();
+	}
+
+	@AfterAll
+	static void stopPostgres() {
+		if (postgres != null) {
+			postgres.close();
+		}
+	}
+
+	@Test
+	void twoCopiesOnOneMachineFormAClusterWithOneProperty(CapturedOutput log) {
+		ApplicationContextRunner copy = application().withSystemProperties("user.home=" + this.directory);
+		copy.run((first) -> copy.run((second) -> {
+			write(second);
+			assertWritten(first);
+			await().atMost(LIMIT).until(() -> node(second).view().peers().size() == 2);
+			assertThat(node(first).raftServer().dataDirectory()).hasFileName("database-shop");
+			assertThat(node(second).raftServer().dataDirectory()).hasFileName("database-shop+2");
+			assertThatIllegalStateException().isThrownBy(() -> node(first).raftServer().recover(List.of(node(second).raftServer().address()))).withMessageContaining("database");
+		}));
+		assertThat(log).doesNotContain("DNS", "database.invalid", "ERROR", column("secret", String.class));
+	}
+
+	@Test
+	void clientOnlyReadsAndFollowsATakeoverWithANewSecret(CapturedOutput log) {
+		instance().run(DatabaseModeApplicationTests::write);
+		client().withPropertyValues(user("reader", "SELECT")).run((client) -> {
+			for (int i = 0; i < 2; i++) {
+				this.admin.update("UPDATE submarine_cluster SET secret = ?", UUID.randomUUID().toString());
+				instance().run((server) -> {
+					await().atMost(LIMIT).ignoreExceptions().untilAsserted(() -> assertWritten(client));
+					node(client).locks().acquire("lock").close();
+					assertThat(this.admin.queryForList("SELECT * FROM submarine_instance")).hasSize(1);
+				});
+			}
+		});
+		assertThat(log).doesNotContain("database.invalid");
+	}
+
+	@Test
+	void configuredSecretReplacesTheGeneratedSecret() {
+		String secret = "submarine.cluster.security.secret=" + UUID.randomUUID();
+		instance().withPropertyValues(secret).run((server) -> {
+			client().withPropertyValues(secret).run(DatabaseModeApplicationTests::write);
+			client().withPropertyValues("submarine.cluster.await-quorum=30s").run((client) -> assertThat(client).getFailure().hasStackTraceContaining("no shared secret in common"));
+		});
+	}
+
+	@Test
+	void startupAfterACrashWaitsForTheTakeoverAndContactsNoDeadInstance(CapturedOutput log) throws IOException {
+		instance().run((context) -> {
+			write(context);
+			runJob(context);
+		});
+		this.admin.update("UPDATE submarine_cluster SET released_at = NULL, idle_ms = 0, lease_ms = 6000");
+		try (ServerSocket dead = new ServerSocket(FreePorts.next(), 1, InetAddress.getLoopbackAddress())) {
+			this.admin.update("INSERT INTO submarine_instance VALUES ('submarine-server/shop', 1, ?, 'host', 1, ?)", "127.0.0.1:" + dead.getLocalPort(), LogPosition.NONE.toString());
+			instance().run((context) -> {
+				assertThat(node(context).status()).isEqualTo(ClusterStatus.AVAILABLE);
+				assertThat(health(context).get("possibleDataLoss")).asString().contains("restored the state of");
+				runJob(context);
+				assertThat(log).contains("Job 'job' does not catch up");
+				client().run(DatabaseModeApplicationTests::assertWritten);
+			});
+			dead.setSoTimeout(1);
+			assertThatExceptionOfType(SocketTimeoutException.class).isThrownBy(dead::accept);
+		}
+	}
+
+	@Test
+	void leaseIsRenewedInTheConfiguredSchemaWhileThePoolIsExhausted() {
+		this.admin.execute("CREATE SCHEMA shop");
+		instance().withPropertyValues("spring.datasource.hikari.maximum-pool-size=1", "spring.datasource.hikari.schema=shop").run((context) -> {
+			HikariDataSource pool = context.getBean(HikariDataSource.class);
+			try (Connection only = pool.getConnection()) {
+				awaitRenewals(only.getSchema());
+				write(context);
+			}
+			assertThat(pool.getDataSourceProperties()).isEmpty();
+		});
+	}
+
+	@Test
+	void rotatedPasswordIsUsedWhenTheConnectionsFail() {
+		instance().run((context) -> assertThat(context).hasNotFailed());
+		instance().withPropertyValues(user("rotating", "ALL")).run((context) -> {
+			HikariDataSource pool = context.getBean(HikariDataSource.class);
+			SimpleMeterRegistry meters = new SimpleMeterRegistry();
+			pool.setMetricsTrackerFactory(new MicrometerMetricsTrackerFactory(meters));
+			int loginTimeout = DriverManager.getLoginTimeout();
+			this.admin.execute("ALTER USER rotating PASSWORD 'second'");
+			awaitRenewals("public");
+			this.admin.execute("SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE usename = 'rotating'");
+			await().atMost(LIMIT).until(() -> String.valueOf(health(context).get("databaseProblem")).contains("rejected the login"));
+			pool.getHikariConfigMXBean().setPassword("second");
+			await().atMost(LIMIT).until(() -> !health(context).containsKey("databaseProblem") && node(context).status() == ClusterStatus.AVAILABLE);
+			assertThat(DriverManager.getLoginTimeout()).isEqualTo(loginTimeout);
+			assertThat(meters.getMeters()).isEmpty();
+			write(context);
+		});
+		instance().run(DatabaseModeApplicationTests::assertWritten);
+	}
+
+	@Test
+	void flywayMigrationCanAcquireALock() {
+		withFlyway().withBean(V1__Lock.class).run(DatabaseModeApplicationTests::assertWritten);
+	}
+
+	@Test
+	void flywayRunsBeforeTheTablesAreCreatedForAnEarlyBean() throws IOException {
+		Files.writeString(this.directory.resolve("V1__orders.sql"), "CREATE TABLE orders (id INT)");
+		withFlyway().withBean(EarlyWriter.class).run(DatabaseModeApplicationTests::assertWritten);
+		assertThat(this.admin.queryForList("SELECT * FROM orders")).isEmpty();
+	}
+
+	@Test
+	void sharedDataSourceOutlivesTheFinalBackup(CapturedOutput log) {
+		instance().withBean(LateWriter.class).withBean(ClosingDataSource.class, () -> new ClosingDataSource(this.url)).run((context) -> assertThat(log).contains("shares the connections of its DataSource"));
+		assertThat(column("released_at", String.class)).isNotNull();
+		instance().run((context) -> {
+			assertWritten(context);
+			assertThat(health(context)).doesNotContainKey("possibleDataLoss");
+		});
+	}
+
+	@Test
+	void firstCallInATransactionDoesNotCommitThatTransaction() {
+		this.admin.execute("CREATE TABLE orders (id INT)");
+		instance().withBean(DataSource.class, () -> new TransactionAwareDataSourceProxy(this.admin.getDataSource())).withBean(TransactionalWriter.class).run((context) -> assertThat(context).hasNotFailed());
+		assertThat(this.admin.queryForList("SELECT * FROM orders")).isEmpty();
+	}
+
+	@Test
+	void clusterCanBeStoppedAndStartedWithItsContext() {
+		instance().run((context) -> {
+			write(context);
+			context.stop();
+			assertThat(this.admin.queryForList("SELECT * FROM submarine_instance")).isEmpty();
+			context.start();
+			assertWritten(context);
+		});
+	}
+
+	@Test
+	void backupMovesTheDataToAnotherEnvironmentOnlyAtItsFirstBootstrap() {
+		Path backup = this.directory.resolve("backup");
+		instance().run((context) -> {
+			write(context);
+			Files.copy(node(context).raftServer().openBackup(false), backup);
+		});
+		String[] staging = { "submarine.cluster.environment=staging", "submarine.cluster.restore-from=" + backup };
+		instance().withPropertyValues(staging).run((context) -> {
+			assertWritten(context);
+			node(context).metadata().put("written", false);
+		});
+		instance().withPropertyValues(staging).run((context) -> assertThat(node(context).metadata().get("written", Boolean.class)).contains(false));
+		assertThat(this.admin.queryForList("SELECT name FROM submarine_cluster", String.class)).containsExactlyInAnyOrder("submarine-server/shop", "submarine-server/shop/staging");
+	}
+
+	@Test
+	void unusableDatabaseFailsTheStartup() {
+		Map.of("lacks a privilege", user("guest", "SELECT"), "does not exist", new String[] { "submarine.cluster.database.initialize-schema=never" }, "is read-only", new String[] { "spring.datasource.url=" + this.url + "&options=-c%20default_transaction_read_only=on" }, "is unreachable", new String[] { "spring.datasource.url=jdbc:postgresql://127.0.0.1:" + FreePorts.next() + "/shop" })
+			.forEach((cause, properties) -> instance().withPropertyValues(properties).run((context) -> assertThat(new ClusterFailureAnalyzer().analyze(context.getStartupFailure()).getDescription()).contains(cause)));
+	}
+
+	private ApplicationContextRunner application() {
+		return new ApplicationContextRunner().withConfiguration(AutoConfigurations.of(ClusterAutoConfiguration.class, DataSourceAutoConfiguration.class)).withPropertyValues("submarine.server.addr=database:shop", "spring.datasource.url=" + this.url);
+	}
+
+	/**
+	 * Returns an instance with short timeouts, a new address and an empty data directory.
+	 */
+	private ApplicationContextRunner instance() {
+		int port = FreePorts.next();
+		return application().withPropertyValues("submarine.cluster.self=127.0.0.1:" + port, "submarine.cluster.data-dir=" + this.directory.resolve("data-" + port), "submarine.cluster.database.lease=5s", "submarine.cluster.heartbeat-interval=1s", "submarine.cluster.heartbeat-timeout=3s", "submarine.cluster.operation-timeout=30s");
+	}
+
+	private ApplicationContextRunner client() {
+		return instance().withPropertyValues("submarine.cluster.role=client");
+	}
+
+	private ApplicationContextRunner withFlyway() {
+		return instance().withConfiguration(AutoConfigurations.of(FlywayAutoConfiguration.class)).withPropertyValues("spring.flyway.locations=filesystem:" + this.directory);
+	}
+
+	/**
+	 * Creates a database user, and returns the properties that log in as that user.
+	 */
+	private String[] user(String name, String privileges) {
+		this.admin.execute("REVOKE CREATE ON SCHEMA public FROM PUBLIC");
+		this.admin.execute("CREATE USER %s PASSWORD 'first'".formatted(name));
+		this.admin.execute("GRANT %s ON ALL TABLES IN SCHEMA public TO %s".formatted(privileges, name));
+		return new String[] { "spring.datasource.url=" + this.url.replaceFirst("\\?.*", ""), "spring.datasource.username=" + name, "spring.datasource.password=first" };
+	}
+
+	private <T> T column(String name, Class<T> type) {
+		return this.admin.queryForObject("SELECT %s FROM submarine_cluster".formatted(name), type);
+	}
+
+	private void awaitRenewals(String schema) {
+		Set<Long> versions = ConcurrentHashMap.newKeySet();
+		await().atMost(LIMIT).until(() -> versions.add(this.admin.queryForObject("SELECT version FROM %s.submarine_cluster".formatted(schema), Long.class)) && versions.size() > 2);
+	}
+
+	private static ClusterNode node(ApplicationContext context) {
+		return context.getBean(ClusterNode.class);
+	}
+
+	private static Map<String, Object> health(ApplicationContext context) {
+		return new ClusterHealthIndicator(ClusterParts.of(node(context), List.of(node(context)))).health().getDetails();
+	}
+
+	private static void runJob(ApplicationContext context) {
+		AtomicBoolean ran = new AtomicBoolean();
+		node(context).localJobs().add(List.of(new Job("job", new Schedule.FixedDelay(Duration.ofSeconds(1), Duration.ZERO), InstantSource.system(), (attempt) -> new Thread(() -> attempt.run(() -> ran.set(true))).start())));
+		await().atMost(LIMIT).untilTrue(ran);
+	}
+
+	private static void write(ApplicationContext context) {
+		node(context).metadata().put("written", true);
+	}
+
+	private static void assertWritten(ApplicationContext context) {
+		assertThat(node(context).metadata().get("written", Boolean.class)).contains(true);
+	}
+
+	static class EarlyWriter {
+
+		EarlyWriter(Cluster cluster) {
+			cluster.metadata().put("written", true);
+		}
+
+	}
+
+	static class TransactionalWriter {
+
+		TransactionalWriter(Cluster cluster, DataSource dataSource) {
+			new TransactionTemplate(new DataSourceTransactionManager(dataSource)).executeWithoutResult((status) -> {
+				new JdbcTemplate(dataSource).update("INSERT INTO orders VALUES (1)");
+				cluster.metadata().put("written", true);
+				status.setRollbackOnly();
+			});
+		}
+
+	}
+
+	record LateWriter(Cluster cluster) implements DisposableBean {
+
+		@Override
+		public void destroy() {
+			this.cluster.metadata().put("written", true);
+		}
+
+	}
+
+	static class ClosingDataSource extends DriverManagerDataSource implements DisposableBean {
+
+		ClosingDataSource(String url) {
+			super(url);
+		}
+
+		@Override
+		public void destroy() {
+			setUrl("jdbc:closed");
+		}
+
+	}
+
+	static class V1__Lock extends BaseJavaMigration {
+
+		private final Cluster cluster;
+
+		V1__Lock(Cluster cluster) {
+			this.cluster = cluster;
+		}
+
+		@Override
+		public void migrate(Context context) {
+			try (ClusterLock lock = this.cluster.locks().acquire("migration")) {
+				this.cluster.metadata().put("written", lock.isHeld());
+			}
+		}
+
+	}
+
+}

@@ -1,0 +1,365 @@
+package io.submarine.cluster.internal.jdbc;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Locale;
+import java.util.Random;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.Phaser;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+import javax.sql.DataSource;
+
+import com.google.protobuf.ByteString;
+import com.zaxxer.hikari.HikariDataSource;
+import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.database.ClusterRow;
+import io.submarine.cluster.internal.database.InstanceRow;
+import io.submarine.cluster.internal.database.LogPosition;
+import io.submarine.cluster.internal.database.Registry;
+import io.submarine.cluster.internal.database.Registry.Chunk;
+import io.submarine.cluster.internal.database.RegistryException;
+import io.submarine.cluster.internal.jdbc.JdbcRegistry.Access;
+import io.submarine.cluster.internal.node.ClusterStartException;
+import io.submarine.cluster.testing.MySqlServer;
+import io.submarine.cluster.testing.PgBouncer;
+import io.submarine.cluster.testing.PostgresServer;
+import liquibase.integration.spring.SpringLiquibase;
+import org.flywaydb.core.Flyway;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.AfterParameterizedClassInvocation;
+import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import org.springframework.core.io.ClassPathResource;
+import org.springframework.core.io.DefaultResourceLoader;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.jdbc.datasource.SingleConnectionDataSource;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+/**
+ * The contract of the registry, on every supported database.
+ */
+@Tag("server")
+@ParameterizedClass
+@ValueSource(strings = { "h2", "postgresql", "pgbouncer", "mariadb", "mysql" })
+class JdbcRegistryTests {
+
+	private static final LogPosition EARLY = new LogPosition(Long.MAX_VALUE, 9, 100);
+
+	private static final LogPosition LATE = new LogPosition(Long.MAX_VALUE, 10, 2);
+
+	private static final ClusterRow ROW = new ClusterRow(7, Long.MIN_VALUE, 30_000, 6_000, 5, EARLY, 100, "secret");
+
+	private static final Deque<AutoCloseable> servers = new ArrayDeque<>();
+
+	private static Supplier<String> databases;
+
+	private final Deque<AutoCloseable> resources = new ConcurrentLinkedDeque<>();
+
+	private final String product;
+
+	private final String url = databases.get();
+
+	private final JdbcTemplate admin = new JdbcTemplate(new DriverManagerDataSource(this.url));
+
+	JdbcRegistryTests(String product) {
+		this.product = product;
+	}
+
+	@BeforeParameterizedClassInvocation
+	static void startServer(String product) {
+		switch (product) {
+			case "h2" -> databases = () -> "jdbc:h2:mem:%s;DB_CLOSE_DELAY=-1".formatted(UUID.randomUUID());
+			case "postgresql", "pgbouncer" -> {
+				assumeTrue(PostgresServer.isInstalled(), "PostgreSQL is not installed");
+				PostgresServer server = PostgresServer.start();
+				servers.push(server);
+				databases = server::createDatabase;
+				if (product.equals("pgbouncer")) {
+					assumeTrue(PgBouncer.isInstalled(), "PgBouncer is not installed");
+					PgBouncer bouncer = new PgBouncer(server.createDatabase());
+					servers.push(bouncer);
+					databases = () -> bouncer.route(server.createDatabase());
+				}
+			}
+			default -> {
+				MySqlServer.Product kind = MySqlServer.Product.valueOf(product.toUpperCase(Locale.ROOT));
+				assumeTrue(kind.isInstalled(), product + " is not installed");
+				MySqlServer server = new MySqlServer(kind);
+				servers.push(server);
+				databases = server::createDatabase;
+			}
+		}
+	}
+
+	@AfterParameterizedClassInvocation
+	static void stopServer() throws Exception {
+		while (!servers.isEmpty()) {
+			servers.pop().close();
+		}
+	}
+
+	@AfterEach
+	void close() throws Exception {
+		for (AutoCloseable resource : this.resources) {
+			resource.close();
+		}
+	}
+
+	@Test
+	void clusterRowIsInsertedOnceAndReplacedOnlyAtItsVersion() {
+		Registry registry = open("shop");
+		assertThat(registry.readCluster()).isNull();
+		ClusterRow next = new ClusterRow(8, 2, 1, 2, 3, LogPosition.NONE, 4, "other");
+		assertThat(registry.insertCluster(ROW)).isTrue();
+		assertThat(registry.insertCluster(next)).isFalse();
+		assertThat(registry.replaceCluster(1, next)).isFalse();
+		assertThat(registry.readCluster()).isEqualTo(ROW);
+		assertThat(registry.replaceCluster(ROW.version(), next)).isTrue();
+		registry.close();
+		assertThatExceptionOfType(RegistryException.class).isThrownBy(registry::readCluster);
+		registry.open();
+		assertThat(registry.readCluster()).isEqualTo(next);
+	}
+
+	@Test
+	void renewalRequiresTheDataSetAndNeverLowersAValue() {
+		Registry registry = open("shop");
+		registry.insertCluster(ROW);
+		assertThat(registry.renew(6, 1, 1, 1, 1)).isFalse();
+		assertThat(registry.readCluster()).isEqualTo(ROW);
+		assertThat(registry.renew(7, 2, 1, 1, 1)).isTrue();
+		assertThat(registry.readCluster()).isEqualTo(new ClusterRow(7, 2, 30_000, 6_000, 0, LogPosition.NONE, 100, "secret"));
+		registry.renew(7, 3, 100_000, 10_000, Long.MAX_VALUE - 1);
+		assertThat(registry.readCluster()).isEqualTo(new ClusterRow(7, 3, 100_000, 10_000, 0, LogPosition.NONE, Long.MAX_VALUE - 1, "secret"));
+	}
+
+	@Test
+	void instanceRowsAreInsertedUpdatedAndDeleted() {
+		Registry registry = open("shop");
+		Stream.of(instance(1, 1), instance(2, 1), instance(1, 2), instance(1, 2)).forEach(registry::writeInstance);
+		assertThat(registry.readInstances()).containsExactly(instance(1, 2), instance(2, 1));
+		registry.deleteInstance(1);
+		assertThat(registry.readInstances()).containsExactly(instance(2, 1));
+	}
+
+	@Test
+	void backupCountsOnlyWhenAllItsChunksExist() {
+		Registry registry = open("shop");
+		byte[] bytes = new byte[Chunk.MAX_BYTES];
+		new Random(1).nextBytes(bytes);
+		Chunk full = new Chunk(ByteString.copyFrom(bytes), false);
+		Chunk last = new Chunk(ByteString.EMPTY, true);
+		registry.writeChunk(EARLY, 0, full);
+		assertThat(registry.newestBackup()).isEqualTo(LogPosition.NONE);
+		registry.writeChunk(EARLY, 1, last);
+		registry.writeChunk(LATE, 1, last);
+		assertThat(registry.newestBackup()).isEqualTo(EARLY);
+		registry.writeChunk(LATE, 0, full);
+		registry.writeChunk(LATE, 0, last);
+		assertThat(registry.newestBackup()).isEqualTo(LATE);
+		registry.deleteBackupsBefore(EARLY);
+		registry.deleteBackupsBefore(LATE);
+		assertThat(registry.readChunk(EARLY, 0)).isNull();
+		assertThat(registry.readChunk(LATE, 0)).isEqualTo(full);
+		assertThat(registry.readChunk(LATE, 1)).isEqualTo(last);
+	}
+
+	@Test
+	void clustersWhoseNamesDifferInCaseAreSeparate() {
+		Registry registry = open("shop");
+		registry.insertCluster(ROW);
+		registry.writeInstance(instance(1, 1));
+		registry.writeChunk(EARLY, 0, new Chunk(ByteString.EMPTY, true));
+		Registry other = open("Shop");
+		assertThat(other.readCluster()).isNull();
+		assertThat(other.readInstances()).isEmpty();
+		assertThat(other.newestBackup()).isEqualTo(LogPosition.NONE);
+		assertThat(other.readChunk(EARLY, 0)).isNull();
+		assertThat(other.renew(7, 1, 1, 1, 1)).isFalse();
+		assertThat(other.replaceCluster(ROW.version(), ROW)).isFalse();
+		other.deleteInstance(1);
+		other.deleteBackupsBefore(LATE);
+		assertThat(registry.readInstances()).hasSize(1);
+		assertThat(registry.newestBackup()).isEqualTo(EARLY);
+	}
+
+	@Test
+	void twentySimultaneousFirstStartsHaveOneWinner() throws Exception {
+		Phaser together = new Phaser(20);
+		AtomicInteger inserts = new AtomicInteger();
+		AtomicInteger takeovers = new AtomicInteger();
+		ExecutorService threads = Executors.newCachedThreadPool();
+		this.resources.push(threads::shutdownNow);
+		List<Future<?>> starts = IntStream.range(0, 20).<Future<?>>mapToObj((id) -> threads.submit(() -> {
+			try {
+				Registry registry = new JdbcRegistry("shop", Access.CREATE, () -> pool(this.url), together::arriveAndAwaitAdvance);
+				this.resources.push(registry::close);
+				registry.open();
+				together.arriveAndAwaitAdvance();
+				inserts.addAndGet(registry.insertCluster(ROW) ? 1 : 0);
+				together.arriveAndAwaitAdvance();
+				takeovers.addAndGet(registry.replaceCluster(ROW.version(), new ClusterRow(id, id, 0, 0, 0, EARLY, 0, "secret")) ? 1 : 0);
+				// By default, PostgreSQL's driver prepares a statement at its fifth use.
+				IntStream.range(0, 8).forEach((heartbeat) -> registry.writeInstance(instance(id, heartbeat)));
+			}
+			finally {
+				together.arriveAndDeregister();
+			}
+		})).toList();
+		for (Future<?> start : starts) {
+			start.get();
+		}
+		assertThat(inserts).hasValue(1);
+		assertThat(takeovers).hasValue(1);
+		assertThat(open("shop").readInstances()).hasSize(20);
+	}
+
+	@Test
+	void sharedConnectionCommitsEachStatementAndKeepsItsSettings() throws SQLException {
+		SingleConnectionDataSource shared = new SingleConnectionDataSource(this.url, true);
+		this.resources.push(shared);
+		shared.setAutoCommit(false);
+		open("shop", Access.CREATE, shared).insertCluster(ROW);
+		assertThat(open("shop").readCluster()).isEqualTo(ROW);
+		assertThat(shared.getConnection().getAutoCommit()).isFalse();
+		assertThat(shared.getConnection().getNetworkTimeout()).isZero();
+	}
+
+	@Test
+	void schemaFileWorksWithFlyway(@TempDir Path migrations) throws IOException {
+		assertStartFails(Access.WRITE, this.url, "does not exist", schemaFile());
+		Files.write(migrations.resolve("V1__cluster.sql"), new ClassPathResource(schemaFile()).getContentAsByteArray());
+		Flyway.configure().dataSource(forMigrations()).locations("filesystem:" + migrations).load().migrate();
+		assertThat(open("shop", Access.WRITE, pool(this.url)).insertCluster(ROW)).isTrue();
+	}
+
+	@Test
+	void changelogWorksWithLiquibase() throws Exception {
+		SpringLiquibase liquibase = new SpringLiquibase();
+		liquibase.setAnalyticsEnabled(false);
+		liquibase.setDataSource(forMigrations());
+		liquibase.setResourceLoader(new DefaultResourceLoader());
+		liquibase.setChangeLog("classpath:io/submarine/cluster/jdbc/changelog.yaml");
+		liquibase.afterPropertiesSet();
+		assertThat(open("shop", Access.WRITE, pool(this.url)).insertCluster(ROW)).isTrue();
+	}
+
+	@Test
+	void unrelatedTableWithTheSameNameFailsTheStartup() {
+		this.admin.execute("CREATE TABLE submarine_cluster (id INT)");
+		assertStartFails(Access.CREATE, this.url, "expected columns", schemaFile());
+	}
+
+	@Test
+	void missingPrivilegesAndReadOnlyDatabaseFailTheStartup() {
+		assumeTrue(!List.of("h2", "pgbouncer").contains(this.product), "The test needs a server with several users");
+		boolean postgres = this.product.equals("postgresql");
+		String limited = this.url.replaceFirst("user=.*", "user=limited&password=limited");
+		this.admin.execute("CREATE USER limited %s 'limited'".formatted(postgres ? "PASSWORD" : "IDENTIFIED BY"));
+		this.admin.execute(postgres ? "REVOKE CREATE ON SCHEMA public FROM PUBLIC" : "GRANT SHOW VIEW ON * TO limited");
+		assertStartFails(Access.CREATE, limited + "-wrong", "rejected the login", "password");
+		assertStartFails(Access.CREATE, limited, "lacks a privilege", schemaFile());
+		open("shop").insertCluster(ROW);
+		String grant = "GRANT %s ON " + (postgres ? "ALL TABLES IN SCHEMA public" : "*") + " TO limited";
+		for (String privilege : List.of("SELECT", "INSERT", "UPDATE", "DELETE")) {
+			assertStartFails(Access.CREATE, limited, "lacks a privilege", "Grant SELECT");
+			this.admin.execute(grant.formatted(privilege));
+			assertThat(open("shop", Access.READ, pool(limited)).readCluster()).isEqualTo(ROW);
+		}
+		open("shop", Access.CREATE, pool(limited));
+		String readOnly = postgres ? "ALTER USER limited SET default_transaction_read_only = " : "SET GLOBAL read_only = ";
+		this.admin.execute(readOnly + "ON");
+		this.resources.push(() -> this.admin.execute(readOnly + "OFF"));
+		assertStartFails(Access.CREATE, limited, "is read-only", "writable primary");
+		// PostgreSQL keeps this connection read-only, as if it led to a former primary.
+		Registry connected = open("shop", Access.READ, pool(limited));
+		this.admin.execute(readOnly + "OFF");
+		assertThat(connected.renew(7, 1, 1, 1, 1)).isTrue();
+	}
+
+	@Test
+	void blockedRenewalTimesOutAndBlockedBackupDoesNotDelayRenewals() throws SQLException {
+		assumeTrue(!List.of("h2", "pgbouncer").contains(this.product), "One test for each network driver is enough");
+		Registry registry = open("shop");
+		registry.insertCluster(ROW);
+		registry.writeChunk(EARLY, 0, new Chunk(ByteString.EMPTY, true));
+		try (Connection blocker = DriverManager.getConnection(this.url); Statement statement = blocker.createStatement()) {
+			blocker.setAutoCommit(false);
+			statement.execute("DELETE FROM submarine_backup");
+			statement.execute("DELETE FROM submarine_cluster");
+			CompletableFuture<Void> backup = CompletableFuture.runAsync(() -> registry.deleteBackupsBefore(LATE));
+			assertThatExceptionOfType(RegistryException.class).isThrownBy(() -> registry.renew(7, 1, 1, 1, 1));
+			assertThat(registry.readCluster()).isEqualTo(ROW);
+			assertThat(backup).isNotDone();
+			blocker.rollback();
+			backup.join();
+		}
+		assertThat(registry.renew(7, 2, 1, 1, 1)).isTrue();
+	}
+
+	private void assertStartFails(Access access, String location, String cause, String remedy) {
+		assertThatExceptionOfType(ClusterStartException.class).isThrownBy(() -> open("shop", access, pool(location))).withMessageContaining(cause).satisfies((ex) -> assertThat(ex.action()).contains(remedy));
+	}
+
+	private String schemaFile() {
+		return Schema.FILES.replace("*", this.product.replace("pgbouncer", "postgresql").replace("mariadb", "mysql"));
+	}
+
+	private DataSource forMigrations() {
+		return new DriverManagerDataSource(this.url + (this.product.equals("pgbouncer") ? "&prepareThreshold=0" : ""));
+	}
+
+	private Registry open(String name) {
+		return open(name, Access.CREATE, pool(this.url));
+	}
+
+	private Registry open(String name, Access access, DataSource dataSource) {
+		Registry registry = new JdbcRegistry(name, access, () -> dataSource, () -> {
+		});
+		this.resources.push(registry::close);
+		registry.open();
+		return registry;
+	}
+
+	/**
+	 * Returns a pool that is never started, with settings that the registry must override.
+	 */
+	private static DataSource pool(String location) {
+		HikariDataSource pool = new HikariDataSource();
+		pool.setJdbcUrl(location);
+		pool.setAutoCommit(false);
+		pool.setTransactionIsolation("TRANSACTION_SERIALIZABLE");
+		return pool;
+	}
+
+	private static InstanceRow instance(long id, long heartbeat) {
+		return new InstanceRow(id, ServerAddress.parse("[fd00::3]:6060"), "host", heartbeat, LATE);
+	}
+
+}
