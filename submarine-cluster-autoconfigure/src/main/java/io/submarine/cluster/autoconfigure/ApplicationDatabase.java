@@ -27,8 +27,9 @@ import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
 import org.springframework.util.ClassUtils;
 
 /**
- * Finds the application's {@link DataSource} and its database initializers when the cluster
- * starts. The cluster bean cannot depend on them, because a migration may use the cluster.
+ * Finds the application's {@link DataSource} and its database initializers when the
+ * cluster starts. The cluster bean cannot depend on them, because a migration may use the
+ * cluster.
  */
 final class ApplicationDatabase {
 
@@ -55,13 +56,16 @@ final class ApplicationDatabase {
 		// configuration is copied, because it may depend on an embedded database or a
 		// tunnel. Spring still destroys the beans that depend on the cluster first.
 		this.beans.registerDependentBean(bean, ClusterCloser.NAME);
-		return isPresent("org.springframework.jdbc.datasource.DelegatingDataSource") ? SpringJdbc.unwrap(bean, dataSource) : dataSource;
+		return isPresent("org.springframework.jdbc.datasource.DelegatingDataSource")
+				? SpringJdbc.unwrap(bean, dataSource) : dataSource;
 	}
 
 	private String beanName() {
-		List<String> qualified = Stream.of(BeanFactoryUtils.beanNamesForAnnotationIncludingAncestors(this.beans, ClusterDataSource.class))
+		List<String> qualified = Stream
+			.of(BeanFactoryUtils.beanNamesForAnnotationIncludingAncestors(this.beans, ClusterDataSource.class))
 			.map((bean) -> ScopedProxyUtils.isScopedTarget(bean) ? ScopedProxyUtils.getOriginalBeanName(bean) : bean)
-			.distinct().toList();
+			.distinct()
+			.toList();
 		if (qualified.size() > 1) {
 			throw ambiguous(qualified.toString());
 		}
@@ -72,21 +76,26 @@ final class ApplicationDatabase {
 			throw ambiguous(String.valueOf(ex.getBeanNamesFound()));
 		}
 		catch (NoSuchBeanDefinitionException ex) {
-			throw new ClusterStartException("%s selects database mode, but the application has no DataSource bean.".formatted(this.name.addressProperty()),
+			throw new ClusterStartException(
+					"%s selects database mode, but the application has no DataSource bean."
+						.formatted(this.name.addressProperty()),
 					"Add spring-boot-starter-jdbc and a JDBC driver, and set spring.datasource.url. If the application "
 							+ "uses R2DBC, Spring Boot creates no DataSource, so define a DataSource bean for the same "
-							+ "database and annotate it with @ClusterDataSource.", ex);
+							+ "database and annotate it with @ClusterDataSource.",
+					ex);
 		}
 	}
 
 	private ClusterStartException ambiguous(String candidates) {
-		return new ClusterStartException("%s selects database mode, but the cluster cannot choose between the DataSource beans %s.".formatted(this.name.addressProperty(), candidates),
+		return new ClusterStartException(
+				"%s selects database mode, but the cluster cannot choose between the DataSource beans %s."
+					.formatted(this.name.addressProperty(), candidates),
 				"Annotate exactly one DataSource bean with @ClusterDataSource.");
 	}
 
 	/**
-	 * Runs Flyway, Liquibase and the other initializers, unless one of them is waiting for
-	 * the cluster to start.
+	 * Runs Flyway, Liquibase and the other initializers, unless one of them is waiting
+	 * for the cluster to start.
 	 */
 	void runInitializers() {
 		List<String> initializers = isPresent(DETECTOR) ? Initializers.detect(this.beans, this.environment) : List.of();
@@ -117,8 +126,11 @@ final class ApplicationDatabase {
 
 		static List<String> detect(ConfigurableListableBeanFactory beans, Environment environment) {
 			return SpringFactoriesLoader.forDefaultResourceLocation(beans.getBeanClassLoader())
-				.load(DatabaseInitializerDetector.class, SpringFactoriesLoader.ArgumentResolver.of(Environment.class, environment))
-				.stream().flatMap((detector) -> detector.detect(beans).stream()).toList();
+				.load(DatabaseInitializerDetector.class,
+						SpringFactoriesLoader.ArgumentResolver.of(Environment.class, environment))
+				.stream()
+				.flatMap((detector) -> detector.detect(beans).stream())
+				.toList();
 		}
 
 	}
@@ -135,12 +147,15 @@ final class ApplicationDatabase {
 		static DataSource unwrap(String bean, DataSource dataSource) {
 			try {
 				if (dataSource.isWrapperFor(AbstractRoutingDataSource.class)) {
-					throw new ClusterStartException(("Database mode cannot use the routing DataSource '%s', because instances that are routed to "
-							+ "different databases would form separate clusters.").formatted(bean),
+					throw new ClusterStartException(
+							("Database mode cannot use the routing DataSource '%s', because instances that are routed to "
+									+ "different databases would form separate clusters.")
+								.formatted(bean),
 							"Define a DataSource bean for one writable database, and annotate it with @ClusterDataSource.");
 				}
 				if (dataSource.isWrapperFor(TransactionAwareDataSourceProxy.class)) {
-					return Objects.requireNonNull(dataSource.unwrap(TransactionAwareDataSourceProxy.class).getTargetDataSource());
+					return Objects
+						.requireNonNull(dataSource.unwrap(TransactionAwareDataSourceProxy.class).getTargetDataSource());
 				}
 			}
 			catch (SQLException ex) {

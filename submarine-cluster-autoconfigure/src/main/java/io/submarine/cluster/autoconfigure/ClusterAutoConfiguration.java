@@ -45,11 +45,12 @@ import org.springframework.context.annotation.Primary;
  * The {@code submarine.server.addr} property configures the {@code submarine-server}
  * cluster. If the property contains a server list, an instance that has one of the listed
  * addresses is a server, and all other instances are clients. If the property contains
- * {@code dns:} followed by a DNS name, the instances discover each other through DNS. With {@code database:} followed by a name, they use the application's database instead (see {@link ClusterDataSource}).
- * Some of them become servers, and the rest are standbys. The
- * {@code workbench.server.addr} property configures the {@code workbench-server} cluster
- * in the same way. If neither property is set, the application runs
- * {@code submarine-server} as a single-instance cluster.
+ * {@code dns:} followed by a DNS name, the instances discover each other through DNS.
+ * With {@code database:} followed by a name, they use the application's database instead
+ * (see {@link ClusterDataSource}). Some of them become servers, and the rest are
+ * standbys. The {@code workbench.server.addr} property configures the
+ * {@code workbench-server} cluster in the same way. If neither property is set, the
+ * application runs {@code submarine-server} as a single-instance cluster.
  * <p>
  * Each cluster is exposed as a {@link Cluster} bean. The components of the primary
  * cluster, such as its {@link ClusterLocks}, are also exposed as beans. If the instance

@@ -9,16 +9,17 @@ import java.lang.annotation.Target;
 import org.springframework.beans.factory.annotation.Qualifier;
 
 /**
- * Marks the {@code DataSource} bean that the cluster uses in database mode, instead of the
- * application's primary {@code DataSource}. At most one bean can have this annotation.
+ * Marks the {@code DataSource} bean that the cluster uses in database mode, instead of
+ * the application's primary {@code DataSource}. At most one bean can have this
+ * annotation.
  * <p>
  * The bean must always connect to the same writable database, so a routing data source is
  * rejected at startup. If the bean is a Hikari pool, the cluster copies its configuration
- * and opens two separate connections. Otherwise, the cluster borrows up to two connections
- * at a time from the bean.
+ * and opens two separate connections. Otherwise, the cluster borrows up to two
+ * connections at a time from the bean.
  * <p>
- * Declare the bean with {@code @Bean(defaultCandidate = false)} if Spring Boot should still
- * auto-configure the application's own {@code DataSource}.
+ * Declare the bean with {@code @Bean(defaultCandidate = false)} if Spring Boot should
+ * still auto-configure the application's own {@code DataSource}.
  */
 @Target({ ElementType.FIELD, ElementType.METHOD, ElementType.PARAMETER, ElementType.TYPE })
 @Retention(RetentionPolicy.RUNTIME)

@@ -213,7 +213,8 @@ final class ClusterFactory implements BeanFactoryInitializer<ListableBeanFactory
 			JRaftVersion.check(ClusterFactory.class.getClassLoader(), name, properties.untestedJraftVersion());
 		}
 		EngineSettings settings = new EngineSettings(name, processRole, properties, options(name),
-				this.context.getBeanProvider(SslBundles.class).getIfAvailable(), DatabaseMode.poller(name, processRole, properties, this.context));
+				this.context.getBeanProvider(SslBundles.class).getIfAvailable(),
+				DatabaseMode.poller(name, processRole, properties, this.context));
 		// The closer works in reverse order. Add the data directory first so that it is
 		// released after the server has been closed.
 		Path data = processRole.server()

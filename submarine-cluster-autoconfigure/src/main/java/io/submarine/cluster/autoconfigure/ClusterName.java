@@ -128,7 +128,8 @@ enum ClusterName {
 	}
 
 	private boolean isListed(Environment environment, String self) {
-		if (ServerAddresses.isName(environment, this.addressProperty) || ServerAddresses.databaseName(environment, this.addressProperty) != null) {
+		if (ServerAddresses.isName(environment, this.addressProperty)
+				|| ServerAddresses.databaseName(environment, this.addressProperty) != null) {
 			// With DNS discovery, inherit 'self' only if it has no port. The instance
 			// has the same host in both clusters, but a different port.
 			return StringUtils.hasText(self) && !InstanceRole.hasPort(self);

@@ -19,17 +19,20 @@ import org.springframework.util.unit.DataSize;
  * @param enabled Whether this instance takes part in the cluster.
  * @param role Role of this instance. With a server list, 'auto' makes the instance a
  * server if exactly one listed address belongs to this machine, and a client otherwise.
- * With 'server', startup fails if the instance is not one of the listed servers. With DNS discovery or database mode, both 'auto' and 'server' allow the instance to become a server. With
- * 'client', the instance is always a client and stores no data.
+ * With 'server', startup fails if the instance is not one of the listed servers. With DNS
+ * discovery or database mode, both 'auto' and 'server' allow the instance to become a
+ * server. With 'client', the instance is always a client and stores no data.
  * @param self Address at which other instances reach this instance. With a server list,
  * it selects which of the listed servers this instance is, and is required if several or
  * none of the listed addresses belong to this machine. With DNS discovery, it defaults to
- * an address of this machine. The same applies in database mode, where the port defaults to the first free port from 6060.
- * @param voters Target number of servers with DNS discovery or database mode. If there are fewer
- * instances, all of them are servers. Additional instances are standbys. The value
- * configured on the Raft leader applies to the whole cluster.
- * @param zone Name of the machine or availability zone in which this instance runs. With DNS discovery or database mode, the cluster prefers instances in different zones when it promotes
- * standbys to servers.
+ * an address of this machine. The same applies in database mode, where the port defaults
+ * to the first free port from 6060.
+ * @param voters Target number of servers with DNS discovery or database mode. If there
+ * are fewer instances, all of them are servers. Additional instances are standbys. The
+ * value configured on the Raft leader applies to the whole cluster.
+ * @param zone Name of the machine or availability zone in which this instance runs. With
+ * DNS discovery or database mode, the cluster prefers instances in different zones when
+ * it promotes standbys to servers.
  * @param ephemeral Whether an instance permanently loses its data directory when it is
  * removed from DNS, as in a Kubernetes Deployment. If enabled, the remaining instances
  * recover the cluster automatically after a majority of the servers has been removed from
@@ -41,18 +44,20 @@ import org.springframework.util.unit.DataSize;
  * address of an earlier instance can mistake an outdated DNS response for a current one.
  * On Kubernetes, the default is 40 seconds.
  * @param bindAddress Host name or IP address, optionally followed by a port, on which
- * this server listens. With a server list, defaults to this server's listed address. With DNS discovery or database mode, defaults to all network interfaces. Specify a port only if the port in
- * 'submarine.server.addr' or 'submarine.cluster.self' is forwarded to a different port, as with Docker's published
- * ports.
+ * this server listens. With a server list, defaults to this server's listed address. With
+ * DNS discovery or database mode, defaults to all network interfaces. Specify a port only
+ * if the port in 'submarine.server.addr' or 'submarine.cluster.self' is forwarded to a
+ * different port, as with Docker's published ports.
  * @param dataDir Directory in which this server stores its data. It must not be shared
  * with another instance. Defaults to a subdirectory of '${user.home}/.submarine-cluster'.
  * @param restoreFrom Backup file, or data directory of a stopped server, from which a new
  * cluster restores its initial data. Ignored if any listed server already has data. With
- * DNS discovery, all instances must name the same data. In database mode, it applies only to the first bootstrap. The workbench cluster does not
- * inherit this property.
+ * DNS discovery, all instances must name the same data. In database mode, it applies only
+ * to the first bootstrap. The workbench cluster does not inherit this property.
  * @param environment Name of the deployment environment, such as 'production'. Instances
  * with different environment names do not connect to each other. A server records the
- * name in its data directory and does not start if the name changes. In database mode, each environment is a separate cluster with separate data.
+ * name in its data directory and does not start if the name changes. In database mode,
+ * each environment is a separate cluster with separate data.
  * @param untestedJraftVersion Untested JRaft version that you accept at your own risk. A
  * server does not start with an untested version of JRaft on the class path unless this
  * property is set to that version.
@@ -67,7 +72,8 @@ import org.springframework.util.unit.DataSize;
  * @param startupTimeout Maximum time for which calls wait for the cluster while the
  * application is starting, for example in a PostConstruct method or an application
  * runner. The time is measured from the first such call. With DNS discovery, the
- * bootstrap delay is added to it. In database mode, the time that a takeover can take is added. Set to 0 to use only the operation timeout.
+ * bootstrap delay is added to it. In database mode, the time that a takeover can take is
+ * added. Set to 0 to use only the operation timeout.
  * @param onQuorumLoss Behavior while the cluster has no quorum. With 'degrade', local
  * reads still succeed but may return stale data. With 'refuse', all operations are
  * rejected.
@@ -112,12 +118,12 @@ record ClusterProperties(@DefaultValue("true") boolean enabled, @DefaultValue("a
 		@DefaultValue("2m") Duration startupTimeout, @DefaultValue("degrade") OnQuorumLoss onQuorumLoss,
 		@DefaultValue("5s") Duration operationTimeout, @DefaultValue("700ms") Duration electionTimeout,
 		@Nullable Duration stallTimeout, @DefaultValue("3s") Duration heartbeatInterval,
-		@DefaultValue("9s") Duration heartbeatTimeout, @DefaultValue List<String> caches, @DefaultValue Database database, @DefaultValue Member member,
-		@DefaultValue Discovery discovery, @DefaultValue Feed feed, @DefaultValue Server server,
-		@DefaultValue Events events, @DefaultValue Jobs jobs, @DefaultValue Client client,
-		@DefaultValue Metadata metadata, @DefaultValue RetryQueue retryQueue, @DefaultValue Web web,
-		@DefaultValue Sessions sessions, @DefaultValue RateLimits rateLimits, @DefaultValue LocalState localState,
-		@DefaultValue Security security) {
+		@DefaultValue("9s") Duration heartbeatTimeout, @DefaultValue List<String> caches,
+		@DefaultValue Database database, @DefaultValue Member member, @DefaultValue Discovery discovery,
+		@DefaultValue Feed feed, @DefaultValue Server server, @DefaultValue Events events, @DefaultValue Jobs jobs,
+		@DefaultValue Client client, @DefaultValue Metadata metadata, @DefaultValue RetryQueue retryQueue,
+		@DefaultValue Web web, @DefaultValue Sessions sessions, @DefaultValue RateLimits rateLimits,
+		@DefaultValue LocalState localState, @DefaultValue Security security) {
 
 	static final String PREFIX = "submarine.cluster";
 
@@ -142,8 +148,12 @@ record ClusterProperties(@DefaultValue("true") boolean enabled, @DefaultValue("a
 	/**
 	 * Settings for database mode.
 	 *
-	 * @param lease Time for which the cluster keeps working without its database in database mode. After a majority of the servers has crashed, their replacements wait for this time plus two thirds of the heartbeat timeout. Must be between 3 seconds and 1 hour.
-	 * @param initializeSchema Whether a server or standby creates missing tables at startup in database mode. Use 'never' if your migrations create the tables.
+	 * @param lease Time for which the cluster keeps working without its database in
+	 * database mode. After a majority of the servers has crashed, their replacements wait
+	 * for this time plus two thirds of the heartbeat timeout. Must be between 3 seconds
+	 * and 1 hour.
+	 * @param initializeSchema Whether a server or standby creates missing tables at
+	 * startup in database mode. Use 'never' if your migrations create the tables.
 	 */
 	record Database(@DefaultValue("30s") Duration lease, @DefaultValue("always") InitializeSchema initializeSchema) {
 
@@ -389,7 +399,8 @@ record ClusterProperties(@DefaultValue("true") boolean enabled, @DefaultValue("a
 	 * @param mode How instances authenticate each other. Use 'mtls' for mutual TLS,
 	 * 'secret' for a shared secret, or 'none' to disable authentication. With 'auto',
 	 * mutual TLS is used if certificates are configured, and otherwise a shared secret if
-	 * one is configured. In database mode, the secret defaults to a generated secret that is stored in the database. All instances must use the same method.
+	 * one is configured. In database mode, the secret defaults to a generated secret that
+	 * is stored in the database. All instances must use the same method.
 	 * @param secret Shared secrets with which instances authenticate each other. Each
 	 * secret must have at least 16 characters, all from the standard or URL-safe Base64
 	 * alphabet. Two instances can connect if they have at least one secret in common.
@@ -419,7 +430,8 @@ record ClusterProperties(@DefaultValue("true") boolean enabled, @DefaultValue("a
 		 * instance and the trusted certificate authorities.
 		 * @param serverNames Host names that identify a certificate as belonging to a
 		 * server, such as '*.example.com'. Defaults to each server's host in the server
-		 * list, or to the DNS name when DNS discovery is used. Required for mutual TLS in database mode.
+		 * list, or to the DNS name when DNS discovery is used. Required for mutual TLS in
+		 * database mode.
 		 */
 		record Ssl(@Nullable String bundle, @DefaultValue List<String> serverNames) {
 

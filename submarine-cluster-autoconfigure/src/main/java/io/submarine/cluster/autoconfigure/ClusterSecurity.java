@@ -35,11 +35,13 @@ final class ClusterSecurity {
 	private final @Nullable SslBundles bundles;
 
 	/**
-	 * Supplies the secret from the database, or is {@code null} unless database mode is used.
+	 * Supplies the secret from the database, or is {@code null} unless database mode is
+	 * used.
 	 */
 	private final @Nullable Supplier<List<String>> generated;
 
-	ClusterSecurity(ClusterName name, ClusterProperties.Security properties, @Nullable SslBundles bundles, @Nullable Supplier<List<String>> generated) {
+	ClusterSecurity(ClusterName name, ClusterProperties.Security properties, @Nullable SslBundles bundles,
+			@Nullable Supplier<List<String>> generated) {
 		this.generated = generated;
 		this.name = name;
 		this.properties = properties;
@@ -57,8 +59,10 @@ final class ClusterSecurity {
 		}
 		if (this.generated != null && !secret && mode != Mode.NONE) {
 			checkJava(Runtime.version());
-			log.info("The instances of cluster '{}' authenticate each other with a generated secret from the table "
-					+ "submarine_cluster. If dumps of the database are shared, set {} instead.", this.name.cluster(), property("secret"));
+			log.info(
+					"The instances of cluster '{}' authenticate each other with a generated secret from the table "
+							+ "submarine_cluster. If dumps of the database are shared, set {} instead.",
+					this.name.cluster(), property("secret"));
 			return new SharedSecret(this.generated);
 		}
 		if (mode == Mode.SECRET || (mode == Mode.AUTO && secret)) {
@@ -120,8 +124,10 @@ final class ClusterSecurity {
 	private ServerNames names(List<ServerAddress> servers, boolean dnsDiscovery) {
 		List<String> configured = this.properties.ssl().serverNames();
 		if (configured.isEmpty() && this.generated != null) {
-			throw new ClusterStartException(("Mutual TLS in database mode requires %s, because there is no server list or DNS name "
-					+ "that identifies the certificates of servers.").formatted(property("ssl.server-names")),
+			throw new ClusterStartException(
+					("Mutual TLS in database mode requires %s, because there is no server list or DNS name "
+							+ "that identifies the certificates of servers.")
+						.formatted(property("ssl.server-names")),
 					"Set the property to a subject alternative name that the certificates of all servers and standbys contain.");
 		}
 		return configured.isEmpty() ? new ServerNames(servers.stream().map(ServerAddress::host).toList(), dnsDiscovery)

@@ -72,7 +72,11 @@ final class DataDirectoryChoice implements AutoCloseable {
 					: claim(embedded(defaultRoot(name.cluster()), application), application);
 		}
 		if (role.database() != null) {
-			return firstFree((configured != null) ? configured.resolve(name.cluster()) : defaultRoot(name.cluster()).resolve("database-" + fileName(DatabaseMode.qualifiedName(role, properties))), configured != null);
+			return firstFree(
+					(configured != null) ? configured.resolve(name.cluster())
+							: defaultRoot(name.cluster())
+								.resolve("database-" + fileName(DatabaseMode.qualifiedName(role, properties))),
+					configured != null);
 		}
 		if (role.dnsDiscovery()) {
 			return new DataDirectoryChoice(
@@ -97,8 +101,8 @@ final class DataDirectoryChoice implements AutoCloseable {
 	/**
 	 * Claims the given directory for database mode, or the first numbered sibling that no
 	 * running instance uses. The lock files are outside the directories, whose content a
-	 * takeover replaces. Containers often have no writable home directory, in which case a
-	 * temporary directory is sufficient, because the database stores the backups.
+	 * takeover replaces. Containers often have no writable home directory, in which case
+	 * a temporary directory is sufficient, because the database stores the backups.
 	 */
 	private static DataDirectoryChoice firstFree(Path preferred, boolean configured) {
 		try {
@@ -118,8 +122,10 @@ final class DataDirectoryChoice implements AutoCloseable {
 			if (!configured) {
 				try {
 					Path temporary = Files.createTempDirectory("submarine-cluster-");
-					log.warn("The default data directory {} is not writable, so this instance uses the temporary directory "
-							+ "{}. To keep its copy of the data after a crash, set submarine.cluster.data-dir.", preferred, temporary);
+					log.warn(
+							"The default data directory {} is not writable, so this instance uses the temporary directory "
+									+ "{}. To keep its copy of the data after a crash, set submarine.cluster.data-dir.",
+							preferred, temporary);
 					return new DataDirectoryChoice(temporary, null, true);
 				}
 				catch (IOException second) {

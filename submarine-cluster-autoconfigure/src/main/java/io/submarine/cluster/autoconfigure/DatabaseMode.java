@@ -47,31 +47,40 @@ final class DatabaseMode {
 	}
 
 	/**
-	 * Creates the poller without accessing the database. Returns {@code null} in the other
-	 * modes.
+	 * Creates the poller without accessing the database. Returns {@code null} in the
+	 * other modes.
 	 */
-	static @Nullable RegistryPoller poller(ClusterName name, ProcessRole role, ClusterProperties properties, ConfigurableApplicationContext context) {
+	static @Nullable RegistryPoller poller(ClusterName name, ProcessRole role, ClusterProperties properties,
+			ConfigurableApplicationContext context) {
 		if (role.database() == null) {
 			return null;
 		}
 		Duration lease = properties.database().lease();
 		if (lease.compareTo(MIN_LEASE) < 0 || lease.compareTo(MAX_LEASE) > 0) {
-			throw new ClusterStartException("%s is %s, but it must be between 3 seconds and 1 hour.".formatted(name.property("database.lease"), lease),
-					"Specify a duration with a unit, such as '30s'.");
+			throw new ClusterStartException("%s is %s, but it must be between 3 seconds and 1 hour."
+				.formatted(name.property("database.lease"), lease), "Specify a duration with a unit, such as '30s'.");
 		}
 		String key = name.cluster() + "/" + qualifiedName(role, properties);
 		if (key.length() > JdbcRegistry.MAX_NAME_LENGTH) {
-			throw new ClusterStartException("The name '%s' of the cluster's rows is longer than %s characters.".formatted(key, JdbcRegistry.MAX_NAME_LENGTH),
+			throw new ClusterStartException(
+					"The name '%s' of the cluster's rows is longer than %s characters.".formatted(key,
+							JdbcRegistry.MAX_NAME_LENGTH),
 					"Shorten the name in %s or %s.".formatted(name.addressProperty(), name.property("environment")));
 		}
 		if (role.server() && properties.environment() == null) {
-			log.info("Every application that uses this database with database:{} joins cluster '{}', including one on a "
-					+ "developer's machine. To keep them apart, set {} in your deployment before it stores data.", role.database(), name.cluster(), name.property("environment"));
+			log.info(
+					"Every application that uses this database with database:{} joins cluster '{}', including one on a "
+							+ "developer's machine. To keep them apart, set {} in your deployment before it stores data.",
+					role.database(), name.cluster(), name.property("environment"));
 		}
-		Access access = (properties.database().initializeSchema() == ClusterProperties.Database.InitializeSchema.ALWAYS) ? Access.CREATE : Access.WRITE;
+		Access access = (properties.database().initializeSchema() == ClusterProperties.Database.InitializeSchema.ALWAYS)
+				? Access.CREATE : Access.WRITE;
 		ApplicationDatabase database = new ApplicationDatabase(name, context);
-		return new RegistryPoller(new DatabaseSettings(name.cluster(), role.self(), LocalAddresses.hostName(), lease, LockTrust.of(properties.heartbeatTimeout())),
-				new JdbcRegistry(key, role.server() ? access : Access.READ, database::dataSource, database::runInitializers));
+		return new RegistryPoller(
+				new DatabaseSettings(name.cluster(), role.self(), LocalAddresses.hostName(), lease,
+						LockTrust.of(properties.heartbeatTimeout())),
+				new JdbcRegistry(key, role.server() ? access : Access.READ, database::dataSource,
+						database::runInitializers));
 	}
 
 	/**
@@ -82,8 +91,8 @@ final class DatabaseMode {
 	}
 
 	/**
-	 * Supplies the secret from the cluster row. Until the row has been read, the result is
-	 * a random secret that nobody else knows.
+	 * Supplies the secret from the cluster row. Until the row has been read, the result
+	 * is a random secret that nobody else knows.
 	 */
 	static Supplier<List<String>> generatedSecret(RegistryPoller poller) {
 		String unknown = UUID.randomUUID().toString();
@@ -96,9 +105,11 @@ final class DatabaseMode {
 	/**
 	 * Returns the role with the first free port, unless a port is configured.
 	 */
-	static ProcessRole withFreePort(ClusterName name, ProcessRole role, ClusterProperties properties, ClusterCloser closer) {
+	static ProcessRole withFreePort(ClusterName name, ProcessRole role, ClusterProperties properties,
+			ClusterCloser closer) {
 		ServerAddress self = role.self();
-		if (role.database() == null || self == null || InstanceRole.configuredPort(name, properties.self(), properties.bindAddress()) != null) {
+		if (role.database() == null || self == null
+				|| InstanceRole.configuredPort(name, properties.self(), properties.bindAddress()) != null) {
 			return role;
 		}
 		String host = Objects.requireNonNullElse(role.bindAddress(), self.host());
@@ -112,12 +123,14 @@ final class DatabaseMode {
 	}
 
 	/**
-	 * Reserves a port with a lock file. The server opens the port much later and closes it
-	 * during a takeover, so two instances on one machine could otherwise choose the same port.
+	 * Reserves a port with a lock file. The server opens the port much later and closes
+	 * it during a takeover, so two instances on one machine could otherwise choose the
+	 * same port.
 	 */
 	private static boolean claim(String host, int port, ClusterCloser closer) {
 		try {
-			LockFile lock = LockFile.tryLock(Path.of(System.getProperty("java.io.tmpdir")), "submarine-cluster-port-" + port);
+			LockFile lock = LockFile.tryLock(Path.of(System.getProperty("java.io.tmpdir")),
+					"submarine-cluster-port-" + port);
 			if (lock == null) {
 				return false;
 			}
@@ -152,7 +165,9 @@ final class DatabaseMode {
 		@Override
 		public void registerHints(RuntimeHints hints, @Nullable ClassLoader classLoader) {
 			hints.resources().registerPattern("io/submarine/cluster/jdbc/*");
-			hints.reflection().registerTypeIfPresent(classLoader, "com.zaxxer.hikari.HikariConfig", MemberCategory.ACCESS_DECLARED_FIELDS);
+			hints.reflection()
+				.registerTypeIfPresent(classLoader, "com.zaxxer.hikari.HikariConfig",
+						MemberCategory.ACCESS_DECLARED_FIELDS);
 			Stream.of("com.zaxxer.hikari.util.Credentials", "org.springframework.jdbc.datasource.DelegatingDataSource")
 				.forEach((type) -> hints.reflection().registerTypeIfPresent(classLoader, type));
 		}

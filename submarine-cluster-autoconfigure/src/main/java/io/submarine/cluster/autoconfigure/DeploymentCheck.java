@@ -61,8 +61,8 @@ final class DeploymentCheck {
 							+ "clusters could form and one of them would lose its data.")
 						.formatted(name.addressProperty()),
 					("Run three servers on machines with fixed addresses, and list them in %s. If the application has a "
-+ "relational database, you can set that property to 'database:<name>' instead."
-+ " If you maintain a "
+							+ "relational database, you can set that property to 'database:<name>' instead."
+							+ " If you maintain a "
 							+ "DNS name that always lists every running task, you can disable this check by setting "
 							+ "spring.main.cloud-platform=none.")
 						.formatted(name.addressProperty()));

@@ -69,8 +69,9 @@ final class EngineSettings {
 		this.role = role;
 		this.properties = properties;
 		this.options = options;
-		this.security = new ClusterSecurity(name, properties.security(), bundles, (database != null) ? DatabaseMode.generatedSecret(database) : null).decide(servers(), role.dnsDiscovery(),
-				role.server() ? bind(self()) : null);
+		this.security = new ClusterSecurity(name, properties.security(), bundles,
+				(database != null) ? DatabaseMode.generatedSecret(database) : null)
+			.decide(servers(), role.dnsDiscovery(), role.server() ? bind(self()) : null);
 	}
 
 	/**
@@ -140,7 +141,8 @@ final class EngineSettings {
 						.formatted(this.name.property("restore-from"), backup));
 		}
 		if (this.database != null) {
-			return InstanceSettings.ofDatabase(this.database, this.properties.voters(), Objects.requireNonNullElse(this.properties.zone(), ""), this.properties.heartbeatTimeout());
+			return InstanceSettings.ofDatabase(this.database, this.properties.voters(),
+					Objects.requireNonNullElse(this.properties.zone(), ""), this.properties.heartbeatTimeout());
 		}
 		ServerAddress dnsName = Objects.requireNonNull(this.role.name());
 		return new InstanceSettings(dnsName, this.properties.voters(),
@@ -159,9 +161,10 @@ final class EngineSettings {
 	}
 
 	private ClientSettings client(String memberName) {
-		return checked(() -> new ClientSettings(this.role.cluster(), memberName, firstServers(), (this.database != null) ? DatabaseSettings.NAME : this.role.name(),
-				this.properties.operationTimeout(), this.options.sessionTimeout, this.properties.client().maxPending(),
-				ClientSettings.STATUS_INTERVAL, ClientSettings.MAX_BACK_OFF, this.options.watchThreads, retryQueue(),
+		return checked(() -> new ClientSettings(this.role.cluster(), memberName, firstServers(),
+				(this.database != null) ? DatabaseSettings.NAME : this.role.name(), this.properties.operationTimeout(),
+				this.options.sessionTimeout, this.properties.client().maxPending(), ClientSettings.STATUS_INTERVAL,
+				ClientSettings.MAX_BACK_OFF, this.options.watchThreads, retryQueue(),
 				this.properties.onQuorumLoss() == OnQuorumLoss.DEGRADE, this.database));
 	}
 

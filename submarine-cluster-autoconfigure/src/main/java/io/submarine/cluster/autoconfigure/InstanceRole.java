@@ -20,17 +20,18 @@ import org.springframework.boot.cloud.CloudPlatform;
 import org.springframework.core.env.Environment;
 
 /**
- * Determines the role and address of this instance with DNS discovery and in database mode. Unless it
- * is configured as a client, the instance gets the server role, which here means that it
- * is either a server or a standby. {@link ProcessRoleResolver} handles server lists.
+ * Determines the role and address of this instance with DNS discovery and in database
+ * mode. Unless it is configured as a client, the instance gets the server role, which
+ * here means that it is either a server or a standby. {@link ProcessRoleResolver} handles
+ * server lists.
  */
 final class InstanceRole {
 
 	private static final Logger log = LoggerFactory.getLogger(InstanceRole.class);
 
 	/**
-	 * Addresses that are reserved for documentation, and are therefore reached through the
-	 * default route. No packet is sent to them.
+	 * Addresses that are reserved for documentation, and are therefore reached through
+	 * the default route. No packet is sent to them.
 	 */
 	private static final List<String> REMOTE = List.of("203.0.113.1", "2001:db8::1");
 
@@ -57,21 +58,27 @@ final class InstanceRole {
 	ProcessRole resolveInDatabaseMode(String database, Role role, @Nullable String self, @Nullable String bindAddress) {
 		List<ServerAddress> servers = List.of(DatabaseSettings.NAME);
 		if (role == Role.CLIENT) {
-			return new ProcessRole(this.name.cluster(), servers, false, null, null, false, "%s is 'client'".formatted(this.name.property("role")), false, database);
+			return new ProcessRole(this.name.cluster(), servers, false, null, null, false,
+					"%s is 'client'".formatted(this.name.property("role")), false, database);
 		}
-		ServerAddress own = new ServerAddress(advertisedHost(self, bindAddress), Objects.requireNonNullElse(configuredPort(this.name, self, bindAddress), ServerAddress.DEFAULT_PORT));
+		ServerAddress own = new ServerAddress(advertisedHost(self, bindAddress),
+				Objects.requireNonNullElse(configuredPort(this.name, self, bindAddress), ServerAddress.DEFAULT_PORT));
 		String bind = (bindAddress != null || this.local.isLoopback(own.host())) ? bindAddress : "0.0.0.0";
-		return new ProcessRole(this.name.cluster(), servers, false, own, bind, true, "it discovers the other instances through the database", false, database);
+		return new ProcessRole(this.name.cluster(), servers, false, own, bind, true,
+				"it discovers the other instances through the database", false, database);
 	}
 
 	private String advertisedHost(@Nullable String self, @Nullable String bindAddress) {
 		if (self == null) {
-			ServerAddress bind = (bindAddress != null) ? ServerAddresses.parse(this.name.property("bind-address"), bindAddress) : null;
+			ServerAddress bind = (bindAddress != null)
+					? ServerAddresses.parse(this.name.property("bind-address"), bindAddress) : null;
 			return (bind != null && !isWildcard(bind)) ? bind.host() : detectHost();
 		}
 		ServerAddress own = ServerAddresses.parse(this.name.property("self"), self);
 		if (isWildcard(own)) {
-			throw new ClusterStartException("%s is the wildcard address %s, which does not identify a single instance.".formatted(this.name.property("self"), own.host()),
+			throw new ClusterStartException(
+					"%s is the wildcard address %s, which does not identify a single instance."
+						.formatted(this.name.property("self"), own.host()),
 					"Set the property to the address at which other instances reach this instance, or remove it.");
 		}
 		return own.host();
@@ -85,16 +92,23 @@ final class InstanceRole {
 		if (self != null && hasPort(self)) {
 			return ServerAddresses.parse(name.property("self"), self).port();
 		}
-		return (bindAddress != null && hasPort(bindAddress)) ? ServerAddresses.parse(name.property("bind-address"), bindAddress).port() : null;
+		return (bindAddress != null && hasPort(bindAddress))
+				? ServerAddresses.parse(name.property("bind-address"), bindAddress).port() : null;
 	}
 
 	/**
 	 * Detects the address of this machine without knowing any other instance. A machine
-	 * without a network uses the loopback address, because its database must be local too.
+	 * without a network uses the loopback address, because its database must be local
+	 * too.
 	 */
 	String detectHost() {
-		return Stream.of(this.local.addresses(LocalAddresses.hostName()), List.of(this.local.sourceAddress(REMOTE, ServerAddress.DEFAULT_PORT)), this.local.describe())
-			.flatMap(List::stream).filter(this::isReachable).findFirst().orElse("127.0.0.1");
+		return Stream
+			.of(this.local.addresses(LocalAddresses.hostName()),
+					List.of(this.local.sourceAddress(REMOTE, ServerAddress.DEFAULT_PORT)), this.local.describe())
+			.flatMap(List::stream)
+			.filter(this::isReachable)
+			.findFirst()
+			.orElse("127.0.0.1");
 	}
 
 	private ServerAddress configured(ServerAddress dnsName, String self) {
@@ -210,10 +224,14 @@ final class InstanceRole {
 	 */
 	static void warnOfMistakes(ClusterName name, ProcessRole role, ClusterProperties properties,
 			Environment environment) {
-		List<String> ignored = ((role.database() != null) ? Stream.of("ephemeral", "bootstrap-delay") : Stream.of("database.lease", "database.initialize-schema"))
-			.map(name::property).filter(environment::containsProperty).toList();
+		List<String> ignored = ((role.database() != null) ? Stream.of("ephemeral", "bootstrap-delay")
+				: Stream.of("database.lease", "database.initialize-schema"))
+			.map(name::property)
+			.filter(environment::containsProperty)
+			.toList();
 		if (!ignored.isEmpty() && !role.embedded()) {
-			log.warn("Ignoring {} because {} does not select {}.", String.join(" and ", ignored), name.addressProperty(), (role.database() != null) ? "DNS discovery" : "database mode");
+			log.warn("Ignoring {} because {} does not select {}.", String.join(" and ", ignored),
+					name.addressProperty(), (role.database() != null) ? "DNS discovery" : "database mode");
 		}
 		if (!role.discovers()) {
 			List<String> unused = Stream.of("voters", "zone", "ephemeral", "bootstrap-delay")

@@ -156,7 +156,10 @@ final class LocalMember implements ClusterRegistration.Registrant {
 
 	private String host() {
 		String host = this.member.host();
-		return (host != null) ? host : webHost().orElseGet(() -> (this.role.database() != null) ? new InstanceRole(this.name, LocalAddresses.ofThisMachine()).detectHost() : LocalAddresses.towards(this.role.servers()));
+		return (host != null) ? host
+				: webHost().orElseGet(() -> (this.role.database() != null)
+						? new InstanceRole(this.name, LocalAddresses.ofThisMachine()).detectHost()
+						: LocalAddresses.towards(this.role.servers()));
 	}
 
 	/**

@@ -86,25 +86,27 @@ final class ProcessRoleResolver {
 				properties.dataDir(), properties.bindAddress());
 		Map<List<?>, ProcessRole> decided = DECIDED.computeIfAbsent(environment, (key) -> new ConcurrentHashMap<>());
 		if (database != null) {
-			return decided.computeIfAbsent(inputs, (key) -> new InstanceRole(name, LocalAddresses.ofThisMachine()).resolveInDatabaseMode(database, properties.role(), properties.self(), properties.bindAddress()));
+			return decided.computeIfAbsent(inputs, (key) -> new InstanceRole(name, LocalAddresses.ofThisMachine())
+				.resolveInDatabaseMode(database, properties.role(), properties.self(), properties.bindAddress()));
 		}
-		return decided.computeIfAbsent(inputs,
-					(key) -> dnsDiscovery
-							? new InstanceRole(name, LocalAddresses.ofThisMachine()).resolve(servers.get(0),
-									properties.role(), properties.self(), properties.bindAddress())
-							: new ProcessRoleResolver(name, LocalAddresses.ofThisMachine(), properties.dataDir(),
-									properties.bindAddress(), NAME_TIMEOUT)
-								.resolve(servers, properties.role(), properties.self()));
+		return decided.computeIfAbsent(inputs, (key) -> dnsDiscovery
+				? new InstanceRole(name, LocalAddresses.ofThisMachine()).resolve(servers.get(0), properties.role(),
+						properties.self(), properties.bindAddress())
+				: new ProcessRoleResolver(name, LocalAddresses.ofThisMachine(), properties.dataDir(),
+						properties.bindAddress(), NAME_TIMEOUT)
+					.resolve(servers, properties.role(), properties.self()));
 	}
 
 	/**
-	 * Resolves the role for the creation of the cluster. In database mode, this reserves a
-	 * free port, which later calls of {@link #roleIn} also return.
+	 * Resolves the role for the creation of the cluster. In database mode, this reserves
+	 * a free port, which later calls of {@link #roleIn} also return.
 	 */
-	static ProcessRole claimRoleIn(ClusterName name, Environment environment, ClusterProperties properties, ClusterCloser closer) {
+	static ProcessRole claimRoleIn(ClusterName name, Environment environment, ClusterProperties properties,
+			ClusterCloser closer) {
 		ProcessRole preferred = roleIn(name, environment, properties);
 		ProcessRole claimed = DatabaseMode.withFreePort(name, preferred, properties, closer);
-		Objects.requireNonNull(DECIDED.get(environment)).replaceAll((inputs, role) -> role.equals(preferred) ? claimed : role);
+		Objects.requireNonNull(DECIDED.get(environment))
+			.replaceAll((inputs, role) -> role.equals(preferred) ? claimed : role);
 		return claimed;
 	}
 

@@ -61,8 +61,10 @@ final class ServerAddresses {
 		String name = text.substring(DATABASE.length()).strip();
 		if (listed.size() > 1 || !name.matches("[\\w.-]+")) {
 			// The value may be a JDBC URL that contains a password.
-			throw new ClusterStartException(("%s is '%s', but database mode requires a single name that consists of letters, digits, "
-					+ "'.', '_' and '-'.").formatted(property, text.replaceFirst("(//|[?;]).*", "$1...")),
+			throw new ClusterStartException(
+					("%s is '%s', but database mode requires a single name that consists of letters, digits, "
+							+ "'.', '_' and '-'.")
+						.formatted(property, text.replaceFirst("(//|[?;]).*", "$1...")),
 					"Specify a name for the cluster, such as 'database:shop'. The cluster connects to the database of "
 							+ "the application's DataSource.");
 		}

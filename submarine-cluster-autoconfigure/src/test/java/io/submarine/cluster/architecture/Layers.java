@@ -68,11 +68,12 @@ final class Layers {
 					plus(API, "internal.node", "internal.lock", "internal.job", "internal.protocol",
 							"internal.discovery")),
 			entry("internal.node",
-					plus(API, DATABASE, "internal.protocol", "internal.client", "internal.discovery", "internal.event", "internal.lock",
-							"internal.job", "internal.quota", "internal.registration", "internal.server",
-							"internal.transport")),
+					plus(API, DATABASE, "internal.protocol", "internal.client", "internal.discovery", "internal.event",
+							"internal.lock", "internal.job", "internal.quota", "internal.registration",
+							"internal.server", "internal.transport")),
 			entry("internal.quota", plus(ENGINE, ROOT, "internal.feed")), entry("internal.protocol", Set.of(ROOT)),
-			entry("internal.state", Set.of(ROOT, "internal.protocol")), entry("internal.security", Set.of(ROOT)), entry(DATABASE, Set.of(ROOT, "internal.protocol", "internal.state")),
+			entry("internal.state", Set.of(ROOT, "internal.protocol")), entry("internal.security", Set.of(ROOT)),
+			entry(DATABASE, Set.of(ROOT, "internal.protocol", "internal.state")),
 			entry("internal.transport.guard", Set.of(ROOT, "internal.security")),
 			entry("internal.transport",
 					Set.of(ROOT, "internal.protocol", "internal.security", "internal.transport.guard")),
@@ -81,7 +82,8 @@ final class Layers {
 							"internal.transport.guard")),
 			entry("internal.client.retry", Set.of(ROOT, "internal.protocol", "internal.file")),
 			entry("internal.client",
-					Set.of(ROOT, "internal.protocol", "internal.transport", "internal.client.retry", "internal.lease", DATABASE)),
+					Set.of(ROOT, "internal.protocol", "internal.transport", "internal.client.retry", "internal.lease",
+							DATABASE)),
 			entry("internal.classpath", Set.of()), entry("internal.file", Set.of()), entry("internal.lease", Set.of()),
 			entry("internal.server.storage",
 					Set.of(ROOT, "internal.protocol", "internal.file", "internal.state", "internal.transport.raft")),
@@ -99,7 +101,8 @@ final class Layers {
 							"internal.transport.guard", "internal.transport.raft", "internal.server.storage",
 							"internal.server.raft", "internal.server.write", "internal.server.read",
 							"internal.server.liveness", "internal.server.voters", DATABASE)),
-			entry("internal.jdbc", Set.of(ROOT, DATABASE, "internal.node")), entry("internal.registration", plus(ENGINE, ROOT)));
+			entry("internal.jdbc", Set.of(ROOT, DATABASE, "internal.node")),
+			entry("internal.registration", plus(ENGINE, ROOT)));
 
 	private final String base;
 

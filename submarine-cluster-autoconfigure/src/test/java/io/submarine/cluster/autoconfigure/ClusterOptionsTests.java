@@ -79,8 +79,8 @@ class ClusterOptionsTests {
 		ClusterProperties properties = name.bind(environment);
 		ClusterOptions options = new ClusterOptions(name.cluster());
 		customizer.customize(options);
-		return new EngineSettings(name, ProcessRoleResolver.roleIn(name, environment, properties), properties, options, null,
-				null)
+		return new EngineSettings(name, ProcessRoleResolver.roleIn(name, environment, properties), properties, options,
+				null, null)
 			.node(Path.of("target"), "client", Duration.ofSeconds(30));
 	}
 

@@ -102,7 +102,9 @@ class DatabaseModeApplicationTests {
 			await().atMost(LIMIT).until(() -> node(second).view().peers().size() == 2);
 			assertThat(node(first).raftServer().dataDirectory()).hasFileName("database-shop");
 			assertThat(node(second).raftServer().dataDirectory()).hasFileName("database-shop+2");
-			assertThatIllegalStateException().isThrownBy(() -> node(first).raftServer().recover(List.of(node(second).raftServer().address()))).withMessageContaining("database");
+			assertThatIllegalStateException()
+				.isThrownBy(() -> node(first).raftServer().recover(List.of(node(second).raftServer().address())))
+				.withMessageContaining("database");
 		}));
 		assertThat(log).doesNotContain("DNS", "database.invalid", "ERROR", column("secret", String.class));
 	}
@@ -128,7 +130,8 @@ class DatabaseModeApplicationTests {
 		String secret = "submarine.cluster.security.secret=" + UUID.randomUUID();
 		instance().withPropertyValues(secret).run((server) -> {
 			client().withPropertyValues(secret).run(DatabaseModeApplicationTests::write);
-			client().withPropertyValues("submarine.cluster.await-quorum=30s").run((client) -> assertThat(client).getFailure().hasStackTraceContaining("no shared secret in common"));
+			client().withPropertyValues("submarine.cluster.await-quorum=30s")
+				.run((client) -> assertThat(client).getFailure().hasStackTraceContaining("no shared secret in common"));
 		});
 	}
 
@@ -140,7 +143,8 @@ class DatabaseModeApplicationTests {
 		});
 		this.admin.update("UPDATE submarine_cluster SET released_at = NULL, idle_ms = 0, lease_ms = 6000");
 		try (ServerSocket dead = new ServerSocket(FreePorts.next(), 1, InetAddress.getLoopbackAddress())) {
-			this.admin.update("INSERT INTO submarine_instance VALUES ('submarine-server/shop', 1, ?, 'host', 1, ?)", "127.0.0.1:" + dead.getLocalPort(), LogPosition.NONE.toString());
+			this.admin.update("INSERT INTO submarine_instance VALUES ('submarine-server/shop', 1, ?, 'host', 1, ?)",
+					"127.0.0.1:" + dead.getLocalPort(), LogPosition.NONE.toString());
 			instance().run((context) -> {
 				assertThat(node(context).status()).isEqualTo(ClusterStatus.AVAILABLE);
 				assertThat(health(context).get("possibleDataLoss")).asString().contains("restored the state of");
@@ -156,14 +160,16 @@ class DatabaseModeApplicationTests {
 	@Test
 	void leaseIsRenewedInTheConfiguredSchemaWhileThePoolIsExhausted() {
 		this.admin.execute("CREATE SCHEMA shop");
-		instance().withPropertyValues("spring.datasource.hikari.maximum-pool-size=1", "spring.datasource.hikari.schema=shop").run((context) -> {
-			HikariDataSource pool = context.getBean(HikariDataSource.class);
-			try (Connection only = pool.getConnection()) {
-				awaitRenewals(only.getSchema());
-				write(context);
-			}
-			assertThat(pool.getDataSourceProperties()).isEmpty();
-		});
+		instance()
+			.withPropertyValues("spring.datasource.hikari.maximum-pool-size=1", "spring.datasource.hikari.schema=shop")
+			.run((context) -> {
+				HikariDataSource pool = context.getBean(HikariDataSource.class);
+				try (Connection only = pool.getConnection()) {
+					awaitRenewals(only.getSchema());
+					write(context);
+				}
+				assertThat(pool.getDataSourceProperties()).isEmpty();
+			});
 	}
 
 	@Test
@@ -177,9 +183,12 @@ class DatabaseModeApplicationTests {
 			this.admin.execute("ALTER USER rotating PASSWORD 'second'");
 			awaitRenewals("public");
 			this.admin.execute("SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE usename = 'rotating'");
-			await().atMost(LIMIT).until(() -> String.valueOf(health(context).get("databaseProblem")).contains("rejected the login"));
+			await().atMost(LIMIT)
+				.until(() -> String.valueOf(health(context).get("databaseProblem")).contains("rejected the login"));
 			pool.getHikariConfigMXBean().setPassword("second");
-			await().atMost(LIMIT).until(() -> !health(context).containsKey("databaseProblem") && node(context).status() == ClusterStatus.AVAILABLE);
+			await().atMost(LIMIT)
+				.until(() -> !health(context).containsKey("databaseProblem")
+						&& node(context).status() == ClusterStatus.AVAILABLE);
 			assertThat(DriverManager.getLoginTimeout()).isEqualTo(loginTimeout);
 			assertThat(meters.getMeters()).isEmpty();
 			write(context);
@@ -201,7 +210,9 @@ class DatabaseModeApplicationTests {
 
 	@Test
 	void sharedDataSourceOutlivesTheFinalBackup(CapturedOutput log) {
-		instance().withBean(LateWriter.class).withBean(ClosingDataSource.class, () -> new ClosingDataSource(this.url)).run((context) -> assertThat(log).contains("shares the connections of its DataSource"));
+		instance().withBean(LateWriter.class)
+			.withBean(ClosingDataSource.class, () -> new ClosingDataSource(this.url))
+			.run((context) -> assertThat(log).contains("shares the connections of its DataSource"));
 		assertThat(column("released_at", String.class)).isNotNull();
 		instance().run((context) -> {
 			assertWritten(context);
@@ -212,7 +223,9 @@ class DatabaseModeApplicationTests {
 	@Test
 	void firstCallInATransactionDoesNotCommitThatTransaction() {
 		this.admin.execute("CREATE TABLE orders (id INT)");
-		instance().withBean(DataSource.class, () -> new TransactionAwareDataSourceProxy(this.admin.getDataSource())).withBean(TransactionalWriter.class).run((context) -> assertThat(context).hasNotFailed());
+		instance().withBean(DataSource.class, () -> new TransactionAwareDataSourceProxy(this.admin.getDataSource()))
+			.withBean(TransactionalWriter.class)
+			.run((context) -> assertThat(context).hasNotFailed());
 		assertThat(this.admin.queryForList("SELECT * FROM orders")).isEmpty();
 	}
 
@@ -239,18 +252,29 @@ class DatabaseModeApplicationTests {
 			assertWritten(context);
 			node(context).metadata().put("written", false);
 		});
-		instance().withPropertyValues(staging).run((context) -> assertThat(node(context).metadata().get("written", Boolean.class)).contains(false));
-		assertThat(this.admin.queryForList("SELECT name FROM submarine_cluster", String.class)).containsExactlyInAnyOrder("submarine-server/shop", "submarine-server/shop/staging");
+		instance().withPropertyValues(staging)
+			.run((context) -> assertThat(node(context).metadata().get("written", Boolean.class)).contains(false));
+		assertThat(this.admin.queryForList("SELECT name FROM submarine_cluster", String.class))
+			.containsExactlyInAnyOrder("submarine-server/shop", "submarine-server/shop/staging");
 	}
 
 	@Test
 	void unusableDatabaseFailsTheStartup() {
-		Map.of("lacks a privilege", user("guest", "SELECT"), "does not exist", new String[] { "submarine.cluster.database.initialize-schema=never" }, "is read-only", new String[] { "spring.datasource.url=" + this.url + "&options=-c%20default_transaction_read_only=on" }, "is unreachable", new String[] { "spring.datasource.url=jdbc:postgresql://127.0.0.1:" + FreePorts.next() + "/shop" })
-			.forEach((cause, properties) -> instance().withPropertyValues(properties).run((context) -> assertThat(new ClusterFailureAnalyzer().analyze(context.getStartupFailure()).getDescription()).contains(cause)));
+		Map.of("lacks a privilege", user("guest", "SELECT"), "does not exist",
+				new String[] { "submarine.cluster.database.initialize-schema=never" }, "is read-only",
+				new String[] { "spring.datasource.url=" + this.url + "&options=-c%20default_transaction_read_only=on" },
+				"is unreachable",
+				new String[] { "spring.datasource.url=jdbc:postgresql://127.0.0.1:" + FreePorts.next() + "/shop" })
+			.forEach((cause, properties) -> instance().withPropertyValues(properties)
+				.run((context) -> assertThat(
+						new ClusterFailureAnalyzer().analyze(context.getStartupFailure()).getDescription())
+					.contains(cause)));
 	}
 
 	private ApplicationContextRunner application() {
-		return new ApplicationContextRunner().withConfiguration(AutoConfigurations.of(ClusterAutoConfiguration.class, DataSourceAutoConfiguration.class)).withPropertyValues("submarine.server.addr=database:shop", "spring.datasource.url=" + this.url);
+		return new ApplicationContextRunner()
+			.withConfiguration(AutoConfigurations.of(ClusterAutoConfiguration.class, DataSourceAutoConfiguration.class))
+			.withPropertyValues("submarine.server.addr=database:shop", "spring.datasource.url=" + this.url);
 	}
 
 	/**
@@ -258,7 +282,10 @@ class DatabaseModeApplicationTests {
 	 */
 	private ApplicationContextRunner instance() {
 		int port = FreePorts.next();
-		return application().withPropertyValues("submarine.cluster.self=127.0.0.1:" + port, "submarine.cluster.data-dir=" + this.directory.resolve("data-" + port), "submarine.cluster.database.lease=5s", "submarine.cluster.heartbeat-interval=1s", "submarine.cluster.heartbeat-timeout=3s", "submarine.cluster.operation-timeout=30s");
+		return application().withPropertyValues("submarine.cluster.self=127.0.0.1:" + port,
+				"submarine.cluster.data-dir=" + this.directory.resolve("data-" + port),
+				"submarine.cluster.database.lease=5s", "submarine.cluster.heartbeat-interval=1s",
+				"submarine.cluster.heartbeat-timeout=3s", "submarine.cluster.operation-timeout=30s");
 	}
 
 	private ApplicationContextRunner client() {
@@ -266,7 +293,8 @@ class DatabaseModeApplicationTests {
 	}
 
 	private ApplicationContextRunner withFlyway() {
-		return instance().withConfiguration(AutoConfigurations.of(FlywayAutoConfiguration.class)).withPropertyValues("spring.flyway.locations=filesystem:" + this.directory);
+		return instance().withConfiguration(AutoConfigurations.of(FlywayAutoConfiguration.class))
+			.withPropertyValues("spring.flyway.locations=filesystem:" + this.directory);
 	}
 
 	/**
@@ -276,7 +304,8 @@ class DatabaseModeApplicationTests {
 		this.admin.execute("REVOKE CREATE ON SCHEMA public FROM PUBLIC");
 		this.admin.execute("CREATE USER %s PASSWORD 'first'".formatted(name));
 		this.admin.execute("GRANT %s ON ALL TABLES IN SCHEMA public TO %s".formatted(privileges, name));
-		return new String[] { "spring.datasource.url=" + this.url.replaceFirst("\\?.*", ""), "spring.datasource.username=" + name, "spring.datasource.password=first" };
+		return new String[] { "spring.datasource.url=" + this.url.replaceFirst("\\?.*", ""),
+				"spring.datasource.username=" + name, "spring.datasource.password=first" };
 	}
 
 	private <T> T column(String name, Class<T> type) {
@@ -285,7 +314,10 @@ class DatabaseModeApplicationTests {
 
 	private void awaitRenewals(String schema) {
 		Set<Long> versions = ConcurrentHashMap.newKeySet();
-		await().atMost(LIMIT).until(() -> versions.add(this.admin.queryForObject("SELECT version FROM %s.submarine_cluster".formatted(schema), Long.class)) && versions.size() > 2);
+		await().atMost(LIMIT)
+			.until(() -> versions.add(
+					this.admin.queryForObject("SELECT version FROM %s.submarine_cluster".formatted(schema), Long.class))
+					&& versions.size() > 2);
 	}
 
 	private static ClusterNode node(ApplicationContext context) {
@@ -298,7 +330,9 @@ class DatabaseModeApplicationTests {
 
 	private static void runJob(ApplicationContext context) {
 		AtomicBoolean ran = new AtomicBoolean();
-		node(context).localJobs().add(List.of(new Job("job", new Schedule.FixedDelay(Duration.ofSeconds(1), Duration.ZERO), InstantSource.system(), (attempt) -> new Thread(() -> attempt.run(() -> ran.set(true))).start())));
+		node(context).localJobs()
+			.add(List.of(new Job("job", new Schedule.FixedDelay(Duration.ofSeconds(1), Duration.ZERO),
+					InstantSource.system(), (attempt) -> new Thread(() -> attempt.run(() -> ran.set(true))).start())));
 		await().atMost(LIMIT).untilTrue(ran);
 	}
 

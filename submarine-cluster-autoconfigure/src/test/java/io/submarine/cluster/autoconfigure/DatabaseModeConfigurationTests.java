@@ -66,27 +66,39 @@ class DatabaseModeConfigurationTests {
 
 	@Test
 	void hostNamedDatabaseIsAServerList() {
-		assertThat(ServerAddresses.read(new MockEnvironment().withProperty("addr", "database:6060"), "addr")).containsExactly(new ServerAddress("database", 6060));
+		assertThat(ServerAddresses.read(new MockEnvironment().withProperty("addr", "database:6060"), "addr"))
+			.containsExactly(new ServerAddress("database", 6060));
 	}
 
 	@Test
 	void severalDataSourcesNeedTheQualifier(CapturedOutput log) {
-		ApplicationContextRunner application = application().withBean("one", DataSource.class, DatabaseModeConfigurationTests::h2).withBean("two", DataSource.class, DatabaseModeConfigurationTests::h2);
+		ApplicationContextRunner application = application()
+			.withBean("one", DataSource.class, DatabaseModeConfigurationTests::h2)
+			.withBean("two", DataSource.class, DatabaseModeConfigurationTests::h2);
 		assertFails(application, "cannot choose between the DataSource beans [one, two]");
-		application.withUserConfiguration(Qualified.class).withPropertyValues("submarine.cluster.ephemeral=false").run((context) -> assertThat(addresses(context.getBean("dedicated", DataSource.class))).hasSize(1));
+		application.withUserConfiguration(Qualified.class)
+			.withPropertyValues("submarine.cluster.ephemeral=false")
+			.run((context) -> assertThat(addresses(context.getBean("dedicated", DataSource.class))).hasSize(1));
 		assertThat(log).contains("uses an in-memory database", "Ignoring submarine.cluster.ephemeral");
 	}
 
 	@Test
 	void routingDataSourceIsRejectedBehindAProxy() {
-		assertFails(application().withBean(DataSource.class, () -> new LazyConnectionDataSourceProxy(new IsolationLevelDataSourceRouter())), "cannot use the routing DataSource");
+		assertFails(
+				application().withBean(DataSource.class,
+						() -> new LazyConnectionDataSourceProxy(new IsolationLevelDataSourceRouter())),
+				"cannot use the routing DataSource");
 	}
 
 	@Test
 	void isolatedClusterDoesNotUseTheDatabase() throws IOException {
 		IsolatedCluster isolated = new IsolatedCluster();
 		DataSource dataSource = h2();
-		application().withBean(DataSource.class, () -> dataSource).withInitializer((context) -> context.getEnvironment().getPropertySources().addFirst(isolated.properties(context.getEnvironment()))).run((context) -> context.getBean(Cluster.class).metadata().put("key", 1));
+		application().withBean(DataSource.class, () -> dataSource)
+			.withInitializer((context) -> context.getEnvironment()
+				.getPropertySources()
+				.addFirst(isolated.properties(context.getEnvironment())))
+			.run((context) -> context.getBean(Cluster.class).metadata().put("key", 1));
 		FileSystemUtils.deleteRecursively(isolated.directory());
 		assertThat(new JdbcTemplate(dataSource).queryForList("SHOW TABLES")).isEmpty();
 	}
@@ -94,32 +106,48 @@ class DatabaseModeConfigurationTests {
 	@Test
 	void advertisedPortCanDifferFromTheBoundPort() {
 		int port = FreePorts.next();
-		application().withUserConfiguration(Qualified.class).withPropertyValues("submarine.cluster.self=127.0.0.1:1", "submarine.cluster.bind-address=127.0.0.1:" + port).run((context) -> {
-			assertThat(addresses(context.getBean("dedicated", DataSource.class))).containsExactly("127.0.0.1:1");
-			new Socket(InetAddress.getLoopbackAddress(), port).close();
-		});
+		application().withUserConfiguration(Qualified.class)
+			.withPropertyValues("submarine.cluster.self=127.0.0.1:1",
+					"submarine.cluster.bind-address=127.0.0.1:" + port)
+			.run((context) -> {
+				assertThat(addresses(context.getBean("dedicated", DataSource.class))).containsExactly("127.0.0.1:1");
+				new Socket(InetAddress.getLoopbackAddress(), port).close();
+			});
 	}
 
 	@Test
 	void bothClustersRunWithoutConfiguredPortsOrAWritableHomeDirectory() throws IOException {
-		application().withUserConfiguration(Qualified.class).withSystemProperties("user.home=" + Files.createFile(this.directory.resolve("file"))).withPropertyValues("workbench.server.addr=database:shop", "submarine.cluster.self=127.0.0.1", "submarine.cluster.data-dir=").run((context) -> {
-			assertThat(addresses(context.getBean("dedicated", DataSource.class))).hasSize(2).doesNotHaveDuplicates();
-			context.getBeansOfType(Cluster.class).values().forEach((cluster) -> cluster.metadata().put("key", 1));
-		});
+		application().withUserConfiguration(Qualified.class)
+			.withSystemProperties("user.home=" + Files.createFile(this.directory.resolve("file")))
+			.withPropertyValues("workbench.server.addr=database:shop", "submarine.cluster.self=127.0.0.1",
+					"submarine.cluster.data-dir=")
+			.run((context) -> {
+				assertThat(addresses(context.getBean("dedicated", DataSource.class))).hasSize(2)
+					.doesNotHaveDuplicates();
+				context.getBeansOfType(Cluster.class).values().forEach((cluster) -> cluster.metadata().put("key", 1));
+			});
 	}
 
 	@Test
 	void runtimeHintsIncludeTheSchemaFiles() {
 		RuntimeHints hints = new RuntimeHints();
 		new DatabaseMode.Hints().registerHints(hints, getClass().getClassLoader());
-		assertThat(RuntimeHintsPredicates.resource().forResource("io/submarine/cluster/jdbc/schema-h2.sql")).accepts(hints);
+		assertThat(RuntimeHintsPredicates.resource().forResource("io/submarine/cluster/jdbc/schema-h2.sql"))
+			.accepts(hints);
 	}
 
 	@Test
 	void jdbcLibrariesAreOptional() throws Exception {
-		String classPath = Stream.of(System.getProperty("java.class.path").split(File.pathSeparator, -1)).filter((entry) -> !new File(entry).getName().matches(".*(HikariCP|jdbc|boot-sql|flyway|liquibase).*")).collect(Collectors.joining(File.pathSeparator));
+		String classPath = Stream.of(System.getProperty("java.class.path").split(File.pathSeparator, -1))
+			.filter((entry) -> !new File(entry).getName().matches(".*(HikariCP|jdbc|boot-sql|flyway|liquibase).*"))
+			.collect(Collectors.joining(File.pathSeparator));
 		Path output = this.directory.resolve("output");
-		Process process = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-XX:TieredStopAtLevel=1", "-Duser.home=" + this.directory, "-cp", classPath, WithoutJdbcLibraries.class.getName(), "127.0.0.1:" + FreePorts.next()).redirectErrorStream(true).redirectOutput(output.toFile()).start();
+		Process process = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+				"-XX:TieredStopAtLevel=1", "-Duser.home=" + this.directory, "-cp", classPath,
+				WithoutJdbcLibraries.class.getName(), "127.0.0.1:" + FreePorts.next())
+			.redirectErrorStream(true)
+			.redirectOutput(output.toFile())
+			.start();
 		try {
 			int status = process.waitFor();
 			assertThat(status).as(Files.readString(output)).isZero();
@@ -130,11 +158,15 @@ class DatabaseModeConfigurationTests {
 	}
 
 	private ApplicationContextRunner application() {
-		return new ApplicationContextRunner().withConfiguration(AutoConfigurations.of(ClusterAutoConfiguration.class)).withPropertyValues("submarine.server.addr=database:shop", "submarine.cluster.data-dir=" + this.directory, "submarine.cluster.self=127.0.0.1:" + FreePorts.next());
+		return new ApplicationContextRunner().withConfiguration(AutoConfigurations.of(ClusterAutoConfiguration.class))
+			.withPropertyValues("submarine.server.addr=database:shop", "submarine.cluster.data-dir=" + this.directory,
+					"submarine.cluster.self=127.0.0.1:" + FreePorts.next());
 	}
 
 	private static void assertFails(ApplicationContextRunner application, String message) {
-		application.run((context) -> assertThat(new ClusterFailureAnalyzer().analyze(context.getStartupFailure()).getDescription()).contains(message));
+		application.run((context) -> assertThat(
+				new ClusterFailureAnalyzer().analyze(context.getStartupFailure()).getDescription())
+			.contains(message));
 	}
 
 	private static List<String> addresses(DataSource dataSource) {
@@ -142,7 +174,8 @@ class DatabaseModeConfigurationTests {
 	}
 
 	private static DataSource h2() {
-		return new DriverManagerDataSource("jdbc:h2:mem:%s;DB_CLOSE_DELAY=-1;MODE=PostgreSQL".formatted(UUID.randomUUID()));
+		return new DriverManagerDataSource(
+				"jdbc:h2:mem:%s;DB_CLOSE_DELAY=-1;MODE=PostgreSQL".formatted(UUID.randomUUID()));
 	}
 
 	@Configuration(proxyBeanMethods = false)
@@ -160,13 +193,17 @@ class DatabaseModeConfigurationTests {
 
 		public static void main(String[] args) {
 			assertThat(ClassUtils.isPresent("com.zaxxer.hikari.HikariConfig", null)).isFalse();
-			ApplicationContextRunner plain = new ApplicationContextRunner().withConfiguration(AutoConfigurations.of(ClusterAutoConfiguration.class));
+			ApplicationContextRunner plain = new ApplicationContextRunner()
+				.withConfiguration(AutoConfigurations.of(ClusterAutoConfiguration.class));
 			plain.run((context) -> assertThat(context).hasNotFailed());
-			ApplicationContextRunner database = plain.withPropertyValues("submarine.server.addr=database:shop", "submarine.cluster.self=" + args[0]);
-			database.run((context) -> assertThat(context).getFailure().hasStackTraceContaining("has no DataSource bean"));
+			ApplicationContextRunner database = plain.withPropertyValues("submarine.server.addr=database:shop",
+					"submarine.cluster.self=" + args[0]);
+			database
+				.run((context) -> assertThat(context).getFailure().hasStackTraceContaining("has no DataSource bean"));
 			JdbcDataSource driver = new JdbcDataSource();
 			driver.setURL("jdbc:h2:mem:shop;DB_CLOSE_DELAY=-1");
-			database.withBean(DataSource.class, () -> driver).run((context) -> context.getBean(Cluster.class).metadata().put("key", 1));
+			database.withBean(DataSource.class, () -> driver)
+				.run((context) -> context.getBean(Cluster.class).metadata().put("key", 1));
 		}
 
 	}

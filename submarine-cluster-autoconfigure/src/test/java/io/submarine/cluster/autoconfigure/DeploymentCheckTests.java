@@ -184,14 +184,18 @@ class DeploymentCheckTests {
 
 	@Test
 	void databaseModeIsCheckedOnlyForSigterm(CapturedOutput log) throws IOException {
-		ProcessRole role = new InstanceRole(ClusterName.SUBMARINE, this.local).resolveInDatabaseMode("shop", ClusterProperties.Role.AUTO, "10.0.0.1", null);
+		ProcessRole role = new InstanceRole(ClusterName.SUBMARINE, this.local).resolveInDatabaseMode("shop",
+				ClusterProperties.Role.AUTO, "10.0.0.1", null);
 		write("proc/self/status", "PPid:\t1\n");
 		write("proc/1/status", "PPid:\t0\nSigCgt:\t0000000000010002\n");
 		write("proc/1/cmdline", "/bin/sh\0-c\0/opt/run.sh\0");
-		new DeploymentCheck(this.environment, new Container(this.root), this.local).check(ClusterName.SUBMARINE, role, properties(), Path.of("/no-volume"));
-		assertThat(log).contains("will not receive SIGTERM", "lose the most recent writes").doesNotContain("not on a volume", "DNS", "all data");
+		new DeploymentCheck(this.environment, new Container(this.root), this.local).check(ClusterName.SUBMARINE, role,
+				properties(), Path.of("/no-volume"));
+		assertThat(log).contains("will not receive SIGTERM", "lose the most recent writes")
+			.doesNotContain("not on a volume", "DNS", "all data");
 		MockEnvironment ecs = new MockEnvironment().withProperty("ECS_CONTAINER_METADATA_URI_V4", "set");
-		new DeploymentCheck(ecs, new Container(this.root), this.local).rejectUnsupportedPlatform(ClusterName.SUBMARINE, role);
+		new DeploymentCheck(ecs, new Container(this.root), this.local).rejectUnsupportedPlatform(ClusterName.SUBMARINE,
+				role);
 	}
 
 	private void check(String data) {

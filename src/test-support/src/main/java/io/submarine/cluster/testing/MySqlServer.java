@@ -11,8 +11,9 @@ import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * A MySQL or MariaDB server for tests, which listens on a free loopback port and stores its
- * data in a temporary directory. The test module must provide the JDBC driver. Thread-safe.
+ * A MySQL or MariaDB server for tests, which listens on a free loopback port and stores
+ * its data in a temporary directory. The test module must provide the JDBC driver.
+ * Thread-safe.
  */
 public final class MySqlServer implements AutoCloseable {
 
@@ -32,17 +33,23 @@ public final class MySqlServer implements AutoCloseable {
 	 */
 	public MySqlServer(Product product) {
 		this.product = product;
-		this.script = new ServerScript("""
-				server='%s'
-				set -- --no-defaults --user="$(id -un)" --datadir="$PWD/data" --innodb-flush-log-at-trx-commit=0
-				%s
-				cat > init.sql << END
-				CREATE USER test IDENTIFIED BY '%s';
-				GRANT ALL ON *.* TO test WITH GRANT OPTION;
-				END
-				exec "$server" "$@" --bind-address=127.0.0.1 --port=%s --socket="$PWD/socket" --init-file="$PWD/init.sql" \
-					--skip-name-resolve --skip-log-bin --loose-mysqlx=OFF
-				""".formatted(product.program().orElseThrow(), (product == Product.MYSQL) ? "\"$server\" \"$@\" --initialize-insecure" : "mariadb-install-db \"$@\" --skip-test-db", this.password, this.port), url("mysql"));
+		this.script = new ServerScript(
+				"""
+						server='%s'
+						set -- --no-defaults --user="$(id -un)" --datadir="$PWD/data" --innodb-flush-log-at-trx-commit=0
+						%s
+						cat > init.sql << END
+						CREATE USER test IDENTIFIED BY '%s';
+						GRANT ALL ON *.* TO test WITH GRANT OPTION;
+						END
+						exec "$server" "$@" --bind-address=127.0.0.1 --port=%s --socket="$PWD/socket" --init-file="$PWD/init.sql" \
+							--skip-name-resolve --skip-log-bin --loose-mysqlx=OFF
+						"""
+					.formatted(product.program().orElseThrow(),
+							(product == Product.MYSQL) ? "\"$server\" \"$@\" --initialize-insecure"
+									: "mariadb-install-db \"$@\" --skip-test-db",
+							this.password, this.port),
+				url("mysql"));
 	}
 
 	/**
@@ -51,7 +58,8 @@ public final class MySqlServer implements AutoCloseable {
 	 */
 	public String createDatabase() {
 		String name = "shop" + this.databases.incrementAndGet();
-		try (Connection connection = DriverManager.getConnection(url("mysql")); Statement statement = connection.createStatement()) {
+		try (Connection connection = DriverManager.getConnection(url("mysql"));
+				Statement statement = connection.createStatement()) {
 			statement.execute("create database " + name);
 			return url(name);
 		}
@@ -61,7 +69,8 @@ public final class MySqlServer implements AutoCloseable {
 	}
 
 	private String url(String database) {
-		return "jdbc:%s://127.0.0.1:%s/%s?user=test&password=%s".formatted(this.product.name().toLowerCase(Locale.ROOT), this.port, database, this.password);
+		return "jdbc:%s://127.0.0.1:%s/%s?user=test&password=%s".formatted(this.product.name().toLowerCase(Locale.ROOT),
+				this.port, database, this.password);
 	}
 
 	@Override
@@ -74,7 +83,10 @@ public final class MySqlServer implements AutoCloseable {
 	 */
 	public enum Product {
 
-		/** MySQL, whose program {@code mysqld} the environment variable {@code MYSQLD} names. */
+		/**
+		 * MySQL, whose program {@code mysqld} the environment variable {@code MYSQLD}
+		 * names.
+		 */
 		MYSQL,
 
 		/** MariaDB, on the path or in Debian's location. */
@@ -89,7 +101,8 @@ public final class MySqlServer implements AutoCloseable {
 		}
 
 		private Optional<Path> program() {
-			return (this == MARIADB) ? ServerScript.find("mariadbd") : Optional.ofNullable(System.getenv("MYSQLD")).map(Path::of);
+			return (this == MARIADB) ? ServerScript.find("mariadbd")
+					: Optional.ofNullable(System.getenv("MYSQLD")).map(Path::of);
 		}
 
 	}

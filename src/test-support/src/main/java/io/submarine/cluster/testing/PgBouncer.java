@@ -35,7 +35,9 @@ public final class PgBouncer implements AutoCloseable {
 				END
 				[ "$(id -u)" != 0 ] || { chown -R nobody .; echo 'user = nobody' >> pgbouncer.ini; }
 				exec '%s' pgbouncer.ini
-				""".formatted(url.replaceFirst(".*password=", ""), URI.create(url.substring("jdbc:".length())).getPort(), this.port, ServerScript.find("pgbouncer").orElseThrow()), route(url));
+				""".formatted(url.replaceFirst(".*password=", ""),
+				URI.create(url.substring("jdbc:".length())).getPort(), this.port,
+				ServerScript.find("pgbouncer").orElseThrow()), route(url));
 	}
 
 	/**

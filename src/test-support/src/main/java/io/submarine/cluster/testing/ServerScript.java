@@ -70,8 +70,12 @@ final class ServerScript {
 	 * Finds a program on the path or in Debian's location for servers.
 	 */
 	static Optional<Path> find(String program) {
-		return Stream.concat(Stream.of(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator, -1)), Stream.of("/usr/sbin"))
-			.map((directory) -> Path.of(directory, program)).filter(Files::isExecutable).findFirst();
+		return Stream
+			.concat(Stream.of(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator, -1)),
+					Stream.of("/usr/sbin"))
+			.map((directory) -> Path.of(directory, program))
+			.filter(Files::isExecutable)
+			.findFirst();
 	}
 
 	void stop() {

@@ -23,7 +23,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The {@link Registry} for PostgreSQL, MySQL, MariaDB and H2. Backups use a second
- * connection, so that they cannot delay the renewal of the lease. This class is thread-safe.
+ * connection, so that they cannot delay the renewal of the lease. This class is
+ * thread-safe.
  */
 public final class JdbcRegistry implements Registry {
 
@@ -77,7 +78,9 @@ public final class JdbcRegistry implements Registry {
 		}
 		catch (SQLException ex) {
 			SqlFailure failure = SqlFailure.of(ex);
-			throw new ClusterStartException("Cluster '%s' cannot start in database mode. %s".formatted(this.name, failure.describe(ex)), failure.remedy(this.schemaFile), ex);
+			throw new ClusterStartException(
+					"Cluster '%s' cannot start in database mode. %s".formatted(this.name, failure.describe(ex)),
+					failure.remedy(this.schemaFile), ex);
 		}
 		finally {
 			if (!kept) {
@@ -88,7 +91,8 @@ public final class JdbcRegistry implements Registry {
 
 	private Connections connect(DataSource source) {
 		if (isHikari(source)) {
-			return new Connections(new PrivatePool(source, "submarine-cluster-lease"), new PrivatePool(source, "submarine-cluster-backup"));
+			return new Connections(new PrivatePool(source, "submarine-cluster-lease"),
+					new PrivatePool(source, "submarine-cluster-backup"));
 		}
 		logger.warn("Cluster '{}' shares the connections of its DataSource ({}), because only a Hikari pool can be "
 				+ "copied. If the application uses all connections for longer than submarine.cluster.database.lease, "
@@ -111,9 +115,10 @@ public final class JdbcRegistry implements Registry {
 		Schema schema = opened.polls.withConnection(Schema::of);
 		this.schemaFile = schema.file();
 		if (schema.inMemory()) {
-			logger.warn("Cluster '{}' uses an in-memory database, which other processes cannot access. Each process forms "
-					+ "a separate cluster, and all data is lost when it exits. Set spring.datasource.url to a database "
-					+ "that all instances share.", this.name);
+			logger
+				.warn("Cluster '{}' uses an in-memory database, which other processes cannot access. Each process forms "
+						+ "a separate cluster, and all data is lost when it exits. Set spring.datasource.url to a database "
+						+ "that all instances share.", this.name);
 		}
 		if (this.access == Access.READ) {
 			// A client can start before the first server has created the tables.
@@ -141,17 +146,24 @@ public final class JdbcRegistry implements Registry {
 
 	@Override
 	public @Nullable ClusterRow readCluster() {
-		List<ClusterRow> rows = call((open) -> open.polls.query("SELECT " + Schema.CLUSTER_COLUMNS + " FROM submarine_cluster WHERE name = ?", JdbcRegistry::clusterRow, this.name));
+		List<ClusterRow> rows = call((open) -> open.polls.query(
+				"SELECT " + Schema.CLUSTER_COLUMNS + " FROM submarine_cluster WHERE name = ?", JdbcRegistry::clusterRow,
+				this.name));
 		return rows.isEmpty() ? null : rows.get(0);
 	}
 
 	private static ClusterRow clusterRow(ResultSet row) throws SQLException {
-		return new ClusterRow(row.getLong("data_set"), row.getLong("version"), row.getLong("lease_ms"), row.getLong("lock_ms"), row.getLong("idle_ms"), position(row.getString("released_at")), row.getLong("revision"), row.getString("secret"));
+		return new ClusterRow(row.getLong("data_set"), row.getLong("version"), row.getLong("lease_ms"),
+				row.getLong("lock_ms"), row.getLong("idle_ms"), position(row.getString("released_at")),
+				row.getLong("revision"), row.getString("secret"));
 	}
 
 	@Override
 	public boolean insertCluster(ClusterRow row) {
-		return call((open) -> open.polls.insert("INSERT INTO submarine_cluster (" + Schema.CLUSTER_COLUMNS + ") VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?)", row.dataSet(), row.version(), row.leaseMillis(), row.lockMillis(), row.idleMillis(), text(row.releasedAt()), row.revision(), row.secret(), this.name));
+		return call((open) -> open.polls.insert(
+				"INSERT INTO submarine_cluster (" + Schema.CLUSTER_COLUMNS + ") VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?)",
+				row.dataSet(), row.version(), row.leaseMillis(), row.lockMillis(), row.idleMillis(),
+				text(row.releasedAt()), row.revision(), row.secret(), this.name));
 	}
 
 	@Override
@@ -161,7 +173,9 @@ public final class JdbcRegistry implements Registry {
 				SET data_set = ?, version = ?, lease_ms = ?, lock_ms = ?, idle_ms = ?, released_at = ?,
 					revision = ?, secret = ?
 				WHERE name = ? AND version = ?""";
-		return call((open) -> open.polls.update(sql, row.dataSet(), row.version(), row.leaseMillis(), row.lockMillis(), row.idleMillis(), text(row.releasedAt()), row.revision(), row.secret(), this.name, expectedVersion) > 0);
+		return call((open) -> open.polls.update(sql, row.dataSet(), row.version(), row.leaseMillis(), row.lockMillis(),
+				row.idleMillis(), text(row.releasedAt()), row.revision(), row.secret(), this.name,
+				expectedVersion) > 0);
 	}
 
 	@Override
@@ -171,16 +185,20 @@ public final class JdbcRegistry implements Registry {
 				SET version = ?, idle_ms = 0, released_at = NULL, lease_ms = GREATEST(lease_ms, ?),
 					lock_ms = GREATEST(lock_ms, ?), revision = GREATEST(revision, ?)
 				WHERE name = ? AND data_set = ?""";
-		return call((open) -> open.polls.update(sql, version, leaseMillis, lockMillis, revision, this.name, dataSet) > 0);
+		return call(
+				(open) -> open.polls.update(sql, version, leaseMillis, lockMillis, revision, this.name, dataSet) > 0);
 	}
 
 	@Override
 	public List<InstanceRow> readInstances() {
-		return call((open) -> open.polls.query("SELECT " + Schema.INSTANCE_COLUMNS + " FROM submarine_instance WHERE name = ? ORDER BY process_id", JdbcRegistry::instanceRow, this.name));
+		return call((open) -> open.polls.query(
+				"SELECT " + Schema.INSTANCE_COLUMNS + " FROM submarine_instance WHERE name = ? ORDER BY process_id",
+				JdbcRegistry::instanceRow, this.name));
 	}
 
 	private static InstanceRow instanceRow(ResultSet row) throws SQLException {
-		return new InstanceRow(row.getLong("process_id"), ServerAddress.parse(row.getString("address")), row.getString("host_name"), row.getLong("heartbeat"), position(row.getString("log_position")));
+		return new InstanceRow(row.getLong("process_id"), ServerAddress.parse(row.getString("address")),
+				row.getString("host_name"), row.getLong("heartbeat"), position(row.getString("log_position")));
 	}
 
 	@Override
@@ -189,13 +207,15 @@ public final class JdbcRegistry implements Registry {
 				UPDATE submarine_instance SET address = ?, host_name = ?, heartbeat = ?, log_position = ?
 				WHERE name = ? AND process_id = ?""";
 		String insert = "INSERT INTO submarine_instance (" + Schema.INSTANCE_COLUMNS + ") VALUES (?, ?, ?, ?, ?, ?)";
-		Object[] values = { row.address().toString(), row.hostName(), row.heartbeat(), row.position().toString(), this.name, row.processId() };
+		Object[] values = { row.address().toString(), row.hostName(), row.heartbeat(), row.position().toString(),
+				this.name, row.processId() };
 		call((open) -> open.polls.update(update, values) > 0 || open.polls.insert(insert, values));
 	}
 
 	@Override
 	public void deleteInstance(long processId) {
-		call((open) -> open.polls.update("DELETE FROM submarine_instance WHERE name = ? AND process_id = ?", this.name, processId));
+		call((open) -> open.polls.update("DELETE FROM submarine_instance WHERE name = ? AND process_id = ?", this.name,
+				processId));
 	}
 
 	@Override
@@ -203,24 +223,31 @@ public final class JdbcRegistry implements Registry {
 		String sql = """
 				SELECT log_position FROM submarine_backup WHERE name = ? GROUP BY log_position
 				HAVING COUNT(*) = MAX(chunk) + 1 AND MAX(CASE WHEN last_chunk THEN 1 ELSE 0 END) = 1""";
-		List<LogPosition> complete = call((open) -> open.polls.query(sql, (row) -> position(row.getString(1)), this.name));
+		List<LogPosition> complete = call(
+				(open) -> open.polls.query(sql, (row) -> position(row.getString(1)), this.name));
 		return complete.isEmpty() ? LogPosition.NONE : Collections.max(complete);
 	}
 
 	@Override
 	public void writeChunk(LogPosition backup, int number, Chunk chunk) {
-		call((open) -> open.backups.insert("INSERT INTO submarine_backup (" + Schema.BACKUP_COLUMNS + ") VALUES (?, ?, ?, ?, ?)", chunk.content().toByteArray(), chunk.last(), this.name, backup.toString(), number));
+		call((open) -> open.backups.insert(
+				"INSERT INTO submarine_backup (" + Schema.BACKUP_COLUMNS + ") VALUES (?, ?, ?, ?, ?)",
+				chunk.content().toByteArray(), chunk.last(), this.name, backup.toString(), number));
 	}
 
 	@Override
 	public @Nullable Chunk readChunk(LogPosition backup, int number) {
-		List<Chunk> rows = call((open) -> open.backups.query("SELECT content, last_chunk FROM submarine_backup WHERE name = ? AND log_position = ? AND chunk = ?", (row) -> new Chunk(ByteString.copyFrom(row.getBytes(1)), row.getBoolean(2)), this.name, backup.toString(), number));
+		List<Chunk> rows = call((open) -> open.backups.query(
+				"SELECT content, last_chunk FROM submarine_backup WHERE name = ? AND log_position = ? AND chunk = ?",
+				(row) -> new Chunk(ByteString.copyFrom(row.getBytes(1)), row.getBoolean(2)), this.name,
+				backup.toString(), number));
 		return rows.isEmpty() ? null : rows.get(0);
 	}
 
 	@Override
 	public void deleteBackupsBefore(LogPosition backup) {
-		call((open) -> open.backups.update("DELETE FROM submarine_backup WHERE name = ? AND log_position < ?", this.name, backup.toString()));
+		call((open) -> open.backups.update("DELETE FROM submarine_backup WHERE name = ? AND log_position < ?",
+				this.name, backup.toString()));
 	}
 
 	private <T> T call(Statements.Work<Connections, T> work) {
@@ -236,7 +263,8 @@ public final class JdbcRegistry implements Registry {
 			throw new RegistryException(failure.describe(ex) + " " + failure.remedy(this.schemaFile), ex);
 		}
 		catch (RuntimeException ex) {
-			throw new RegistryException("The DataSource failed, or a row of the cluster is invalid (%s).".formatted(ex), ex);
+			throw new RegistryException("The DataSource failed, or a row of the cluster is invalid (%s).".formatted(ex),
+					ex);
 		}
 	}
 

@@ -18,9 +18,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A pool of one connection with the configuration of the application's Hikari pool. The
- * lease can therefore be renewed while the application's pool is exhausted. The connection
- * is kept until it fails, because its password may no longer be valid for a new one. After
- * a failure, the configuration is copied again.
+ * lease can therefore be renewed while the application's pool is exhausted. The
+ * connection is kept until it fails, because its password may no longer be valid for a
+ * new one. After a failure, the configuration is copied again.
  */
 final class PrivatePool implements ConnectionSource {
 
@@ -115,8 +115,8 @@ final class PrivatePool implements ConnectionSource {
 	}
 
 	/**
-	 * Saves the JVM-wide login timeout, which Hikari overwrites. Our short timeout must not
-	 * remain in effect for the application's connections.
+	 * Saves the JVM-wide login timeout, which Hikari overwrites. Our short timeout must
+	 * not remain in effect for the application's connections.
 	 */
 	private static void saveLoginTimeout() {
 		synchronized (LOGIN_TIMEOUT_LOCK) {
@@ -143,7 +143,8 @@ final class PrivatePool implements ConnectionSource {
 		config.setIdleTimeout(0);
 		config.setKeepaliveTime(KEEPALIVE_MILLIS);
 		// The first connection also loads the driver and the TLS classes.
-		config.setConnectionTimeout(this.hasConnected ? RECONNECT_MILLIS : Math.max(RECONNECT_MILLIS, config.getConnectionTimeout()));
+		config.setConnectionTimeout(
+				this.hasConnected ? RECONNECT_MILLIS : Math.max(RECONNECT_MILLIS, config.getConnectionTimeout()));
 		config.setValidationTimeout(VALIDATION_MILLIS);
 		config.setInitializationFailTimeout(1);
 		config.setLeakDetectionThreshold(0);
@@ -209,9 +210,9 @@ final class PrivatePool implements ConnectionSource {
 		}
 
 		/**
-		 * Disables PostgreSQL's named prepared statements, which are session state and fail
-		 * behind PgBouncer. The inherited properties are shared with the original, so they
-		 * must not be modified.
+		 * Disables PostgreSQL's named prepared statements, which are session state and
+		 * fail behind PgBouncer. The inherited properties are shared with the original,
+		 * so they must not be modified.
 		 */
 		@Override
 		public Properties getDataSourceProperties() {

@@ -33,7 +33,8 @@ record Schema(String file, boolean inMemory) {
 	/**
 	 * The tables in the order of their statements in the DDL files.
 	 */
-	private static final List<Table> TABLES = List.of(new Table("submarine_cluster", CLUSTER_COLUMNS), new Table("submarine_instance", INSTANCE_COLUMNS), new Table("submarine_backup", BACKUP_COLUMNS));
+	private static final List<Table> TABLES = List.of(new Table("submarine_cluster", CLUSTER_COLUMNS),
+			new Table("submarine_instance", INSTANCE_COLUMNS), new Table("submarine_backup", BACKUP_COLUMNS));
 
 	static Schema of(Connection connection) throws SQLException {
 		String product = connection.getMetaData().getDatabaseProductName();
@@ -42,11 +43,13 @@ record Schema(String file, boolean inMemory) {
 			case "MySQL", "MariaDB" -> "mysql";
 			case "H2" -> "h2";
 			default -> throw new ClusterStartException(
-					"Database mode does not support %s. It supports PostgreSQL, MySQL, MariaDB and H2.".formatted(product),
+					"Database mode does not support %s. It supports PostgreSQL, MySQL, MariaDB and H2."
+						.formatted(product),
 					"Annotate a DataSource bean for a supported database with @ClusterDataSource, or use DNS "
 							+ "discovery or a server list.");
 		};
-		return new Schema(FILES.replace("*", platform), String.valueOf(connection.getMetaData().getURL()).startsWith("jdbc:h2:mem:"));
+		return new Schema(FILES.replace("*", platform),
+				String.valueOf(connection.getMetaData().getURL()).startsWith("jdbc:h2:mem:"));
 	}
 
 	static boolean exists(Statements statements) throws SQLException {
@@ -92,7 +95,8 @@ record Schema(String file, boolean inMemory) {
 			throw new SQLException("the connection is in read-only mode", "25006");
 		}
 		for (Table table : TABLES) {
-			statements.update("INSERT INTO %1$s (%2$s) SELECT %2$s FROM %1$s WHERE 1 = 0".formatted(table.name(), table.columns()));
+			statements.update("INSERT INTO %1$s (%2$s) SELECT %2$s FROM %1$s WHERE 1 = 0".formatted(table.name(),
+					table.columns()));
 		}
 		statements.update("UPDATE submarine_cluster SET version = 0 WHERE name = ''");
 		statements.update("UPDATE submarine_instance SET heartbeat = 0 WHERE name = ''");

@@ -48,7 +48,8 @@ enum SqlFailure {
 	}
 
 	String remedy(String schemaFile) {
-		String create = "Create the tables with the file %s from the jar submarine-cluster-autoconfigure".formatted(schemaFile);
+		String create = "Create the tables with the file %s from the jar submarine-cluster-autoconfigure"
+			.formatted(schemaFile);
 		return switch (this) {
 			case NO_TABLE -> create + ", or start a server with submarine.cluster.database.initialize-schema=always.";
 			case NO_COLUMN -> create + ".";
@@ -57,7 +58,8 @@ enum SqlFailure {
 			case READ_ONLY -> "Connect to the writable primary database, for example with a DataSource bean that is "
 					+ "annotated with @ClusterDataSource.";
 			case LOGIN -> "Check the user name and the password of the DataSource.";
-			default -> "Check that the database is running, and that this instance can reach it at the URL of the DataSource.";
+			default ->
+				"Check that the database is running, and that this instance can reach it at the URL of the DataSource.";
 		};
 	}
 

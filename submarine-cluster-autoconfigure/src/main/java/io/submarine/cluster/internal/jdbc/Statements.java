@@ -66,7 +66,8 @@ final class Statements {
 		}, parameters);
 	}
 
-	private <T> T execute(String sql, Work<PreparedStatement, T> work, @Nullable Object... parameters) throws SQLException {
+	private <T> T execute(String sql, Work<PreparedStatement, T> work, @Nullable Object... parameters)
+			throws SQLException {
 		for (int attempt = 1;; attempt++) {
 			try {
 				return withConnection((connection) -> {
@@ -80,9 +81,11 @@ final class Statements {
 				});
 			}
 			catch (SQLException ex) {
-				// Neither failure has changed a row. A new connection may lead to the new primary.
+				// Neither failure has changed a row. A new connection may lead to the new
+				// primary.
 				SqlFailure failure = SqlFailure.of(ex);
-				boolean retry = (failure == SqlFailure.ROLLED_BACK && attempt < MAX_ATTEMPTS) || (failure == SqlFailure.READ_ONLY && attempt == 1);
+				boolean retry = (failure == SqlFailure.ROLLED_BACK && attempt < MAX_ATTEMPTS)
+						|| (failure == SqlFailure.READ_ONLY && attempt == 1);
 				if (!retry) {
 					throw ex;
 				}
@@ -94,7 +97,8 @@ final class Statements {
 		if (this.closed) {
 			throw new SQLException("The cluster has closed its database connections");
 		}
-		try (Connection connection = this.connections.get(); Borrowed borrowed = new Borrowed(connection, connection.getAutoCommit(), limitWaits(connection))) {
+		try (Connection connection = this.connections.get();
+				Borrowed borrowed = new Borrowed(connection, connection.getAutoCommit(), limitWaits(connection))) {
 			if (!borrowed.autoCommit()) {
 				connection.setAutoCommit(true);
 			}
@@ -111,8 +115,8 @@ final class Statements {
 	}
 
 	/**
-	 * Sets the network timeout, and returns the previous value or -1 if the connection does
-	 * not support the setting.
+	 * Sets the network timeout, and returns the previous value or -1 if the connection
+	 * does not support the setting.
 	 */
 	private int limitWaits(Connection connection) throws SQLException {
 		try {

@@ -90,8 +90,11 @@ public final class ClusterMetrics implements MeterBinder {
 			}
 			Supplier<DatabaseView> database = parts.database();
 			if (database != null) {
-				meters.gauge("database.available", "Whether the last poll of the database succeeded (1) or not (0)", () -> (database.get().problem() == null) ? 1 : 0);
-				meters.time("database.idle", "Time for which instances have waited without any server renewing its lease", () -> database.get().idle());
+				meters.gauge("database.available", "Whether the last poll of the database succeeded (1) or not (0)",
+						() -> (database.get().problem() == null) ? 1 : 0);
+				meters.time("database.idle",
+						"Time for which instances have waited without any server renewing its lease",
+						() -> database.get().idle());
 			}
 			MonitoredServer server = parts.server();
 			if (server != null) {

@@ -154,9 +154,11 @@ class JdbcRegistryTests {
 		assertThat(registry.renew(6, 1, 1, 1, 1)).isFalse();
 		assertThat(registry.readCluster()).isEqualTo(ROW);
 		assertThat(registry.renew(7, 2, 1, 1, 1)).isTrue();
-		assertThat(registry.readCluster()).isEqualTo(new ClusterRow(7, 2, 30_000, 6_000, 0, LogPosition.NONE, 100, "secret"));
+		assertThat(registry.readCluster())
+			.isEqualTo(new ClusterRow(7, 2, 30_000, 6_000, 0, LogPosition.NONE, 100, "secret"));
 		registry.renew(7, 3, 100_000, 10_000, Long.MAX_VALUE - 1);
-		assertThat(registry.readCluster()).isEqualTo(new ClusterRow(7, 3, 100_000, 10_000, 0, LogPosition.NONE, Long.MAX_VALUE - 1, "secret"));
+		assertThat(registry.readCluster())
+			.isEqualTo(new ClusterRow(7, 3, 100_000, 10_000, 0, LogPosition.NONE, Long.MAX_VALUE - 1, "secret"));
 	}
 
 	@Test
@@ -218,13 +220,16 @@ class JdbcRegistryTests {
 		this.resources.push(threads::shutdownNow);
 		List<Future<?>> starts = IntStream.range(0, 20).<Future<?>>mapToObj((id) -> threads.submit(() -> {
 			try {
-				Registry registry = new JdbcRegistry("shop", Access.CREATE, () -> pool(this.url), together::arriveAndAwaitAdvance);
+				Registry registry = new JdbcRegistry("shop", Access.CREATE, () -> pool(this.url),
+						together::arriveAndAwaitAdvance);
 				this.resources.push(registry::close);
 				registry.open();
 				together.arriveAndAwaitAdvance();
 				inserts.addAndGet(registry.insertCluster(ROW) ? 1 : 0);
 				together.arriveAndAwaitAdvance();
-				takeovers.addAndGet(registry.replaceCluster(ROW.version(), new ClusterRow(id, id, 0, 0, 0, EARLY, 0, "secret")) ? 1 : 0);
+				takeovers.addAndGet(
+						registry.replaceCluster(ROW.version(), new ClusterRow(id, id, 0, 0, 0, EARLY, 0, "secret")) ? 1
+								: 0);
 				// By default, PostgreSQL's driver prepares a statement at its fifth use.
 				IntStream.range(0, 8).forEach((heartbeat) -> registry.writeInstance(instance(id, heartbeat)));
 			}
@@ -293,7 +298,8 @@ class JdbcRegistryTests {
 			assertThat(open("shop", Access.READ, pool(limited)).readCluster()).isEqualTo(ROW);
 		}
 		open("shop", Access.CREATE, pool(limited));
-		String readOnly = postgres ? "ALTER USER limited SET default_transaction_read_only = " : "SET GLOBAL read_only = ";
+		String readOnly = postgres ? "ALTER USER limited SET default_transaction_read_only = "
+				: "SET GLOBAL read_only = ";
 		this.admin.execute(readOnly + "ON");
 		this.resources.push(() -> this.admin.execute(readOnly + "OFF"));
 		assertStartFails(Access.CREATE, limited, "is read-only", "writable primary");
@@ -309,7 +315,8 @@ class JdbcRegistryTests {
 		Registry registry = open("shop");
 		registry.insertCluster(ROW);
 		registry.writeChunk(EARLY, 0, new Chunk(ByteString.EMPTY, true));
-		try (Connection blocker = DriverManager.getConnection(this.url); Statement statement = blocker.createStatement()) {
+		try (Connection blocker = DriverManager.getConnection(this.url);
+				Statement statement = blocker.createStatement()) {
 			blocker.setAutoCommit(false);
 			statement.execute("DELETE FROM submarine_backup");
 			statement.execute("DELETE FROM submarine_cluster");
@@ -324,7 +331,9 @@ class JdbcRegistryTests {
 	}
 
 	private void assertStartFails(Access access, String location, String cause, String remedy) {
-		assertThatExceptionOfType(ClusterStartException.class).isThrownBy(() -> open("shop", access, pool(location))).withMessageContaining(cause).satisfies((ex) -> assertThat(ex.action()).contains(remedy));
+		assertThatExceptionOfType(ClusterStartException.class).isThrownBy(() -> open("shop", access, pool(location)))
+			.withMessageContaining(cause)
+			.satisfies((ex) -> assertThat(ex.action()).contains(remedy));
 	}
 
 	private String schemaFile() {
@@ -348,7 +357,8 @@ class JdbcRegistryTests {
 	}
 
 	/**
-	 * Returns a pool that is never started, with settings that the registry must override.
+	 * Returns a pool that is never started, with settings that the registry must
+	 * override.
 	 */
 	private static DataSource pool(String location) {
 		HikariDataSource pool = new HikariDataSource();

@@ -32,8 +32,8 @@ import org.jspecify.annotations.Nullable;
  * @param retryQueue the settings of the retry queue
  * @param readsWithoutQuorum whether local reads are allowed while the cluster has no
  * quorum
- * @param database the poller of the database in database mode, and otherwise {@code null}.
- * The client starts the poller if necessary, but does not stop it
+ * @param database the poller of the database in database mode, and otherwise
+ * {@code null}. The client starts the poller if necessary, but does not stop it
  */
 public record ClientSettings(String cluster, String memberName, List<ServerAddress> servers,
 		@Nullable ServerAddress name, Duration operationTimeout, Duration sessionTtl, int maxPending,
@@ -77,8 +77,11 @@ public record ClientSettings(String cluster, String memberName, List<ServerAddre
 	/**
 	 * Creates the settings for a server list or for DNS discovery.
 	 */
-	public ClientSettings(String cluster, String memberName, List<ServerAddress> servers, @Nullable ServerAddress name, Duration operationTimeout, Duration sessionTtl, int maxPending, Duration statusInterval, Duration maxBackOff, int callbackThreads, RetryQueueSettings retryQueue, boolean readsWithoutQuorum) {
-		this(cluster, memberName, servers, name, operationTimeout, sessionTtl, maxPending, statusInterval, maxBackOff, callbackThreads, retryQueue, readsWithoutQuorum, null);
+	public ClientSettings(String cluster, String memberName, List<ServerAddress> servers, @Nullable ServerAddress name,
+			Duration operationTimeout, Duration sessionTtl, int maxPending, Duration statusInterval,
+			Duration maxBackOff, int callbackThreads, RetryQueueSettings retryQueue, boolean readsWithoutQuorum) {
+		this(cluster, memberName, servers, name, operationTimeout, sessionTtl, maxPending, statusInterval, maxBackOff,
+				callbackThreads, retryQueue, readsWithoutQuorum, null);
 	}
 
 	/**

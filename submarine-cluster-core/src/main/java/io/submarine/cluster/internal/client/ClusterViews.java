@@ -176,7 +176,8 @@ final class ClusterViews {
 		RegistryPoller database = this.settings.database();
 		String problem = (database != null && this.local == null) ? database.problem() : null;
 		if (problem != null) {
-			return "%s, and this instance cannot read the addresses of the servers from the database: %s".formatted(otherwise, problem);
+			return "%s, and this instance cannot read the addresses of the servers from the database: %s"
+				.formatted(otherwise, problem);
 		}
 		String skipReason = router.skipReason();
 		return (skipReason != null) ? "no usable server was found: " + skipReason : otherwise;

@@ -81,8 +81,8 @@ final class DataSetChoice {
 	private boolean conflictLogged;
 
 	/**
-	 * Supplies the last result of polling the database, or is {@code null} unless database
-	 * mode is used.
+	 * Supplies the last result of polling the database, or is {@code null} unless
+	 * database mode is used.
 	 */
 	private final @Nullable Supplier<@Nullable Tables> database;
 
@@ -189,9 +189,9 @@ final class DataSetChoice {
 	}
 
 	/**
-	 * Selects the data set of the cluster row as soon as a server serves it. A row with an
-	 * earlier data set may be a stale read, so it is followed only after the selected data
-	 * set has had no leader for some time.
+	 * Selects the data set of the cluster row as soon as a server serves it. A row with
+	 * an earlier data set may be a stale read, so it is followed only after the selected
+	 * data set has had no leader for some time.
 	 */
 	private void followRow(StatusReply reply, boolean serves, LongPredicate isLeaderlessSince, long now) {
 		ClusterRow row = row();
@@ -207,13 +207,15 @@ final class DataSetChoice {
 			}
 		}
 		if (this.chosen != 0 && dataSet != this.chosen) {
-			logger.warn("Cluster '{}' continues with data set {} instead of {} after a takeover. All locks and leases of "
-					+ "this instance are lost, and its watches and listeners will be notified of a gap in the "
-					+ "change feed.", this.cluster, dataSet, this.chosen);
+			logger
+				.warn("Cluster '{}' continues with data set {} instead of {} after a takeover. All locks and leases of "
+						+ "this instance are lost, and its watches and listeners will be notified of a gap in the "
+						+ "change feed.", this.cluster, dataSet, this.chosen);
 		}
 		// A takeover waits only for the lock time in the row.
 		long announced = reply.getMaxLockTrustMillis();
-		this.maxLockTrustMillis = Math.max(1, (announced != 0) ? Math.min(announced, row.lockMillis()) : row.lockMillis());
+		this.maxLockTrustMillis = Math.max(1,
+				(announced != 0) ? Math.min(announced, row.lockMillis()) : row.lockMillis());
 		choose(dataSet);
 	}
 

@@ -12,8 +12,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * With DNS discovery, resolves the DNS name while the client has no leader or no read
- * server. In database mode, the {@link DatabaseConnector} supplies the addresses instead. Only a small sample of the listed instances is contacted, because every
- * instance reports the current voters. Must be used only on the client thread.
+ * server. In database mode, the {@link DatabaseConnector} supplies the addresses instead.
+ * Only a small sample of the listed instances is contacted, because every instance
+ * reports the current voters. Must be used only on the client thread.
  */
 final class InstanceSearch {
 

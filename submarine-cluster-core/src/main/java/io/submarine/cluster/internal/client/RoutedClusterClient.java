@@ -121,8 +121,8 @@ public final class RoutedClusterClient implements ClusterClient {
 		this.watchers = scheduler.newPool("cluster-watch-" + settings.cluster(), settings.callbackThreads());
 		this.ownTasks = scheduler.newPool("cluster-task-" + settings.cluster(), 1);
 		this.views = new ClusterViews(settings, local, scheduler.clock(), this.callbacks);
-		this.dataSets = new DataSetChoice(settings.cluster(),
-				(settings.name() != null) ? 0 : settings.servers().size(), (database != null) ? database::tables : null);
+		this.dataSets = new DataSetChoice(settings.cluster(), (settings.name() != null) ? 0 : settings.servers().size(),
+				(database != null) ? database::tables : null);
 	}
 
 	@Override

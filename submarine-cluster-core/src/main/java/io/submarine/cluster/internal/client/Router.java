@@ -344,7 +344,8 @@ final class Router implements StatusRequests.Listener {
 	 */
 	private @Nullable String otherName(StatusReply reply) {
 		return (this.name == null || DiscoveryName.isSameCluster(DiscoveryName.of(this.name), reply.getName())) ? null
-				: "server %s has submarine.server.addr set to %s, but this instance has it set to %s".formatted(reply.getSelf(), describeName(reply.getName()), describeName(this.name.toString()));
+				: "server %s has submarine.server.addr set to %s, but this instance has it set to %s"
+					.formatted(reply.getSelf(), describeName(reply.getName()), describeName(this.name.toString()));
 	}
 
 	private static String describeName(String name) {

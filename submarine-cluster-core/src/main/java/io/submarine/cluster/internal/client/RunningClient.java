@@ -99,8 +99,8 @@ final class RunningClient implements Router.Listener {
 		this.maxPending = settings.maxPending();
 		this.queue = new WriteQueue(this.maxPending);
 		this.router = new Router(settings, this.thread, this.routes,
-				new InstanceSearch((local != null && settings.database() == null) ? null : settings.name(), this.thread, this.routes, connector,
-						random),
+				new InstanceSearch((local != null && settings.database() == null) ? null : settings.name(), this.thread,
+						this.routes, connector, random),
 				dataSets, backOff.get(), this);
 		this.keepAlives = new KeepAlives(this.thread, this.router, backOff.get());
 		this.writes = new WriteDispatcher(this.queue, this.thread, this.router, backOff.get(),

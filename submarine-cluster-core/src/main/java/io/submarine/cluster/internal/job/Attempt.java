@@ -206,7 +206,10 @@ public final class Attempt {
 	}
 
 	private CompletableFuture<Stored> storeStart(Stored stored, ClusterLock lock) {
-		return this.jobs.checksDataLoss ? this.timer.store.readDataLoss().thenComposeAsync((dataLoss) -> storeStart(stored, dataLoss, lock), this.jobs.loop) : storeStart(stored, Instant.MIN, lock);
+		return this.jobs.checksDataLoss
+				? this.timer.store.readDataLoss()
+					.thenComposeAsync((dataLoss) -> storeStart(stored, dataLoss, lock), this.jobs.loop)
+				: storeStart(stored, Instant.MIN, lock);
 	}
 
 	private CompletableFuture<Stored> storeStart(Stored stored, Instant dataLoss, ClusterLock lock) {

@@ -88,10 +88,12 @@ final class JobStore {
 	 */
 	CompletableFuture<Instant> readDataLoss() {
 		Query query = Query.newBuilder().setGet(Get.newBuilder().setKey(Keys.POSSIBLE_DATA_LOSS)).build();
-		return this.client.query("get '" + Keys.POSSIBLE_DATA_LOSS + "'", query, this.timeout).thenApplyAsync((reply) -> {
-			DatabaseView.DataLoss loss = DatabaseView.DataLoss.parse(reply.getGet().getEntry().getValue().toStringUtf8());
-			return (loss != null) ? loss.takeover() : Instant.MIN;
-		}, this.loop);
+		return this.client.query("get '" + Keys.POSSIBLE_DATA_LOSS + "'", query, this.timeout)
+			.thenApplyAsync((reply) -> {
+				DatabaseView.DataLoss loss = DatabaseView.DataLoss
+					.parse(reply.getGet().getEntry().getValue().toStringUtf8());
+				return (loss != null) ? loss.takeover() : Instant.MIN;
+			}, this.loop);
 	}
 
 	/**

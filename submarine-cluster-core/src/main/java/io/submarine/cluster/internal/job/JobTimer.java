@@ -438,7 +438,8 @@ final class JobTimer {
 		// A time far in the future comes from a wrong clock, and would stop the job.
 		if (dataLoss.isBefore(now.plus(MAX_CLOCK_SKEW))) {
 			Instant until = Collections.min(List.of(dataLoss, now));
-			record = missUnrecorded(dropRequest(record, until), Objects.requireNonNull(stored.record()).control(), until);
+			record = missUnrecorded(dropRequest(record, until), Objects.requireNonNull(stored.record()).control(),
+					until);
 		}
 		Schedule schedule = this.job.schedule();
 		if (!Duration.ZERO.equals(untilDue(record, now))) {
@@ -517,7 +518,8 @@ final class JobTimer {
 		if (requested == null || !requested.isBefore(dataLoss)) {
 			return record;
 		}
-		logger.warn("Job '{}' does not start the manual run that was requested at {}. {}", record.name(), requested, MAY_HAVE_RUN);
+		logger.warn("Job '{}' does not start the manual run that was requested at {}. {}", record.name(), requested,
+				MAY_HAVE_RUN);
 		return record.with(record.control().withoutRequest());
 	}
 
@@ -533,10 +535,12 @@ final class JobTimer {
 			return record;
 		}
 		if (schedule instanceof Cron cron) {
-			return reportUnrecorded(record, due, dataLoss, cron.count(record.coveredUntil(), dataLoss)).covering(dataLoss);
+			return reportUnrecorded(record, due, dataLoss, cron.count(record.coveredUntil(), dataLoss))
+				.covering(dataLoss);
 		}
 		Duration overdue = Duration.between(due, dataLoss);
-		if (control.isOff() || overdue.compareTo((record.scheduledRun() != null) ? Duration.ZERO : schedule.initialDelay()) <= 0) {
+		if (control.isOff()
+				|| overdue.compareTo((record.scheduledRun() != null) ? Duration.ZERO : schedule.initialDelay()) <= 0) {
 			return record;
 		}
 		// An interval is measured from the last run, so record the latest run that may
@@ -554,7 +558,8 @@ final class JobTimer {
 		if (dataLoss.isAfter(this.reportedUntil)) {
 			this.reportedUntil = dataLoss;
 			this.jobs.missed(record.name(), Cause.LATE, count);
-			logger.warn("Job '{}' does not catch up the runs that were due from {} to {}. {}", record.name(), due, dataLoss, MAY_HAVE_RUN);
+			logger.warn("Job '{}' does not catch up the runs that were due from {} to {}. {}", record.name(), due,
+					dataLoss, MAY_HAVE_RUN);
 		}
 		return record.plusMissed(count);
 	}

@@ -64,7 +64,8 @@ public final class Jobs {
 	final Executor spareThreads;
 
 	/**
-	 * Whether attempts check for a takeover that may have lost the records of recent runs.
+	 * Whether attempts check for a takeover that may have lost the records of recent
+	 * runs.
 	 */
 	volatile boolean checksDataLoss;
 

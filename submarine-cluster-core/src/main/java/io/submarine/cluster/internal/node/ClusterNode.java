@@ -349,7 +349,8 @@ public final class ClusterNode implements EventSource {
 		Map<String, CompletableFuture<?>> watches = this.client.startAndOpen();
 		this.quorumWait.await(this.client, newWaitLog());
 		boolean mustJoin = !this.bootstrapWait.isZero() && this.application.isReadyWhenStarted();
-		QuorumWait.awaitJoin(this::hasJoined, mustJoin ? ChronoUnit.FOREVER.getDuration() : this.bootstrapWait, () -> this.database != null && this.database.isTakeoverPending(), newWaitLog());
+		QuorumWait.awaitJoin(this::hasJoined, mustJoin ? ChronoUnit.FOREVER.getDuration() : this.bootstrapWait,
+				() -> this.database != null && this.database.isTakeoverPending(), newWaitLog());
 		awaitAdmissions();
 		awaitWatches(watches);
 		this.members.start();
@@ -377,14 +378,17 @@ public final class ClusterNode implements EventSource {
 		RegistryPoller poller = this.database;
 		return (poller == null) ? null : () -> {
 			Tables tables = poller.tables();
-			return new DatabaseView(poller.problem(), Duration.ofMillis((tables != null) ? tables.row().idleMillis() : 0), dataLoss());
+			return new DatabaseView(poller.problem(),
+					Duration.ofMillis((tables != null) ? tables.row().idleMillis() : 0), dataLoss());
 		};
 	}
 
 	private DatabaseView.@Nullable DataLoss dataLoss() {
-		return Optional.ofNullable(this.server).flatMap(JRaftClusterServer::replica)
+		return Optional.ofNullable(this.server)
+			.flatMap(JRaftClusterServer::replica)
 			.flatMap((replica) -> replica.entries(Keys.POSSIBLE_DATA_LOSS, "", 1, true).entries().stream().findFirst())
-			.map((entry) -> DatabaseView.DataLoss.parse(entry.value())).orElse(null);
+			.map((entry) -> DatabaseView.DataLoss.parse(entry.value()))
+			.orElse(null);
 	}
 
 	/**

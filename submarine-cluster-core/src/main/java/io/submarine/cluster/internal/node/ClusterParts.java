@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
  * is a client, and the database is {@code null} unless database mode is used.
  */
 public record ClusterParts(Cluster cluster, @Nullable MonitoredServer server, @Nullable FeedClusterDirectory directory,
-		@Nullable TicketLocks locks, @Nullable Jobs jobs, @Nullable String application, @Nullable Supplier<DatabaseView> database) {
+		@Nullable TicketLocks locks, @Nullable Jobs jobs, @Nullable String application,
+		@Nullable Supplier<DatabaseView> database) {
 
 	public ClusterParts(Cluster cluster, @Nullable MonitoredServer server, @Nullable FeedClusterDirectory directory,
 			@Nullable TicketLocks locks, @Nullable Jobs jobs) {

@@ -26,7 +26,8 @@ import org.jspecify.annotations.Nullable;
  * {@code servers} contains only a placeholder, and otherwise {@code null}
  */
 public record ProcessRole(String cluster, List<ServerAddress> servers, boolean dnsDiscovery,
-		@Nullable ServerAddress self, @Nullable String bindAddress, boolean server, String reason, boolean suspicious, @Nullable String database) {
+		@Nullable ServerAddress self, @Nullable String bindAddress, boolean server, String reason, boolean suspicious,
+		@Nullable String database) {
 
 	public ProcessRole {
 		servers = List.copyOf(servers);
@@ -35,12 +36,14 @@ public record ProcessRole(String cluster, List<ServerAddress> servers, boolean d
 	/**
 	 * Creates a role for any mode other than database mode.
 	 */
-	public ProcessRole(String cluster, List<ServerAddress> servers, boolean dnsDiscovery, @Nullable ServerAddress self, @Nullable String bindAddress, boolean server, String reason, boolean suspicious) {
+	public ProcessRole(String cluster, List<ServerAddress> servers, boolean dnsDiscovery, @Nullable ServerAddress self,
+			@Nullable String bindAddress, boolean server, String reason, boolean suspicious) {
 		this(cluster, servers, dnsDiscovery, self, bindAddress, server, reason, suspicious, null);
 	}
 
 	public ProcessRole withSelf(ServerAddress address) {
-		return new ProcessRole(this.cluster, this.servers, this.dnsDiscovery, address, this.bindAddress, this.server, this.reason, this.suspicious, this.database);
+		return new ProcessRole(this.cluster, this.servers, this.dnsDiscovery, address, this.bindAddress, this.server,
+				this.reason, this.suspicious, this.database);
 	}
 
 	/**
@@ -76,7 +79,10 @@ public record ProcessRole(String cluster, List<ServerAddress> servers, boolean d
 		}
 		if (discovers()) {
 			return "This instance %s cluster '%s' (%s): %s".formatted(
-					this.server ? "has the address " + address + " in" : "is a client of", this.cluster, this.dnsDiscovery ? "DNS discovery with dns:" + join(this.servers) : "database mode with database:" + this.database, this.reason);
+					this.server ? "has the address " + address + " in" : "is a client of", this.cluster,
+					this.dnsDiscovery ? "DNS discovery with dns:" + join(this.servers)
+							: "database mode with database:" + this.database,
+					this.reason);
 		}
 		return this.server
 				? "This instance is server %s of cluster '%s' (server list %s): %s".formatted(address, this.cluster,

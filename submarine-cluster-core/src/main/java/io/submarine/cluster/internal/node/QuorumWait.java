@@ -63,7 +63,8 @@ public final class QuorumWait {
 
 	/**
 	 * Waits up to the given time for this instance to join the cluster, and then returns
-	 * normally even if it has not joined. In database mode, the time starts again for as long as the instances are waiting for the lease of crashed servers to expire.
+	 * normally even if it has not joined. In database mode, the time starts again for as
+	 * long as the instances are waiting for the lease of crashed servers to expire.
 	 * <p>
 	 * This wait takes place before the web server starts. Any readiness probe, even one
 	 * that only opens a TCP connection, therefore fails until the wait is over.
@@ -115,7 +116,8 @@ public final class QuorumWait {
 		return new ClusterStartException(
 				"Cluster '%s' is not available after waiting %s ms at startup. Its status is %s.%s%s".formatted(
 						view.cluster(), waited.toMillis(), view.status(),
-						(client.isRefused() || view.peers().isEmpty()) ? "" : " " + reached(client.unreached()), detail),
+						(client.isRefused() || view.peers().isEmpty()) ? "" : " " + reached(client.unreached()),
+						detail),
 				(client.isRefused()
 						? "Configure this instance with the same secret as the servers, or with a certificate from "
 								+ "the same certificate authority (submarine.cluster.security.*), and with the same "

@@ -10,7 +10,8 @@ import tools.jackson.databind.json.JsonMapper;
 /**
  * The state of database mode, as seen by one instance.
  *
- * @param problem why the last poll of the database failed, or {@code null} if it succeeded
+ * @param problem why the last poll of the database failed, or {@code null} if it
+ * succeeded
  * @param idle how long instances have been waiting without any server renewing its lease
  * @param dataLoss the last takeover that may have lost writes, or {@code null} if there
  * was none or this instance stores no data
@@ -21,13 +22,14 @@ public record DatabaseView(@Nullable String problem, Duration idle, @Nullable Da
 	 * A takeover that may have lost writes.
 	 *
 	 * @param takeover the time of the takeover
-	 * @param restoredState the time of the restored state, or {@code null} if no data was left
+	 * @param restoredState the time of the restored state, or {@code null} if no data was
+	 * left
 	 */
 	public record DataLoss(Instant takeover, @Nullable Instant restoredState) {
 
 		/**
-		 * Parses the entry that records the takeover. Returns {@code null} if the value is
-		 * missing or invalid.
+		 * Parses the entry that records the takeover. Returns {@code null} if the value
+		 * is missing or invalid.
 		 */
 		public static @Nullable DataLoss parse(@Nullable String json) {
 			if (json == null || json.isEmpty()) {
@@ -36,7 +38,8 @@ public record DatabaseView(@Nullable String problem, Duration idle, @Nullable Da
 			try {
 				JsonNode node = JsonMapper.shared().readTree(json);
 				long state = node.path("stateMillis").asLong(0);
-				return new DataLoss(Instant.ofEpochMilli(node.required("takeoverMillis").longValue()), (state != 0) ? Instant.ofEpochMilli(state) : null);
+				return new DataLoss(Instant.ofEpochMilli(node.required("takeoverMillis").longValue()),
+						(state != 0) ? Instant.ofEpochMilli(state) : null);
 			}
 			catch (RuntimeException ex) {
 				return null;

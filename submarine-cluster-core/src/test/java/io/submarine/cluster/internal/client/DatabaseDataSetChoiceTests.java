@@ -66,7 +66,8 @@ class DatabaseDataSetChoiceTests {
 	}
 
 	private void read(long dataSet, long lockMillis) {
-		this.tables = new Tables(new ClusterRow(dataSet, 1, 30_000, lockMillis, 0, LogPosition.NONE, 0, ""), List.of(), null);
+		this.tables = new Tables(new ClusterRow(dataSet, 1, 30_000, lockMillis, 0, LogPosition.NONE, 0, ""), List.of(),
+				null);
 	}
 
 	private long respond(long dataSet) {

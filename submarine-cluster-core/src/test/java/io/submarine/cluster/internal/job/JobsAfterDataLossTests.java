@@ -37,7 +37,8 @@ import static org.mockito.Mockito.doReturn;
 import static org.mockito.Mockito.mock;
 
 /**
- * Restores the record of an hourly job that last ran at 01:00, and starts the job at 02:05.
+ * Restores the record of an hourly job that last ran at 01:00, and starts the job at
+ * 02:05.
  */
 class JobsAfterDataLossTests {
 
@@ -45,7 +46,9 @@ class JobsAfterDataLossTests {
 
 	private static final Duration HOUR = Duration.ofHours(1);
 
-	private static final Map<String, Schedule> SCHEDULES = Map.of("cron", new Schedule.Cron("hourly", (time) -> time.truncatedTo(ChronoUnit.HOURS).plus(HOUR)), "rate", new Schedule.FixedRate(HOUR, Duration.ZERO), "delay", new Schedule.FixedDelay(HOUR, Duration.ZERO));
+	private static final Map<String, Schedule> SCHEDULES = Map.of("cron",
+			new Schedule.Cron("hourly", (time) -> time.truncatedTo(ChronoUnit.HOURS).plus(HOUR)), "rate",
+			new Schedule.FixedRate(HOUR, Duration.ZERO), "delay", new Schedule.FixedDelay(HOUR, Duration.ZERO));
 
 	private final StateMachineClient cluster = new StateMachineClient();
 
@@ -80,21 +83,26 @@ class JobsAfterDataLossTests {
 			cron,     02:06,    ,          0,    1,      03:00
 			cron,     23:00,    ,          1,    0,      03:00
 			""")
-	void runsThatWereDueBeforeTheTakeoverAreMissed(String schedule, String takeover, String requested, int runs, int missed, String next) {
+	void runsThatWereDueBeforeTheTakeoverAreMissed(String schedule, String takeover, String requested, int runs,
+			int missed, String next) {
 		AtomicInteger started = new AtomicInteger();
-		Job job = new Job("job", SCHEDULES.get(schedule), InstantSource.fixed(at("02:05")), (attempt) -> this.threads.execute(() -> attempt.run(started::incrementAndGet)));
+		Job job = new Job("job", SCHEDULES.get(schedule), InstantSource.fixed(at("02:05")),
+				(attempt) -> this.threads.execute(() -> attempt.run(started::incrementAndGet)));
 		Instant last = at("01:00");
-		JobRecord record = JobRecord.first(job, "", last).startRun(new JobRun(last, last, last, JobRun.Outcome.SUCCEEDED, null, null, "b", 1, false)).following(job.schedule());
+		JobRecord record = JobRecord.first(job, "", last)
+			.startRun(new JobRun(last, last, last, JobRun.Outcome.SUCCEEDED, null, null, "b", 1, false))
+			.following(job.schedule());
 		if (requested != null) {
 			record = record.with(record.control().request(at(requested)));
 		}
 		put(Keys.JOBS + "job", ByteString.copyFrom(record.toJson()));
-		recordDataLoss( ByteString.copyFromUtf8("{\"takeoverMillis\":%s}".formatted(at(takeover).toEpochMilli())));
+		recordDataLoss(ByteString.copyFromUtf8("{\"takeoverMillis\":%s}".formatted(at(takeover).toEpochMilli())));
 		this.jobs.checkDataLoss();
 		this.locks.joinElections();
 		this.jobs.add(List.of(job));
 		JobStore store = new JobStore(this.cluster, this.jobs.loop, LIMIT, "job");
-		JobRecord stored = await().atMost(LIMIT).until(() -> store.read().join().record(), (found) -> at(next).equals(found.next()) && !found.isRunning());
+		JobRecord stored = await().atMost(LIMIT)
+			.until(() -> store.read().join().record(), (found) -> at(next).equals(found.next()) && !found.isRunning());
 		assertThat(stored.missed()).isEqualTo(missed);
 		assertThat(stored.control().requested()).isNull();
 		assertThat(started).hasValue(runs);
@@ -104,13 +112,18 @@ class JobsAfterDataLossTests {
 	 * Stubs the entry, because only a takeover can write it.
 	 */
 	private void recordDataLoss(ByteString value) {
-		QueryReply reply = QueryReply.newBuilder().setGet(GetResult.newBuilder().setEntry(Entry.newBuilder().setValue(value))).build();
-		doReturn(CompletableFuture.completedFuture(reply)).when(this.client).query(any(), argThat((query) -> query.getGet().getKey().equals(Keys.POSSIBLE_DATA_LOSS)), any());
+		QueryReply reply = QueryReply.newBuilder()
+			.setGet(GetResult.newBuilder().setEntry(Entry.newBuilder().setValue(value)))
+			.build();
+		doReturn(CompletableFuture.completedFuture(reply)).when(this.client)
+			.query(any(), argThat((query) -> query.getGet().getKey().equals(Keys.POSSIBLE_DATA_LOSS)), any());
 	}
 
 	private void put(String key, ByteString value) {
-		Transaction.Builder transaction = Transaction.newBuilder().addSuccess(Operation.newBuilder().setPut(Put.newBuilder().setKey(key).setValue(value)));
-		this.cluster.write("put", Command.newBuilder().setTransaction(transaction).setReservedKeys(true).build(), LIMIT).join();
+		Transaction.Builder transaction = Transaction.newBuilder()
+			.addSuccess(Operation.newBuilder().setPut(Put.newBuilder().setKey(key).setValue(value)));
+		this.cluster.write("put", Command.newBuilder().setTransaction(transaction).setReservedKeys(true).build(), LIMIT)
+			.join();
 	}
 
 	private static Instant at(String time) {
