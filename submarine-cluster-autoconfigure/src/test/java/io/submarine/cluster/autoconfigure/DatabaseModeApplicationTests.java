@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.SocketTimeoutException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -50,6 +51,7 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ApplicationContext;
+import org.springframework.core.io.ClassPathResource;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
@@ -194,6 +196,20 @@ class DatabaseModeApplicationTests {
 			write(context);
 		});
 		instance().run(DatabaseModeApplicationTests::assertWritten);
+	}
+
+	@Test
+	void droppedTablesPauseTheClusterWithoutFloodingTheLogUntilTheyAreCreated(CapturedOutput log) {
+		instance().run((context) -> {
+			write(context);
+			this.admin.execute("DROP TABLE submarine_cluster, submarine_instance, submarine_backup");
+			await().atMost(LIMIT).until(() -> log.toString().contains("this server is paused"));
+			assertThat(health(context).get("databaseProblem")).asString().contains("Do not start or restart");
+			int paused = log.length();
+			this.admin.execute(new ClassPathResource("io/submarine/cluster/jdbc/schema-postgresql.sql").getContentAsString(StandardCharsets.UTF_8));
+			await().atMost(LIMIT).ignoreExceptions().untilAsserted(() -> assertWritten(context));
+			assertThat(log.toString().substring(paused).lines().filter((line) -> line.matches(".*INFO.*(Found|Lost contact with) the Raft leader.*"))).hasSizeLessThan(10);
+		});
 	}
 
 	@Test

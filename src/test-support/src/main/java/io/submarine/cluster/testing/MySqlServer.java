@@ -43,7 +43,7 @@ public final class MySqlServer implements AutoCloseable {
 						GRANT ALL ON *.* TO test WITH GRANT OPTION;
 						END
 						exec "$server" "$@" --bind-address=127.0.0.1 --port=%s --socket="$PWD/socket" --init-file="$PWD/init.sql" \
-							--skip-name-resolve --skip-log-bin --loose-mysqlx=OFF
+							--skip-name-resolve --log-bin=binlog --server-id=1 --sync-binlog=0 --max-allowed-packet=1M --loose-mysqlx=OFF
 						"""
 					.formatted(product.program().orElseThrow(),
 							(product == Product.MYSQL) ? "\"$server\" \"$@\" --initialize-insecure"

@@ -51,6 +51,8 @@ public final class JdbcRegistry implements Registry {
 
 	private volatile String schemaFile = Schema.FILES;
 
+	private volatile boolean temporary;
+
 	/**
 	 * Creates a registry without connecting to the database.
 	 * @param name the value of the column {@code name} in all rows of the cluster
@@ -80,7 +82,7 @@ public final class JdbcRegistry implements Registry {
 			SqlFailure failure = SqlFailure.of(ex);
 			throw new ClusterStartException(
 					"Cluster '%s' cannot start in database mode. %s".formatted(this.name, failure.describe(ex)),
-					failure.remedy(this.schemaFile), ex);
+					failure.remedy(this.schemaFile, false), ex);
 		}
 		finally {
 			if (!kept) {
@@ -114,6 +116,7 @@ public final class JdbcRegistry implements Registry {
 	private void prepare(Connections opened) throws SQLException {
 		Schema schema = opened.polls.withConnection(Schema::of);
 		this.schemaFile = schema.file();
+this.temporary = schema.inMemory();
 		if (schema.inMemory()) {
 			logger
 				.warn("Cluster '{}' uses an in-memory database, which other processes cannot access. Each process forms "
@@ -125,15 +128,20 @@ public final class JdbcRegistry implements Registry {
 			return;
 		}
 		// This also opens the second connection while the password is known to be valid.
-		if (!Schema.exists(opened.backups)) {
+		if (!schema.exists(opened.backups)) {
 			// Flyway refuses to start in a schema that already contains other tables.
 			this.migrations.run();
-			if (this.access == Access.CREATE && !Schema.exists(opened.backups)) {
+			if (this.access == Access.CREATE && !schema.exists(opened.backups)) {
 				schema.create(opened.backups);
-				logger.info("Created the missing tables of cluster '{}' from {}", this.name, schema.file());
+				logger.info("Created the missing tables of cluster '{}' in the schema '{}' from {}", this.name, opened.backups.withConnection(Schema::name), schema.file());
 			}
 		}
 		Schema.checkWritable(opened.backups);
+	}
+
+	@Override
+	public boolean isTemporary() {
+		return this.temporary;
 	}
 
 	@Override
@@ -260,7 +268,7 @@ public final class JdbcRegistry implements Registry {
 		}
 		catch (SQLException ex) {
 			SqlFailure failure = SqlFailure.of(ex);
-			throw new RegistryException(failure.describe(ex) + " " + failure.remedy(this.schemaFile), ex);
+			throw new RegistryException(failure.describe(ex) + " " + failure.remedy(this.schemaFile, this.access != Access.READ), ex);
 		}
 		catch (RuntimeException ex) {
 			throw new RegistryException("The DataSource failed, or a row of the cluster is invalid (%s).".formatted(ex),

@@ -149,7 +149,7 @@ final class PrivatePool implements ConnectionSource {
 		config.setInitializationFailTimeout(1);
 		config.setLeakDetectionThreshold(0);
 		config.setAutoCommit(true);
-		config.setTransactionIsolation("TRANSACTION_READ_COMMITTED");
+		config.setTransactionIsolation(isolation(config));
 		config.setRegisterMbeans(false);
 		config.setAllowPoolSuspension(false);
 		config.setScheduledExecutor(null);
@@ -161,6 +161,16 @@ final class PrivatePool implements ConnectionSource {
 		config.setMetricsTrackerFactory(null);
 		config.validate();
 		return config;
+	}
+
+	/**
+	 * Returns the standard isolation level of the database. MySQL and MariaDB reject writes
+	 * with READ COMMITTED if their binary log records statements.
+	 */
+	private static String isolation(HikariConfig config) {
+		boolean mysql = String.valueOf(config.getJdbcUrl()).matches("jdbc[^/]*:(mysql|mariadb)[:+].*")
+				|| String.valueOf(config.getDataSourceClassName()).matches("(com\\.mysql|org\\.mariadb)\\..*");
+		return mysql ? "TRANSACTION_REPEATABLE_READ" : "TRANSACTION_READ_COMMITTED";
 	}
 
 	@Override

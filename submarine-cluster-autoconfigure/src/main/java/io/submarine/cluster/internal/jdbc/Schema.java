@@ -52,9 +52,18 @@ record Schema(String file, boolean inMemory) {
 				String.valueOf(connection.getMetaData().getURL()).startsWith("jdbc:h2:mem:"));
 	}
 
-	static boolean exists(Statements statements) throws SQLException {
+	/**
+	 * Returns the name of the current schema, which MySQL's drivers call a catalog.
+	 */
+	static String name(Connection connection) throws SQLException {
+		String schema = connection.getSchema();
+		return (schema != null) ? schema : String.valueOf(connection.getCatalog());
+	}
+
+	boolean exists(Statements statements) throws SQLException {
 		for (Table table : TABLES) {
-			if (!table.exists(statements)) {
+			// MariaDB's driver would log a warning for the query of a missing table.
+			if ((this.file.endsWith("mysql.sql") && !table.isListedByMySql(statements)) || !table.exists(statements)) {
 				return false;
 			}
 		}
@@ -105,6 +114,11 @@ record Schema(String file, boolean inMemory) {
 	}
 
 	private record Table(String name, String columns) {
+
+		boolean isListedByMySql(Statements statements) throws SQLException {
+			String sql = "SELECT 1 FROM information_schema.tables WHERE table_schema = DATABASE() AND table_name = ?";
+			return !statements.query(sql, ResultSet::getRow, this.name).isEmpty();
+		}
 
 		boolean exists(Statements statements) throws SQLException {
 			try {

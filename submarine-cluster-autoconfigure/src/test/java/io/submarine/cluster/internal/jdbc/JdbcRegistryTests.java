@@ -45,12 +45,15 @@ import org.flywaydb.core.Flyway;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.AfterParameterizedClassInvocation;
 import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.core.io.ClassPathResource;
 import org.springframework.core.io.DefaultResourceLoader;
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -328,6 +331,50 @@ class JdbcRegistryTests {
 			backup.join();
 		}
 		assertThat(registry.renew(7, 2, 1, 1, 1)).isTrue();
+	}
+
+	@Test
+	void writesWorkWithStatementBasedReplication() {
+		assumeTrue(List.of("mysql", "mariadb").contains(this.product), "The test needs a binary log");
+		DataSource pool = pool(this.url + "&sessionVariables=binlog_format=STATEMENT");
+		assertThat(open("shop", Access.CREATE, pool).insertCluster(ROW)).isTrue();
+	}
+
+	@Test
+	void chunkFitsIntoOnePacketIfEveryByteIsEscaped() {
+		Registry registry = open("shop");
+		Chunk zeros = new Chunk(ByteString.copyFrom(new byte[Chunk.MAX_BYTES]), true);
+		registry.writeChunk(EARLY, 0, zeros);
+		assertThat(registry.readChunk(EARLY, 0)).isEqualTo(zeros);
+	}
+
+	@Test
+	@ExtendWith(OutputCaptureExtension.class)
+	void firstStartupLogsTheSchemaAndNoMissingTable(CapturedOutput log) {
+		open("shop");
+		assertThat(log).containsPattern("(?i)in the schema '(public|shop\\d+)'").doesNotContain("doesn't exist");
+	}
+
+	@Test
+	void connectionLimitIsExplained() {
+		assumeTrue(!List.of("h2", "pgbouncer").contains(this.product), "The test needs a server with several users");
+		if (this.product.equals("postgresql")) {
+			this.admin.execute("CREATE USER capped PASSWORD 'capped' CONNECTION LIMIT 1");
+		}
+		else {
+			this.admin.execute("CREATE USER capped IDENTIFIED BY 'capped' WITH MAX_USER_CONNECTIONS 1");
+			this.admin.execute("GRANT SELECT ON * TO capped");
+		}
+		assertStartFails(Access.CREATE, this.url.replaceFirst("user=.*", "user=capped&password=capped"), "reached a connection limit", "maximum-pool-size");
+	}
+
+	@Test
+	void missingDatabaseOrSchemaIsExplained() {
+		assumeTrue(!List.of("h2", "pgbouncer").contains(this.product), "One test for each network driver is enough");
+		String noSchema = this.product.equals("postgresql") ? this.url + "&currentSchema=missing" : this.url.replaceFirst("\\w+\\?", "?");
+		assertStartFails(Access.CREATE, noSchema, "does not select an existing", "hikari.schema");
+		assertStartFails(Access.CREATE, this.url.replace("?", "missing?"), "does not select an existing", "exist");
+		assertStartFails(Access.WRITE, this.url, "does not exist", "hikari.schema");
 	}
 
 	private void assertStartFails(Access access, String location, String cause, String remedy) {

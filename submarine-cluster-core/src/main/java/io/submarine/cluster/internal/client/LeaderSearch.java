@@ -6,6 +6,7 @@ import io.submarine.cluster.ServerAddress;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Determines the Raft leader from the status responses of the servers. While writes are
@@ -31,6 +32,12 @@ final class LeaderSearch {
 	 */
 	private static final long UNREACHABLE_LIMIT = Duration.ofSeconds(3).toNanos();
 
+	/**
+	 * How often the loss of the same leader is logged. A leader that rejects requests,
+	 * for example during a database outage, is lost and found again on every retry.
+	 */
+	private static final long LOG_INTERVAL = Duration.ofMinutes(1).toNanos();
+
 	private final String cluster;
 
 	private final ServerRoutes routes;
@@ -54,6 +61,16 @@ final class LeaderSearch {
 	 * highest known term.
 	 */
 	private @Nullable Long olderTermSince;
+
+	/**
+	 * The leader that the log currently names, or {@code null} if its loss was logged.
+	 */
+	private @Nullable ServerRoute loggedLeader;
+
+	/**
+	 * When the loss of the leader was last logged in the current term.
+	 */
+	private @Nullable Long lossLoggedAt;
 
 	LeaderSearch(String cluster, ServerRoutes routes, StatusRequests statusRequests, Router.Listener listener) {
 		this.cluster = cluster;
@@ -119,8 +136,13 @@ final class LeaderSearch {
 		}
 		this.olderTermSince = null;
 		this.lost = null;
+		boolean repeated = newTerm == this.term && route == this.loggedLeader;
+		if (newTerm != this.term) {
+			this.lossLoggedAt = null;
+		}
+		this.loggedLeader = route;
 		this.term = newTerm;
-		logger.info("Found the Raft leader of cluster '%s' at %s in term %s".formatted(this.cluster, route, newTerm));
+		logger.atLevel(repeated ? Level.DEBUG : Level.INFO).log("Found the Raft leader of cluster '%s' at %s in term %s".formatted(this.cluster, route, newTerm));
 		this.leader = route;
 		this.listener.leaderFound(route);
 	}
@@ -161,7 +183,12 @@ final class LeaderSearch {
 			this.lost = route.isTo(named) ? new Lost(named, ofUsed.term(), now) : null;
 		}
 		if (route == this.leader) {
-			logger.info("Lost contact with the Raft leader of cluster '%s' at %s. Searching for the current leader."
+			boolean repeated = this.lossLoggedAt != null && now - this.lossLoggedAt < LOG_INTERVAL;
+			if (!repeated) {
+				this.lossLoggedAt = now;
+				this.loggedLeader = null;
+			}
+			logger.atLevel(repeated ? Level.DEBUG : Level.INFO).log("Lost contact with the Raft leader of cluster '%s' at %s. Searching for the current leader."
 				.formatted(this.cluster, route));
 			this.leader = null;
 		}

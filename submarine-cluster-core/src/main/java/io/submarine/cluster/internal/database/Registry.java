@@ -27,6 +27,12 @@ public interface Registry {
 	 */
 	void close();
 
+	/**
+	 * Returns whether the tables are expected to disappear when the application stops, so
+	 * that their loss is not an error. Does not access the database.
+	 */
+	boolean isTemporary();
+
 	@Nullable ClusterRow readCluster();
 
 	/**
@@ -81,7 +87,10 @@ public interface Registry {
 	 */
 	record Chunk(ByteString content, boolean last) {
 
-		public static final int MAX_BYTES = 512 * 1024;
+		/**
+		 * Fits into a MySQL packet of 1 MiB even if the driver encodes each byte as two.
+		 */
+		public static final int MAX_BYTES = 500 * 1024;
 
 	}
 

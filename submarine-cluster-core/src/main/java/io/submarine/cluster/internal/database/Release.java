@@ -64,7 +64,7 @@ final class Release {
 			this.host
 				.reportDataLoss(("could not complete its final backup. Unless a server with the latest data returns, "
 						+ "the next instance waits for the lease and the writes since the last backup are lost. Cause: %s")
-					.formatted(ex.getMessage()));
+					.formatted(String.valueOf(ex.getMessage()).replaceFirst("\\.$", "")));
 		}
 	}
 

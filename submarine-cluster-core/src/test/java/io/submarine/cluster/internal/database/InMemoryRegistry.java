@@ -38,8 +38,11 @@ public final class InMemoryRegistry implements Registry {
 	/** Returns a registry that passes each statement to the given connection. */
 	public static Registry through(Link link) {
 		return (Registry) Proxy.newProxyInstance(Registry.class.getClassLoader(), new Class<?>[] { Registry.class },
-				(proxy, method, arguments) -> Set.of("open", "close").contains(method.getName()) ? null : link
-					.execute(method.getName(), (tables) -> ReflectionUtils.invokeMethod(method, tables, arguments)));
+				(proxy, method, arguments) -> switch (method.getName()) {
+case "open", "close" -> null;
+case "isTemporary" -> false;
+default -> link.execute(method.getName(), (tables) -> ReflectionUtils.invokeMethod(method, tables, arguments));
+});
 	}
 
 	@Override
@@ -48,6 +51,11 @@ public final class InMemoryRegistry implements Registry {
 
 	@Override
 	public void close() {
+	}
+
+	@Override
+	public boolean isTemporary() {
+		return false;
 	}
 
 	@Override

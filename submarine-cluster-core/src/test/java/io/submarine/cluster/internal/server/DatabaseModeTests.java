@@ -130,6 +130,19 @@ class DatabaseModeTests {
 	}
 
 	@Test
+	void restartWithAnEmptyDatabaseReportsTheLocalDataAndKeepsItsArchive() {
+		start("a", LONG_LEASE);
+		for (int restart = 0; restart < 2; restart++) {
+			this.cluster.put("before");
+			this.cluster.stop("a");
+			this.tables.restore(new InMemoryRegistry());
+			start("a", LONG_LEASE);
+			assertThat(this.cluster.server('a').dataLossReports()).isPositive();
+		}
+		assertThat(this.cluster.directory('a').toFile().list((parent, name) -> name.startsWith("before-"))).hasSize(2);
+	}
+
+	@Test
 	void dataThatAnEmptiedDatabaseHasReplacedIsReportedAndStaysArchived() {
 		start("a", LONG_LEASE);
 		this.disconnected = "a";
