@@ -659,11 +659,12 @@ class DatabaseSimulationTests {
 			old.reachesDatabase = false;
 			DatabaseProcess candidate = cluster.add();
 			candidate.beforeNodeStop = () -> candidate.link = (operation, statement) -> {
+				Object result = statement.apply(cluster.tables);
 				if (operation.equals("newestBackup") && !old.reachesDatabase) {
 					old.reachesDatabase = true;
 					candidate.block(Duration.ofSeconds(2));
 				}
-				return statement.apply(cluster.tables);
+				return result;
 			};
 			cluster.settle();
 			assertNothingLost(cluster, 1);
