@@ -33,6 +33,7 @@ import io.submarine.cluster.internal.database.DatabaseHost;
 import io.submarine.cluster.internal.database.LogPosition;
 import io.submarine.cluster.internal.database.RegistryPoller;
 import io.submarine.cluster.internal.database.ServerState;
+import io.submarine.cluster.internal.database.Tables;
 import io.submarine.cluster.internal.protocol.LocalServer;
 import io.submarine.cluster.internal.server.raft.NodeHandle;
 import io.submarine.cluster.internal.server.storage.DataDirectory;
@@ -606,8 +607,14 @@ public final class JRaftClusterServer implements MonitoredServer {
 				if (server == null) {
 					return;
 				}
+				Tables tables = Objects.requireNonNull(server.settings.database()).tables();
+				if (server.settings.restoreFrom() != null && tables != null && !LogPosition.NONE.equals(tables.backup())) {
+					logger.warn("Cluster '{}' is not restoring {} (submarine.cluster.restore-from), because the database "
+							+ "already contains its data. To replace that data, stop all instances and delete the rows of "
+							+ "this cluster from the tables submarine_cluster and submarine_backup.", cluster(), server.settings.restoreFrom());
+				}
 				try {
-					JRaftClusterServer.this.whileStopped((directory) -> {
+JRaftClusterServer.this.whileStopped((directory) -> {
 						// Free the heap for the state of the new data set.
 						server.replica.publish(ClusterState.empty(cluster(), DefaultLimits.limits()), 0);
 						task.accept(new StoppedRuntime(server, directory, false));
