@@ -8,6 +8,7 @@ import io.submarine.cluster.event.ClusterEventPublisher;
 import io.submarine.cluster.job.ClusterJobs;
 import io.submarine.cluster.lock.ClusterLocks;
 import io.submarine.cluster.metadata.ClusterMetadataTemplate;
+import io.submarine.cluster.topic.ClusterTopics;
 
 /**
  * The entry point to a cluster that this application instance participates in, either as
@@ -79,6 +80,12 @@ public interface Cluster {
 	 * @return the event publisher for this cluster
 	 */
 	ClusterEventPublisher events();
+
+	/**
+	 * Returns the topics, which deliver messages between instances without storing them.
+	 * @return the topics of this cluster
+	 */
+	ClusterTopics topics();
 
 	/**
 	 * Returns the directory for looking up the members of this cluster.

@@ -16,6 +16,7 @@ import io.submarine.cluster.lock.ClusterLocks;
 import io.submarine.cluster.lock.LeaderElection;
 import io.submarine.cluster.metadata.ClusterMetadataOperations;
 import io.submarine.cluster.metadata.ClusterMetadataTemplate;
+import io.submarine.cluster.topic.ClusterTopics;
 import io.submarine.cluster.workbench.InterpreterStarter;
 import io.submarine.cluster.workbench.PlacementStrategy;
 import org.jspecify.annotations.Nullable;
@@ -106,6 +107,12 @@ public final class ClusterAutoConfiguration {
 	@ConditionalOnMissingBean
 	ClusterEventPublisher clusterEventPublisher(Cluster cluster) {
 		return cluster.events();
+	}
+
+	@Bean("submarine.clusterTopics")
+	@ConditionalOnMissingBean
+	ClusterTopics clusterTopics(Cluster cluster) {
+		return cluster.topics();
 	}
 
 	@Bean("submarine.clusterJobs")

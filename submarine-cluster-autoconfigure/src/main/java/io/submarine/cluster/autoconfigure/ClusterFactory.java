@@ -32,6 +32,7 @@ import io.submarine.cluster.internal.node.ClusterStartException;
 import io.submarine.cluster.internal.node.OwnNameCheck;
 import io.submarine.cluster.internal.node.ProcessRole;
 import io.submarine.cluster.internal.server.storage.KnownData;
+import io.submarine.cluster.internal.topic.Topics;
 import io.submarine.cluster.lock.LeadershipEvent;
 import io.submarine.cluster.metadata.ClusterMetadataTemplate;
 import io.submarine.cluster.metadata.JsonMetadataSerializer;
@@ -378,6 +379,12 @@ final class ClusterFactory implements BeanFactoryInitializer<ListableBeanFactory
 						"Cannot register the application's cluster event types. Cause: " + ex.getMessage(),
 						"Correct the name in the @ClusterEventType annotation of the event class.");
 			}
+		}
+
+		@Override
+		public Topics topics(ClusterClient client) {
+			return new Topics(this.properties.topics().bufferSize().toBytes(), ClusterFactory.this.serializer,
+					client.scheduler(), client.watchers());
 		}
 
 		@Override

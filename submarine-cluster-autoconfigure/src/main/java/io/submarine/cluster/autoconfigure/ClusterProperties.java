@@ -94,6 +94,8 @@ import org.springframework.util.unit.DataSize;
  * @param feed Retention limits of the change feed.
  * @param server Resource limits of a server.
  * @param events Settings for cluster events.
+ * @param topics Settings for topics, which deliver messages without storing them.
+ * @param stomp Settings for sharing Spring's simple STOMP broker between instances.
  * @param jobs Settings for scheduled jobs that run on only one instance.
  * @param client Settings for the connection from this instance to the cluster.
  * @param metadata Limits of the key-value store.
@@ -112,8 +114,9 @@ record ClusterProperties(@DefaultValue("true") boolean enabled, @DefaultValue("a
 		@Nullable Duration stallTimeout, @DefaultValue("3s") Duration heartbeatInterval,
 		@DefaultValue("9s") Duration heartbeatTimeout, @DefaultValue List<String> caches, @DefaultValue Member member,
 		@DefaultValue Discovery discovery, @DefaultValue Feed feed, @DefaultValue Server server,
-		@DefaultValue Events events, @DefaultValue Jobs jobs, @DefaultValue Client client,
-		@DefaultValue Metadata metadata, @DefaultValue RetryQueue retryQueue, @DefaultValue Security security) {
+		@DefaultValue Events events, @DefaultValue Topics topics, @DefaultValue Stomp stomp, @DefaultValue Jobs jobs,
+		@DefaultValue Client client, @DefaultValue Metadata metadata, @DefaultValue RetryQueue retryQueue,
+		@DefaultValue Security security) {
 
 	static final String PREFIX = "submarine.cluster";
 
@@ -223,6 +226,36 @@ record ClusterProperties(@DefaultValue("true") boolean enabled, @DefaultValue("a
 	 */
 	record Events(@DefaultValue("false") boolean allowShutdown) {
 
+	}
+
+	/**
+	 * Settings for topics.
+	 *
+	 * @param bufferSize Maximum size of the recent topic messages that a publishing
+	 * instance, a server and the queue of a subscription each keep in memory. Must be at
+	 * least 1MB. A message can use a quarter of this size, up to 4MB.
+	 */
+	record Topics(@DefaultValue("4MB") DataSize bufferSize) {
+
+		Topics {
+			if (bufferSize.toMegabytes() < 1) {
+				throw new ClusterStartException(
+						"%s.topics.buffer-size is %s, but must be at least 1MB.".formatted(PREFIX, bufferSize),
+						"Specify a size with a unit, such as '4MB'.");
+			}
+		}
+
+	}
+
+	/**
+	 * Settings for the STOMP bridge.
+	 *
+	 * @param enabled Whether to forward the messages of Spring's simple STOMP broker to
+	 * the other instances of the application.
+	 * @param closeOnGap Whether to close the STOMP connections of this instance after it
+	 * has missed messages, so that browsers reconnect and reload their state.
+	 */
+	record Stomp(@DefaultValue("true") boolean enabled, @DefaultValue("true") boolean closeOnGap) {
 	}
 
 	/**

@@ -110,6 +110,7 @@ final class EngineSettings {
 						positive("server.snapshot-log-size", this.properties.server().snapshotLogSize().toBytes()),
 						SnapshotPolicy.Triggers.DEFAULT.replayCost()))
 				.writes(writes())
+				.topicBufferBytes(this.properties.topics().bufferSize().toBytes())
 				.restoreFrom(this.properties.restoreFrom())
 				.minFreeDisk(this.properties.minFreeDisk().toBytes());
 			settings.customizeNodeOptions((node) -> {

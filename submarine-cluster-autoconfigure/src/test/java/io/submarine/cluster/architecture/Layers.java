@@ -31,7 +31,8 @@ final class Layers {
 	/** What the API packages are made of, but never show. */
 	private static final Set<String> ENGINE = Set.of("internal.client", "internal.protocol", "internal.lease");
 
-	private static final Set<String> API = Set.of(ROOT, "metadata", "event", "discovery", "lock", "job", "workbench");
+	private static final Set<String> API = Set.of(ROOT, "metadata", "event", "discovery", "lock", "job", "topic",
+			"workbench");
 
 	private static final Map<String, Set<String>> MAY_USE = Map.ofEntries(entry(ROOT, Set.of()),
 			entry(STATS, Set.of(ROOT)), entry(CONCURRENT, Set.of()), entry("internal.feed", plus(ENGINE, ROOT)),
@@ -49,7 +50,9 @@ final class Layers {
 			entry("internal.workbench",
 					plus(API, "internal.protocol", "internal.registration", "internal.lock", "internal.discovery")),
 			entry("lock", Set.of(ROOT, "internal.caller")), entry("internal.caller", Set.of()),
-			entry("job", Set.of(ROOT)),
+			entry("job", Set.of(ROOT)), entry("topic", Set.of(ROOT)),
+			entry("internal.topic", plus(ENGINE, ROOT, "topic", "metadata", "internal.caller")),
+			entry("bridge.stomp", plus(API, "internal.topic", "internal.node")),
 			entry("internal.job",
 					plus(ENGINE, ROOT, "job", "internal.feed", "lock", "internal.lock", "internal.caller")),
 			entry("bridge.locking", plus(API, "internal.caller", "internal.lock")),
@@ -61,13 +64,15 @@ final class Layers {
 			entry("bridge.shedlock", plus(API, "internal.client", "internal.lock")),
 			entry("bridge.scheduling", plus(API, "internal.job", "internal.node")),
 			entry("internal.health", plus(API, "internal.node")),
-			entry("internal.metrics", plus(API, "internal.lock", "internal.job", "internal.event", "internal.node")),
+			entry("internal.metrics",
+					plus(API, "internal.lock", "internal.job", "internal.event", "internal.node", "internal.topic")),
 			entry("internal.endpoint",
 					plus(API, "internal.node", "internal.lock", "internal.job", "internal.protocol",
 							"internal.discovery")),
 			entry("internal.node",
 					plus(API, "internal.client", "internal.discovery", "internal.event", "internal.lock",
-							"internal.job", "internal.registration", "internal.server", "internal.transport")),
+							"internal.job", "internal.registration", "internal.server", "internal.topic",
+							"internal.transport")),
 			entry("internal.protocol", Set.of(ROOT)), entry("internal.state", Set.of(ROOT, "internal.protocol")),
 			entry("internal.security", Set.of(ROOT)),
 			entry("internal.transport.guard", Set.of(ROOT, "internal.security")),

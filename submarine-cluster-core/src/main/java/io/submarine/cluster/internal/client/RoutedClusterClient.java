@@ -5,6 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
@@ -77,6 +78,8 @@ public final class RoutedClusterClient implements ClusterClient {
 
 	private final DataSetChoice dataSets;
 
+	private final List<TopicTransport.Observer> topics = new CopyOnWriteArrayList<>();
+
 	private volatile @Nullable RunningClient run;
 
 	private volatile boolean stopped;
@@ -148,6 +151,11 @@ public final class RoutedClusterClient implements ClusterClient {
 		this.views.addListener(listener);
 	}
 
+	/** Connects topics to this client. Must be called before the client starts. */
+	public void addTopics(TopicTransport.Observer observer) {
+		this.topics.add(observer);
+	}
+
 	/**
 	 * Returns the configured servers that are not currently known to be reachable. The
 	 * result is accurate during a leader search, because the search queries all servers.
@@ -206,7 +214,7 @@ public final class RoutedClusterClient implements ClusterClient {
 		this.stopped = false;
 		if (this.run == null) {
 			RunningClient created = new RunningClient(this.settings, this.connector, this.local, this.scheduler,
-					this.views, this.dataSets);
+					this.views, this.dataSets, this.topics);
 			this.views.update(created.router);
 			created.start();
 			this.run = created;

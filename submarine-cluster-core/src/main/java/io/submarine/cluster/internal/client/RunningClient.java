@@ -1,8 +1,10 @@
 package io.submarine.cluster.internal.client;
 
 import java.time.Duration;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -13,8 +15,10 @@ import java.util.random.RandomGenerator;
 
 import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.ClusterView;
+import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.client.retry.RetryQueue;
 import io.submarine.cluster.internal.concurrent.BackOff;
+import io.submarine.cluster.internal.concurrent.Loop;
 import io.submarine.cluster.internal.concurrent.Pool;
 import io.submarine.cluster.internal.concurrent.Scheduler;
 import io.submarine.cluster.internal.lease.HeldLeases;
@@ -24,6 +28,9 @@ import io.submarine.cluster.internal.protocol.LeaseRevoke;
 import io.submarine.cluster.internal.protocol.LocalServer;
 import io.submarine.cluster.internal.protocol.Reply;
 import io.submarine.cluster.internal.protocol.SessionClose;
+import io.submarine.cluster.internal.protocol.StreamCall;
+import io.submarine.cluster.internal.protocol.StreamReceiver;
+import io.submarine.cluster.internal.protocol.TopicBatch;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,7 +39,7 @@ import org.slf4j.LoggerFactory;
  * Creates and holds the components of a running cluster client. A new object is created
  * each time the client starts, and is discarded when the client stops.
  */
-final class RunningClient implements Router.Listener {
+final class RunningClient implements Router.Listener, TopicTransport {
 
 	private static final Logger logger = LoggerFactory.getLogger(RunningClient.class);
 
@@ -59,6 +66,10 @@ final class RunningClient implements Router.Listener {
 	private final int maxPending;
 
 	private final ClusterViews views;
+
+	private final List<TopicTransport.Observer> topics;
+
+	private final boolean dnsDiscovery;
 
 	/**
 	 * Whether a leader is known. The {@code since} field holds the time at which this
@@ -87,7 +98,9 @@ final class RunningClient implements Router.Listener {
 	final RetryQueue retryQueue;
 
 	RunningClient(ClientSettings settings, Connector connector, @Nullable LocalServer local, Scheduler scheduler,
-			ClusterViews views, DataSetChoice dataSets) {
+			ClusterViews views, DataSetChoice dataSets, List<TopicTransport.Observer> topics) {
+		this.topics = topics;
+		this.dnsDiscovery = settings.name() != null;
 		RandomGenerator random = scheduler.newRandom();
 		Supplier<BackOff> backOff = () -> new BackOff(settings.maxBackOff(), random);
 		this.views = views;
@@ -114,6 +127,30 @@ final class RunningClient implements Router.Listener {
 	void start() {
 		this.router.start();
 		this.retryQueue.start();
+		this.topics.forEach((observer) -> observer.started(this));
+	}
+
+	@Override
+	public Loop loop() {
+		return this.thread.loop;
+	}
+
+	@Override
+	public Set<TopicTransport.Server> servers(List<String> reported) {
+		Set<TopicTransport.Server> servers = new LinkedHashSet<>();
+		// Even a server of another cluster would accept a request without a data set ID.
+		if (this.router.dataSet() != 0) {
+			this.routes.add(reported.stream().map(ServerAddress::parse).toList());
+			// With DNS discovery, the configured addresses include standbys.
+			(this.dnsDiscovery ? this.routes.peers() : this.routes.servers())
+				.forEach((server) -> servers.add(this.routes.to(server)));
+		}
+		return servers;
+	}
+
+	@Override
+	public StreamCall listen(long publisher, StreamReceiver<TopicBatch> receiver) {
+		return this.streams.listen(publisher, receiver);
 	}
 
 	@Override
@@ -140,6 +177,7 @@ final class RunningClient implements Router.Listener {
 	public void dataReplaced() {
 		this.views.forgetRevision();
 		this.leases.dataReplaced();
+		this.topics.forEach(TopicTransport.Observer::dataReplaced);
 	}
 
 	@Override
@@ -155,6 +193,7 @@ final class RunningClient implements Router.Listener {
 	@Override
 	public void statusChanged() {
 		ClusterView now = this.views.update(this.router);
+		this.topics.forEach(TopicTransport.Observer::serversChanged);
 		if (this.led != (this.router.leader() != null)) {
 			this.led = !this.led;
 			this.since = this.thread.nanoTime();
@@ -200,6 +239,7 @@ final class RunningClient implements Router.Listener {
 	 */
 	void stop() {
 		this.retryQueue.drain();
+		this.topics.forEach(TopicTransport.Observer::stopping);
 		revokeLeasesAndCloseSession();
 		this.writes.close();
 		this.streams.stop();

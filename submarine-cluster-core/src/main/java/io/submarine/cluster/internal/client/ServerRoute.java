@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * runs in this process. The connection is opened lazily by the first call. An idle
  * connection may be closed, in which case the next call reopens it.
  */
-final class ServerRoute {
+final class ServerRoute implements TopicTransport.Server {
 
 	private static final ClusterService CLOSED = new ClosedService("the connection was closed");
 
@@ -123,7 +123,8 @@ final class ServerRoute {
 		this.identity = self;
 	}
 
-	void call(CallRequest.Builder request, ReplyReceiver receiver) {
+	@Override
+	public void call(CallRequest.Builder request, ReplyReceiver receiver) {
 		if (!this.called && !request.hasStatus()) {
 			this.called = true;
 		}

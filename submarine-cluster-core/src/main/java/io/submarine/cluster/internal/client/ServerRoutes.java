@@ -202,6 +202,11 @@ final class ServerRoutes {
 		});
 	}
 
+	/** Returns the server addresses that the servers have reported. */
+	List<ServerAddress> peers() {
+		return this.peers;
+	}
+
 	void closeAll() {
 		this.open.forEach(this::drop);
 	}

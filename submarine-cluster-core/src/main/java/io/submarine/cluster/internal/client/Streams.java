@@ -16,6 +16,8 @@ import io.submarine.cluster.internal.protocol.ScanPage;
 import io.submarine.cluster.internal.protocol.ScanRequest;
 import io.submarine.cluster.internal.protocol.StreamCall;
 import io.submarine.cluster.internal.protocol.StreamReceiver;
+import io.submarine.cluster.internal.protocol.TopicBatch;
+import io.submarine.cluster.internal.protocol.TopicListenRequest;
 
 /**
  * Manages the client's change feed and scan streams. Streams run on the current read
@@ -52,6 +54,10 @@ final class Streams {
 
 	StreamCall feed(FeedRequest request, StreamReceiver<FeedChunk> receiver) {
 		return begin(new Feed(this, request, receiver));
+	}
+
+	StreamCall listen(long publisher, StreamReceiver<TopicBatch> receiver) {
+		return begin(new Listen(this, publisher, receiver));
 	}
 
 	StreamCall scan(ScanRequest request, StreamReceiver<ScanPage> receiver) {
@@ -171,6 +177,42 @@ final class Streams {
 			}
 			List<FeedItem> unseen = chunk.getItemsList().stream().filter((item) -> item.getRevision() >= next).toList();
 			return chunk.toBuilder().clearItems().addAllItems(unseen).build();
+		}
+
+		@Override
+		boolean endsWithServer() {
+			return false;
+		}
+
+		@Override
+		boolean mayResume() {
+			return true;
+		}
+
+	}
+
+	/**
+	 * A stream of topic messages. It needs no position, because each server starts with
+	 * its buffered messages and the receiver discards duplicates.
+	 */
+	private static final class Listen extends ResumedStream<TopicBatch> {
+
+		private final long publisher;
+
+		Listen(Streams streams, long publisher, StreamReceiver<TopicBatch> receiver) {
+			super(streams, receiver);
+			this.publisher = publisher;
+		}
+
+		@Override
+		StreamCall open(ClusterService server, long dataSet, StreamReceiver<TopicBatch> to) {
+			return server
+				.listen(TopicListenRequest.newBuilder().setDataSet(dataSet).setPublisher(this.publisher).build(), to);
+		}
+
+		@Override
+		TopicBatch advance(TopicBatch batch) {
+			return batch;
 		}
 
 		@Override

@@ -41,6 +41,7 @@ import io.submarine.cluster.internal.registration.HeartbeatSettings;
 import io.submarine.cluster.internal.registration.UsageSampler;
 import io.submarine.cluster.internal.server.JRaftClusterServer;
 import io.submarine.cluster.internal.server.ServerSettings;
+import io.submarine.cluster.internal.topic.Topics;
 import io.submarine.cluster.internal.transport.GrpcConnector;
 import io.submarine.cluster.internal.transport.TransportSettings;
 import io.submarine.cluster.job.ClusterJobs;
@@ -89,6 +90,8 @@ public final class ClusterNode implements EventSource {
 
 	private final ClusterEventTemplate events;
 
+	private final Topics topics;
+
 	private final TicketLocks locks;
 
 	private final Jobs jobs;
@@ -132,6 +135,8 @@ public final class ClusterNode implements EventSource {
 		this.client = new RoutedClusterClient(settings.client(), connector,
 				(this.server != null) ? this.server.local() : null);
 		closeLater.accept(this.client);
+		this.topics = application.topics(this.client);
+		this.client.addTopics(this.topics);
 		this.startupTimeout = new StartupTimeout(settings.startupTimeout(), this.client, newWaitLog(), Clock.SYSTEM,
 				() -> !this.client.isRefused() && QuorumWait.pause());
 		this.client.setStartupWait(this.startupTimeout);
@@ -259,6 +264,11 @@ public final class ClusterNode implements EventSource {
 	@Override
 	public ClusterEventTemplate events() {
 		return this.events;
+	}
+
+	@Override
+	public Topics topics() {
+		return this.topics;
 	}
 
 	@Override
@@ -589,6 +599,11 @@ public final class ClusterNode implements EventSource {
 		 * types.
 		 */
 		ClusterEventTemplate events(ClusterClient client, Supplier<String> memberId);
+
+		/**
+		 * Creates the topics, using the application's serializer.
+		 */
+		Topics topics(ClusterClient client);
 
 		/**
 		 * Returns a future that completes when the application's event listeners have

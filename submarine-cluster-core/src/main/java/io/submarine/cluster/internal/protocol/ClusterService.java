@@ -40,4 +40,16 @@ public interface ClusterService {
 	 */
 	StreamCall feed(FeedRequest request, StreamReceiver<FeedChunk> receiver);
 
+	/**
+	 * Opens a stream of topic messages. By default, the service has no relay and the
+	 * stream fails.
+	 * @param request the identity of the listener
+	 * @param receiver the callback that receives the batches
+	 * @return a handle for requesting batches
+	 */
+	default StreamCall listen(TopicListenRequest request, StreamReceiver<TopicBatch> receiver) {
+		receiver.onFailure(new LinkException("no topic relay is available on this connection", false, null));
+		return StreamCall.ENDED;
+	}
+
 }

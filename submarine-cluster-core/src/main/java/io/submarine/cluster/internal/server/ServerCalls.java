@@ -34,6 +34,9 @@ import io.submarine.cluster.internal.protocol.StatusQuery;
 import io.submarine.cluster.internal.protocol.StatusReply;
 import io.submarine.cluster.internal.protocol.StreamCall;
 import io.submarine.cluster.internal.protocol.StreamReceiver;
+import io.submarine.cluster.internal.protocol.TopicBatch;
+import io.submarine.cluster.internal.protocol.TopicListenRequest;
+import io.submarine.cluster.internal.protocol.TopicPublishReply;
 import io.submarine.cluster.internal.server.read.PendingRead;
 import io.submarine.cluster.internal.server.voters.InstanceSettings;
 import io.submarine.cluster.internal.server.write.PendingCommand;
@@ -50,6 +53,9 @@ class ServerCalls implements ClusterService {
 	private static final long DEFAULT_TIMEOUT_MILLIS = 5000;
 
 	private static final Refusal NOT_RUNNING = RequestRefusals.unavailable("this server is not running");
+
+	static final Refusal NO_RELAY = RequestRefusals
+		.unavailable("this instance does not relay topic messages because it is not a server");
 
 	/**
 	 * The rejection for writes while the Raft log is at its size limit. Clients retry the
@@ -110,6 +116,7 @@ class ServerCalls implements ClusterService {
 			case COMMAND -> submit(server, request, receiver);
 			case QUERY -> query(server, request, receiver);
 			case KEEP_ALIVE -> keepAlive(server, request, receiver);
+			case TOPIC_PUBLISH -> publish(server, request, receiver);
 			case STATUS ->
 				reply(request, CallReply.newBuilder().setStatus(status(server, request.getStatus())), receiver);
 			case REQUEST_NOT_SET -> refuse(request,
@@ -280,6 +287,26 @@ class ServerCalls implements ClusterService {
 	private static @Nullable Refusal feedRefusal(ServerStatus now, FeedRequest request) {
 		return (now.linearizableReadRefusal() != null || request.getFromRevision() == 0) ? now.linearizableReadRefusal()
 				: now.localReadRefusal();
+	}
+
+	private void publish(ServerRuntime server, CallRequest request, ReplyReceiver receiver) {
+		if (server.status.now().client()) {
+			refuse(request, NO_RELAY, receiver);
+			return;
+		}
+		TopicPublishReply.Builder reply = server.relay.publish(request.getTopicPublish(), isLocal());
+		server.status.peers().stream().filter(PeerIds::isKnown).forEach((peer) -> reply.addServers(peer.toString()));
+		reply(request, CallReply.newBuilder().setTopicPublish(reply), receiver);
+	}
+
+	@Override
+	public StreamCall listen(TopicListenRequest request, StreamReceiver<TopicBatch> receiver) {
+		ServerRuntime server = this.running.get();
+		if (server == null) {
+			return refuse(NOT_RUNNING, receiver);
+		}
+		Refusal refusal = server.status.now().client() ? NO_RELAY : refusal(server, request.getDataSet());
+		return (refusal != null) ? refuse(refusal, receiver) : server.relay.listen(request, receiver);
 	}
 
 	private static StreamCall refuse(Refusal refusal, StreamReceiver<?> receiver) {

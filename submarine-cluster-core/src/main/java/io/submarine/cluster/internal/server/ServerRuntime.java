@@ -33,6 +33,7 @@ import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.concurrent.Clock;
 import io.submarine.cluster.internal.concurrent.DaemonThreads;
 import io.submarine.cluster.internal.concurrent.Loop;
+import io.submarine.cluster.internal.concurrent.Scheduler;
 import io.submarine.cluster.internal.concurrent.Ticker;
 import io.submarine.cluster.internal.protocol.ClusterService;
 import io.submarine.cluster.internal.protocol.RequestRefusals;
@@ -49,6 +50,7 @@ import io.submarine.cluster.internal.server.raft.RaftSettings;
 import io.submarine.cluster.internal.server.raft.Replicators;
 import io.submarine.cluster.internal.server.read.Replica;
 import io.submarine.cluster.internal.server.read.StateReader;
+import io.submarine.cluster.internal.server.read.TopicRelay;
 import io.submarine.cluster.internal.server.storage.DataDirectory;
 import io.submarine.cluster.internal.server.storage.DiskMonitor;
 import io.submarine.cluster.internal.server.storage.EnvironmentFile;
@@ -160,6 +162,8 @@ final class ServerRuntime implements Supervisor.Server {
 
 	final StateReader reader;
 
+	final TopicRelay relay;
+
 	final StatusTracker status;
 
 	final LogClock clock = new LogClock();
@@ -248,6 +252,7 @@ final class ServerRuntime implements Supervisor.Server {
 				- Math.toIntExact(settings.writes().maxBatchBytes());
 		this.liveness = new Liveness(this.address, settings.reportInterval(), new RuntimeLivenessHost(this));
 		open.push(this.liveness::close);
+		this.relay = new TopicRelay(settings.topicBufferBytes(), Scheduler.SYSTEM, this.threads.streams);
 		this.snapshots = new SnapshotPolicy(settings.snapshots(), this.snapshotFiles::bytes, this.directory::logBytes,
 				(done) -> snapshot(done, BATCH_CHECKS), this.threads.background, Clock.SYSTEM);
 		disk.watchLog(this.snapshots::isLogFull);
@@ -347,6 +352,7 @@ final class ServerRuntime implements Supervisor.Server {
 			this.threads.background.execute(this.directory::updateUsage);
 			this.threads.background.execute(this::storeLockTrust);
 			peers.check();
+			this.relay.expire();
 			compareState();
 			newcomers.check(SECOND_NANOS);
 			if (this.status.now().leading()) {
@@ -543,6 +549,9 @@ final class ServerRuntime implements Supervisor.Server {
 			this.ticker.timeoutExtension().recordDelay(this.raft.quorumDelayNanos());
 		}
 		this.transfer.check(nanoTime(), now.leading());
+		if (now.client()) {
+			this.relay.disconnect(ServerCalls.NO_RELAY);
+		}
 		boolean isStandby = now.client() && this.settings.instance() != null && !this.voters.hasVote();
 		boolean settled = (now.status() == ClusterStatus.AVAILABLE || isStandby) && now.leader() != null
 				&& this.reports.allHaveDiskSpace() && !(now.leading() && this.transfer.avoidsLeadership());
@@ -583,6 +592,7 @@ final class ServerRuntime implements Supervisor.Server {
 		close(() -> {
 			this.commits.close(RequestRefusals.unavailable(detail));
 			this.reader.close(RequestRefusals.unavailable(detail));
+			this.relay.close();
 			// Close the port before stopping the Raft node, which may hang while it
 			// continues to send heartbeats.
 			this.port.close();
@@ -604,6 +614,7 @@ final class ServerRuntime implements Supervisor.Server {
 			this.raft.announceStop();
 			this.status.stopping();
 			this.reader.close(RequestRefusals.unavailable("server %s is stopping".formatted(this.address)));
+			this.relay.close();
 			snapshotBeforeStop();
 		});
 		boolean hanging = this.failure.hasHappened() || this.watchdog.isDiskStalled();

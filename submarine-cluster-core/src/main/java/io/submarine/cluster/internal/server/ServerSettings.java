@@ -9,6 +9,7 @@ import com.alipay.sofa.jraft.option.NodeOptions;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.protocol.FormatLevel;
 import io.submarine.cluster.internal.protocol.Limits;
+import io.submarine.cluster.internal.protocol.TopicLog;
 import io.submarine.cluster.internal.server.storage.SnapshotPolicy;
 import io.submarine.cluster.internal.server.voters.InstanceSettings;
 import io.submarine.cluster.internal.server.write.GroupCommit;
@@ -42,6 +43,7 @@ import org.jspecify.annotations.Nullable;
  * @param storeShare the size in bytes of the largest key-value store that fits in this
  * server's heap, alongside a change feed of a quarter of that size. If {@code limits}
  * sets no store size, the smallest value among the servers applies
+ * @param topicBufferBytes the capacity of the buffer for relayed topic messages
  * @param snapshots the conditions that trigger a snapshot
  * @param writes the limits for writes that are queued on the leader
  * @param minFreeDisk the number of bytes of disk space to keep free in addition to the
@@ -55,8 +57,8 @@ import org.jspecify.annotations.Nullable;
 public record ServerSettings(String cluster, ServerAddress self, List<ServerAddress> peers, Path dataDirectory,
 		ServerAddress bind, Duration electionTimeout, Duration stallTimeout, Duration quorumLossAfter,
 		Duration recoveryDelay, boolean localReadsWithoutQuorum, Duration reportInterval, int formatLevel,
-		@Nullable Limits limits, long storeShare, SnapshotPolicy.Triggers snapshots, GroupCommit.Limits writes,
-		long minFreeDisk, @Nullable Path restoreFrom, @Nullable InstanceSettings instance,
+		@Nullable Limits limits, long storeShare, long topicBufferBytes, SnapshotPolicy.Triggers snapshots,
+		GroupCommit.Limits writes, long minFreeDisk, @Nullable Path restoreFrom, @Nullable InstanceSettings instance,
 		Consumer<NodeOptions> nodeOptions) {
 
 	/**
@@ -172,6 +174,8 @@ public record ServerSettings(String cluster, ServerAddress self, List<ServerAddr
 
 		private long minFreeDisk = 256L << 20;
 
+		private long topicBufferBytes = TopicLog.DEFAULT_BYTES;
+
 		private @Nullable Path restoreFrom;
 
 		private @Nullable InstanceSettings instance;
@@ -275,6 +279,11 @@ public record ServerSettings(String cluster, ServerAddress self, List<ServerAddr
 			return this;
 		}
 
+		public Builder topicBufferBytes(long bytes) {
+			this.topicBufferBytes = bytes;
+			return this;
+		}
+
 		/**
 		 * Sets the conditions that trigger a snapshot. Defaults to
 		 * {@link SnapshotPolicy.Triggers#DEFAULT}.
@@ -341,8 +350,8 @@ public record ServerSettings(String cluster, ServerAddress self, List<ServerAddr
 							: Duration.ofMillis(Math.max(5000, 7 * this.electionTimeout.toMillis())),
 					(this.quorumLossAfter != null) ? this.quorumLossAfter : this.electionTimeout.multipliedBy(4),
 					this.recoveryDelay, this.localReadsWithoutQuorum, this.reportInterval, this.formatLevel,
-					this.limits, this.storeShare, this.snapshots, this.writes, this.minFreeDisk, this.restoreFrom,
-					this.instance, this.nodeOptions);
+					this.limits, this.storeShare, this.topicBufferBytes, this.snapshots, this.writes, this.minFreeDisk,
+					this.restoreFrom, this.instance, this.nodeOptions);
 		}
 
 	}

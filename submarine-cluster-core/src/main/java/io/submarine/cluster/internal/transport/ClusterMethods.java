@@ -12,6 +12,8 @@ import io.submarine.cluster.internal.protocol.Replies;
 import io.submarine.cluster.internal.protocol.Requests;
 import io.submarine.cluster.internal.protocol.ScanPage;
 import io.submarine.cluster.internal.protocol.ScanRequest;
+import io.submarine.cluster.internal.protocol.TopicBatch;
+import io.submarine.cluster.internal.protocol.TopicListenRequest;
 
 /**
  * The gRPC method descriptors for the client-facing service that is defined in
@@ -29,6 +31,9 @@ final class ClusterMethods {
 
 	static final MethodDescriptor<FeedRequest, FeedChunk> FEED = method("Feed", MethodType.SERVER_STREAMING,
 			FeedRequest.parser(), FeedChunk.parser());
+
+	static final MethodDescriptor<TopicListenRequest, TopicBatch> LISTEN = method("Listen", MethodType.SERVER_STREAMING,
+			TopicListenRequest.parser(), TopicBatch.parser());
 
 	private ClusterMethods() {
 	}
@@ -52,6 +57,7 @@ final class ClusterMethods {
 			.addMethod(RequestListener.method(CALL, (call, headers) -> new CallStreamHandler(call, service)))
 			.addMethod(ServerStreamHandler.of(SCAN, service::scan))
 			.addMethod(ServerStreamHandler.of(FEED, service::feed))
+			.addMethod(ServerStreamHandler.of(LISTEN, service::listen))
 			.build();
 	}
 

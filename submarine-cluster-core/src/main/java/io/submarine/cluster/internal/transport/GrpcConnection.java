@@ -20,6 +20,8 @@ import io.submarine.cluster.internal.protocol.ScanPage;
 import io.submarine.cluster.internal.protocol.ScanRequest;
 import io.submarine.cluster.internal.protocol.StreamCall;
 import io.submarine.cluster.internal.protocol.StreamReceiver;
+import io.submarine.cluster.internal.protocol.TopicBatch;
+import io.submarine.cluster.internal.protocol.TopicListenRequest;
 import io.submarine.cluster.internal.security.Identity;
 import io.submarine.cluster.internal.transport.guard.PortLimits;
 import org.jspecify.annotations.Nullable;
@@ -78,6 +80,11 @@ final class GrpcConnection implements Connection {
 	@Override
 	public StreamCall feed(FeedRequest request, StreamReceiver<FeedChunk> receiver) {
 		return open(ClusterMethods.FEED, request, receiver);
+	}
+
+	@Override
+	public StreamCall listen(TopicListenRequest request, StreamReceiver<TopicBatch> receiver) {
+		return open(ClusterMethods.LISTEN, request, receiver);
 	}
 
 	private <Q, P> StreamCall open(MethodDescriptor<Q, P> method, Q request, StreamReceiver<P> receiver) {

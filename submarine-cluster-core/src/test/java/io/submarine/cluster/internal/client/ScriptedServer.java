@@ -181,7 +181,7 @@ final class ScriptedServer {
 				this.statusQueries.incrementAndGet();
 				yield reply.setStatus(status()).build();
 			}
-			case REQUEST_NOT_SET -> throw new IllegalArgumentException("empty request");
+			case TOPIC_PUBLISH, REQUEST_NOT_SET -> throw new IllegalArgumentException("empty request");
 		};
 	}
 

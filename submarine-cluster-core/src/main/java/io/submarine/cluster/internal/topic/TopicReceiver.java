@@ -1,0 +1,156 @@
+package io.submarine.cluster.internal.topic;
+
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+import io.submarine.cluster.internal.client.TopicTransport;
+import io.submarine.cluster.internal.concurrent.Clock;
+import io.submarine.cluster.internal.protocol.LinkException;
+import io.submarine.cluster.internal.protocol.StreamCall;
+import io.submarine.cluster.internal.protocol.StreamReceiver;
+import io.submarine.cluster.internal.protocol.TopicBatch;
+import io.submarine.cluster.internal.protocol.TopicItem;
+import io.submarine.cluster.internal.protocol.TopicLog;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Removes duplicates, detects gaps, and distributes messages to the subscriptions of this
+ * instance. It listens to a server only while there are subscriptions. Thread-safe.
+ */
+final class TopicReceiver {
+
+	/**
+	 * Permanent publishers use only topics with this prefix, so their gaps do not affect
+	 * other subscriptions.
+	 */
+	private static final String PERMANENT_TOPICS = "_cluster/sessions";
+
+	private static final int BATCHES_IN_FLIGHT = 4;
+
+	private final long self;
+
+	private final Clock clock;
+
+	private final Map<String, Set<QueuedSubscription>> subscriptions = new LinkedHashMap<>();
+
+	/** The last sequence number of each publisher, least recently seen first. */
+	private final Map<Long, Long> sequences = new LinkedHashMap<>(16, 0.75f, true);
+
+	private @Nullable TopicTransport transport;
+
+	private @Nullable RelayStream stream;
+
+	TopicReceiver(long self, Clock clock) {
+		this.self = self;
+		this.clock = clock;
+	}
+
+	synchronized void connect(@Nullable TopicTransport transport) {
+		this.transport = transport;
+		updateStream();
+	}
+
+	synchronized void add(QueuedSubscription subscription) {
+		this.subscriptions.computeIfAbsent(subscription.topic, (topic) -> new LinkedHashSet<>()).add(subscription);
+		updateStream();
+	}
+
+	synchronized void remove(QueuedSubscription subscription) {
+		Set<QueuedSubscription> ofTopic = this.subscriptions.get(subscription.topic);
+		if (ofTopic != null && ofTopic.remove(subscription) && ofTopic.isEmpty()) {
+			this.subscriptions.remove(subscription.topic);
+		}
+	}
+
+	synchronized int size() {
+		return this.subscriptions.values().stream().mapToInt(Set::size).sum();
+	}
+
+	/**
+	 * Opens or cancels the stream as needed. This is not done as soon as the last
+	 * subscription is closed, because an application with short-lived subscriptions would
+	 * download the relay's buffer for each of them.
+	 */
+	synchronized void updateStream() {
+		if (this.transport == null || this.subscriptions.isEmpty()) {
+			if (this.stream != null) {
+				this.stream.call.cancel();
+				this.stream = null;
+			}
+		}
+		else if (this.stream == null) {
+			RelayStream opened = new RelayStream();
+			opened.call = this.transport.listen(this.self, opened);
+			this.stream = opened;
+			opened.call.request(BATCHES_IN_FLIGHT);
+		}
+	}
+
+	synchronized void receive(List<TopicItem> items) {
+		long now = this.clock.nanoTime();
+		for (TopicItem item : items) {
+			long last = this.sequences.getOrDefault(item.getPublisher(), 0L);
+			if (item.getPublisher() == this.self || item.getSequence() <= last) {
+				continue;
+			}
+			this.sequences.put(item.getPublisher(), item.getSequence());
+			// Remember more publishers than a relay, whose markers would otherwise look
+			// new.
+			if (this.sequences.size() > 2 * TopicLog.MAX_PUBLISHERS) {
+				this.sequences.remove(this.sequences.keySet().iterator().next());
+			}
+			long published = now - item.getAgeNanos();
+			// A server does not know the age of the permanent messages that it skipped,
+			// so
+			// the first item of a permanent publisher is only a starting point.
+			if ((TopicLog.isMarker(item) || item.getSequence() > last + 1) && (last > 0 || !item.getPermanent())) {
+				gap(item.getPermanent() ? PERMANENT_TOPICS : "", published);
+			}
+			deliver(item, published);
+		}
+	}
+
+	synchronized void deliver(TopicItem item, long published) {
+		for (QueuedSubscription subscription : this.subscriptions.getOrDefault(item.getTopic(), Set.of())) {
+			subscription.offer(item, published);
+		}
+	}
+
+	synchronized void gap(String topicPrefix, long published) {
+		this.subscriptions.forEach((topic, ofTopic) -> {
+			if (topic.startsWith(topicPrefix)) {
+				ofTopic.forEach((subscription) -> subscription.offer(QueuedSubscription.GAP, published));
+			}
+		});
+	}
+
+	private final class RelayStream implements StreamReceiver<TopicBatch> {
+
+		private volatile StreamCall call = StreamCall.ENDED;
+
+		@Override
+		public void onNext(TopicBatch batch) {
+			try {
+				receive(batch.getItemsList());
+			}
+			finally {
+				this.call.request(1);
+			}
+		}
+
+		@Override
+		public void onEnd() {
+			// The client reopens a stream that a server ends.
+		}
+
+		@Override
+		public void onFailure(LinkException failure) {
+			// The client has stopped. A new stream is opened if it starts again.
+		}
+
+	}
+
+}

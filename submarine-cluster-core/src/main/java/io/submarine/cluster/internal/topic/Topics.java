@@ -1,0 +1,384 @@
+package io.submarine.cluster.internal.topic;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
+import io.submarine.cluster.NotAppliedException;
+import io.submarine.cluster.NotAppliedException.Reason;
+import io.submarine.cluster.internal.caller.AfterCommit;
+import io.submarine.cluster.internal.caller.CallSiteWarning;
+import io.submarine.cluster.internal.caller.CallingThread;
+import io.submarine.cluster.internal.caller.ReactiveTransactions;
+import io.submarine.cluster.internal.client.TopicTransport;
+import io.submarine.cluster.internal.concurrent.Scheduler;
+import io.submarine.cluster.internal.protocol.TopicItem;
+import io.submarine.cluster.internal.protocol.TopicLog;
+import io.submarine.cluster.metadata.MetadataSerializer;
+import io.submarine.cluster.topic.ClusterTopics;
+import io.submarine.cluster.topic.TopicListener;
+import io.submarine.cluster.topic.TopicSubscription;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The topics of one cluster. In addition to the public API, this class offers byte-level
+ * methods for the library's own topics, whose names start with {@code _cluster/}.
+ * Thread-safe.
+ */
+public final class Topics implements ClusterTopics, TopicTransport.Observer {
+
+	private static final Logger logger = LoggerFactory.getLogger(ClusterTopics.class);
+
+	private static final String RESERVED = "_cluster/";
+
+	private static final int MAX_NAME_LENGTH = 255;
+
+	private static final long FLUSH_MILLIS = 1000;
+
+	private static final long ERROR_INTERVAL = Duration.ofMinutes(1).toNanos();
+
+	private final long publisher;
+
+	private final long bufferBytes;
+
+	private final MetadataSerializer serializer;
+
+	private final Scheduler scheduler;
+
+	private final Executor executor;
+
+	private final TopicReceiver receiver;
+
+	private final CallSiteWarning reactiveWarning = new CallSiteWarning(ClusterTopics.class);
+
+	private final LongAdder delivered = new LongAdder();
+
+	private final LongAdder gaps = new LongAdder();
+
+	private final LongAdder failures = new LongAdder();
+
+	/** The published messages. The log's monitor also guards the following fields. */
+	private final TopicLog log;
+
+	private @Nullable TopicTransport transport;
+
+	private volatile @Nullable TopicSender sender;
+
+	private boolean used;
+
+	private boolean stopped;
+
+	/**
+	 * Creates the topics, which buffer messages until the client has started.
+	 * @param executor runs the listeners, and must not run them on the calling thread
+	 */
+	public Topics(long bufferBytes, MetadataSerializer serializer, Scheduler scheduler, Executor executor) {
+		this.publisher = scheduler.newRandom().nextLong();
+		this.bufferBytes = bufferBytes;
+		this.serializer = serializer;
+		this.scheduler = scheduler;
+		this.executor = executor;
+		this.log = new TopicLog(bufferBytes);
+		this.receiver = new TopicReceiver(this.publisher, scheduler.clock());
+	}
+
+	@Override
+	public void publish(String topic, Object message) {
+		ByteString payload = serialize(topic, message);
+		if (CallingThread.isInTransaction()) {
+			checkSize(topic, payload);
+			AfterCommit.run("publish a message to topic '" + topic + "'", () -> publishBytes(topic, payload));
+			return;
+		}
+		if (ReactiveTransactions.isAnyOpen()) {
+			this.reactiveWarning.log("A topic message was published while a reactive transaction was open. If the call "
+					+ "is part of that transaction, subscribers receive the message before the commit, and even after "
+					+ "a rollback. Publish the message after the transaction has completed, and use "
+					+ "ClusterTopics.immediately() to turn off this check.");
+		}
+		publishBytes(topic, payload);
+	}
+
+	private ByteString serialize(String topic, Object message) {
+		checkName(topic);
+		try {
+			Objects.requireNonNull(message, "The message is null");
+			return (message instanceof byte[] bytes) ? ByteString.copyFrom(bytes)
+					: UnsafeByteOperations.unsafeWrap(this.serializer.serialize(message));
+		}
+		catch (RuntimeException ex) {
+			throw new NotAppliedException(Reason.INVALID_REQUEST,
+					"The message for topic '%s' was not published because it cannot be serialized. Cause: %s"
+						.formatted(topic, ex.getMessage()),
+					ex);
+		}
+	}
+
+	private static void checkName(String topic) {
+		// An unpaired surrogate would reach other instances as a question mark.
+		if (topic.isEmpty() || topic.length() > MAX_NAME_LENGTH || topic.startsWith(RESERVED)
+				|| topic.codePoints().anyMatch((point) -> Character.getType(point) == Character.SURROGATE)) {
+			throw new IllegalArgumentException(
+					"The topic name '%s' must consist of 1 to %s valid Unicode characters and must not start with '%s'"
+						.formatted(topic, MAX_NAME_LENGTH, RESERVED));
+		}
+	}
+
+	private void checkSize(String topic, ByteString payload) {
+		if (payload.size() > maxMessageBytes()) {
+			throw new NotAppliedException(Reason.LIMIT_EXCEEDED,
+					("The message for topic '%s' was not published because its size of %s bytes exceeds the limit of "
+							+ "%s bytes. The limit is a quarter of submarine.cluster.topics.buffer-size, and at most 4 MB.")
+						.formatted(topic, payload.size(), maxMessageBytes()),
+					null);
+		}
+	}
+
+	public int maxMessageBytes() {
+		return (int) Math.min(this.bufferBytes / 4, TopicLog.MAX_PAYLOAD_BYTES);
+	}
+
+	/**
+	 * Publishes a payload immediately, even inside a transaction.
+	 * @throws NotAppliedException if the payload is too large or the client has stopped
+	 */
+	public void publishBytes(String topic, ByteString payload) {
+		checkSize(topic, payload);
+		synchronized (this.log) {
+			if (this.stopped) {
+				throw new NotAppliedException(Reason.SERVER_UNAVAILABLE,
+						"The message for topic '%s' was not published because the cluster client is not running"
+							.formatted(topic),
+						null);
+			}
+			TopicItem item = TopicItem.newBuilder()
+				.setPublisher(this.publisher)
+				.setSequence(this.log.end() + 1)
+				.setTopic(topic)
+				.setPayload(payload)
+				.build();
+			long now = now();
+			this.log.add(item, now);
+			// The lock ensures that local and remote subscribers see the same order.
+			this.receiver.deliver(item, now);
+			activate();
+		}
+		TopicSender current = this.sender;
+		if (current != null) {
+			current.send();
+		}
+	}
+
+	@Override
+	public <T> TopicSubscription subscribe(String topic, Class<T> type, TopicListener<T> listener) {
+		checkName(topic);
+		Objects.requireNonNull(type, "'type' must not be null");
+		return open(topic, (payload) -> deserialize(payload.toByteArray(), type), listener);
+	}
+
+	@SuppressWarnings("unchecked") // Class.cast would reject a primitive type.
+	private <T> T deserialize(byte[] bytes, Class<T> type) {
+		return (T) ((type == byte[].class) ? bytes
+				: Objects.requireNonNull(this.serializer.deserialize(bytes, type), "The deserialized message is null"));
+	}
+
+	/** Subscribes to the raw payloads of a topic. */
+	public TopicSubscription subscribeBytes(String topic, TopicListener<ByteString> listener) {
+		return open(topic, Function.identity(), listener);
+	}
+
+	private <T> TopicSubscription open(String topic, Function<ByteString, T> decoder, TopicListener<T> listener) {
+		Objects.requireNonNull(listener, "'listener' must not be null");
+		QueuedSubscription subscription = new QueuedSubscription(topic, now(), this.bufferBytes, this.executor,
+				new Delivery<>(topic, decoder, listener));
+		this.receiver.add(subscription);
+		synchronized (this.log) {
+			activate();
+		}
+		return () -> {
+			subscription.close();
+			this.receiver.remove(subscription);
+		};
+	}
+
+	@Override
+	public ClusterTopics immediately() {
+		return new Immediate();
+	}
+
+	private void activate() {
+		this.used = true;
+		if (this.sender == null && this.transport != null) {
+			TopicSender created = new TopicSender(this.log, this.transport, this.scheduler.newRandom(),
+					this.receiver::receive);
+			this.sender = created;
+			created.start();
+		}
+	}
+
+	@Override
+	public void started(TopicTransport transport) {
+		synchronized (this.log) {
+			this.transport = transport;
+			this.stopped = false;
+			if (this.used) {
+				activate();
+			}
+		}
+		this.receiver.connect(transport);
+	}
+
+	@Override
+	public void serversChanged() {
+		TopicSender current = this.sender;
+		if (current != null) {
+			current.updateServers(List.of());
+			this.receiver.updateStream();
+		}
+	}
+
+	@Override
+	public void dataReplaced() {
+		this.receiver.gap("", now());
+	}
+
+	@Override
+	public void stopping() {
+		synchronized (this.log) {
+			this.stopped = true;
+			this.transport = null;
+		}
+		this.receiver.connect(null);
+		TopicSender last = this.sender;
+		if (last == null) {
+			return;
+		}
+		try {
+			last.flush().get(FLUSH_MILLIS, TimeUnit.MILLISECONDS);
+		}
+		catch (InterruptedException ex) {
+			Thread.currentThread().interrupt();
+		}
+		catch (ExecutionException | TimeoutException ex) {
+			logger.debug("Not every server has confirmed the last topic messages before shutdown", ex);
+		}
+		this.sender = null;
+		if (!last.isAcknowledged()) {
+			logger.warn("This instance is shutting down although no server has confirmed its last topic messages. "
+					+ "Subscribers on other instances may miss these messages without being notified.");
+		}
+	}
+
+	private long now() {
+		return this.scheduler.clock().nanoTime();
+	}
+
+	public long published() {
+		synchronized (this.log) {
+			return this.log.end();
+		}
+	}
+
+	public long delivered() {
+		return this.delivered.sum();
+	}
+
+	public long gaps() {
+		return this.gaps.sum();
+	}
+
+	public long failures() {
+		return this.failures.sum();
+	}
+
+	public int subscriptions() {
+		return this.receiver.size();
+	}
+
+	/** Calls the listener of one subscription. Calls never overlap. */
+	private final class Delivery<T> implements Consumer<TopicItem> {
+
+		private final String topic;
+
+		private final Function<ByteString, T> decoder;
+
+		private final TopicListener<T> listener;
+
+		private long loggedAt = now() - ERROR_INTERVAL;
+
+		Delivery(String topic, Function<ByteString, T> decoder, TopicListener<T> listener) {
+			this.topic = topic;
+			this.decoder = decoder;
+			this.listener = listener;
+		}
+
+		@Override
+		public void accept(TopicItem item) {
+			try {
+				T message = TopicLog.isMarker(item) ? null : decode(item);
+				if (message != null) {
+					Topics.this.delivered.increment();
+					this.listener.onMessage(message);
+				}
+				else {
+					Topics.this.gaps.increment();
+					this.listener.onGap();
+				}
+			}
+			catch (Exception ex) {
+				failed("threw an exception. The call is not retried", ex);
+			}
+		}
+
+		private @Nullable T decode(TopicItem item) {
+			try {
+				return this.decoder.apply(item.getPayload());
+			}
+			catch (RuntimeException ex) {
+				failed("missed a message that cannot be deserialized to the subscribed type", ex);
+				return null;
+			}
+		}
+
+		private void failed(String what, Exception failure) {
+			Topics.this.failures.increment();
+			if (now() - this.loggedAt >= ERROR_INTERVAL) {
+				this.loggedAt = now();
+				logger.error("A listener of topic '{}' {}. Further failures of this listener are only counted during "
+						+ "the next minute.", this.topic, what, failure);
+			}
+		}
+
+	}
+
+	private final class Immediate implements ClusterTopics {
+
+		@Override
+		public void publish(String topic, Object message) {
+			publishBytes(topic, serialize(topic, message));
+		}
+
+		@Override
+		public <T> TopicSubscription subscribe(String topic, Class<T> type, TopicListener<T> listener) {
+			return Topics.this.subscribe(topic, type, listener);
+		}
+
+		@Override
+		public ClusterTopics immediately() {
+			return this;
+		}
+
+	}
+
+}
