@@ -38,6 +38,7 @@
 		<module>submarine-cluster-autoconfigure</module>
 		<module>submarine-cluster-spring-boot-starter</module>
 		<module>examples</module>
+		<module>examples/chat</module>
 		<module>sample-app</module>
 	</modules>
 

@@ -18,6 +18,7 @@
 		<module>harness</module>
 		<module>plain-jraft</module>
 		<module>product</module>
+		<module>sessions-compared</module>
 	</modules>
 
 	<properties>

@@ -19,6 +19,7 @@
 		<module>libraries</module>
 		<module>database</module>
 		<module>console</module>
+		<module>web</module>
 	</modules>
 
 	<properties>

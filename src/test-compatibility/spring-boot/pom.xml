@@ -24,6 +24,11 @@
 			<artifactId>archunit</artifactId>
 			<scope>test</scope>
 		</dependency>
+		<dependency>
+			<groupId>org.springframework.boot</groupId>
+			<artifactId>spring-boot-session</artifactId>
+			<scope>test</scope>
+		</dependency>
 		<!-- These let the tests verify that the optional JPA support links against each version. -->
 		<dependency>
 			<groupId>org.springframework</groupId>

@@ -55,7 +55,7 @@ class DocumentationTests {
 
 	/** Compiled sources that contain the Java of the pages. */
 	private static final List<String> SOURCES = List.of("sample-app/src/test/java/io/submarine/guide",
-			"sample-app/src/test/java/io/submarine/docs", "src/test-compatibility/database/src/test/java",
+			"sample-app/src/test/java/io/submarine/docs", "src/test-compatibility/database/src/test/java", "src/test-compatibility/web/src/test/java",
 			"submarine-cluster-core/src/test/java/io/submarine/cluster/internal/event/ListenersGuide.java");
 
 	/** Commands that run on any machine. */

@@ -56,7 +56,7 @@ final class ArchitectureRules {
 			"internal.endpoint" };
 
 	private static final String[] BRIDGES = { "bridge.cache", "bridge.cloud", "bridge.integration", "bridge.locking",
-			"bridge.scheduling", "bridge.shedlock", "bridge.stomp" };
+			"bridge.scheduling", "bridge.security", "bridge.session", "bridge.shedlock", "bridge.stomp" };
 
 	private static final Set<String> JDK_TIMED = Set.of("delayedExecutor", "orTimeout", "completeOnTimeout");
 

@@ -36,7 +36,7 @@ public final class PostgresServer implements AutoCloseable {
 			read -r password
 			echo "$password" > password
 			"$bin/initdb" -D data -U test --pwfile=password -A scram-sha-256 -E UTF8 --locale=C --no-sync || exit
-			"$bin/pg_ctl" start -D data -w -l server.log -o "-h 127.0.0.1 -p $port -k '' -F" || { cat server.log; exit; }
+			"$bin/pg_ctl" start -D data -w -l server.log -o "-h 127.0.0.1 -p $port -k '' -c fsync=$4" || { cat server.log; exit; }
 			echo READY
 			read -r ignored
 			""";
@@ -49,7 +49,7 @@ public final class PostgresServer implements AutoCloseable {
 
 	private final Process process;
 
-	private PostgresServer(Path programs) throws IOException {
+	private PostgresServer(Path programs, boolean fsync) throws IOException {
 		Path directory = Files.createTempDirectory("postgres").toAbsolutePath();
 		List<String> command = new ArrayList<>();
 		if (Files.getAttribute(directory, "unix:uid").equals(0)) {
@@ -58,7 +58,7 @@ public final class PostgresServer implements AutoCloseable {
 			command.addAll(List.of("setpriv", "--reuid=nobody", "--regid=65534", "--clear-groups"));
 		}
 		command.addAll(List.of("sh", "-c", SCRIPT, "sh", programs.toString(), directory.toString(),
-				Integer.toString(this.port)));
+				Integer.toString(this.port), Boolean.toString(fsync)));
 		this.process = new ProcessBuilder(command).directory(directory.toFile()).redirectErrorStream(true).start();
 		this.process.outputWriter().append(this.password).append('\n').flush();
 		StringBuilder output = new StringBuilder();
@@ -96,9 +96,18 @@ public final class PostgresServer implements AutoCloseable {
 	 * @return the server, which runs until it is closed or the JVM exits
 	 */
 	public static PostgresServer start() {
+		return start(false);
+	}
+
+	/**
+	 * Starts a server and waits until it accepts connections.
+	 * @param fsync whether a commit waits for the disk, as it does in production
+	 * @return the server, which runs until it is closed or the JVM exits
+	 */
+	public static PostgresServer start(boolean fsync) {
 		try {
 			return new PostgresServer(programs().orElseThrow(() -> new IllegalStateException(
-					"PostgreSQL is not installed. Install the package 'postgresql', or add its programs to the PATH.")));
+					"PostgreSQL is not installed. Install the package 'postgresql', or add its programs to the PATH.")), fsync);
 		}
 		catch (IOException ex) {
 			throw new UncheckedIOException(ex);

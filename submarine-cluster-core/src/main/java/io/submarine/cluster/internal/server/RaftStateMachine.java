@@ -24,6 +24,7 @@ import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.CommandBatch;
 import io.submarine.cluster.internal.protocol.Configure;
 import io.submarine.cluster.internal.protocol.FailureText;
+import io.submarine.cluster.internal.protocol.HttpSessionEvent;
 import io.submarine.cluster.internal.protocol.Limits;
 import io.submarine.cluster.internal.protocol.OperationResult;
 import io.submarine.cluster.internal.protocol.Query;
@@ -41,6 +42,7 @@ import io.submarine.cluster.internal.server.write.GroupCommit;
 import io.submarine.cluster.internal.state.ClusterState;
 import io.submarine.cluster.internal.state.ClusterStateMachine;
 import io.submarine.cluster.internal.state.ClusterStateMachine.Applied;
+import io.submarine.cluster.internal.state.EndedSession;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -149,11 +151,35 @@ final class RaftStateMachine extends StateMachineAdapter {
 		}
 		this.server.replica.publish(applied.state(), entry.getIndex());
 		this.server.corruption.applied(applied.state(), entry.getIndex());
+		announceEndedSessions(applied);
 		if (proposed != null) {
 			appliedAsLeader(applied.replies());
 			proposed.applied(applied.replies());
 		}
 		return Math.max(batch.getCommandsCount(), applied.state().revision() - before.revision());
+	}
+
+	/**
+	 * Passes expired and evicted HTTP sessions to this server's relay. A server that is
+	 * replaying its log passes only their count, so that old events are not delivered again.
+	 */
+	private void announceEndedSessions(Applied applied) {
+		if (applied.endedSessions().isEmpty()) {
+			return;
+		}
+		if (!this.server.status.hasCaughtUp()) {
+			skipEndedSessions(applied.state());
+			return;
+		}
+		for (EndedSession session : applied.endedSessions()) {
+			this.server.relay.addPermanent(applied.state().dataSet(), session.number(), HttpSessionEvent.topic(session.entry().getKey()), HttpSessionEvent.EXPIRED.message(session.entry().getValue()));
+		}
+	}
+
+	private void skipEndedSessions(ClusterState state) {
+		if (state.endedSessionCount() > 0) {
+			this.server.relay.skipPermanent(state.dataSet(), state.endedSessionCount());
+		}
 	}
 
 	private void appliedAsLeader(List<Reply> replies) {
@@ -224,6 +250,7 @@ final class RaftStateMachine extends StateMachineAdapter {
 			ClusterState loaded = this.server.replica.state();
 			this.server.corruption.loaded(loaded, this.server.replica.appliedIndex());
 			this.server.clock.loaded(loaded.timeMillis(), loaded.wallOffsetMillis());
+			skipEndedSessions(loaded);
 
 			published(0, 0, 0);
 			return true;

@@ -227,6 +227,10 @@ final class StatusTracker {
 		return (!this.caughtUp || this.behindNanos != null || this.outOfTouch != null) && !this.host.isDiskFull();
 	}
 
+	boolean hasCaughtUp() {
+		return this.caughtUp;
+	}
+
 	void caughtUp() {
 		update(() -> {
 			setCaughtUp();

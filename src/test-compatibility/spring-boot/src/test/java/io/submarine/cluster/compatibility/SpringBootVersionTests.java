@@ -14,6 +14,7 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import io.submarine.cluster.Cluster;
 import io.submarine.cluster.LockTimeoutException;
 import io.submarine.cluster.autoconfigure.ClusterAutoConfiguration;
+import io.submarine.cluster.bridge.session.ClusterSessionRepository;
 import io.submarine.cluster.event.ClusterEventListener;
 import io.submarine.cluster.event.ClusterEventPublisher;
 import io.submarine.cluster.event.ClusterEventType;
@@ -65,7 +66,7 @@ class SpringBootVersionTests {
 	@BeforeAll
 	static void start() {
 		context = SpringApplication.run(Application.class, "--server.port=0", "--server.address=127.0.0.1",
-				"--submarine.cluster.data-dir=" + directory, SECRET, NAME,
+				"--submarine.cluster.data-dir=" + directory, SECRET, NAME, "--server.servlet.session.timeout=90",
 				"--management.endpoint.configprops.show-values=always", "--management.endpoint.env.show-values=always",
 				"--management.endpoints.web.exposure.include=*", "--management.endpoint.health.probes.enabled=true",
 				"--management.endpoint.health.show-details=always");
@@ -88,6 +89,14 @@ class SpringBootVersionTests {
 		assertThat(metadata.get("greeting", String[].class).orElseThrow()).containsExactly("hello");
 		context.getBean(ClusterEventPublisher.class).publish(new Greeting("hello"));
 		await().atMost(TIMEOUT).until(() -> context.getBean(Application.class).heard.equals(List.of("hello")));
+	}
+
+	@Test
+	void sessionsAreStoredWithTheConfiguredTimeout() {
+		ClusterSessionRepository sessions = context.getBean(ClusterSessionRepository.class);
+		var session = sessions.createSession();
+		sessions.save(session);
+		assertThat(sessions.findById(session.getId()).getMaxInactiveInterval()).hasSeconds(90);
 	}
 
 	@Test
@@ -170,6 +179,8 @@ class SpringBootVersionTests {
 			.flatMap((type) -> type.getAccessesFromSelf().stream())
 			.map((access) -> access.getTarget())
 			.filter((target) -> !target.getOwner().isArray() && !target.getOwner().getName().matches(NOT_CHECKED))
+			// Spring Boot 4.0.0 lacks this type, and the library checks for it.
+			.filter((target) -> !target.getOwner().getSimpleName().equals("SessionTimeout"))
 			.distinct()
 			.filter((target) -> target.resolveMember().isEmpty())
 			.map((target) -> target.getFullName())).isEmpty();

@@ -1,0 +1,166 @@
+package io.submarine.cluster.bridge.session;
+
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+
+import io.micrometer.core.instrument.FunctionCounter;
+import io.micrometer.core.instrument.binder.MeterBinder;
+import io.submarine.cluster.Cluster;
+import io.submarine.cluster.internal.concurrent.Clock;
+import io.submarine.cluster.internal.node.ClusterNode;
+import jakarta.servlet.DispatcherType;
+
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplication;
+import org.springframework.boot.context.properties.bind.BindResult;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.convert.DurationStyle;
+import org.springframework.boot.session.autoconfigure.SessionAutoConfiguration;
+import org.springframework.boot.session.autoconfigure.SessionProperties;
+import org.springframework.boot.session.autoconfigure.SessionTimeout;
+import org.springframework.boot.web.servlet.FilterRegistrationBean;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
+import org.springframework.core.Ordered;
+import org.springframework.session.MapSession;
+import org.springframework.session.ReactiveSessionRepository;
+import org.springframework.session.Session;
+import org.springframework.session.SessionIdGenerator;
+import org.springframework.session.SessionRepository;
+import org.springframework.session.UuidSessionIdGenerator;
+import org.springframework.session.config.annotation.web.http.SpringHttpSessionConfiguration;
+import org.springframework.session.config.annotation.web.server.SpringWebSessionConfiguration;
+import org.springframework.util.ClassUtils;
+import org.springframework.web.server.session.WebSessionManager;
+
+/**
+ * Auto-configuration that stores HTTP sessions in the cluster. It runs after Spring Boot's
+ * session stores, so that they take precedence.
+ */
+@AutoConfiguration(afterName = { "io.submarine.cluster.autoconfigure.ClusterAutoConfiguration",
+		"org.springframework.boot.session.data.redis.autoconfigure.SessionDataRedisAutoConfiguration",
+		"org.springframework.boot.session.jdbc.autoconfigure.JdbcSessionAutoConfiguration" },
+		beforeName = { "org.springframework.boot.session.autoconfigure.SessionAutoConfiguration",
+				"org.springframework.boot.webflux.autoconfigure.WebFluxAutoConfiguration" })
+@ConditionalOnClass({ Session.class, SessionAutoConfiguration.class })
+@ConditionalOnWebApplication
+@ConditionalOnBean(ClusterNode.class)
+@ConditionalOnBooleanProperty(name = "submarine.cluster.sessions.enabled", matchIfMissing = true)
+final class ClusterSessionAutoConfiguration {
+
+	private static SessionStore createStore(ApplicationContext context, String serverTimeoutProperty) {
+		ClusterNode node = ClusterNode.find(context.getBeanProvider(ClusterNode.class), context.getBean(Cluster.class))
+			.orElseThrow(() -> new IllegalStateException("Cannot store HTTP sessions in the cluster because the Cluster bean has been replaced, "
+					+ "for example with a mock. Set submarine.cluster.sessions.enabled=false to use the web server's sessions."));
+		Binder binder = Binder.get(context.getEnvironment());
+		return new SessionStore(node.transientEntries(), node.topics(), new SessionStore.Settings(
+				binder.bind("submarine.cluster.web.namespace", String.class).orElseGet(node::applicationName),
+				timeout(context, binder, serverTimeoutProperty),
+				binder.bind("submarine.cluster.sessions.max-staleness", Duration.class).orElseGet(() -> Duration.ofSeconds(30)),
+				context.getBeanProvider(SessionIdGenerator.class).getIfAvailable(UuidSessionIdGenerator::getInstance),
+				new AttributeSerializer(context.getClassLoader())), Clock.SYSTEM);
+	}
+
+	private static Duration timeout(ApplicationContext context, Binder binder, String serverProperty) {
+		Duration timeout;
+		if (ClassUtils.isPresent("org.springframework.boot.session.autoconfigure.SessionTimeout", context.getClassLoader())) {
+			timeout = context.getBean(SessionTimeout.class).getTimeout();
+		}
+		else {
+			// Spring Boot 4.0.0 has no SessionTimeout.
+			timeout = context.getBean(SessionProperties.class).getTimeout();
+			BindResult<String> server = binder.bind(serverProperty, String.class);
+			if (timeout == null && server.isBound()) {
+				timeout = DurationStyle.detectAndParse(server.get(), ChronoUnit.SECONDS);
+			}
+		}
+		if (timeout == null) {
+			return MapSession.DEFAULT_MAX_INACTIVE_INTERVAL;
+		}
+		// As in a servlet container, a configured value of zero means "no timeout".
+		return timeout.isZero() ? Duration.ofSeconds(-1) : timeout;
+	}
+
+	@Configuration(proxyBeanMethods = false)
+	@ConditionalOnWebApplication(type = ConditionalOnWebApplication.Type.SERVLET)
+	@ConditionalOnMissingBean(SessionRepository.class)
+	@Import(SpringHttpSessionConfiguration.class)
+	static final class ServletConfiguration {
+
+		@Bean("submarine.sessionStore")
+		SessionStore sessionStore(ApplicationContext context) {
+			return createStore(context, "server.servlet.session.timeout");
+		}
+
+		@Bean("submarine.sessionRepository")
+		ClusterSessionRepository sessionRepository(SessionStore store) {
+			return new ClusterSessionRepository(store);
+		}
+
+		@Bean("submarine.sessionEvents")
+		SessionEvents sessionEvents(SessionStore store, ClusterSessionRepository repository, ApplicationContext context) {
+			return new SessionEvents(store, repository, context);
+		}
+
+		@Bean("submarine.sessionFilter")
+		FilterRegistrationBean<ClusterSessionFilter> sessionFilter(SessionProperties properties) {
+			FilterRegistrationBean<ClusterSessionFilter> registration = new FilterRegistrationBean<>(new ClusterSessionFilter());
+			registration.setDispatcherTypes(DispatcherType.REQUEST, DispatcherType.ASYNC, DispatcherType.ERROR);
+			registration.setOrder(Math.max(properties.getServlet().getFilterOrder(), Ordered.HIGHEST_PRECEDENCE + 1) - 1);
+			return registration;
+		}
+
+	}
+
+	@Configuration(proxyBeanMethods = false)
+	@ConditionalOnWebApplication(type = ConditionalOnWebApplication.Type.REACTIVE)
+	@ConditionalOnMissingBean({ ReactiveSessionRepository.class, WebSessionManager.class })
+	@Import(SpringWebSessionConfiguration.class)
+	static final class ReactiveConfiguration {
+
+		@Bean("submarine.sessionStore")
+		SessionStore sessionStore(ApplicationContext context) {
+			return createStore(context, "server.reactive.session.timeout");
+		}
+
+		@Bean("submarine.sessionRepository")
+		ReactiveClusterSessionRepository sessionRepository(SessionStore store) {
+			return new ReactiveClusterSessionRepository(store);
+		}
+
+		@Bean("submarine.sessionEvents")
+		SessionEvents sessionEvents(SessionStore store, ReactiveClusterSessionRepository repository, ApplicationContext context) {
+			return new SessionEvents(store, repository, context);
+		}
+
+		@Bean("submarine.sessionFilter")
+		ClusterSessionWebFilter sessionFilter() {
+			return new ClusterSessionWebFilter();
+		}
+
+	}
+
+	@Configuration(proxyBeanMethods = false)
+	@ConditionalOnClass(MeterBinder.class)
+	static final class MetricsConfiguration {
+
+		@Bean("submarine.sessionMeters")
+		MeterBinder sessionMeters(ObjectProvider<SessionStore> stores, Cluster cluster) {
+			return (registry) -> stores.ifAvailable((store) -> {
+				FunctionCounter.builder("submarine.cluster.http.sessions.unreadable", store, SessionStore::unreadable)
+					.description("Reads of an HTTP session that could not be deserialized").tag("cluster", cluster.name()).register(registry);
+				FunctionCounter.builder("submarine.cluster.http.sessions.failures", store, SessionStore::failures)
+					.description("Operations on HTTP sessions that failed because of the cluster").tag("cluster", cluster.name()).register(registry);
+			});
+		}
+
+	}
+
+}

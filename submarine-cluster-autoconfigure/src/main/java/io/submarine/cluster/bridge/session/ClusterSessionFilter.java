@@ -1,0 +1,61 @@
+package io.submarine.cluster.bridge.session;
+
+import java.io.IOException;
+
+import jakarta.servlet.Filter;
+import jakarta.servlet.FilterChain;
+import jakarta.servlet.ServletException;
+import jakarta.servlet.ServletRequest;
+import jakarta.servlet.ServletResponse;
+import jakarta.servlet.http.HttpServletResponse;
+
+import org.springframework.http.MediaType;
+
+/**
+ * Runs before Spring Session's filter, provides the {@link SessionRequest}, and responds with
+ * status 503 if the cluster has failed. The filter writes that response itself, because the
+ * application's error page would need the session, too.
+ */
+final class ClusterSessionFilter implements Filter {
+
+	private static final String ATTRIBUTE = SessionRequest.class.getName();
+
+	@Override
+	public void doFilter(ServletRequest request, ServletResponse response, FilterChain chain) throws IOException, ServletException {
+		// Error dispatches and asynchronous dispatches continue the same request.
+		SessionRequest state = (request.getAttribute(ATTRIBUTE) instanceof SessionRequest existing) ? existing : new SessionRequest();
+		request.setAttribute(ATTRIBUTE, state);
+		SessionRequest outer = SessionRequest.CURRENT.get();
+		SessionRequest.CURRENT.set(state);
+		try {
+			if (state.failure == null) {
+				chain.doFilter(request, response);
+			}
+		}
+		catch (IOException | ServletException | RuntimeException ex) {
+			if (state.failure == null) {
+				state.failure = SessionUnavailableException.findIn(ex);
+			}
+			if (state.failure == null || response.isCommitted()) {
+				throw ex;
+			}
+		}
+		finally {
+			state.session = null;
+			SessionRequest.CURRENT.set(outer);
+		}
+		if (state.failure != null && !response.isCommitted()) {
+			respond((HttpServletResponse) response, state.failure);
+		}
+	}
+
+	private static void respond(HttpServletResponse response, SessionUnavailableException failure) throws IOException {
+		// After a failed logout, the browser needs its cookie to try again.
+		response.reset();
+		response.setStatus(HttpServletResponse.SC_SERVICE_UNAVAILABLE);
+		failure.getHeaders().toSingleValueMap().forEach(response::setHeader);
+		response.setContentType(MediaType.TEXT_PLAIN_VALUE);
+		response.getWriter().write(SessionUnavailableException.TEXT);
+	}
+
+}

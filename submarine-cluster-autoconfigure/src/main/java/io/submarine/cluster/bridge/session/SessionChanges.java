@@ -1,0 +1,72 @@
+package io.submarine.cluster.bridge.session;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+
+import com.google.protobuf.ByteString;
+
+import org.springframework.session.FindByIndexNameSessionRepository;
+
+/**
+ * The changes that one caller has made to a session.
+ *
+ * @param before the session as the caller last loaded or saved it
+ * @param after the session as the caller sees it now
+ */
+record SessionChanges(SessionRecord before, SessionRecord after) {
+
+	/** The attributes from which Spring Session derives the principal name. */
+	private static final List<String> PRINCIPAL_ATTRIBUTES = List.of(FindByIndexNameSessionRepository.PRINCIPAL_NAME_INDEX_NAME, "SPRING_SECURITY_CONTEXT");
+
+	static boolean affectPrincipal(Map<String, ByteString> before, Map<String, ByteString> after) {
+		return PRINCIPAL_ATTRIBUTES.stream().anyMatch((name) -> !Objects.equals(before.get(name), after.get(name)));
+	}
+
+	/** Returns whether nothing has changed, apart from the time of the last access. */
+	boolean isEmpty() {
+		return !changesId() && this.before.timeout().equals(this.after.timeout()) && this.before.attributes().equals(this.after.attributes());
+	}
+
+	/**
+	 * Returns whether the access has to be recorded. The difference is negative if the
+	 * previous access was recorded by an instance whose clock is ahead.
+	 */
+	boolean isRenewalDue() {
+		return Duration.between(this.before.accessed(), this.after.accessed()).abs().compareTo(this.before.renewalInterval()) >= 0;
+	}
+
+	/** Returns whether the caller has ended the session by setting its last access back. */
+	boolean isBackdatedToExpire(Instant now) {
+		return this.after.accessed().isBefore(this.before.accessed()) && !this.after.timeout().isNegative()
+				&& Duration.between(this.after.accessed(), now).compareTo(this.after.timeout()) >= 0;
+	}
+
+	private boolean changesId() {
+		return !this.before.id().equals(this.after.id());
+	}
+
+	boolean isLogin() {
+		return changesId() && this.before.principal() == null && this.after.principal() != null;
+	}
+
+	/** Applies the changes to a state that may contain the changes of other callers. */
+	SessionRecord applyTo(SessionRecord current) {
+		Map<String, ByteString> attributes = new HashMap<>(current.attributes());
+		attributes.keySet().removeIf((name) -> this.before.attributes().containsKey(name) && !this.after.attributes().containsKey(name));
+		this.after.attributes().forEach((name, value) -> {
+			if (!value.equals(this.before.attributes().get(name))) {
+				attributes.put(name, value);
+			}
+		});
+		boolean accessedLater = current.accessed().isAfter(this.before.accessed()) && current.accessed().isAfter(this.after.accessed());
+		Instant accessed = accessedLater ? current.accessed() : this.after.accessed();
+		Duration timeout = this.before.timeout().equals(this.after.timeout()) ? current.timeout() : this.after.timeout();
+		String principal = affectPrincipal(this.before.attributes(), this.after.attributes()) ? this.after.principal() : current.principal();
+		return new SessionRecord(this.after.id(), current.created(), accessed, timeout, principal, attributes);
+	}
+
+}

@@ -1,0 +1,325 @@
+package io.submarine.cluster.bridge.session;
+
+import java.io.IOException;
+import java.io.ObjectInputStream;
+import java.io.Serializable;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+import io.submarine.cluster.internal.concurrent.Clock;
+import io.submarine.cluster.internal.node.ClusterNode;
+import io.submarine.cluster.internal.protocol.Entry;
+import io.submarine.cluster.internal.protocol.Keys;
+import io.submarine.cluster.testing.Instances;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.mock.web.MockHttpServletRequest;
+import org.springframework.mock.web.MockHttpServletResponse;
+import org.springframework.session.FindByIndexNameSessionRepository;
+import org.springframework.session.MapSession;
+import org.springframework.session.Session;
+import org.springframework.session.UuidSessionIdGenerator;
+import org.springframework.session.events.AbstractSessionEvent;
+import org.springframework.web.server.ResponseStatusException;
+
+import static io.submarine.cluster.testing.Instances.await;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+
+/** Uses the repositories of a server and a client, which share a controllable clock. */
+@Tag("server")
+@ExtendWith(OutputCaptureExtension.class)
+class ClusterSessionRepositoryTests {
+
+	private static final String PRINCIPAL = FindByIndexNameSessionRepository.PRINCIPAL_NAME_INDEX_NAME;
+
+	@RegisterExtension
+	final Instances instances = new Instances();
+
+	private volatile Instant now = Instant.parse("2030-01-01T00:00:00Z");
+
+	private ClusterNode server;
+
+	private ClusterNode client;
+
+	private ClusterSessionRepository first;
+
+	private ClusterSessionRepository second;
+
+	@BeforeEach
+	void start() {
+		this.server = this.instances.start(Object.class, "submarine.cluster.sessions.max-size=1MB", "submarine.cluster.sessions.anonymous-max-size=1MB").getBean(ClusterNode.class);
+		this.client = this.instances.start().getBean(ClusterNode.class);
+		this.first = new ClusterSessionRepository(store(this.server, "shop"));
+		this.second = new ClusterSessionRepository(store(this.client, "shop"));
+	}
+
+	@Test
+	void sessionsAreSharedWithinTheirNamespaceUnderHashedKeys() {
+		Session session = save(PRINCIPAL, "alice");
+		assertThat(load(session).getCreationTime()).isEqualTo(this.now);
+		assertThat(this.second.findByIndexNameAndIndexValue("other", "alice")).isEmpty();
+		ClusterSessionRepository other = new ClusterSessionRepository(store(this.client, "shop/admin"));
+		assertThat(other.findById(session.getId())).isNull();
+		assertThat(other.findByPrincipalName("alice")).isEmpty();
+		assertThat(entries()).hasSize(2).allSatisfy((entry) -> assertThat(entry.getKey()).doesNotContain(session.getId(), "alice"));
+	}
+
+	@Test
+	void parallelSavesKeepAllChanges() {
+		Session session = save("removed", 1);
+		List<SessionStore> stores = List.of(store(this.server, "shop"), store(this.client, "shop"));
+		List<Session> copies = Stream.generate(() -> load(session)).limit(40).toList();
+		copies.get(3).removeAttribute("removed");
+		copies.get(4).setMaxInactiveInterval(Duration.ofHours(2));
+		copies.get(5).setAttribute(PRINCIPAL, "alice");
+		IntStream.range(0, 40).mapToObj((i) -> {
+			copies.get(i).setAttribute("a" + i, i);
+			return stores.get(i % 2).save(copies.get(i));
+		}).toList().forEach(CompletableFuture::join);
+		// A second save must not undo what the first save has merged.
+		copies.get(39).setAttribute("a39", "again");
+		this.first.save(copies.get(39));
+		assertThat(load(session).getAttributeNames()).hasSize(41).doesNotContain("removed");
+		assertThat(load(session).getMaxInactiveInterval()).hasHours(2);
+		assertThat(this.first.findByPrincipalName("alice")).containsOnlyKeys(session.getId());
+	}
+
+	@Test
+	void changesInsideAnAttributeAreSaved() {
+		Session session = load(save("cart", new ArrayList<>()));
+		List<String> cart = session.getAttribute("cart");
+		cart.add("book");
+		this.second.save(session);
+		assertThat(load(session).<List<String>>getAttribute("cart")).containsExactly("book");
+		cart.clear();
+		this.second.save(session);
+		assertThat(load(session).<List<String>>getAttribute("cart")).isEmpty();
+	}
+
+	@Test
+	void unchangedSessionIsWrittenOnlyWhenItsRenewalIsDue() {
+		// The capacity is serialized, but does not survive deserialization.
+		Map<String, String> map = new HashMap<>(1024);
+		map.put("key", "value");
+		Session session = save("map", map);
+		for (int second = 0; second < 60; second++) {
+			this.now = this.now.plusSeconds(1);
+			Session copy = load(session);
+			copy.setLastAccessedTime(this.now);
+			copy.setAttribute("map", copy.getAttribute("map"));
+			this.second.save(copy);
+			this.second.save(copy);
+		}
+		await().until(() -> load(session).getLastAccessedTime().equals(this.now));
+		assertThat(entries()).extracting(Entry::getVersion).containsExactly(2L);
+	}
+
+	@Test
+	void sessionExpiresOneRenewalIntervalAfterItsTimeout() {
+		Session session = save(PRINCIPAL, "alice");
+		Session permanent = save("name", 1);
+		permanent.setMaxInactiveInterval(Duration.ofSeconds(-1));
+		this.first.save(permanent);
+		this.now = this.now.plusSeconds(31 * 60 - 1);
+		assertThat(load(session).isExpired()).isFalse();
+		this.now = this.now.plusSeconds(1);
+		assertThat(load(session)).isNull();
+		assertThat(this.first.findByPrincipalName("alice")).isEmpty();
+		assertThat(load(permanent)).isNotNull();
+	}
+
+	@Test
+	void applicationCanExpireASession() {
+		Session backdated = save(PRINCIPAL, "alice");
+		backdated.setLastAccessedTime(this.now.minusSeconds(30 * 60));
+		this.first.save(backdated);
+		Session shortened = save(PRINCIPAL, "alice");
+		shortened.setMaxInactiveInterval(Duration.ZERO);
+		this.first.save(shortened);
+		assertThat(entries()).isEmpty();
+	}
+
+	@Test
+	void longRequestDoesNotExpireASessionThatOtherRequestsHaveRenewed() {
+		Session slow = save("name", 1);
+		this.now = this.now.plusSeconds(20 * 60);
+		Session fast = load(slow);
+		fast.setLastAccessedTime(this.now);
+		fast.setAttribute("fast", 1);
+		this.second.save(fast);
+		this.now = this.now.plusSeconds(20 * 60);
+		slow.setAttribute("slow", 1);
+		this.first.save(slow);
+		assertThat(load(slow).getAttributeNames()).contains("fast", "slow");
+	}
+
+	@Test
+	void saveDoesNotUndoALogout() {
+		Session session = save(PRINCIPAL, "alice");
+		this.second.deleteById(session.getId());
+		session.setAttribute("late", 1);
+		this.first.save(session);
+		session.changeSessionId();
+		this.first.save(session);
+		assertThat(entries()).isEmpty();
+	}
+
+	@Test
+	void bothLoginsOfADoubleClickSucceed() {
+		Session anonymous = save("token", 1);
+		for (Session copy : List.of(load(anonymous), load(anonymous))) {
+			copy.changeSessionId();
+			copy.setAttribute(PRINCIPAL, "alice");
+			this.second.save(copy);
+			assertThat(load(copy).getAttributeNames()).containsOnly("token", PRINCIPAL);
+		}
+		assertThat(load(anonymous)).isNull();
+	}
+
+	@Test
+	void indexFollowsTheIdAndThePrincipal() {
+		Session session = save(PRINCIPAL, "alice");
+		session.changeSessionId();
+		this.first.save(session);
+		assertThat(this.second.findByPrincipalName("alice")).containsOnlyKeys(session.getId());
+		session.setAttribute(PRINCIPAL, "bob");
+		this.first.save(session);
+		assertThat(this.second.findByPrincipalName("bob")).containsOnlyKeys(session.getId());
+		assertThat(entries()).hasSize(2);
+		session.removeAttribute(PRINCIPAL);
+		this.first.save(session);
+		assertThat(entries()).hasSize(1);
+	}
+
+	@Test
+	void unreadableSessionIsAbsentButKept(CapturedOutput output) {
+		Object deep = "leaf";
+		for (int i = 0; i <= AttributeSerializer.MAX_DEPTH; i++) {
+			deep = new Object[] { deep };
+		}
+		SessionStore store = store(this.client, "shop");
+		for (Object value : List.of(new Unreadable(), deep)) {
+			String id = save("profile", value).getId();
+			assertThat(new ClusterSessionRepository(store).findById(id)).isNull();
+			assertThat(output).contains("Cannot deserialize the session attribute 'profile'").doesNotContain(id, "confidential");
+		}
+		assertThat(store.unreadable()).isEqualTo(2);
+		assertThat(entries()).hasSize(2);
+	}
+
+	@Test
+	void invalidAttributesAreNamed() {
+		for (int size : List.of(100_000, 20_000_000)) {
+			assertThatIllegalArgumentException().isThrownBy(() -> save("upload", new byte[size])).withMessageContainingAll("'upload'", "max-value-size");
+		}
+		assertThatIllegalArgumentException().isThrownBy(() -> save("cart", List.of(new Object()))).withMessageContainingAll("'cart'", "java.lang.Object");
+		assertThatIllegalArgumentException().isThrownBy(() -> this.first.save(new MapSession()));
+	}
+
+	@Test
+	void fullQuotaRejectsLoginsButNotLogouts() {
+		Session existing = save(PRINCIPAL, "alice");
+		assertThatExceptionOfType(ResponseStatusException.class).isThrownBy(() -> IntStream.range(0, 50).forEach((i) -> save(PRINCIPAL, "x".repeat(25_000))))
+			.havingCause().withMessageContaining("submarine.cluster.sessions.max-size");
+		this.second.deleteById(existing.getId());
+		assertThat(load(existing)).isNull();
+	}
+
+	@Test
+	void everyInstanceReceivesEventsWithAttributes() {
+		List<List<String>> received = List.of(listen(this.server), listen(this.client));
+		this.first.deleteById(save(PRINCIPAL, "alice").getId());
+		Session brief = save(PRINCIPAL, "bob");
+		brief.setMaxInactiveInterval(Duration.ofMillis(100));
+		this.first.save(brief);
+		await().untilAsserted(() -> assertThat(received).allSatisfy((events) -> assertThat(events).filteredOn((event) -> !event.endsWith("null"))
+			.containsExactlyInAnyOrder("SessionCreatedEvent alice", "SessionDeletedEvent alice", "SessionCreatedEvent bob", "SessionExpiredEvent bob")));
+	}
+
+	@Test
+	void floodEvictsOnlyAnonymousSessions() {
+		List<String> events = listen(this.client);
+		Session login = save(PRINCIPAL, "alice");
+		IntStream.range(0, 25).forEach((i) -> save("data", new byte[50_000]));
+		await().until(() -> events.contains("SessionExpiredEvent null"));
+		assertThat(load(login)).isNotNull();
+	}
+
+	@Test
+	void requestLoadsItsSessionOnceAndCanDeleteItAfterChangingTheId() throws Exception {
+		String id = save(PRINCIPAL, "alice").getId();
+		new ClusterSessionFilter().doFilter(new MockHttpServletRequest(), new MockHttpServletResponse(), (request, response) -> {
+			Session own = this.first.findById(id);
+			own.setLastAccessedTime(this.now);
+			assertThat(this.first.findById(id)).isSameAs(own);
+			this.first.deleteById(own.changeSessionId());
+			assertThat(this.first.findById(id)).isNull();
+		});
+		assertThat(SessionRequest.CURRENT.get()).isNull();
+	}
+
+	private List<String> listen(ClusterNode node) {
+		List<String> events = new CopyOnWriteArrayList<>();
+		new SessionEvents(store(node, "shop"), this, (event) -> events.add(event.getClass().getSimpleName() + " " + ((AbstractSessionEvent) event).getSession().getAttribute(PRINCIPAL))).start();
+		// The subscription connects in the background.
+		await().until(() -> save("probe", 1) != null && !events.isEmpty());
+		return events;
+	}
+
+	private Session save(String name, Object value) {
+		Session session = this.first.createSession();
+		session.setAttribute(name, value);
+		this.first.save(session);
+		return session;
+	}
+
+	private Session load(Session session) {
+		return this.second.findById(session.getId());
+	}
+
+	private List<Entry> entries() {
+		return this.server.transientEntries().list("list", Keys.TRANSIENT, Duration.ofSeconds(30)).join();
+	}
+
+	private SessionStore store(ClusterNode node, String namespace) {
+		SessionStore.Settings settings = new SessionStore.Settings(namespace, Duration.ofMinutes(30), Duration.ZERO, UuidSessionIdGenerator.getInstance(), new AttributeSerializer(getClass().getClassLoader()));
+		return new SessionStore(node.transientEntries(), node.topics(), settings, new Clock() {
+
+			@Override
+			public long nanoTime() {
+				return System.nanoTime();
+			}
+
+			@Override
+			public long wallMillis() {
+				return ClusterSessionRepositoryTests.this.now.toEpochMilli();
+			}
+
+		});
+	}
+
+	static final class Unreadable implements Serializable {
+
+		private void readObject(ObjectInputStream input) throws IOException {
+			throw new IOException("confidential");
+		}
+
+	}
+
+}
