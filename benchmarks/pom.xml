@@ -18,6 +18,7 @@
 		<module>harness</module>
 		<module>plain-jraft</module>
 		<module>product</module>
+		<module>pub-sub</module>
 	</modules>
 
 	<properties>

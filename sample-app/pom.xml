@@ -54,6 +54,12 @@
 			<artifactId>spring-boot-starter-test</artifactId>
 			<scope>test</scope>
 		</dependency>
+		<!-- For the tests of the STOMP bridge. -->
+		<dependency>
+			<groupId>org.springframework.security</groupId>
+			<artifactId>spring-security-messaging</artifactId>
+			<scope>test</scope>
+		</dependency>
 		<!-- For the recipe with SQL. -->
 		<dependency>
 			<groupId>org.springframework</groupId>
@@ -121,6 +127,7 @@
 						<dependency>tools.jackson.core:*</dependency>
 					</ignoredUsedUndeclaredDependencies>
 					<ignoredNonTestScopedDependencies>
+						<dependency>org.springframework:spring-messaging</dependency>
 						<dependency>com.alipay.sofa:jraft-core</dependency>
 						<dependency>io.submarine:submarine-cluster-autoconfigure</dependency>
 						<dependency>org.yaml:snakeyaml</dependency>

@@ -39,6 +39,10 @@
 			<groupId>com.alipay.sofa</groupId>
 			<artifactId>jraft-core</artifactId>
 		</dependency>
+		<dependency>
+			<groupId>com.google.protobuf</groupId>
+			<artifactId>protobuf-java</artifactId>
+		</dependency>
 		<!-- Micrometer's observation API is not optional, because spring-context also requires it. -->
 		<dependency>
 			<groupId>io.micrometer</groupId>

@@ -24,6 +24,17 @@
 			<artifactId>archunit</artifactId>
 			<scope>test</scope>
 		</dependency>
+		<!-- For the linkage test of the STOMP bridge. -->
+		<dependency>
+			<groupId>org.springframework</groupId>
+			<artifactId>spring-messaging</artifactId>
+			<scope>test</scope>
+		</dependency>
+		<dependency>
+			<groupId>org.springframework</groupId>
+			<artifactId>spring-websocket</artifactId>
+			<scope>test</scope>
+		</dependency>
 		<!-- These let the tests verify that the optional JPA support links against each version. -->
 		<dependency>
 			<groupId>org.springframework</groupId>

@@ -52,7 +52,7 @@ final class Layers {
 			entry("lock", Set.of(ROOT, "internal.caller")), entry("internal.caller", Set.of()),
 			entry("job", Set.of(ROOT)), entry("topic", Set.of(ROOT)),
 			entry("internal.topic", plus(ENGINE, ROOT, "topic", "metadata", "internal.caller")),
-			entry("bridge.stomp", plus(API, "internal.topic", "internal.node")),
+			entry("bridge.stomp", plus(API, "internal.protocol", "internal.topic", "internal.node")),
 			entry("internal.job",
 					plus(ENGINE, ROOT, "job", "internal.feed", "lock", "internal.lock", "internal.caller")),
 			entry("bridge.locking", plus(API, "internal.caller", "internal.lock")),

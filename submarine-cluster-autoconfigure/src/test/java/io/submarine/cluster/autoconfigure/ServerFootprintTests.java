@@ -23,6 +23,8 @@ class ServerFootprintTests {
 
 	private static List<String> loaded;
 
+private static List<String> threads;
+
 	@BeforeAll
 	static void runServer(@TempDir Path folder) throws IOException, InterruptedException {
 		Path output = folder.resolve("output");
@@ -42,6 +44,7 @@ class ServerFootprintTests {
 			process.destroyForcibly();
 		}
 		loaded = Files.readAllLines(folder.resolve("classes")).stream().map((line) -> line.split(" ", 2)[0]).toList();
+threads = Files.readAllLines(folder.resolve("threads"));
 		assertThat(loaded).contains(Main.class.getName());
 	}
 
@@ -61,14 +64,22 @@ class ServerFootprintTests {
 		assertThat(loaded.stream().filter((name) -> name.endsWith("$SingularFieldAccessor"))).isEmpty();
 	}
 
+@Test
+void unusedTopicsStartNoThreadAndNoTimer() {
+assertThat(threads).filteredOn((name) -> name.startsWith("cluster-")).isNotEmpty().allMatch((name) -> name.matches("cluster-(callback|client|commit|jobs|registration|task|timer|watch).*"));
+assertThat(threads).noneMatch((name) -> name.matches("(?i).*(topic|relay|stomp).*"));
+assertThat(loaded.stream().filter((name) -> name.matches(".*(TopicSender|QueuedSubscription|StompBridge)"))).isEmpty();
+}
+
 	static final class Main {
 
-		public static void main(String[] arguments) {
+		public static void main(String[] arguments) throws IOException {
 			try (AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext()) {
 				context.register(ClusterAutoConfiguration.class);
 				context.addBeanFactoryPostProcessor((beans) -> Awaitility.await().forever().until(Main::isPreloaded));
 				context.refresh();
 				context.getBean(Cluster.class).metadata().put("key", "value");
+Files.write(Path.of("threads"), Thread.getAllStackTraces().keySet().stream().map(Thread::getName).toList());
 			}
 		}
 

@@ -19,6 +19,7 @@ import io.submarine.cluster.internal.lock.TicketLocks;
 import io.submarine.cluster.internal.node.ClusterParts;
 import io.submarine.cluster.internal.stats.LeaderChangedEvent;
 import io.submarine.cluster.internal.stats.MonitoredServer;
+import io.submarine.cluster.internal.topic.Topics;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.context.event.EventListener;
@@ -78,6 +79,10 @@ public final class ClusterMetrics implements MeterBinder {
 			Meters meters = new Meters(registry, Tags.of("cluster", cluster.name()));
 			bindView(cluster, meters);
 			bindRetryQueue(cluster, meters);
+			Topics topics = parts.topics();
+			if (topics != null) {
+				bindTopics(topics, meters);
+			}
 			TicketLocks locks = parts.locks();
 			if (locks != null) {
 				locks.observe(new LockMeters(locks, meters));
@@ -114,6 +119,19 @@ public final class ClusterMetrics implements MeterBinder {
 		meters.gauge("term", "Current Raft term", () -> cluster.view().term());
 		meters.gauge("revision", "Latest cluster revision known to this instance", () -> cluster.view().revision());
 		meters.gauge("peers", "Number of voting servers in the cluster", () -> cluster.view().peers().size());
+	}
+
+	private static void bindTopics(Topics topics, Meters meters) {
+		meters.count("topics.published", "Number of topic messages that this instance has published",
+				topics::published);
+		meters.count("topics.delivered", "Number of topic messages that were passed to listeners on this instance",
+				topics::delivered);
+		meters.count("topics.gaps", "Number of times that a topic listener was notified of missed messages",
+				topics::gaps);
+		meters.count("topics.failures", "Number of topic listener calls and deserializations that failed",
+				topics::failures);
+		meters.gauge("topics.subscriptions", "Number of open topic subscriptions on this instance",
+				topics::subscriptions);
 	}
 
 	private static void bindRetryQueue(Cluster cluster, Meters meters) {

@@ -5,6 +5,7 @@ import io.submarine.cluster.internal.discovery.FeedClusterDirectory;
 import io.submarine.cluster.internal.job.Jobs;
 import io.submarine.cluster.internal.lock.TicketLocks;
 import io.submarine.cluster.internal.stats.MonitoredServer;
+import io.submarine.cluster.internal.topic.Topics;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,17 +15,17 @@ import org.jspecify.annotations.Nullable;
  * is a client.
  */
 public record ClusterParts(Cluster cluster, @Nullable MonitoredServer server, @Nullable FeedClusterDirectory directory,
-		@Nullable TicketLocks locks, @Nullable Jobs jobs, @Nullable String application) {
+		@Nullable TicketLocks locks, @Nullable Jobs jobs, @Nullable String application, @Nullable Topics topics) {
 
 	public ClusterParts(Cluster cluster, @Nullable MonitoredServer server, @Nullable FeedClusterDirectory directory,
 			@Nullable TicketLocks locks, @Nullable Jobs jobs) {
-		this(cluster, server, directory, locks, jobs, null);
+		this(cluster, server, directory, locks, jobs, null, null);
 	}
 
 	public static ClusterParts of(Cluster cluster, Iterable<ClusterNode> nodes) {
 		return ClusterNode.find(nodes, cluster)
 			.map((node) -> new ClusterParts(cluster, node.raftServer(), node.members(), node.locks(), node.localJobs(),
-					node.applicationName()))
+					node.applicationName(), node.topics()))
 			.orElseGet(() -> new ClusterParts(cluster, null, null, null, null));
 	}
 

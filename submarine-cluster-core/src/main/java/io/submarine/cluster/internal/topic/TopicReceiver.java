@@ -30,8 +30,6 @@ final class TopicReceiver {
 
 	private static final int BATCHES_IN_FLIGHT = 4;
 
-	private final long self;
-
 	private final Clock clock;
 
 	private final Map<String, Set<QueuedSubscription>> subscriptions = new LinkedHashMap<>();
@@ -41,14 +39,16 @@ final class TopicReceiver {
 
 	private @Nullable TopicTransport transport;
 
+	private long self;
+
 	private @Nullable RelayStream stream;
 
-	TopicReceiver(long self, Clock clock) {
-		this.self = self;
+	TopicReceiver(Clock clock) {
 		this.clock = clock;
 	}
 
-	synchronized void connect(@Nullable TopicTransport transport) {
+	synchronized void connect(@Nullable TopicTransport transport, long self) {
+		this.self = self;
 		this.transport = transport;
 		updateStream();
 	}
@@ -93,7 +93,7 @@ final class TopicReceiver {
 		long now = this.clock.nanoTime();
 		for (TopicItem item : items) {
 			long last = this.sequences.getOrDefault(item.getPublisher(), 0L);
-			if (item.getPublisher() == this.self || item.getSequence() <= last) {
+			if (item.getSequence() <= last) {
 				continue;
 			}
 			this.sequences.put(item.getPublisher(), item.getSequence());
@@ -113,7 +113,15 @@ final class TopicReceiver {
 		}
 	}
 
-	synchronized void deliver(TopicItem item, long published) {
+	/** Records a message of this instance, so that a copy from a relay is discarded. */
+	synchronized void published(TopicItem item, boolean deliver) {
+		this.sequences.put(item.getPublisher(), item.getSequence());
+		if (deliver) {
+			deliver(item, this.clock.nanoTime());
+		}
+	}
+
+	private void deliver(TopicItem item, long published) {
 		for (QueuedSubscription subscription : this.subscriptions.getOrDefault(item.getTopic(), Set.of())) {
 			subscription.offer(item, published);
 		}

@@ -48,8 +48,6 @@ public final class Topics implements ClusterTopics, TopicTransport.Observer {
 
 	private static final long ERROR_INTERVAL = Duration.ofMinutes(1).toNanos();
 
-	private final long publisher;
-
 	private final long bufferBytes;
 
 	private final MetadataSerializer serializer;
@@ -75,6 +73,10 @@ public final class Topics implements ClusterTopics, TopicTransport.Observer {
 
 	private volatile @Nullable TopicSender sender;
 
+	private long publisher;
+
+	private long sequence;
+
 	private boolean used;
 
 	private boolean stopped;
@@ -84,13 +86,24 @@ public final class Topics implements ClusterTopics, TopicTransport.Observer {
 	 * @param executor runs the listeners, and must not run them on the calling thread
 	 */
 	public Topics(long bufferBytes, MetadataSerializer serializer, Scheduler scheduler, Executor executor) {
-		this.publisher = scheduler.newRandom().nextLong();
 		this.bufferBytes = bufferBytes;
 		this.serializer = serializer;
 		this.scheduler = scheduler;
 		this.executor = executor;
 		this.log = new TopicLog(bufferBytes);
-		this.receiver = new TopicReceiver(this.publisher, scheduler.clock());
+		this.receiver = new TopicReceiver(scheduler.clock());
+		choosePublisher();
+	}
+
+	/**
+	 * Chooses a new publisher ID. This is repeated whenever the client starts, and
+	 * involves the clocks, because instances that are restored from one JVM checkpoint
+	 * would otherwise share an ID and discard each other's messages as duplicates.
+	 */
+	private void choosePublisher() {
+		this.publisher = this.scheduler.newRandom().nextLong() ^ now()
+				^ Long.reverse(this.scheduler.clock().wallMillis());
+		this.sequence = 0;
 	}
 
 	@Override
@@ -154,6 +167,15 @@ public final class Topics implements ClusterTopics, TopicTransport.Observer {
 	 * @throws NotAppliedException if the payload is too large or the client has stopped
 	 */
 	public void publishBytes(String topic, ByteString payload) {
+		append(topic, payload, true);
+	}
+
+	/** Variant of {@link #publishBytes} that omits the subscribers on this instance. */
+	public void publishToOthers(String topic, ByteString payload) {
+		append(topic, payload, false);
+	}
+
+	private void append(String topic, ByteString payload, boolean local) {
 		checkSize(topic, payload);
 		synchronized (this.log) {
 			if (this.stopped) {
@@ -164,14 +186,13 @@ public final class Topics implements ClusterTopics, TopicTransport.Observer {
 			}
 			TopicItem item = TopicItem.newBuilder()
 				.setPublisher(this.publisher)
-				.setSequence(this.log.end() + 1)
+				.setSequence(++this.sequence)
 				.setTopic(topic)
 				.setPayload(payload)
 				.build();
-			long now = now();
-			this.log.add(item, now);
+			this.log.add(item, now());
 			// The lock ensures that local and remote subscribers see the same order.
-			this.receiver.deliver(item, now);
+			this.receiver.published(item, local);
 			activate();
 		}
 		TopicSender current = this.sender;
@@ -232,11 +253,12 @@ public final class Topics implements ClusterTopics, TopicTransport.Observer {
 		synchronized (this.log) {
 			this.transport = transport;
 			this.stopped = false;
+			choosePublisher();
+			this.receiver.connect(transport, this.publisher);
 			if (this.used) {
 				activate();
 			}
 		}
-		this.receiver.connect(transport);
 	}
 
 	@Override
@@ -259,7 +281,7 @@ public final class Topics implements ClusterTopics, TopicTransport.Observer {
 			this.stopped = true;
 			this.transport = null;
 		}
-		this.receiver.connect(null);
+		this.receiver.connect(null, 0);
 		TopicSender last = this.sender;
 		if (last == null) {
 			return;

@@ -97,7 +97,7 @@ public final class TopicRelay {
 			items.forEach((item) -> this.log.add(item, now));
 		}
 		for (ListenerStream stream : this.streams) {
-			if (stream.publisher == items.get(0).getPublisher()) {
+			if (items.stream().allMatch((item) -> item.getPublisher() == stream.publisher)) {
 				continue;
 			}
 			if (direct) {

@@ -1,0 +1,77 @@
+package io.submarine.cluster.bridge.stomp;
+
+import java.util.List;
+
+import io.submarine.cluster.Cluster;
+import io.submarine.cluster.internal.concurrent.Scheduler;
+import io.submarine.cluster.internal.node.ClusterNode;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Lazy;
+import org.springframework.core.env.Environment;
+import org.springframework.messaging.simp.broker.AbstractBrokerMessageHandler;
+import org.springframework.messaging.simp.broker.SimpleBrokerMessageHandler;
+import org.springframework.messaging.simp.user.UserDestinationMessageHandler;
+import org.springframework.web.socket.messaging.SessionConnectEvent;
+
+/**
+ * Auto-configuration that shares Spring's simple STOMP broker between instances.
+ */
+@AutoConfiguration(afterName = "io.submarine.cluster.autoconfigure.ClusterAutoConfiguration")
+@ConditionalOnClass({ SimpleBrokerMessageHandler.class, SessionConnectEvent.class })
+@ConditionalOnBean(value = Cluster.class, name = "brokerChannel")
+@ConditionalOnBooleanProperty(name = "submarine.cluster.stomp.enabled", matchIfMissing = true)
+final class StompBridgeAutoConfiguration {
+
+	private static final Logger logger = LoggerFactory.getLogger(StompBridge.class);
+
+	/**
+	 * Creates the bridge if the application uses only the simple broker. A condition
+	 * cannot decide that, because Spring defines beans for both kinds of broker. The
+	 * bridge is never lazy, because no other bean refers to it.
+	 */
+	@Bean("submarine.stompBridge")
+	@Lazy(false)
+	@Nullable StompBridge stompBridge(Cluster cluster, ObjectProvider<ClusterNode> nodes,
+			ObjectProvider<AbstractBrokerMessageHandler> handlers, ObjectProvider<UserDestinationMessageHandler> users,
+			StompConnections connections, Environment environment) {
+		List<AbstractBrokerMessageHandler> brokers = handlers.stream().toList();
+		ClusterNode node = ClusterNode.find(nodes, cluster).orElse(null);
+		if (node == null || brokers.stream().noneMatch(SimpleBrokerMessageHandler.class::isInstance)) {
+			return null;
+		}
+		if (brokers.size() > 1) {
+			logger.warn("The simple STOMP broker is not shared between instances, because the application also uses "
+					+ "another broker. Use only one broker, or set submarine.cluster.stomp.enabled=false to turn off "
+					+ "this warning.");
+			return null;
+		}
+		String namespace = environment.getProperty("submarine.cluster.web.namespace", node.applicationName());
+		StompBridge bridge = new StompBridge(node.topics(), namespace, brokers.get(0),
+				users.getObject().getUserDestinationResolver(), connections,
+				Binder.get(environment)
+					.bind("submarine.cluster.stomp.close-on-gap", Boolean.class)
+					.orElseGet(() -> true));
+		bridge.start();
+		logger.info(
+				"The simple STOMP broker is shared with the other instances in namespace '{}'. If the "
+						+ "application forwards these messages itself, set submarine.cluster.stomp.enabled=false.",
+				namespace);
+		return bridge;
+	}
+
+	@Bean("submarine.stompConnections")
+	StompConnections stompConnections() {
+		return new StompConnections(Scheduler.SYSTEM);
+	}
+
+}

@@ -1,0 +1,230 @@
+package io.submarine.cluster.internal.topic;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Executor;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.submarine.cluster.NotAppliedException;
+import io.submarine.cluster.fuzz.Fuzz;
+import io.submarine.cluster.internal.client.TopicTransport;
+import io.submarine.cluster.internal.concurrent.Scheduler;
+import io.submarine.cluster.internal.concurrent.SimulatedScheduler;
+import io.submarine.cluster.internal.protocol.TopicItem;
+import io.submarine.cluster.internal.protocol.TopicPublish;
+import io.submarine.cluster.internal.server.read.TopicRelay;
+import io.submarine.cluster.internal.topic.SimulatedTopics.Instance;
+import io.submarine.cluster.metadata.JsonMetadataSerializer;
+import io.submarine.cluster.topic.TopicSubscription;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.mockito.Mockito;
+
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+
+/**
+ * Tests for {@link Topics} on a simulated clock.
+ */
+class TopicsTests {
+
+	private static final int GAP = NumberListener.GAP;
+
+	private final SimulatedTopics cluster = new SimulatedTopics(1, 4096);
+
+	private final Instance a = this.cluster.start(0);
+
+	private final Instance b = this.cluster.start(1);
+
+	private final NumberListener listener = new NumberListener().subscribe(this.b.topics, "t");
+
+	@Test
+	void unusedTopicsRequestNoThreadTimerOrConnection() {
+		Scheduler scheduler = Mockito.spy(new SimulatedScheduler());
+		Executor executor = Mockito.mock(Executor.class);
+		TopicTransport transport = Mockito.mock(TopicTransport.class);
+		Topics topics = new Topics(4096, new JsonMetadataSerializer(), scheduler, executor);
+		topics.started(transport);
+		topics.serversChanged();
+		topics.dataReplaced();
+		topics.stopping();
+		TopicRelay relay = new TopicRelay(4096, scheduler, executor);
+		relay.expire();
+		relay.close();
+		Mockito.verifyNoInteractions(executor, transport);
+		assertThat(Mockito.mockingDetails(scheduler).getInvocations()).extracting((call) -> call.getMethod().getName())
+			.doesNotContain("newLoop", "newPool", "schedule");
+	}
+
+	@Test
+	void newSubscriberOfARestartedRelayReceivesNeitherOldMessagesNorAGap() {
+		this.a.topics.publish("t", 1);
+		this.cluster.advance(20);
+		this.a.topics.publish("t", 2);
+		this.cluster.advance(1);
+		this.cluster.restart(2);
+		NumberListener late = new NumberListener().subscribe(this.cluster.start(2).topics, "t");
+		this.a.topics.publish("t", 3);
+		this.cluster.advance(30);
+		assertThat(late.calls()).containsExactly(3);
+	}
+
+	@Test
+	void messageThatReachesOnlyOtherRelaysIsReportedAsAGap() {
+		this.a.unreachable.add(1);
+		this.a.topics.publish("t", 1);
+		this.cluster.advance(20);
+		assertThat(this.listener.calls()).containsExactly(GAP);
+	}
+
+	@Test
+	void lossIsReportedAfterAnOutageOfAnHour() {
+		this.b.listenTo(-1);
+		this.b.unreachable.addAll(List.of(0, 1, 2));
+		this.a.topics.publish("t", 1);
+		this.cluster.advance(3600);
+		this.b.listenTo(0);
+		assertCalls(GAP);
+	}
+
+	@Test
+	void replacedDataIsAGap() {
+		this.b.topics.dataReplaced();
+		assertCalls(GAP);
+	}
+
+	@Test
+	void instancesThatAreRestoredFromOneCheckpointChooseDifferentPublisherIds() {
+		List<Object> publishers = new ArrayList<>();
+		for (int i = 0; i < 2; i++) {
+			SimulatedScheduler time = new SimulatedScheduler(7);
+			Topics topics = new Topics(4096, new JsonMetadataSerializer(), time, time.newPool("watch", 1));
+			time.advance(Duration.ofMillis(i));
+			topics.started(this.a);
+			assertThat(topics).extracting("publisher").satisfies(publishers::add);
+		}
+		assertThat(publishers).doesNotHaveDuplicates();
+	}
+
+	@Test
+	void permanentPublisherIsDeliveredOnceAndItsGapsAffectOnlySessions() {
+		List<ByteString> received = new ArrayList<>();
+		this.b.topics.subscribeBytes("_cluster/sessions", received::add);
+		for (TopicRelay relay : this.cluster.relays) {
+			relay.skipPermanent(9, 4);
+			relay.addPermanent(9, 5, "_cluster/sessions", ByteString.EMPTY);
+		}
+		this.cluster.advance(1);
+		assertThat(this.b.topics.gaps()).isZero();
+		this.b.listenTo(2);
+		this.cluster.relays[2].skipPermanent(9, 7);
+		assertCalls();
+		assertThat(received).hasSize(1);
+		assertThat(this.b.topics.gaps()).isOne();
+	}
+
+	@Test
+	void unreadableMessageIsAGapAndAFailingListenerStaysSubscribed() {
+		this.b.topics.subscribe("t", byte[].class, (message) -> {
+			throw new IllegalStateException("Expected");
+		});
+		this.a.topics.publish("t", "text");
+		this.a.topics.publish("t", new byte[] { '2' });
+		assertCalls(GAP, 2);
+		assertThat(this.b.topics.failures()).isEqualTo(3);
+	}
+
+	@Test
+	void closingASubscriptionDiscardsItsQueue() {
+		TopicSubscription subscription = this.b.topics.immediately().subscribe("u", Integer.class, this.listener);
+		this.b.topics.publish("u", 1);
+		subscription.close();
+		subscription.close();
+		assertCalls();
+		assertThat(this.b.topics.subscriptions()).isOne();
+	}
+
+	@Test
+	void rejectedMessagesCauseNoGap() {
+		for (String name : List.of("", "_cluster/sessions", "x".repeat(256), String.valueOf((char) 0xd800))) {
+			assertThatIllegalArgumentException().isThrownBy(() -> this.a.topics.publish(name, 1));
+			assertThatIllegalArgumentException().isThrownBy(() -> this.listener.subscribe(this.a.topics, name));
+		}
+		assertRejected(new byte[1025], "submarine.cluster.topics.buffer-size");
+		assertRejected(null, "cannot be serialized");
+		this.a.topics.stopping();
+		assertRejected(1, "not running");
+		this.a.topics.started(this.a);
+		this.a.topics.publish("t", 2);
+		assertCalls(2);
+	}
+
+	@ParameterizedTest
+	@ValueSource(ints = { TransactionSynchronization.STATUS_COMMITTED, TransactionSynchronization.STATUS_ROLLED_BACK,
+			TransactionSynchronization.STATUS_UNKNOWN })
+	void messagesOfATransactionArePublishedOnlyAfterItsCommit(int status) {
+		TransactionSynchronizationManager.initSynchronization();
+		TransactionSynchronizationManager.setActualTransactionActive(true);
+		try {
+			this.a.topics.publish("t", 2);
+			TransactionSynchronization transaction = TransactionSynchronizationManager.getSynchronizations().get(0);
+			transaction.savepoint(this);
+			this.a.topics.publish("t", 3);
+			transaction.savepointRollback(this);
+			this.a.topics.immediately().publish("t", 1);
+			assertRejected(new byte[1025], "exceeds the limit");
+			assertCalls(1);
+			transaction.afterCompletion(status);
+		}
+		finally {
+			TransactionSynchronizationManager.clear();
+		}
+		this.cluster.advance(1);
+		assertThat(this.listener.calls())
+			.isEqualTo((status == TransactionSynchronization.STATUS_COMMITTED) ? List.of(1, 2) : List.of(1));
+	}
+
+	@Test
+	void corruptItemsDoNotAffectOtherPublishers() {
+		TopicRelay relay = this.cluster.relays[1];
+		long id = relay.publish(TopicPublish.getDefaultInstance(), false).getRelay();
+		TopicItem sample = TopicItem.newBuilder()
+			.setPublisher(5)
+			.setSequence(1)
+			.setAgeNanos(1)
+			.setTopic("t")
+			.setPayload(ByteString.copyFromUtf8("1"))
+			.build();
+		Fuzz.run(List.of(sample.toByteArray()), (input) -> {
+			try {
+				relay.publish(TopicPublish.newBuilder().setRelay(id).addItems(TopicItem.parseFrom(input)).build(),
+						false);
+				this.cluster.time.advance(Duration.ofMillis(10));
+			}
+			catch (InvalidProtocolBufferException ex) {
+				// The transport rejects such input.
+			}
+		});
+		this.a.topics.publish("t", 42);
+		this.cluster.advance(1);
+		assertThat(this.listener.calls()).endsWith(42);
+	}
+
+	private void assertRejected(Object message, String reason) {
+		assertThatExceptionOfType(NotAppliedException.class).isThrownBy(() -> this.a.topics.publish("t", message))
+			.withMessageContaining(reason);
+	}
+
+	private void assertCalls(Integer... expected) {
+		this.cluster.advance(1);
+		assertThat(this.listener.calls()).containsExactly(expected);
+	}
+
+}
