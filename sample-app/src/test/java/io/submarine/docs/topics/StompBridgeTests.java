@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-import io.submarine.cluster.internal.topic.Topics;
+import io.submarine.cluster.internal.node.ClusterNode;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -19,6 +19,7 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
+import org.springframework.core.env.Environment;
 import org.springframework.messaging.Message;
 import org.springframework.messaging.handler.annotation.Header;
 import org.springframework.messaging.handler.annotation.MessageMapping;
@@ -27,6 +28,7 @@ import org.springframework.messaging.simp.SimpMessageHeaderAccessor;
 import org.springframework.messaging.simp.SimpMessageType;
 import org.springframework.messaging.simp.SimpMessagingTemplate;
 import org.springframework.messaging.simp.annotation.SendToUser;
+import org.springframework.messaging.simp.config.ChannelRegistration;
 import org.springframework.messaging.simp.config.MessageBrokerRegistry;
 import org.springframework.messaging.support.ChannelInterceptor;
 import org.springframework.security.authorization.AuthorizationManager;
@@ -68,7 +70,7 @@ class StompBridgeTests {
 		instances = new WebInstances(directory);
 		first = instances.start(Application.class);
 		second = instances.start(Application.class, "submarine.cluster.stomp.close-on-gap=false");
-		third = instances.start(Application.class, "spring.main.lazy-initialization=true");
+		third = instances.start(Application.class, "spring.main.lazy-initialization=true", "ordered=true");
 	}
 
 	@AfterAll
@@ -141,8 +143,9 @@ class StompBridgeTests {
 	@Test
 	void messageThatSpringSecurityRejectsIsNotForwarded() throws InterruptedException {
 		this.anonymous.send("/topic/chat");
-		this.anonymous.send("/app/tab");
-		assertReceivedOnlyBy(this.anonymous);
+		assertThat(this.anonymous.socket.next()).startsWith("ERROR");
+this.tabs.remove(this.anonymous);
+assertReceivedOnlyBy();
 	}
 
 	@Test
@@ -153,8 +156,8 @@ class StompBridgeTests {
 
 	@Test
 	void gapClosesTheConnectionsOfThatInstanceUnlessDisabled() throws InterruptedException {
-		second.getBean(Topics.class).dataReplaced();
-		third.getBean(Topics.class).dataReplaced();
+		second.getBean(ClusterNode.class).topics().dataReplaced();
+		third.getBean(ClusterNode.class).topics().dataReplaced();
 		assertThat(this.bob.socket.next()).startsWith("ERROR").contains("Messages were missed");
 		assertThat(this.bob.socket.next()).isEqualTo(BrowserSocket.CLOSED);
 		this.tabs.remove(this.bob);
@@ -219,9 +222,24 @@ class StompBridgeTests {
 	@Import({ BrokerConfiguration.class, Chat.class })
 	static class Application implements WebSocketMessageBrokerConfigurer {
 
+private final boolean ordered;
+
+Application(Environment environment) {
+this.ordered = environment.containsProperty("ordered");
+}
+
+/** Ensures that a subscription is registered before the next frame is handled. */
+@Override
+public void configureClientInboundChannel(ChannelRegistration registration) {
+if (!this.ordered) {
+registration.executor(Runnable::run);
+}
+}
+
 		@Override
 		public void registerStompEndpoints(StompEndpointRegistry registry) {
-			registry.setPreserveReceiveOrder(true);
+			// With this option, Spring itself reaches only one of a user's local tabs.
+registry.setPreserveReceiveOrder(this.ordered);
 		}
 
 		@Override
