@@ -19,6 +19,7 @@
 		<module>plain-jraft</module>
 		<module>product</module>
 		<module>sessions-compared</module>
+		<module>pub-sub</module>
 	</modules>
 
 	<properties>
