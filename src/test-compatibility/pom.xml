@@ -17,6 +17,8 @@
 	<modules>
 		<module>spring-boot</module>
 		<module>libraries</module>
+		<module>local-state</module>
+		<module>rate-limits</module>
 		<module>database</module>
 		<module>console</module>
 	</modules>

@@ -34,6 +34,9 @@ server:
 submarine:
   cluster:
     operation-timeout: 5s
+    local-state:
+      # This check is meant to run on every server.
+      ignore: scheduled:serverListeners.checkRuns
     metadata:
       # Allows a single transaction to replace all 100 paragraphs of a note, which takes 100 deletes and 100 puts.
       max-transaction-operations: 256

@@ -56,6 +56,8 @@ class DocumentationTests {
 	/** Compiled sources that contain the Java of the pages. */
 	private static final List<String> SOURCES = List.of("sample-app/src/test/java/io/submarine/guide",
 			"sample-app/src/test/java/io/submarine/docs", "src/test-compatibility/database/src/test/java",
+			"submarine-cluster-autoconfigure/src/test/java/io/submarine/cluster/bridge/bucket4j",
+			"src/test-compatibility/rate-limits/src/test/java",
 			"submarine-cluster-core/src/test/java/io/submarine/cluster/internal/event/ListenersGuide.java");
 
 	/** Commands that run on any machine. */

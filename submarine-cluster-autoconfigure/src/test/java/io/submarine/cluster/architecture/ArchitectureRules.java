@@ -53,10 +53,10 @@ import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.sli
 final class ArchitectureRules {
 
 	private static final String[] WIRING = { "autoconfigure", "internal.health", "internal.metrics",
-			"internal.endpoint" };
+			"internal.endpoint", "internal.localstate" };
 
-	private static final String[] BRIDGES = { "bridge.cache", "bridge.cloud", "bridge.integration", "bridge.locking",
-			"bridge.scheduling", "bridge.shedlock" };
+	private static final String[] BRIDGES = { "bridge.bucket4j", "bridge.cache", "bridge.cloud", "bridge.integration",
+			"bridge.locking", "bridge.scheduling", "bridge.shedlock" };
 
 	private static final Set<String> JDK_TIMED = Set.of("delayedExecutor", "orTimeout", "completeOnTimeout");
 

@@ -10,6 +10,7 @@ import io.submarine.cluster.internal.endpoint.ClusterEndpoint.ShowEntries;
 import io.submarine.cluster.internal.endpoint.ClusterEndpointWebExtension;
 import io.submarine.cluster.internal.endpoint.ClusterInfoContributor;
 import io.submarine.cluster.internal.endpoint.CsrfTokens;
+import io.submarine.cluster.internal.localstate.LocalStateReport;
 import io.submarine.cluster.internal.node.ClusterNode;
 import io.submarine.cluster.internal.node.ClusterParts;
 
@@ -48,11 +49,12 @@ public final class ClusterEndpointAutoConfiguration {
 	@ConditionalOnAvailableEndpoint
 	@ConditionalOnMissingBean
 	ClusterEndpoint clusterEndpoint(ObjectProvider<Cluster> clusters, ObjectProvider<ClusterNode> nodes,
-			Environment environment) {
+			ObjectProvider<LocalStateReport> localState, Environment environment) {
 		return new ClusterEndpoint(parts(clusters, nodes),
 				Binder.get(environment)
 					.bind("management.endpoint.cluster.show-entries", ShowEntries.class)
-					.orElseGet(() -> ShowEntries.NONE));
+					.orElseGet(() -> ShowEntries.NONE),
+				localState.getIfUnique());
 	}
 
 	@Bean("submarine.clusterBackupEndpoint")

@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 import io.submarine.cluster.ClusterMember;
 import io.submarine.cluster.ClusterStatus;
@@ -14,11 +15,14 @@ import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.discovery.ClusterDirectory;
 import io.submarine.cluster.discovery.MemberReport;
 import io.submarine.cluster.internal.discovery.FeedClusterDirectory;
+import io.submarine.cluster.internal.localstate.Finding;
+import io.submarine.cluster.internal.localstate.LocalStateReport;
 import io.submarine.cluster.internal.lock.Ticket;
 import io.submarine.cluster.internal.lock.TicketLocks;
 import io.submarine.cluster.internal.node.ClusterParts;
 import io.submarine.cluster.internal.protocol.Keys;
 import io.submarine.cluster.internal.stats.MonitoredServer;
+import io.submarine.cluster.internal.stats.QuotaUsage;
 import io.submarine.cluster.internal.stats.ReplicaView;
 import io.submarine.cluster.internal.stats.ServerStats;
 import io.submarine.cluster.internal.stats.VotersView;
@@ -260,6 +264,23 @@ final class ClusterDescriptors {
 	}
 
 	record Limits(ReplicaView.Limits limits) implements OperationResponseBody {
+
+	}
+
+	record Quotas(List<QuotaUsage> quotas) implements OperationResponseBody {
+
+	}
+
+	/**
+	 * The report of local state. {@code checked} is false if the report is disabled or no
+	 * second instance has joined yet.
+	 */
+	record LocalState(boolean checked, List<Finding> findings) implements OperationResponseBody {
+
+		static LocalState of(@Nullable LocalStateReport report) {
+			Optional<List<Finding>> findings = Optional.ofNullable(report).flatMap(LocalStateReport::findings);
+			return new LocalState(findings.isPresent(), findings.orElseGet(List::of));
+		}
 
 	}
 

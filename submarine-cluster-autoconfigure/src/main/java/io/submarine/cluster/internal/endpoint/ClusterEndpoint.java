@@ -25,6 +25,7 @@ import io.submarine.cluster.NotAppliedException.Reason;
 import io.submarine.cluster.OutcomeUnknownException;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.concurrent.Clock;
+import io.submarine.cluster.internal.localstate.LocalStateReport;
 import io.submarine.cluster.internal.lock.TicketLocks;
 import io.submarine.cluster.internal.node.ClusterParts;
 import io.submarine.cluster.internal.stats.MonitoredServer;
@@ -61,7 +62,15 @@ public class ClusterEndpoint {
 
 	private final ShowEntries showEntries;
 
+	private final @Nullable LocalStateReport localState;
+
 	public ClusterEndpoint(Collection<ClusterParts> clusters, ShowEntries showEntries) {
+		this(clusters, showEntries, null);
+	}
+
+	public ClusterEndpoint(Collection<ClusterParts> clusters, ShowEntries showEntries,
+			@Nullable LocalStateReport localState) {
+		this.localState = localState;
 		this.showEntries = showEntries;
 		clusters.forEach((parts) -> this.clusters.put(parts.cluster().name(), parts));
 	}
@@ -92,7 +101,7 @@ public class ClusterEndpoint {
 	 * the locks.
 	 * @param cluster the name of the cluster
 	 * @param part one of status, peers, members, jobs, locks, entries, tree, leases,
-	 * queue, changes or limits
+	 * queue, changes, quotas, local-state or limits
 	 * @param limit the maximum number of items, from 1 to 1,000. The default is unlimited
 	 * for members and 100 for all other parts.
 	 * @param after the name or lease ID after which the page starts
@@ -127,10 +136,12 @@ public class ClusterEndpoint {
 					selection.limit(), names);
 			case "queue" -> ClusterDescriptors.Queue.of(shown.cluster().retryQueue());
 			case "changes" -> ClusterDescriptors.Changes.of(data(shown), selection.limit(), names);
+			case "quotas" -> new ClusterDescriptors.Quotas(data(shown).quotas());
+			case "local-state" -> ClusterDescriptors.LocalState.of(this.localState);
 			case "limits" -> new ClusterDescriptors.Limits(replica(shown).limits());
 			default -> throw new EndpointProblemException(404,
 					("Unknown part '%s'. The available parts are status, peers, members, jobs, locks, "
-							+ "entries, tree, leases, queue, changes and limits.")
+							+ "entries, tree, leases, queue, changes, quotas, local-state and limits.")
 						.formatted(part));
 		};
 	}

@@ -55,6 +55,8 @@ final class ServerMeters implements ServerObserver {
 
 	private final Counter differentStates;
 
+	private final QuotaMeters quotas;
+
 	private volatile @Nullable TimedStats latest;
 
 	ServerMeters(MonitoredServer server, Meters meters, LongSupplier clock) {
@@ -101,6 +103,8 @@ final class ServerMeters implements ServerObserver {
 		bindLog(meters);
 		bindWork(meters);
 		bindStore(meters);
+		this.quotas = new QuotaMeters(server, meters, clock);
+		this.quotas.bindUsedQuotas();
 		bindDisk(meters);
 		bindPort(meters);
 	}
@@ -231,6 +235,7 @@ final class ServerMeters implements ServerObserver {
 	@Override
 	public void logFsynced(long nanos) {
 		this.logWrites.record(nanos, TimeUnit.NANOSECONDS);
+		this.quotas.bindUsedQuotas();
 	}
 
 	@Override

@@ -355,16 +355,17 @@ function jobReport(app, summary) {
 	return { needAttention: kinds.some(([kind]) => kind !== 'paused'), lines: kinds.map(([kind, label]) => [h('b', {}, `${label}: `), links(summary[kind])]) };
 }
 
+/** Returns whether the instance is a server that has caught up. Until then, the store would wrongly appear to be empty. */
+const hasData = ({ server, status, role }) => server && status !== 'STARTING' && role !== 'CLIENT';
+
 function figures(status) {
 	const { server } = status;
 	const staleness = isoMillis(status.staleness);
-	// Hide the entry count until the server has caught up, because the store would wrongly appear to be empty.
-	const hasData = server && status.status !== 'STARTING' && status.role !== 'CLIENT';
 	return facts({
 		Leader: [status.leader ? text(status.leader) : 'None', h('small', {}, `term ${status.term}`)],
 		Revision: [number(status.revision), h('small', {}, status.status === 'AVAILABLE' ? 'current'
 			: status.status !== 'STARTING' && staleness >= 1000 ? `${duration(staleness)} old` : 'last known')],
-		Entries: hasData && [number(server.entries), h('small', {}, `${bytes(server.storeBytes)} of ${bytes(server.maxStoreBytes)}`)],
+		Entries: hasData(status) && [number(server.entries), h('small', {}, `${bytes(server.storeBytes)} of ${bytes(server.maxStoreBytes)}`)],
 	});
 }
 
@@ -507,6 +508,41 @@ function listSection(app, name, preview) {
 			pages.reset();
 			poller.refresh();
 		})), body);
+}
+
+/** Creates a section that is hidden while it has no rows. If a request fails, the last rows stay visible. */
+function optionalSection(app, title, load, render) {
+	const section = h('section', { 'aria-label': title, hidden: true });
+	new Poller(app, section, load, (rows) => {
+		if (rows) {
+			section.hidden = rows.length === 0;
+			show(section, rows.length > 0 && [h('h2', {}, title), h('div', { class: 'card' }, render(rows))]);
+		}
+	});
+	return section;
+}
+
+const QUOTA_TITLES = { sessions: 'Sessions of authenticated users', 'anonymous-sessions': 'Anonymous sessions', 'rate-limits': 'Rate limits' };
+
+function quotasSection(app) {
+	const load = async () => (hasData(app.status) ? (await app.read('quotas')).quotas : [])
+		.filter(({ entries, evictions, rejections }) => entries + evictions + rejections > 0);
+	return optionalSection(app, 'Quotas', load, (quotas) => table([
+		{ title: 'Quota', kind: 'wide', cell: ({ name }) => QUOTA_TITLES[name] ?? name },
+		gauge('Memory', 'bytes', 'maxBytes', bytes),
+		{ title: 'Entries', cell: ({ entries }) => number(entries) },
+		{ title: 'Evictions', cell: ({ evictions }) => number(evictions) },
+		{ title: 'Rejections', cell: ({ rejections }) => (rejections ? badge(number(rejections), 'warn') : 0) },
+	], quotas.map((quota) => ({ ...quota, usage: quota })), ({ name }) => name));
+}
+
+function localStateSection(app) {
+	return optionalSection(app, 'Local state', async () => (await app.read('local-state')).findings, (findings) => [table([
+		{ title: 'ID', cell: ({ id }) => text(id) },
+		{ title: 'Problem', kind: 'wide', cell: (finding) => finding.problem },
+		{ title: 'Remedy', kind: 'wide', cell: ({ remedy }) => text(remedy) },
+	], findings, ({ id }) => id), note('This state is not shared between instances. The list may be incomplete. If an item is intended, add its ID to ',
+		h('code', {}, 'submarine.cluster.local-state.ignore'), '.')]);
 }
 
 function serversSection(app) {
@@ -777,7 +813,7 @@ const remove = (app, { key, version, modRevision }) => confirmOperation(app, {
 // The <cluster-console> element
 
 const VIEWS = {
-	overview: (app) => [serversSection(app), ...Object.keys(LISTS).map((name) => listSection(app, name, true))],
+	overview: (app) => [serversSection(app), ...Object.keys(LISTS).map((name) => listSection(app, name, true)), quotasSection(app), localStateSection(app)],
 	...Object.fromEntries(Object.keys(LISTS).map((name) => [name, (app) => [listSection(app, name, false)]])),
 	entries: (app) => [entriesSection(app)],
 };

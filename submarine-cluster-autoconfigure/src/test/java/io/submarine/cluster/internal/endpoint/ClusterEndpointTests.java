@@ -232,6 +232,8 @@ class ClusterEndpointTests {
 		assertShown("changes", """
 				{"firstRevision":5,"revision":42,"changes":[{"revision":42,"time":"2026-01-02T03:04:05Z","kind":"PUT",\
 				"about":"notes/7","details":{}}]}""");
+		assertShown("quotas", "{\"quotas\":[]}");
+		assertShown("local-state", "{\"checked\":false,\"findings\":[]}");
 		assertShown("limits", """
 				{"limits":{"maxValueBytes":1,"maxStoreBytes":2,"maxTransactionOperations":3,"maxLeases":4,\
 				"maxSessionWindow":5,"feedMaxItems":6,"feedMaxBytes":7}}""");

@@ -31,6 +31,8 @@ import io.submarine.cluster.internal.job.Schedule;
 import io.submarine.cluster.internal.lock.TicketLocks;
 import io.submarine.cluster.internal.node.ClusterParts;
 import io.submarine.cluster.internal.stats.MonitoredServer;
+import io.submarine.cluster.internal.stats.QuotaUsage;
+import io.submarine.cluster.internal.stats.ReplicaView;
 import io.submarine.cluster.internal.stats.ServerStats;
 import org.junit.jupiter.api.Test;
 
@@ -52,6 +54,9 @@ class MetricsDocumentationTests {
 
 	@Test
 	void tablesListTheMetersOfAServer() throws IOException {
+		ReplicaView replica = mock(ReplicaView.class);
+		given(replica.quotas()).willReturn(List.of(new QuotaUsage("sessions", 1, 70, 71, 72, 73), new QuotaUsage("rate-limits", 0, 0, 80, 0, 0)));
+		given(this.server.replica()).willReturn(Optional.of(replica));
 		bind(Optional.of(this.server));
 		bindListener();
 		Map<String, String> documented = documented("All instances");

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
@@ -17,6 +18,8 @@ import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.ClusterView;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.stats.MonitoredServer;
+import io.submarine.cluster.internal.stats.QuotaUsage;
+import io.submarine.cluster.internal.stats.ReplicaView;
 import io.submarine.cluster.internal.stats.ServerObserver.ChangeOutcome;
 import io.submarine.cluster.internal.stats.ServerObserver.Consistency;
 import io.submarine.cluster.internal.stats.ServerStats;
@@ -80,6 +83,20 @@ class ServerMetersTests {
 				Map.entry("server.failed", 0.0), Map.entry("log.size", 41.0), Map.entry("snapshot.size", 42.0),
 				Map.entry("snapshot.age", 0.0), Map.entry("connections", 50.0),
 				Map.entry("connections.refused too-many", 51.0), Map.entry("received", 52.0), Map.entry("sent", 53.0)));
+	}
+
+	@Test
+	void quotaGetsItsMetersWhenItIsFirstUsed() {
+		ReplicaView replica = mock(ReplicaView.class);
+		given(replica.quotas()).willReturn(List.of(new QuotaUsage("sessions", 1, 70, 71, 72, 73), new QuotaUsage("rate-limits", 0, 0, 80, 0, 0)));
+		given(this.server.replica()).willReturn(Optional.of(replica));
+		this.now += Duration.ofSeconds(1).toNanos();
+		this.meters.logFsynced(1);
+		assertThat(this.registry.get("submarine.cluster.quota.size").gauges()).hasSize(1);
+		assertThat(gauge("quota.size")).isEqualTo(70);
+		assertThat(gauge("quota.limit")).isEqualTo(71);
+		assertThat(this.registry.get("submarine.cluster.quota.evictions").functionCounter().count()).isEqualTo(72);
+		assertThat(this.registry.get("submarine.cluster.quota.rejections").functionCounter().count()).isEqualTo(73);
 	}
 
 	@Test

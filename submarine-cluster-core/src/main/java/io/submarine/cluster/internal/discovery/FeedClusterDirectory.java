@@ -197,6 +197,16 @@ public final class FeedClusterDirectory implements ClusterDirectory {
 		return (id != null) ? find(id) : Optional.empty();
 	}
 
+	/**
+	 * Returns the name of the application that a member runs.
+	 * @param member the member
+	 * @return the name, or {@code null} if the member is no longer registered
+	 */
+	public @Nullable String applicationName(ClusterMember member) {
+		MemberTable.Known known = table().find(member.kind(), member.id());
+		return (known != null) ? MemberRecord.applicationName(known.record()) : null;
+	}
+
 	@Override
 	public List<ClusterMember> all() {
 		return table().members().values().stream().map(MemberTable.Known::member).toList();

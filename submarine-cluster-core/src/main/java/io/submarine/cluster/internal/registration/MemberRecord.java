@@ -60,6 +60,10 @@ public record MemberRecord(String key, ByteString json, @Nullable String lockKey
 
 	private static final String INTERPRETER_START = "INTP_START_TIME";
 
+	private static final String SERVER_APPLICATION = "SERVER_PROCESS_NAME";
+
+	private static final String CLIENT_APPLICATION = "INTP_PROCESS_NAME";
+
 	private static final String ATTRIBUTES = "ATTRIBUTES";
 
 	/**
@@ -157,6 +161,14 @@ public record MemberRecord(String key, ByteString json, @Nullable String lockKey
 		}
 	}
 
+	/**
+	 * Returns the application name in a member's record, or an empty string if there is
+	 * none.
+	 */
+	public static String applicationName(ObjectNode fields) {
+		return fields.path(fields.has(SERVER_APPLICATION) ? SERVER_APPLICATION : CLIENT_APPLICATION).asString("");
+	}
+
 	private static String id(String key) {
 		return key.substring((key.startsWith(MemberKeys.SERVERS) ? MemberKeys.SERVERS : MemberKeys.CLIENTS).length());
 	}
@@ -228,9 +240,7 @@ public record MemberRecord(String key, ByteString json, @Nullable String lockKey
 		public Builder process(String name, String node, Instant startedAt) {
 			boolean server = this.key.startsWith(MemberKeys.SERVERS);
 			this.fields.put("NODE_NAME", node).put(server ? SERVER_START : INTERPRETER_START, startedAt.toString());
-			if (!server) {
-				this.fields.put("INTP_PROCESS_NAME", name);
-			}
+			this.fields.put(server ? SERVER_APPLICATION : CLIENT_APPLICATION, name);
 			return this;
 		}
 

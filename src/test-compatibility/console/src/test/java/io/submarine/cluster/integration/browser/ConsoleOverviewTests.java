@@ -1,0 +1,65 @@
+package io.submarine.cluster.integration.browser;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+
+import com.google.protobuf.ByteString;
+import io.submarine.cluster.Cluster;
+import io.submarine.cluster.internal.node.ClusterNode;
+import io.submarine.cluster.internal.protocol.Keys;
+import io.submarine.cluster.internal.protocol.Quota;
+import io.submarine.cluster.internal.protocol.Transaction;
+import io.submarine.cluster.internal.quota.TransientEntries;
+import io.submarine.cluster.testing.FreePorts;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIf;
+import org.junit.jupiter.api.io.TempDir;
+
+import org.springframework.boot.ApplicationRunner;
+import org.springframework.context.annotation.Bean;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+@EnabledIf(value = "io.submarine.cluster.integration.browser.Chromium#isThereOrMustBe",
+		disabledReason = "needs chromium and chromedriver, of Debian's packages chromium and chromium-driver")
+class ConsoleOverviewTests {
+
+	@Test
+	void overviewShowsQuotasAndLocalState(@TempDir Path directory) {
+		String address = "submarine.server.addr=127.0.0.1:" + FreePorts.next();
+		try (ConsoleApplication server = new ConsoleApplication(directory, true,
+				List.of(ConsoleApplication.Open.class, Login.class), address);
+				Chromium chromium = new Chromium();
+				ConsoleWindow window = new ConsoleWindow(chromium)) {
+			window.open(server.url("/actuator/cluster"));
+			window.awaitText("[aria-label=Quotas]", "Sessions of authenticated users");
+			assertThat(window.count("[aria-label='Local state'][hidden]")).isOne();
+			try (ConsoleApplication client = new ConsoleApplication(directory.resolve("client"), true,
+					List.of(ConsoleApplication.Open.class), address, "submarine.cluster.role=client")) {
+				window.awaitText("[aria-label='Local state']", "http-sessions", "spring-boot-session",
+						"may be incomplete");
+				window.run("scrollTo(0, document.body.scrollHeight)");
+				window.takeScreenshot("local-state");
+				window.open(client.url("/actuator/cluster"));
+				window.awaitText("[aria-label='Local state']", "http-sessions");
+			}
+		}
+	}
+
+	static class Login {
+
+		@Bean
+		ApplicationRunner storeSession(Cluster cluster) {
+			Transaction put = Transaction.newBuilder()
+				.addSuccess(TransientEntries.put(Keys.HTTP_SESSIONS + "shop/1", ByteString.EMPTY, Quota.SESSIONS,
+						Duration.ofHours(1)))
+				.build();
+			return (arguments) -> ((ClusterNode) cluster).transientEntries()
+				.commit("login", Quota.SESSIONS, put, Duration.ofSeconds(30))
+				.join();
+		}
+
+	}
+
+}

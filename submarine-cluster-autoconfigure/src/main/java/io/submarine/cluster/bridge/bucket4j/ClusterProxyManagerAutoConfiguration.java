@@ -1,0 +1,79 @@
+package io.submarine.cluster.bridge.bucket4j;
+
+import java.time.Duration;
+
+import io.github.bucket4j.distributed.proxy.AbstractProxyManagerBuilder;
+import io.github.bucket4j.distributed.proxy.AsyncProxyManager;
+import io.github.bucket4j.distributed.proxy.ClientSideConfig;
+import io.github.bucket4j.distributed.proxy.ProxyManager;
+import io.micrometer.core.instrument.FunctionCounter;
+import io.micrometer.core.instrument.binder.MeterBinder;
+import io.submarine.cluster.Cluster;
+import io.submarine.cluster.internal.concurrent.Clock;
+import io.submarine.cluster.internal.node.ClusterNode;
+import io.submarine.cluster.internal.node.ClusterStartException;
+
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.core.env.Environment;
+import org.springframework.util.StringUtils;
+
+/**
+ * Auto-configuration for {@link ClusterProxyManager}. The class in the condition does not
+ * exist in old Bucket4j versions, so applications that use those versions still start.
+ */
+@AutoConfiguration(afterName = "io.submarine.cluster.autoconfigure.ClusterAutoConfiguration",
+		beforeName = "org.springframework.cloud.gateway.config.GatewayAutoConfiguration")
+@ConditionalOnClass(AbstractProxyManagerBuilder.class)
+@ConditionalOnBean(Cluster.class)
+@ConditionalOnMissingBean({ ProxyManager.class, AsyncProxyManager.class })
+@ConditionalOnBooleanProperty(name = "submarine.cluster.rate-limits.enabled", matchIfMissing = true)
+final class ClusterProxyManagerAutoConfiguration {
+
+	private static final String TIMEOUT = "submarine.cluster.rate-limits.timeout";
+
+	@Bean("submarine.proxyManager")
+	ClusterProxyManager proxyManager(Cluster cluster, ObjectProvider<ClusterNode> nodes, Environment environment) {
+		Duration timeout = Binder.get(environment).bind(TIMEOUT, Duration.class).orElseGet(() -> Duration.ofSeconds(2));
+		if (timeout.toMillis() < 10 || timeout.compareTo(Duration.ofHours(1)) > 0) {
+			throw new ClusterStartException(
+					"%s is %s ms, but must be between 10 ms and 1 hour.".formatted(TIMEOUT, timeout.toMillis()),
+					"Specify a duration with a unit, such as '2s'.");
+		}
+		String namespace = environment.getProperty("submarine.cluster.web.namespace", "");
+		ClientSideConfig config = ClientSideConfig.getDefault();
+		SharedBuckets shared = ClusterNode.find(nodes, cluster)
+			.map((node) -> new SharedBuckets(node.transientEntries(),
+					StringUtils.hasText(namespace) ? namespace : node.applicationName(), timeout, config))
+			.orElse(null);
+		return new ClusterProxyManager(config, shared, new LocalBuckets(Clock.SYSTEM), true);
+	}
+
+	@Bean("submarine.asyncProxyManager")
+	AsyncProxyManager<String> asyncProxyManager(ClusterProxyManager manager) {
+		return manager.asAsync();
+	}
+
+	@Configuration(proxyBeanMethods = false)
+	@ConditionalOnClass(MeterBinder.class)
+	static final class MetricsConfiguration {
+
+		@Bean("submarine.rateLimitMeters")
+		MeterBinder rateLimitMeters(ClusterProxyManager manager, Cluster cluster) {
+			return (registry) -> FunctionCounter
+				.builder("submarine.cluster.buckets.fallbacks", manager, ClusterProxyManager::fallbacks)
+				.tag("cluster", String.valueOf(cluster.name()))
+				.description("Number of calls that used a local bucket because the cluster was unavailable")
+				.register(registry);
+		}
+
+	}
+
+}

@@ -1,0 +1,208 @@
+package io.submarine.cluster.bridge.bucket4j;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.stream.Stream;
+
+import io.github.bucket4j.BucketConfiguration;
+import io.github.bucket4j.distributed.proxy.ClientSideConfig;
+import io.submarine.cluster.NotAppliedException;
+import io.submarine.cluster.OutcomeUnknownException;
+import io.submarine.cluster.internal.client.ClusterClient;
+import io.submarine.cluster.internal.concurrent.SimulatedScheduler;
+import io.submarine.cluster.internal.protocol.Command;
+import io.submarine.cluster.internal.protocol.CommandBatch;
+import io.submarine.cluster.internal.protocol.Entry;
+import io.submarine.cluster.internal.protocol.Keys;
+import io.submarine.cluster.internal.protocol.Quota;
+import io.submarine.cluster.internal.protocol.Reply;
+import io.submarine.cluster.internal.quota.TransientEntries;
+import io.submarine.cluster.internal.state.ClusterState;
+import io.submarine.cluster.internal.state.ClusterStateMachine;
+import io.submarine.cluster.internal.state.DefaultLimits;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.mockito.ArgumentMatchers.any;
+import static org.mockito.BDDMockito.given;
+import static org.mockito.Mockito.mock;
+
+/**
+ * Runs the backend against the real state machine, with a simulated clock and network.
+ */
+@ExtendWith(OutputCaptureExtension.class)
+class ClusterProxyManagerTests {
+
+	private static final Duration TIMEOUT = Duration.ofSeconds(2);
+
+	private final SimulatedScheduler scheduler = new SimulatedScheduler(1);
+
+	private final ClusterProxyManager manager = instance(1);
+
+	private ClusterState state = ClusterState.empty("test", DefaultLimits.limits());
+
+	private int writes;
+
+	private boolean loseReads;
+
+	private boolean loseWrites;
+
+	private boolean loseWriteReplies;
+
+	@Test
+	void concurrentCallsAreCombinedAndRejectedCallsWriteNothing() {
+		assertThat(allowed(consume(this.manager, 500, 200))).isEqualTo(200);
+		assertThat(this.writes).isBetween(1, 3);
+		this.writes = 0;
+		assertThat(allowed(consume(this.manager, 10, 200))).isZero();
+		assertThat(this.writes).isZero();
+	}
+
+	@Test
+	void competingInstancesNeverExceedTheLimit() {
+		assertThat(allowed(Stream.of(this.manager, instance(1), instance(2))
+			.flatMap((instance) -> consume(instance, 100, 250).stream())
+			.toList())).isEqualTo(250);
+	}
+
+	@Test
+	void busyInstanceDoesNotStarveASlowerInstance() {
+		ClusterProxyManager slower = instance(2).withoutFallback();
+		List<CompletableFuture<Boolean>> calls = new ArrayList<>();
+		for (int i = 0; i < 1_500; i++) {
+			calls.addAll(consume(this.manager, 1, 10_000));
+			calls.addAll(consume(slower, 1, 10_000));
+			this.scheduler.advance(Duration.ofMillis(4));
+		}
+		assertThat(allowed(calls)).isEqualTo(3_000);
+	}
+
+	@Test
+	void bucketHasAHashedKeyAndExpiresAfterItsRefill() {
+		allowed(consume(this.manager, 1, 5));
+		Entry entry = this.state.list(Keys.TRANSIENT, "", 0).getEntries(0);
+		assertThat(entry.getKey()).doesNotContain("alice");
+		assertThat(entry.getExpiresAtMillis() - this.state.timeMillis()).isEqualTo(3_610_000);
+		assertThat(this.state.quota(Quota.RATE_LIMITS).bytes()).isBetween(425L, 475L);
+	}
+
+	@Test
+	void outageUsesLocalBucketsAfterOneTimeoutAndThenEnds(CapturedOutput log) {
+		this.loseReads = true;
+		assertThat(allowed(consume(this.manager, 8, 5))).isEqualTo(5);
+		assertThat(this.scheduler.elapsed()).isEqualTo(TIMEOUT);
+		assertThat(log).containsOnlyOnce("is using a local bucket").doesNotContain("alice");
+		this.loseReads = false;
+		this.scheduler.advance(TIMEOUT);
+		assertThat(allowed(consume(this.manager, 1, 5))).isOne();
+		assertThat(this.manager.fallbacks()).isEqualTo(8);
+	}
+
+	@Test
+	void writeWithAnUnknownOutcomeIsNotRepeated() {
+		allowed(consume(this.manager, 1, 5));
+		this.loseWriteReplies = true;
+		assertThat(allowed(consume(this.manager, 1, 5))).isOne();
+		this.scheduler.advance(TIMEOUT);
+		this.loseWriteReplies = false;
+		assertThat(allowed(consume(this.manager, 5, 5))).isEqualTo(3);
+	}
+
+	@Test
+	void limitStillAppliesWhileOnlyReadsSucceed() {
+		allowed(consume(this.manager, 3, 5));
+		this.loseWrites = true;
+		long allowed = 0;
+		for (int i = 0; i < 5; i++) {
+			allowed += allowed(consume(this.manager, 1, 5));
+			this.scheduler.advance(TIMEOUT);
+		}
+		assertThat(allowed).isEqualTo(2);
+	}
+
+	@Test
+	void managerWithoutFallbackReportsWhetherTokensMayHaveBeenConsumed() {
+		ClusterProxyManager strict = this.manager.withoutFallback();
+		this.loseWrites = true;
+		assertThatThrownBy(() -> allowed(consume(strict, 1, 5))).hasCauseInstanceOf(OutcomeUnknownException.class);
+		this.loseReads = true;
+		assertThatThrownBy(() -> allowed(consume(strict, 1, 5))).hasCauseInstanceOf(NotAppliedException.class)
+			.hasMessageContaining("submarine.cluster.rate-limits.timeout");
+	}
+
+	@Test
+	void leastRecentlyUsedLocalBucketsAreDropped() {
+		ClusterProxyManager local = new ClusterProxyManager(ClientSideConfig.getDefault(), null,
+				new LocalBuckets(this.scheduler), true);
+		for (int i = 0; i <= LocalBuckets.MAX_BUCKETS; i++) {
+			local.getProxy("key" + i, () -> limit(1)).tryConsume(1);
+		}
+		assertThat(local.getProxyConfiguration("key1")).isPresent();
+		assertThat(local.getProxyConfiguration("key0")).isEmpty();
+	}
+
+	private long allowed(List<CompletableFuture<Boolean>> calls) {
+		assertThat(this.scheduler.advance(Duration.ofSeconds(10),
+				() -> calls.stream().allMatch(CompletableFuture::isDone)))
+			.isTrue();
+		return calls.stream().filter(CompletableFuture::join).count();
+	}
+
+	private static List<CompletableFuture<Boolean>> consume(ClusterProxyManager manager, int calls, int capacity) {
+		return Stream
+			.generate(() -> manager.asAsync()
+				.getProxy("alice", () -> CompletableFuture.completedFuture(limit(capacity)))
+				.tryConsume(1))
+			.limit(calls)
+			.toList();
+	}
+
+	private static BucketConfiguration limit(int tokens) {
+		return BucketConfiguration.builder()
+			.addLimit((limit) -> limit.capacity(tokens).refillIntervally(tokens, Duration.ofHours(1)))
+			.build();
+	}
+
+	private ClusterProxyManager instance(int latencyMillis) {
+		ClusterClient client = mock(ClusterClient.class);
+		Executor network = (task) -> this.scheduler.schedule(task, Duration.ofMillis(latencyMillis), Runnable::run);
+		given(client.scheduler()).willReturn(this.scheduler);
+		given(client.callbacks()).willReturn(Runnable::run);
+		given(client.query(any(), any(), any())).willAnswer((call) -> this.loseReads ? lost()
+				: CompletableFuture.supplyAsync(() -> this.state.query(call.getArgument(1)), network)
+					.thenApplyAsync((reply) -> reply, network));
+		given(client.write(any(), any(), any())).willAnswer((call) -> this.loseWrites ? lost()
+				: CompletableFuture.supplyAsync(() -> apply(call.getArgument(1)), network)
+					.thenComposeAsync(
+							(reply) -> this.loseWriteReplies ? lost() : CompletableFuture.completedFuture(reply),
+							network));
+		ClientSideConfig config = ClientSideConfig.getDefault();
+		return new ClusterProxyManager(config,
+				new SharedBuckets(new TransientEntries(client, TIMEOUT, 1_024), "shop", TIMEOUT, config),
+				new LocalBuckets(this.scheduler), true);
+	}
+
+	private CompletableFuture<Reply> lost() {
+		CompletableFuture<Reply> reply = new CompletableFuture<>();
+		this.scheduler.schedule(() -> reply.completeExceptionally(new OutcomeUnknownException("lost", null, null)),
+				TIMEOUT.plusMillis(1), Runnable::run);
+		return reply;
+	}
+
+	private Reply apply(Command command) {
+		ClusterStateMachine.Applied applied = ClusterStateMachine.apply(this.state,
+				CommandBatch.newBuilder().setTimeMillis(this.scheduler.wallMillis()).addCommands(command).build());
+		this.state = applied.state();
+		this.writes++;
+		return applied.replies().get(0);
+	}
+
+}

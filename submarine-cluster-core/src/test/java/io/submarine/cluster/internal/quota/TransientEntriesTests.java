@@ -1,0 +1,101 @@
+package io.submarine.cluster.internal.quota;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+
+import io.submarine.cluster.NotAppliedException;
+import io.submarine.cluster.internal.client.ClusterClient;
+import io.submarine.cluster.internal.concurrent.SimulatedScheduler;
+import io.submarine.cluster.internal.protocol.Keys;
+import io.submarine.cluster.internal.protocol.Quota;
+import io.submarine.cluster.internal.protocol.Reply;
+import io.submarine.cluster.internal.protocol.Transaction;
+import io.submarine.cluster.internal.protocol.TransactionResult;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.mockito.ArgumentMatchers.any;
+import static org.mockito.BDDMockito.given;
+import static org.mockito.Mockito.mock;
+
+class TransientEntriesTests {
+
+	private final SimulatedScheduler scheduler = new SimulatedScheduler();
+
+	private final ClusterClient client = mock(ClusterClient.class);
+
+	private final List<CompletableFuture<Reply>> sent = new ArrayList<>();
+
+	private final TransientEntries entries = new TransientEntries(this.client, Duration.ofSeconds(5), 1_024);
+
+	private Duration lastTimeout;
+
+	private RuntimeException failure;
+
+	@BeforeEach
+	void connect() {
+		given(this.client.scheduler()).willReturn(this.scheduler);
+		given(this.client.callbacks()).willReturn(Runnable::run);
+		given(this.client.write(any(), any(), any())).willAnswer((call) -> {
+			if (this.failure != null) {
+				throw this.failure;
+			}
+			this.lastTimeout = call.getArgument(2);
+			this.sent.add(new CompletableFuture<>());
+			return this.sent.get(this.sent.size() - 1);
+		});
+	}
+
+	@Test
+	void eachQuotaHasASeparateWindow() {
+		commit(Quota.ANONYMOUS_SESSIONS, 100);
+		assertThat(this.sent).hasSize(64);
+		commit(Quota.SESSIONS, 1);
+		assertThat(this.sent).hasSize(65);
+	}
+
+	@Test
+	void waitingCountsTowardTheTimeout() {
+		List<CompletableFuture<TransactionResult>> writes = commit(Quota.SESSIONS, 66);
+		this.scheduler.advance(Duration.ofSeconds(2));
+		this.sent.get(0).complete(Reply.getDefaultInstance());
+		assertThat(this.lastTimeout).hasSeconds(3);
+		this.scheduler.advance(Duration.ofSeconds(4));
+		assertThat(writes.get(64)).isNotDone();
+		assertThatThrownBy(() -> writes.get(65).getNow(null)).hasCauseInstanceOf(NotAppliedException.class);
+		this.sent.get(1).complete(Reply.getDefaultInstance());
+		assertThat(this.sent).hasSize(65);
+	}
+
+	@Test
+	void immediateFailuresDrainALongQueueAndFreeTheWindow() {
+		List<CompletableFuture<TransactionResult>> writes = commit(Quota.SESSIONS, 3_000);
+		this.failure = new IllegalStateException("stopped");
+		this.sent.forEach((write) -> write.completeExceptionally(this.failure));
+		assertThat(writes).allMatch(CompletableFuture::isCompletedExceptionally);
+		this.failure = null;
+		commit(Quota.SESSIONS, 100);
+		assertThat(this.sent).hasSize(128);
+	}
+
+	@Test
+	void everyNamespaceBecomesOneValidSegment() {
+		assertThat(Stream.of("", "a/b", "a%2Fb", "\n", "x".repeat(600)).map(TransientEntries::segment))
+			.doesNotHaveDuplicates()
+			.allMatch((segment) -> Keys.problem(segment) == null && !segment.contains("/"));
+	}
+
+	private List<CompletableFuture<TransactionResult>> commit(Quota quota, int count) {
+		return Stream
+			.generate(() -> this.entries.commit("write", quota, Transaction.getDefaultInstance(),
+					this.entries.operationTimeout()))
+			.limit(count)
+			.toList();
+	}
+
+}
