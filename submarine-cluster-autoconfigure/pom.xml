@@ -36,10 +36,6 @@
 			<artifactId>slf4j-api</artifactId>
 		</dependency>
 		<dependency>
-			<groupId>com.google.protobuf</groupId>
-			<artifactId>protobuf-java</artifactId>
-		</dependency>
-		<dependency>
 			<groupId>com.alipay.sofa</groupId>
 			<artifactId>jraft-core</artifactId>
 		</dependency>

@@ -37,7 +37,7 @@
 		</dependency>
 		<dependency>
 			<groupId>com.bucket4j</groupId>
-			<artifactId>bucket4j_jdk17-core</artifactId><version>8.19.0</version>
+			<artifactId>bucket4j_jdk17-core</artifactId>
 		</dependency>
 	</dependencies>
 

@@ -57,8 +57,7 @@ class DocumentationTests {
 	private static final List<String> SOURCES = List.of("sample-app/src/test/java/io/submarine/guide",
 			"sample-app/src/test/java/io/submarine/docs", "src/test-compatibility/database/src/test/java",
 			"submarine-cluster-autoconfigure/src/test/java/io/submarine/cluster/bridge/bucket4j",
-			"src/test-compatibility/rate-limits/src/test/java",
-"src/test-compatibility/web/src/test/java",
+			"src/test-compatibility/rate-limits/src/test/java", "src/test-compatibility/web/src/test/java",
 			"submarine-cluster-core/src/test/java/io/submarine/cluster/internal/event/ListenersGuide.java");
 
 	/** Commands that run on any machine. */

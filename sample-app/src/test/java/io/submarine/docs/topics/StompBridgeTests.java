@@ -144,8 +144,8 @@ class StompBridgeTests {
 	void messageThatSpringSecurityRejectsIsNotForwarded() throws InterruptedException {
 		this.anonymous.send("/topic/chat");
 		assertThat(this.anonymous.socket.next()).startsWith("ERROR");
-this.tabs.remove(this.anonymous);
-assertReceivedOnlyBy();
+		this.tabs.remove(this.anonymous);
+		assertReceivedOnlyBy();
 	}
 
 	@Test
@@ -222,24 +222,24 @@ assertReceivedOnlyBy();
 	@Import({ BrokerConfiguration.class, Chat.class })
 	static class Application implements WebSocketMessageBrokerConfigurer {
 
-private final boolean ordered;
+		private final boolean ordered;
 
-Application(Environment environment) {
-this.ordered = environment.containsProperty("ordered");
-}
+		Application(Environment environment) {
+			this.ordered = environment.containsProperty("ordered");
+		}
 
-/** Ensures that a subscription is registered before the next frame is handled. */
-@Override
-public void configureClientInboundChannel(ChannelRegistration registration) {
-if (!this.ordered) {
-registration.executor(Runnable::run);
-}
-}
+		/** Ensures that a subscription is registered before the next frame is handled. */
+		@Override
+		public void configureClientInboundChannel(ChannelRegistration registration) {
+			if (!this.ordered) {
+				registration.executor(Runnable::run);
+			}
+		}
 
 		@Override
 		public void registerStompEndpoints(StompEndpointRegistry registry) {
 			// With this option, Spring itself reaches only one of a user's local tabs.
-registry.setPreserveReceiveOrder(this.ordered);
+			registry.setPreserveReceiveOrder(this.ordered);
 		}
 
 		@Override

@@ -55,8 +55,9 @@ final class ArchitectureRules {
 	private static final String[] WIRING = { "autoconfigure", "internal.health", "internal.metrics",
 			"internal.endpoint", "internal.localstate" };
 
-	private static final String[] BRIDGES = { "bridge.bucket4j", "bridge.cache", "bridge.cloud", "bridge.integration", "bridge.locking",
-			"bridge.scheduling", "bridge.security", "bridge.session", "bridge.shedlock", "bridge.stomp" };
+	private static final String[] BRIDGES = { "bridge.bucket4j", "bridge.cache", "bridge.cloud", "bridge.integration",
+			"bridge.locking", "bridge.scheduling", "bridge.security", "bridge.session", "bridge.shedlock",
+			"bridge.stomp" };
 
 	private static final Set<String> JDK_TIMED = Set.of("delayedExecutor", "orTimeout", "completeOnTimeout");
 

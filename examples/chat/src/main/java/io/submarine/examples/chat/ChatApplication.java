@@ -31,15 +31,17 @@ import org.springframework.web.socket.config.annotation.EnableWebSocketMessageBr
 import org.springframework.web.socket.config.annotation.StompEndpointRegistry;
 
 /**
- * Shows a chat with a login and a rate limit that works on several instances. The code uses only
- * Spring and Bucket4j. The starter shares the sessions, messages and buckets between the instances.
+ * Shows a chat with a login and a rate limit that works on several instances. The code
+ * uses only Spring and Bucket4j. The starter shares the sessions, messages and buckets
+ * between the instances.
  */
 @SpringBootApplication
 public class ChatApplication {
 
 	@Bean
 	UserDetailsService users() {
-		return new InMemoryUserDetailsManager(User.withUsername("alice").password("{noop}password").build(), User.withUsername("bob").password("{noop}password").build());
+		return new InMemoryUserDetailsManager(User.withUsername("alice").password("{noop}password").build(),
+				User.withUsername("bob").password("{noop}password").build());
 	}
 
 	public static void main(String[] args) {
@@ -55,10 +57,13 @@ public class ChatApplication {
 
 		private final BucketConfiguration limit;
 
-		ChatController(SimpMessagingTemplate messaging, ProxyManager<String> buckets, @Value("${chat.limit-period:1m}") Duration period) {
+		ChatController(SimpMessagingTemplate messaging, ProxyManager<String> buckets,
+				@Value("${chat.limit-period:1m}") Duration period) {
 			this.messaging = messaging;
 			this.buckets = buckets;
-			this.limit = BucketConfiguration.builder().addLimit((bandwidth) -> bandwidth.capacity(20).refillGreedy(20, period)).build();
+			this.limit = BucketConfiguration.builder()
+				.addLimit((bandwidth) -> bandwidth.capacity(20).refillGreedy(20, period))
+				.build();
 		}
 
 		@MessageMapping("/messages")
@@ -67,7 +72,8 @@ public class ChatApplication {
 				this.messaging.convertAndSend("/topic/messages", user.getName() + ": " + text);
 			}
 			else {
-				this.messaging.convertAndSendToUser(user.getName(), "/queue/notices", "Your message was not sent because you are writing too fast.");
+				this.messaging.convertAndSendToUser(user.getName(), "/queue/notices",
+						"Your message was not sent because you are writing too fast.");
 			}
 		}
 
@@ -100,12 +106,14 @@ public class ChatApplication {
 	// A browser that could send directly to the broker would bypass the rate limit.
 	static class AllowedDestinations implements ChannelInterceptor {
 
-		private static final Set<String> ALLOWED = Set.of("MESSAGE /app/messages", "SUBSCRIBE /topic/messages", "SUBSCRIBE /user/queue/notices");
+		private static final Set<String> ALLOWED = Set.of("MESSAGE /app/messages", "SUBSCRIBE /topic/messages",
+				"SUBSCRIBE /user/queue/notices");
 
 		@Override
 		public Message<?> preSend(Message<?> message, MessageChannel channel) {
 			SimpMessageHeaderAccessor headers = SimpMessageHeaderAccessor.wrap(message);
-			if (headers.getDestination() != null && !ALLOWED.contains(headers.getMessageType() + " " + headers.getDestination())) {
+			if (headers.getDestination() != null
+					&& !ALLOWED.contains(headers.getMessageType() + " " + headers.getDestination())) {
 				throw new AccessDeniedException("This destination is not allowed");
 			}
 			return message;

@@ -107,7 +107,8 @@ public final class PostgresServer implements AutoCloseable {
 	public static PostgresServer start(boolean fsync) {
 		try {
 			return new PostgresServer(programs().orElseThrow(() -> new IllegalStateException(
-					"PostgreSQL is not installed. Install the package 'postgresql', or add its programs to the PATH.")), fsync);
+					"PostgreSQL is not installed. Install the package 'postgresql', or add its programs to the PATH.")),
+					fsync);
 		}
 		catch (IOException ex) {
 			throw new UncheckedIOException(ex);

@@ -26,13 +26,13 @@ import org.springframework.session.security.SpringSessionBackedReactiveSessionRe
 import org.springframework.session.security.SpringSessionBackedSessionRegistry;
 
 /**
- * Auto-configuration of Spring Security for sessions that are stored in the cluster. It runs
- * before Spring Boot defines its in-memory authorized client service, so that any service that
- * the conditions find belongs to the application.
+ * Auto-configuration of Spring Security for sessions that are stored in the cluster. It
+ * runs before Spring Boot defines its in-memory authorized client service, so that any
+ * service that the conditions find belongs to the application.
  */
-@AutoConfiguration(afterName = "io.submarine.cluster.bridge.session.ClusterSessionAutoConfiguration",
-		beforeName = { "org.springframework.boot.security.oauth2.client.autoconfigure.OAuth2ClientAutoConfiguration",
-				"org.springframework.boot.security.oauth2.client.autoconfigure.reactive.ReactiveOAuth2ClientAutoConfiguration" })
+@AutoConfiguration(afterName = "io.submarine.cluster.bridge.session.ClusterSessionAutoConfiguration", beforeName = {
+		"org.springframework.boot.security.oauth2.client.autoconfigure.OAuth2ClientAutoConfiguration",
+		"org.springframework.boot.security.oauth2.client.autoconfigure.reactive.ReactiveOAuth2ClientAutoConfiguration" })
 @ConditionalOnClass({ Session.class, SessionRegistry.class })
 final class ClusterSessionSecurityAutoConfiguration {
 
@@ -53,7 +53,9 @@ final class ClusterSessionSecurityAutoConfiguration {
 		static final class OAuth2Configuration {
 
 			@Bean("submarine.authorizedClientRepository")
-			OAuth2AuthorizedClientRepository authorizedClientRepository(ObjectProvider<ClientRegistrationRepository> registrations, ObjectProvider<OAuth2AuthorizedClientService> service) {
+			OAuth2AuthorizedClientRepository authorizedClientRepository(
+					ObjectProvider<ClientRegistrationRepository> registrations,
+					ObjectProvider<OAuth2AuthorizedClientService> service) {
 				return new SessionAuthorizedClientRepository(registrations::getObject, service::getObject);
 			}
 
@@ -79,11 +81,14 @@ final class ClusterSessionSecurityAutoConfiguration {
 
 		@Configuration(proxyBeanMethods = false)
 		@ConditionalOnClass(OAuth2AuthorizedClient.class)
-		@ConditionalOnMissingBean({ ReactiveOAuth2AuthorizedClientService.class, ServerOAuth2AuthorizedClientRepository.class })
+		@ConditionalOnMissingBean({ ReactiveOAuth2AuthorizedClientService.class,
+				ServerOAuth2AuthorizedClientRepository.class })
 		static final class OAuth2Configuration {
 
 			@Bean("submarine.reactiveAuthorizedClientRepository")
-			ServerOAuth2AuthorizedClientRepository authorizedClientRepository(ObjectProvider<ReactiveClientRegistrationRepository> registrations, ObjectProvider<ReactiveOAuth2AuthorizedClientService> service) {
+			ServerOAuth2AuthorizedClientRepository authorizedClientRepository(
+					ObjectProvider<ReactiveClientRegistrationRepository> registrations,
+					ObjectProvider<ReactiveOAuth2AuthorizedClientService> service) {
 				return new WebSessionAuthorizedClientRepository(registrations::getObject, service::getObject);
 			}
 

@@ -17,8 +17,8 @@ import org.springframework.util.function.SingletonSupplier;
 import org.springframework.web.util.WebUtils;
 
 /**
- * Keeps the tokens of the authorization code grant in the servlet session, and leaves all other
- * grants to Spring Security's default repository.
+ * Keeps the tokens of the authorization code grant in the servlet session, and leaves all
+ * other grants to Spring Security's default repository.
  */
 final class SessionAuthorizedClientRepository implements OAuth2AuthorizedClientRepository {
 
@@ -26,14 +26,17 @@ final class SessionAuthorizedClientRepository implements OAuth2AuthorizedClientR
 
 	private final Supplier<OAuth2AuthorizedClientRepository> otherGrants;
 
-	SessionAuthorizedClientRepository(Supplier<ClientRegistrationRepository> registrations, Supplier<OAuth2AuthorizedClientService> service) {
+	SessionAuthorizedClientRepository(Supplier<ClientRegistrationRepository> registrations,
+			Supplier<OAuth2AuthorizedClientService> service) {
 		this.registrations = SingletonSupplier.of(registrations)::obtain;
-		this.otherGrants = SingletonSupplier.of(() -> new AuthenticatedPrincipalOAuth2AuthorizedClientRepository(service.get()))::obtain;
+		this.otherGrants = SingletonSupplier
+			.of(() -> new AuthenticatedPrincipalOAuth2AuthorizedClientRepository(service.get()))::obtain;
 	}
 
 	@Override
 	@SuppressWarnings({ "unchecked", "TypeParameterUnusedInFormals" }) // Inherited.
-	public <T extends OAuth2AuthorizedClient> @Nullable T loadAuthorizedClient(String registrationId, Authentication principal, HttpServletRequest request) {
+	public <T extends OAuth2AuthorizedClient> @Nullable T loadAuthorizedClient(String registrationId,
+			Authentication principal, HttpServletRequest request) {
 		ClientRegistration registration = this.registrations.get().findByRegistrationId(registrationId);
 		if (registration == null) {
 			return null;
@@ -46,10 +49,13 @@ final class SessionAuthorizedClientRepository implements OAuth2AuthorizedClientR
 	}
 
 	@Override
-	public void saveAuthorizedClient(OAuth2AuthorizedClient client, Authentication principal, HttpServletRequest request, HttpServletResponse response) {
+	public void saveAuthorizedClient(OAuth2AuthorizedClient client, Authentication principal,
+			HttpServletRequest request, HttpServletResponse response) {
 		ClientRegistration registration = client.getClientRegistration();
 		if (SessionTokens.supports(registration)) {
-			request.getSession().setAttribute(SessionTokens.attributeName(registration.getRegistrationId()), SessionTokens.of(client, principal));
+			request.getSession()
+				.setAttribute(SessionTokens.attributeName(registration.getRegistrationId()),
+						SessionTokens.of(client, principal));
 		}
 		else {
 			this.otherGrants.get().saveAuthorizedClient(client, principal, request, response);
@@ -57,7 +63,8 @@ final class SessionAuthorizedClientRepository implements OAuth2AuthorizedClientR
 	}
 
 	@Override
-	public void removeAuthorizedClient(String registrationId, Authentication principal, HttpServletRequest request, HttpServletResponse response) {
+	public void removeAuthorizedClient(String registrationId, Authentication principal, HttpServletRequest request,
+			HttpServletResponse response) {
 		WebUtils.setSessionAttribute(request, SessionTokens.attributeName(registrationId), null);
 		this.otherGrants.get().removeAuthorizedClient(registrationId, principal, request, response);
 	}

@@ -15,46 +15,51 @@ import org.springframework.security.oauth2.core.OAuth2RefreshToken;
 
 /**
  * The session attribute for an {@link OAuth2AuthorizedClient}. It omits the
- * {@link ClientRegistration}, which contains the client secret. Stored sessions refer to the
- * names of this class and its components, so renaming them would log users out.
+ * {@link ClientRegistration}, which contains the client secret. Stored sessions refer to
+ * the names of this class and its components, so renaming them would log users out.
  *
  * @param owner the name of the user who was logged in when the tokens were saved
  * @param principalName the principal name of the authorized client
  * @param accessToken the access token
  * @param refreshToken the refresh token, if there is one
  */
-record SessionTokens(String owner, String principalName, OAuth2AccessToken accessToken, @Nullable OAuth2RefreshToken refreshToken) implements Serializable {
+record SessionTokens(String owner, String principalName, OAuth2AccessToken accessToken,
+		@Nullable OAuth2RefreshToken refreshToken) implements Serializable {
 
 	private static final AuthenticationTrustResolver TRUST = new AuthenticationTrustResolverImpl();
 
 	static SessionTokens of(OAuth2AuthorizedClient client, @Nullable Authentication user) {
-		return new SessionTokens(nameOf(user), client.getPrincipalName(), client.getAccessToken(), client.getRefreshToken());
+		return new SessionTokens(nameOf(user), client.getPrincipalName(), client.getAccessToken(),
+				client.getRefreshToken());
 	}
 
 	/**
-	 * Returns whether the tokens of a registration are kept in the session. Any instance can
-	 * repeat the other grants without the user. Those grants are also used by requests without
-	 * cookies, each of which would otherwise create a session and request a new token.
+	 * Returns whether the tokens of a registration are kept in the session. Any instance
+	 * can repeat the other grants without the user. Those grants are also used by
+	 * requests without cookies, each of which would otherwise create a session and
+	 * request a new token.
 	 */
 	static boolean supports(ClientRegistration registration) {
 		return AuthorizationGrantType.AUTHORIZATION_CODE.equals(registration.getAuthorizationGrantType());
 	}
 
 	/**
-	 * Returns the name of the attribute. Each registration has a separate attribute, so that
-	 * parallel requests can refresh the tokens of different registrations.
+	 * Returns the name of the attribute. Each registration has a separate attribute, so
+	 * that parallel requests can refresh the tokens of different registrations.
 	 */
 	static String attributeName(String registrationId) {
 		return "submarine.authorizedClient." + registrationId;
 	}
 
 	/**
-	 * Restores an authorized client if the attribute belongs to the given user. A session can
-	 * pass from one user to another, because a login keeps the existing attributes.
+	 * Restores an authorized client if the attribute belongs to the given user. A session
+	 * can pass from one user to another, because a login keeps the existing attributes.
 	 */
-	static @Nullable OAuth2AuthorizedClient restore(@Nullable Object attribute, ClientRegistration registration, @Nullable Authentication user) {
+	static @Nullable OAuth2AuthorizedClient restore(@Nullable Object attribute, ClientRegistration registration,
+			@Nullable Authentication user) {
 		if (attribute instanceof SessionTokens tokens && tokens.owner().equals(nameOf(user))) {
-			return new OAuth2AuthorizedClient(registration, tokens.principalName(), tokens.accessToken(), tokens.refreshToken());
+			return new OAuth2AuthorizedClient(registration, tokens.principalName(), tokens.accessToken(),
+					tokens.refreshToken());
 		}
 		return null;
 	}

@@ -15,8 +15,8 @@ import org.springframework.util.function.SingletonSupplier;
 import org.springframework.web.server.ServerWebExchange;
 
 /**
- * Keeps the tokens of the authorization code grant in the WebFlux session, and leaves all other
- * grants to Spring Security's default repository.
+ * Keeps the tokens of the authorization code grant in the WebFlux session, and leaves all
+ * other grants to Spring Security's default repository.
  */
 final class WebSessionAuthorizedClientRepository implements ServerOAuth2AuthorizedClientRepository {
 
@@ -24,14 +24,17 @@ final class WebSessionAuthorizedClientRepository implements ServerOAuth2Authoriz
 
 	private final Supplier<ServerOAuth2AuthorizedClientRepository> otherGrants;
 
-	WebSessionAuthorizedClientRepository(Supplier<ReactiveClientRegistrationRepository> registrations, Supplier<ReactiveOAuth2AuthorizedClientService> service) {
+	WebSessionAuthorizedClientRepository(Supplier<ReactiveClientRegistrationRepository> registrations,
+			Supplier<ReactiveOAuth2AuthorizedClientService> service) {
 		this.registrations = SingletonSupplier.of(registrations)::obtain;
-		this.otherGrants = SingletonSupplier.of(() -> new AuthenticatedPrincipalServerOAuth2AuthorizedClientRepository(service.get()))::obtain;
+		this.otherGrants = SingletonSupplier
+			.of(() -> new AuthenticatedPrincipalServerOAuth2AuthorizedClientRepository(service.get()))::obtain;
 	}
 
 	@Override
 	@SuppressWarnings("unchecked") // The interface lets the caller choose the type.
-	public <T extends OAuth2AuthorizedClient> Mono<T> loadAuthorizedClient(String registrationId, Authentication principal, ServerWebExchange exchange) {
+	public <T extends OAuth2AuthorizedClient> Mono<T> loadAuthorizedClient(String registrationId,
+			Authentication principal, ServerWebExchange exchange) {
 		return this.registrations.get().findByRegistrationId(registrationId).flatMap((registration) -> {
 			if (!SessionTokens.supports(registration)) {
 				return this.otherGrants.get().<T>loadAuthorizedClient(registrationId, principal, exchange);
@@ -44,18 +47,23 @@ final class WebSessionAuthorizedClientRepository implements ServerOAuth2Authoriz
 	}
 
 	@Override
-	public Mono<Void> saveAuthorizedClient(OAuth2AuthorizedClient client, Authentication principal, ServerWebExchange exchange) {
+	public Mono<Void> saveAuthorizedClient(OAuth2AuthorizedClient client, Authentication principal,
+			ServerWebExchange exchange) {
 		ClientRegistration registration = client.getClientRegistration();
 		if (!SessionTokens.supports(registration)) {
 			return this.otherGrants.get().saveAuthorizedClient(client, principal, exchange);
 		}
 		String name = SessionTokens.attributeName(registration.getRegistrationId());
-		return exchange.getSession().doOnNext((session) -> session.getAttributes().put(name, SessionTokens.of(client, principal))).then();
+		return exchange.getSession()
+			.doOnNext((session) -> session.getAttributes().put(name, SessionTokens.of(client, principal)))
+			.then();
 	}
 
 	@Override
-	public Mono<Void> removeAuthorizedClient(String registrationId, Authentication principal, ServerWebExchange exchange) {
-		return exchange.getSession().doOnNext((session) -> session.getAttributes().remove(SessionTokens.attributeName(registrationId)))
+	public Mono<Void> removeAuthorizedClient(String registrationId, Authentication principal,
+			ServerWebExchange exchange) {
+		return exchange.getSession()
+			.doOnNext((session) -> session.getAttributes().remove(SessionTokens.attributeName(registrationId)))
 			.then(this.otherGrants.get().removeAuthorizedClient(registrationId, principal, exchange));
 	}
 

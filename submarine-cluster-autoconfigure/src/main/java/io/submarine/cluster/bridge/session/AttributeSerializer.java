@@ -16,8 +16,9 @@ import org.slf4j.LoggerFactory;
 import org.springframework.core.ConfigurableObjectInputStream;
 
 /**
- * Converts session attributes to and from bytes with Java serialization, which is the only
- * format that all of Spring Security's types support without configuration. Thread-safe.
+ * Converts session attributes to and from bytes with Java serialization, which is the
+ * only format that all of Spring Security's types support without configuration.
+ * Thread-safe.
  */
 final class AttributeSerializer {
 
@@ -40,14 +41,17 @@ final class AttributeSerializer {
 			output.writeObject(value);
 		}
 		catch (IOException ex) {
-			throw new IllegalArgumentException(("Cannot serialize the session attribute '%s' of type %s (%s). The session is not saved. "
-					+ "The attribute and all objects that it refers to must implement java.io.Serializable.").formatted(name, value.getClass().getName(), describe(ex)));
+			throw new IllegalArgumentException(
+					("Cannot serialize the session attribute '%s' of type %s (%s). The session is not saved. "
+							+ "The attribute and all objects that it refers to must implement java.io.Serializable.")
+						.formatted(name, value.getClass().getName(), describe(ex)));
 		}
 		return ByteString.copyFrom(bytes.toByteArray());
 	}
 
 	/**
-	 * Returns the attribute, or logs a warning and returns {@code null} if it is unreadable.
+	 * Returns the attribute, or logs a warning and returns {@code null} if it is
+	 * unreadable.
 	 */
 	@Nullable Object deserialize(String name, ByteString bytes) {
 		try (ObjectInputStream input = new ConfigurableObjectInputStream(bytes.newInput(), this.classLoader)) {
@@ -56,16 +60,18 @@ final class AttributeSerializer {
 			return input.readObject();
 		}
 		catch (IOException | ClassNotFoundException | RuntimeException | LinkageError ex) {
-			this.log.warn(("Cannot deserialize the session attribute '%s' (%s). This instance treats such sessions as absent, "
-					+ "so their users have to log in again. Check that the attribute's classes are compatible between your releases, "
-					+ "that jdk.serialFilter allows them, and that the objects are nested at most %s levels deep.").formatted(name, describe(ex), MAX_DEPTH));
+			this.log
+				.warn(("Cannot deserialize the session attribute '%s' (%s). This instance treats such sessions as absent, "
+						+ "so their users have to log in again. Check that the attribute's classes are compatible between your releases, "
+						+ "that jdk.serialFilter allows them, and that the objects are nested at most %s levels deep.")
+					.formatted(name, describe(ex), MAX_DEPTH));
 			return null;
 		}
 	}
 
 	/**
-	 * Includes the exception's message only if it is known to consist of class names. Other
-	 * messages can quote the contents of the attribute.
+	 * Includes the exception's message only if it is known to consist of class names.
+	 * Other messages can quote the contents of the attribute.
 	 */
 	private static String describe(Throwable failure) {
 		boolean safe = failure instanceof ClassNotFoundException || failure instanceof InvalidClassException

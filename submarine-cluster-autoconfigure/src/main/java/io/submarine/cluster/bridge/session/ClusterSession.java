@@ -14,6 +14,7 @@ import io.submarine.cluster.internal.concurrent.Clock;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.session.PrincipalNameIndexResolver;
+import org.springframework.session.ReactiveFindByIndexNameSessionRepository;
 import org.springframework.session.Session;
 import org.springframework.session.SessionIdGenerator;
 import org.springframework.util.Assert;
@@ -133,7 +134,8 @@ final class ClusterSession implements Session {
 		if (this.accessed == null && this.timeout.equals(this.saved.timeout())) {
 			return this.saved.isExpired(this.clock.instant());
 		}
-		return !this.timeout.isNegative() && Duration.between(getLastAccessedTime(), this.clock.instant()).compareTo(this.timeout) >= 0;
+		return !this.timeout.isNegative()
+				&& Duration.between(getLastAccessedTime(), this.clock.instant()).compareTo(this.timeout) >= 0;
 	}
 
 	/** Returns whether the caller has set the time of the last access. */
@@ -148,9 +150,16 @@ final class ClusterSession implements Session {
 	synchronized SessionChanges changes() {
 		Map<String, ByteString> serialized = new HashMap<>();
 		this.attributes.forEach((name, attribute) -> serialized.put(name, attribute.serialize()));
-		String principal = SessionChanges.affectPrincipal(this.saved.attributes(), serialized) ? PRINCIPAL.resolveIndexValueFor(this) : this.saved.principal();
+		String principal = SessionChanges.affectPrincipal(this.saved.attributes(), serialized) ? resolvePrincipal()
+				: this.saved.principal();
 		Duration limited = SessionRecord.min(this.timeout, Duration.ofMillis(Long.MAX_VALUE));
-		return new SessionChanges(this.saved, new SessionRecord(this.id, this.saved.created(), getLastAccessedTime(), limited, principal, serialized));
+		return new SessionChanges(this.saved, new SessionRecord(this.id, this.saved.created(), getLastAccessedTime(),
+				limited, principal, serialized));
+	}
+
+	private @Nullable String resolvePrincipal() {
+		String reactive = getAttribute(ReactiveFindByIndexNameSessionRepository.PRINCIPAL_NAME_INDEX_NAME);
+		return (reactive != null) ? reactive : PRINCIPAL.resolveIndexValueFor(this);
 	}
 
 	synchronized void markSaved(SessionChanges changes, StoredSession result) {
@@ -159,8 +168,8 @@ final class ClusterSession implements Session {
 	}
 
 	/**
-	 * Starts a save when the previous save of this copy has finished. Overlapping saves would
-	 * both try to create the session or to change its ID.
+	 * Starts a save when the previous save of this copy has finished. Overlapping saves
+	 * would both try to create the session or to change its ID.
 	 */
 	synchronized CompletableFuture<?> enqueue(Supplier<CompletableFuture<?>> save) {
 		this.lastSave = this.lastSave.handle((result, failure) -> true).thenCompose((ignored) -> save.get());
@@ -178,9 +187,10 @@ final class ClusterSession implements Session {
 		private @Nullable Object value;
 
 		/**
-		 * The serialized value from just before the application first had access to it. Changes
-		 * inside the object are detected by a comparison with these bytes. The loaded bytes are
-		 * not sufficient, because deserialization changes details such as a map's capacity.
+		 * The serialized value from just before the application first had access to it.
+		 * Changes inside the object are detected by a comparison with these bytes. The
+		 * loaded bytes are not sufficient, because deserialization changes details such
+		 * as a map's capacity.
 		 */
 		private @Nullable ByteString baseline;
 

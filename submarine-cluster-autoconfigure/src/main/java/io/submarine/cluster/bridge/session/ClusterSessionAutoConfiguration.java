@@ -41,12 +41,13 @@ import org.springframework.util.ClassUtils;
 import org.springframework.web.server.session.WebSessionManager;
 
 /**
- * Auto-configuration that stores HTTP sessions in the cluster. It runs after Spring Boot's
- * session stores, so that they take precedence.
+ * Auto-configuration that stores HTTP sessions in the cluster. It runs after Spring
+ * Boot's session stores, so that they take precedence.
  */
-@AutoConfiguration(afterName = { "io.submarine.cluster.autoconfigure.ClusterAutoConfiguration",
-		"org.springframework.boot.session.data.redis.autoconfigure.SessionDataRedisAutoConfiguration",
-		"org.springframework.boot.session.jdbc.autoconfigure.JdbcSessionAutoConfiguration" },
+@AutoConfiguration(
+		afterName = { "io.submarine.cluster.autoconfigure.ClusterAutoConfiguration",
+				"org.springframework.boot.session.data.redis.autoconfigure.SessionDataRedisAutoConfiguration",
+				"org.springframework.boot.session.jdbc.autoconfigure.JdbcSessionAutoConfiguration" },
 		beforeName = { "org.springframework.boot.session.autoconfigure.SessionAutoConfiguration",
 				"org.springframework.boot.webflux.autoconfigure.WebFluxAutoConfiguration" })
 @ConditionalOnClass({ Session.class, SessionAutoConfiguration.class })
@@ -57,20 +58,23 @@ final class ClusterSessionAutoConfiguration {
 
 	private static SessionStore createStore(ApplicationContext context, String serverTimeoutProperty) {
 		ClusterNode node = ClusterNode.find(context.getBeanProvider(ClusterNode.class), context.getBean(Cluster.class))
-			.orElseThrow(() -> new IllegalStateException("Cannot store HTTP sessions in the cluster because the Cluster bean has been replaced, "
-					+ "for example with a mock. Set submarine.cluster.sessions.enabled=false to use the web server's sessions."));
+			.orElseThrow(() -> new IllegalStateException(
+					"Cannot store HTTP sessions in the cluster because the Cluster bean has been replaced, "
+							+ "for example with a mock. Set submarine.cluster.sessions.enabled=false to use the web server's sessions."));
 		Binder binder = Binder.get(context.getEnvironment());
 		return new SessionStore(node.transientEntries(), node.topics(), new SessionStore.Settings(
 				binder.bind("submarine.cluster.web.namespace", String.class).orElseGet(node::applicationName),
 				timeout(context, binder, serverTimeoutProperty),
-				binder.bind("submarine.cluster.sessions.max-staleness", Duration.class).orElseGet(() -> Duration.ofSeconds(30)),
+				binder.bind("submarine.cluster.sessions.max-staleness", Duration.class)
+					.orElseGet(() -> Duration.ofSeconds(30)),
 				context.getBeanProvider(SessionIdGenerator.class).getIfAvailable(UuidSessionIdGenerator::getInstance),
 				new AttributeSerializer(context.getClassLoader())), Clock.SYSTEM);
 	}
 
 	private static Duration timeout(ApplicationContext context, Binder binder, String serverProperty) {
 		Duration timeout;
-		if (ClassUtils.isPresent("org.springframework.boot.session.autoconfigure.SessionTimeout", context.getClassLoader())) {
+		if (ClassUtils.isPresent("org.springframework.boot.session.autoconfigure.SessionTimeout",
+				context.getClassLoader())) {
 			timeout = context.getBean(SessionTimeout.class).getTimeout();
 		}
 		else {
@@ -105,15 +109,18 @@ final class ClusterSessionAutoConfiguration {
 		}
 
 		@Bean("submarine.sessionEvents")
-		SessionEvents sessionEvents(SessionStore store, ClusterSessionRepository repository, ApplicationContext context) {
+		SessionEvents sessionEvents(SessionStore store, ClusterSessionRepository repository,
+				ApplicationContext context) {
 			return new SessionEvents(store, repository, context);
 		}
 
 		@Bean("submarine.sessionFilter")
 		FilterRegistrationBean<ClusterSessionFilter> sessionFilter(SessionProperties properties) {
-			FilterRegistrationBean<ClusterSessionFilter> registration = new FilterRegistrationBean<>(new ClusterSessionFilter());
+			FilterRegistrationBean<ClusterSessionFilter> registration = new FilterRegistrationBean<>(
+					new ClusterSessionFilter());
 			registration.setDispatcherTypes(DispatcherType.REQUEST, DispatcherType.ASYNC, DispatcherType.ERROR);
-			registration.setOrder(Math.max(properties.getServlet().getFilterOrder(), Ordered.HIGHEST_PRECEDENCE + 1) - 1);
+			registration
+				.setOrder(Math.max(properties.getServlet().getFilterOrder(), Ordered.HIGHEST_PRECEDENCE + 1) - 1);
 			return registration;
 		}
 
@@ -136,7 +143,8 @@ final class ClusterSessionAutoConfiguration {
 		}
 
 		@Bean("submarine.sessionEvents")
-		SessionEvents sessionEvents(SessionStore store, ReactiveClusterSessionRepository repository, ApplicationContext context) {
+		SessionEvents sessionEvents(SessionStore store, ReactiveClusterSessionRepository repository,
+				ApplicationContext context) {
 			return new SessionEvents(store, repository, context);
 		}
 
@@ -155,9 +163,13 @@ final class ClusterSessionAutoConfiguration {
 		MeterBinder sessionMeters(ObjectProvider<SessionStore> stores, Cluster cluster) {
 			return (registry) -> stores.ifAvailable((store) -> {
 				FunctionCounter.builder("submarine.cluster.http.sessions.unreadable", store, SessionStore::unreadable)
-					.description("Reads of an HTTP session that could not be deserialized").tag("cluster", cluster.name()).register(registry);
+					.description("Reads of an HTTP session that could not be deserialized")
+					.tag("cluster", cluster.name())
+					.register(registry);
 				FunctionCounter.builder("submarine.cluster.http.sessions.failures", store, SessionStore::failures)
-					.description("Operations on HTTP sessions that failed because of the cluster").tag("cluster", cluster.name()).register(registry);
+					.description("Operations on HTTP sessions that failed because of the cluster")
+					.tag("cluster", cluster.name())
+					.register(registry);
 			});
 		}
 

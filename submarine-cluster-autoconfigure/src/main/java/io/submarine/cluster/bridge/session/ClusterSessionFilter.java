@@ -9,21 +9,21 @@ import jakarta.servlet.ServletRequest;
 import jakarta.servlet.ServletResponse;
 import jakarta.servlet.http.HttpServletResponse;
 
-import org.springframework.http.MediaType;
-
 /**
- * Runs before Spring Session's filter, provides the {@link SessionRequest}, and responds with
- * status 503 if the cluster has failed. The filter writes that response itself, because the
- * application's error page would need the session, too.
+ * Runs before Spring Session's filter, provides the {@link SessionRequest}, and responds
+ * with status 503 if the cluster has failed. The filter writes that response itself,
+ * because the application's error page would need the session, too.
  */
 final class ClusterSessionFilter implements Filter {
 
 	private static final String ATTRIBUTE = SessionRequest.class.getName();
 
 	@Override
-	public void doFilter(ServletRequest request, ServletResponse response, FilterChain chain) throws IOException, ServletException {
+	public void doFilter(ServletRequest request, ServletResponse response, FilterChain chain)
+			throws IOException, ServletException {
 		// Error dispatches and asynchronous dispatches continue the same request.
-		SessionRequest state = (request.getAttribute(ATTRIBUTE) instanceof SessionRequest existing) ? existing : new SessionRequest();
+		SessionRequest state = (request.getAttribute(ATTRIBUTE) instanceof SessionRequest existing) ? existing
+				: new SessionRequest();
 		request.setAttribute(ATTRIBUTE, state);
 		SessionRequest outer = SessionRequest.CURRENT.get();
 		SessionRequest.CURRENT.set(state);
@@ -45,16 +45,15 @@ final class ClusterSessionFilter implements Filter {
 			SessionRequest.CURRENT.set(outer);
 		}
 		if (state.failure != null && !response.isCommitted()) {
-			respond((HttpServletResponse) response, state.failure);
+			respond((HttpServletResponse) response);
 		}
 	}
 
-	private static void respond(HttpServletResponse response, SessionUnavailableException failure) throws IOException {
+	private static void respond(HttpServletResponse response) throws IOException {
 		// After a failed logout, the browser needs its cookie to try again.
 		response.reset();
 		response.setStatus(HttpServletResponse.SC_SERVICE_UNAVAILABLE);
-		failure.getHeaders().toSingleValueMap().forEach(response::setHeader);
-		response.setContentType(MediaType.TEXT_PLAIN_VALUE);
+		SessionUnavailableException.HEADERS.forEach(response::setHeader);
 		response.getWriter().write(SessionUnavailableException.TEXT);
 	}
 

@@ -6,26 +6,25 @@ import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
 
 import io.submarine.cluster.ClusterException;
-import io.submarine.cluster.OutcomeUnknownException;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.session.FindByIndexNameSessionRepository;
 import org.springframework.session.Session;
 import org.springframework.session.SessionRepository;
-import org.springframework.web.server.ResponseStatusException;
 
 /**
  * A Spring Session repository that stores the sessions of a servlet application in the
- * cluster. It is auto-configured if {@code spring-boot-session} is on the class path and the
- * application has no other {@link SessionRepository}.
+ * cluster. It is auto-configured if {@code spring-boot-session} is on the class path and
+ * the application has no other {@link SessionRepository}.
  * <p>
- * This class is thread-safe. Its methods block, and each access to the cluster is limited by
- * {@code submarine.cluster.operation-timeout}. They do not take part in database transactions.
+ * This class is thread-safe. Its methods block, and each access to the cluster is limited
+ * by {@code submarine.cluster.operation-timeout}. They do not take part in database
+ * transactions.
  * <p>
- * If the cluster fails, a method throws a {@link ResponseStatusException} with status 503,
- * whose cause is a {@link ClusterException}. A change may have been applied only if that cause
- * is an {@link OutcomeUnknownException}. The current HTTP request then receives status 503 even
- * if you catch the exception, unless its response has been committed.
+ * If the cluster fails, a method throws a {@link SessionUnavailableException}, whose
+ * cause tells you whether a change may have been applied. The current HTTP request then
+ * receives status 503 even if you catch the exception, unless its response has been
+ * committed.
  */
 public final class ClusterSessionRepository implements FindByIndexNameSessionRepository<Session> {
 
@@ -36,7 +35,8 @@ public final class ClusterSessionRepository implements FindByIndexNameSessionRep
 	}
 
 	/**
-	 * Creates a session with the configured timeout. The session is not stored until you save it.
+	 * Creates a session with the configured timeout. The session is not stored until you
+	 * save it.
 	 * @return the new session
 	 */
 	@Override
@@ -45,14 +45,17 @@ public final class ClusterSessionRepository implements FindByIndexNameSessionRep
 	}
 
 	/**
-	 * Saves the changes to a session, including changes inside its attributes. Concurrent changes
-	 * to other attributes are preserved. If only the time of the last access has changed, this
-	 * method returns immediately, and the session is renewed in the background when that is due.
-	 * A session that has been deleted or has expired is not restored.
+	 * Saves the changes to a session, including changes inside its attributes. Concurrent
+	 * changes to other attributes are preserved. If only the time of the last access has
+	 * changed, this method returns immediately, and the session is renewed in the
+	 * background when that is due. A session that has been deleted or has expired is not
+	 * restored.
 	 * @param session a session that this repository has created or loaded
-	 * @throws IllegalArgumentException if the session comes from another kind of repository, is
-	 * too large, or has an attribute that is not serializable. Nothing was saved
-	 * @throws ResponseStatusException if the cluster is unavailable or the session quota is full
+	 * @throws IllegalArgumentException if the session comes from another kind of
+	 * repository, is too large, or has an attribute that is not serializable. Nothing was
+	 * saved
+	 * @throws SessionUnavailableException if the cluster is unavailable or the session
+	 * quota is full
 	 */
 	@Override
 	public void save(Session session) {
@@ -60,13 +63,14 @@ public final class ClusterSessionRepository implements FindByIndexNameSessionRep
 	}
 
 	/**
-	 * Loads a session. The result contains all completed changes, except that it can be outdated
-	 * by up to {@code submarine.cluster.sessions.max-staleness} while there is no quorum. The
-	 * session of the current HTTP request is loaded only once, and further calls on the request's
-	 * thread return the same object.
+	 * Loads a session. The result contains all completed changes, except that it can be
+	 * outdated by up to {@code submarine.cluster.sessions.max-staleness} while there is
+	 * no quorum. The session of the current HTTP request is loaded only once, and further
+	 * calls on the request's thread return the same object.
 	 * @param id the session ID
-	 * @return the session, or {@code null} if it does not exist, has expired, or cannot be deserialized
-	 * @throws ResponseStatusException if the cluster is unavailable
+	 * @return the session, or {@code null} if it does not exist, has expired, or cannot
+	 * be deserialized
+	 * @throws SessionUnavailableException if the cluster is unavailable
 	 */
 	@Override
 	public @Nullable Session findById(String id) {
@@ -83,9 +87,10 @@ public final class ClusterSessionRepository implements FindByIndexNameSessionRep
 	}
 
 	/**
-	 * Deletes a session, if it exists, and publishes a {@code SessionDeletedEvent} on every instance.
+	 * Deletes a session, if it exists, and publishes a {@code SessionDeletedEvent} on
+	 * every instance.
 	 * @param id the session ID
-	 * @throws ResponseStatusException if the cluster is unavailable
+	 * @throws SessionUnavailableException if the cluster is unavailable
 	 */
 	@Override
 	public void deleteById(String id) {
@@ -93,7 +98,8 @@ public final class ClusterSessionRepository implements FindByIndexNameSessionRep
 		ClusterSession own = ownSession(request);
 		if (request != null && own != null && own.getId().equals(id)) {
 			request.session = null;
-			// If the request has changed the ID, the entry may still have the previous ID.
+			// If the request has changed the ID, the entry may still have the previous
+			// ID.
 			await(() -> this.store.delete(own.stored().record().id()));
 		}
 		else {
@@ -106,7 +112,7 @@ public final class ClusterSessionRepository implements FindByIndexNameSessionRep
 	 * @param indexName {@link #PRINCIPAL_NAME_INDEX_NAME}. All other indexes are empty
 	 * @param indexValue the name of the user
 	 * @return the sessions by their IDs, without those that cannot be deserialized
-	 * @throws ResponseStatusException if the cluster is unavailable
+	 * @throws SessionUnavailableException if the cluster is unavailable
 	 */
 	@Override
 	public Map<String, Session> findByIndexNameAndIndexValue(String indexName, String indexValue) {
@@ -114,8 +120,9 @@ public final class ClusterSessionRepository implements FindByIndexNameSessionRep
 	}
 
 	/**
-	 * Returns the request's own session. Spring Session records an access to that session, which
-	 * distinguishes it from sessions that the application has only looked up.
+	 * Returns the request's own session. Spring Session records an access to that
+	 * session, which distinguishes it from sessions that the application has only looked
+	 * up.
 	 */
 	private static @Nullable ClusterSession ownSession(@Nullable SessionRequest request) {
 		return (request != null && request.session != null && request.session.isAccessed()) ? request.session : null;

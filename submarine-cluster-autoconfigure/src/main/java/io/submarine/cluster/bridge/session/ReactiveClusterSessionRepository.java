@@ -12,18 +12,21 @@ import org.springframework.session.ReactiveSessionRepository;
 import org.springframework.session.Session;
 
 /**
- * A Spring Session repository that stores the sessions of a WebFlux application in the cluster.
- * It is auto-configured if {@code spring-boot-session} is on the class path and the application
- * has neither another {@link ReactiveSessionRepository} nor its own {@code WebSessionManager}.
+ * A Spring Session repository that stores the sessions of a WebFlux application in the
+ * cluster. It is auto-configured if {@code spring-boot-session} is on the class path and
+ * the application has neither another {@link ReactiveSessionRepository} nor its own
+ * {@code WebSessionManager}.
  * <p>
- * Each method has the guarantees of its counterpart in {@link ClusterSessionRepository}, and
- * signals the same exceptions as errors. Every call of {@link #findById} returns a separate copy
- * of the session.
+ * Each method has the guarantees of its counterpart in {@link ClusterSessionRepository},
+ * and signals the same exceptions as errors. Every call of {@link #findById} returns a
+ * separate copy of the session.
  * <p>
  * This class is thread-safe and never blocks. An operation starts on subscription, and
- * continues if the subscription is cancelled. Results are emitted on Reactor's parallel scheduler.
+ * continues if the subscription is cancelled. Results are emitted on Reactor's parallel
+ * scheduler.
  */
-public final class ReactiveClusterSessionRepository implements ReactiveSessionRepository<Session>, ReactiveFindByIndexNameSessionRepository<Session> {
+public final class ReactiveClusterSessionRepository
+		implements ReactiveSessionRepository<Session>, ReactiveFindByIndexNameSessionRepository<Session> {
 
 	private final SessionStore store;
 
@@ -34,7 +37,9 @@ public final class ReactiveClusterSessionRepository implements ReactiveSessionRe
 	@Override
 	public Mono<Session> createSession() {
 		// Generating a secure random ID can block.
-		return Mono.<Session>fromSupplier(this.store::create).subscribeOn(Schedulers.boundedElastic()).publishOn(Schedulers.parallel());
+		return Mono.<Session>fromSupplier(this.store::create)
+			.subscribeOn(Schedulers.boundedElastic())
+			.publishOn(Schedulers.parallel());
 	}
 
 	@Override

@@ -6,10 +6,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
 
 import org.springframework.session.FindByIndexNameSessionRepository;
+import org.springframework.session.ReactiveFindByIndexNameSessionRepository;
 
 /**
  * The changes that one caller has made to a session.
@@ -19,8 +21,16 @@ import org.springframework.session.FindByIndexNameSessionRepository;
  */
 record SessionChanges(SessionRecord before, SessionRecord after) {
 
+	/**
+	 * Spring Session uses different names for the servlet index and the reactive index.
+	 */
+	static final List<String> PRINCIPAL_INDEXES = List.of(FindByIndexNameSessionRepository.PRINCIPAL_NAME_INDEX_NAME,
+			ReactiveFindByIndexNameSessionRepository.PRINCIPAL_NAME_INDEX_NAME);
+
 	/** The attributes from which Spring Session derives the principal name. */
-	private static final List<String> PRINCIPAL_ATTRIBUTES = List.of(FindByIndexNameSessionRepository.PRINCIPAL_NAME_INDEX_NAME, "SPRING_SECURITY_CONTEXT");
+	private static final List<String> PRINCIPAL_ATTRIBUTES = Stream
+		.concat(PRINCIPAL_INDEXES.stream(), Stream.of("SPRING_SECURITY_CONTEXT"))
+		.toList();
 
 	static boolean affectPrincipal(Map<String, ByteString> before, Map<String, ByteString> after) {
 		return PRINCIPAL_ATTRIBUTES.stream().anyMatch((name) -> !Objects.equals(before.get(name), after.get(name)));
@@ -28,7 +38,8 @@ record SessionChanges(SessionRecord before, SessionRecord after) {
 
 	/** Returns whether nothing has changed, apart from the time of the last access. */
 	boolean isEmpty() {
-		return !changesId() && this.before.timeout().equals(this.after.timeout()) && this.before.attributes().equals(this.after.attributes());
+		return !changesId() && this.before.timeout().equals(this.after.timeout())
+				&& this.before.attributes().equals(this.after.attributes());
 	}
 
 	/**
@@ -36,10 +47,14 @@ record SessionChanges(SessionRecord before, SessionRecord after) {
 	 * previous access was recorded by an instance whose clock is ahead.
 	 */
 	boolean isRenewalDue() {
-		return Duration.between(this.before.accessed(), this.after.accessed()).abs().compareTo(this.before.renewalInterval()) >= 0;
+		return Duration.between(this.before.accessed(), this.after.accessed())
+			.abs()
+			.compareTo(this.before.renewalInterval()) >= 0;
 	}
 
-	/** Returns whether the caller has ended the session by setting its last access back. */
+	/**
+	 * Returns whether the caller has ended the session by setting its last access back.
+	 */
 	boolean isBackdatedToExpire(Instant now) {
 		return this.after.accessed().isBefore(this.before.accessed()) && !this.after.timeout().isNegative()
 				&& Duration.between(this.after.accessed(), now).compareTo(this.after.timeout()) >= 0;
@@ -56,16 +71,21 @@ record SessionChanges(SessionRecord before, SessionRecord after) {
 	/** Applies the changes to a state that may contain the changes of other callers. */
 	SessionRecord applyTo(SessionRecord current) {
 		Map<String, ByteString> attributes = new HashMap<>(current.attributes());
-		attributes.keySet().removeIf((name) -> this.before.attributes().containsKey(name) && !this.after.attributes().containsKey(name));
+		attributes.keySet()
+			.removeIf(
+					(name) -> this.before.attributes().containsKey(name) && !this.after.attributes().containsKey(name));
 		this.after.attributes().forEach((name, value) -> {
 			if (!value.equals(this.before.attributes().get(name))) {
 				attributes.put(name, value);
 			}
 		});
-		boolean accessedLater = current.accessed().isAfter(this.before.accessed()) && current.accessed().isAfter(this.after.accessed());
+		boolean accessedLater = current.accessed().isAfter(this.before.accessed())
+				&& current.accessed().isAfter(this.after.accessed());
 		Instant accessed = accessedLater ? current.accessed() : this.after.accessed();
-		Duration timeout = this.before.timeout().equals(this.after.timeout()) ? current.timeout() : this.after.timeout();
-		String principal = affectPrincipal(this.before.attributes(), this.after.attributes()) ? this.after.principal() : current.principal();
+		Duration timeout = this.before.timeout().equals(this.after.timeout()) ? current.timeout()
+				: this.after.timeout();
+		String principal = affectPrincipal(this.before.attributes(), this.after.attributes()) ? this.after.principal()
+				: current.principal();
 		return new SessionRecord(this.after.id(), current.created(), accessed, timeout, principal, attributes);
 	}
 

@@ -50,7 +50,8 @@ final class SessionEvents implements TopicListener<ByteString>, SmartLifecycle {
 	}
 
 	private void publish(HttpSessionEvent kind, SessionRecord record) {
-		// The version is unknown. If a listener saves the session, the comparison fails, and
+		// The version is unknown. If a listener saves the session, the comparison fails,
+		// and
 		// the changes are applied to the current entry if there is one.
 		Session session = this.store.copyOf(new StoredSession(record, Long.MAX_VALUE, false));
 		AbstractSessionEvent event = switch (kind) {
@@ -63,8 +64,9 @@ final class SessionEvents implements TopicListener<ByteString>, SmartLifecycle {
 
 	@Override
 	public void onGap() {
-		this.log.warn("This instance may have missed session events because it was disconnected or its listeners are too slow. "
-				+ "The sessions are not affected, but WebSocket connections of deleted sessions may remain open.");
+		this.log
+			.warn("This instance may have missed session events because it was disconnected or its listeners are too slow. "
+					+ "The sessions are not affected, but WebSocket connections of deleted sessions may remain open.");
 	}
 
 	@Override

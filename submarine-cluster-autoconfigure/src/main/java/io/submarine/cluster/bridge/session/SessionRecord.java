@@ -26,19 +26,21 @@ import org.jspecify.annotations.Nullable;
  * @param principal the name of the user, or {@code null} for an anonymous session
  * @param attributes the serialized attributes
  */
-record SessionRecord(String id, Instant created, Instant accessed, Duration timeout, @Nullable String principal, Map<String, ByteString> attributes) {
+record SessionRecord(String id, Instant created, Instant accessed, Duration timeout, @Nullable String principal,
+		Map<String, ByteString> attributes) {
 
 	private static final Duration MAX_RENEWAL_INTERVAL = Duration.ofMinutes(1);
 
 	private static final int FORMAT = 1;
 
 	Duration renewalInterval() {
-		return this.timeout.isNegative() ? MAX_RENEWAL_INTERVAL : min(Duration.ofMillis(this.timeout.toMillis() / 10), MAX_RENEWAL_INTERVAL);
+		return this.timeout.isNegative() ? MAX_RENEWAL_INTERVAL
+				: min(Duration.ofMillis(this.timeout.toMillis() / 10), MAX_RENEWAL_INTERVAL);
 	}
 
 	/**
-	 * Returns the remaining lifetime. It includes the renewal interval, because the session
-	 * may be accessed for that long without a write.
+	 * Returns the remaining lifetime. It includes the renewal interval, because the
+	 * session may be accessed for that long without a write.
 	 */
 	Duration timeToLive(Instant now) {
 		if (this.timeout.isNegative()) {
@@ -61,8 +63,8 @@ record SessionRecord(String id, Instant created, Instant accessed, Duration time
 	}
 
 	/**
-	 * Encodes the record. The times have a fixed width, so that a renewal never adds data,
-	 * which a full quota would reject.
+	 * Encodes the record. The times have a fixed width, so that a renewal never adds
+	 * data, which a full quota would reject.
 	 */
 	ByteString encode() {
 		ByteString.Output bytes = ByteString.newOutput();

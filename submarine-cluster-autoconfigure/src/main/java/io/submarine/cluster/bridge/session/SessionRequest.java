@@ -10,14 +10,14 @@ final class SessionRequest {
 	static final ThreadLocal<@Nullable SessionRequest> CURRENT = new ThreadLocal<>();
 
 	/**
-	 * The request's session. Spring Session loads it again after the response is committed,
-	 * and Spring Security loads it again to enforce {@code maximumSessions}.
+	 * The request's session. Spring Session loads it again after the response is
+	 * committed, and Spring Security loads it again to enforce {@code maximumSessions}.
 	 */
 	@Nullable ClusterSession session;
 
 	/**
-	 * The first failure. Further operations of the request fail immediately, because each of
-	 * them would otherwise wait for its own timeout.
+	 * The first failure. Further operations of the request fail immediately, because each
+	 * of them would otherwise wait for its own timeout.
 	 */
 	@Nullable SessionUnavailableException failure;
 

@@ -35,18 +35,18 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import org.springframework.session.FindByIndexNameSessionRepository;
 import org.springframework.session.Session;
 import org.springframework.session.SessionIdGenerator;
 import org.springframework.util.Assert;
 
 /**
- * Reads and writes sessions as transient entries. A session with a principal also has an empty
- * index entry, which is written in the same transaction and has the same time to live.
+ * Reads and writes sessions as transient entries. A session with a principal also has an
+ * empty index entry, which is written in the same transaction and has the same time to
+ * live.
  * <p>
- * This class is thread-safe and never blocks. Its futures can complete on engine threads, which
- * must not run application code. The repositories therefore call {@link #open} on another thread
- * to deserialize a session.
+ * This class is thread-safe and never blocks. Its futures can complete on engine threads,
+ * which must not run application code. The repositories therefore call {@link #open} on
+ * another thread to deserialize a session.
  */
 final class SessionStore {
 
@@ -57,6 +57,12 @@ final class SessionStore {
 	private static final String SAVE = "Saving an HTTP session";
 
 	private static final int MAX_RETRY_DELAY_NANOS = 4_000_000;
+
+	/**
+	 * The highest possible limit for a value. Larger sessions can be rejected for other
+	 * reasons, such as the size of a message.
+	 */
+	private static final int HIGHEST_VALUE_LIMIT = 1 << 20;
 
 	private static final CompletableFuture<?> DONE = CompletableFuture.completedFuture(null);
 
@@ -100,7 +106,9 @@ final class SessionStore {
 
 	ClusterSession create() {
 		Instant now = this.clock.instant();
-		return copyOf(new StoredSession(new SessionRecord(this.settings.ids().generate(), now, now, this.settings.timeout(), null, Map.of()), 0, false));
+		return copyOf(new StoredSession(
+				new SessionRecord(this.settings.ids().generate(), now, now, this.settings.timeout(), null, Map.of()), 0,
+				false));
 	}
 
 	/** Returns a copy that deserializes its attributes when they are accessed. */
@@ -109,8 +117,9 @@ final class SessionStore {
 	}
 
 	/**
-	 * Deserializes a session, unless it has expired but has not been removed yet. An unreadable
-	 * session is not deleted, because instances of another release may still be able to use it.
+	 * Deserializes a session, unless it has expired but has not been removed yet. An
+	 * unreadable session is not deleted, because instances of another release may still
+	 * be able to use it.
 	 */
 	Optional<ClusterSession> open(StoredSession stored) {
 		ClusterSession session = copyOf(stored);
@@ -136,22 +145,26 @@ final class SessionStore {
 	}
 
 	private CompletableFuture<Optional<StoredSession>> read(String key) {
-		return this.entries.get(READ, key, timeout()).thenApply((found) -> found.flatMap((entry) -> decode(entry, false)));
+		return this.entries.get(READ, key, timeout())
+			.thenApply((found) -> found.flatMap((entry) -> decode(entry, false)));
 	}
 
 	/**
-	 * Falls back to the copy on one server. That copy cannot prove that a session does not exist,
-	 * because the session may have been created or renewed elsewhere.
+	 * Falls back to the copy on one server. That copy cannot prove that a session does
+	 * not exist, because the session may have been created or renewed elsewhere.
 	 */
 	private CompletableFuture<Optional<StoredSession>> readLocally(String key, RuntimeException failure) {
 		if (this.settings.maxStaleness().isZero()) {
 			throw failure;
 		}
 		return this.entries.getLocal(READ, key, timeout()).handle((reply, localFailure) -> {
-			if (localFailure != null || !reply.getGet().hasEntry() || reply.getStalenessMillis() > this.settings.maxStaleness().toMillis()) {
+			if (localFailure != null || !reply.getGet().hasEntry()
+					|| reply.getStalenessMillis() > this.settings.maxStaleness().toMillis()) {
 				throw failure;
 			}
-			return Optional.of(decode(reply.getGet().getEntry(), true).filter((stored) -> !stored.record().isExpired(this.clock.instant())).orElseThrow(() -> failure));
+			return Optional.of(decode(reply.getGet().getEntry(), true)
+				.filter((stored) -> !stored.record().isExpired(this.clock.instant()))
+				.orElseThrow(() -> failure));
 		});
 	}
 
@@ -172,22 +185,27 @@ final class SessionStore {
 	}
 
 	CompletableFuture<List<StoredSession>> findByIndex(String index, String principal) {
-		if (!FindByIndexNameSessionRepository.PRINCIPAL_NAME_INDEX_NAME.equals(index)) {
+		if (!SessionChanges.PRINCIPAL_INDEXES.contains(index)) {
 			return CompletableFuture.completedFuture(List.of());
 		}
 		String prefix = indexPrefix(principal);
 		return this.entries.list("Listing the HTTP sessions of a user", prefix, timeout()).thenCompose((listed) -> {
 			List<CompletableFuture<Optional<StoredSession>>> reads = listed.stream()
-				.map((entry) -> read(this.sessionPrefix + entry.getKey().substring(prefix.length()))).toList();
+				.map((entry) -> read(this.sessionPrefix + entry.getKey().substring(prefix.length())))
+				.toList();
 			return CompletableFuture.allOf(reads.toArray(CompletableFuture<?>[]::new))
-				.thenApply((done) -> reads.stream().flatMap((read) -> read.join().stream())
-					.filter((stored) -> principal.equals(stored.record().principal())).toList());
+				.thenApply((done) -> reads.stream()
+					.flatMap((read) -> read.join().stream())
+					.filter((stored) -> principal.equals(stored.record().principal()))
+					.toList());
 		});
 	}
 
 	CompletableFuture<?> save(Session session) {
 		if (!(session instanceof ClusterSession own)) {
-			throw new IllegalArgumentException("Cannot save a session of type %s. Obtain the session from this repository's createSession or findById method.".formatted(session.getClass().getName()));
+			throw new IllegalArgumentException(
+					"Cannot save a session of type %s. Obtain the session from this repository's createSession or findById method."
+						.formatted(session.getClass().getName()));
 		}
 		return own.enqueue(() -> saveChanges(own));
 	}
@@ -216,7 +234,9 @@ final class SessionStore {
 			var unused = DONE.thenCompose((done) -> write(stored, changes)).whenComplete((result, failure) -> {
 				this.renewing.remove(id);
 				if (failure != null) {
-					this.renewalLog.warn("Failed to renew an HTTP session. The session can expire early unless a later request renews it. Cause: " + unwrap(failure).getMessage());
+					this.renewalLog.warn(
+							"Failed to renew an HTTP session. The session can expire early unless a later request renews it. Cause: "
+									+ unwrap(failure).getMessage());
 				}
 			});
 		}
@@ -224,31 +244,39 @@ final class SessionStore {
 
 	private CompletableFuture<StoredSession> write(StoredSession stored, SessionChanges changes) {
 		long deadline = this.clock.nanoTime() + timeout().toNanos();
-		return commit(stored, changes).thenCompose((result) -> result.map(CompletableFuture::completedFuture).orElseGet(() -> retryInTurn(stored, changes, deadline)));
+		return commit(stored, changes).thenCompose((result) -> result.map(CompletableFuture::completedFuture)
+			.orElseGet(() -> retryInTurn(stored, changes, deadline)));
 	}
 
 	/**
-	 * Lets this instance's retries for one session take turns. Otherwise, all but one of them
-	 * would fail again in every round.
+	 * Lets this instance's retries for one session take turns. Otherwise, all but one of
+	 * them would fail again in every round.
 	 */
 	private CompletableFuture<StoredSession> retryInTurn(StoredSession stored, SessionChanges changes, long deadline) {
 		String id = stored.record().id();
 		CompletableFuture<Boolean> finished = new CompletableFuture<>();
 		CompletableFuture<?> previous = this.retries.put(id, finished);
-		return ((previous != null) ? previous : DONE).thenCompose((done) -> retry(stored, changes, deadline)).whenComplete((result, failure) -> {
-			this.retries.remove(id, finished);
-			finished.complete(true);
-		});
+		return ((previous != null) ? previous : DONE).thenCompose((done) -> retry(stored, changes, deadline))
+			.whenComplete((result, failure) -> {
+				this.retries.remove(id, finished);
+				finished.complete(true);
+			});
 	}
 
 	private CompletableFuture<StoredSession> retry(StoredSession stored, SessionChanges changes, long deadline) {
-		// The random delay prevents the instance closest to the leader from always winning.
+		// The random delay prevents the instance closest to the leader from always
+		// winning.
 		CompletableFuture<Boolean> delay = new CompletableFuture<>();
-		this.entries.scheduler().schedule(() -> delay.complete(true), Duration.ofNanos(ThreadLocalRandom.current().nextInt(MAX_RETRY_DELAY_NANOS)), this.entries.callbacks());
+		this.entries.scheduler()
+			.schedule(() -> delay.complete(true),
+					Duration.ofNanos(ThreadLocalRandom.current().nextInt(MAX_RETRY_DELAY_NANOS)),
+					this.entries.callbacks());
 		return delay.thenCompose((done) -> {
 			if (this.clock.nanoTime() - deadline > 0) {
 				throw new NotAppliedException(NotAppliedException.Reason.CONDITION_FAILED,
-						"%s failed because other requests kept changing the session for %s ms (submarine.cluster.operation-timeout).".formatted(SAVE, timeout().toMillis()), null);
+						"%s failed because other requests kept changing the session for %s ms (submarine.cluster.operation-timeout)."
+							.formatted(SAVE, timeout().toMillis()),
+						null);
 			}
 			return read(key(stored.record().id()));
 		}).thenCompose((current) -> {
@@ -256,14 +284,18 @@ final class SessionStore {
 				return commit(current.get(), changes);
 			}
 			// A login does not depend on the anonymous session in which it started. That
-			// session may have been evicted, or replaced by a double click on the login button.
-			return changes.isLogin() ? commit(new StoredSession(stored.record(), 0, false), changes) : CompletableFuture.completedFuture(Optional.of(stored));
-		}).thenCompose((result) -> result.map(CompletableFuture::completedFuture).orElseGet(() -> retry(stored, changes, deadline)));
+			// session may have been evicted, or replaced by a double click on the login
+			// button.
+			return changes.isLogin() ? commit(new StoredSession(stored.record(), 0, false), changes)
+					: CompletableFuture.completedFuture(Optional.of(stored));
+		})
+			.thenCompose((result) -> result.map(CompletableFuture::completedFuture)
+				.orElseGet(() -> retry(stored, changes, deadline)));
 	}
 
 	/**
-	 * Applies changes to one version of a session. The result is empty if the session has been
-	 * changed or deleted since that version.
+	 * Applies changes to one version of a session. The result is empty if the session has
+	 * been changed or deleted since that version.
 	 */
 	private CompletableFuture<Optional<StoredSession>> commit(StoredSession current, SessionChanges changes) {
 		SessionRecord before = current.record();
@@ -271,22 +303,28 @@ final class SessionStore {
 		Instant now = this.clock.instant();
 		if (after.isExpired(now) || changes.isBackdatedToExpire(now)) {
 			return current.isNew() ? CompletableFuture.completedFuture(Optional.of(current))
-					: remove(before, TransientEntries.versionIs(key(before.id()), current.version()), HttpSessionEvent.EXPIRED)
+					: remove(before, TransientEntries.versionIs(key(before.id()), current.version()),
+							HttpSessionEvent.EXPIRED)
 						.thenApply((removed) -> removed ? Optional.of(current) : Optional.empty());
 		}
-		// A logout that keeps the session must not wait behind a flood of anonymous writes.
+		// A logout that keeps the session must not wait behind a flood of anonymous
+		// writes.
 		Quota window = (before.principal() != null) ? Quota.SESSIONS : quota(after);
-		return this.entries.commit(SAVE, window, replacement(current, after, after.timeToLive(now)), timeout()).handle((result, failure) -> {
-			if (failure != null) {
-				throw explain(unwrap(failure), after);
-			}
-			if (current.isNew()) {
-				Assert.state(result.getSucceeded(), "Cannot save a new HTTP session because its ID is in use. Either an earlier save "
-						+ "with an unknown outcome was applied, or the SessionIdGenerator has generated the same ID twice.");
-				publish(HttpSessionEvent.CREATED, after);
-			}
-			return result.getSucceeded() ? Optional.of(new StoredSession(after, result.getResults(0).getPut().getVersion(), false)) : Optional.empty();
-		});
+		return this.entries.commit(SAVE, window, replacement(current, after, after.timeToLive(now)), timeout())
+			.handle((result, failure) -> {
+				if (failure != null) {
+					throw explain(unwrap(failure), after);
+				}
+				if (current.isNew()) {
+					Assert.state(result.getSucceeded(),
+							"Cannot save a new HTTP session because its ID is in use. Either an earlier save "
+									+ "with an unknown outcome was applied, or the SessionIdGenerator has generated the same ID twice.");
+					publish(HttpSessionEvent.CREATED, after);
+				}
+				return result.getSucceeded()
+						? Optional.of(new StoredSession(after, result.getResults(0).getPut().getVersion(), false))
+						: Optional.empty();
+			});
 	}
 
 	private Transaction replacement(StoredSession current, SessionRecord after, Duration timeToLive) {
@@ -301,7 +339,8 @@ final class SessionStore {
 			transaction.addSuccess(TransientEntries.put(index, ByteString.EMPTY, Quota.SESSIONS, timeToLive));
 		}
 		if (moves) {
-			transaction.addCompare(TransientEntries.versionIs(key(before.id()), current.version())).addSuccess(TransientEntries.delete(key(before.id())));
+			transaction.addCompare(TransientEntries.versionIs(key(before.id()), current.version()))
+				.addSuccess(TransientEntries.delete(key(before.id())));
 		}
 		String previousIndex = indexKey(before);
 		if (previousIndex != null && !previousIndex.equals(index)) {
@@ -310,21 +349,29 @@ final class SessionStore {
 		return transaction.build();
 	}
 
-	/** Reports an oversized session as a mistake of the application instead of an outage. */
+	/**
+	 * Reports an oversized session as a mistake of the application instead of an outage.
+	 */
 	private static RuntimeException explain(RuntimeException failure, SessionRecord session) {
-		if (failure instanceof NotAppliedException rejection && rejection.reason() == NotAppliedException.Reason.LIMIT_EXCEEDED && !session.attributes().isEmpty()) {
-			Map.Entry<String, ByteString> largest = Collections.max(session.attributes().entrySet(), Comparator.comparingInt((attribute) -> attribute.getValue().size()));
-			return new IllegalArgumentException(("The HTTP session is too large and was not saved. Its largest attribute is '%s', with %s bytes. "
-					+ "Store less data in the session, or increase submarine.cluster.metadata.max-value-size. Cause: %s")
-				.formatted(largest.getKey(), largest.getValue().size(), failure.getMessage()), failure);
+		if (failure instanceof NotAppliedException rejection
+				&& (rejection.reason() == NotAppliedException.Reason.LIMIT_EXCEEDED
+						|| session.encode().size() > HIGHEST_VALUE_LIMIT)
+				&& !session.attributes().isEmpty()) {
+			Map.Entry<String, ByteString> largest = Collections.max(session.attributes().entrySet(),
+					Comparator.comparingInt((attribute) -> attribute.getValue().size()));
+			return new IllegalArgumentException(
+					("The HTTP session is too large and was not saved. Its largest attribute is '%s', with %s bytes. "
+							+ "Store less data in the session, or increase submarine.cluster.metadata.max-value-size. Cause: %s")
+						.formatted(largest.getKey(), largest.getValue().size(), failure.getMessage()),
+					failure);
 		}
 		return failure;
 	}
 
 	/**
-	 * Deletes a session in whichever version it has, so that nobody can prevent a logout by
-	 * continuously changing the session. If the principal changes at that moment, its index entry
-	 * remains until it expires, and {@link #findByIndex} ignores the entry.
+	 * Deletes a session in whichever version it has, so that nobody can prevent a logout
+	 * by continuously changing the session. If the principal changes at that moment, its
+	 * index entry remains until it expires, and {@link #findByIndex} ignores the entry.
 	 */
 	CompletableFuture<?> delete(String id) {
 		String key = key(id);
@@ -333,29 +380,34 @@ final class SessionStore {
 			if (found.isEmpty()) {
 				return CompletableFuture.completedFuture(false);
 			}
-			SessionRecord session = decode(found.get().getValue()).orElseGet(() -> new SessionRecord(id, Instant.EPOCH, Instant.EPOCH, Duration.ZERO, null, Map.of()));
+			SessionRecord session = decode(found.get().getValue())
+				.orElseGet(() -> new SessionRecord(id, Instant.EPOCH, Instant.EPOCH, Duration.ZERO, null, Map.of()));
 			return remove(session, exists, HttpSessionEvent.DELETED);
 		});
 	}
 
 	private CompletableFuture<Boolean> remove(SessionRecord session, Compare condition, HttpSessionEvent event) {
-		Transaction.Builder transaction = Transaction.newBuilder().addCompare(condition).addSuccess(TransientEntries.delete(key(session.id())));
+		Transaction.Builder transaction = Transaction.newBuilder()
+			.addCompare(condition)
+			.addSuccess(TransientEntries.delete(key(session.id())));
 		String index = indexKey(session);
 		if (index != null) {
 			transaction.addSuccess(TransientEntries.delete(index));
 		}
-		return this.entries.commit("Deleting an HTTP session", quota(session), transaction.build(), timeout()).thenApply((result) -> {
-			if (result.getSucceeded()) {
-				publish(event, session);
-			}
-			return result.getSucceeded();
-		});
+		return this.entries.commit("Deleting an HTTP session", quota(session), transaction.build(), timeout())
+			.thenApply((result) -> {
+				if (result.getSucceeded()) {
+					publish(event, session);
+				}
+				return result.getSucceeded();
+			});
 	}
 
 	private void publish(HttpSessionEvent kind, SessionRecord session) {
 		ByteString message = kind.message(session.encode());
 		if (message.size() > this.topics.maxMessageBytes()) {
-			this.formatLog.warn("A session event is published without the session's attributes, because they exceed a quarter of submarine.cluster.topics.buffer-size.");
+			this.formatLog.warn(
+					"A session event is published without the session's attributes, because they exceed a quarter of submarine.cluster.topics.buffer-size.");
 			message = kind.message(session.withoutAttributes().encode());
 		}
 		try {
@@ -371,12 +423,15 @@ final class SessionStore {
 		return this.topics.subscribeBytes(HttpSessionEvent.topic(this.sessionPrefix), listener);
 	}
 
-	/** Converts a failure to the exception that a repository reports, and logs an outage. */
+	/**
+	 * Converts a failure to the exception that a repository reports, and logs an outage.
+	 */
 	RuntimeException translate(Throwable failure) {
 		RuntimeException cause = unwrap(failure);
 		if (cause instanceof ClusterException outage) {
 			this.failures.increment();
-			this.failureLog.warn("HTTP sessions are unavailable, so the affected requests receive status 503. Cause: " + outage.getMessage());
+			this.failureLog.warn("HTTP sessions are unavailable, so the affected requests receive status 503. Cause: "
+					+ outage.getMessage());
 			return new SessionUnavailableException(outage);
 		}
 		return cause;
@@ -416,7 +471,8 @@ final class SessionStore {
 		return (session.principal() != null) ? Quota.SESSIONS : Quota.ANONYMOUS_SESSIONS;
 	}
 
-	record Settings(String namespace, Duration timeout, Duration maxStaleness, SessionIdGenerator ids, AttributeSerializer serializer) {
+	record Settings(String namespace, Duration timeout, Duration maxStaleness, SessionIdGenerator ids,
+			AttributeSerializer serializer) {
 	}
 
 }

@@ -1,32 +1,31 @@
 package io.submarine.cluster.bridge.session;
 
+import java.util.Map;
+
 import io.submarine.cluster.ClusterException;
+import io.submarine.cluster.OutcomeUnknownException;
 import org.jspecify.annotations.Nullable;
 
-import org.springframework.http.HttpHeaders;
-import org.springframework.http.HttpStatus;
-import org.springframework.web.server.ResponseStatusException;
-
 /**
- * Reports that the cluster has failed to read, save or delete a session. The dedicated type
- * lets the filters distinguish this failure from the application's own use of the cluster.
+ * Thrown when the cluster fails to read, save or delete an HTTP session. The cause is
+ * always a {@link ClusterException}. A change may have been applied only if the cause is
+ * an {@link OutcomeUnknownException}. This exception never means that the session does
+ * not exist.
+ * <p>
+ * The library responds to this exception with status 503, so your exception handlers
+ * should rethrow it.
  */
-final class SessionUnavailableException extends ResponseStatusException {
+public final class SessionUnavailableException extends RuntimeException {
 
 	static final String TEXT = "Sessions are temporarily unavailable. Please try again.";
+
+	static final Map<String, String> HEADERS = Map.of("Retry-After", "1", "Cache-Control", "no-store", "Content-Type",
+			"text/plain");
 
 	private static final long serialVersionUID = 1L;
 
 	SessionUnavailableException(ClusterException cause) {
-		super(HttpStatus.SERVICE_UNAVAILABLE, TEXT, cause);
-	}
-
-	@Override
-	public HttpHeaders getHeaders() {
-		HttpHeaders headers = new HttpHeaders();
-		headers.set(HttpHeaders.RETRY_AFTER, "1");
-		headers.setCacheControl("no-store");
-		return headers;
+		super(TEXT, cause);
 	}
 
 	/** Searches an exception and its causes. */

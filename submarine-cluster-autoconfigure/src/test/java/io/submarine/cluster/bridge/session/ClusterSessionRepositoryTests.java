@@ -31,10 +31,10 @@ import org.springframework.mock.web.MockHttpServletRequest;
 import org.springframework.mock.web.MockHttpServletResponse;
 import org.springframework.session.FindByIndexNameSessionRepository;
 import org.springframework.session.MapSession;
+import org.springframework.session.ReactiveFindByIndexNameSessionRepository;
 import org.springframework.session.Session;
 import org.springframework.session.UuidSessionIdGenerator;
 import org.springframework.session.events.AbstractSessionEvent;
-import org.springframework.web.server.ResponseStatusException;
 
 import static io.submarine.cluster.testing.Instances.await;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -63,7 +63,10 @@ class ClusterSessionRepositoryTests {
 
 	@BeforeEach
 	void start() {
-		this.server = this.instances.start(Object.class, "submarine.cluster.sessions.max-size=1MB", "submarine.cluster.sessions.anonymous-max-size=1MB").getBean(ClusterNode.class);
+		this.server = this.instances
+			.start(Object.class, "submarine.cluster.sessions.max-size=1MB",
+					"submarine.cluster.sessions.anonymous-max-size=1MB")
+			.getBean(ClusterNode.class);
 		this.client = this.instances.start().getBean(ClusterNode.class);
 		this.first = new ClusterSessionRepository(store(this.server, "shop"));
 		this.second = new ClusterSessionRepository(store(this.client, "shop"));
@@ -77,7 +80,8 @@ class ClusterSessionRepositoryTests {
 		ClusterSessionRepository other = new ClusterSessionRepository(store(this.client, "shop/admin"));
 		assertThat(other.findById(session.getId())).isNull();
 		assertThat(other.findByPrincipalName("alice")).isEmpty();
-		assertThat(entries()).hasSize(2).allSatisfy((entry) -> assertThat(entry.getKey()).doesNotContain(session.getId(), "alice"));
+		assertThat(entries()).hasSize(2)
+			.allSatisfy((entry) -> assertThat(entry.getKey()).doesNotContain(session.getId(), "alice"));
 	}
 
 	@Test
@@ -208,6 +212,14 @@ class ClusterSessionRepositoryTests {
 	}
 
 	@Test
+	void reactiveIndexNameIsSupported() {
+		Session session = save(ReactiveFindByIndexNameSessionRepository.PRINCIPAL_NAME_INDEX_NAME, "alice");
+		assertThat(
+				new ReactiveClusterSessionRepository(store(this.client, "shop")).findByPrincipalName("alice").block())
+			.containsOnlyKeys(session.getId());
+	}
+
+	@Test
 	void unreadableSessionIsAbsentButKept(CapturedOutput output) {
 		Object deep = "leaf";
 		for (int i = 0; i <= AttributeSerializer.MAX_DEPTH; i++) {
@@ -217,7 +229,8 @@ class ClusterSessionRepositoryTests {
 		for (Object value : List.of(new Unreadable(), deep)) {
 			String id = save("profile", value).getId();
 			assertThat(new ClusterSessionRepository(store).findById(id)).isNull();
-			assertThat(output).contains("Cannot deserialize the session attribute 'profile'").doesNotContain(id, "confidential");
+			assertThat(output).contains("Cannot deserialize the session attribute 'profile'")
+				.doesNotContain(id, "confidential");
 		}
 		assertThat(store.unreadable()).isEqualTo(2);
 		assertThat(entries()).hasSize(2);
@@ -226,17 +239,21 @@ class ClusterSessionRepositoryTests {
 	@Test
 	void invalidAttributesAreNamed() {
 		for (int size : List.of(100_000, 20_000_000)) {
-			assertThatIllegalArgumentException().isThrownBy(() -> save("upload", new byte[size])).withMessageContainingAll("'upload'", "max-value-size");
+			assertThatIllegalArgumentException().isThrownBy(() -> save("upload", new byte[size]))
+				.withMessageContainingAll("'upload'", "max-value-size");
 		}
-		assertThatIllegalArgumentException().isThrownBy(() -> save("cart", List.of(new Object()))).withMessageContainingAll("'cart'", "java.lang.Object");
+		assertThatIllegalArgumentException().isThrownBy(() -> save("cart", List.of(new Object())))
+			.withMessageContainingAll("'cart'", "java.lang.Object");
 		assertThatIllegalArgumentException().isThrownBy(() -> this.first.save(new MapSession()));
 	}
 
 	@Test
 	void fullQuotaRejectsLoginsButNotLogouts() {
 		Session existing = save(PRINCIPAL, "alice");
-		assertThatExceptionOfType(ResponseStatusException.class).isThrownBy(() -> IntStream.range(0, 50).forEach((i) -> save(PRINCIPAL, "x".repeat(25_000))))
-			.havingCause().withMessageContaining("submarine.cluster.sessions.max-size");
+		assertThatExceptionOfType(SessionUnavailableException.class)
+			.isThrownBy(() -> IntStream.range(0, 50).forEach((i) -> save(PRINCIPAL, "x".repeat(25_000))))
+			.havingCause()
+			.withMessageContaining("submarine.cluster.sessions.max-size");
 		this.second.deleteById(existing.getId());
 		assertThat(load(existing)).isNull();
 	}
@@ -248,8 +265,10 @@ class ClusterSessionRepositoryTests {
 		Session brief = save(PRINCIPAL, "bob");
 		brief.setMaxInactiveInterval(Duration.ofMillis(100));
 		this.first.save(brief);
-		await().untilAsserted(() -> assertThat(received).allSatisfy((events) -> assertThat(events).filteredOn((event) -> !event.endsWith("null"))
-			.containsExactlyInAnyOrder("SessionCreatedEvent alice", "SessionDeletedEvent alice", "SessionCreatedEvent bob", "SessionExpiredEvent bob")));
+		await().untilAsserted(() -> assertThat(received)
+			.allSatisfy((events) -> assertThat(events).filteredOn((event) -> !event.endsWith("null"))
+				.containsExactlyInAnyOrder("SessionCreatedEvent alice", "SessionDeletedEvent alice",
+						"SessionCreatedEvent bob", "SessionExpiredEvent bob")));
 	}
 
 	@Test
@@ -264,19 +283,22 @@ class ClusterSessionRepositoryTests {
 	@Test
 	void requestLoadsItsSessionOnceAndCanDeleteItAfterChangingTheId() throws Exception {
 		String id = save(PRINCIPAL, "alice").getId();
-		new ClusterSessionFilter().doFilter(new MockHttpServletRequest(), new MockHttpServletResponse(), (request, response) -> {
-			Session own = this.first.findById(id);
-			own.setLastAccessedTime(this.now);
-			assertThat(this.first.findById(id)).isSameAs(own);
-			this.first.deleteById(own.changeSessionId());
-			assertThat(this.first.findById(id)).isNull();
-		});
+		new ClusterSessionFilter().doFilter(new MockHttpServletRequest(), new MockHttpServletResponse(),
+				(request, response) -> {
+					Session own = this.first.findById(id);
+					own.setLastAccessedTime(this.now);
+					assertThat(this.first.findById(id)).isSameAs(own);
+					this.first.deleteById(own.changeSessionId());
+					assertThat(this.first.findById(id)).isNull();
+				});
 		assertThat(SessionRequest.CURRENT.get()).isNull();
 	}
 
 	private List<String> listen(ClusterNode node) {
 		List<String> events = new CopyOnWriteArrayList<>();
-		new SessionEvents(store(node, "shop"), this, (event) -> events.add(event.getClass().getSimpleName() + " " + ((AbstractSessionEvent) event).getSession().getAttribute(PRINCIPAL))).start();
+		new SessionEvents(store(node, "shop"), this, (event) -> events.add(event.getClass().getSimpleName() + " "
+				+ ((AbstractSessionEvent) event).getSession().getAttribute(PRINCIPAL)))
+			.start();
 		// The subscription connects in the background.
 		await().until(() -> save("probe", 1) != null && !events.isEmpty());
 		return events;
@@ -298,7 +320,8 @@ class ClusterSessionRepositoryTests {
 	}
 
 	private SessionStore store(ClusterNode node, String namespace) {
-		SessionStore.Settings settings = new SessionStore.Settings(namespace, Duration.ofMinutes(30), Duration.ZERO, UuidSessionIdGenerator.getInstance(), new AttributeSerializer(getClass().getClassLoader()));
+		SessionStore.Settings settings = new SessionStore.Settings(namespace, Duration.ofMinutes(30), Duration.ZERO,
+				UuidSessionIdGenerator.getInstance(), new AttributeSerializer(getClass().getClassLoader()));
 		return new SessionStore(node.transientEntries(), node.topics(), settings, new Clock() {
 
 			@Override

@@ -16,11 +16,13 @@ class SessionRecordFuzzTests {
 
 	@Test
 	void corruptRecordIsRejectedOrUsable() {
-		SessionRecord sample = new SessionRecord("id", Instant.EPOCH, Instant.EPOCH, Duration.ofMinutes(30), "alice", Map.of("name", ByteString.copyFromUtf8("value")));
+		SessionRecord sample = new SessionRecord("id", Instant.EPOCH, Instant.EPOCH, Duration.ofMinutes(30), "alice",
+				Map.of("name", ByteString.copyFromUtf8("value")));
 		Fuzz.run(List.of(sample.encode().toByteArray()), (input) -> {
 			try {
 				SessionRecord record = SessionRecord.decode(ByteString.copyFrom(input));
-				assertThat(SessionRecord.decode(record.encode()).isExpired(Instant.EPOCH)).isEqualTo(record.isExpired(Instant.EPOCH));
+				assertThat(SessionRecord.decode(record.encode()).isExpired(Instant.EPOCH))
+					.isEqualTo(record.isExpired(Instant.EPOCH));
 			}
 			catch (IOException expected) {
 				// This is the only permitted failure.

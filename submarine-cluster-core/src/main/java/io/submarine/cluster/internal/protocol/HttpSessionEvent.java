@@ -4,8 +4,8 @@ import com.google.protobuf.ByteString;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The kinds of messages on the internal topics for HTTP sessions. A message consists of one
- * byte for the kind, followed by the value of the session's entry.
+ * The kinds of messages on the internal topics for HTTP sessions. A message consists of
+ * one byte for the kind, followed by the value of the session's entry.
  */
 public enum HttpSessionEvent {
 
@@ -28,7 +28,9 @@ public enum HttpSessionEvent {
 		return this.code.concat(session);
 	}
 
-	/** Returns the kind of a message, or {@code null} if this release does not know it. */
+	/**
+	 * Returns the kind of a message, or {@code null} if this release does not know it.
+	 */
 	public static @Nullable HttpSessionEvent kindOf(ByteString message) {
 		for (HttpSessionEvent kind : values()) {
 			if (message.startsWith(kind.code)) {

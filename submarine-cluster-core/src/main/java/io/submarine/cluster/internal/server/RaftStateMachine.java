@@ -161,7 +161,8 @@ final class RaftStateMachine extends StateMachineAdapter {
 
 	/**
 	 * Passes expired and evicted HTTP sessions to this server's relay. A server that is
-	 * replaying its log passes only their count, so that old events are not delivered again.
+	 * replaying its log passes only their count, so that old events are not delivered
+	 * again.
 	 */
 	private void announceEndedSessions(Applied applied) {
 		if (applied.endedSessions().isEmpty()) {
@@ -172,7 +173,9 @@ final class RaftStateMachine extends StateMachineAdapter {
 			return;
 		}
 		for (EndedSession session : applied.endedSessions()) {
-			this.server.relay.addPermanent(applied.state().dataSet(), session.number(), HttpSessionEvent.topic(session.entry().getKey()), HttpSessionEvent.EXPIRED.message(session.entry().getValue()));
+			this.server.relay.addPermanent(applied.state().dataSet(), session.number(),
+					HttpSessionEvent.topic(session.entry().getKey()),
+					HttpSessionEvent.EXPIRED.message(session.entry().getValue()));
 		}
 	}
 

@@ -20,8 +20,8 @@ import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RestController;
 
 /**
- * The application that is measured with each session store. It exits when its standard input is
- * closed, so that it cannot outlive the benchmark.
+ * The application that is measured with each session store. It exits when its standard
+ * input is closed, so that it cannot outlive the benchmark.
  */
 @SpringBootApplication
 @RestController
@@ -39,14 +39,16 @@ public class SessionApplication {
 	String store() {
 		Object repository = this.context.getBeanProvider(SessionRepository.class).getIfAvailable();
 		Cluster cluster = this.context.getBeanProvider(Cluster.class).getIfAvailable();
-		return ((repository != null) ? repository.getClass().getSimpleName() : "Tomcat") + ((cluster != null) ? " " + cluster.view().role() : "");
+		return ((repository != null) ? repository.getClass().getSimpleName() : "Tomcat")
+				+ ((cluster != null) ? " " + cluster.view().role() : "");
 	}
 
 	/** Stores what a form login stores. */
 	@GetMapping("/login")
 	String login(HttpSession session) {
 		UserDetails user = User.withUsername(UUID.randomUUID().toString()).password("").roles("USER").build();
-		session.setAttribute(CONTEXT, new SecurityContextImpl(UsernamePasswordAuthenticationToken.authenticated(user, null, user.getAuthorities())));
+		session.setAttribute(CONTEXT, new SecurityContextImpl(
+				UsernamePasswordAuthenticationToken.authenticated(user, null, user.getAuthorities())));
 		session.setAttribute("count", 0);
 		return "ok";
 	}

@@ -24,9 +24,9 @@ import io.submarine.cluster.testing.PostgresServer;
 import org.springframework.util.FileSystemUtils;
 
 /**
- * Runs the same application with Tomcat's sessions, Redis, PostgreSQL and a cluster of three
- * servers. One caller sends requests to the applications in alternating rounds, so that changes
- * in the machine's speed affect all stores alike.
+ * Runs the same application with Tomcat's sessions, Redis, PostgreSQL and a cluster of
+ * three servers. One caller sends requests to the applications in alternating rounds, so
+ * that changes in the machine's speed affect all stores alike.
  */
 public final class SessionBenchmark {
 
@@ -64,15 +64,19 @@ public final class SessionBenchmark {
 
 	private void run(PostgresServer postgres, int warmUp, int requests) throws Exception {
 		String redisPort = Integer.toString(FreePorts.next());
-		start("redis-server", List.of("redis-server", "--bind", "127.0.0.1", "--port", redisPort, "--save", "", "--dir", this.data.toString()));
+		start("redis-server", List.of("redis-server", "--bind", "127.0.0.1", "--port", redisPort, "--save", "", "--dir",
+				this.data.toString()));
 		Target tomcat = application("tomcat", REDIS + "," + JDBC, NO_CLUSTER);
-		Target redis = application("redis", JDBC, NO_CLUSTER, "--spring.data.redis.host=127.0.0.1", "--spring.data.redis.port=" + redisPort);
-		Target jdbc = application("jdbc", REDIS, NO_CLUSTER, "--spring.datasource.url=" + postgres.createDatabase(), "--spring.session.jdbc.initialize-schema=always");
+		Target redis = application("redis", JDBC, NO_CLUSTER, "--spring.data.redis.host=127.0.0.1",
+				"--spring.data.redis.port=" + redisPort);
+		Target jdbc = application("jdbc", REDIS, NO_CLUSTER, "--spring.datasource.url=" + postgres.createDatabase(),
+				"--spring.session.jdbc.initialize-schema=always");
 		List<String> addresses = FreePorts.next(3).stream().map((port) -> "127.0.0.1:" + port).toList();
 		List<Target> cluster = new ArrayList<>();
 		for (String self : addresses) {
 			String name = "server" + cluster.size();
-			cluster.add(application(name, REDIS + "," + JDBC, "--submarine.server.addr=" + String.join(",", addresses), "--submarine.cluster.self=" + self, "--submarine.cluster.data-dir=" + this.data.resolve(name)));
+			cluster.add(application(name, REDIS + "," + JDBC, "--submarine.server.addr=" + String.join(",", addresses),
+					"--submarine.cluster.self=" + self, "--submarine.cluster.data-dir=" + this.data.resolve(name)));
 		}
 		List<Target> targets = Stream.concat(Stream.of(tomcat, redis, jdbc), cluster.stream()).toList();
 		System.out.println("Starting the applications. Their logs are in " + this.logs);
@@ -91,23 +95,31 @@ public final class SessionBenchmark {
 			double baseline = tomcat.millis(path, 0.5);
 			System.out.printf(Locale.ROOT, "%n%-36s %9s %9s %9s%n", path, "p50 ms", "p99 ms", "added ms");
 			for (Target target : targets) {
-				System.out.printf(Locale.ROOT, "%-36s %9.3f %9.3f %9.3f%n", target.get("/store", "").body(), target.millis(path, 0.5), target.millis(path, 0.99), target.millis(path, 0.5) - baseline);
+				System.out.printf(Locale.ROOT, "%-36s %9.3f %9.3f %9.3f%n", target.get("/store", "").body(),
+						target.millis(path, 0.5), target.millis(path, 0.99), target.millis(path, 0.5) - baseline);
 			}
-			double added = cluster.stream().mapToDouble((target) -> target.millis(path, 0.5)).average().orElseThrow() - baseline;
-			System.out.printf(Locale.ROOT, "On average, a server adds %.3f ms: %.2f x Redis, %.2f x PostgreSQL%n", added, added / (redis.millis(path, 0.5) - baseline), added / (jdbc.millis(path, 0.5) - baseline));
+			double added = cluster.stream().mapToDouble((target) -> target.millis(path, 0.5)).average().orElseThrow()
+					- baseline;
+			System.out.printf(Locale.ROOT, "On average, a server adds %.3f ms: %.2f x Redis, %.2f x PostgreSQL%n",
+					added, added / (redis.millis(path, 0.5) - baseline), added / (jdbc.millis(path, 0.5) - baseline));
 		}
 	}
 
 	private Target application(String name, String excluded, String... arguments) throws IOException {
 		int port = FreePorts.next();
-		List<String> command = new ArrayList<>(List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-Xms256m", "-Xmx256m", "-cp", System.getProperty("java.class.path"),
-				SessionApplication.class.getName(), "--server.address=127.0.0.1", "--server.port=" + port, "--server.tomcat.max-keep-alive-requests=-1", "--spring.autoconfigure.exclude=" + excluded));
+		List<String> command = new ArrayList<>(
+				List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-Xms256m", "-Xmx256m",
+						"-cp", System.getProperty("java.class.path"), SessionApplication.class.getName(),
+						"--server.address=127.0.0.1", "--server.port=" + port,
+						"--server.tomcat.max-keep-alive-requests=-1", "--spring.autoconfigure.exclude=" + excluded));
 		command.addAll(List.of(arguments));
 		return new Target(start(name, command), port);
 	}
 
 	private Process start(String name, List<String> command) throws IOException {
-		Process process = new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(this.logs.resolve(name + ".log").toFile()).start();
+		Process process = new ProcessBuilder(command).redirectErrorStream(true)
+			.redirectOutput(this.logs.resolve(name + ".log").toFile())
+			.start();
 		this.processes.add(process);
 		return process;
 	}
@@ -168,10 +180,13 @@ public final class SessionBenchmark {
 
 		/** Sends a request on a persistent connection, and fails for an error status. */
 		Response get(String path, String cookie) throws IOException {
-			URLConnection connection = URI.create("http://127.0.0.1:" + this.port + path).toURL().openConnection(Proxy.NO_PROXY);
+			URLConnection connection = URI.create("http://127.0.0.1:" + this.port + path)
+				.toURL()
+				.openConnection(Proxy.NO_PROXY);
 			connection.setRequestProperty("Cookie", cookie);
 			try (InputStream body = connection.getInputStream()) {
-				return new Response(new String(body.readAllBytes(), StandardCharsets.UTF_8), Objects.toString(connection.getHeaderField("Set-Cookie"), "").split(";", 2)[0]);
+				return new Response(new String(body.readAllBytes(), StandardCharsets.UTF_8),
+						Objects.toString(connection.getHeaderField("Set-Cookie"), "").split(";", 2)[0]);
 			}
 		}
 

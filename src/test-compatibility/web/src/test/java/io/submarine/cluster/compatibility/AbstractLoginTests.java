@@ -61,8 +61,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * Runs an application with Spring Security on three servers, and sends each request to the next
- * server. The tests that stop servers run last.
+ * Runs an application with Spring Security on three servers, and sends each request to
+ * the next server. The tests that stop servers run last.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
@@ -131,8 +131,10 @@ abstract class AbstractLoginTests {
 		Browser stolen = browser.copy();
 		assertThat(location(browser.post("/logout", browser.csrf("/logout")))).endsWith("?logout");
 		stolen.assertLoggedOut();
-		await().atMost(TIMEOUT).untilAsserted(() -> assertThat(this.running.values())
-			.allSatisfy((instance) -> assertThat(instance.getBean(Pages.class).deleted).containsOnlyOnce(sessionId(stolen.cookie))));
+		await().atMost(TIMEOUT)
+			.untilAsserted(() -> assertThat(this.running.values())
+				.allSatisfy((instance) -> assertThat(instance.getBean(Pages.class).deleted)
+					.containsOnlyOnce(sessionId(stolen.cookie))));
 	}
 
 	@Test
@@ -150,7 +152,8 @@ abstract class AbstractLoginTests {
 		Browser browser = new Browser().logInWith(registration, registration + "-user");
 		browser.assertEverywhere("/name", registration + "-user");
 		browser.assertEverywhere("/token", "token-of-" + registration + "-user");
-		assertThat(entry(browser).getValue().toStringUtf8()).contains("token-of-").doesNotContain(IdentityProvider.SECRET);
+		assertThat(entry(browser).getValue().toStringUtf8()).contains("token-of-")
+			.doesNotContain(IdentityProvider.SECRET);
 	}
 
 	@Test
@@ -180,7 +183,8 @@ abstract class AbstractLoginTests {
 	@Test
 	void parallelRequestsKeepAllAttributes() {
 		Browser browser = new Browser().logIn("ivan");
-		inParallel(IntStream.range(10, 34), (i) -> assertThat(browser.get("/set/item" + i).statusCode()).isEqualTo(200));
+		inParallel(IntStream.range(10, 34),
+				(i) -> assertThat(browser.get("/set/item" + i).statusCode()).isEqualTo(200));
 		String stored = entry(browser).getValue().toStringUtf8();
 		assertThat(IntStream.range(10, 34)).allMatch((i) -> stored.contains("item" + i));
 	}
@@ -203,12 +207,14 @@ abstract class AbstractLoginTests {
 		Browser browser = new Browser().logIn("ken");
 		String id = sessionId(browser.cookie);
 		browser.get("/shorten");
-		await().atMost(TIMEOUT).untilAsserted(() -> assertThat(this.running.values()).allSatisfy((instance) -> assertThat(instance.getBean(Pages.class).expired).containsExactly(id)));
+		await().atMost(TIMEOUT)
+			.untilAsserted(() -> assertThat(this.running.values())
+				.allSatisfy((instance) -> assertThat(instance.getBean(Pages.class).expired).containsExactly(id)));
 	}
 
 	@Test
 	@Order(Order.DEFAULT + 2)
-	void lostQuorumIsNeverTreatedAsALogout() {
+	void lostQuorumIsNeverTreatedAsALogout(CapturedOutput output) {
 		Browser browser = new Browser().logIn("laura");
 		String logout = browser.csrf("/logout");
 		browser.assertEverywhere("/name", "laura");
@@ -225,12 +231,19 @@ abstract class AbstractLoginTests {
 		Browser unknown = new Browser();
 		unknown.cookie = "dW5rbm93bg";
 		assertUnavailable(unknown.get("/name"));
+		assertThat(output.getAll()).as("one warning instead of a stack trace for each request")
+			.containsOnlyOnce("HTTP sessions are unavailable")
+			.doesNotContain("SessionUnavailableException");
 		start(1);
 		browser.assertEverywhere("/name", "laura");
 		// This server's copy exceeds its maximum staleness immediately.
 		loseQuorumExceptFor(1);
 		assertUnavailable(browser.get("/name"));
-		assertThat(this.running.get(1).getBean(MeterRegistry.class).get("submarine.cluster.http.sessions.failures").functionCounter().count()).isEqualTo(1);
+		assertThat(this.running.get(1)
+			.getBean(MeterRegistry.class)
+			.get("submarine.cluster.http.sessions.failures")
+			.functionCounter()
+			.count()).isEqualTo(1);
 	}
 
 	private void loseQuorumExceptFor(int survivor) {
@@ -240,16 +253,24 @@ abstract class AbstractLoginTests {
 
 	private static void assertUnavailable(HttpResponse<String> response) {
 		assertThat(response.statusCode()).as("%s", response).isEqualTo(503);
-		assertThat(response.headers().map()).as("%s", response).containsKey("retry-after").doesNotContainKeys("set-cookie", "location");
+		assertThat(response.headers().map()).as("%s", response)
+			.containsKey("retry-after")
+			.doesNotContainKeys("set-cookie", "location");
 	}
 
 	private void start(int... servers) {
 		for (int i : servers) {
-			this.running.put(i, application().sources(Pages.class).properties(this.provider.properties().toArray(String[]::new))
-				.properties("spring.application.name=shop", "server.port=0", "server.address=127.0.0.1", "server.shutdown=immediate", "server.forward-headers-strategy=framework",
-						"submarine.server.addr=" + String.join(",", this.addresses), "submarine.cluster.self=" + this.addresses.get(i),
-						"submarine.cluster.data-dir=" + this.directory.resolve("server" + i), "submarine.cluster.operation-timeout=30s",
-						"submarine.cluster.sessions.max-staleness=" + ((i == 1) ? "1ms" : "5m")).run());
+			this.running.put(i,
+					application().sources(Pages.class)
+						.properties(this.provider.properties().toArray(String[]::new))
+						.properties("spring.application.name=shop", "server.port=0", "server.address=127.0.0.1",
+								"server.shutdown=immediate", "server.forward-headers-strategy=framework",
+								"submarine.server.addr=" + String.join(",", this.addresses),
+								"submarine.cluster.self=" + this.addresses.get(i),
+								"submarine.cluster.data-dir=" + this.directory.resolve("server" + i),
+								"submarine.cluster.operation-timeout=30s",
+								"submarine.cluster.sessions.max-staleness=" + ((i == 1) ? "1ms" : "5m"))
+						.run());
 		}
 		awaitStatus(ClusterStatus.AVAILABLE);
 	}
@@ -259,11 +280,16 @@ abstract class AbstractLoginTests {
 	}
 
 	private void awaitStatus(ClusterStatus status) {
-		await().atMost(TIMEOUT).until(() -> this.running.values().stream().allMatch((instance) -> instance.getBean(Cluster.class).view().status() == status));
+		await().atMost(TIMEOUT)
+			.until(() -> this.running.values()
+				.stream()
+				.allMatch((instance) -> instance.getBean(Cluster.class).view().status() == status));
 	}
 
 	private void inParallel(IntStream numbers, IntConsumer action) {
-		numbers.mapToObj((i) -> CompletableFuture.runAsync(() -> action.accept(i), this.threads)).toList().forEach(CompletableFuture::join);
+		numbers.mapToObj((i) -> CompletableFuture.runAsync(() -> action.accept(i), this.threads))
+			.toList()
+			.forEach(CompletableFuture::join);
 	}
 
 	private Entry entry(Browser browser) {
@@ -281,9 +307,12 @@ abstract class AbstractLoginTests {
 	}
 
 	private HttpResponse<String> sendToNextServer(String path, HttpRequest.Builder request) {
-		ApplicationContext instance = List.copyOf(this.running.values()).get(this.requests.incrementAndGet() % this.running.size());
+		ApplicationContext instance = List.copyOf(this.running.values())
+			.get(this.requests.incrementAndGet() % this.running.size());
 		request.uri(URI.create("http://127.0.0.1:" + instance.getEnvironment().getProperty("local.server.port") + path))
-			.header("X-Forwarded-Host", "shop.example").header("Accept", "text/html").timeout(TIMEOUT);
+			.header("X-Forwarded-Host", "shop.example")
+			.header("Accept", "text/html")
+			.timeout(TIMEOUT);
 		return this.http.sendAsync(request.build(), HttpResponse.BodyHandlers.ofString()).join();
 	}
 
@@ -308,12 +337,19 @@ abstract class AbstractLoginTests {
 
 		Browser logInWith(String registration, String user) {
 			String url = location(get("/oauth2/authorization/" + registration));
-			assertThat(location(get("/login/oauth2/code/%s?code=%s.%s&state=%s".formatted(registration, user, IdentityProvider.parameter(url, "nonce"), IdentityProvider.parameter(url, "state"))))).doesNotContain("error");
+			assertThat(location(get("/login/oauth2/code/%s?code=%s.%s&state=%s".formatted(registration, user,
+					IdentityProvider.parameter(url, "nonce"), IdentityProvider.parameter(url, "state")))))
+				.doesNotContain("error");
 			return this;
 		}
 
 		String csrf(String page) {
-			return "_csrf=" + Pattern.compile("name=\"_csrf\"[^>]*value=\"([^\"]+)").matcher(get(page).body()).results().findFirst().orElseThrow().group(1);
+			return "_csrf=" + Pattern.compile("name=\"_csrf\"[^>]*value=\"([^\"]+)")
+				.matcher(get(page).body())
+				.results()
+				.findFirst()
+				.orElseThrow()
+				.group(1);
 		}
 
 		void assertEverywhere(String path, String body) {
@@ -334,7 +370,10 @@ abstract class AbstractLoginTests {
 		}
 
 		HttpResponse<String> post(String path, String form) {
-			return send(path, HttpRequest.newBuilder().header("Content-Type", "application/x-www-form-urlencoded").POST(HttpRequest.BodyPublishers.ofString(form)));
+			return send(path,
+					HttpRequest.newBuilder()
+						.header("Content-Type", "application/x-www-form-urlencoded")
+						.POST(HttpRequest.BodyPublishers.ofString(form)));
 		}
 
 		private HttpResponse<String> send(String path, HttpRequest.Builder request) {
@@ -342,7 +381,9 @@ abstract class AbstractLoginTests {
 				request.header("Cookie", "SESSION=" + this.cookie);
 			}
 			HttpResponse<String> response = sendToNextServer(path, request);
-			response.headers().allValues("Set-Cookie").forEach((header) -> this.cookie = HttpCookie.parse(header).get(0).getValue());
+			response.headers()
+				.allValues("Set-Cookie")
+				.forEach((header) -> this.cookie = HttpCookie.parse(header).get(0).getValue());
 			if (!this.cookie.isEmpty()) {
 				AbstractLoginTests.this.cookies.add(this.cookie);
 			}

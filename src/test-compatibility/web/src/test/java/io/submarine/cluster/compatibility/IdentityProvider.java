@@ -38,19 +38,25 @@ final class IdentityProvider implements AutoCloseable {
 
 	IdentityProvider() throws Exception {
 		this.server.createContext("/keys", (exchange) -> respond(exchange, new JWKSet(this.key).toJSONObject()));
-		this.server.createContext("/user", (exchange) -> respond(exchange, Map.of("sub", exchange.getRequestHeaders().getFirst("Authorization").replace("Bearer token-of-", ""))));
+		this.server.createContext("/user", (exchange) -> respond(exchange,
+				Map.of("sub", exchange.getRequestHeaders().getFirst("Authorization").replace("Bearer token-of-", ""))));
 		this.server.createContext("/token", this::issueToken);
 		this.server.start();
 	}
 
 	List<String> properties() {
 		String provider = "spring.security.oauth2.client.provider.test.";
-		List<String> properties = new ArrayList<>(List.of(provider + "authorization-uri=" + url() + "/authorize", provider + "token-uri=" + url() + "/token",
-				provider + "jwk-set-uri=" + url() + "/keys", provider + "user-info-uri=" + url() + "/user", provider + "user-name-attribute=sub"));
+		List<String> properties = new ArrayList<>(List.of(provider + "authorization-uri=" + url() + "/authorize",
+				provider + "token-uri=" + url() + "/token", provider + "jwk-set-uri=" + url() + "/keys",
+				provider + "user-info-uri=" + url() + "/user", provider + "user-name-attribute=sub"));
 		for (String scope : List.of("openid", "profile", "machine")) {
-			Stream.of("provider=test", "client-id=shop", "client-secret=" + SECRET, "scope=" + scope, "redirect-uri={baseUrl}/login/oauth2/code/{registrationId}",
-					"authorization-grant-type=" + (scope.equals("machine") ? "client_credentials" : "authorization_code"))
-				.forEach((property) -> properties.add("spring.security.oauth2.client.registration." + scope + "." + property));
+			Stream
+				.of("provider=test", "client-id=shop", "client-secret=" + SECRET, "scope=" + scope,
+						"redirect-uri={baseUrl}/login/oauth2/code/{registrationId}",
+						"authorization-grant-type="
+								+ (scope.equals("machine") ? "client_credentials" : "authorization_code"))
+				.forEach((property) -> properties
+					.add("spring.security.oauth2.client.registration." + scope + "." + property));
 		}
 		return properties;
 	}
@@ -67,15 +73,22 @@ final class IdentityProvider implements AutoCloseable {
 		String form = "?" + new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
 		String[] code = Objects.toString(parameter(form, "code"), "machine.none").split("\\.", 2);
 		Instant now = Instant.now();
-		SignedJWT token = new SignedJWT(new JWSHeader(JWSAlgorithm.RS256), new JWTClaimsSet.Builder().issuer(url()).subject(code[0]).audience("shop").claim("nonce", code[1])
-			.issueTime(Date.from(now)).expirationTime(Date.from(now.plusSeconds(3600))).build());
+		SignedJWT token = new SignedJWT(new JWSHeader(JWSAlgorithm.RS256),
+				new JWTClaimsSet.Builder().issuer(url())
+					.subject(code[0])
+					.audience("shop")
+					.claim("nonce", code[1])
+					.issueTime(Date.from(now))
+					.expirationTime(Date.from(now.plusSeconds(3600)))
+					.build());
 		try {
 			token.sign(new RSASSASigner(this.key));
 		}
 		catch (JOSEException ex) {
 			throw new IOException(ex);
 		}
-		respond(exchange, Map.of("access_token", "token-of-" + code[0], "token_type", "Bearer", "expires_in", 3600, "refresh_token", "refresh", "id_token", token.serialize()));
+		respond(exchange, Map.of("access_token", "token-of-" + code[0], "token_type", "Bearer", "expires_in", 3600,
+				"refresh_token", "refresh", "id_token", token.serialize()));
 	}
 
 	private static void respond(HttpExchange exchange, Object json) throws IOException {

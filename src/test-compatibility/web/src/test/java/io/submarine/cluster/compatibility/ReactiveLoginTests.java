@@ -9,6 +9,7 @@ import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.tomcat.autoconfigure.reactive.TomcatReactiveWebServerAutoConfiguration;
 import org.springframework.context.annotation.Bean;
+import org.springframework.http.client.ReactorResourceFactory;
 import org.springframework.security.config.web.server.ServerHttpSecurity;
 import org.springframework.security.core.userdetails.ReactiveUserDetailsService;
 import org.springframework.security.web.server.SecurityWebFilterChain;
@@ -39,9 +40,22 @@ class ReactiveLoginTests extends AbstractLoginTests {
 
 		@Bean
 		SecurityWebFilterChain security(ServerHttpSecurity http) {
-			http.sessionManagement((sessions) -> sessions.concurrentSessions((concurrent) -> concurrent.maximumSessions(SessionLimit.of(1))));
+			http.sessionManagement((sessions) -> sessions
+				.concurrentSessions((concurrent) -> concurrent.maximumSessions(SessionLimit.of(1))));
 			http.logout((logout) -> logout.logoutHandler(new WebSessionServerLogoutHandler()));
-			return http.authorizeExchange((exchanges) -> exchanges.anyExchange().authenticated()).formLogin(withDefaults()).oauth2Login(withDefaults()).build();
+			return http.authorizeExchange((exchanges) -> exchanges.anyExchange().authenticated())
+				.formLogin(withDefaults())
+				.oauth2Login(withDefaults())
+				.build();
+		}
+
+		/** Prevents a stopping instance from closing the event loops of the others. */
+		@Bean
+		ReactorResourceFactory resources() {
+			ReactorResourceFactory resources = new ReactorResourceFactory();
+			resources.setUseGlobalResources(false);
+			resources.setShutdownQuietPeriod(Duration.ZERO);
+			return resources;
 		}
 
 		@Bean

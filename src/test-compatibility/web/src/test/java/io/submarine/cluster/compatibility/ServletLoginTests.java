@@ -37,7 +37,10 @@ class ServletLoginTests extends AbstractLoginTests {
 		@Bean
 		SecurityFilterChain security(HttpSecurity http) {
 			http.sessionManagement((sessions) -> sessions.maximumSessions(1));
-			return http.authorizeHttpRequests((requests) -> requests.anyRequest().authenticated()).formLogin(withDefaults()).oauth2Login(withDefaults()).build();
+			return http.authorizeHttpRequests((requests) -> requests.anyRequest().authenticated())
+				.formLogin(withDefaults())
+				.oauth2Login(withDefaults())
+				.build();
 		}
 
 		@Bean

@@ -39,48 +39,66 @@ class SessionConfigurationTests {
 
 	@Test
 	void timeoutAndIdGeneratorAreUsed() {
-		servlet().withPropertyValues("spring.session.timeout=2h").withBean(SessionIdGenerator.class, () -> () -> "custom").withBean(UserSessions.class).run((context) -> {
-			ClusterSessionRepository sessions = context.getBean(ClusterSessionRepository.class);
-			Session session = sessions.createSession();
-			session.setAttribute(FindByIndexNameSessionRepository.PRINCIPAL_NAME_INDEX_NAME, "alice");
-			sessions.save(session);
-			assertThat(sessions.findById("custom").getMaxInactiveInterval()).hasHours(2);
-			assertThatIllegalStateException().isThrownBy(() -> sessions.save(sessions.createSession())).withMessageContaining("ID is in use");
-			context.getBean(UserSessions.class).logOutEverywhere("alice");
-			assertThat(sessions.findById("custom")).isNull();
-		});
+		servlet().withPropertyValues("spring.session.timeout=2h")
+			.withBean(SessionIdGenerator.class, () -> () -> "custom")
+			.withBean(UserSessions.class)
+			.run((context) -> {
+				ClusterSessionRepository sessions = context.getBean(ClusterSessionRepository.class);
+				Session session = sessions.createSession();
+				session.setAttribute(FindByIndexNameSessionRepository.PRINCIPAL_NAME_INDEX_NAME, "alice");
+				sessions.save(session);
+				assertThat(sessions.findById("custom").getMaxInactiveInterval()).hasHours(2);
+				assertThatIllegalStateException().isThrownBy(() -> sessions.save(sessions.createSession()))
+					.withMessageContaining("ID is in use");
+				context.getBean(UserSessions.class).logOutEverywhere("alice");
+				assertThat(sessions.findById("custom")).isNull();
+			});
 	}
 
 	@Test
 	void bridgeBacksOffIfDisabledOrReplaced() {
-		for (WebApplicationContextRunner runner : List.of(servlet().withPropertyValues("submarine.cluster.sessions.enabled=false"),
+		for (WebApplicationContextRunner runner : List.of(
+				servlet().withPropertyValues("submarine.cluster.sessions.enabled=false"),
 				servlet().withBean(MapSessionRepository.class, () -> new MapSessionRepository(new HashMap<>())))) {
-			runner.run((context) -> assertThat(context).doesNotHaveBean(ClusterSessionRepository.class).doesNotHaveBean(SessionRepositoryFilter.class)
-				.doesNotHaveBean(SessionRegistry.class).hasSingleBean(AuthenticatedPrincipalOAuth2AuthorizedClientRepository.class));
+			runner.run((context) -> assertThat(context).doesNotHaveBean(ClusterSessionRepository.class)
+				.doesNotHaveBean(SessionRepositoryFilter.class)
+				.doesNotHaveBean(SessionRegistry.class)
+				.hasSingleBean(AuthenticatedPrincipalOAuth2AuthorizedClientRepository.class));
 		}
 	}
 
 	@Test
 	void bridgeBacksOffForAWebSessionManager() {
-		new ReactiveWebApplicationContextRunner().withUserConfiguration(Application.class).withPropertyValues("submarine.cluster.data-dir=" + this.directory)
-			.withBean("webSessionManager", DefaultWebSessionManager.class).run((context) -> assertThat(context).doesNotHaveBean(ReactiveClusterSessionRepository.class));
+		new ReactiveWebApplicationContextRunner().withUserConfiguration(Application.class)
+			.withPropertyValues("submarine.cluster.data-dir=" + this.directory)
+			.withBean("webSessionManager", DefaultWebSessionManager.class)
+			.run((context) -> assertThat(context).doesNotHaveBean(ReactiveClusterSessionRepository.class));
 	}
 
 	@Test
 	void securityBeansOfTheApplicationTakePrecedence() {
-		servlet().withBean(SessionRegistry.class, SessionRegistryImpl::new).withBean(OAuth2AuthorizedClientService.class, () -> new InMemoryOAuth2AuthorizedClientService((id) -> null))
-			.run((context) -> assertThat(context).hasSingleBean(ClusterSessionRepository.class).hasSingleBean(SessionRegistry.class).hasSingleBean(AuthenticatedPrincipalOAuth2AuthorizedClientRepository.class));
+		servlet().withBean(SessionRegistry.class, SessionRegistryImpl::new)
+			.withBean(OAuth2AuthorizedClientService.class,
+					() -> new InMemoryOAuth2AuthorizedClientService((id) -> null))
+			.run((context) -> assertThat(context).hasSingleBean(ClusterSessionRepository.class)
+				.hasSingleBean(SessionRegistry.class)
+				.hasSingleBean(AuthenticatedPrincipalOAuth2AuthorizedClientRepository.class));
 	}
 
 	@Test
 	void useOfTheInMemoryClientServiceIsReported(CapturedOutput output) {
-		servlet().withBean("calendar", ServiceUser.class).run((context) -> assertThat(output).contains("The beans [calendar] use the in-memory OAuth2AuthorizedClientService"));
+		servlet().withBean("calendar", ServiceUser.class)
+			.run((context) -> assertThat(output)
+				.contains("The beans [calendar] use the in-memory OAuth2AuthorizedClientService"));
 	}
 
 	private WebApplicationContextRunner servlet() {
-		// Without an embedded server, Spring Boot configures the sessions as for a WAR file.
-		return new WebApplicationContextRunner().withUserConfiguration(Application.class).withPropertyValues("submarine.cluster.data-dir=" + this.directory,
-				"submarine.cluster.operation-timeout=30s", "spring.security.oauth2.client.registration.github.client-id=shop");
+		// Without an embedded server, Spring Boot configures the sessions as for a WAR
+		// file.
+		return new WebApplicationContextRunner().withUserConfiguration(Application.class)
+			.withPropertyValues("submarine.cluster.data-dir=" + this.directory,
+					"submarine.cluster.operation-timeout=30s",
+					"spring.security.oauth2.client.registration.github.client-id=shop");
 	}
 
 	record ServiceUser(OAuth2AuthorizedClientService service) {

@@ -36,7 +36,8 @@ final class ChatProxy implements AutoCloseable {
 	private void accept() {
 		try (Socket browser = this.listener.accept()) {
 			this.threads.execute(this::accept);
-			// Browsers open spare connections, so choose the instance when a request arrives.
+			// Browsers open spare connections, so choose the instance when a request
+			// arrives.
 			byte[] first = browser.getInputStream().readNBytes(1);
 			try (Socket instance = connect()) {
 				instance.getOutputStream().write(first);

@@ -64,7 +64,11 @@ class ChatTests {
 				chat(alice, bob, "Instance " + i + " is restarting");
 				start(i);
 			}
-			String leader = LEADER.matcher(Files.readString(this.logs.get(0))).results().reduce((earlier, later) -> later).orElseThrow().group(1);
+			String leader = LEADER.matcher(Files.readString(this.logs.get(0)))
+				.results()
+				.reduce((earlier, later) -> later)
+				.orElseThrow()
+				.group(1);
 			this.processes.get(this.addresses.indexOf(leader)).destroyForcibly().waitFor();
 			bob.driver().navigate().refresh();
 			chat(alice, bob, "The leader has crashed");
@@ -78,8 +82,11 @@ class ChatTests {
 			deliver(bob, alice, "I can still write");
 			assertThat(bob.text("#messages")).doesNotContain("too fast");
 
-			// A logout in another tab closes the socket, and the page returns to the login.
-			new Window(chromium, "alice", "http://127.0.0.1:" + proxy.port() + "/logout").driver().findElement(By.tagName("button")).click();
+			// A logout in another tab closes the socket, and the page returns to the
+			// login.
+			new Window(chromium, "alice", "http://127.0.0.1:" + proxy.port() + "/logout").driver()
+				.findElement(By.tagName("button"))
+				.click();
 			await().until(() -> alice.driver().getCurrentUrl().contains("/login"));
 		}
 	}
@@ -101,21 +108,34 @@ class ChatTests {
 	private void start(int... instances) throws IOException {
 		for (int i : instances) {
 			this.logs.put(i, Path.of("target", "chat-" + ++this.starts + ".log"));
-			this.processes.put(i, new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-Xmx256m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-jar", JAR.toString(),
-					"--server.port=" + this.ports.get(i), "--chat.limit-period=1d",
-					// Each request needs a new connection, and thus reaches the next instance.
-					"--server.tomcat.max-keep-alive-requests=1", "--submarine.server.addr=" + String.join(",", this.addresses),
-					"--submarine.cluster.self=" + this.addresses.get(i), "--submarine.cluster.data-dir=" + this.directory.resolve("server" + i))
-				.redirectErrorStream(true).redirectOutput(this.logs.get(i).toFile()).start());
+			this.processes.put(i,
+					new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-Xmx256m",
+							"-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-jar", JAR.toString(),
+							"--server.port=" + this.ports.get(i), "--chat.limit-period=1d",
+							// Each request needs a new connection, and thus reaches the
+							// next instance.
+							"--server.tomcat.max-keep-alive-requests=1",
+							"--submarine.server.addr=" + String.join(",", this.addresses),
+							"--submarine.cluster.self=" + this.addresses.get(i),
+							"--submarine.cluster.data-dir=" + this.directory.resolve("server" + i))
+						.redirectErrorStream(true)
+						.redirectOutput(this.logs.get(i).toFile())
+						.start());
 		}
 		for (int i : instances) {
-			await().atMost(Duration.ofMinutes(2)).failFast("See " + this.logs.get(i), () -> !this.processes.get(i).isAlive())
-				.untilAsserted(() -> assertThat(Files.readString(this.logs.get(i))).contains("Started ChatApplication", "is AVAILABLE"));
+			await().atMost(Duration.ofMinutes(2))
+				.failFast("See " + this.logs.get(i), () -> !this.processes.get(i).isAlive())
+				.untilAsserted(() -> assertThat(Files.readString(this.logs.get(i))).contains("Started ChatApplication",
+						"is AVAILABLE"));
 		}
 	}
 
 	private static ConditionFactory await() {
-		return Awaitility.await().atMost(Duration.ofSeconds(40)).pollDelay(Duration.ZERO).pollInSameThread().ignoreExceptions();
+		return Awaitility.await()
+			.atMost(Duration.ofSeconds(40))
+			.pollDelay(Duration.ZERO)
+			.pollInSameThread()
+			.ignoreExceptions();
 	}
 
 	private static final class Window {
