@@ -325,6 +325,8 @@
 									<excludes>
 										<!-- Boot manages it lower than gRPC asks for, and Boot's is what applications get. -->
 										<exclude>com.google.code.gson:gson</exclude>
+										<!-- Spring Boot also manages an older version than Spring Session declares. -->
+										<exclude>commons-logging:commons-logging</exclude>
 									</excludes>
 								</requireUpperBoundDeps>
 								<bannedDependencies>
