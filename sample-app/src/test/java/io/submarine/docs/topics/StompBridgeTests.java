@@ -20,6 +20,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 import org.springframework.core.env.Environment;
+import org.springframework.core.task.SyncTaskExecutor;
 import org.springframework.messaging.Message;
 import org.springframework.messaging.handler.annotation.Header;
 import org.springframework.messaging.handler.annotation.MessageMapping;
@@ -144,8 +145,8 @@ class StompBridgeTests {
 	void messageThatSpringSecurityRejectsIsNotForwarded() throws InterruptedException {
 		this.anonymous.send("/topic/chat");
 		assertThat(this.anonymous.socket.next()).startsWith("ERROR");
-this.tabs.remove(this.anonymous);
-assertReceivedOnlyBy();
+		this.tabs.remove(this.anonymous);
+		assertReceivedOnlyBy();
 	}
 
 	@Test
@@ -222,24 +223,24 @@ assertReceivedOnlyBy();
 	@Import({ BrokerConfiguration.class, Chat.class })
 	static class Application implements WebSocketMessageBrokerConfigurer {
 
-private final boolean ordered;
+		private final boolean ordered;
 
-Application(Environment environment) {
-this.ordered = environment.containsProperty("ordered");
-}
+		Application(Environment environment) {
+			this.ordered = environment.containsProperty("ordered");
+		}
 
-/** Ensures that a subscription is registered before the next frame is handled. */
-@Override
-public void configureClientInboundChannel(ChannelRegistration registration) {
-if (!this.ordered) {
-registration.executor(Runnable::run);
-}
-}
+		/** Ensures that a subscription is registered before the next frame is handled. */
+		@Override
+		public void configureClientInboundChannel(ChannelRegistration registration) {
+			if (!this.ordered) {
+				registration.executor(new SyncTaskExecutor());
+			}
+		}
 
 		@Override
 		public void registerStompEndpoints(StompEndpointRegistry registry) {
 			// With this option, Spring itself reaches only one of a user's local tabs.
-registry.setPreserveReceiveOrder(this.ordered);
+			registry.setPreserveReceiveOrder(this.ordered);
 		}
 
 		@Override

@@ -118,10 +118,10 @@ record ClusterProperties(@DefaultValue("true") boolean enabled, @DefaultValue("a
 		@Nullable Duration stallTimeout, @DefaultValue("3s") Duration heartbeatInterval,
 		@DefaultValue("9s") Duration heartbeatTimeout, @DefaultValue List<String> caches, @DefaultValue Member member,
 		@DefaultValue Discovery discovery, @DefaultValue Feed feed, @DefaultValue Server server,
-		@DefaultValue Events events, @DefaultValue Topics topics, @DefaultValue Stomp stomp, @DefaultValue Jobs jobs, @DefaultValue Client client,
-		@DefaultValue Metadata metadata, @DefaultValue RetryQueue retryQueue, @DefaultValue Web web,
-		@DefaultValue Sessions sessions, @DefaultValue RateLimits rateLimits, @DefaultValue LocalState localState,
-		@DefaultValue Security security) {
+		@DefaultValue Events events, @DefaultValue Topics topics, @DefaultValue Stomp stomp, @DefaultValue Jobs jobs,
+		@DefaultValue Client client, @DefaultValue Metadata metadata, @DefaultValue RetryQueue retryQueue,
+		@DefaultValue Web web, @DefaultValue Sessions sessions, @DefaultValue RateLimits rateLimits,
+		@DefaultValue LocalState localState, @DefaultValue Security security) {
 
 	static final String PREFIX = "submarine.cluster";
 

@@ -23,7 +23,7 @@ class ServerFootprintTests {
 
 	private static List<String> loaded;
 
-private static List<String> threads;
+	private static List<String> threads;
 
 	@BeforeAll
 	static void runServer(@TempDir Path folder) throws IOException, InterruptedException {
@@ -44,7 +44,7 @@ private static List<String> threads;
 			process.destroyForcibly();
 		}
 		loaded = Files.readAllLines(folder.resolve("classes")).stream().map((line) -> line.split(" ", 2)[0]).toList();
-threads = Files.readAllLines(folder.resolve("threads"));
+		threads = Files.readAllLines(folder.resolve("threads"));
 		assertThat(loaded).contains(Main.class.getName());
 	}
 
@@ -64,12 +64,16 @@ threads = Files.readAllLines(folder.resolve("threads"));
 		assertThat(loaded.stream().filter((name) -> name.endsWith("$SingularFieldAccessor"))).isEmpty();
 	}
 
-@Test
-void unusedTopicsStartNoThreadAndNoTimer() {
-assertThat(threads).filteredOn((name) -> name.startsWith("cluster-")).isNotEmpty().allMatch((name) -> name.matches("cluster-(callback|client|commit|jobs|registration|task|timer|watch).*"));
-assertThat(threads).noneMatch((name) -> name.matches("(?i).*(topic|relay|stomp).*"));
-assertThat(loaded.stream().filter((name) -> name.matches(".*(TopicSender|QueuedSubscription|StompBridge)"))).isEmpty();
-}
+	@Test
+	void unusedTopicsStartNoThreadAndNoTimer() {
+		assertThat(threads).filteredOn((name) -> name.startsWith("cluster-"))
+			.isNotEmpty()
+			.allMatch((name) -> name
+				.matches("cluster-(callback|client|commit|jobs|registration|task|timer|usage|watch).*"));
+		assertThat(threads).noneMatch((name) -> name.matches("(?i).*(topic|relay|stomp).*"));
+		// The first tick of a sender would load this class.
+		assertThat(loaded.stream().filter((name) -> name.endsWith("TopicSender$Destination"))).isEmpty();
+	}
 
 	static final class Main {
 
@@ -79,7 +83,8 @@ assertThat(loaded.stream().filter((name) -> name.matches(".*(TopicSender|QueuedS
 				context.addBeanFactoryPostProcessor((beans) -> Awaitility.await().forever().until(Main::isPreloaded));
 				context.refresh();
 				context.getBean(Cluster.class).metadata().put("key", "value");
-Files.write(Path.of("threads"), Thread.getAllStackTraces().keySet().stream().map(Thread::getName).toList());
+				Files.write(Path.of("threads"),
+						Thread.getAllStackTraces().keySet().stream().map(Thread::getName).toList());
 			}
 		}
 

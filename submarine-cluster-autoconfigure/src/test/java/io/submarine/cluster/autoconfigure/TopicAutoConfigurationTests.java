@@ -1,5 +1,8 @@
 package io.submarine.cluster.autoconfigure;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -28,11 +31,12 @@ class TopicAutoConfigurationTests {
 	final Instances instances = new Instances();
 
 	@Test
-	void messageReachesAllInstancesAndIsCounted() {
+	void messageReachesAllInstancesAndIsCounted() throws IOException {
 		ClusterNode server = this.instances.start().getBean(ClusterNode.class);
 		ClusterTopics client = this.instances.start().getBean(ClusterTopics.class);
 		SimpleMeterRegistry meters = new SimpleMeterRegistry();
 		new ClusterMetrics(List.of(ClusterParts.of(server, List.of(server))), null).bindTo(meters);
+		assertThat(topicMeters(meters)).isEmpty();
 		List<Price> received = new CopyOnWriteArrayList<>();
 		server.topics().subscribe("prices", Price.class, received::add);
 		client.subscribe("prices", Price.class, received::add);
@@ -42,6 +46,15 @@ class TopicAutoConfigurationTests {
 		assertThat(meters.get("submarine.cluster.topics.published").functionCounter().count()).isEqualTo(2);
 		assertThat(meters.get("submarine.cluster.topics.delivered").functionCounter().count()).isOne();
 		assertThat(meters.get("submarine.cluster.topics.subscriptions").gauge().value()).isOne();
+		assertThat(Files.readString(Path.of("../docs/metrics.md"))).contains(topicMeters(meters));
+	}
+
+	private static List<String> topicMeters(SimpleMeterRegistry meters) {
+		return meters.getMeters()
+			.stream()
+			.map((meter) -> meter.getId().getName())
+			.filter((name) -> name.contains(".topics."))
+			.toList();
 	}
 
 	@Test

@@ -81,7 +81,7 @@ public final class ClusterMetrics implements MeterBinder {
 			bindRetryQueue(cluster, meters);
 			Topics topics = parts.topics();
 			if (topics != null) {
-				bindTopics(topics, meters);
+				topics.whenUsed(() -> bindTopics(topics, meters));
 			}
 			TicketLocks locks = parts.locks();
 			if (locks != null) {

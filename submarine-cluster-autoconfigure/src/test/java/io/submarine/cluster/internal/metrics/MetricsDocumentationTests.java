@@ -32,7 +32,6 @@ import io.submarine.cluster.internal.lock.TicketLocks;
 import io.submarine.cluster.internal.node.ClusterParts;
 import io.submarine.cluster.internal.stats.MonitoredServer;
 import io.submarine.cluster.internal.stats.ServerStats;
-import io.submarine.cluster.internal.topic.Topics;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -118,8 +117,7 @@ class MetricsDocumentationTests {
 		given(this.server.stats()).willReturn(ServerStats.NONE);
 		given(this.server.address()).willReturn(new ServerAddress("a", 1));
 		given(this.server.view()).willReturn(view);
-		new ClusterMetrics(List
-			.of(new ClusterParts(this.cluster, server.orElse(null), null, locks, jobs, null, mock(Topics.class))), null)
+		new ClusterMetrics(List.of(new ClusterParts(this.cluster, server.orElse(null), null, locks, jobs)), null)
 			.bindTo(this.registry);
 	}
 

@@ -107,14 +107,6 @@ final class Router implements StatusRequests.Listener {
 		return this.servers.readServer();
 	}
 
-/**
- * Returns the server to listen to for topic messages. A local server that has started without a quorum cannot become the read server, but it can relay messages.
- */
-@Nullable ServerRoute relay() {
-ServerRoute server = readServer();
-return (server == null && dataSet() == 0) ? this.routes.local() : server;
-}
-
 	@Nullable ServerRoute leader() {
 		return this.leaders.leader();
 	}

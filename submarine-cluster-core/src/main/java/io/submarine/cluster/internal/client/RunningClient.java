@@ -138,7 +138,7 @@ final class RunningClient implements Router.Listener, TopicTransport {
 	@Override
 	public Set<TopicTransport.Server> servers(List<String> reported) {
 		Set<TopicTransport.Server> servers = new LinkedHashSet<>();
-ServerRoute local = this.routes.local();
+		ServerRoute local = this.routes.local();
 		// Even a server of another cluster would accept a request without a data set ID.
 		if (this.router.dataSet() != 0) {
 			this.routes.add(reported.stream().map(ServerAddress::parse).toList());
@@ -146,9 +146,9 @@ ServerRoute local = this.routes.local();
 			(this.dnsDiscovery ? this.routes.peers() : this.routes.servers())
 				.forEach((server) -> servers.add(this.routes.to(server)));
 		}
-else if (local != null) {
-servers.add(local);
-}
+		else if (local != null) {
+			servers.add(local);
+		}
 		return servers;
 	}
 

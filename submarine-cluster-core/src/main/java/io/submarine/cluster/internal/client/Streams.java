@@ -20,9 +20,9 @@ import io.submarine.cluster.internal.protocol.TopicBatch;
 import io.submarine.cluster.internal.protocol.TopicListenRequest;
 
 /**
- * Manages the client's change feed, topic and scan streams. Streams run on the current read
- * server and follow it when the client switches servers. This ensures that a local read
- * sees the changes that a change feed has already delivered.
+ * Manages the client's change feed, topic and scan streams. Streams run on the current
+ * read server and follow it when the client switches servers. This ensures that a local
+ * read sees the changes that a change feed has already delivered.
  */
 final class Streams {
 
@@ -89,7 +89,7 @@ final class Streams {
 	 * the stream waits until {@link #serverFound} is called.
 	 */
 	private void resume(ResumedStream<?> stream) {
-		ServerRoute server = (stream instanceof Listen) ? this.router.relay() : this.router.readServer();
+		ServerRoute server = this.router.readServer();
 		if (server == null) {
 			return;
 		}

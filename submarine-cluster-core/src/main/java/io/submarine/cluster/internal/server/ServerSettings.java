@@ -59,9 +59,9 @@ import org.jspecify.annotations.Nullable;
 public record ServerSettings(String cluster, ServerAddress self, List<ServerAddress> peers, Path dataDirectory,
 		ServerAddress bind, Duration electionTimeout, Duration stallTimeout, Duration quorumLossAfter,
 		Duration recoveryDelay, boolean localReadsWithoutQuorum, Duration reportInterval, int formatLevel,
-		@Nullable Limits limits, long storeShare, long finalBackupMaxSessionBytes, long topicBufferBytes, SnapshotPolicy.Triggers snapshots,
-		GroupCommit.Limits writes, long minFreeDisk, @Nullable Path restoreFrom, @Nullable InstanceSettings instance,
-		Consumer<NodeOptions> nodeOptions) {
+		@Nullable Limits limits, long storeShare, long finalBackupMaxSessionBytes, long topicBufferBytes,
+		SnapshotPolicy.Triggers snapshots, GroupCommit.Limits writes, long minFreeDisk, @Nullable Path restoreFrom,
+		@Nullable InstanceSettings instance, Consumer<NodeOptions> nodeOptions) {
 
 	/**
 	 * The ratio between the maximum heap size and the default size limit of the key-value
@@ -366,8 +366,8 @@ public record ServerSettings(String cluster, ServerAddress self, List<ServerAddr
 							: Duration.ofMillis(Math.max(5000, 7 * this.electionTimeout.toMillis())),
 					(this.quorumLossAfter != null) ? this.quorumLossAfter : this.electionTimeout.multipliedBy(4),
 					this.recoveryDelay, this.localReadsWithoutQuorum, this.reportInterval, this.formatLevel,
-					this.limits, this.storeShare, this.finalBackupMaxSessionBytes, this.topicBufferBytes, this.snapshots, this.writes,
-					this.minFreeDisk, this.restoreFrom, this.instance, this.nodeOptions);
+					this.limits, this.storeShare, this.finalBackupMaxSessionBytes, this.topicBufferBytes,
+					this.snapshots, this.writes, this.minFreeDisk, this.restoreFrom, this.instance, this.nodeOptions);
 		}
 
 	}

@@ -3,6 +3,7 @@ package io.submarine.cluster.internal.topic;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -59,6 +60,8 @@ public final class Topics implements ClusterTopics, TopicTransport.Observer {
 	private final TopicReceiver receiver;
 
 	private final CallSiteWarning reactiveWarning = new CallSiteWarning(ClusterTopics.class);
+
+	private final CompletableFuture<@Nullable Void> firstUse = new CompletableFuture<>();
 
 	private final LongAdder delivered = new LongAdder();
 
@@ -199,6 +202,7 @@ public final class Topics implements ClusterTopics, TopicTransport.Observer {
 		if (current != null) {
 			current.send();
 		}
+		this.firstUse.complete(null);
 	}
 
 	@Override
@@ -227,6 +231,7 @@ public final class Topics implements ClusterTopics, TopicTransport.Observer {
 		synchronized (this.log) {
 			activate();
 		}
+		this.firstUse.complete(null);
 		return () -> {
 			subscription.close();
 			this.receiver.remove(subscription);
@@ -304,6 +309,14 @@ public final class Topics implements ClusterTopics, TopicTransport.Observer {
 
 	private long now() {
 		return this.scheduler.clock().nanoTime();
+	}
+
+	/** Runs a task once this instance has published or subscribed. */
+	public void whenUsed(Runnable task) {
+		var unused = this.firstUse.thenRun(task).exceptionally((failure) -> {
+			logger.warn("Failed to set up the monitoring of topics. Messages are still delivered.", failure);
+			return null;
+		});
 	}
 
 	public long published() {

@@ -80,12 +80,11 @@ class TopicServersTests {
 	void serverThatRestartsWithoutAQuorumRelaysMessages() {
 		this.cluster.bootstrap("abc");
 		Topics client = client("abc");
-this.clients.get(client).write("put", TestClient.put("key", "v"), Duration.ofSeconds(30)).join();
+		this.clients.get(client).write("put", TestClient.put("key", "v"), Duration.ofSeconds(30)).join();
 		this.cluster.stop("abc");
 		this.cluster.start("c", "abc");
 		Topics server = connect("abc", this.cluster.server('c').local(), null);
-ChangingCluster.eventually().until(() -> this.clients.get(server).localServer() == null);
-NumberListener local = new NumberListener().subscribe(server, "up");
+		NumberListener local = new NumberListener().subscribe(server, "up");
 		NumberListener remote = new NumberListener().subscribe(client, "down");
 		client.publish("up", 1);
 		server.publish("down", 1);
