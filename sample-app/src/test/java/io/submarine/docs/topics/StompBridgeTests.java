@@ -20,6 +20,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 import org.springframework.core.env.Environment;
+import org.springframework.core.task.SyncTaskExecutor;
 import org.springframework.messaging.Message;
 import org.springframework.messaging.handler.annotation.Header;
 import org.springframework.messaging.handler.annotation.MessageMapping;
@@ -232,7 +233,7 @@ class StompBridgeTests {
 		@Override
 		public void configureClientInboundChannel(ChannelRegistration registration) {
 			if (!this.ordered) {
-				registration.executor(Runnable::run);
+				registration.executor(new SyncTaskExecutor());
 			}
 		}
 

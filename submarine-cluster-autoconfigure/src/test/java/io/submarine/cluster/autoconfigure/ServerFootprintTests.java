@@ -68,10 +68,11 @@ class ServerFootprintTests {
 	void unusedTopicsStartNoThreadAndNoTimer() {
 		assertThat(threads).filteredOn((name) -> name.startsWith("cluster-"))
 			.isNotEmpty()
-			.allMatch((name) -> name.matches("cluster-(callback|client|commit|jobs|registration|task|timer|watch).*"));
+			.allMatch((name) -> name
+				.matches("cluster-(callback|client|commit|jobs|registration|task|timer|usage|watch).*"));
 		assertThat(threads).noneMatch((name) -> name.matches("(?i).*(topic|relay|stomp).*"));
-		assertThat(loaded.stream().filter((name) -> name.matches(".*(TopicSender|QueuedSubscription|StompBridge)")))
-			.isEmpty();
+		// The first tick of a sender would load this class.
+		assertThat(loaded.stream().filter((name) -> name.endsWith("TopicSender$Destination"))).isEmpty();
 	}
 
 	static final class Main {

@@ -89,7 +89,7 @@ final class Streams {
 	 * the stream waits until {@link #serverFound} is called.
 	 */
 	private void resume(ResumedStream<?> stream) {
-		ServerRoute server = (stream instanceof Listen) ? this.router.relay() : this.router.readServer();
+		ServerRoute server = this.router.readServer();
 		if (server == null) {
 			return;
 		}

@@ -84,7 +84,6 @@ class TopicServersTests {
 		this.cluster.stop("abc");
 		this.cluster.start("c", "abc");
 		Topics server = connect("abc", this.cluster.server('c').local(), null);
-		ChangingCluster.eventually().until(() -> this.clients.get(server).localServer() == null);
 		NumberListener local = new NumberListener().subscribe(server, "up");
 		NumberListener remote = new NumberListener().subscribe(client, "down");
 		client.publish("up", 1);
