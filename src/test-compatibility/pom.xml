@@ -17,8 +17,11 @@
 	<modules>
 		<module>spring-boot</module>
 		<module>libraries</module>
+		<module>local-state</module>
+		<module>rate-limits</module>
 		<module>database</module>
 		<module>console</module>
+		<module>web</module>
 	</modules>
 
 	<properties>

@@ -8,6 +8,7 @@ import io.submarine.cluster.internal.job.Jobs;
 import io.submarine.cluster.internal.lock.TicketLocks;
 import io.submarine.cluster.internal.stats.DatabaseView;
 import io.submarine.cluster.internal.stats.MonitoredServer;
+import io.submarine.cluster.internal.topic.Topics;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,17 +18,17 @@ import org.jspecify.annotations.Nullable;
  * is a client, and the database is {@code null} unless database mode is used.
  */
 public record ClusterParts(Cluster cluster, @Nullable MonitoredServer server, @Nullable FeedClusterDirectory directory,
-		@Nullable TicketLocks locks, @Nullable Jobs jobs, @Nullable String application, @Nullable Supplier<DatabaseView> database) {
+		@Nullable TicketLocks locks, @Nullable Jobs jobs, @Nullable String application, @Nullable Supplier<DatabaseView> database, @Nullable Topics topics) {
 
 	public ClusterParts(Cluster cluster, @Nullable MonitoredServer server, @Nullable FeedClusterDirectory directory,
 			@Nullable TicketLocks locks, @Nullable Jobs jobs) {
-		this(cluster, server, directory, locks, jobs, null, null);
+		this(cluster, server, directory, locks, jobs, null, null, null);
 	}
 
 	public static ClusterParts of(Cluster cluster, Iterable<ClusterNode> nodes) {
 		return ClusterNode.find(nodes, cluster)
 			.map((node) -> new ClusterParts(cluster, node.raftServer(), node.members(), node.locks(), node.localJobs(),
-					node.applicationName(), node.databaseView()))
+					node.applicationName(), node.databaseView(), node.topics()))
 			.orElseGet(() -> new ClusterParts(cluster, null, null, null, null));
 	}
 

@@ -33,6 +33,7 @@ import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.concurrent.Clock;
 import io.submarine.cluster.internal.concurrent.DaemonThreads;
 import io.submarine.cluster.internal.concurrent.Loop;
+import io.submarine.cluster.internal.concurrent.Scheduler;
 import io.submarine.cluster.internal.concurrent.Ticker;
 import io.submarine.cluster.internal.database.DatabaseDriver;
 import io.submarine.cluster.internal.database.RegistryPoller;
@@ -51,6 +52,7 @@ import io.submarine.cluster.internal.server.raft.RaftSettings;
 import io.submarine.cluster.internal.server.raft.Replicators;
 import io.submarine.cluster.internal.server.read.Replica;
 import io.submarine.cluster.internal.server.read.StateReader;
+import io.submarine.cluster.internal.server.read.TopicRelay;
 import io.submarine.cluster.internal.server.storage.DataDirectory;
 import io.submarine.cluster.internal.server.storage.DiskMonitor;
 import io.submarine.cluster.internal.server.storage.EnvironmentFile;
@@ -164,6 +166,8 @@ final class ServerRuntime implements Supervisor.Server {
 
 	private final RuntimeStatusHost statusHost;
 
+	final TopicRelay relay;
+
 	final StatusTracker status;
 
 	final LogClock clock = new LogClock();
@@ -254,6 +258,7 @@ final class ServerRuntime implements Supervisor.Server {
 				- Math.toIntExact(settings.writes().maxBatchBytes());
 		this.liveness = new Liveness(this.address, settings.reportInterval(), new RuntimeLivenessHost(this));
 		open.push(this.liveness::close);
+		this.relay = new TopicRelay(settings.topicBufferBytes(), Scheduler.SYSTEM, this.threads.streams);
 		this.snapshots = new SnapshotPolicy(settings.snapshots(), this.snapshotFiles::bytes, this.directory::logBytes,
 				(done) -> snapshot(done, BATCH_CHECKS), this.threads.background, Clock.SYSTEM);
 		disk.watchLog(this.snapshots::isLogFull);
@@ -353,6 +358,7 @@ final class ServerRuntime implements Supervisor.Server {
 			this.threads.background.execute(this.directory::updateUsage);
 			this.threads.background.execute(this::storeLockTrust);
 			peers.check();
+			this.relay.expire();
 			compareState();
 			newcomers.check(SECOND_NANOS);
 			if (this.status.now().leading()) {
@@ -560,6 +566,9 @@ final class ServerRuntime implements Supervisor.Server {
 			this.ticker.timeoutExtension().recordDelay(this.raft.quorumDelayNanos());
 		}
 		this.transfer.check(nanoTime(), now.leading());
+		if (now.client()) {
+			this.relay.disconnect(ServerCalls.NO_RELAY);
+		}
 		boolean isStandby = now.client() && this.settings.instance() != null && !this.voters.hasVote();
 		boolean settled = (now.status() == ClusterStatus.AVAILABLE || isStandby) && now.leader() != null
 				&& this.reports.allHaveDiskSpace() && !(now.leading() && this.transfer.avoidsLeadership());
@@ -600,6 +609,7 @@ final class ServerRuntime implements Supervisor.Server {
 		close(() -> {
 			this.commits.close(RequestRefusals.unavailable(detail));
 			this.reader.close(RequestRefusals.unavailable(detail));
+			this.relay.close();
 			// Close the port before stopping the Raft node, which may hang while it
 			// continues to send heartbeats.
 			this.port.close();
@@ -621,6 +631,7 @@ final class ServerRuntime implements Supervisor.Server {
 			this.raft.announceStop();
 			this.status.stopping();
 			this.reader.close(RequestRefusals.unavailable("server %s is stopping".formatted(this.address)));
+			this.relay.close();
 			snapshotBeforeStop();
 		});
 		boolean hanging = this.failure.hasHappened() || this.watchdog.isDiskStalled();
