@@ -43,6 +43,16 @@
 			<artifactId>micrometer-registry-prometheus</artifactId>
 			<scope>runtime</scope>
 		</dependency>
+		<!-- For database mode. Unused unless spring.datasource.url is set. -->
+		<dependency>
+			<groupId>org.springframework.boot</groupId>
+			<artifactId>spring-boot-starter-jdbc</artifactId>
+		</dependency>
+		<dependency>
+			<groupId>org.postgresql</groupId>
+			<artifactId>postgresql</artifactId>
+			<scope>runtime</scope>
+		</dependency>
 
 		<dependency>
 			<groupId>io.submarine</groupId>
@@ -55,11 +65,6 @@
 			<scope>test</scope>
 		</dependency>
 		<!-- For the recipe with SQL. -->
-		<dependency>
-			<groupId>org.springframework</groupId>
-			<artifactId>spring-jdbc</artifactId>
-			<scope>test</scope>
-		</dependency>
 		<dependency>
 			<groupId>com.h2database</groupId>
 			<artifactId>h2</artifactId>
@@ -123,6 +128,8 @@
 					<ignoredNonTestScopedDependencies>
 						<dependency>com.alipay.sofa:jraft-core</dependency>
 						<dependency>io.submarine:submarine-cluster-autoconfigure</dependency>
+						<dependency>org.springframework:spring-jdbc</dependency>
+						<dependency>org.springframework:spring-tx</dependency>
 						<dependency>org.yaml:snakeyaml</dependency>
 					</ignoredNonTestScopedDependencies>
 				</configuration>

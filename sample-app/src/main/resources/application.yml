@@ -19,6 +19,10 @@ spring:
         use-last-modified: false
         cachecontrol:
           no-store: true
+  datasource:
+    hikari:
+      # Only the cluster uses the database, and it has separate connections.
+      minimum-idle: 0
   lifecycle:
     timeout-per-shutdown-phase: 10s
 
@@ -49,6 +53,10 @@ sample:
     check-interval: 1h
 
 management:
+  health:
+    db:
+      # In database mode, the cluster's health indicator reports database failures without waiting for a connection.
+      enabled: false
   endpoints:
     web:
       exposure:

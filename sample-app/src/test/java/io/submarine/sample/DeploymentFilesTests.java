@@ -12,6 +12,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.StreamSupport;
 
+import javax.sql.DataSource;
+
 import io.submarine.cluster.metadata.ClusterMetadataOperations;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -170,6 +172,35 @@ class DeploymentFilesTests {
 	}
 
 	@Test
+	void databaseDeploymentHasTheSameNamesAndNeedsOnlyADataSource() throws IOException {
+		List<Map<String, Object>> dns = documents("deployment.yml");
+		List<Map<String, Object>> documents = documents("deployment-database.yml");
+		assertThat(documents).hasSize(2).first().isEqualTo(dns.get(1));
+		Map<String, Object> deployment = documents.get(1);
+		assertThat(documents).allMatch((document) -> selects(document, deployment));
+		assertThat(at(deployment, "metadata")).isEqualTo(at(dns.get(3), "metadata"));
+		assertThat(at(template(deployment), "metadata")).isEqualTo(at(template(dns.get(3)), "metadata"));
+		for (String key : List.of("name", "image", "ports", "readinessProbe", "securityContext")) {
+			assertThat(container(deployment)).containsEntry(key, container(dns.get(3)).get(key));
+		}
+		assertThat(at(template(deployment), "spec")).doesNotContainKeys("volumes", "terminationGracePeriodSeconds");
+		assertThat(arguments(deployment)).filteredOn((argument) -> !argument.startsWith("--sample."))
+			.containsExactly("--submarine.server.addr=database:workbench");
+		assertThat(list(container(deployment), "env")).extracting((variable) -> {
+			Map<String, Object> secret = at(at(variable, "valueFrom"), "secretKeyRef");
+			return variable.get("name") + "=" + secret.get("name") + "/" + secret.get("key");
+		})
+			.containsExactly("SPRING_DATASOURCE_URL=workbench-database/url",
+					"SPRING_DATASOURCE_USERNAME=workbench-database/username",
+					"SPRING_DATASOURCE_PASSWORD=workbench-database/password");
+	}
+
+	@Test
+	void sampleHasNoDataSourceByDefault() {
+		assertThat(this.server.context().getBeanNamesForType(DataSource.class)).isEmpty();
+	}
+
+	@Test
 	void containersOfComposeShareANameButNoDiskAndMayReturn() throws IOException {
 		Map<String, Object> service = at(at(documents("compose.yaml").get(0), "services"), "workbench");
 		assertThat(service).containsEntry("image", container(documents("deployment.yml").get(3)).get("image"))
@@ -186,7 +217,7 @@ class DeploymentFilesTests {
 	void propertiesThatAreSetExist() throws IOException {
 		Set<String> existing = properties();
 		Set<String> set = new TreeSet<>();
-		for (String file : List.of("deployment.yml", "compose.yaml", "kubernetes.yml", "kubernetes-clients.yml",
+		for (String file : List.of("deployment.yml", "deployment-database.yml", "compose.yaml", "kubernetes.yml", "kubernetes-clients.yml",
 				"Dockerfile", "submarine-workbench.service")) {
 			PROPERTY.matcher(Files.readString(FILES.resolve(file)))
 				.results()

@@ -21,7 +21,6 @@ import org.springframework.boot.system.ApplicationHome;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.EnumerablePropertySource;
 import org.springframework.stereotype.Component;
-import org.springframework.util.StringUtils;
 
 /**
  * Builds the command line that launches an interpreter process. The program and the
@@ -38,7 +37,7 @@ class InterpreterCommand {
 	 * because every user of the machine can read command-line arguments.
 	 */
 	private static final List<String> SHARED = List.of("submarine.cluster.security.", "workbench.cluster.security.",
-			"submarine.cluster.environment", "workbench.cluster.environment", "sample.access.", "spring.ssl.");
+			"submarine.cluster.environment", "workbench.cluster.environment", "sample.access.", "spring.ssl.", "spring.datasource.");
 
 	/**
 	 * System properties that affect DNS resolution. They are passed on to the
@@ -86,15 +85,15 @@ class InterpreterCommand {
 	}
 
 	/**
-	 * Returns the server addresses to pass to the interpreter. With DNS discovery, this
-	 * is the configured {@code dns:} name instead of the current addresses, because the
+	 * Returns the server addresses to pass to the interpreter. With DNS discovery and in database mode, this
+	 * is the configured name instead of the current addresses, because the
 	 * set of servers changes over time.
 	 */
 	private String addresses(String property, Cluster cluster) {
 		List<String> configured = Binder.get(this.environment)
 			.bind(property, Bindable.listOf(String.class))
 			.orElseGet(List::of);
-		if (configured.size() == 1 && StringUtils.startsWithIgnoreCase(configured.get(0).strip(), "dns:")) {
+		if (configured.size() == 1 && configured.get(0).strip().matches("(?i)(dns|database):.*")) {
 			return configured.get(0);
 		}
 		return cluster.view().peers().stream().map(ServerAddress::toString).collect(Collectors.joining(","));

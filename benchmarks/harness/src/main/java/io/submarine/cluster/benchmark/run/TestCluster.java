@@ -200,7 +200,7 @@ final class TestCluster implements AutoCloseable {
 	}
 
 	/** The logs beside it stay. */
-	private static void removeData(Path data) {
+	static void removeData(Path data) {
 		if (Files.exists(data)) {
 			try (Stream<Path> files = Files.walk(data)) {
 				for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {

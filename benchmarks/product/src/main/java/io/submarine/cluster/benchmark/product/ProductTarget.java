@@ -27,7 +27,11 @@ final class ProductTarget implements Target {
 	private final Map<String, ClusterMetadataTemplate> watching = new ConcurrentHashMap<>();
 
 	ProductTarget(ClusterClient client) {
-		this.metadata = MetadataTemplates.of(client).async();
+		this(MetadataTemplates.of(client).async());
+	}
+
+	ProductTarget(AsyncClusterMetadataOperations metadata) {
+		this.metadata = metadata;
 	}
 
 	@Override

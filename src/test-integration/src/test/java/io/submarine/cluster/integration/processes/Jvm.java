@@ -126,7 +126,7 @@ public final class Jvm {
 	}
 
 	/**
-	 * Adds H2 and Spring's JDBC and transactions to a command. No other has them, because
+	 * Adds the JDBC drivers, HikariCP, and Spring's JDBC and transactions to a command. No other has them, because
 	 * the library configures itself differently if it finds transactions.
 	 */
 	static List<String> withDatabase(List<String> command) {
@@ -142,7 +142,7 @@ public final class Jvm {
 	}
 
 	private static boolean isForDatabase(String entry) {
-		return new File(entry).getName().matches("(h2|spring-jdbc|spring-tx)-.*[.]jar");
+		return new File(entry).getName().matches("(h2|postgresql|HikariCP|spring-jdbc|spring-tx)-.*[.]jar");
 	}
 
 	private static String classPath() {

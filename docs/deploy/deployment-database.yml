@@ -1,0 +1,81 @@
+# Runs a cluster as an ordinary Deployment in database mode. The instances find each other through the application's
+# database, which also stores backups. See docs/database.md in the Submarine Cluster project.
+#
+# The cluster needs only submarine.server.addr and a data source. It does not need a Service, a shared secret, a volume,
+# a probe or a longer grace period.
+#
+# To store the connection settings of your PostgreSQL database and start the cluster, run:
+#   kubectl create secret generic workbench-database --from-literal=url=jdbc:postgresql://HOST/DATABASE \
+#     --from-literal=username=USER --from-literal=password=PASSWORD
+#   kubectl apply -f deployment-database.yml
+apiVersion: v1
+kind: Service
+metadata:
+  # Only for HTTP requests to the application.
+  name: workbench-web
+spec:
+  selector: {web: workbench}
+  ports:
+    - {name: http, port: 80, targetPort: http}
+---
+apiVersion: apps/v1
+kind: Deployment
+metadata:
+  name: workbench
+spec:
+  # You can run any number of instances, including zero. With three or more, the crash of one instance does not affect
+  # the locks of the other instances.
+  replicas: 3
+  selector:
+    matchLabels: {app: workbench}
+  template:
+    metadata:
+      labels: {app: workbench, cluster: workbench, web: workbench}
+    spec:
+      # Optional. Spreads the pods of each release over different nodes, so that a node failure affects only one server.
+      topologySpreadConstraints:
+        - topologyKey: kubernetes.io/hostname
+          maxSkew: 1
+          whenUnsatisfiable: ScheduleAnyway
+          labelSelector:
+            matchLabels: {app: workbench}
+          matchLabelKeys: [pod-template-hash]
+      securityContext:
+        runAsNonRoot: true
+        fsGroup: 10001
+        seccompProfile: {type: RuntimeDefault}
+      containers:
+        - name: workbench
+          image: submarine-workbench
+          args:
+            # If developers also run the application against this database, set submarine.cluster.environment here, so
+            # that their instances cannot take over this cluster.
+            - --submarine.server.addr=database:workbench
+            # Only for the sample application: the URL under which browsers open it. Anyone who can open the sample can
+            # run programs in the pod and read the database password, unless you require a login with the Spring profile
+            # "secured" (see docs/threat-model.md in the Submarine Cluster project).
+            - --sample.allowed-origins=http://workbench-web
+          env:
+            - name: SPRING_DATASOURCE_URL
+              valueFrom:
+                secretKeyRef: {name: workbench-database, key: url}
+            - name: SPRING_DATASOURCE_USERNAME
+              valueFrom:
+                secretKeyRef: {name: workbench-database, key: username}
+            - name: SPRING_DATASOURCE_PASSWORD
+              valueFrom:
+                secretKeyRef: {name: workbench-database, key: password}
+          ports:
+            - {name: http, containerPort: 8080}
+            - {name: cluster, containerPort: 6060}
+          resources:
+            requests: {cpu: 500m, memory: 1Gi}
+            limits: {memory: 1Gi}
+          securityContext:
+            allowPrivilegeEscalation: false
+            capabilities: {drop: [ALL]}
+          # Optional. As for any web application, the probe keeps old pods running until new pods can serve requests.
+          # Without it, the cluster pauses during a rollout, but keeps its entries.
+          readinessProbe:
+            httpGet: {path: /actuator/health/readiness, port: http}
+            periodSeconds: 5

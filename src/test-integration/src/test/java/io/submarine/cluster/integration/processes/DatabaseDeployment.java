@@ -1,0 +1,252 @@
+package io.submarine.cluster.integration.processes;
+
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
+
+import io.submarine.cluster.testing.FreePorts;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionFactory;
+import org.junit.jupiter.api.extension.AfterEachCallback;
+import org.junit.jupiter.api.extension.BeforeEachCallback;
+import org.junit.jupiter.api.extension.ExtensionContext;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/**
+ * Runs processes of {@link DatabaseInstanceMain} in database mode. Each instance reaches
+ * PostgreSQL through a separate {@link TcpProxy}.
+ */
+public final class DatabaseDeployment implements BeforeEachCallback, AfterEachCallback {
+
+	private static final Duration LIMIT = Duration.ofMinutes(2);
+
+	private final List<Instance> instances = new CopyOnWriteArrayList<>();
+
+	private TestFolder folder = TestFolder.none();
+
+	private boolean proxied;
+
+	@Override
+	public void beforeEach(ExtensionContext context) {
+		this.folder = TestFolder.create(context);
+	}
+
+	@Override
+	public void afterEach(ExtensionContext context) throws IOException {
+		for (Instance instance : this.instances) {
+			instance.process.kill();
+			instance.database.close();
+			instance.clusterPort.close();
+			instance.disconnect();
+		}
+		this.folder.close(context.getExecutionException().isPresent());
+	}
+
+	/**
+	 * Makes new instances advertise the proxy in front of their cluster port. This is not
+	 * the default, because a proxy still accepts connections after its instance has
+	 * crashed.
+	 */
+	public void useClusterProxies() {
+		this.proxied = true;
+	}
+
+	/** Starts an instance with a new address and an empty disk, and does not wait. */
+	public Instance start(String url, List<String> properties) throws IOException {
+		Instance instance = new Instance("instance-" + (this.instances.size() + 1), url, properties);
+		this.instances.add(instance);
+		return instance;
+	}
+
+	public List<Instance> running() {
+		return this.instances.stream().filter((instance) -> instance.process.isAlive()).toList();
+	}
+
+	/**
+	 * Waits until the cluster has exactly this many servers and all of them are
+	 * available. Returns the servers, starting with the Raft leader.
+	 */
+	public List<Instance> awaitServers(int count) {
+		return await(count + " servers").until(() -> {
+			List<Instance> servers = new ArrayList<>();
+			List<String> voters = List.of();
+			for (Instance instance : running()) {
+				String status = instance.call("status");
+				if (status.startsWith("LEADER AVAILABLE")) {
+					servers.add(0, instance);
+					voters = Stream.of(status.split(" ", -1)).skip(2).sorted().toList();
+				}
+				else if (status.startsWith("FOLLOWER AVAILABLE")) {
+					servers.add(instance);
+				}
+			}
+			return servers.stream().map((server) -> server.address).sorted().toList().equals(voters) ? servers
+					: List.<Instance>of();
+		}, (servers) -> servers.size() == count);
+	}
+
+	public static ConditionFactory await(String what) {
+		return Awaitility.await(what).atMost(LIMIT).pollInterval(Duration.ofMillis(100));
+	}
+
+	/** Returns the lines of all instances that contain the given text. */
+	public List<String> logged(String text) throws IOException {
+		List<String> lines = new ArrayList<>();
+		for (Instance instance : this.instances) {
+			Files.readString(file(instance + ".log"))
+				.lines()
+				.filter((line) -> line.contains(text))
+				.forEach((line) -> lines.add(instance + ": " + line));
+		}
+		return lines;
+	}
+
+	public void dump(String url) {
+		run("pg_dump", "--clean", "--if-exists", "--file=dump.sql", "--dbname=" + uri(url));
+	}
+
+	/** Replaces the tables of a database with the last dump. */
+	public void restore(String url) {
+		run("psql", "--single-transaction", "--set=ON_ERROR_STOP=1", "--file=dump.sql", "--dbname=" + uri(url));
+	}
+
+	private void run(String... command) {
+		assertThat(OwnedProcess.start(List.of(command), this.folder.path(), file(command[0] + ".log")).awaitEnd(LIMIT))
+			.as("exit code of %s", command[0])
+			.hasValue(0);
+	}
+
+	private static URI uri(String url) {
+		return URI.create(url.substring("jdbc:".length()));
+	}
+
+	private Path file(String name) {
+		return this.folder.path().resolve(name);
+	}
+
+	/** One instance, which keeps its address and its disk when it is restarted. */
+	public final class Instance {
+
+		private final Queue<Socket> idleConnections = new ConcurrentLinkedQueue<>();
+
+		private final int commandPort = FreePorts.next();
+
+		private final String name;
+
+		private final String address;
+
+		private final TcpProxy database;
+
+		private final TcpProxy clusterPort;
+
+		private final List<String> command;
+
+		private volatile OwnedProcess process;
+
+		private Instance(String name, String url, List<String> properties) throws IOException {
+			int port = FreePorts.next();
+			this.name = name;
+			this.database = new TcpProxy(uri(url).getPort());
+			this.clusterPort = new TcpProxy(port);
+			this.address = "127.0.0.1:" + (DatabaseDeployment.this.proxied ? this.clusterPort.port() : port);
+			this.command = Jvm.withDatabase(Jvm.quickCommand(DatabaseInstanceMain.class,
+					"--submarine.server.addr=database:shop", "--commands=127.0.0.1:" + this.commandPort,
+					"--spring.datasource.url=" + url.replaceFirst(":\\d+/", ":" + this.database.port() + "/")));
+			if (!properties.contains("submarine.cluster.role=client")) {
+				this.command.addAll(List.of("--submarine.cluster.self=" + this.address,
+						"--submarine.cluster.bind-address=127.0.0.1:" + port,
+						"--submarine.cluster.data-dir=" + file(name)));
+			}
+			properties.forEach((property) -> this.command.add("--" + property));
+			this.process = launch();
+		}
+
+		private OwnedProcess launch() {
+			return OwnedProcess.start(this.command, DatabaseDeployment.this.folder.path(), file(this.name + ".log"));
+		}
+
+		public void restart() throws IOException {
+			disconnect();
+			this.process = launch();
+		}
+
+		private void disconnect() throws IOException {
+			for (Socket socket = this.idleConnections.poll(); socket != null; socket = this.idleConnections.poll()) {
+				socket.close();
+			}
+		}
+
+		public void awaitAvailable() {
+			await(this.name + " is available").failFast(this.name + " has exited", () -> !this.process.isAlive())
+				.until(this::isAvailable);
+		}
+
+		public boolean isAvailable() {
+			return call("status").contains(" AVAILABLE");
+		}
+
+		/**
+		 * Sends a command and returns the response, which is
+		 * {@link DatabaseInstanceMain#FAILED} if the instance is not running.
+		 */
+		public String call(String line) {
+			try {
+				Socket idle = this.idleConnections.poll();
+				Socket socket = (idle != null) ? idle : new Socket(InetAddress.getLoopbackAddress(), this.commandPort);
+				String response = null;
+				try {
+					socket.setSoTimeout((int) LIMIT.toMillis());
+					socket.getOutputStream().write((line + "\n").getBytes(StandardCharsets.UTF_8));
+					response = new BufferedReader(
+							new InputStreamReader(socket.getInputStream(), StandardCharsets.UTF_8))
+						.readLine();
+				}
+				finally {
+					if (response != null) {
+						this.idleConnections.add(socket);
+					}
+					else {
+						socket.close();
+					}
+				}
+				return (response != null) ? response : DatabaseInstanceMain.FAILED;
+			}
+			catch (IOException ex) {
+				return DatabaseInstanceMain.FAILED;
+			}
+		}
+
+		public OwnedProcess process() {
+			return this.process;
+		}
+
+		public TcpProxy database() {
+			return this.database;
+		}
+
+		public TcpProxy clusterPort() {
+			return this.clusterPort;
+		}
+
+		@Override
+		public String toString() {
+			return this.name;
+		}
+
+	}
+
+}
