@@ -175,6 +175,7 @@ final class DatabaseBackups {
 	 * Downloads and verifies a backup.
 	 * @throws IOException if the backup is corrupt or requires a newer release
 	 */
+	@SuppressWarnings("JdkObsolete") // SequenceInputStream requires an Enumeration.
 	ClusterState load(LogPosition position, int formatLevel) throws IOException {
 		Enumeration<InputStream> chunks = new Enumeration<>() {
 

@@ -82,7 +82,7 @@ class DatabaseBackupsTests {
 		assertThat(isStoredAfter(0)).isTrue();
 		fillOneMegabyte();
 		this.link = (operation, statement) -> {
-			statement.apply(this.tables);
+			var unused = statement.apply(this.tables);
 			throw new RegistryException("Read timed out", null);
 		};
 		for (int attempt = 0; attempt < 3; attempt++) {
