@@ -12,7 +12,9 @@ import io.submarine.cluster.internal.stats.QuotaUsage;
 import io.submarine.cluster.internal.stats.ReplicaView;
 
 /**
- * The meters of the quotas for transient entries. A quota gets its meters when it is first used, so that applications without sessions and rate limits export no additional time series. This class is thread-safe.
+ * The meters of the quotas for transient entries. A quota gets its meters when it is
+ * first used, so that applications without sessions and rate limits export no additional
+ * time series. This class is thread-safe.
  */
 final class QuotaMeters {
 
@@ -36,7 +38,8 @@ final class QuotaMeters {
 	}
 
 	/**
-	 * Registers the missing meters. This method is called for every write to the Raft log, so it checks at most once per second.
+	 * Registers the missing meters. This method is called for every write to the Raft
+	 * log, so it checks at most once per second.
 	 */
 	synchronized void bindUsedQuotas() {
 		long now = this.clock.getAsLong();
@@ -53,9 +56,13 @@ final class QuotaMeters {
 	private void bind(String name) {
 		Meters quota = this.meters.with("quota", name);
 		quota.bytes().gauge("quota.size", "Memory used by the entries of a quota", () -> read(name, QuotaUsage::bytes));
-		quota.bytes().gauge("quota.limit", "Maximum memory that a quota is allowed to use", () -> read(name, QuotaUsage::maxBytes));
-		quota.count("quota.rejections", "Number of writes that the cluster rejected because a quota was full", () -> read(name, QuotaUsage::rejections));
-		quota.count("quota.evictions", "Number of entries that the cluster evicted from a full quota", () -> read(name, QuotaUsage::evictions));
+		quota.bytes()
+			.gauge("quota.limit", "Maximum memory that a quota is allowed to use",
+					() -> read(name, QuotaUsage::maxBytes));
+		quota.count("quota.rejections", "Number of writes that the cluster rejected because a quota was full",
+				() -> read(name, QuotaUsage::rejections));
+		quota.count("quota.evictions", "Number of entries that the cluster evicted from a full quota",
+				() -> read(name, QuotaUsage::evictions));
 	}
 
 	private double read(String name, ToDoubleFunction<QuotaUsage> value) {

@@ -55,7 +55,8 @@ class MetricsDocumentationTests {
 	@Test
 	void tablesListTheMetersOfAServer() throws IOException {
 		ReplicaView replica = mock(ReplicaView.class);
-		given(replica.quotas()).willReturn(List.of(new QuotaUsage("sessions", 1, 70, 71, 72, 73), new QuotaUsage("rate-limits", 0, 0, 80, 0, 0)));
+		given(replica.quotas()).willReturn(
+				List.of(new QuotaUsage("sessions", 1, 70, 71, 72, 73), new QuotaUsage("rate-limits", 0, 0, 80, 0, 0)));
 		given(this.server.replica()).willReturn(Optional.of(replica));
 		bind(Optional.of(this.server));
 		bindListener();

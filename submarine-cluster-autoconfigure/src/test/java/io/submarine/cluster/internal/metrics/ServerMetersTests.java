@@ -88,7 +88,8 @@ class ServerMetersTests {
 	@Test
 	void quotaGetsItsMetersWhenItIsFirstUsed() {
 		ReplicaView replica = mock(ReplicaView.class);
-		given(replica.quotas()).willReturn(List.of(new QuotaUsage("sessions", 1, 70, 71, 72, 73), new QuotaUsage("rate-limits", 0, 0, 80, 0, 0)));
+		given(replica.quotas()).willReturn(
+				List.of(new QuotaUsage("sessions", 1, 70, 71, 72, 73), new QuotaUsage("rate-limits", 0, 0, 80, 0, 0)));
 		given(this.server.replica()).willReturn(Optional.of(replica));
 		this.now += Duration.ofSeconds(1).toNanos();
 		this.meters.logFsynced(1);

@@ -82,7 +82,8 @@ class GatewayTests {
 
 	// Both gateways are on the class path, and this part of the other one has no switch.
 	@RestController
-	@EnableAutoConfiguration(excludeName = "org.springframework.cloud.gateway.server.mvc.filter.FilterAutoConfiguration")
+	@EnableAutoConfiguration(
+			excludeName = "org.springframework.cloud.gateway.server.mvc.filter.FilterAutoConfiguration")
 	static class WebFluxGateway {
 
 		@Bean
