@@ -217,8 +217,8 @@ class DeploymentFilesTests {
 	void propertiesThatAreSetExist() throws IOException {
 		Set<String> existing = properties();
 		Set<String> set = new TreeSet<>();
-		for (String file : List.of("deployment.yml", "deployment-database.yml", "compose.yaml", "kubernetes.yml", "kubernetes-clients.yml",
-				"Dockerfile", "submarine-workbench.service")) {
+		for (String file : List.of("deployment.yml", "deployment-database.yml", "compose.yaml", "kubernetes.yml",
+				"kubernetes-clients.yml", "Dockerfile", "submarine-workbench.service")) {
 			PROPERTY.matcher(Files.readString(FILES.resolve(file)))
 				.results()
 				.forEach((found) -> set.add(found.group(1)));

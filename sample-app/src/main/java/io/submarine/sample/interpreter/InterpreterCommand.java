@@ -37,7 +37,8 @@ class InterpreterCommand {
 	 * because every user of the machine can read command-line arguments.
 	 */
 	private static final List<String> SHARED = List.of("submarine.cluster.security.", "workbench.cluster.security.",
-			"submarine.cluster.environment", "workbench.cluster.environment", "sample.access.", "spring.ssl.", "spring.datasource.");
+			"submarine.cluster.environment", "workbench.cluster.environment", "sample.access.", "spring.ssl.",
+			"spring.datasource.");
 
 	/**
 	 * System properties that affect DNS resolution. They are passed on to the
@@ -85,9 +86,9 @@ class InterpreterCommand {
 	}
 
 	/**
-	 * Returns the server addresses to pass to the interpreter. With DNS discovery and in database mode, this
-	 * is the configured name instead of the current addresses, because the
-	 * set of servers changes over time.
+	 * Returns the server addresses to pass to the interpreter. With DNS discovery and in
+	 * database mode, this is the configured name instead of the current addresses,
+	 * because the set of servers changes over time.
 	 */
 	private String addresses(String property, Cluster cluster) {
 		List<String> configured = Binder.get(this.environment)

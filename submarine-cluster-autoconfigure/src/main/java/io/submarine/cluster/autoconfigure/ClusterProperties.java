@@ -120,12 +120,13 @@ record ClusterProperties(@DefaultValue("true") boolean enabled, @DefaultValue("a
 		@DefaultValue("2m") Duration startupTimeout, @DefaultValue("degrade") OnQuorumLoss onQuorumLoss,
 		@DefaultValue("5s") Duration operationTimeout, @DefaultValue("700ms") Duration electionTimeout,
 		@Nullable Duration stallTimeout, @DefaultValue("3s") Duration heartbeatInterval,
-		@DefaultValue("9s") Duration heartbeatTimeout, @DefaultValue List<String> caches, @DefaultValue Database database, @DefaultValue Member member,
-		@DefaultValue Discovery discovery, @DefaultValue Feed feed, @DefaultValue Server server,
-		@DefaultValue Events events, @DefaultValue Topics topics, @DefaultValue Stomp stomp, @DefaultValue Jobs jobs,
-		@DefaultValue Client client, @DefaultValue Metadata metadata, @DefaultValue RetryQueue retryQueue,
-		@DefaultValue Web web, @DefaultValue Sessions sessions, @DefaultValue RateLimits rateLimits,
-		@DefaultValue LocalState localState, @DefaultValue Security security) {
+		@DefaultValue("9s") Duration heartbeatTimeout, @DefaultValue List<String> caches,
+		@DefaultValue Database database, @DefaultValue Member member, @DefaultValue Discovery discovery,
+		@DefaultValue Feed feed, @DefaultValue Server server, @DefaultValue Events events, @DefaultValue Topics topics,
+		@DefaultValue Stomp stomp, @DefaultValue Jobs jobs, @DefaultValue Client client,
+		@DefaultValue Metadata metadata, @DefaultValue RetryQueue retryQueue, @DefaultValue Web web,
+		@DefaultValue Sessions sessions, @DefaultValue RateLimits rateLimits, @DefaultValue LocalState localState,
+		@DefaultValue Security security) {
 
 	static final String PREFIX = "submarine.cluster";
 

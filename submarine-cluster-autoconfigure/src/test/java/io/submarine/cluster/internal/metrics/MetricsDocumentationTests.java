@@ -138,8 +138,8 @@ class MetricsDocumentationTests {
 		given(this.server.stats()).willReturn(ServerStats.NONE);
 		given(this.server.address()).willReturn(new ServerAddress("a", 1));
 		given(this.server.view()).willReturn(view);
-		new ClusterMetrics(
-				List.of(new ClusterParts(this.cluster, server.orElse(null), null, locks, jobs, null, this.database, null)),
+		new ClusterMetrics(List
+			.of(new ClusterParts(this.cluster, server.orElse(null), null, locks, jobs, null, this.database, null)),
 				null)
 			.bindTo(this.registry);
 	}

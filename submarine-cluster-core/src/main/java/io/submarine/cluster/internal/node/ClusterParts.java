@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
  * is a client, and the database is {@code null} unless database mode is used.
  */
 public record ClusterParts(Cluster cluster, @Nullable MonitoredServer server, @Nullable FeedClusterDirectory directory,
-		@Nullable TicketLocks locks, @Nullable Jobs jobs, @Nullable String application, @Nullable Supplier<DatabaseView> database, @Nullable Topics topics) {
+		@Nullable TicketLocks locks, @Nullable Jobs jobs, @Nullable String application,
+		@Nullable Supplier<DatabaseView> database, @Nullable Topics topics) {
 
 	public ClusterParts(Cluster cluster, @Nullable MonitoredServer server, @Nullable FeedClusterDirectory directory,
 			@Nullable TicketLocks locks, @Nullable Jobs jobs) {

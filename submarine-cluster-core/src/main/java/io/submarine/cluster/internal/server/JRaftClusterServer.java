@@ -608,13 +608,16 @@ public final class JRaftClusterServer implements MonitoredServer {
 					return;
 				}
 				Tables tables = Objects.requireNonNull(server.settings.database()).tables();
-				if (server.settings.restoreFrom() != null && tables != null && !LogPosition.NONE.equals(tables.backup())) {
-					logger.warn("Cluster '{}' is not restoring {} (submarine.cluster.restore-from), because the database "
-							+ "already contains its data. To replace that data, stop all instances and delete the rows of "
-							+ "this cluster from the tables submarine_cluster and submarine_backup.", cluster(), server.settings.restoreFrom());
+				if (server.settings.restoreFrom() != null && tables != null
+						&& !LogPosition.NONE.equals(tables.backup())) {
+					logger
+						.warn("Cluster '{}' is not restoring {} (submarine.cluster.restore-from), because the database "
+								+ "already contains its data. To replace that data, stop all instances and delete the rows of "
+								+ "this cluster from the tables submarine_cluster and submarine_backup.", cluster(),
+								server.settings.restoreFrom());
 				}
 				try {
-JRaftClusterServer.this.whileStopped((directory) -> {
+					JRaftClusterServer.this.whileStopped((directory) -> {
 						// Free the heap for the state of the new data set.
 						server.replica.publish(ClusterState.empty(cluster(), DefaultLimits.limits()), 0);
 						task.accept(new StoppedRuntime(server, directory, false));

@@ -179,7 +179,8 @@ public final class Database implements AutoCloseable {
 		}
 		startups.forEach(CompletableFuture::join);
 		long deadline = System.nanoTime() + LIMIT.toNanos();
-		while (servers.stream().anyMatch((server) -> server.ask(Message.of("servers"), LIMIT).number("count") != SERVERS)) {
+		while (servers.stream()
+			.anyMatch((server) -> server.ask(Message.of("servers"), LIMIT).number("count") != SERVERS)) {
 			if (System.nanoTime() - deadline > 0) {
 				throw new IllegalStateException("The cluster did not grow to three servers. See " + this.folder);
 			}
@@ -195,7 +196,9 @@ public final class Database implements AutoCloseable {
 	}
 
 	private static Message databaseMode(String url) {
-		return Message.of("start").with("submarine.server.addr", "database:benchmark").with("spring.datasource.url", url);
+		return Message.of("start")
+			.with("submarine.server.addr", "database:benchmark")
+			.with("spring.datasource.url", url);
 	}
 
 	private Message server(Message start, String address) {
@@ -230,7 +233,9 @@ public final class Database implements AutoCloseable {
 	private record Contestant(List<Child> servers, Child client) {
 
 		Message run(Cell load, int millis) {
-			String pids = this.servers.stream().map((server) -> Long.toString(server.pid())).collect(Collectors.joining(","));
+			String pids = this.servers.stream()
+				.map((server) -> Long.toString(server.pid()))
+				.collect(Collectors.joining(","));
 			return this.client.ask(Message.of("load")
 				.with("operation", load.operation())
 				.with("bytes", load.bytes())

@@ -307,9 +307,9 @@ class DatabaseFailuresTests {
 	}
 
 	private static void awaitExit(List<Instance> instances) {
-		instances.forEach((instance) -> assertThat(instance.process().awaitEnd(GRACE_PERIOD))
-			.as("exit code of %s", instance)
-			.hasValue(143));
+		instances
+			.forEach((instance) -> assertThat(instance.process().awaitEnd(GRACE_PERIOD)).as("exit code of %s", instance)
+				.hasValue(143));
 	}
 
 	/** Pauses all instances first, so that none of them reacts to the other crashes. */

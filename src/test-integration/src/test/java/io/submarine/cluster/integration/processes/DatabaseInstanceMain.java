@@ -140,7 +140,12 @@ public class DatabaseInstanceMain {
 		}
 
 		private String keys(String prefix) {
-			return this.cluster.metadata().list(prefix, String.class).entries().stream().map(MetadataEntry::key).collect(Collectors.joining(" "));
+			return this.cluster.metadata()
+				.list(prefix, String.class)
+				.entries()
+				.stream()
+				.map(MetadataEntry::key)
+				.collect(Collectors.joining(" "));
 		}
 
 		private static String status(ClusterView view) {
@@ -149,8 +154,8 @@ public class DatabaseInstanceMain {
 		}
 
 		/**
-		 * Competes for the given locks from now on, and returns the names and tokens of the
-		 * locks that this instance believes it holds.
+		 * Competes for the given locks from now on, and returns the names and tokens of
+		 * the locks that this instance believes it holds.
 		 */
 		private String heldLocks(List<String> names) {
 			names.forEach(

@@ -126,8 +126,9 @@ public final class Jvm {
 	}
 
 	/**
-	 * Adds the JDBC drivers, HikariCP, and Spring's JDBC and transactions to a command. No other has them, because
-	 * the library configures itself differently if it finds transactions.
+	 * Adds the JDBC drivers, HikariCP, and Spring's JDBC and transactions to a command.
+	 * No other has them, because the library configures itself differently if it finds
+	 * transactions.
 	 */
 	static List<String> withDatabase(List<String> command) {
 		List<String> longer = new ArrayList<>(command);

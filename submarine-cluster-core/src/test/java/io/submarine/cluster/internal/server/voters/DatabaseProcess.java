@@ -265,11 +265,10 @@ final class DatabaseProcess implements DatabaseHost, Scheduler, Clock {
 			throw new RegistryException("Connection refused", null);
 		}
 		if (this.simulation.mishap(this.restarting ? 8 : 100)) {
-			this.simulation.after(
-					Duration.ofSeconds(this.simulation.mishap(2) ? this.simulation.random.nextInt(60) : 0),
-					() -> {
-var unused = statement.apply(this.tables);
-});
+			this.simulation
+				.after(Duration.ofSeconds(this.simulation.mishap(2) ? this.simulation.random.nextInt(60) : 0), () -> {
+					var unused = statement.apply(this.tables);
+				});
 			throw new RegistryException("Read timed out", null);
 		}
 		boolean reads = operation.startsWith("read") || operation.equals("newestBackup");
