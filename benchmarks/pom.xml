@@ -18,6 +18,8 @@
 		<module>harness</module>
 		<module>plain-jraft</module>
 		<module>product</module>
+		<module>sessions-compared</module>
+		<module>pub-sub</module>
 	</modules>
 
 	<properties>

@@ -43,6 +43,16 @@
 			<artifactId>micrometer-registry-prometheus</artifactId>
 			<scope>runtime</scope>
 		</dependency>
+		<!-- For database mode. Unused unless spring.datasource.url is set. -->
+		<dependency>
+			<groupId>org.springframework.boot</groupId>
+			<artifactId>spring-boot-starter-jdbc</artifactId>
+		</dependency>
+		<dependency>
+			<groupId>org.postgresql</groupId>
+			<artifactId>postgresql</artifactId>
+			<scope>runtime</scope>
+		</dependency>
 
 		<dependency>
 			<groupId>io.submarine</groupId>
@@ -54,12 +64,13 @@
 			<artifactId>spring-boot-starter-test</artifactId>
 			<scope>test</scope>
 		</dependency>
-		<!-- For the recipe with SQL. -->
+		<!-- For the tests of the STOMP bridge. -->
 		<dependency>
-			<groupId>org.springframework</groupId>
-			<artifactId>spring-jdbc</artifactId>
+			<groupId>org.springframework.security</groupId>
+			<artifactId>spring-security-messaging</artifactId>
 			<scope>test</scope>
 		</dependency>
+		<!-- For the recipe with SQL. -->
 		<dependency>
 			<groupId>com.h2database</groupId>
 			<artifactId>h2</artifactId>
@@ -121,8 +132,11 @@
 						<dependency>tools.jackson.core:*</dependency>
 					</ignoredUsedUndeclaredDependencies>
 					<ignoredNonTestScopedDependencies>
+						<dependency>org.springframework:spring-messaging</dependency>
 						<dependency>com.alipay.sofa:jraft-core</dependency>
 						<dependency>io.submarine:submarine-cluster-autoconfigure</dependency>
+						<dependency>org.springframework:spring-jdbc</dependency>
+						<dependency>org.springframework:spring-tx</dependency>
 						<dependency>org.yaml:snakeyaml</dependency>
 					</ignoredNonTestScopedDependencies>
 				</configuration>

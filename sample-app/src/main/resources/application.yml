@@ -19,6 +19,10 @@ spring:
         use-last-modified: false
         cachecontrol:
           no-store: true
+  datasource:
+    hikari:
+      # Only the cluster uses the database, and it has separate connections.
+      minimum-idle: 0
   lifecycle:
     timeout-per-shutdown-phase: 10s
 
@@ -34,6 +38,9 @@ server:
 submarine:
   cluster:
     operation-timeout: 5s
+    local-state:
+      # This check is meant to run on every server.
+      ignore: scheduled:serverListeners.checkRuns
     metadata:
       # Allows a single transaction to replace all 100 paragraphs of a note, which takes 100 deletes and 100 puts.
       max-transaction-operations: 256
@@ -49,6 +56,10 @@ sample:
     check-interval: 1h
 
 management:
+  health:
+    db:
+      # In database mode, the cluster's health indicator reports database failures without waiting for a connection.
+      enabled: false
   endpoints:
     web:
       exposure:

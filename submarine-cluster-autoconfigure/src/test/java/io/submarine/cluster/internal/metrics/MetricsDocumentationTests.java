@@ -33,6 +33,8 @@ import io.submarine.cluster.internal.lock.TicketLocks;
 import io.submarine.cluster.internal.node.ClusterParts;
 import io.submarine.cluster.internal.stats.DatabaseView;
 import io.submarine.cluster.internal.stats.MonitoredServer;
+import io.submarine.cluster.internal.stats.QuotaUsage;
+import io.submarine.cluster.internal.stats.ReplicaView;
 import io.submarine.cluster.internal.stats.ServerStats;
 import org.junit.jupiter.api.Test;
 
@@ -67,6 +69,10 @@ class MetricsDocumentationTests {
 
 	@Test
 	void tablesListTheMetersOfAServer() throws IOException {
+		ReplicaView replica = mock(ReplicaView.class);
+		given(replica.quotas()).willReturn(
+				List.of(new QuotaUsage("sessions", 1, 70, 71, 72, 73), new QuotaUsage("rate-limits", 0, 0, 80, 0, 0)));
+		given(this.server.replica()).willReturn(Optional.of(replica));
 		bind(Optional.of(this.server));
 		bindListener();
 		Map<String, String> documented = documented("All instances");
@@ -132,8 +138,8 @@ class MetricsDocumentationTests {
 		given(this.server.stats()).willReturn(ServerStats.NONE);
 		given(this.server.address()).willReturn(new ServerAddress("a", 1));
 		given(this.server.view()).willReturn(view);
-		new ClusterMetrics(
-				List.of(new ClusterParts(this.cluster, server.orElse(null), null, locks, jobs, null, this.database)),
+		new ClusterMetrics(List
+			.of(new ClusterParts(this.cluster, server.orElse(null), null, locks, jobs, null, this.database, null)),
 				null)
 			.bindTo(this.registry);
 	}

@@ -10,6 +10,7 @@ import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.database.RegistryPoller;
 import io.submarine.cluster.internal.protocol.FormatLevel;
 import io.submarine.cluster.internal.protocol.Limits;
+import io.submarine.cluster.internal.protocol.TopicLog;
 import io.submarine.cluster.internal.server.storage.SnapshotPolicy;
 import io.submarine.cluster.internal.server.voters.InstanceSettings;
 import io.submarine.cluster.internal.server.write.GroupCommit;
@@ -45,6 +46,7 @@ import org.jspecify.annotations.Nullable;
  * sets no store size, the smallest value among the servers applies
  * @param finalBackupMaxSessionBytes the size in bytes up to which the final backup in
  * database mode includes the HTTP sessions
+ * @param topicBufferBytes the capacity of the buffer for relayed topic messages
  * @param snapshots the conditions that trigger a snapshot
  * @param writes the limits for writes that are queued on the leader
  * @param minFreeDisk the number of bytes of disk space to keep free in addition to the
@@ -58,9 +60,9 @@ import org.jspecify.annotations.Nullable;
 public record ServerSettings(String cluster, ServerAddress self, List<ServerAddress> peers, Path dataDirectory,
 		ServerAddress bind, Duration electionTimeout, Duration stallTimeout, Duration quorumLossAfter,
 		Duration recoveryDelay, boolean localReadsWithoutQuorum, Duration reportInterval, int formatLevel,
-		@Nullable Limits limits, long storeShare, long finalBackupMaxSessionBytes, SnapshotPolicy.Triggers snapshots,
-		GroupCommit.Limits writes, long minFreeDisk, @Nullable Path restoreFrom, @Nullable InstanceSettings instance,
-		Consumer<NodeOptions> nodeOptions) {
+		@Nullable Limits limits, long storeShare, long finalBackupMaxSessionBytes, long topicBufferBytes,
+		SnapshotPolicy.Triggers snapshots, GroupCommit.Limits writes, long minFreeDisk, @Nullable Path restoreFrom,
+		@Nullable InstanceSettings instance, Consumer<NodeOptions> nodeOptions) {
 
 	/**
 	 * The ratio between the maximum heap size and the default size limit of the key-value
@@ -187,6 +189,8 @@ public record ServerSettings(String cluster, ServerAddress self, List<ServerAddr
 
 		private long minFreeDisk = 256L << 20;
 
+		private long topicBufferBytes = TopicLog.DEFAULT_BYTES;
+
 		private @Nullable Path restoreFrom;
 
 		private @Nullable InstanceSettings instance;
@@ -290,6 +294,11 @@ public record ServerSettings(String cluster, ServerAddress self, List<ServerAddr
 			return this;
 		}
 
+		public Builder topicBufferBytes(long bytes) {
+			this.topicBufferBytes = bytes;
+			return this;
+		}
+
 		/**
 		 * Sets the size up to which the final backup includes the HTTP sessions. Defaults
 		 * to 16 MiB.
@@ -365,8 +374,8 @@ public record ServerSettings(String cluster, ServerAddress self, List<ServerAddr
 							: Duration.ofMillis(Math.max(5000, 7 * this.electionTimeout.toMillis())),
 					(this.quorumLossAfter != null) ? this.quorumLossAfter : this.electionTimeout.multipliedBy(4),
 					this.recoveryDelay, this.localReadsWithoutQuorum, this.reportInterval, this.formatLevel,
-					this.limits, this.storeShare, this.finalBackupMaxSessionBytes, this.snapshots, this.writes,
-					this.minFreeDisk, this.restoreFrom, this.instance, this.nodeOptions);
+					this.limits, this.storeShare, this.finalBackupMaxSessionBytes, this.topicBufferBytes,
+					this.snapshots, this.writes, this.minFreeDisk, this.restoreFrom, this.instance, this.nodeOptions);
 		}
 
 	}
