@@ -206,9 +206,14 @@ class DatabaseModeApplicationTests {
 			await().atMost(LIMIT).until(() -> log.toString().contains("this server is paused"));
 			assertThat(health(context).get("databaseProblem")).asString().contains("Do not start or restart");
 			int paused = log.length();
-			this.admin.execute(new ClassPathResource("io/submarine/cluster/jdbc/schema-postgresql.sql").getContentAsString(StandardCharsets.UTF_8));
+			this.admin.execute(new ClassPathResource("io/submarine/cluster/jdbc/schema-postgresql.sql")
+				.getContentAsString(StandardCharsets.UTF_8));
 			await().atMost(LIMIT).ignoreExceptions().untilAsserted(() -> assertWritten(context));
-			assertThat(log.toString().substring(paused).lines().filter((line) -> line.matches(".*INFO.*(Found|Lost contact with) the Raft leader.*"))).hasSizeLessThan(10);
+			assertThat(log.toString()
+				.substring(paused)
+				.lines()
+				.filter((line) -> line.matches(".*INFO.*(Found|Lost contact with) the Raft leader.*")))
+				.hasSizeLessThan(10);
 		});
 	}
 

@@ -86,7 +86,8 @@ class DatabaseModeConfigurationTests {
 	void restartWithAnInMemoryDatabaseReportsNoDataLoss(CapturedOutput log) {
 		ApplicationContextRunner application = application().withUserConfiguration(Qualified.class);
 		application.run((context) -> context.getBean(Cluster.class).metadata().put("key", 1));
-		application.run((context) -> assertThat(context.getBean(Cluster.class).metadata().get("key", Integer.class)).isEmpty());
+		application.run(
+				(context) -> assertThat(context.getBean(Cluster.class).metadata().get("key", Integer.class)).isEmpty());
 		assertThat(log).doesNotContain("the database does not know");
 	}
 

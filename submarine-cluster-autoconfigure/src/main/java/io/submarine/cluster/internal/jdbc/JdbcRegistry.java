@@ -116,7 +116,7 @@ public final class JdbcRegistry implements Registry {
 	private void prepare(Connections opened) throws SQLException {
 		Schema schema = opened.polls.withConnection(Schema::of);
 		this.schemaFile = schema.file();
-this.temporary = schema.inMemory();
+		this.temporary = schema.inMemory();
 		if (schema.inMemory()) {
 			logger
 				.warn("Cluster '{}' uses an in-memory database, which other processes cannot access. Each process forms "
@@ -133,7 +133,8 @@ this.temporary = schema.inMemory();
 			this.migrations.run();
 			if (this.access == Access.CREATE && !schema.exists(opened.backups)) {
 				schema.create(opened.backups);
-				logger.info("Created the missing tables of cluster '{}' in the schema '{}' from {}", this.name, opened.backups.withConnection(Schema::name), schema.file());
+				logger.info("Created the missing tables of cluster '{}' in the schema '{}' from {}", this.name,
+						opened.backups.withConnection(Schema::name), schema.file());
 			}
 		}
 		Schema.checkWritable(opened.backups);
@@ -268,7 +269,8 @@ this.temporary = schema.inMemory();
 		}
 		catch (SQLException ex) {
 			SqlFailure failure = SqlFailure.of(ex);
-			throw new RegistryException(failure.describe(ex) + " " + failure.remedy(this.schemaFile, this.access != Access.READ), ex);
+			throw new RegistryException(
+					failure.describe(ex) + " " + failure.remedy(this.schemaFile, this.access != Access.READ), ex);
 		}
 		catch (RuntimeException ex) {
 			throw new RegistryException("The DataSource failed, or a row of the cluster is invalid (%s).".formatted(ex),

@@ -164,8 +164,8 @@ final class PrivatePool implements ConnectionSource {
 	}
 
 	/**
-	 * Returns the standard isolation level of the database. MySQL and MariaDB reject writes
-	 * with READ COMMITTED if their binary log records statements.
+	 * Returns the standard isolation level of the database. MySQL and MariaDB reject
+	 * writes with READ COMMITTED if their binary log records statements.
 	 */
 	private static String isolation(HikariConfig config) {
 		boolean mysql = String.valueOf(config.getJdbcUrl()).matches("jdbc[^/]*:(mysql|mariadb)[:+].*")

@@ -9,7 +9,8 @@ import javax.sql.DataSource;
  */
 enum SqlFailure {
 
-	DUPLICATE_KEY, ROLLED_BACK, NO_TABLE, NO_COLUMN, NO_PRIVILEGE, READ_ONLY, LOGIN, NO_SCHEMA, CONNECTION_LIMIT, UNREACHABLE, OTHER;
+	DUPLICATE_KEY, ROLLED_BACK, NO_TABLE, NO_COLUMN, NO_PRIVILEGE, READ_ONLY, LOGIN, NO_SCHEMA, CONNECTION_LIMIT,
+	UNREACHABLE, OTHER;
 
 	private static final String SELECT_SCHEMA = "The cluster uses the default schema of its connections, and ignores the "
 			+ "schema settings of Flyway, Liquibase and Hibernate. To select a schema, set "
@@ -23,9 +24,9 @@ enum SqlFailure {
 	static SqlFailure of(SQLException ex) {
 		return switch (ex.getErrorCode()) {
 			case 1062 -> DUPLICATE_KEY;
-case 1020 -> ROLLED_BACK;
-case 1046, 1049 -> NO_SCHEMA;
-case 1040, 1203, 1226 -> CONNECTION_LIMIT;
+			case 1020 -> ROLLED_BACK;
+			case 1046, 1049 -> NO_SCHEMA;
+			case 1040, 1203, 1226 -> CONNECTION_LIMIT;
 			case 1044, 1142, 1143 -> NO_PRIVILEGE;
 			case 1290, 1792, 1836, 3989 -> READ_ONLY;
 			default -> switch (String.valueOf(ex.getSQLState())) {
@@ -37,9 +38,9 @@ case 1040, 1203, 1226 -> CONNECTION_LIMIT;
 				case "25006", "90097" -> READ_ONLY;
 				case "28000", "28P01" -> LOGIN;
 				case "3D000", "3F000", "90079" -> NO_SCHEMA;
-case "53300" -> CONNECTION_LIMIT;
-case "57P01", "57P02", "57P03", "90067" -> UNREACHABLE;
-default -> String.valueOf(ex.getSQLState()).startsWith("08") ? UNREACHABLE : OTHER;
+				case "53300" -> CONNECTION_LIMIT;
+				case "57P01", "57P02", "57P03", "90067" -> UNREACHABLE;
+				default -> String.valueOf(ex.getSQLState()).startsWith("08") ? UNREACHABLE : OTHER;
 			};
 		};
 	}
@@ -52,9 +53,9 @@ default -> String.valueOf(ex.getSQLState()).startsWith("08") ? UNREACHABLE : OTH
 			case READ_ONLY -> "The database is read-only";
 			case LOGIN -> "The database rejected the login";
 			case NO_SCHEMA -> "The DataSource does not select an existing database and schema";
-case CONNECTION_LIMIT -> "The database has reached a connection limit";
-case UNREACHABLE -> "The database is unreachable";
-default -> "The database failed to execute a statement";
+			case CONNECTION_LIMIT -> "The database has reached a connection limit";
+			case UNREACHABLE -> "The database is unreachable";
+			default -> "The database failed to execute a statement";
 		};
 		// Further lines can contain the values of a row, including the secret.
 		return "%s (%s).".formatted(summary, String.valueOf(ex.getMessage()).lines().findFirst().orElse(""));
@@ -69,20 +70,26 @@ default -> "The database failed to execute a statement";
 		String create = "Create the tables with the file %s from the jar submarine-cluster-autoconfigure"
 			.formatted(schemaFile);
 		return switch (this) {
-			case NO_TABLE -> create + (serverRunning ? ", and the running instances will continue with their data. Do not start or "
-+ "restart an instance before that, because it could start an empty cluster."
-: ", or start a server with submarine.cluster.database.initialize-schema=always. " + SELECT_SCHEMA);
+			case NO_TABLE -> create + (serverRunning
+					? ", and the running instances will continue with their data. Do not start or "
+							+ "restart an instance before that, because it could start an empty cluster."
+					: ", or start a server with submarine.cluster.database.initialize-schema=always. " + SELECT_SCHEMA);
 			case NO_COLUMN -> create + ".";
 			case NO_PRIVILEGE -> create + " if they do not exist. Grant SELECT, INSERT, UPDATE and DELETE on "
-					+ "submarine_cluster, submarine_instance and submarine_backup. A client needs only SELECT." + (serverRunning ? "" : " " + SELECT_SCHEMA);
+					+ "submarine_cluster, submarine_instance and submarine_backup. A client needs only SELECT."
+					+ (serverRunning ? "" : " " + SELECT_SCHEMA);
 			case READ_ONLY -> "Connect to the writable primary database, for example with a DataSource bean that is "
 					+ "annotated with @ClusterDataSource.";
 			case LOGIN -> "Check the user name and the password of the DataSource.";
-			case NO_SCHEMA -> "Check that the database and the schema exist, and that the user may use them." + (serverRunning ? "" : " " + SELECT_SCHEMA);
-case CONNECTION_LIMIT -> "The cluster needs two connections per instance in addition to the application's pool. "
-+ "Lower spring.datasource.hikari.maximum-pool-size, or raise the limit of the database or its user.";
-case UNREACHABLE -> "Check that the database is running, and that this instance can reach it at the URL of the DataSource.";
-default -> "Check the log of the database, and whether another session has locked the tables of the cluster.";
+			case NO_SCHEMA -> "Check that the database and the schema exist, and that the user may use them."
+					+ (serverRunning ? "" : " " + SELECT_SCHEMA);
+			case CONNECTION_LIMIT ->
+				"The cluster needs two connections per instance in addition to the application's pool. "
+						+ "Lower spring.datasource.hikari.maximum-pool-size, or raise the limit of the database or its user.";
+			case UNREACHABLE ->
+				"Check that the database is running, and that this instance can reach it at the URL of the DataSource.";
+			default ->
+				"Check the log of the database, and whether another session has locked the tables of the cluster.";
 		};
 	}
 

@@ -365,13 +365,15 @@ class JdbcRegistryTests {
 			this.admin.execute("CREATE USER capped IDENTIFIED BY 'capped' WITH MAX_USER_CONNECTIONS 1");
 			this.admin.execute("GRANT SELECT ON * TO capped");
 		}
-		assertStartFails(Access.CREATE, this.url.replaceFirst("user=.*", "user=capped&password=capped"), "reached a connection limit", "maximum-pool-size");
+		assertStartFails(Access.CREATE, this.url.replaceFirst("user=.*", "user=capped&password=capped"),
+				"reached a connection limit", "maximum-pool-size");
 	}
 
 	@Test
 	void missingDatabaseOrSchemaIsExplained() {
 		assumeTrue(!List.of("h2", "pgbouncer").contains(this.product), "One test for each network driver is enough");
-		String noSchema = this.product.equals("postgresql") ? this.url + "&currentSchema=missing" : this.url.replaceFirst("\\w+\\?", "?");
+		String noSchema = this.product.equals("postgresql") ? this.url + "&currentSchema=missing"
+				: this.url.replaceFirst("\\w+\\?", "?");
 		assertStartFails(Access.CREATE, noSchema, "does not select an existing", "hikari.schema");
 		assertStartFails(Access.CREATE, this.url.replace("?", "missing?"), "does not select an existing", "exist");
 		assertStartFails(Access.WRITE, this.url, "does not exist", "hikari.schema");

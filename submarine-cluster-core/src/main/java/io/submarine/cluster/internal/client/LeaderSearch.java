@@ -142,7 +142,8 @@ final class LeaderSearch {
 		}
 		this.loggedLeader = route;
 		this.term = newTerm;
-		logger.atLevel(repeated ? Level.DEBUG : Level.INFO).log("Found the Raft leader of cluster '%s' at %s in term %s".formatted(this.cluster, route, newTerm));
+		logger.atLevel(repeated ? Level.DEBUG : Level.INFO)
+			.log("Found the Raft leader of cluster '%s' at %s in term %s".formatted(this.cluster, route, newTerm));
 		this.leader = route;
 		this.listener.leaderFound(route);
 	}
@@ -188,8 +189,9 @@ final class LeaderSearch {
 				this.lossLoggedAt = now;
 				this.loggedLeader = null;
 			}
-			logger.atLevel(repeated ? Level.DEBUG : Level.INFO).log("Lost contact with the Raft leader of cluster '%s' at %s. Searching for the current leader."
-				.formatted(this.cluster, route));
+			logger.atLevel(repeated ? Level.DEBUG : Level.INFO)
+				.log("Lost contact with the Raft leader of cluster '%s' at %s. Searching for the current leader."
+					.formatted(this.cluster, route));
 			this.leader = null;
 		}
 	}

@@ -80,7 +80,8 @@ final class Takeover {
 	 */
 	LocalLog usable(LocalLog log) {
 		Tables tables = this.poller.tables();
-		// An empty log matches the row of a new cluster, and must not clear the exclusion.
+		// An empty log matches the row of a new cluster, and must not clear the
+		// exclusion.
 		if (tables == null || log.position().dataSet() == 0) {
 			return LocalLog.EMPTY;
 		}
@@ -196,7 +197,8 @@ final class Takeover {
 		long now = this.clock.wallMillis();
 		ClusterState state = source.state().restored(dataSet, now, claim.complete).startingAt(claim.row.revision());
 		LogPosition archived = stopped.log().position();
-		boolean unknown = !this.poller.registry.isTemporary() && archived.exists() && !archived.equals(source.position())
+		boolean unknown = !this.poller.registry.isTemporary() && archived.exists()
+				&& !archived.equals(source.position())
 				&& (isForeign(archived.dataSet()) || this.poller.wasForgotten(archived.dataSet()));
 		if (unknown) {
 			this.host.reportDataLoss("is archiving the data in its data directory, because the database does not know "

@@ -39,10 +39,11 @@ public final class InMemoryRegistry implements Registry {
 	public static Registry through(Link link) {
 		return (Registry) Proxy.newProxyInstance(Registry.class.getClassLoader(), new Class<?>[] { Registry.class },
 				(proxy, method, arguments) -> switch (method.getName()) {
-case "open", "close" -> null;
-case "isTemporary" -> false;
-default -> link.execute(method.getName(), (tables) -> ReflectionUtils.invokeMethod(method, tables, arguments));
-});
+					case "open", "close" -> null;
+					case "isTemporary" -> false;
+					default -> link.execute(method.getName(),
+							(tables) -> ReflectionUtils.invokeMethod(method, tables, arguments));
+				});
 	}
 
 	@Override
