@@ -22,8 +22,8 @@ import org.springframework.session.Session;
  * separate copy of the session.
  * <p>
  * This class is thread-safe and never blocks. An operation starts on subscription, and
- * continues if the subscription is cancelled. Results are emitted on Reactor's parallel
- * scheduler.
+ * continues if the subscription is cancelled. Results are emitted on Reactor's bounded
+ * elastic scheduler, because deserialization can load classes.
  */
 public final class ReactiveClusterSessionRepository
 		implements ReactiveSessionRepository<Session>, ReactiveFindByIndexNameSessionRepository<Session> {
@@ -37,9 +37,7 @@ public final class ReactiveClusterSessionRepository
 	@Override
 	public Mono<Session> createSession() {
 		// Generating a secure random ID can block.
-		return Mono.<Session>fromSupplier(this.store::create)
-			.subscribeOn(Schedulers.boundedElastic())
-			.publishOn(Schedulers.parallel());
+		return Mono.<Session>fromSupplier(this.store::create).subscribeOn(Schedulers.boundedElastic());
 	}
 
 	@Override
@@ -63,7 +61,9 @@ public final class ReactiveClusterSessionRepository
 	}
 
 	private <T> Mono<T> call(Supplier<CompletableFuture<T>> operation) {
-		return Mono.fromFuture(operation, true).publishOn(Schedulers.parallel()).onErrorMap(this.store::translate);
+		return Mono.fromFuture(operation, true)
+			.publishOn(Schedulers.boundedElastic())
+			.onErrorMap(this.store::translate);
 	}
 
 }
