@@ -17,6 +17,7 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 
+import java.util.function.Consumer;
 import javax.sql.DataSource;
 
 import com.zaxxer.hikari.HikariDataSource;
@@ -24,6 +25,7 @@ import com.zaxxer.hikari.metrics.micrometer.MicrometerMetricsTrackerFactory;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.submarine.cluster.Cluster;
 import io.submarine.cluster.ClusterStatus;
+import io.submarine.cluster.bridge.session.ClusterSessionRepository;
 import io.submarine.cluster.internal.database.LogPosition;
 import io.submarine.cluster.internal.health.ClusterHealthIndicator;
 import io.submarine.cluster.internal.job.Job;
@@ -46,7 +48,9 @@ import org.springframework.beans.factory.DisposableBean;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.flyway.autoconfigure.FlywayAutoConfiguration;
 import org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration;
+import org.springframework.boot.session.autoconfigure.SessionAutoConfiguration;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.context.runner.WebApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ApplicationContext;
@@ -54,7 +58,10 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy;
+import org.springframework.session.FindByIndexNameSessionRepository;
+import org.springframework.session.Session;
 import org.springframework.transaction.support.TransactionTemplate;
+import org.springframework.util.ClassUtils;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -94,8 +101,9 @@ class DatabaseModeApplicationTests {
 	}
 
 	@Test
-	void twoCopiesOnOneMachineFormAClusterWithOneProperty(CapturedOutput log) {
-		ApplicationContextRunner copy = application().withSystemProperties("user.home=" + this.directory);
+	void twoCopiesOnOneMachineFormAClusterWithoutConfiguredPortsOrDirectories(CapturedOutput log) {
+		// The host is set only to keep the test on the loopback interface.
+ApplicationContextRunner copy = application().withSystemProperties("user.home=" + this.directory).withPropertyValues("submarine.cluster.self=127.0.0.1");
 		copy.run((first) -> copy.run((second) -> {
 			write(second);
 			assertWritten(first);
@@ -123,6 +131,29 @@ class DatabaseModeApplicationTests {
 			}
 		});
 		assertThat(log).doesNotContain("database.invalid");
+	}
+
+	@Test
+	void loginsSurviveAFinalBackupButNotATakeoverThatMayHaveLostALogout() {
+		withSessions((sessions) -> {
+			Session session = sessions.createSession();
+			session.setAttribute(FindByIndexNameSessionRepository.PRINCIPAL_NAME_INDEX_NAME, "ann");
+			sessions.save(session);
+		});
+		withSessions((sessions) -> assertThat(sessions.findByPrincipalName("ann")).hasSize(1));
+		this.admin.update("UPDATE submarine_cluster SET released_at = NULL, idle_ms = lease_ms + lock_ms");
+		withSessions((sessions) -> assertThat(sessions.findByPrincipalName("ann")).isEmpty());
+	}
+
+	private void withSessions(Consumer<ClusterSessionRepository> test) {
+		int port = FreePorts.next();
+		new WebApplicationContextRunner()
+			.withConfiguration(AutoConfigurations.of(ClusterAutoConfiguration.class, DataSourceAutoConfiguration.class, SessionAutoConfiguration.class,
+					ClassUtils.resolveClassName("io.submarine.cluster.bridge.session.ClusterSessionAutoConfiguration", null)))
+			.withPropertyValues("submarine.server.addr=database:shop", "spring.datasource.url=" + this.url,
+					"submarine.cluster.self=127.0.0.1:" + port, "submarine.cluster.operation-timeout=30s",
+					"submarine.cluster.data-dir=" + this.directory.resolve("data-" + port))
+			.run((context) -> test.accept(context.getBean(ClusterSessionRepository.class)));
 	}
 
 	@Test
