@@ -184,12 +184,17 @@ record DatabaseArbiter(InstanceStep step) implements Arbiter {
 			return Reason.AWAITING_LOCKS.with(TimeUnit.MILLISECONDS.toSeconds(row.lockMillis()));
 		}
 		if (status.renewed()) {
-			return checkReachable(round, 0).then(Reason.JOINING_CLUSTER::with);
+			return checkReachable(round).then(Reason.JOINING_CLUSTER::with);
 		}
 		return Reason.AWAITING_LEASE.with(TimeUnit.MILLISECONDS.toSeconds(row.expiryMillis()));
 	}
 
-	private Decision checkReachable(Round round, long nanos) {
+	/**
+	 * Reports an instance only after the heartbeat timeout, because a healthy instance
+	 * does not respond until it has admitted this instance.
+	 */
+	private Decision checkReachable(Round round) {
+		long nanos = this.step.settings.heartbeatTimeout().toNanos();
 		List<ServerAddress> silent = this.step.known.silent(round.reports().keySet(), nanos, this.step.now.nanos());
 		List<InstanceRow> unreachable = status(round).admitted()
 			.stream()
@@ -205,10 +210,9 @@ record DatabaseArbiter(InstanceStep step) implements Arbiter {
 		}
 		transferWithoutLease(round);
 		String backupProblem = status(round).backupProblem();
-		return checkDatabase(round).then(() -> Decision.all(List.of(checkAddress(round),
-				this.step.leading() ? checkReachable(round, this.step.settings.heartbeatTimeout().toNanos())
-						: Decision.proceed(),
-				(backupProblem != null) ? Reason.BACKUP_FAILED.with(backupProblem) : Decision.proceed())));
+		return checkDatabase(round).then(() -> Decision
+			.all(List.of(checkAddress(round), this.step.leading() ? checkReachable(round) : Decision.proceed(),
+					(backupProblem != null) ? Reason.BACKUP_FAILED.with(backupProblem) : Decision.proceed())));
 	}
 
 	/**

@@ -49,6 +49,18 @@ class DatabaseSimulationTests {
 	}
 
 	@Test
+	void joiningInstanceDoesNotReportANetworkProblem() {
+		scenario((cluster) -> {
+			cluster.start(3);
+			DatabaseProcess joining = cluster.add();
+			for (int i = 0; i < 100; i++) {
+				cluster.run(Duration.ofMillis(100));
+				assertThat(String.valueOf(joining.waitingFor())).doesNotContain("cannot reach");
+			}
+		});
+	}
+
+	@Test
 	void rollingUpdateKeepsTheDataSet() {
 		scenario((cluster) -> {
 			for (DatabaseProcess old : cluster.start(1 + cluster.random.nextInt(3))) {
