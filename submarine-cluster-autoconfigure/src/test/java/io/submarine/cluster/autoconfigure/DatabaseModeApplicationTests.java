@@ -105,7 +105,8 @@ class DatabaseModeApplicationTests {
 	@Test
 	void twoCopiesOnOneMachineFormAClusterWithoutConfiguredPortsOrDirectories(CapturedOutput log) {
 		// The host is set only to keep the test on the loopback interface.
-ApplicationContextRunner copy = application().withSystemProperties("user.home=" + this.directory).withPropertyValues("submarine.cluster.self=127.0.0.1");
+		ApplicationContextRunner copy = application().withSystemProperties("user.home=" + this.directory)
+			.withPropertyValues("submarine.cluster.self=127.0.0.1");
 		copy.run((first) -> copy.run((second) -> {
 			write(second);
 			assertWritten(first);
@@ -150,8 +151,10 @@ ApplicationContextRunner copy = application().withSystemProperties("user.home=" 
 	private void withSessions(Consumer<ClusterSessionRepository> test) {
 		int port = FreePorts.next();
 		new WebApplicationContextRunner()
-			.withConfiguration(AutoConfigurations.of(ClusterAutoConfiguration.class, DataSourceAutoConfiguration.class, SessionAutoConfiguration.class,
-					ClassUtils.resolveClassName("io.submarine.cluster.bridge.session.ClusterSessionAutoConfiguration", null)))
+			.withConfiguration(AutoConfigurations.of(ClusterAutoConfiguration.class, DataSourceAutoConfiguration.class,
+					SessionAutoConfiguration.class,
+					ClassUtils.resolveClassName("io.submarine.cluster.bridge.session.ClusterSessionAutoConfiguration",
+							null)))
 			.withPropertyValues("submarine.server.addr=database:shop", "spring.datasource.url=" + this.url,
 					"submarine.cluster.self=127.0.0.1:" + port, "submarine.cluster.operation-timeout=30s",
 					"submarine.cluster.data-dir=" + this.directory.resolve("data-" + port))

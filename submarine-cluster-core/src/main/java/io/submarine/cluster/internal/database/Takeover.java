@@ -293,11 +293,10 @@ final class Takeover {
 		String consequence = (stateMillis == 0) ? "No log and no backup is left, so all previous data is lost"
 				: "The cluster continues with the data as of %s from %s, and any later writes are lost"
 					.formatted(Instant.ofEpochMilli(stateMillis), fromBackup ? "the last backup" : "this instance");
-		this.host
-			.reportDataLoss(("has taken over the cluster because the previous servers stopped renewing their lease "
-					+ "without a final backup. %s. If no instance has crashed and the database was not restored, check "
-					+ "that the JVM receives SIGTERM and can use the database until it exits")
-				.formatted(consequence));
+		this.host.reportDataLoss(("has taken over the cluster because the previous lease in the database expired "
+				+ "without a final backup. %s. If no instance has crashed and the database was not restored, check "
+				+ "that the JVM receives SIGTERM and can use the database until it exits")
+			.formatted(consequence));
 		return state.withInitialEntry(Keys.POSSIBLE_DATA_LOSS,
 				ByteString.copyFromUtf8("{\"takeoverMillis\":%s,\"stateMillis\":%s}".formatted(now, stateMillis)));
 	}

@@ -340,7 +340,10 @@ public final class JRaftClusterServer implements MonitoredServer {
 		if (since == null) {
 			return;
 		}
-		StopDeadline deadline = new StopDeadline((this.database != null) ? Clock.SYSTEM.nanoTime() : since, limit);
+		// In database mode, the last voter decides only after the application has
+		// stopped.
+		long begun = (this.database != null) ? Clock.SYSTEM.nanoTime() : since;
+		StopDeadline deadline = new StopDeadline(begun, limit);
 		boolean logged = false;
 		while (!mayStop() && !Thread.currentThread().isInterrupted()) {
 			long now = Clock.SYSTEM.nanoTime();
@@ -358,7 +361,7 @@ public final class JRaftClusterServer implements MonitoredServer {
 						this.settings.dataDirectory());
 				return;
 			}
-			if (!logged && now - since > QUIET_NANOS) {
+			if (!logged && now - begun > QUIET_NANOS) {
 				logged = true;
 				logger.info("The server of cluster '{}' at {} is delaying its shutdown until another instance has "
 						+ "taken over. It will shut down anyway if no instance starts to take over within {} s.",
