@@ -69,7 +69,7 @@ class StompBridgeTests {
 	@BeforeAll
 	static void start(@TempDir Path directory) {
 		instances = new WebInstances(directory);
-		first = instances.start(Application.class);
+		first = instances.start(Application.class, "submarine.cluster.web.namespace=");
 		second = instances.start(Application.class, "submarine.cluster.stomp.close-on-gap=false");
 		third = instances.start(Application.class, "spring.main.lazy-initialization=true", "ordered=true");
 	}

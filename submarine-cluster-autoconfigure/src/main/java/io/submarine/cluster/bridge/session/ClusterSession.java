@@ -150,16 +150,16 @@ final class ClusterSession implements Session {
 	synchronized SessionChanges changes() {
 		Map<String, ByteString> serialized = new HashMap<>();
 		this.attributes.forEach((name, attribute) -> serialized.put(name, attribute.serialize()));
-		String principal = SessionChanges.affectPrincipal(this.saved.attributes(), serialized) ? resolvePrincipal()
+		String principal = SessionChanges.affectPrincipal(this.saved.attributes(), serialized) ? resolvePrincipal(this)
 				: this.saved.principal();
 		Duration limited = SessionRecord.min(this.timeout, Duration.ofMillis(Long.MAX_VALUE));
 		return new SessionChanges(this.saved, new SessionRecord(this.id, this.saved.created(), getLastAccessedTime(),
 				limited, principal, serialized));
 	}
 
-	private @Nullable String resolvePrincipal() {
-		String reactive = getAttribute(ReactiveFindByIndexNameSessionRepository.PRINCIPAL_NAME_INDEX_NAME);
-		return (reactive != null) ? reactive : PRINCIPAL.resolveIndexValueFor(this);
+	static @Nullable String resolvePrincipal(Session session) {
+		String reactive = session.getAttribute(ReactiveFindByIndexNameSessionRepository.PRINCIPAL_NAME_INDEX_NAME);
+		return (reactive != null) ? reactive : PRINCIPAL.resolveIndexValueFor(session);
 	}
 
 	synchronized void markSaved(SessionChanges changes, StoredSession result) {

@@ -7,6 +7,7 @@ import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.submarine.cluster.Cluster;
 import io.submarine.cluster.internal.concurrent.Clock;
+import io.submarine.cluster.internal.concurrent.Scheduler;
 import io.submarine.cluster.internal.node.ClusterNode;
 import jakarta.servlet.DispatcherType;
 
@@ -38,6 +39,7 @@ import org.springframework.session.UuidSessionIdGenerator;
 import org.springframework.session.config.annotation.web.http.SpringHttpSessionConfiguration;
 import org.springframework.session.config.annotation.web.server.SpringWebSessionConfiguration;
 import org.springframework.util.ClassUtils;
+import org.springframework.util.StringUtils;
 import org.springframework.web.server.session.WebSessionManager;
 
 /**
@@ -62,8 +64,9 @@ final class ClusterSessionAutoConfiguration {
 					"Cannot store HTTP sessions in the cluster because the Cluster bean has been replaced, "
 							+ "for example with a mock. Set submarine.cluster.sessions.enabled=false to use the web server's sessions."));
 		Binder binder = Binder.get(context.getEnvironment());
+		String namespace = context.getEnvironment().getProperty("submarine.cluster.web.namespace", "");
 		return new SessionStore(node.transientEntries(), node.topics(), new SessionStore.Settings(
-				binder.bind("submarine.cluster.web.namespace", String.class).orElseGet(node::applicationName),
+				StringUtils.hasText(namespace) ? namespace : node.applicationName(),
 				timeout(context, binder, serverTimeoutProperty),
 				binder.bind("submarine.cluster.sessions.max-staleness", Duration.class)
 					.orElseGet(() -> Duration.ofSeconds(30)),
@@ -122,6 +125,32 @@ final class ClusterSessionAutoConfiguration {
 			registration
 				.setOrder(Math.max(properties.getServlet().getFilterOrder(), Ordered.HIGHEST_PRECEDENCE + 1) - 1);
 			return registration;
+		}
+
+		@Bean("submarine.saveBeforeCommitFilter")
+		FilterRegistrationBean<SaveBeforeCommitFilter> saveBeforeCommitFilter(SessionProperties properties) {
+			FilterRegistrationBean<SaveBeforeCommitFilter> registration = new FilterRegistrationBean<>(
+					new SaveBeforeCommitFilter());
+			registration.setDispatcherTypes(DispatcherType.REQUEST, DispatcherType.ASYNC, DispatcherType.ERROR);
+			registration.setOrder(Math.min(properties.getServlet().getFilterOrder(), Ordered.LOWEST_PRECEDENCE - 1) + 1);
+			return registration;
+		}
+
+		@Configuration(proxyBeanMethods = false)
+		@ConditionalOnClass(name = { "org.springframework.web.socket.WebSocketHandler",
+				"org.springframework.web.servlet.HandlerMapping" })
+		static final class WebSocketConfiguration {
+
+			@Bean("submarine.sessionSockets")
+			SessionSockets sessionSockets(SessionStore store) {
+				return new SessionSockets(store, Scheduler.SYSTEM);
+			}
+
+			@Bean("submarine.sessionSocketsPostProcessor")
+			static SessionSocketsPostProcessor sessionSocketsPostProcessor(ObjectProvider<SessionSockets> sockets) {
+				return new SessionSocketsPostProcessor(sockets);
+			}
+
 		}
 
 	}

@@ -1,6 +1,8 @@
 package io.submarine.cluster.bridge.session;
 
 import java.io.IOException;
+import java.util.HashMap;
+import java.util.Map;
 
 import jakarta.servlet.Filter;
 import jakarta.servlet.FilterChain;
@@ -50,8 +52,14 @@ final class ClusterSessionFilter implements Filter {
 	}
 
 	private static void respond(HttpServletResponse response) throws IOException {
+		Map<String, String> kept = new HashMap<>();
+		response.getHeaderNames()
+			.stream()
+			.filter(SessionUnavailableException::keepsHeader)
+			.forEach((name) -> kept.put(name, String.join(", ", response.getHeaders(name))));
 		// After a failed logout, the browser needs its cookie to try again.
 		response.reset();
+		kept.forEach(response::setHeader);
 		response.setStatus(HttpServletResponse.SC_SERVICE_UNAVAILABLE);
 		SessionUnavailableException.HEADERS.forEach(response::setHeader);
 		response.getWriter().write(SessionUnavailableException.TEXT);

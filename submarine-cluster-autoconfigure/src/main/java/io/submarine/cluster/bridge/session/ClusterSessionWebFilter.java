@@ -1,6 +1,7 @@
 package io.submarine.cluster.bridge.session;
 
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 
 import reactor.core.publisher.Mono;
 
@@ -38,7 +39,11 @@ final class ClusterSessionWebFilter implements WebFilter, Ordered {
 
 	private static Mono<Void> respond(ServerHttpResponse response) {
 		response.setStatusCode(HttpStatus.SERVICE_UNAVAILABLE);
-		response.getHeaders().clear();
+		for (String name : List.copyOf(response.getHeaders().headerNames())) {
+			if (!SessionUnavailableException.keepsHeader(name)) {
+				response.getHeaders().remove(name);
+			}
+		}
 		response.getHeaders().setAll(SessionUnavailableException.HEADERS);
 		// The browser must keep its cookie after a failed logout or change of the ID.
 		// WebFlux sets the cookie during the commit, which may or may not have been

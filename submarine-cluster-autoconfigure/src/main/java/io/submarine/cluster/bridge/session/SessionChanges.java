@@ -28,7 +28,7 @@ record SessionChanges(SessionRecord before, SessionRecord after) {
 			ReactiveFindByIndexNameSessionRepository.PRINCIPAL_NAME_INDEX_NAME);
 
 	/** The attributes from which Spring Session derives the principal name. */
-	private static final List<String> PRINCIPAL_ATTRIBUTES = Stream
+	static final List<String> PRINCIPAL_ATTRIBUTES = Stream
 		.concat(PRINCIPAL_INDEXES.stream(), Stream.of("SPRING_SECURITY_CONTEXT"))
 		.toList();
 
@@ -66,6 +66,17 @@ record SessionChanges(SessionRecord before, SessionRecord after) {
 
 	boolean isLogin() {
 		return changesId() && this.before.principal() == null && this.after.principal() != null;
+	}
+
+	/**
+	 * Returns whether the caller's user has left the session since the caller loaded it.
+	 * Applying the changes could then undo a logout that has kept the session, or pass data
+	 * to the next user. A logout is always applied.
+	 */
+	boolean belongsToEndedLogin(SessionRecord current) {
+		return this.before.principal() != null && this.after.principal() != null
+				&& !Objects.equals(this.before.principal(), current.principal())
+				&& !Objects.equals(this.after.principal(), current.principal());
 	}
 
 	/** Applies the changes to a state that may contain the changes of other callers. */

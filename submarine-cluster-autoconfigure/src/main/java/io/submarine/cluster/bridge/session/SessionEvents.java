@@ -66,7 +66,7 @@ final class SessionEvents implements TopicListener<ByteString>, SmartLifecycle {
 	public void onGap() {
 		this.log
 			.warn("This instance may have missed session events because it was disconnected or its listeners are too slow. "
-					+ "The sessions are not affected, but WebSocket connections of deleted sessions may remain open.");
+					+ "The sessions are not affected, but your listeners may not have released the resources of deleted sessions.");
 	}
 
 	@Override

@@ -281,7 +281,8 @@ final class SessionStore {
 			return read(key(stored.record().id()));
 		}).thenCompose((current) -> {
 			if (current.isPresent()) {
-				return commit(current.get(), changes);
+				return changes.belongsToEndedLogin(current.get().record())
+						? CompletableFuture.completedFuture(Optional.of(stored)) : commit(current.get(), changes);
 			}
 			// A login does not depend on the anonymous session in which it started. That
 			// session may have been evicted, or replaced by a double click on the login

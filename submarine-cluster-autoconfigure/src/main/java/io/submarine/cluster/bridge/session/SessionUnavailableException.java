@@ -1,5 +1,6 @@
 package io.submarine.cluster.bridge.session;
 
+import java.util.Locale;
 import java.util.Map;
 
 import io.submarine.cluster.ClusterException;
@@ -26,6 +27,14 @@ public final class SessionUnavailableException extends RuntimeException {
 
 	SessionUnavailableException(ClusterException cause) {
 		super(TEXT, cause);
+	}
+
+	/**
+	 * Returns whether the 503 response keeps a header. Without the CORS headers, a script
+	 * from another origin could not read the status.
+	 */
+	static boolean keepsHeader(String name) {
+		return name.toLowerCase(Locale.ROOT).startsWith("access-control-");
 	}
 
 	/** Searches an exception and its causes. */

@@ -21,6 +21,7 @@ import org.springframework.core.env.Environment;
 import org.springframework.messaging.simp.broker.AbstractBrokerMessageHandler;
 import org.springframework.messaging.simp.broker.SimpleBrokerMessageHandler;
 import org.springframework.messaging.simp.user.UserDestinationMessageHandler;
+import org.springframework.util.StringUtils;
 import org.springframework.web.socket.messaging.SessionConnectEvent;
 
 /**
@@ -55,7 +56,8 @@ final class StompBridgeAutoConfiguration {
 					+ "this warning.");
 			return null;
 		}
-		String namespace = environment.getProperty("submarine.cluster.web.namespace", node.applicationName());
+		String configured = environment.getProperty("submarine.cluster.web.namespace", "");
+		String namespace = StringUtils.hasText(configured) ? configured : node.applicationName();
 		StompBridge bridge = new StompBridge(node.topics(), namespace, brokers.get(0),
 				users.getObject().getUserDestinationResolver(), connections,
 				Binder.get(environment)

@@ -53,7 +53,13 @@ final class Checks {
 		checks.add(new Check("stomp-broker", when(Checks::hasUnbridgedBroker),
 				"The simple STOMP broker delivers messages only to the browsers that are connected to the "
 						+ "same instance.",
-				"Set submarine.cluster.stomp.enabled to true."));
+				"Set submarine.cluster.stomp.enabled to true, and do not combine the simple broker with a broker relay."));
+		checks.add(new Check("stomp-users", Checks::userRegistryUsers,
+				"This bean uses SimpUserRegistry, which contains only the users who are connected to the same instance.",
+				"Send messages without checking the registry, and keep a list of online users in shared storage."));
+		checks.add(new Check("sockjs", when(Checks::hasSockJs),
+				"A SockJS connection that falls back to HTTP fails when one of its requests reaches another instance.",
+				"Enable sticky routing on the load balancer, or restrict the SockJS client to the websocket transport."));
 		checks.add(new Check("scheduled", Checks::scheduledMethods, "This @Scheduled method runs on every instance.",
 				"To run it on only one instance, add scheduler = \"clusterScheduler\" to the annotation."));
 		checks.add(new Check("cache",
@@ -123,6 +129,9 @@ final class Checks {
 				"The ID of a JWT signing key is a random UUID. If the key or its ID was generated at startup,"
 						+ " the tokens of this instance cannot be verified with the keys of other instances.",
 				"Define a JWKSource bean that loads the same key, with the same ID, on all instances."));
+		checks.add(new Check("generated-password", when(Checks::hasGeneratedPassword),
+				"Spring Boot has generated a different password for the default user on each instance.",
+				"Set spring.security.user.password, or define your own users."));
 		return checks;
 	}
 
@@ -136,7 +145,7 @@ final class Checks {
 			return true;
 		}
 		if (components.has("jakarta.servlet.ServletContext")) {
-			return !components.has("org.springframework.session.web.http.SessionRepositoryFilter")
+			return !components.defines("org.springframework.session.web.http.SessionRepositoryFilter")
 					&& !isStateless(components, "web.context.SecurityContextHolderFilter", "securityContextRepository",
 							"web.context.RequestAttributeSecurityContextRepository");
 		}
@@ -157,10 +166,28 @@ final class Checks {
 
 	private static boolean hasUnbridgedBroker(Components components) {
 		return components.has("org.springframework.messaging.simp.broker.SimpleBrokerMessageHandler")
-				&& components.beans()
-					.values()
-					.stream()
-					.noneMatch((bean) -> isIn(bean, "io.submarine.cluster.bridge.stomp."));
+				&& !components.has("io.submarine.cluster.bridge.stomp.StompBridge");
+	}
+
+	private static Stream<String> userRegistryUsers(Components components) {
+		return components.dependents("org.springframework.web.socket.messaging.DefaultSimpUserRegistry")
+			.filter((bean) -> !isIn(bean.getValue(), "org.springframework."))
+			.map(Map.Entry::getKey);
+	}
+
+	private static boolean hasSockJs(Components components) {
+		return components.values("org.springframework.web.servlet.handler.SimpleUrlHandlerMapping", "getUrlMap")
+			.flatMap((handlers) -> ((Map<?, ?>) handlers).values().stream())
+			.anyMatch((handler) -> components.is(handler,
+					"org.springframework.web.socket.sockjs.support.SockJsHttpRequestHandler"));
+	}
+
+	private static boolean hasGeneratedPassword(Components components) {
+		String boot = "org.springframework.boot.security.autoconfigure.";
+		return components.has(boot + "UserDetailsServiceAutoConfiguration",
+				boot + "ReactiveUserDetailsServiceAutoConfiguration")
+				&& components.values(boot + "SecurityProperties", "getUser.isPasswordGenerated")
+					.anyMatch(Boolean.TRUE::equals);
 	}
 
 	private static Stream<String> scheduledMethods(Components components) {

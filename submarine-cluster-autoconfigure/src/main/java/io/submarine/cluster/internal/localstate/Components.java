@@ -101,6 +101,27 @@ final class Components {
 		return this.all.stream().filter(type::isInstance).map(type::cast);
 	}
 
+	/**
+	 * Returns the beans into which a bean of the given type was injected.
+	 */
+	Stream<Map.Entry<String, Object>> dependents(String type) {
+		List<String> names = this.beans.entrySet()
+			.stream()
+			.filter((bean) -> is(bean.getValue(), type))
+			.flatMap((bean) -> Stream.of(this.factory.getDependentBeans(bean.getKey())))
+			.toList();
+		return this.beans.entrySet().stream().filter((bean) -> names.contains(bean.getKey()));
+	}
+
+	/**
+	 * Returns whether a bean of the given type is defined, even if it is lazy and has not
+	 * been created yet.
+	 */
+	boolean defines(String type) {
+		return load(type).filter((loaded) -> this.factory.getBeanNamesForType(loaded, true, false).length > 0)
+			.isPresent();
+	}
+
 	boolean has(String... types) {
 		return Stream.of(types).flatMap(this::ofType).findAny().isPresent();
 	}

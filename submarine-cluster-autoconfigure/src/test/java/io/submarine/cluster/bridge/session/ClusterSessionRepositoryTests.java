@@ -185,6 +185,22 @@ class ClusterSessionRepositoryTests {
 	}
 
 	@Test
+	void lateSaveDoesNotReachASessionThatItsUserHasLeft() {
+		for (String next : new String[] { null, "bob" }) {
+			Session slow = save(PRINCIPAL, "alice");
+			Session logout = load(slow);
+			logout.setAttribute(PRINCIPAL, next);
+			this.second.save(logout);
+			slow.setAttribute("private", 1);
+			this.first.save(slow);
+			slow.setAttribute(PRINCIPAL, "impersonated");
+			this.first.save(slow);
+			assertThat(load(slow).<String>getAttribute(PRINCIPAL)).isEqualTo(next);
+			assertThat(load(slow).getAttributeNames()).doesNotContain("private");
+		}
+	}
+
+	@Test
 	void bothLoginsOfADoubleClickSucceed() {
 		Session anonymous = save("token", 1);
 		for (Session copy : List.of(load(anonymous), load(anonymous))) {

@@ -223,7 +223,10 @@ abstract class AbstractLoginTests {
 		this.running.values().forEach((instance) -> entry(instance, anonymous));
 		loseQuorumExceptFor(0);
 		browser.assertEverywhere("/name", "laura");
-		assertUnavailable(browser.get("/set/item"));
+		HttpResponse<String> crossOrigin = browser.send("/set/item",
+				HttpRequest.newBuilder().header("Origin", "https://app.example"));
+		assertUnavailable(crossOrigin);
+		assertThat(crossOrigin.headers().allValues("Access-Control-Allow-Origin")).containsExactly("*");
 		assertUnavailable(browser.post("/logout", logout));
 		assertUnavailable(browser.get("/invalidate"));
 		assertUnavailable(anonymous.post("/login", login));

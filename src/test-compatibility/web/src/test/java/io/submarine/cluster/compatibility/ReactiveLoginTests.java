@@ -15,6 +15,7 @@ import org.springframework.security.core.userdetails.ReactiveUserDetailsService;
 import org.springframework.security.web.server.SecurityWebFilterChain;
 import org.springframework.security.web.server.authentication.SessionLimit;
 import org.springframework.security.web.server.authentication.logout.WebSessionServerLogoutHandler;
+import org.springframework.web.bind.annotation.CrossOrigin;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.RestController;
@@ -63,6 +64,7 @@ class ReactiveLoginTests extends AbstractLoginTests {
 			return (name) -> Mono.just(user(name));
 		}
 
+		@CrossOrigin
 		@GetMapping("/set/{name}")
 		String set(@PathVariable String name, WebSession session) {
 			session.getAttributes().put(name, true);

@@ -12,6 +12,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.security.config.annotation.web.builders.HttpSecurity;
 import org.springframework.security.core.userdetails.UserDetailsService;
 import org.springframework.security.web.SecurityFilterChain;
+import org.springframework.web.bind.annotation.CrossOrigin;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.RestController;
@@ -48,6 +49,7 @@ class ServletLoginTests extends AbstractLoginTests {
 			return AbstractLoginTests::user;
 		}
 
+		@CrossOrigin
 		@GetMapping("/set/{name}")
 		String set(@PathVariable String name, HttpSession session) {
 			session.setAttribute(name, true);

@@ -12,18 +12,27 @@ import com.nimbusds.jose.jwk.gen.OctetSequenceKeyGenerator;
 import com.nimbusds.jose.jwk.source.ImmutableJWKSet;
 import com.nimbusds.jose.proc.SecurityContext;
 import io.github.resilience4j.ratelimiter.RateLimiterRegistry;
+import io.submarine.cluster.internal.concurrent.Scheduler;
 import jakarta.persistence.Cacheable;
 import jakarta.persistence.Entity;
 import jakarta.persistence.Id;
 import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Mono;
 
+import org.springframework.beans.BeanUtils;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.support.DefaultListableBeanFactory;
+import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.boot.security.autoconfigure.ReactiveUserDetailsServiceAutoConfiguration;
+import org.springframework.boot.security.autoconfigure.SecurityProperties;
+import org.springframework.boot.security.autoconfigure.UserDetailsServiceAutoConfiguration;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.messaging.simp.broker.SimpleBrokerMessageHandler;
+import org.springframework.messaging.simp.user.SimpUserRegistry;
+import org.springframework.messaging.support.ExecutorSubscribableChannel;
 import org.springframework.mock.web.MockServletContext;
 import org.springframework.orm.jpa.LocalContainerEntityManagerFactoryBean;
 import org.springframework.orm.jpa.persistenceunit.PersistenceManagedTypes;
@@ -62,7 +71,7 @@ class LocalStateChecksTests {
 		assertThat(run(Defaults.class, client + "client-id=shop",
 				client + "client-authentication-methods=client_secret_basic",
 				client + "authorization-grant-types=client_credentials"))
-			.containsExactly("http-sessions", "stomp-broker", "quartz", "rate-limiter:payments", "session-registry",
+			.containsExactly("http-sessions", "stomp-broker", "stomp-users:presence", "sockjs", "quartz", "rate-limiter:payments", "session-registry",
 					"oauth2-clients", "one-time-tokens", "oidc-logout", "authorization-server", "remember-me-tokens",
 					"remember-me-key", "signing-key");
 	}
@@ -84,6 +93,35 @@ class LocalStateChecksTests {
 		Object filter = new SessionRepositoryFilter<>(repository);
 		assertThat(inspect(new MockServletContext(), filter)).isEmpty();
 		assertThat(inspect(new MockServletContext(), filter, repository)).containsExactly("http-sessions");
+	}
+
+	@Test
+	void defaultUserIsReportedOnlyWithAGeneratedPassword() {
+		for (Object users : List.of(new UserDetailsServiceAutoConfiguration(),
+				new ReactiveUserDetailsServiceAutoConfiguration())) {
+			SecurityProperties properties = new SecurityProperties();
+			assertThat(inspect(users, properties)).containsExactly("generated-password");
+			properties.getUser().setPassword("configured");
+			assertThat(inspect(users, properties)).isEmpty();
+		}
+	}
+
+	@Test
+	void simpleBrokerIsReportedIfTheBridgeHasBackedOff() throws ReflectiveOperationException {
+		// This bean also exists if the bridge backs off because of a second broker.
+		Object connections = BeanUtils.instantiateClass(Class.forName("io.submarine.cluster.bridge.stomp.StompConnections")
+			.getDeclaredConstructor(Scheduler.class), Scheduler.SYSTEM);
+		ExecutorSubscribableChannel channel = new ExecutorSubscribableChannel();
+		assertThat(inspect(connections, new SimpleBrokerMessageHandler(channel, channel, channel, List.of())))
+			.containsExactly("stomp-broker");
+	}
+
+	@Test
+	void lazySessionFilterIsRecognizedBeforeTheFirstRequest() {
+		DefaultListableBeanFactory factory = new DefaultListableBeanFactory();
+		factory.registerSingleton("servletContext", new MockServletContext());
+		factory.registerBeanDefinition("filter", new RootBeanDefinition(SessionRepositoryFilter.class));
+		assertThat(ids(factory)).isEmpty();
 	}
 
 	@Test
@@ -131,6 +169,9 @@ class LocalStateChecksTests {
 			.toList();
 	}
 
+	record Presence(SimpUserRegistry users) {
+	}
+
 	@Entity
 	@Cacheable
 	static class Product {
@@ -146,7 +187,12 @@ class LocalStateChecksTests {
 
 		@Override
 		public void registerStompEndpoints(StompEndpointRegistry registry) {
-			registry.addEndpoint("/socket");
+			registry.addEndpoint("/socket").withSockJS();
+		}
+
+		@Bean
+		Presence presence(SimpUserRegistry users) {
+			return new Presence(users);
 		}
 
 		@Bean
