@@ -132,7 +132,8 @@ final class ClusterSessionAutoConfiguration {
 			FilterRegistrationBean<SaveBeforeCommitFilter> registration = new FilterRegistrationBean<>(
 					new SaveBeforeCommitFilter());
 			registration.setDispatcherTypes(DispatcherType.REQUEST, DispatcherType.ASYNC, DispatcherType.ERROR);
-			registration.setOrder(Math.min(properties.getServlet().getFilterOrder(), Ordered.LOWEST_PRECEDENCE - 1) + 1);
+			registration
+				.setOrder(Math.min(properties.getServlet().getFilterOrder(), Ordered.LOWEST_PRECEDENCE - 1) + 1);
 			return registration;
 		}
 

@@ -70,8 +70,8 @@ record SessionChanges(SessionRecord before, SessionRecord after) {
 
 	/**
 	 * Returns whether the caller's user has left the session since the caller loaded it.
-	 * Applying the changes could then undo a logout that has kept the session, or pass data
-	 * to the next user. A logout is always applied.
+	 * Applying the changes could then undo a logout that has kept the session, or pass
+	 * data to the next user. A logout is always applied.
 	 */
 	boolean belongsToEndedLogin(SessionRecord current) {
 		return this.before.principal() != null && this.after.principal() != null

@@ -59,9 +59,10 @@ final class SessionSocketsPostProcessor implements BeanPostProcessor {
 				return new SockJsHttpRequestHandler(service, tracker.decorate(original.getWebSocketHandler()));
 			}
 		}
-		logger.warn("WebSocket connections to '{}' remain open after a logout, because the endpoint has a custom "
-				+ "request handler ({}). Close them in a listener for Spring Session's SessionDestroyedEvent.", path,
-				handler.getClass().getName());
+		logger.warn(
+				"WebSocket connections to '{}' remain open after a logout, because the endpoint has a custom "
+						+ "request handler ({}). Close them in a listener for Spring Session's SessionDestroyedEvent.",
+				path, handler.getClass().getName());
 		return handler;
 	}
 

@@ -126,7 +126,8 @@ class SessionSocketTests {
 
 	@Test
 	void emptyNamespaceDefaultsToTheApplicationName() {
-		assertThat(context.getBean(ClusterNode.class).transientEntries().get("get", key(session("erin")), TIMEOUT).join())
+		assertThat(
+				context.getBean(ClusterNode.class).transientEntries().get("get", key(session("erin")), TIMEOUT).join())
 			.isPresent();
 	}
 
@@ -155,7 +156,10 @@ class SessionSocketTests {
 
 		Tab(String path, Session session) {
 			String cookie = Base64.getEncoder().encodeToString(session.getId().getBytes(StandardCharsets.UTF_8));
-			this.socket = HTTP.newWebSocketBuilder().header("Cookie", "SESSION=" + cookie).buildAsync(uri(path), this).join();
+			this.socket = HTTP.newWebSocketBuilder()
+				.header("Cookie", "SESSION=" + cookie)
+				.buildAsync(uri(path), this)
+				.join();
 		}
 
 		@Override

@@ -71,9 +71,9 @@ class LocalStateChecksTests {
 		assertThat(run(Defaults.class, client + "client-id=shop",
 				client + "client-authentication-methods=client_secret_basic",
 				client + "authorization-grant-types=client_credentials"))
-			.containsExactly("http-sessions", "stomp-broker", "stomp-users:presence", "sockjs", "quartz", "rate-limiter:payments", "session-registry",
-					"oauth2-clients", "one-time-tokens", "oidc-logout", "authorization-server", "remember-me-tokens",
-					"remember-me-key", "signing-key");
+			.containsExactly("http-sessions", "stomp-broker", "stomp-users:presence", "sockjs", "quartz",
+					"rate-limiter:payments", "session-registry", "oauth2-clients", "one-time-tokens", "oidc-logout",
+					"authorization-server", "remember-me-tokens", "remember-me-key", "signing-key");
 	}
 
 	@Test
@@ -109,8 +109,9 @@ class LocalStateChecksTests {
 	@Test
 	void simpleBrokerIsReportedIfTheBridgeHasBackedOff() throws ReflectiveOperationException {
 		// This bean also exists if the bridge backs off because of a second broker.
-		Object connections = BeanUtils.instantiateClass(Class.forName("io.submarine.cluster.bridge.stomp.StompConnections")
-			.getDeclaredConstructor(Scheduler.class), Scheduler.SYSTEM);
+		Object connections = BeanUtils
+			.instantiateClass(Class.forName("io.submarine.cluster.bridge.stomp.StompConnections")
+				.getDeclaredConstructor(Scheduler.class), Scheduler.SYSTEM);
 		ExecutorSubscribableChannel channel = new ExecutorSubscribableChannel();
 		assertThat(inspect(connections, new SimpleBrokerMessageHandler(channel, channel, channel, List.of())))
 			.containsExactly("stomp-broker");
