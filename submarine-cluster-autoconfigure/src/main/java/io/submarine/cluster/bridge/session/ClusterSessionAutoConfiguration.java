@@ -2,6 +2,7 @@ package io.submarine.cluster.bridge.session;
 
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
+import java.util.List;
 
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.binder.MeterBinder;
@@ -9,6 +10,7 @@ import io.submarine.cluster.Cluster;
 import io.submarine.cluster.internal.concurrent.Clock;
 import io.submarine.cluster.internal.node.ClusterNode;
 import jakarta.servlet.DispatcherType;
+import org.slf4j.LoggerFactory;
 
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -61,6 +63,7 @@ final class ClusterSessionAutoConfiguration {
 			.orElseThrow(() -> new IllegalStateException(
 					"Cannot store HTTP sessions in the cluster because the Cluster bean has been replaced, "
 							+ "for example with a mock. Set submarine.cluster.sessions.enabled=false to use the web server's sessions."));
+		warnAboutIgnoredSerializers(context);
 		Binder binder = Binder.get(context.getEnvironment());
 		return new SessionStore(node.transientEntries(), node.topics(), new SessionStore.Settings(
 				binder.bind("submarine.cluster.web.namespace", String.class).orElseGet(node::applicationName),
@@ -69,6 +72,20 @@ final class ClusterSessionAutoConfiguration {
 					.orElseGet(() -> Duration.ofSeconds(30)),
 				context.getBeanProvider(SessionIdGenerator.class).getIfAvailable(UuidSessionIdGenerator::getInstance),
 				new AttributeSerializer(context.getClassLoader())), Clock.SYSTEM);
+	}
+
+	/**
+	 * Reports the beans that customize the serialization of the JDBC and Redis stores.
+	 */
+	private static void warnAboutIgnoredSerializers(ApplicationContext context) {
+		for (String name : List.of("springSessionConversionService", "springSessionDefaultRedisSerializer")) {
+			if (context.containsBean(name)) {
+				LoggerFactory.getLogger(ClusterSessionAutoConfiguration.class)
+					.warn("The bean '{}' has no effect on HTTP sessions, because the cluster stores them with Java serialization. "
+							+ "Check that all session attributes implement java.io.Serializable, and remove the bean.",
+							name);
+			}
+		}
 	}
 
 	private static Duration timeout(ApplicationContext context, Binder binder, String serverProperty) {

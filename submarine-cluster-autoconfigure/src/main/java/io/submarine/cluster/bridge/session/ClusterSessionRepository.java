@@ -19,7 +19,7 @@ import org.springframework.session.SessionRepository;
  * <p>
  * This class is thread-safe. Its methods block, and each access to the cluster is limited
  * by {@code submarine.cluster.operation-timeout}. They do not take part in database
- * transactions.
+ * transactions. A {@code null} session ID, index name or user name matches no session.
  * <p>
  * If the cluster fails, a method throws a {@link SessionUnavailableException}, whose
  * cause tells you whether a change may have been applied. The current HTTP request then
@@ -73,7 +73,7 @@ public final class ClusterSessionRepository implements FindByIndexNameSessionRep
 	 * @throws SessionUnavailableException if the cluster is unavailable
 	 */
 	@Override
-	public @Nullable Session findById(String id) {
+	public @Nullable Session findById(@Nullable String id) {
 		SessionRequest request = SessionRequest.CURRENT.get();
 		ClusterSession own = ownSession(request);
 		if (own != null && own.getId().equals(id)) {
@@ -93,7 +93,7 @@ public final class ClusterSessionRepository implements FindByIndexNameSessionRep
 	 * @throws SessionUnavailableException if the cluster is unavailable
 	 */
 	@Override
-	public void deleteById(String id) {
+	public void deleteById(@Nullable String id) {
 		SessionRequest request = SessionRequest.CURRENT.get();
 		ClusterSession own = ownSession(request);
 		if (request != null && own != null && own.getId().equals(id)) {
@@ -115,7 +115,7 @@ public final class ClusterSessionRepository implements FindByIndexNameSessionRep
 	 * @throws SessionUnavailableException if the cluster is unavailable
 	 */
 	@Override
-	public Map<String, Session> findByIndexNameAndIndexValue(String indexName, String indexValue) {
+	public Map<String, Session> findByIndexNameAndIndexValue(@Nullable String indexName, @Nullable String indexValue) {
 		return this.store.openAll(await(() -> this.store.findByIndex(indexName, indexValue)));
 	}
 

@@ -4,6 +4,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
+import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 
@@ -48,17 +49,18 @@ public final class ReactiveClusterSessionRepository
 	}
 
 	@Override
-	public Mono<Session> findById(String id) {
+	public Mono<Session> findById(@Nullable String id) {
 		return call(() -> this.store.find(id)).flatMap((found) -> Mono.justOrEmpty(found.flatMap(this.store::open)));
 	}
 
 	@Override
-	public Mono<Void> deleteById(String id) {
+	public Mono<Void> deleteById(@Nullable String id) {
 		return call(() -> this.store.delete(id)).then();
 	}
 
 	@Override
-	public Mono<Map<String, Session>> findByIndexNameAndIndexValue(String indexName, String indexValue) {
+	public Mono<Map<String, Session>> findByIndexNameAndIndexValue(@Nullable String indexName,
+			@Nullable String indexValue) {
 		return call(() -> this.store.findByIndex(indexName, indexValue)).map(this.store::openAll);
 	}
 

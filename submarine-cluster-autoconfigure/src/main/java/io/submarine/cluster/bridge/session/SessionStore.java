@@ -139,7 +139,10 @@ final class SessionStore {
 		return sessions;
 	}
 
-	CompletableFuture<Optional<StoredSession>> find(String id) {
+	CompletableFuture<Optional<StoredSession>> find(@Nullable String id) {
+		if (id == null) {
+			return CompletableFuture.completedFuture(Optional.empty());
+		}
 		String key = key(id);
 		return read(key).exceptionallyCompose((failure) -> readLocally(key, unwrap(failure)));
 	}
@@ -184,8 +187,8 @@ final class SessionStore {
 		}
 	}
 
-	CompletableFuture<List<StoredSession>> findByIndex(String index, String principal) {
-		if (!SessionChanges.PRINCIPAL_INDEXES.contains(index)) {
+	CompletableFuture<List<StoredSession>> findByIndex(@Nullable String index, @Nullable String principal) {
+		if (index == null || principal == null || !SessionChanges.PRINCIPAL_INDEXES.contains(index)) {
 			return CompletableFuture.completedFuture(List.of());
 		}
 		String prefix = indexPrefix(principal);
@@ -373,7 +376,10 @@ final class SessionStore {
 	 * by continuously changing the session. If the principal changes at that moment, its
 	 * index entry remains until it expires, and {@link #findByIndex} ignores the entry.
 	 */
-	CompletableFuture<?> delete(String id) {
+	CompletableFuture<?> delete(@Nullable String id) {
+		if (id == null) {
+			return DONE;
+		}
 		String key = key(id);
 		Compare exists = TransientEntries.versionIs(key, 0).toBuilder().setRelation(Compare.Relation.NOT_EQUAL).build();
 		return this.entries.get(READ, key, timeout()).thenCompose((found) -> {

@@ -85,6 +85,21 @@ class ClusterSessionRepositoryTests {
 	}
 
 	@Test
+	void nullMatchesNoSession() {
+		Session anonymous = save("name", 1);
+		save(PRINCIPAL, "null");
+		assertThat(this.first.findByPrincipalName(null)).isEmpty();
+		assertThat(this.first.findByIndexNameAndIndexValue(null, "null")).isEmpty();
+		assertThat(this.first.findById(null)).isNull();
+		this.first.deleteById(null);
+		ReactiveClusterSessionRepository reactive = new ReactiveClusterSessionRepository(store(this.client, "shop"));
+		assertThat(reactive.findByPrincipalName(null).block()).isEmpty();
+		assertThat(reactive.findById(null).block()).isNull();
+		reactive.deleteById(null).block();
+		assertThat(load(anonymous)).isNotNull();
+	}
+
+	@Test
 	void parallelSavesKeepAllChanges() {
 		Session session = save("removed", 1);
 		List<SessionStore> stores = List.of(store(this.server, "shop"), store(this.client, "shop"));
