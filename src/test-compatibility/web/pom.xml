@@ -11,6 +11,10 @@
 	<artifactId>submarine-cluster-web-tests</artifactId>
 	<name>Submarine Cluster's Sessions with MVC, WebFlux and Spring Security</name>
 
+	<properties>
+		<flood.requests>0</flood.requests>
+	</properties>
+
 	<dependencies>
 		<dependency>
 			<groupId>io.submarine</groupId>
@@ -74,6 +78,11 @@
 			<plugin>
 				<groupId>org.apache.maven.plugins</groupId>
 				<artifactId>maven-surefire-plugin</artifactId>
+				<configuration>
+					<systemPropertyVariables>
+						<flood.requests>${flood.requests}</flood.requests>
+					</systemPropertyVariables>
+				</configuration>
 				<executions>
 					<!-- A browser is no part of "mvn test". -->
 					<execution>
@@ -84,4 +93,24 @@
 			</plugin>
 		</plugins>
 	</build>
+
+	<profiles>
+		<profile>
+			<id>long-faults</id>
+			<properties>
+				<flood.requests>1000000</flood.requests>
+				<tests.jvm-seconds>7200</tests.jvm-seconds>
+			</properties>
+			<dependencies>
+				<!-- Runs the flood after the fault tests, whose time limits assume that the CPU is available. -->
+				<dependency>
+					<groupId>io.submarine</groupId>
+					<artifactId>submarine-cluster-integration-tests</artifactId>
+					<version>${project.version}</version>
+					<type>pom</type>
+					<scope>test</scope>
+				</dependency>
+			</dependencies>
+		</profile>
+	</profiles>
 </project>
