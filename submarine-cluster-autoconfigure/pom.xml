@@ -442,6 +442,10 @@
 						<dependency>io.dropwizard.metrics:metrics-core</dependency>
 						<dependency>io.grpc:grpc-api</dependency>
 					</ignoredNonTestScopedDependencies>
+					<!-- The compiler needs the superclass of WebSocketHandlerMapping, which the bytecode does not name. -->
+					<ignoredUnusedDeclaredDependencies>
+						<dependency>org.springframework:spring-webmvc</dependency>
+					</ignoredUnusedDeclaredDependencies>
 				</configuration>
 			</plugin>
 			<plugin>

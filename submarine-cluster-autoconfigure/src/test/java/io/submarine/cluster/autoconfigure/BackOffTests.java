@@ -12,6 +12,7 @@ import java.util.stream.Stream;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.submarine.cluster.internal.event.ClusterEventListeners;
+import io.submarine.cluster.internal.localstate.LocalStateReport;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -47,12 +48,12 @@ class BackOffTests {
 			LazyInitializationExcludeFilter.class);
 
 	/** Wiring that is public only because packages share it. */
-	private static final Set<Class<?>> WIRING = Set.of(ClusterEventListeners.class);
+	private static final Set<Class<?>> WIRING = Set.of(ClusterEventListeners.class, LocalStateReport.class);
 
 	@ParameterizedTest
 	@MethodSource("replaceable")
 	void bean(Method bean) {
-		ConditionalOnMissingBean condition = bean.getAnnotation(ConditionalOnMissingBean.class);
+		ConditionalOnMissingBean condition = condition(bean);
 		assertThat(defined(bean, null, null)).as("is there without the user's").isTrue();
 		if (condition.name().length > 0) {
 			for (String name : condition.name()) {
@@ -70,7 +71,7 @@ class BackOffTests {
 
 	@Test
 	void onlyWiringAndWhatThereMayBeManyOfCannotBeReplaced() throws IOException {
-		assertThat(beans().filter((bean) -> !bean.isAnnotationPresent(ConditionalOnMissingBean.class))
+		assertThat(beans().filter((bean) -> condition(bean) == null)
 			.filter((bean) -> java.lang.reflect.Modifier.isPublic(bean.getReturnType().getModifiers()))
 			.filter((bean) -> !ONE_OF_MANY.contains(bean.getReturnType()))
 			.filter((bean) -> !WIRING.contains(bean.getReturnType()))).isEmpty();
@@ -95,7 +96,13 @@ class BackOffTests {
 	}
 
 	static Stream<Method> replaceable() throws IOException {
-		return beans().filter((bean) -> bean.isAnnotationPresent(ConditionalOnMissingBean.class));
+		return beans().filter((bean) -> condition(bean) != null);
+	}
+
+	/** Returns the condition of the method or of its configuration class, if any. */
+	private static ConditionalOnMissingBean condition(Method bean) {
+		return (bean.isAnnotationPresent(ConditionalOnMissingBean.class) ? bean : bean.getDeclaringClass())
+			.getAnnotation(ConditionalOnMissingBean.class);
 	}
 
 	private static Stream<Method> beans() throws IOException {
