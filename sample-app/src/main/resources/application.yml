@@ -39,8 +39,8 @@ submarine:
   cluster:
     operation-timeout: 5s
     local-state:
-      # This check is meant to run on every server.
-      ignore: scheduled:serverListeners.checkRuns
+      # The scheduled check is meant to run on every server, and the sample stores nothing in HTTP sessions.
+      ignore: scheduled:serverListeners.checkRuns, http-sessions
     metadata:
       # Allows a single transaction to replace all 100 paragraphs of a note, which takes 100 deletes and 100 puts.
       max-transaction-operations: 256
