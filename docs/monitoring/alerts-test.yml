@@ -472,6 +472,23 @@ tests:
           - exp_labels: {cluster: c, election: imports, severity: warning}
             exp_annotations: {summary: "Leader election imports in cluster c has 0 leaders instead of one"}
 
+  - name: SessionsNearlyFull fires for logins, but not for a quota that evicts
+    interval: 1m
+    input_series:
+      - {series: 'submarine_cluster_quota_size_bytes{cluster="c",instance="a",quota="sessions"}', values: '50x10 90x10'}
+      - {series: 'submarine_cluster_quota_limit_bytes{cluster="c",instance="a",quota="sessions"}', values: '100x21'}
+      - {series: 'submarine_cluster_quota_size_bytes{cluster="c",instance="a",quota="anonymous-sessions"}', values: '100x21'}
+      - {series: 'submarine_cluster_quota_limit_bytes{cluster="c",instance="a",quota="anonymous-sessions"}', values: '100x21'}
+    alert_rule_test:
+      - eval_time: 10m
+        alertname: SubmarineClusterSessionsNearlyFull
+        exp_alerts: []
+      - eval_time: 20m
+        alertname: SubmarineClusterSessionsNearlyFull
+        exp_alerts:
+          - exp_labels: {cluster: c, severity: warning}
+            exp_annotations: {summary: "The quota for HTTP sessions of cluster c is 90% full"}
+
   - name: JobOverdue fires while a run is overdue by more than 15 minutes
     interval: 1m
     input_series:

@@ -250,7 +250,7 @@
 				<!-- A long form keeps two cores busy, and checks times that only hold if its servers get them. -->
 				<faults.forks>1</faults.forks>
 				<tests.timeout>30 m</tests.timeout>
-				<tests.jvm-seconds>9000</tests.jvm-seconds>
+				<tests.jvm-seconds>14400</tests.jvm-seconds>
 			</properties>
 		</profile>
 	</profiles>

@@ -7,6 +7,7 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
 import com.google.protobuf.ByteString;
@@ -36,10 +37,10 @@ final class ClusterSession implements Session {
 	private final Map<String, Attribute> attributes = new HashMap<>();
 
 	/** The latest known entry. After a merge, it contains changes of other callers. */
-	private StoredSession stored;
+	private volatile StoredSession stored;
 
 	/** The state of this copy when it was last loaded or saved. */
-	private SessionRecord saved;
+	private volatile SessionRecord saved;
 
 	private String id;
 
@@ -162,7 +163,8 @@ final class ClusterSession implements Session {
 		return (reactive != null) ? reactive : PRINCIPAL.resolveIndexValueFor(session);
 	}
 
-	synchronized void markSaved(SessionChanges changes, StoredSession result) {
+	/** Runs on an engine thread, which must not wait for the monitor. */
+	void markSaved(SessionChanges changes, StoredSession result) {
 		this.saved = changes.after();
 		this.stored = result;
 	}
@@ -170,9 +172,13 @@ final class ClusterSession implements Session {
 	/**
 	 * Starts a save when the previous save of this copy has finished. Overlapping saves
 	 * would both try to create the session or to change its ID.
+	 * @param executor runs a save that has had to wait, because serialization calls
+	 * application code
 	 */
-	synchronized CompletableFuture<?> enqueue(Supplier<CompletableFuture<?>> save) {
-		this.lastSave = this.lastSave.handle((result, failure) -> true).thenCompose((ignored) -> save.get());
+	synchronized CompletableFuture<?> enqueue(Supplier<CompletableFuture<?>> save, Executor executor) {
+		CompletableFuture<Boolean> previous = this.lastSave.handle((result, failure) -> true);
+		this.lastSave = previous.thenComposeAsync((ignored) -> save.get(),
+				previous.isDone() ? Runnable::run : executor);
 		return this.lastSave;
 	}
 

@@ -98,9 +98,8 @@ public final class ClusterSessionRepository implements FindByIndexNameSessionRep
 		ClusterSession own = ownSession(request);
 		if (request != null && own != null && own.getId().equals(id)) {
 			request.session = null;
-			// If the request has changed the ID, the entry may still have the previous
-			// ID.
-			await(() -> this.store.delete(own.stored().record().id()));
+			// The entry may still have the ID from before this request.
+			await(() -> this.store.delete(own.stored().record()));
 		}
 		else {
 			await(() -> this.store.delete(id));

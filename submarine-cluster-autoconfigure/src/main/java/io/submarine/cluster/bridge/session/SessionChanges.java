@@ -32,6 +32,9 @@ record SessionChanges(SessionRecord before, SessionRecord after) {
 		.concat(PRINCIPAL_INDEXES.stream(), Stream.of("SPRING_SECURITY_CONTEXT"))
 		.toList();
 
+	/** The attribute that {@code SessionInformation.expireNow()} adds. */
+	private static final String REVOKED = "org.springframework.session.security.SpringSessionBackedSessionInformation.EXPIRED";
+
 	static boolean affectPrincipal(Map<String, ByteString> before, Map<String, ByteString> after) {
 		return PRINCIPAL_ATTRIBUTES.stream().anyMatch((name) -> !Objects.equals(before.get(name), after.get(name)));
 	}
@@ -62,6 +65,14 @@ record SessionChanges(SessionRecord before, SessionRecord after) {
 
 	private boolean changesId() {
 		return !this.before.id().equals(this.after.id());
+	}
+
+	boolean isRevocation() {
+		return this.after.attributes().containsKey(REVOKED);
+	}
+
+	boolean isLogout() {
+		return this.before.principal() != null && this.after.principal() == null;
 	}
 
 	boolean isLogin() {

@@ -51,8 +51,7 @@ final class SessionEvents implements TopicListener<ByteString>, SmartLifecycle {
 
 	private void publish(HttpSessionEvent kind, SessionRecord record) {
 		// The version is unknown. If a listener saves the session, the comparison fails,
-		// and
-		// the changes are applied to the current entry if there is one.
+		// and the changes are applied to the current entry if there is one.
 		Session session = this.store.copyOf(new StoredSession(record, Long.MAX_VALUE, false));
 		AbstractSessionEvent event = switch (kind) {
 			case CREATED -> new SessionCreatedEvent(this.repository, session);

@@ -1,7 +1,9 @@
 package io.submarine.cluster.bridge.session;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
@@ -42,6 +44,8 @@ final class SessionSockets implements HandshakeInterceptor, TopicListener<ByteSt
 
 	private static final String ATTRIBUTE = SessionSockets.class.getName();
 
+	private static final Duration STALE_RETRY_DELAY = Duration.ofSeconds(2);
+
 	private static final CloseStatus ENDED = CloseStatus.POLICY_VIOLATION.withReason("The HTTP session has ended");
 
 	/**
@@ -54,6 +58,8 @@ final class SessionSockets implements HandshakeInterceptor, TopicListener<ByteSt
 
 	private final SessionStore store;
 
+	private final Scheduler scheduler;
+
 	/** Closing a connection blocks if the browser's network is slow. */
 	private final Executor closer;
 
@@ -63,6 +69,7 @@ final class SessionSockets implements HandshakeInterceptor, TopicListener<ByteSt
 
 	SessionSockets(SessionStore store, Scheduler scheduler) {
 		this.store = store;
+		this.scheduler = scheduler;
 		this.closer = scheduler.newPool("cluster-socket-close", 8);
 		this.verifier = scheduler.newPool("cluster-socket-verify", 1);
 	}
@@ -161,9 +168,17 @@ final class SessionSockets implements HandshakeInterceptor, TopicListener<ByteSt
 	}
 
 	private void verify(Connection connection) {
+		if (!connection.socket().isOpen()) {
+			return;
+		}
 		try {
-			if (connection.socket().isOpen() && this.store.find(connection.login().id()).join().isEmpty()) {
+			Optional<StoredSession> found = this.store.find(connection.login().id()).join();
+			if (found.isEmpty()) {
 				disconnect(connection, ENDED);
+			}
+			else if (found.get().stale()) {
+				// Without a quorum, the local copy may predate a logout.
+				this.scheduler.schedule(() -> verify(connection), STALE_RETRY_DELAY, this.verifier);
 			}
 		}
 		catch (CompletionException | ClusterException ex) {

@@ -155,6 +155,7 @@ final class SessionStore {
 	/**
 	 * Falls back to the copy on one server. That copy cannot prove that a session does
 	 * not exist, because the session may have been created or renewed elsewhere.
+	 * Likewise, a user may have logged in to a session that is anonymous in the copy.
 	 */
 	private CompletableFuture<Optional<StoredSession>> readLocally(String key, RuntimeException failure) {
 		if (this.settings.maxStaleness().isZero()) {
@@ -165,8 +166,8 @@ final class SessionStore {
 					|| reply.getStalenessMillis() > this.settings.maxStaleness().toMillis()) {
 				throw failure;
 			}
-			return Optional.of(decode(reply.getGet().getEntry(), true)
-				.filter((stored) -> !stored.record().isExpired(this.clock.instant()))
+			return Optional.of(decode(reply.getGet().getEntry(), true).filter(
+					(stored) -> stored.record().principal() != null && !stored.record().isExpired(this.clock.instant()))
 				.orElseThrow(() -> failure));
 		});
 	}
@@ -210,25 +211,36 @@ final class SessionStore {
 					"Cannot save a session of type %s. Obtain the session from this repository's createSession or findById method."
 						.formatted(session.getClass().getName()));
 		}
-		return own.enqueue(() -> saveChanges(own));
+		return own.enqueue(() -> saveChanges(own), this.entries.callbacks());
 	}
 
 	private CompletableFuture<?> saveChanges(ClusterSession session) {
 		StoredSession stored = session.stored();
 		SessionChanges changes = session.changes();
 		if (stored.isNew() || !changes.isEmpty() || changes.isBackdatedToExpire(this.clock.instant())) {
-			// The next save of this session can follow, and it serializes attributes.
-			return write(stored, changes).whenCompleteAsync((result, failure) -> {
-				if (failure == null) {
-					session.markSaved(changes, result);
-				}
-			}, this.entries.callbacks());
+			return write(stored, changes)
+				.exceptionallyCompose((failure) -> revokeIfFull(stored, changes, unwrap(failure)))
+				.thenAccept((result) -> session.markSaved(changes, result));
 		}
 		if (changes.isRenewalDue() && !stored.stale()) {
 			session.markSaved(changes, stored);
 			renew(stored, changes);
 		}
 		return DONE;
+	}
+
+	/**
+	 * Deletes a revoked session if it or its quota has no room for the attribute that
+	 * marks the revocation.
+	 */
+	private CompletableFuture<StoredSession> revokeIfFull(StoredSession stored, SessionChanges changes,
+			RuntimeException failure) {
+		boolean full = failure instanceof IllegalArgumentException || (failure instanceof NotAppliedException rejection
+				&& rejection.reason() == NotAppliedException.Reason.STORE_FULL);
+		if (!full || !changes.isRevocation()) {
+			throw failure;
+		}
+		return delete(stored.record()).thenApply((done) -> stored);
 	}
 
 	private void renew(StoredSession stored, SessionChanges changes) {
@@ -286,6 +298,9 @@ final class SessionStore {
 			if (current.isPresent()) {
 				return changes.belongsToEndedLogin(current.get().record())
 						? CompletableFuture.completedFuture(Optional.of(stored)) : commit(current.get(), changes);
+			}
+			if (changes.isLogout() || changes.isRevocation()) {
+				return deleteRenamed(stored.record()).thenApply((done) -> Optional.of(stored));
 			}
 			// A login does not depend on the anonymous session in which it started. That
 			// session may have been evicted, or replaced by a double click on the login
@@ -376,10 +391,11 @@ final class SessionStore {
 	 * Deletes a session in whichever version it has, so that nobody can prevent a logout
 	 * by continuously changing the session. If the principal changes at that moment, its
 	 * index entry remains until it expires, and {@link #findByIndex} ignores the entry.
+	 * @return whether the ID existed
 	 */
-	CompletableFuture<?> delete(@Nullable String id) {
+	CompletableFuture<Boolean> delete(@Nullable String id) {
 		if (id == null) {
-			return DONE;
+			return CompletableFuture.completedFuture(false);
 		}
 		String key = key(id);
 		Compare exists = TransientEntries.versionIs(key, 0).toBuilder().setRelation(Compare.Relation.NOT_EQUAL).build();
@@ -389,8 +405,25 @@ final class SessionStore {
 			}
 			SessionRecord session = decode(found.get().getValue())
 				.orElseGet(() -> new SessionRecord(id, Instant.EPOCH, Instant.EPOCH, Duration.ZERO, null, Map.of()));
-			return remove(session, exists, HttpSessionEvent.DELETED);
+			return remove(session, exists, HttpSessionEvent.DELETED)
+				.thenCompose((removed) -> (removed ? DONE : deleteRenamed(session)).thenApply((done) -> true));
 		});
+	}
+
+	/** Deletes a loaded session, even if a parallel request has since changed its ID. */
+	CompletableFuture<?> delete(SessionRecord session) {
+		return delete(session.id())
+			.thenCompose((existed) -> (existed ? DONE : deleteRenamed(session)).thenApply((done) -> true));
+	}
+
+	/** Recognizes a session under another ID by its user and its creation time. */
+	private CompletableFuture<?> deleteRenamed(SessionRecord session) {
+		return findByIndex(SessionChanges.PRINCIPAL_INDEXES.get(0), session.principal())
+			.thenCompose((found) -> CompletableFuture.allOf(found.stream()
+				.map(StoredSession::record)
+				.filter((other) -> other.created().equals(session.created()))
+				.map(this::delete)
+				.toArray(CompletableFuture<?>[]::new)));
 	}
 
 	private CompletableFuture<Boolean> remove(SessionRecord session, Compare condition, HttpSessionEvent event) {

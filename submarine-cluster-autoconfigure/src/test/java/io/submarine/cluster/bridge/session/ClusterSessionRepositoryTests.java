@@ -35,6 +35,7 @@ import org.springframework.session.ReactiveFindByIndexNameSessionRepository;
 import org.springframework.session.Session;
 import org.springframework.session.UuidSessionIdGenerator;
 import org.springframework.session.events.AbstractSessionEvent;
+import org.springframework.session.security.SpringSessionBackedSessionRegistry;
 
 import static io.submarine.cluster.testing.Instances.await;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -287,6 +288,47 @@ class ClusterSessionRepositoryTests {
 			.withMessageContaining("submarine.cluster.sessions.max-size");
 		this.second.deleteById(existing.getId());
 		assertThat(load(existing)).isNull();
+	}
+
+	@Test
+	void fullQuotaDoesNotPreventARevocation() {
+		Session revoked = save(PRINCIPAL, "alice");
+		Session filler = save(PRINCIPAL, "bob");
+		assertThatExceptionOfType(SessionUnavailableException.class)
+			.isThrownBy(() -> IntStream.range(0, 50).forEach((i) -> save(PRINCIPAL, "x".repeat(25_000))));
+		int size = 0;
+		for (int step = 1 << 15; step > 0; step /= 2) {
+			size += step;
+			filler.setAttribute("data", new byte[size]);
+			try {
+				this.first.save(filler);
+			}
+			catch (SessionUnavailableException ex) {
+				size -= step;
+			}
+		}
+		new SpringSessionBackedSessionRegistry<>(this.second).getSessionInformation(revoked.getId()).expireNow();
+		assertThat(load(revoked)).isNull();
+	}
+
+	@Test
+	void logoutEndsASessionWhoseIdAParallelRequestHasChanged() {
+		Session otherDevice = save(PRINCIPAL, "alice");
+		this.now = this.now.plusSeconds(1);
+		for (boolean delete : List.of(true, false)) {
+			Session renamed = save(PRINCIPAL, "alice");
+			ClusterSession logout = (ClusterSession) load(renamed);
+			renamed.changeSessionId();
+			this.first.save(renamed);
+			if (delete) {
+				store(this.client, "shop").delete(logout.stored().record()).join();
+			}
+			else {
+				logout.removeAttribute(PRINCIPAL);
+				this.second.save(logout);
+			}
+			assertThat(this.first.findByPrincipalName("alice")).containsOnlyKeys(otherDevice.getId());
+		}
 	}
 
 	@Test

@@ -44,6 +44,10 @@ public enum HttpSessionEvent {
 		return message.substring(1);
 	}
 
+	public static boolean isTopic(String topic) {
+		return topic.startsWith("_cluster/sessions");
+	}
+
 	/** Returns the topic for the namespace of a key under {@link Keys#HTTP_SESSIONS}. */
 	public static String topic(String key) {
 		return "_cluster/" + key.substring(Keys.TRANSIENT.length(), key.lastIndexOf('/'));

@@ -1,18 +1,25 @@
 package io.submarine.cluster.internal.protocol;
 
 import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
  * The buffer of recent topic messages in a publisher or a relay. A reader holds only a
  * cursor, so a slow reader consumes no memory. The log remembers the last message that it
  * has dropped for each publisher, and a reader whose cursor has fallen out of the buffer
- * receives a marker for that message. Not thread-safe.
+ * receives a marker for that message.
+ * <p>
+ * Anonymous requests can cause any number of session events. A full log therefore drops
+ * either its oldest session event or its oldest other message, depending on which kind
+ * uses more space. Not thread-safe.
  */
 public final class TopicLog {
 
@@ -39,19 +46,20 @@ public final class TopicLog {
 
 	private final long capacity;
 
-	private final Map<Long, Slot> slots = new HashMap<>();
+	private final NavigableMap<Long, Slot> slots = new TreeMap<>();
 
-	/** The last sequence number of each publisher, least recently active first. */
+	private final Partition messages = new Partition();
+
+	private final Partition sessionEvents = new Partition();
+
+	/** The last sequence number of each series, least recently active first. */
 	private final Map<Long, Long> sequences = new LinkedHashMap<>(16, 0.75f, true);
 
-	/** A marker for the last dropped item of each publisher. */
-	private final Map<Long, Slot> dropped = new HashMap<>();
+	private final Map<Long, Markers> dropped = new HashMap<>();
 
-	private long first;
+	private long droppedEnd;
 
 	private long end;
-
-	private long bytes;
 
 	public TopicLog(long capacity) {
 		this.capacity = capacity;
@@ -61,6 +69,11 @@ public final class TopicLog {
 		return item.getTopic().isEmpty();
 	}
 
+	/** Returns the ID of the series to which the sequence number of an item belongs. */
+	public static long series(TopicItem item) {
+		return item.getSessionEvent() ? ~item.getPublisher() : item.getPublisher();
+	}
+
 	/** Returns the number of bytes that an item occupies in a buffer or a queue. */
 	public static int cost(TopicItem item) {
 		return ITEM_BYTES + item.getTopic().length() + item.getPayload().size();
@@ -68,10 +81,10 @@ public final class TopicLog {
 
 	/** Appends an item, unless it is a duplicate. */
 	public void add(TopicItem item, long now) {
-		if (item.getSequence() <= this.sequences.getOrDefault(item.getPublisher(), 0L)) {
+		if (item.getSequence() <= this.sequences.getOrDefault(series(item), 0L)) {
 			return;
 		}
-		this.sequences.put(item.getPublisher(), item.getSequence());
+		this.sequences.put(series(item), item.getSequence());
 		if (this.sequences.size() > MAX_PUBLISHERS) {
 			Long eldest = this.sequences.keySet().iterator().next();
 			this.sequences.remove(eldest);
@@ -79,26 +92,33 @@ public final class TopicLog {
 		}
 		// An item that listeners cannot receive would break their streams repeatedly.
 		TopicItem kept = (item.getSerializedSize() > MAX_PAYLOAD_BYTES + BATCH_BYTES) ? marker(item) : item;
-		this.slots.put(this.end, new Slot(this.end, kept, now));
-		this.end++;
-		this.bytes += cost(kept);
-		while (this.bytes > this.capacity) {
-			dropFirst();
+		Slot slot = new Slot(this.end++, kept, now);
+		this.slots.put(slot.index(), slot);
+		Partition partition = kept.getSessionEvent() ? this.sessionEvents : this.messages;
+		partition.slots.add(slot);
+		partition.bytes += cost(kept);
+		while (this.messages.bytes + this.sessionEvents.bytes > this.capacity) {
+			dropFirst((this.messages.bytes > this.sessionEvents.bytes) ? this.messages : this.sessionEvents);
 		}
 	}
 
 	/** Drops the items that have been buffered for the retention time. */
 	public void expire(long now) {
-		while (!isEmpty() && now - slot(this.first).added() >= RETENTION) {
-			dropFirst();
+		for (Partition partition : List.of(this.messages, this.sessionEvents)) {
+			while (!partition.slots.isEmpty() && now - partition.slots.getFirst().added() >= RETENTION) {
+				dropFirst(partition);
+			}
 		}
 	}
 
-	private void dropFirst() {
-		Slot slot = Objects.requireNonNull(this.slots.remove(this.first++));
-		this.bytes -= cost(slot.item());
-		if (this.sequences.containsKey(slot.item().getPublisher())) {
-			this.dropped.put(slot.item().getPublisher(), new Slot(slot.index(), marker(slot.item()), slot.added()));
+	private void dropFirst(Partition partition) {
+		Slot slot = partition.slots.removeFirst();
+		this.slots.remove(slot.index());
+		partition.bytes -= cost(slot.item());
+		this.droppedEnd = Math.max(this.droppedEnd, slot.index() + 1);
+		if (this.sequences.containsKey(series(slot.item()))) {
+			Slot marker = new Slot(slot.index(), marker(slot.item()), slot.added());
+			this.dropped.computeIfAbsent(series(slot.item()), (series) -> new Markers(marker)).last = marker;
 		}
 	}
 
@@ -107,21 +127,18 @@ public final class TopicLog {
 			.setPublisher(item.getPublisher())
 			.setSequence(item.getSequence())
 			.setAgeNanos(item.getAgeNanos())
-			.setPermanent(item.getPermanent())
+			.setAgeUnknown(item.getAgeUnknown())
+			.setSessionEvent(item.getSessionEvent())
 			.build();
 	}
 
-	private Slot slot(long index) {
-		return Objects.requireNonNull(this.slots.get(index));
-	}
-
-	/** Returns the cursor of the oldest buffered item. */
-	public long first() {
-		return this.first;
+	/** Returns the lowest cursor from which a reader misses nothing. */
+	public long droppedEnd() {
+		return this.droppedEnd;
 	}
 
 	public boolean isEmpty() {
-		return this.first == this.end;
+		return this.slots.isEmpty();
 	}
 
 	/**
@@ -135,29 +152,73 @@ public final class TopicLog {
 	 * Passes one batch of items to the reader, and returns the reader's next cursor.
 	 */
 	public long read(long cursor, long now, Consumer<TopicItem> reader) {
-		if (cursor < this.first) {
+		if (cursor < this.droppedEnd) {
 			this.dropped.values()
 				.stream()
+				.map((markers) -> markers.last)
 				.filter((slot) -> slot.index() >= cursor)
 				.forEach((slot) -> reader.accept(slot.at(now)));
 		}
-		long next = Math.max(cursor, this.first);
 		long size = 0;
-		while (next < this.end && size < BATCH_BYTES) {
-			Slot slot = slot(next++);
+		for (Slot slot : this.slots.tailMap(cursor).values()) {
+			if (size >= BATCH_BYTES) {
+				return slot.index();
+			}
 			size += cost(slot.item());
 			reader.accept(slot.at(now));
 		}
-		return next;
+		return this.end;
 	}
 
 	/** Returns markers for the messages that their publishers no longer retry. */
 	public List<TopicItem> expired(long now) {
 		return this.dropped.values()
 			.stream()
+			.map((markers) -> markers.expired(now))
 			.filter((slot) -> now - slot.added() >= RETENTION && now - slot.added() < MAX_EXPIRED_AGE)
 			.map((slot) -> slot.at(now))
 			.toList();
+	}
+
+	/** The buffered items of one kind, oldest first. */
+	private static final class Partition {
+
+		private final Deque<Slot> slots = new ArrayDeque<>();
+
+		private long bytes;
+
+	}
+
+	/**
+	 * The markers for the dropped items of one series. While the log overflows
+	 * continuously, the last marker is always recent, so older markers are kept as well.
+	 */
+	private static final class Markers {
+
+		private Slot last;
+
+		private Slot aging;
+
+		private Slot oldest;
+
+		Markers(Slot first) {
+			this.last = first;
+			this.aging = first;
+			this.oldest = first;
+		}
+
+		/**
+		 * Returns the newest marker that has outlasted the retention time, or else the
+		 * oldest marker.
+		 */
+		Slot expired(long now) {
+			if (now - this.aging.added() >= RETENTION) {
+				this.oldest = (now - this.last.added() >= RETENTION) ? this.last : this.aging;
+				this.aging = this.last;
+			}
+			return this.oldest;
+		}
+
 	}
 
 	private record Slot(long index, TopicItem item, long added) {

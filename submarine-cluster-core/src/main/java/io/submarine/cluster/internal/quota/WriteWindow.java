@@ -15,10 +15,21 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Limits the writes that one quota has in flight, so that a flood of web requests cannot
- * fill the client's write queue and make the application's own writes fail. Further
- * writes wait in arrival order until their timeout. This class is thread-safe.
+ * fill the client's write queue and make the application's own writes fail. A large write
+ * occupies several slots, which protects the leader's queue as well.
+ * <p>
+ * Further writes wait in a bounded queue for up to half their timeout. Without that
+ * margin, an overloaded instance would send only writes that are about to time out. This
+ * class is thread-safe.
  */
 final class WriteWindow {
+
+	private static final int SLOT_BYTES = 16 << 10;
+
+	private static final long MAX_WAITING_BYTES = 8 << 20;
+
+	/** The estimated heap usage of a waiting write without its command. */
+	private static final int WRITE_BYTES = 1 << 10;
 
 	private final ClusterClient client;
 
@@ -26,6 +37,9 @@ final class WriteWindow {
 
 	private final Set<Write> waiting = new LinkedHashSet<>();
 
+	private long waitingBytes;
+
+	/** The occupied slots. The last admitted write can exceed the size of the window. */
 	private int inFlight;
 
 	WriteWindow(ClusterClient client, int size) {
@@ -36,31 +50,40 @@ final class WriteWindow {
 	CompletableFuture<Reply> write(String what, Command command, Duration timeout) {
 		Write write = new Write(what, command, now() + timeout.toNanos());
 		synchronized (this) {
-			if (this.inFlight == this.size) {
+			if (this.waitingBytes >= MAX_WAITING_BYTES) {
+				return CompletableFuture.failedFuture(overloaded(write));
+			}
+			if (this.inFlight >= this.size || !this.waiting.isEmpty()) {
 				write.timer = this.client.scheduler()
-					.schedule(() -> timeOut(write, timeout), timeout, this.client.callbacks());
+					.schedule(() -> timeOut(write), timeout.dividedBy(2), this.client.callbacks());
 				this.waiting.add(write);
+				this.waitingBytes += write.bytes;
 				return write.result;
 			}
-			this.inFlight++;
+			this.inFlight += write.slots();
 		}
 		send(write);
 		return write.result;
 	}
 
 	/**
-	 * Sends a write, and then passes its slot to the next waiting write. Without a
+	 * Sends a write, followed by the waiting writes that fit into the window. Without a
 	 * quorum, writes fail immediately, so recursion instead of a loop could overflow the
 	 * stack.
 	 */
 	private void send(@Nullable Write first) {
-		for (Write write = first; write != null; write = next()) {
+		Write write = first;
+		while (write != null) {
 			CompletableFuture<Reply> result = write.result;
+			int slots = write.slots();
 			CompletableFuture<?> done = start(write).handle((reply, failure) -> (failure != null)
 					? result.completeExceptionally(failure) : result.complete(reply));
-			if (!done.isDone()) {
-				var unused = done.thenRun(() -> send(next()));
-				return;
+			if (done.isDone()) {
+				write = next(slots);
+			}
+			else {
+				var unused = done.thenRun(() -> send(next(slots)));
+				write = next(0);
 			}
 		}
 	}
@@ -76,27 +99,35 @@ final class WriteWindow {
 		}
 	}
 
-	private synchronized @Nullable Write next() {
-		if (this.waiting.isEmpty()) {
-			this.inFlight--;
+	private synchronized @Nullable Write next(int freedSlots) {
+		this.inFlight -= freedSlots;
+		if (this.waiting.isEmpty() || this.inFlight >= this.size) {
 			return null;
 		}
 		Write next = this.waiting.iterator().next();
-		this.waiting.remove(next);
+		dequeue(next);
+		this.inFlight += next.slots();
 		return next;
 	}
 
-	private void timeOut(Write write, Duration timeout) {
-		synchronized (this) {
-			if (!this.waiting.remove(write)) {
-				return;
-			}
+	private synchronized boolean dequeue(Write write) {
+		boolean removed = this.waiting.remove(write);
+		if (removed) {
+			this.waitingBytes -= write.bytes;
 		}
-		write.result.completeExceptionally(new NotAppliedException(Reason.QUEUE_FULL,
-				("%s timed out after %s ms and was not applied, because this instance already has %s writes of the "
-						+ "same kind in flight. The cluster is overloaded or unavailable.")
-					.formatted(write.what, timeout.toMillis(), this.size),
-				null));
+		return removed;
+	}
+
+	private void timeOut(Write write) {
+		if (dequeue(write)) {
+			write.result.completeExceptionally(overloaded(write));
+		}
+	}
+
+	private static NotAppliedException overloaded(Write write) {
+		return new NotAppliedException(Reason.QUEUE_FULL, write.what
+				+ " failed and was not applied, because this instance has too many writes of the same kind in flight. "
+				+ "The cluster is overloaded or unavailable.", null);
 	}
 
 	private long now() {
@@ -111,6 +142,8 @@ final class WriteWindow {
 
 		final long deadline;
 
+		final int bytes;
+
 		final CompletableFuture<Reply> result = new CompletableFuture<>();
 
 		Loop.Task timer = Loop.Task.DROPPED;
@@ -119,6 +152,11 @@ final class WriteWindow {
 			this.what = what;
 			this.command = command;
 			this.deadline = deadline;
+			this.bytes = WRITE_BYTES + command.getSerializedSize();
+		}
+
+		int slots() {
+			return 1 + this.bytes / SLOT_BYTES;
 		}
 
 	}

@@ -5,9 +5,11 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 
 import io.submarine.cluster.internal.client.TopicTransport;
 import io.submarine.cluster.internal.concurrent.Clock;
+import io.submarine.cluster.internal.protocol.HttpSessionEvent;
 import io.submarine.cluster.internal.protocol.LinkException;
 import io.submarine.cluster.internal.protocol.StreamCall;
 import io.submarine.cluster.internal.protocol.StreamReceiver;
@@ -22,19 +24,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class TopicReceiver {
 
-	/**
-	 * Permanent publishers use only topics with this prefix, so their gaps do not affect
-	 * other subscriptions.
-	 */
-	private static final String PERMANENT_TOPICS = "_cluster/sessions";
-
 	private static final int BATCHES_IN_FLIGHT = 4;
 
 	private final Clock clock;
 
 	private final Map<String, Set<QueuedSubscription>> subscriptions = new LinkedHashMap<>();
 
-	/** The last sequence number of each publisher, least recently seen first. */
+	/** The last sequence number of each series, least recently seen first. */
 	private final Map<Long, Long> sequences = new LinkedHashMap<>(16, 0.75f, true);
 
 	private @Nullable TopicTransport transport;
@@ -89,33 +85,32 @@ final class TopicReceiver {
 		}
 	}
 
-	synchronized void receive(List<TopicItem> items) {
+	/** Locks for each item separately, because publishers need the same lock. */
+	void receive(List<TopicItem> items) {
 		long now = this.clock.nanoTime();
-		for (TopicItem item : items) {
-			long last = this.sequences.getOrDefault(item.getPublisher(), 0L);
-			if (item.getSequence() <= last) {
-				continue;
-			}
-			this.sequences.put(item.getPublisher(), item.getSequence());
-			// Remember more publishers than a relay, whose markers would otherwise look
-			// new.
-			if (this.sequences.size() > 2 * TopicLog.MAX_PUBLISHERS) {
-				this.sequences.remove(this.sequences.keySet().iterator().next());
-			}
-			long published = now - item.getAgeNanos();
-			// A server does not know the age of the permanent messages that it skipped,
-			// so
-			// the first item of a permanent publisher is only a starting point.
-			if ((TopicLog.isMarker(item) || item.getSequence() > last + 1) && (last > 0 || !item.getPermanent())) {
-				gap(item.getPermanent() ? PERMANENT_TOPICS : "", published);
-			}
-			deliver(item, published);
+		items.forEach((item) -> receive(item, now - item.getAgeNanos()));
+	}
+
+	private synchronized void receive(TopicItem item, long published) {
+		long last = this.sequences.getOrDefault(TopicLog.series(item), 0L);
+		if (item.getSequence() <= last) {
+			return;
 		}
+		this.sequences.put(TopicLog.series(item), item.getSequence());
+		// Remember more than a relay does, whose markers would otherwise look new.
+		if (this.sequences.size() > 2 * TopicLog.MAX_PUBLISHERS) {
+			this.sequences.remove(this.sequences.keySet().iterator().next());
+		}
+		boolean startingPoint = last == 0 && item.getAgeUnknown();
+		if ((TopicLog.isMarker(item) || item.getSequence() > last + 1) && !startingPoint) {
+			gap((topic) -> HttpSessionEvent.isTopic(topic) == item.getSessionEvent(), published);
+		}
+		deliver(item, published);
 	}
 
 	/** Records a message of this instance, so that a copy from a relay is discarded. */
 	synchronized void published(TopicItem item, boolean deliver) {
-		this.sequences.put(item.getPublisher(), item.getSequence());
+		this.sequences.put(TopicLog.series(item), item.getSequence());
 		if (deliver) {
 			deliver(item, this.clock.nanoTime());
 		}
@@ -127,9 +122,9 @@ final class TopicReceiver {
 		}
 	}
 
-	synchronized void gap(String topicPrefix, long published) {
+	synchronized void gap(Predicate<String> topics, long published) {
 		this.subscriptions.forEach((topic, ofTopic) -> {
-			if (topic.startsWith(topicPrefix)) {
+			if (topics.test(topic)) {
 				ofTopic.forEach((subscription) -> subscription.offer(QueuedSubscription.GAP, published));
 			}
 		});

@@ -82,7 +82,7 @@ final class TopicSender {
 			if (++this.ticks % IDLE_PROBE_TICKS == 0 || !this.log.isEmpty()) {
 				this.destinations.forEach((destination) -> destination.probe = true);
 			}
-			boolean lost = this.ticks > 1 && this.acknowledged < this.log.first();
+			boolean lost = this.ticks > 1 && this.acknowledged < this.log.droppedEnd();
 			warn = lost && !this.warned;
 			this.warned = lost;
 		}
@@ -117,6 +117,7 @@ final class TopicSender {
 	Future<?> flush() {
 		synchronized (this.log) {
 			this.flushing = true;
+			this.destinations.forEach(Destination::retryEarly);
 			checkFlushed();
 		}
 		return this.flushed;
@@ -162,6 +163,8 @@ final class TopicSender {
 		private boolean probe = true;
 
 		private boolean failing;
+
+		private boolean backingOff;
 
 		Destination(TopicTransport.Server server) {
 			this.server = server;
@@ -234,9 +237,30 @@ final class TopicSender {
 			synchronized (this.log) {
 				this.failing = true;
 				this.probe = true;
-				this.loop.schedule(() -> resume(List.of()), this.backOff.pause(this.loop.clock().nanoTime()));
+				this.backingOff = true;
+				this.loop.schedule(this::endBackOff, this.backOff.pause(this.loop.clock().nanoTime()));
 				checkFlushed();
 			}
+		}
+
+		/**
+		 * Makes another attempt before a shutdown, because the server may have recovered.
+		 */
+		void retryEarly() {
+			if (this.backingOff) {
+				this.failing = false;
+				this.loop.execute(this::endBackOff);
+			}
+		}
+
+		private void endBackOff() {
+			synchronized (this.log) {
+				if (!this.backingOff) {
+					return;
+				}
+				this.backingOff = false;
+			}
+			resume(List.of());
 		}
 
 		private void resume(List<String> reported) {

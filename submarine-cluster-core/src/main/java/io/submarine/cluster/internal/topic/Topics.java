@@ -22,6 +22,7 @@ import io.submarine.cluster.internal.caller.CallingThread;
 import io.submarine.cluster.internal.caller.ReactiveTransactions;
 import io.submarine.cluster.internal.client.TopicTransport;
 import io.submarine.cluster.internal.concurrent.Scheduler;
+import io.submarine.cluster.internal.protocol.HttpSessionEvent;
 import io.submarine.cluster.internal.protocol.TopicItem;
 import io.submarine.cluster.internal.protocol.TopicLog;
 import io.submarine.cluster.metadata.MetadataSerializer;
@@ -80,6 +81,8 @@ public final class Topics implements ClusterTopics, TopicTransport.Observer {
 
 	private long sequence;
 
+	private long sessionEventSequence;
+
 	private boolean used;
 
 	private boolean stopped;
@@ -107,6 +110,7 @@ public final class Topics implements ClusterTopics, TopicTransport.Observer {
 		this.publisher = this.scheduler.newRandom().nextLong() ^ now()
 				^ Long.reverse(this.scheduler.clock().wallMillis());
 		this.sequence = 0;
+		this.sessionEventSequence = 0;
 	}
 
 	@Override
@@ -187,9 +191,11 @@ public final class Topics implements ClusterTopics, TopicTransport.Observer {
 							.formatted(topic),
 						null);
 			}
+			boolean sessionEvent = HttpSessionEvent.isTopic(topic);
 			TopicItem item = TopicItem.newBuilder()
 				.setPublisher(this.publisher)
-				.setSequence(++this.sequence)
+				.setSessionEvent(sessionEvent)
+				.setSequence(sessionEvent ? ++this.sessionEventSequence : ++this.sequence)
 				.setTopic(topic)
 				.setPayload(payload)
 				.build();
@@ -277,7 +283,7 @@ public final class Topics implements ClusterTopics, TopicTransport.Observer {
 
 	@Override
 	public void dataReplaced() {
-		this.receiver.gap("", now());
+		this.receiver.gap((topic) -> true, now());
 	}
 
 	@Override

@@ -7,7 +7,8 @@
  * The following rules provide at-most-once delivery, order and gap detection:
  * <ol>
  * <li>An instance has a random publisher ID and numbers its messages across all topics.
- * Relays and receivers discard an item unless its number is higher than the last one.
+ * Session events form a separate series, whose gaps do not affect other topics. Relays
+ * and receivers discard an item unless its number is higher than the last one.
  * <li>Publishers and relays buffer recent messages. A new or lagging destination first
  * receives a marker for the dropped messages of each publisher, and then the buffer.
  * <li>A marker that is not discarded, or a skipped number, is a gap.

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
+import com.google.protobuf.ByteString;
 import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.internal.client.ClusterClient;
 import io.submarine.cluster.internal.concurrent.SimulatedScheduler;
@@ -60,12 +61,12 @@ class TransientEntriesTests {
 	}
 
 	@Test
-	void waitingCountsTowardTheTimeout() {
+	void writesWaitForAtMostHalfTheirTimeout() {
 		List<CompletableFuture<TransactionResult>> writes = commit(Quota.SESSIONS, 66);
 		this.scheduler.advance(Duration.ofSeconds(2));
 		this.sent.get(0).complete(Reply.getDefaultInstance());
 		assertThat(this.lastTimeout).hasSeconds(3);
-		this.scheduler.advance(Duration.ofSeconds(4));
+		this.scheduler.advance(Duration.ofSeconds(1));
 		assertThat(writes.get(64)).isNotDone();
 		assertThatThrownBy(() -> writes.get(65).getNow(null)).hasCauseInstanceOf(NotAppliedException.class);
 		this.sent.get(1).complete(Reply.getDefaultInstance());
@@ -81,6 +82,25 @@ class TransientEntriesTests {
 		this.failure = null;
 		commit(Quota.SESSIONS, 100);
 		assertThat(this.sent).hasSize(128);
+	}
+
+	@Test
+	void bytesInFlightAndWaitingBytesAreLimited() {
+		Duration timeout = this.entries.operationTimeout();
+		Transaction large = Transaction.newBuilder()
+			.addSuccess(TransientEntries.put("key", ByteString.copyFrom(new byte[1 << 20]), Quota.ANONYMOUS_SESSIONS,
+					timeout))
+			.build();
+		List<CompletableFuture<TransactionResult>> writes = Stream
+			.generate(() -> this.entries.commit("write", Quota.ANONYMOUS_SESSIONS, large, timeout))
+			.limit(12)
+			.toList();
+		assertThat(this.sent).hasSize(1);
+		assertThat(writes).filteredOn(CompletableFuture::isCompletedExceptionally).hasSize(3);
+		this.scheduler.advance(Duration.ofSeconds(3));
+		commit(Quota.ANONYMOUS_SESSIONS, 100);
+		this.sent.get(0).complete(Reply.getDefaultInstance());
+		assertThat(this.sent).hasSize(1 + 64);
 	}
 
 	@Test

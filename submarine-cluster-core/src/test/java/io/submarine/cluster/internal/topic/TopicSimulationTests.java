@@ -8,6 +8,7 @@ import java.util.stream.IntStream;
 
 import io.submarine.cluster.internal.topic.SimulatedTopics.Instance;
 import io.submarine.cluster.testing.Seeds;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -15,6 +16,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 /**
  * Checks the delivery and gap rules under faults that a seed determines.
  */
+@Tag("simulation")
 class TopicSimulationTests {
 
 	private static final int INSTANCES = 3;

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
@@ -13,6 +14,7 @@ import io.submarine.cluster.internal.client.TopicTransport;
 import io.submarine.cluster.internal.concurrent.Scheduler;
 import io.submarine.cluster.internal.concurrent.SimulatedScheduler;
 import io.submarine.cluster.internal.protocol.TopicItem;
+import io.submarine.cluster.internal.protocol.TopicLog;
 import io.submarine.cluster.internal.protocol.TopicPublish;
 import io.submarine.cluster.internal.server.read.TopicRelay;
 import io.submarine.cluster.internal.topic.SimulatedTopics.Instance;
@@ -85,6 +87,58 @@ class TopicsTests {
 	}
 
 	@Test
+	void lossIsReportedWhileTheOtherRelaysOverflowContinuously() {
+		this.a.unreachable.add(1);
+		for (int i = 1; i <= 300; i++) {
+			this.a.topics.publish("t", i);
+			this.cluster.time.advance(Duration.ofMillis(100));
+		}
+		assertThat(this.listener.calls()).containsOnly(GAP);
+	}
+
+	@Test
+	void flushWaitsForAServerThatHasJustRecovered() {
+		TopicLog log = new TopicLog(4096);
+		TopicSender sender = new TopicSender(log, this.a, this.cluster.random, (expired) -> {
+		});
+		this.a.unreachable.add(1);
+		log.add(TopicItem.newBuilder()
+			.setPublisher(5)
+			.setSequence(1)
+			.setTopic("t")
+			.setPayload(ByteString.copyFromUtf8("1"))
+			.build(), this.cluster.time.clock().nanoTime());
+		sender.start();
+		this.cluster.advance(5);
+		this.a.unreachable.clear();
+		Future<?> flushed = sender.flush();
+		assertThat(flushed).isNotDone();
+		assertCalls(1);
+		assertThat(flushed).isDone();
+	}
+
+	@Test
+	void lossOfTheFirstExpiredSessionIsAGap() {
+		this.b.topics.subscribeBytes("_cluster/sessions/shop", (event) -> {
+		});
+		this.b.listenTo(-1);
+		this.cluster.relays[1].addPermanent(9, 1, "_cluster/sessions/shop", ByteString.EMPTY);
+		this.cluster.advance(20);
+		assertThat(this.b.topics.gaps()).isOne();
+	}
+
+	@Test
+	void serverThatReplaysItsLogCausesNoGapForNewSubscriptions() {
+		this.cluster.advance(1);
+		this.b.topics.subscribeBytes("_cluster/sessions/shop", (event) -> {
+		});
+		this.cluster.relays[1].skipPermanent(9, 90, true);
+		this.cluster.relays[1].skipPermanent(9, 95, true);
+		this.cluster.advance(20);
+		assertThat(this.b.topics.gaps()).isZero();
+	}
+
+	@Test
 	void lossIsReportedAfterAnOutageOfAnHour() {
 		this.b.listenTo(-1);
 		this.b.unreachable.addAll(List.of(0, 1, 2));
@@ -118,16 +172,41 @@ class TopicsTests {
 		List<ByteString> received = new ArrayList<>();
 		this.b.topics.subscribeBytes("_cluster/sessions", received::add);
 		for (TopicRelay relay : this.cluster.relays) {
-			relay.skipPermanent(9, 4);
+			relay.skipPermanent(9, 4, false);
 			relay.addPermanent(9, 5, "_cluster/sessions", ByteString.EMPTY);
 		}
 		this.cluster.advance(1);
 		assertThat(this.b.topics.gaps()).isZero();
 		this.b.listenTo(2);
-		this.cluster.relays[2].skipPermanent(9, 7);
+		this.cluster.relays[2].skipPermanent(9, 7, false);
 		assertCalls();
 		assertThat(received).hasSize(1);
 		assertThat(this.b.topics.gaps()).isOne();
+	}
+
+	@ParameterizedTest
+	@ValueSource(booleans = { true, false })
+	void floodOfSessionEventsDoesNotDisplaceOtherMessages(boolean publisherDisconnected) {
+		this.b.topics.subscribeBytes("_cluster/sessions/shop", (event) -> {
+		});
+		this.cluster.advance(1);
+		this.b.listenTo(-1);
+		if (publisherDisconnected) {
+			this.a.unreachable.addAll(List.of(0, 1, 2));
+		}
+		this.a.topics.publish("t", 1);
+		ByteString event = ByteString.copyFrom(new byte[500]);
+		for (int i = 1; i <= 100; i++) {
+			this.a.topics.publishBytes("_cluster/sessions/shop", event);
+			this.cluster.relays[1].addPermanent(9, i, "_cluster/sessions/shop", event);
+			this.cluster.time.advance(Duration.ofMillis(10));
+		}
+		this.a.topics.publish("t", 2);
+		this.a.unreachable.clear();
+		this.b.listenTo(1);
+		this.cluster.advance(30);
+		assertCalls(1, 2);
+		assertThat(this.b.topics.gaps()).as("gaps in the session events").isPositive();
 	}
 
 	@Test

@@ -229,6 +229,8 @@ abstract class AbstractLoginTests {
 		assertThat(crossOrigin.headers().allValues("Access-Control-Allow-Origin")).containsExactly("*");
 		assertUnavailable(browser.post("/logout", logout));
 		assertUnavailable(browser.get("/invalidate"));
+		// The user may have logged in to this session on another instance.
+		assertUnavailable(anonymous.get("/login"));
 		assertUnavailable(anonymous.post("/login", login));
 		assertUnavailable(new Browser().get("/name"));
 		Browser unknown = new Browser();

@@ -12,6 +12,7 @@ import io.submarine.cluster.event.ClusterEventListener;
 import io.submarine.cluster.event.ClusterEventListenerRegistry;
 import io.submarine.cluster.event.ClusterEventType;
 import io.submarine.cluster.lock.ClusterLock;
+import io.submarine.cluster.topic.TopicListener;
 import jakarta.servlet.http.HttpSession;
 
 import org.springframework.boot.SpringApplication;
@@ -40,6 +41,8 @@ class FloodedApplication {
 	private final List<Integer> events = new CopyOnWriteArrayList<>();
 
 	private final List<Integer> resumedEvents = new CopyOnWriteArrayList<>();
+
+	private final List<Integer> messages = new CopyOnWriteArrayList<>();
 
 	private final List<Long> runs = new CopyOnWriteArrayList<>();
 
@@ -81,6 +84,19 @@ class FloodedApplication {
 	void prepare(@RequestParam("lock") String lock) {
 		this.held = this.cluster.locks().acquire(lock);
 		this.listeners.get("paused").stop();
+		this.cluster.topics().subscribe("orders", Integer.class, new TopicListener<>() {
+
+			@Override
+			public void onMessage(Integer number) {
+				FloodedApplication.this.messages.add(number);
+			}
+
+			@Override
+			public void onGap() {
+				onMessage(-1);
+			}
+
+		});
 	}
 
 	@PostMapping("/resume")
@@ -98,6 +114,7 @@ class FloodedApplication {
 		try (ClusterLock lock = this.cluster.locks().acquire("orders")) {
 			session.setAttribute("order", number);
 			this.cluster.events().publish(new Ordered(number));
+			this.cluster.topics().publish("orders", number);
 			return lock.token();
 		}
 	}
@@ -107,7 +124,7 @@ class FloodedApplication {
 		FunctionCounter evictions = this.meters.find("submarine.cluster.quota.evictions")
 			.tag("quota", "anonymous-sessions")
 			.functionCounter();
-		return new Report(this.held.isHeld(), this.events, this.resumedEvents, this.runs,
+		return new Report(this.held.isHeld(), this.events, this.resumedEvents, this.messages, this.runs,
 				(evictions != null) ? (long) evictions.count() : 0);
 	}
 
@@ -134,8 +151,8 @@ class FloodedApplication {
 	record Ordered(int number) {
 	}
 
-	record Report(boolean lockHeld, List<Integer> events, List<Integer> resumedEvents, List<Long> runs,
-			long evictions) {
+	record Report(boolean lockHeld, List<Integer> events, List<Integer> resumedEvents, List<Integer> messages,
+			List<Long> runs, long evictions) {
 	}
 
 }

@@ -42,7 +42,8 @@ class SessionFloodTests {
 
 	private static final int REQUESTS = Integer.getInteger("flood.requests", 0);
 
-	private static final int CONNECTIONS = 64;
+	/** More than the three processes together can have in flight as writes. */
+	private static final int CONNECTIONS = 256;
 
 	private final List<Integer> ports = FreePorts.next(3);
 
@@ -67,7 +68,7 @@ class SessionFloodTests {
 
 	@Test
 	@Timeout(value = 90, unit = TimeUnit.MINUTES)
-	void floodDoesNotAffectLoginsLocksJobsOrEvents() throws Exception {
+	void floodDoesNotAffectLoginsLocksJobsEventsOrTopics() throws Exception {
 		start();
 		String idle = logIn(0, "idle");
 		String alice = logIn(1, "alice");
@@ -90,6 +91,7 @@ class SessionFloodTests {
 				assertThat(report.lockHeld()).as("lock held since before the flood").isTrue();
 				assertThat(report.events()).as("events of the running listener").isEqualTo(orders);
 				assertThat(report.resumedEvents()).as("events of the paused listener").isEqualTo(orders);
+				assertThat(report.messages()).as("topic messages and gaps").containsExactlyInAnyOrderElementsOf(orders);
 				assertThat(report.evictions()).as("evicted sessions").isGreaterThan(REQUESTS / 2);
 			});
 			assertThat(Files.readString(log(instance))).doesNotContain("OutOfMemoryError", " ERROR ");
@@ -185,19 +187,19 @@ class SessionFloodTests {
 	private void start() throws IOException {
 		List<String> addresses = FreePorts.next(3).stream().map((port) -> "127.0.0.1:" + port).toList();
 		for (int i = 0; i < 3; i++) {
-			this.processes.add(new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-					"-Xmx256m", "-XX:+ExitOnOutOfMemoryError", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-cp",
-					System.getProperty("java.class.path"), FloodedApplication.class.getName(),
-					"--spring.application.name=shop", "--server.address=127.0.0.1",
-					"--server.port=" + this.ports.get(i),
-					// Idle sessions and pooled connections must outlast the flood.
-					"--spring.session.timeout=2h", "--server.tomcat.keep-alive-timeout=2h",
-					"--submarine.server.addr=" + String.join(",", addresses),
-					"--submarine.cluster.self=" + addresses.get(i),
-					"--submarine.cluster.data-dir=" + this.directory.resolve("server" + i))
-				.redirectErrorStream(true)
-				.redirectOutput(log(i).toFile())
-				.start());
+			this.processes
+				.add(new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-Xmx256m",
+						"-XX:+ExitOnOutOfMemoryError", "-XX:+UseSerialGC", "-cp", System.getProperty("java.class.path"),
+						FloodedApplication.class.getName(), "--spring.application.name=shop",
+						"--server.address=127.0.0.1", "--server.port=" + this.ports.get(i),
+						// Idle sessions and pooled connections must outlast the flood.
+						"--spring.session.timeout=2h", "--server.tomcat.keep-alive-timeout=2h",
+						"--submarine.server.addr=" + String.join(",", addresses),
+						"--submarine.cluster.self=" + addresses.get(i),
+						"--submarine.cluster.data-dir=" + this.directory.resolve("server" + i))
+					.redirectErrorStream(true)
+					.redirectOutput(log(i).toFile())
+					.start());
 		}
 		for (int i : List.of(0, 1, 2)) {
 			await().atMost(Duration.ofMinutes(3))

@@ -100,8 +100,11 @@ class DeploymentUpdatesTests extends DeploymentUnderLoad {
 		this.deployment.answer(List.of(1, 2, 3));
 		add(4, 5);
 		remove(1, 2);
-		this.deployment.answer(List.of());
+		// While a voter remains, only standbys that DNS lists are promoted.
+		assertThat(this.deployment.awaitVoters(1)).containsExactly(3);
+		this.deployment.answer(null);
 		this.deployment.awaitVoters(3);
+		this.deployment.answer(List.of());
 		this.deployment.start(6);
 		this.deployment.awaitWaiting(6, "does not resolve");
 		remove(this.deployment.leader());

@@ -27,12 +27,14 @@ import org.jspecify.annotations.Nullable;
 public final class TopicRelay {
 
 	/**
-	 * Up to this many streams are served on the thread that received the messages, which
-	 * saves a thread switch. More streams would occupy a network thread for too long.
+	 * Up to this many deliveries are made on the thread that received the messages, which
+	 * saves a thread switch. More deliveries would occupy a network thread for too long.
 	 */
-	private static final int MAX_DIRECT_STREAMS = 8;
+	private static final int MAX_DIRECT_DELIVERIES = 8;
 
 	private final long id;
+
+	private final long created;
 
 	private final TopicLog log;
 
@@ -48,6 +50,7 @@ public final class TopicRelay {
 		this.id = scheduler.newRandom().nextLong() | 1;
 		this.log = new TopicLog(bufferBytes);
 		this.clock = scheduler.clock();
+		this.created = this.clock.nanoTime();
 		this.executor = executor;
 	}
 
@@ -64,14 +67,15 @@ public final class TopicRelay {
 			}
 		}
 		else if (request.getRelay() == this.id) {
-			add(request.getItemsList(), !local && this.streams.size() <= MAX_DIRECT_STREAMS);
+			add(request.getItemsList(),
+					!local && this.streams.size() * request.getItemsCount() <= MAX_DIRECT_DELIVERIES);
 		}
 		return reply;
 	}
 
 	/**
-	 * Adds a message that every server derives from the replicated state. All servers
-	 * must use the same publisher ID and the same consecutive sequence numbers.
+	 * Adds a session event that every server derives from the replicated state. All
+	 * servers must use the same publisher ID and the same consecutive sequence numbers.
 	 */
 	public void addPermanent(long publisher, long sequence, String topic, ByteString payload) {
 		add(List.of(TopicItem.newBuilder()
@@ -79,16 +83,24 @@ public final class TopicRelay {
 			.setSequence(sequence)
 			.setTopic(topic)
 			.setPayload(payload)
-			.setPermanent(true)
+			.setSessionEvent(true)
 			.build()), false);
 	}
 
 	/**
 	 * Records that this server will not add a permanent publisher's messages up to the
 	 * given number, for example because it has loaded a snapshot.
+	 * @param starting whether the server is still catching up after its start. The
+	 * messages are then not a gap for subscriptions that are younger than this relay
 	 */
-	public void skipPermanent(long publisher, long sequence) {
-		addPermanent(publisher, sequence, "", ByteString.EMPTY);
+	public void skipPermanent(long publisher, long sequence, boolean starting) {
+		add(List.of(TopicItem.newBuilder()
+			.setPublisher(publisher)
+			.setSequence(sequence)
+			.setSessionEvent(true)
+			.setAgeUnknown(true)
+			.setAgeNanos(starting ? this.clock.nanoTime() - this.created : 0)
+			.build()), false);
 	}
 
 	private void add(List<TopicItem> items, boolean direct) {

@@ -1,0 +1,59 @@
+package io.submarine.cluster.bridge.session;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+import io.submarine.cluster.internal.concurrent.SimulatedScheduler;
+import org.junit.jupiter.api.Test;
+
+import org.springframework.http.server.ServletServerHttpRequest;
+import org.springframework.mock.web.MockHttpServletRequest;
+import org.springframework.mock.web.MockHttpServletResponse;
+import org.springframework.session.FindByIndexNameSessionRepository;
+import org.springframework.web.socket.WebSocketSession;
+import org.springframework.web.socket.handler.TextWebSocketHandler;
+
+import static org.mockito.ArgumentMatchers.any;
+import static org.mockito.ArgumentMatchers.argThat;
+import static org.mockito.BDDMockito.given;
+import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.never;
+import static org.mockito.Mockito.verify;
+
+/** Tests for {@link SessionSockets} on a simulated clock. */
+class SessionSocketsTests {
+
+	@Test
+	void loginThatOnlyAStaleCopyConfirmsIsCheckedAgain() throws Exception {
+		SimulatedScheduler time = new SimulatedScheduler();
+		SessionStore store = mock(SessionStore.class);
+		SessionRecord login = new SessionRecord("id", Instant.EPOCH, Instant.EPOCH, Duration.ZERO, "alice", Map.of());
+		given(store.find(any()))
+			.willReturn(CompletableFuture.completedFuture(Optional.of(new StoredSession(login, 1, true))));
+		WebSocketSession socket = connect(new SessionSockets(store, time));
+		time.advance(Duration.ofSeconds(5));
+		verify(socket, never()).close(any());
+
+		given(store.find(any())).willReturn(CompletableFuture.completedFuture(Optional.empty()));
+		time.advance(Duration.ofSeconds(5));
+		verify(socket).close(argThat((status) -> status.getCode() == 1008));
+	}
+
+	private static WebSocketSession connect(SessionSockets sockets) throws Exception {
+		MockHttpServletRequest handshake = new MockHttpServletRequest();
+		handshake.getSession().setAttribute(FindByIndexNameSessionRepository.PRINCIPAL_NAME_INDEX_NAME, "alice");
+		Map<String, Object> attributes = new HashMap<>();
+		new ClusterSessionFilter().doFilter(handshake, new MockHttpServletResponse(), (request, response) -> sockets
+			.beforeHandshake(new ServletServerHttpRequest(handshake), null, null, attributes));
+		WebSocketSession socket = mock(WebSocketSession.class);
+		given(socket.getAttributes()).willReturn(attributes);
+		given(socket.isOpen()).willReturn(true);
+		sockets.decorate(new TextWebSocketHandler()).afterConnectionEstablished(socket);
+		return socket;
+	}
+
+}
