@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -44,6 +45,14 @@ class SessionFloodTests {
 
 	/** More than the three processes together can have in flight as writes. */
 	private static final int CONNECTIONS = 256;
+
+	/**
+	 * The connections for the first tenth of the requests. Hundreds of busy threads would
+	 * leave no CPU time for the JIT compilers of four new JVMs on one machine.
+	 */
+	private static final int WARM_UP_CONNECTIONS = 8;
+
+	private final CountDownLatch warmUp = new CountDownLatch(REQUESTS / 10);
 
 	private final List<Integer> ports = FreePorts.next(3);
 
@@ -106,7 +115,7 @@ class SessionFloodTests {
 	private int useDuringFlood(String alice) throws Exception {
 		long start = System.nanoTime();
 		List<Future<Void>> floods = IntStream.range(0, CONNECTIONS)
-			.mapToObj((i) -> this.attackers.submit(this::flood))
+			.mapToObj((i) -> this.attackers.submit(() -> flood(i)))
 			.toList();
 		this.attackers.shutdown();
 		int rounds = 0;
@@ -124,8 +133,12 @@ class SessionFloodTests {
 		return rounds;
 	}
 
-	private Void flood() throws Exception {
+	private Void flood(int connection) throws Exception {
+		if (connection >= WARM_UP_CONNECTIONS) {
+			this.warmUp.await();
+		}
 		for (int i = this.sent.getAndIncrement(); i < REQUESTS; i = this.sent.getAndIncrement()) {
+			this.warmUp.countDown();
 			HttpResponse<String> response = send(request(i, "/products/" + i).header("Accept", "text/html"));
 			// The cluster may reject anonymous sessions to protect itself.
 			assertThat(response.statusCode()).isIn(302, 503);
