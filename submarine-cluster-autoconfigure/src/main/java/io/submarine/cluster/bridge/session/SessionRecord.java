@@ -54,6 +54,15 @@ record SessionRecord(String id, Instant created, Instant accessed, Duration time
 		return timeToLive(now).compareTo(Duration.ZERO) <= 0;
 	}
 
+	/**
+	 * Returns a copy with a later creation time, because that time distinguishes the
+	 * sessions of one user.
+	 */
+	SessionRecord recreated(Instant now) {
+		Instant time = Instant.ofEpochMilli(Math.max(now.toEpochMilli(), this.created.toEpochMilli() + 1));
+		return new SessionRecord(this.id, time, this.accessed, this.timeout, this.principal, this.attributes);
+	}
+
 	SessionRecord withoutAttributes() {
 		return new SessionRecord(this.id, this.created, this.accessed, this.timeout, this.principal, Map.of());
 	}

@@ -305,7 +305,8 @@ final class SessionStore {
 			// A login does not depend on the anonymous session in which it started. That
 			// session may have been evicted, or replaced by a double click on the login
 			// button.
-			return changes.isLogin() ? commit(new StoredSession(stored.record(), 0, false), changes)
+			return changes.isLogin()
+					? commit(new StoredSession(stored.record().recreated(this.clock.instant()), 0, false), changes)
 					: CompletableFuture.completedFuture(Optional.of(stored));
 		})
 			.thenCompose((result) -> result.map(CompletableFuture::completedFuture)

@@ -226,6 +226,10 @@ class ClusterSessionRepositoryTests {
 			assertThat(load(copy).getAttributeNames()).containsOnly("token", PRINCIPAL);
 		}
 		assertThat(load(anonymous)).isNull();
+		ClusterSession ended = (ClusterSession) this.first.findByPrincipalName("alice").values().iterator().next();
+		this.first.deleteById(ended.getId());
+		store(this.client, "shop").delete(ended.stored().record()).join();
+		assertThat(this.first.findByPrincipalName("alice")).as("the other login after a repeated logout").hasSize(1);
 	}
 
 	@Test

@@ -182,7 +182,7 @@ final class RaftStateMachine extends StateMachineAdapter {
 	private void skipEndedSessions(ClusterState state) {
 		if (state.endedSessionCount() > 0) {
 			this.server.relay.skipPermanent(state.dataSet(), state.endedSessionCount(),
-					!this.server.status.hasCaughtUp());
+					state.timeMillis() + state.wallOffsetMillis());
 		}
 	}
 

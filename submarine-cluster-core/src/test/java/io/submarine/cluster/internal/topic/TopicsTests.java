@@ -128,14 +128,17 @@ class TopicsTests {
 	}
 
 	@Test
-	void serverThatReplaysItsLogCausesNoGapForNewSubscriptions() {
+	void serverThatReplaysItsLogCausesAGapOnlyForSessionsThatEndedAfterTheSubscription() {
 		this.cluster.advance(1);
 		this.b.topics.subscribeBytes("_cluster/sessions/shop", (event) -> {
 		});
-		this.cluster.relays[1].skipPermanent(9, 90, true);
-		this.cluster.relays[1].skipPermanent(9, 95, true);
+		this.cluster.relays[1].skipPermanent(9, 90, this.cluster.time.clock().wallMillis() - 60_000);
+		this.cluster.relays[1].skipPermanent(9, 95, this.cluster.time.clock().wallMillis() - 30_000);
 		this.cluster.advance(20);
 		assertThat(this.b.topics.gaps()).isZero();
+		this.cluster.relays[1].skipPermanent(9, 96, this.cluster.time.clock().wallMillis());
+		this.cluster.advance(1);
+		assertThat(this.b.topics.gaps()).isOne();
 	}
 
 	@Test
@@ -172,13 +175,13 @@ class TopicsTests {
 		List<ByteString> received = new ArrayList<>();
 		this.b.topics.subscribeBytes("_cluster/sessions", received::add);
 		for (TopicRelay relay : this.cluster.relays) {
-			relay.skipPermanent(9, 4, false);
+			relay.skipPermanent(9, 4, this.cluster.time.clock().wallMillis());
 			relay.addPermanent(9, 5, "_cluster/sessions", ByteString.EMPTY);
 		}
 		this.cluster.advance(1);
 		assertThat(this.b.topics.gaps()).isZero();
 		this.b.listenTo(2);
-		this.cluster.relays[2].skipPermanent(9, 7, false);
+		this.cluster.relays[2].skipPermanent(9, 7, this.cluster.time.clock().wallMillis());
 		assertCalls();
 		assertThat(received).hasSize(1);
 		assertThat(this.b.topics.gaps()).isOne();

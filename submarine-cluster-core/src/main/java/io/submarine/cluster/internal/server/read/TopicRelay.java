@@ -3,6 +3,7 @@ package io.submarine.cluster.internal.server.read;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 
 import com.google.protobuf.ByteString;
 import io.submarine.cluster.internal.concurrent.Clock;
@@ -90,16 +91,17 @@ public final class TopicRelay {
 	/**
 	 * Records that this server will not add a permanent publisher's messages up to the
 	 * given number, for example because it has loaded a snapshot.
-	 * @param starting whether the server is still catching up after its start. The
-	 * messages are then not a gap for subscriptions that are younger than this relay
+	 * @param wallMillis the leader's system time at or after the last skipped message.
+	 * Subscriptions that are younger than both that time and this relay report no gap
 	 */
-	public void skipPermanent(long publisher, long sequence, boolean starting) {
+	public void skipPermanent(long publisher, long sequence, long wallMillis) {
+		long age = TimeUnit.MILLISECONDS.toNanos(Math.max(0, this.clock.wallMillis() - wallMillis));
 		add(List.of(TopicItem.newBuilder()
 			.setPublisher(publisher)
 			.setSequence(sequence)
 			.setSessionEvent(true)
 			.setAgeUnknown(true)
-			.setAgeNanos(starting ? this.clock.nanoTime() - this.created : 0)
+			.setAgeNanos(Math.min(age, this.clock.nanoTime() - this.created))
 			.build()), false);
 	}
 
