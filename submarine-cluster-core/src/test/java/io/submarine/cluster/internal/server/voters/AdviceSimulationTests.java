@@ -1,10 +1,13 @@
 package io.submarine.cluster.internal.server.voters;
 
 import java.time.Duration;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.server.voters.SimulatedContainer.Release;
@@ -34,11 +37,22 @@ class AdviceSimulationTests extends InstanceScenarios {
 	@MethodSource("reasons")
 	void adviceEndsTheWaitWithoutLosingData(Reason reason) {
 		switch (reason) {
-			case ROLL_CALL_RUNNING, OTHER_INSTANCE_SELECTED, OTHER_INSTANCE_CREATING, CREATING_DATA_SET,
-					JOINING_CLUSTER, BOOTSTRAP_DELAY, DNS_RESULT_OUTDATED ->
+			case ROLL_CALL_RUNNING, OTHER_INSTANCE_CREATING, CREATING_DATA_SET, JOINING_CLUSTER, BOOTSTRAP_DELAY ->
 				atFirstStartup(reason, (platform, deployment) -> platform.bootstrapDelay = Duration.ofSeconds(20),
 						(platform, deployment) -> {
 						});
+			case DNS_RESULT_OUTDATED -> atFirstStartup(reason, (platform, deployment) -> {
+				platform.round();
+				platform.containers.forEach((pod) -> pod.resolver = new CompletableFuture<>());
+			}, AdviceSimulationTests::repairDns);
+			case OTHER_INSTANCE_SELECTED -> atFirstStartup(reason, (platform, deployment) -> {
+				platform.bootstrapDelay = Duration.ofSeconds(60);
+				await(platform, Reason.BOOTSTRAP_DELAY);
+				// Without DNS, the selected instance cannot act before the others notice.
+				SimulatedContainer selected = Collections.min(platform.containers,
+						Comparator.comparingInt((pod) -> pod.disk.identity.id()));
+				selected.resolver = new CompletableFuture<>();
+			}, AdviceSimulationTests::repairDns);
 			case DNS_RESULT_EMPTY -> withWrongDns(reason, List.of());
 			case SELF_NOT_LISTED -> withWrongDns(reason, List.of(new ServerAddress("service", 1)));
 			case ADDRESS_SHARED -> atFirstStartup(reason, (platform, deployment) -> {
@@ -221,6 +235,9 @@ class AdviceSimulationTests extends InstanceScenarios {
 		platform.running().forEach((server) -> server.relays = Map.of());
 		platform.containers.forEach((pod) -> {
 			pod.wrongDns = null;
+			if (pod.resolver != null) {
+				pod.resolver.complete(null);
+			}
 			pod.listed = true;
 		});
 	}

@@ -3,6 +3,7 @@ package io.submarine.cluster.internal.server.voters;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.server.voters.SimulatedNetwork.Disk;
@@ -36,6 +37,9 @@ final class SimulatedContainer {
 	@Nullable Long cachedMillis;
 
 	boolean reachesDns = true;
+
+	/** If set, the DNS lookups of this container hang until this future completes. */
+	@Nullable CompletableFuture<?> resolver;
 
 	/** Whether the selector of the Service matches this pod. */
 	boolean listed = true;

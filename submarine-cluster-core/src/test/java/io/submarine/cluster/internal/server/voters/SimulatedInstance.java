@@ -97,6 +97,10 @@ final class SimulatedInstance extends SimulatedNode {
 
 	@Override
 	public void lookUp(Consumer<List<ServerAddress>> found) {
+		if (this.container.resolver != null && !this.container.resolver.isDone()) {
+			var unused = this.container.resolver.thenRun(() -> lookUp(found));
+			return;
+		}
 		List<ServerAddress> answer = (this.platform.mishap(20) || !this.container.reachesDns) ? List.of()
 				: this.platform.lookUp(this.container);
 		this.loop.add(() -> found.accept(answer));
