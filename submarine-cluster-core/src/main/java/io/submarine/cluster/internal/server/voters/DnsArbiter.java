@@ -201,7 +201,7 @@ record DnsArbiter(InstanceStep step) implements Arbiter {
 		Decision delay = mayCreateDataSet(rollCall, first, acts);
 		if (!delay.proceeds() || !acts) {
 			this.step.progress = this.step.progress.withAttendance(present.announced(null));
-			return delay.then(() -> Reason.OTHER_INSTANCE_SELECTED.with(first.getAddress()));
+			return delay.then(() -> awaitSelected(first));
 		}
 		Long announced = present.announcedNanos();
 		if (announced == null) {
@@ -221,6 +221,19 @@ record DnsArbiter(InstanceStep step) implements Arbiter {
 			}
 		}
 		return Reason.CREATING_DATA_SET.with();
+	}
+
+	/**
+	 * Explains the wait for the instance that the roll call has selected. An instance
+	 * that DNS does not list can hold the most recent log, because the last voter
+	 * promotes such an instance as a last resort. That instance cannot complete a roll
+	 * call, and a recovery on any other instance would lose acknowledged writes, so an
+	 * operator has to correct DNS.
+	 */
+	private Decision awaitSelected(ServerReport selected) {
+		return (selected.getUnlisted() && RollCall.storedDataSet(selected) != 0)
+				? Reason.SELECTED_INSTANCE_NOT_LISTED.with(selected.getAddress(), this.step.settings.name().host())
+				: Reason.OTHER_INSTANCE_SELECTED.with(selected.getAddress());
 	}
 
 	/**

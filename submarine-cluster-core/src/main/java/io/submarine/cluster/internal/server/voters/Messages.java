@@ -94,7 +94,12 @@ final class Messages {
 			case VOTERS_CHANGED_RECENTLY -> "no Raft leader can be elected because too many voters are missing. %s "
 					+ "will recover the cluster without them, but only %s s after the last membership change, "
 					+ "because DNS may not list recently added voters before then";
-			case OTHER_INSTANCE_SELECTED -> "%s is about to bootstrap or recover the cluster";
+			case OTHER_INSTANCE_SELECTED -> "%s is about to bootstrap or recover the cluster. If this message "
+					+ "persists, check the health endpoint of that instance, which reports the cause";
+			case SELECTED_INSTANCE_NOT_LISTED -> "the cluster cannot be recovered because %s holds the most recent "
+					+ "data, but DNS name '%s' does not list that instance. Do not delete that instance, because it "
+					+ "may hold the only copy of the data. Add the instance to DNS, on Kubernetes by giving its pod "
+					+ "the labels that the Service selects. The recovery then starts automatically";
 			case CREATING_DATA_SET -> "this instance is bootstrapping or recovering the cluster";
 
 			// DNS discovery: starting the Raft node

@@ -53,6 +53,11 @@ class AdviceSimulationTests extends InstanceScenarios {
 						Comparator.comparingInt((pod) -> pod.disk.identity.id()));
 				selected.resolver = new CompletableFuture<>();
 			}, AdviceSimulationTests::repairDns);
+			case SELECTED_INSTANCE_NOT_LISTED -> inRunningCluster(reason, 2, (platform, deployment) -> {
+				List<SimulatedContainer> voters = platform.shuffledVoters();
+				voters.get(0).listed = false;
+				voters.get(1).loseMachine(Duration.ZERO);
+			}, AdviceSimulationTests::repairDns);
 			case DNS_RESULT_EMPTY -> withWrongDns(reason, List.of());
 			case SELF_NOT_LISTED -> withWrongDns(reason, List.of(new ServerAddress("service", 1)));
 			case ADDRESS_SHARED -> atFirstStartup(reason, (platform, deployment) -> {

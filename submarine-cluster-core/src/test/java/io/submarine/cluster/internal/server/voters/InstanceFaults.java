@@ -7,8 +7,9 @@ import java.util.Random;
 import io.submarine.cluster.internal.server.voters.SimulatedContainer.Release;
 
 /**
- * Faults that the seed chooses. When they end, the cluster must settle: in Kubernetes by
- * itself, and in Compose with an operator if a container was removed.
+ * Injects faults that the seed chooses, after which the cluster must settle. In
+ * Kubernetes, an operator helps only if DNS does not list the pod with the most recent
+ * data. In Compose, an operator helps only if a container was removed.
  */
 final class InstanceFaults {
 
@@ -57,7 +58,25 @@ final class InstanceFaults {
 				default -> disturb(pod);
 			}
 		});
+		Runnable reconcile = this.platform.controller;
+		this.platform.controller = () -> {
+			listPodsWhereAdvised();
+			reconcile.run();
+		};
 		deployment.settle();
+	}
+
+	/** Adds a pod to DNS if another pod reports that the recovery depends on it. */
+	private void listPodsWhereAdvised() {
+		for (SimulatedContainer pod : this.platform.containers) {
+			if (!pod.listed && this.platform.running()
+				.stream()
+				.anyMatch((server) -> server.waitingFor != null
+						&& server.waitingFor.contains(pod.address + " holds the most recent data, but DNS"))) {
+				this.platform.note(pod + " is added to DNS");
+				pod.listed = true;
+			}
+		}
 	}
 
 	/**
