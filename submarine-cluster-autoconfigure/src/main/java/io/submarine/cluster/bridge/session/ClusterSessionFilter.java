@@ -43,7 +43,7 @@ final class ClusterSessionFilter implements Filter {
 			}
 		}
 		finally {
-			state.session = null;
+			state.forgetSession();
 			SessionRequest.CURRENT.set(outer);
 		}
 		if (state.failure != null && !response.isCommitted()) {

@@ -75,13 +75,13 @@ public final class ClusterSessionRepository implements FindByIndexNameSessionRep
 	@Override
 	public @Nullable Session findById(@Nullable String id) {
 		SessionRequest request = SessionRequest.CURRENT.get();
-		ClusterSession own = ownSession(request);
-		if (own != null && own.getId().equals(id)) {
+		ClusterSession own = (request != null) ? request.ownSession(id) : null;
+		if (own != null) {
 			return own;
 		}
 		ClusterSession session = await(() -> this.store.find(id)).flatMap(this.store::open).orElse(null);
-		if (request != null && own == null) {
-			request.session = session;
+		if (request != null) {
+			request.remember(session);
 		}
 		return session;
 	}
@@ -95,15 +95,7 @@ public final class ClusterSessionRepository implements FindByIndexNameSessionRep
 	@Override
 	public void deleteById(@Nullable String id) {
 		SessionRequest request = SessionRequest.CURRENT.get();
-		ClusterSession own = ownSession(request);
-		if (request != null && own != null && own.getId().equals(id)) {
-			request.session = null;
-			// The entry may still have the ID from before this request.
-			await(() -> this.store.delete(own.stored().record()));
-		}
-		else {
-			await(() -> this.store.delete(id));
-		}
+		await(() -> ((request != null) ? request : new SessionRequest()).delete(this.store, id));
 	}
 
 	/**
@@ -116,15 +108,6 @@ public final class ClusterSessionRepository implements FindByIndexNameSessionRep
 	@Override
 	public Map<String, Session> findByIndexNameAndIndexValue(@Nullable String indexName, @Nullable String indexValue) {
 		return this.store.openAll(await(() -> this.store.findByIndex(indexName, indexValue)));
-	}
-
-	/**
-	 * Returns the request's own session. Spring Session records an access to that
-	 * session, which distinguishes it from sessions that the application has only looked
-	 * up.
-	 */
-	private static @Nullable ClusterSession ownSession(@Nullable SessionRequest request) {
-		return (request != null && request.session != null && request.session.isAccessed()) ? request.session : null;
 	}
 
 	private <T> T await(Supplier<CompletableFuture<T>> operation) {

@@ -14,7 +14,7 @@ import org.springframework.web.server.WebFilterChain;
 
 /**
  * Responds with status 503 if the cluster has failed to read, save or delete the session
- * of a WebFlux request.
+ * of a WebFlux request, and provides the {@link SessionRequest} for the repository.
  */
 final class ClusterSessionWebFilter implements WebFilter, Ordered {
 
@@ -34,7 +34,7 @@ final class ClusterSessionWebFilter implements WebFilter, Ordered {
 				// The commit tries to save the session, unless a commit has already
 				// failed.
 				.onErrorResume(SessionUnavailableException.class, (again) -> respond(response));
-		});
+		}).contextWrite((context) -> context.put(SessionRequest.class, new SessionRequest()));
 	}
 
 	private static Mono<Void> respond(ServerHttpResponse response) {

@@ -48,18 +48,26 @@ public final class ReactiveClusterSessionRepository
 
 	@Override
 	public Mono<Session> findById(@Nullable String id) {
-		return call(() -> this.store.find(id)).flatMap((found) -> Mono.justOrEmpty(found.flatMap(this.store::open)));
+		return currentRequest().flatMap((request) -> call(() -> this.store.find(id))
+			.flatMap((found) -> Mono.justOrEmpty(found.flatMap(this.store::open)))
+			.doOnNext(request::remember));
 	}
 
 	@Override
 	public Mono<Void> deleteById(@Nullable String id) {
-		return call(() -> this.store.delete(id)).then();
+		return currentRequest().flatMap((request) -> call(() -> request.delete(this.store, id))).then();
 	}
 
 	@Override
 	public Mono<Map<String, Session>> findByIndexNameAndIndexValue(@Nullable String indexName,
 			@Nullable String indexValue) {
 		return call(() -> this.store.findByIndex(indexName, indexValue)).map(this.store::openAll);
+	}
+
+	/** Emits the state of the current HTTP request, or a new state outside a request. */
+	private static Mono<SessionRequest> currentRequest() {
+		return Mono.deferContextual((context) -> Mono
+			.just(context.<SessionRequest>getOrEmpty(SessionRequest.class).orElseGet(SessionRequest::new)));
 	}
 
 	private <T> Mono<T> call(Supplier<CompletableFuture<T>> operation) {

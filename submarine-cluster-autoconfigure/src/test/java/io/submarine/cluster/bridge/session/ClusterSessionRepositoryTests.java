@@ -27,8 +27,11 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.http.HttpCookie;
+import org.springframework.mock.http.server.reactive.MockServerHttpRequest;
 import org.springframework.mock.web.MockHttpServletRequest;
 import org.springframework.mock.web.MockHttpServletResponse;
+import org.springframework.mock.web.server.MockServerWebExchange;
 import org.springframework.session.FindByIndexNameSessionRepository;
 import org.springframework.session.MapSession;
 import org.springframework.session.ReactiveFindByIndexNameSessionRepository;
@@ -36,6 +39,8 @@ import org.springframework.session.Session;
 import org.springframework.session.UuidSessionIdGenerator;
 import org.springframework.session.events.AbstractSessionEvent;
 import org.springframework.session.security.SpringSessionBackedSessionRegistry;
+import org.springframework.session.web.server.session.SpringSessionWebSessionStore;
+import org.springframework.web.server.session.DefaultWebSessionManager;
 
 import static io.submarine.cluster.testing.Instances.await;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -295,22 +300,20 @@ class ClusterSessionRepositoryTests {
 	}
 
 	@Test
+	void sizeLimitOfASessionDoesNotPreventItsRevocation() {
+		Session revoked = save(PRINCIPAL, "alice");
+		growUntilRejected(revoked, IllegalArgumentException.class);
+		new SpringSessionBackedSessionRegistry<>(this.second).getSessionInformation(revoked.getId()).expireNow();
+		assertThat(load(revoked)).isNull();
+	}
+
+	@Test
 	void fullQuotaDoesNotPreventARevocation() {
 		Session revoked = save(PRINCIPAL, "alice");
 		Session filler = save(PRINCIPAL, "bob");
 		assertThatExceptionOfType(SessionUnavailableException.class)
 			.isThrownBy(() -> IntStream.range(0, 50).forEach((i) -> save(PRINCIPAL, "x".repeat(25_000))));
-		int size = 0;
-		for (int step = 1 << 15; step > 0; step /= 2) {
-			size += step;
-			filler.setAttribute("data", new byte[size]);
-			try {
-				this.first.save(filler);
-			}
-			catch (SessionUnavailableException ex) {
-				size -= step;
-			}
-		}
+		growUntilRejected(filler, SessionUnavailableException.class);
 		new SpringSessionBackedSessionRegistry<>(this.second).getSessionInformation(revoked.getId()).expireNow();
 		assertThat(load(revoked)).isNull();
 	}
@@ -333,6 +336,25 @@ class ClusterSessionRepositoryTests {
 			}
 			assertThat(this.first.findByPrincipalName("alice")).containsOnlyKeys(otherDevice.getId());
 		}
+	}
+
+	@Test
+	void invalidatingAWebSessionEndsItAfterAParallelRequestHasChangedItsId() {
+		Session renamed = save(PRINCIPAL, "alice");
+		DefaultWebSessionManager manager = new DefaultWebSessionManager();
+		manager.setSessionStore(
+				new SpringSessionWebSessionStore<>(new ReactiveClusterSessionRepository(store(this.client, "shop"))));
+		MockServerWebExchange logout = MockServerWebExchange
+			.builder(MockServerHttpRequest.post("/logout").cookie(new HttpCookie("SESSION", renamed.getId())))
+			.sessionManager(manager)
+			.build();
+		new ClusterSessionWebFilter().filter(logout, (exchange) -> exchange.getSession().flatMap((session) -> {
+			assertThat(session.getId()).isEqualTo(renamed.getId());
+			renamed.changeSessionId();
+			this.first.save(renamed);
+			return session.invalidate();
+		})).block();
+		assertThat(load(renamed)).isNull();
 	}
 
 	@Test
@@ -369,6 +391,21 @@ class ClusterSessionRepositoryTests {
 					assertThat(this.first.findById(id)).isNull();
 				});
 		assertThat(SessionRequest.CURRENT.get()).isNull();
+	}
+
+	/** Stores the largest attribute that the cluster accepts for the session. */
+	private void growUntilRejected(Session session, Class<?> rejection) {
+		int size = 0;
+		for (int step = 1 << 15; step > 0; step /= 2) {
+			session.setAttribute("data", new byte[size + step]);
+			try {
+				this.first.save(session);
+				size += step;
+			}
+			catch (RuntimeException ex) {
+				assertThat(ex).isInstanceOf(rejection);
+			}
+		}
 	}
 
 	private List<String> listen(ClusterNode node) {
