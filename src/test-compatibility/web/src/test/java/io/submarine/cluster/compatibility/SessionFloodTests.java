@@ -120,6 +120,9 @@ class SessionFloodTests {
 		this.attackers.shutdown();
 		int rounds = 0;
 		do {
+			// If the first connections fail, the other connections wait for the warm-up
+			// forever.
+			rethrowFailures(floods);
 			long roundStart = System.nanoTime();
 			use(rounds++, alice);
 			System.out.printf("Measured: %s requests after %s s, and seven requests of users took %s ms%n",
@@ -127,10 +130,16 @@ class SessionFloodTests {
 					Duration.ofNanos(System.nanoTime() - roundStart).toMillis());
 		}
 		while (!this.attackers.awaitTermination(2, TimeUnit.SECONDS));
-		for (Future<Void> flood : floods) {
-			flood.get();
-		}
+		rethrowFailures(floods);
 		return rounds;
+	}
+
+	private static void rethrowFailures(List<Future<Void>> floods) throws Exception {
+		for (Future<Void> flood : floods) {
+			if (flood.isDone()) {
+				flood.get();
+			}
+		}
 	}
 
 	private Void flood(int connection) throws Exception {
