@@ -3,16 +3,12 @@ package io.submarine.cluster.simulation;
 import java.nio.file.Path;
 import java.util.List;
 
-import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
+import io.submarine.cluster.testing.LogOnlyInReplay;
 import io.submarine.cluster.testing.Seeds;
-import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
-import org.slf4j.LoggerFactory;
 
 import org.springframework.util.FileSystemUtils;
 
@@ -23,26 +19,11 @@ import static org.assertj.core.api.Assertions.assertThat;
  * {@link Seeds}. A replay prints the trace and the logs of the clients.
  */
 @Tag("simulation")
+@ExtendWith(LogOnlyInReplay.class)
 class ClientSimulationTests {
 
 	@TempDir
 	static Path directory;
-
-	private final Logger logger = (Logger) LoggerFactory.getLogger("io.submarine.cluster");
-
-	private final @Nullable Level level = this.logger.getLevel();
-
-	@BeforeEach
-	void silence() {
-		if (!Seeds.isReplay()) {
-			this.logger.setLevel(Level.OFF);
-		}
-	}
-
-	@AfterEach
-	void restoreLogging() {
-		this.logger.setLevel(this.level);
-	}
 
 	@Test
 	void writesLocksLeasesAndWatchesKeepTheirPromisesUnderFaults() {

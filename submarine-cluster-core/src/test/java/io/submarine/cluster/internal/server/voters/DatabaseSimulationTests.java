@@ -11,9 +11,11 @@ import io.submarine.cluster.internal.database.InstanceRow;
 import io.submarine.cluster.internal.database.LogPosition;
 import io.submarine.cluster.internal.database.RegistryException;
 import io.submarine.cluster.internal.server.voters.SimulatedNetwork.Disk;
+import io.submarine.cluster.testing.LogOnlyInReplay;
 import io.submarine.cluster.testing.Seeds;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -22,6 +24,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * {@link DatabaseSimulation} checks the safety invariants in all tests.
  */
 @Tag("simulation")
+@ExtendWith(LogOnlyInReplay.class)
 class DatabaseSimulationTests {
 
 	private static final long SEEDS = Seeds.count(40);

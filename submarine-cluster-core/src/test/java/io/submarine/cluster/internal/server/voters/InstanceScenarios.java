@@ -5,37 +5,23 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
 
-import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
 import com.alipay.sofa.jraft.entity.PeerId;
 import io.submarine.cluster.internal.server.voters.SimulatedContainer.Release;
+import io.submarine.cluster.testing.LogOnlyInReplay;
 import io.submarine.cluster.testing.Seeds;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
-import org.slf4j.LoggerFactory;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** The base class of the tests that run scenarios on a {@link SimulatedPlatform}. */
 @Tag("simulation")
+@ExtendWith(LogOnlyInReplay.class)
 abstract class InstanceScenarios {
 
 	static final long SEEDS = Seeds.count(15);
 
 	static final long SEEDS_OF_SCENARIO = SEEDS / 5;
-
-	private final Logger logger = (Logger) LoggerFactory.getLogger(VoterDriver.class.getPackageName());
-
-	@BeforeEach
-	void silence() {
-		this.logger.setLevel(Level.OFF);
-	}
-
-	@AfterEach
-	void restoreLogging() {
-		this.logger.setLevel(null);
-	}
 
 	/** Returns the stopped containers of the first of two clusters. */
 	static List<SimulatedContainer> stopAndFoundAnother(SimulatedPlatform platform, int number) {

@@ -5,33 +5,19 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 
-import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
 import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.testing.LogOnlyInReplay;
 import io.submarine.cluster.testing.Seeds;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.slf4j.LoggerFactory;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Runs {@link VoterSimulation} with the selected {@link Seeds}. */
 @Tag("simulation")
+@ExtendWith(LogOnlyInReplay.class)
 class VoterSimulationTests {
-
-	private final Logger logger = (Logger) LoggerFactory.getLogger(VoterDriver.class.getPackageName());
-
-	@BeforeEach
-	void silence() {
-		this.logger.setLevel(Level.OFF);
-	}
-
-	@AfterEach
-	void restoreLogging() {
-		this.logger.setLevel(null);
-	}
 
 	@Test
 	void votersAreSafeUnderFaultsAndSettleAfterThem() {
