@@ -8,8 +8,8 @@ import io.submarine.cluster.internal.server.voters.SimulatedContainer.Release;
 
 /**
  * Injects faults that the seed chooses, after which the cluster must settle. In
- * Kubernetes, an operator helps only if DNS does not list the pod with the most recent
- * data. In Compose, an operator helps only if a container was removed.
+ * Kubernetes, no operator helps it to settle. In Compose, an operator helps only if a
+ * container was removed.
  */
 final class InstanceFaults {
 
@@ -42,7 +42,7 @@ final class InstanceFaults {
 		}
 		this.platform.dns.delayByChance();
 		if (this.random.nextInt(4) == 0 && this.platform.findLeader() != null) {
-			this.platform.createUnlisted();
+			this.platform.createUnlisted().isListedAsLastResort = true;
 		}
 		suffer(() -> {
 			SimulatedContainer pod = this.platform.pick(this.platform.containers);
@@ -58,25 +58,7 @@ final class InstanceFaults {
 				default -> disturb(pod);
 			}
 		});
-		Runnable reconcile = this.platform.controller;
-		this.platform.controller = () -> {
-			listPodsWhereAdvised();
-			reconcile.run();
-		};
 		deployment.settle();
-	}
-
-	/** Adds a pod to DNS if another pod reports that the recovery depends on it. */
-	private void listPodsWhereAdvised() {
-		for (SimulatedContainer pod : this.platform.containers) {
-			if (!pod.listed && this.platform.running()
-				.stream()
-				.anyMatch((server) -> server.waitingFor != null
-						&& server.waitingFor.contains(pod.address + " holds the most recent data, but DNS"))) {
-				this.platform.note(pod + " is added to DNS");
-				pod.listed = true;
-			}
-		}
 	}
 
 	/**

@@ -44,6 +44,14 @@ final class SimulatedContainer {
 	/** Whether the selector of the Service matches this pod. */
 	boolean listed = true;
 
+	/**
+	 * Whether this pod is added to DNS when a leader that is shutting down promotes it.
+	 * The guarantees of DNS discovery require that DNS lists every voter, because other
+	 * pods could otherwise bootstrap a second cluster. A pod that any other leader
+	 * promotes stays unlisted, so that the simulation detects that mistake.
+	 */
+	boolean isListedAsLastResort;
+
 	/** If set, every DNS lookup of this container returns these addresses. */
 	@Nullable List<ServerAddress> wrongDns;
 

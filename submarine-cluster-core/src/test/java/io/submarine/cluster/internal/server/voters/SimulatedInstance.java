@@ -57,6 +57,13 @@ final class SimulatedInstance extends SimulatedNode {
 		require(this.newcomers.size() + removed == 1 && !after.isEmpty(),
 				() -> this + " changes " + names(before) + " to " + names(after));
 		this.copiedMillis = this.platform.wallMillis() + this.platform.copyTime.toMillis();
+		for (SimulatedContainer pod : this.platform.containers) {
+			if (pod.isListedAsLastResort && !pod.listed && this.container.isStopping()
+					&& this.newcomers.contains(pod.disk.identity.peer())) {
+				note("promotes %s, which is added to DNS".formatted(pod));
+				pod.listed = true;
+			}
+		}
 	}
 
 	@Override
