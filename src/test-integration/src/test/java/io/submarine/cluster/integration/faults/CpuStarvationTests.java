@@ -35,7 +35,19 @@ class CpuStarvationTests {
 
 	private static final Duration DURATION = FaultForm.choose(Duration.ZERO, Duration.ofSeconds(30));
 
-	private static final int BUSY_THREADS = 16 * Runtime.getRuntime().availableProcessors();
+	/**
+	 * The busy threads of each server. All three servers share the machine, so each
+	 * thread gets 1/24 of a core. That is comparable to a pod with 16 busy threads and a
+	 * CPU limit of 600m.
+	 */
+	private static final int BUSY_THREADS = 8 * Runtime.getRuntime().availableProcessors();
+
+	/**
+	 * The calls that precede the busy threads. These threads also starve the JIT
+	 * compiler, so the result would otherwise depend on how much earlier tests have used
+	 * the shared servers.
+	 */
+	private static final int WARM_UP_CALLS = 3_000;
 
 	private final ClusterProcesses cluster;
 
@@ -99,6 +111,7 @@ class CpuStarvationTests {
 	@Test
 	@LongFormOnly
 	void clusterKeepsWorkingWhileApplicationThreadsAreBusy() throws IOException {
+		this.load.awaitProgress(WARM_UP_CALLS);
 		try {
 			spin(BUSY_THREADS);
 			assertKeepsWorking();
