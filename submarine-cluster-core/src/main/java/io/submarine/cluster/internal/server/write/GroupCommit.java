@@ -145,12 +145,17 @@ public final class GroupCommit {
 	 * leader again.
 	 */
 	public void stopLeading() {
+		Refusal refusal = this.host.notLeader();
 		List<PendingCommand> refused;
 		synchronized (this.lock) {
 			this.term = 0;
 			refused = emptyQueue();
+			// After a failed leadership transfer, this server continues as the leader of
+			// the same term. The term check therefore does not stop the rest of these
+			// flows from overtaking the rejected commands.
+			refused.forEach((command) -> this.rejectedFlows.add(command, refusal));
 		}
-		refused.forEach((command) -> command.refuse(this.host.notLeader()));
+		refused.forEach((command) -> command.refuse(refusal));
 	}
 
 	/**

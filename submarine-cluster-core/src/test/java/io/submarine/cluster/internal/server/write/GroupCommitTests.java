@@ -266,6 +266,19 @@ class GroupCommitTests {
 	}
 
 	@Test
+	void commandDoesNotOvertakeOneOfItsFlowAfterAFailedLeadershipTransfer() {
+		GroupCommit commits = commits();
+		List.of("a", "b").forEach((key) -> submitInFlow(commits, key, 1));
+		commits.stopLeading();
+		apply(this.log.get(0));
+		commits.startLeading(3);
+		submitInFlow(commits, "c", 1);
+		submitInFlow(commits, "b", 2);
+		apply(this.log.get(1));
+		assertThat(this.outcomes).containsExactly("b NO_QUORUM", "a applied", "c NO_QUORUM", "b applied");
+	}
+
+	@Test
 	void waitingAndNewCommandsAreRefusedAfterClose() {
 		GroupCommit commits = commits();
 		submit(commits, "a");
