@@ -48,10 +48,6 @@ public final class PrefixReader {
 
 	/**
 	 * Reads all results of the given query.
-	 * <p>
-	 * If the data of the cluster is replaced between the initial query and the first page
-	 * of a scan, the result carries the ID of the earlier data set. A subscription that
-	 * starts from the result then reports the replacement.
 	 * @param what a description of the operation and its target, for messages
 	 * @param query a list query or a members query that sets neither {@code limit} nor
 	 * {@code after}
@@ -131,7 +127,8 @@ public final class PrefixReader {
 
 		@Override
 		public void onNext(ScanPage page) {
-			this.all.setRevision(page.getRevision());
+			// The data may have been replaced since the initial query.
+			this.all.setRevision(page.getRevision()).setDataSet(page.getDataSet());
 			if (this.query.hasMembers()) {
 				this.all.getMembersBuilder().addAllMembers(page.getMembersList());
 			}

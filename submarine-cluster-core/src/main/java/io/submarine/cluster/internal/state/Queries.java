@@ -58,7 +58,7 @@ final class Queries {
 	}
 
 	static ScanPage scan(ClusterState state, ScanRequest request, String after) {
-		ScanPage.Builder page = ScanPage.newBuilder().setRevision(state.revision());
+		ScanPage.Builder page = ScanPage.newBuilder().setRevision(state.revision()).setDataSet(state.dataSet());
 		if (request.getMembers()) {
 			MembersResult found = members(state, request.getPrefix(), after, request.getPageSize());
 			return page.addAllMembers(found.getMembersList())
