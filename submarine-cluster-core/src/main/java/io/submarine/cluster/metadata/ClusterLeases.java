@@ -15,6 +15,10 @@ public interface ClusterLeases {
 
 	/**
 	 * Grants a lease that this instance renews automatically until the lease is closed.
+	 * <p>
+	 * If the grant is slow, this method renews the lease before it returns. If the grant
+	 * is confirmed only after the operation timeout, for example because the process was
+	 * paused, that renewal can take one further operation timeout.
 	 * @param ttl the time to live, from 300 ms to 365 days. It determines how long the
 	 * lease can remain valid after this instance crashes
 	 * @return the lease, which the caller is responsible for closing

@@ -99,7 +99,7 @@ final class LeaseWorkload implements Workload {
 
 	private void hold() {
 		this.requested = true;
-		this.process.expect(LeaseRequests.hold(this.process.client, this.process.upTo(4_000).plusSeconds(2)),
+		this.process.expect(LeaseRequests.hold(this.process.client, this.process.upTo(4_000).plusSeconds(2)), 2,
 				(lease) -> {
 					this.process.note("holds lease " + lease.id());
 					this.requested = false;

@@ -123,10 +123,13 @@ final class SimulatedProcess {
 
 	/** Checks that a call ends in time, and that a failure states the call's outcome. */
 	<T> void expect(CompletableFuture<T> call, Consumer<T> answered, Consumer<Throwable> failed) {
+		expect(call, 1, answered, failed);
+	}
+
+	/** Checks a call that may use the given number of consecutive timeouts. */
+	<T> void expect(CompletableFuture<T> call, int timeouts, Consumer<T> answered, Consumer<Throwable> failed) {
 		this.pending++;
-		Loop.Task timeout = this.loop.schedule(() -> this.loop.schedule(
-				() -> this.history.check(call.isDone(), "a call outlasts its timeout", this.name), TIMEOUT_PRECISION),
-				LIMIT);
+		Loop.Task timeout = checkDoneAfter(timeouts, call);
 		var unused = call.whenComplete((value, failure) -> this.loop.execute(() -> {
 			this.pending--;
 			timeout.cancel();
@@ -139,6 +142,21 @@ final class SimulatedProcess {
 				failed.accept(cause);
 			}
 		}));
+	}
+
+	/**
+	 * Uses separate timers, so that the client can react to a timeout that has elapsed
+	 * during a pause of the process.
+	 */
+	private Loop.Task checkDoneAfter(int timeouts, CompletableFuture<?> call) {
+		return this.loop.schedule(() -> this.loop.schedule(() -> {
+			if (timeouts > 1 && !call.isDone()) {
+				checkDoneAfter(timeouts - 1, call);
+			}
+			else {
+				this.history.check(call.isDone(), "a call outlasts its timeout", this.name);
+			}
+		}, TIMEOUT_PRECISION), LIMIT);
 	}
 
 	void check() {
