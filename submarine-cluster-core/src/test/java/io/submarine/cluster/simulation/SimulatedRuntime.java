@@ -107,8 +107,9 @@ final class SimulatedRuntime implements ClusterService, GroupCommit.Host, Livene
 		this.logClock = new LogClock(clock()::wallMillis, () -> (clock().nanoTime() - origin) / 1_000_000);
 		this.logClock.loaded(state().timeMillis(), state().wallOffsetMillis());
 		this.ticker = new Ticker(this.loop, Liveness.TICK_NANOS, Liveness.IDLE_TICK_NANOS);
-		this.reader = new StateReader(this.replica, this, (retry) -> this.loop.schedule(retry, Duration.ofMillis(100)),
-				this.loop, this.loop, Duration.ofSeconds(1), clock());
+		this.reader = new StateReader(this.replica, () -> state().dataSet(), this,
+				(retry) -> this.loop.schedule(retry, Duration.ofMillis(100)), this.loop, this.loop,
+				Duration.ofSeconds(1), clock());
 		this.feeds = new ObservedFeeds(server.scheduler, this::applyWhileSending);
 		this.commits = new GroupCommit(LIMITS, this.loop, this);
 		this.commits.setRoundTrip(this.random.nextLong(4_000_000));
@@ -239,7 +240,7 @@ final class SimulatedRuntime implements ClusterService, GroupCommit.Host, Livene
 	}
 
 	private void query(Query query, Consumer<CallReply.Builder> respond) {
-		CallReply.Builder result = CallReply.newBuilder().setQuery(state().query(paged(query)));
+		CallReply.Builder result = CallReply.newBuilder().setQuery(this.reader.query(paged(query)));
 		if (this.cluster.queryDelay.isZero()) {
 			respond.accept(result);
 		}
@@ -301,8 +302,8 @@ final class SimulatedRuntime implements ClusterService, GroupCommit.Host, Livene
 
 	@Override
 	public StreamCall feed(FeedRequest request, StreamReceiver<FeedChunk> receiver) {
-		return this.feeds.open(request, receiver, (observed) -> this.reader.feed(request, () -> state().dataSet(),
-				observed, deadline(0), () -> otherData(request.getDataSet())));
+		return this.feeds.open(request, receiver,
+				(observed) -> this.reader.feed(request, observed, deadline(0), () -> otherData(request.getDataSet())));
 	}
 
 	private StatusReply status() {

@@ -198,7 +198,7 @@ class ServerCalls implements ClusterService {
 		server.reader.await(query.getConsistency(), query.getMinRevision(),
 				server.status.now().readRefusal(query.getConsistency()),
 				new PendingRead(deadline(request.getTimeoutMillis()), () -> {
-					QueryReply reply = server.replica.state().query(query);
+					QueryReply reply = server.reader.query(query);
 					if (query.getConsistency() == Query.Consistency.LOCAL) {
 						reply = reply.toBuilder().setStalenessMillis(server.status.stalenessMillis()).build();
 					}
@@ -279,8 +279,7 @@ class ServerCalls implements ClusterService {
 		if (server == null || refusal != null) {
 			return refuse(Objects.requireNonNullElse(refusal, NOT_RUNNING), receiver);
 		}
-		return server.reader.feed(request, server.voters::dataSet, receiver, deadline(0),
-				() -> feedRefusal(server.status.now(), request));
+		return server.reader.feed(request, receiver, deadline(0), () -> feedRefusal(server.status.now(), request));
 	}
 
 	/**

@@ -239,8 +239,8 @@ final class ServerRuntime implements Supervisor.Server {
 		this.node = new RaftNode(settings.cluster(), identity.peer(), this.raft::instances, disk,
 				this.ticker.timeoutExtension(), this.threads.raft, this.failure::report);
 		Executor retry = (read) -> this.threads.timer.schedule(read, READ_RETRY_NANOS);
-		this.reader = new StateReader(this.replica, this.node, retry, this.threads.readers, this.threads.streams,
-				settings.electionTimeout(), Clock.SYSTEM);
+		this.reader = new StateReader(this.replica, this::dataSet, this.node, retry, this.threads.readers,
+				this.threads.streams, settings.electionTimeout(), Clock.SYSTEM);
 		List<ServerAddress> peers = (settings.self().port() == 0) ? List.of(this.address)
 				: (identity.isVoter() && !identity.instance()) ? PeerIds.addresses(identity.voters())
 						: settings.peers().stream().sorted().toList();

@@ -5,6 +5,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 
 import io.submarine.cluster.internal.concurrent.Clock;
 import io.submarine.cluster.internal.protocol.LinkException;
@@ -22,13 +23,16 @@ final class ScanStreams {
 
 	private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(60);
 
+	private final LongSupplier dataSet;
+
 	private final Executor executor;
 
 	private final Clock clock;
 
 	private final Set<ScanStream> open = ConcurrentHashMap.newKeySet();
 
-	ScanStreams(Executor executor, Clock clock) {
+	ScanStreams(LongSupplier dataSet, Executor executor, Clock clock) {
+		this.dataSet = dataSet;
 		this.clock = clock;
 		this.executor = executor;
 	}
@@ -103,7 +107,8 @@ final class ScanStreams {
 				return false;
 			}
 			ScanPage page = read.scan(this.request, this.after);
-			send(page);
+			send((page.getDataSet() != 0) ? page
+					: page.toBuilder().setDataSet(ScanStreams.this.dataSet.getAsLong()).build());
 			this.after = page.getNext();
 			if (this.after.isEmpty()) {
 				end();

@@ -9,6 +9,7 @@ import io.submarine.cluster.internal.concurrent.Clock;
 import io.submarine.cluster.internal.protocol.FeedChunk;
 import io.submarine.cluster.internal.protocol.FeedRequest;
 import io.submarine.cluster.internal.protocol.Query;
+import io.submarine.cluster.internal.protocol.QueryReply;
 import io.submarine.cluster.internal.protocol.Refusal;
 import io.submarine.cluster.internal.protocol.ScanPage;
 import io.submarine.cluster.internal.protocol.ScanRequest;
@@ -21,10 +22,17 @@ import org.jspecify.annotations.Nullable;
 /**
  * Serves reads from the state that this server has applied. Each read is delayed until
  * the state is recent enough for the requested consistency level and minimum revision.
+ * <p>
+ * Every result names the data set that its revision belongs to, so that a reader can
+ * detect a later replacement of the data. The state of a new cluster does not contain
+ * that ID until the first command has been applied, so results use the server's own data
+ * set ID until then.
  */
 public final class StateReader {
 
 	private final Replica replica;
+
+	private final LongSupplier dataSet;
 
 	private final ReadIndexSource node;
 
@@ -45,6 +53,7 @@ public final class StateReader {
 	/**
 	 * Creates a reader for the given replica.
 	 * @param replica holds the applied state
+	 * @param dataSet supplies the ID of this server's data set
 	 * @param node the Raft node that is used to obtain the commit index
 	 * @param retry an executor that runs tasks after a delay of a few milliseconds
 	 * @param executor the executor that runs the reads that had to wait
@@ -52,9 +61,10 @@ public final class StateReader {
 	 * @param electionTimeout how long to wait for a ReadIndex response before the request
 	 * is retried
 	 */
-	public StateReader(Replica replica, ReadIndexSource node, Executor retry, Executor executor, Executor streams,
-			Duration electionTimeout, Clock clock) {
+	public StateReader(Replica replica, LongSupplier dataSet, ReadIndexSource node, Executor retry, Executor executor,
+			Executor streams, Duration electionTimeout, Clock clock) {
 		this.replica = replica;
+		this.dataSet = dataSet;
 		this.node = node;
 		this.clock = clock;
 		this.indexes = new ApplyWaiters("log index",
@@ -68,7 +78,7 @@ public final class StateReader {
 		this.confirmations = new ReadIndexBatcher(node::confirmLeadership, immediately, retry, executor,
 				electionTimeout.toNanos(), clock);
 		this.feeds = new FeedStreams(replica, streams);
-		this.scans = new ScanStreams(streams, clock);
+		this.scans = new ScanStreams(dataSet, streams, clock);
 	}
 
 	/**
@@ -102,6 +112,15 @@ public final class StateReader {
 	}
 
 	/**
+	 * Runs a query on the current state. Call this method after {@link #await} has let
+	 * the read proceed.
+	 */
+	public QueryReply query(Query query) {
+		QueryReply reply = this.replica.state().query(query);
+		return (reply.getDataSet() != 0) ? reply : reply.toBuilder().setDataSet(this.dataSet.getAsLong()).build();
+	}
+
+	/**
 	 * Opens a stream of all entries with a given key prefix, read at a single revision.
 	 * @param deadlineNanos the deadline for the state to become recent enough
 	 * @param refusal supplies the reason why the server currently rejects reads of this
@@ -120,13 +139,12 @@ public final class StateReader {
 	/**
 	 * Opens a change feed stream that starts at the requested revision or, if none is
 	 * requested, with the next change.
-	 * @param dataSet supplies the ID of this server's data set
 	 * @param deadlineNanos the deadline for the state to become recent enough
 	 * @param refusal see {@link #scan}
 	 */
-	public StreamCall feed(FeedRequest request, LongSupplier dataSet, StreamReceiver<FeedChunk> receiver,
-			long deadlineNanos, Supplier<@Nullable Refusal> refusal) {
-		FeedStreams.FeedStream stream = this.feeds.open(request, dataSet, receiver);
+	public StreamCall feed(FeedRequest request, StreamReceiver<FeedChunk> receiver, long deadlineNanos,
+			Supplier<@Nullable Refusal> refusal) {
+		FeedStreams.FeedStream stream = this.feeds.open(request, this.dataSet, receiver);
 		// Two cases require a linearizable read. A stream without a start revision must
 		// start after every write that any server has already acknowledged. A start
 		// position that this server does not know may still be valid if this server is

@@ -1,0 +1,80 @@
+package io.submarine.cluster.internal.server.read;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+import com.alipay.sofa.jraft.rpc.RpcRequests.ReadIndexResponse;
+import com.alipay.sofa.jraft.rpc.RpcResponseClosure;
+import io.submarine.cluster.internal.concurrent.SimulatedScheduler;
+import io.submarine.cluster.internal.protocol.LinkException;
+import io.submarine.cluster.internal.protocol.ListQuery;
+import io.submarine.cluster.internal.protocol.Query;
+import io.submarine.cluster.internal.protocol.ScanPage;
+import io.submarine.cluster.internal.protocol.ScanRequest;
+import io.submarine.cluster.internal.protocol.StreamReceiver;
+import io.submarine.cluster.internal.server.raft.ReadIndexSource;
+import io.submarine.cluster.internal.state.ClusterState;
+import io.submarine.cluster.internal.state.DefaultLimits;
+import org.junit.jupiter.api.Test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+class StateReaderTests {
+
+	private static final long DATA_SET = 7;
+
+	private final StateReader reader = new StateReader(new Replica(ClusterState.empty("test", DefaultLimits.limits())),
+			() -> DATA_SET, new UnresponsiveNode(), Runnable::run, Runnable::run, Runnable::run, Duration.ofSeconds(1),
+			new SimulatedScheduler().clock());
+
+	@Test
+	void queryNamesTheDataSetBeforeTheFirstCommandIsApplied() {
+		Query all = Query.newBuilder().setList(ListQuery.getDefaultInstance()).build();
+		assertThat(this.reader.query(all).getDataSet()).isEqualTo(DATA_SET);
+	}
+
+	@Test
+	void scanNamesTheDataSetBeforeTheFirstCommandIsApplied() {
+		List<ScanPage> pages = new ArrayList<>();
+		ScanRequest all = ScanRequest.newBuilder().setConsistency(Query.Consistency.LOCAL).build();
+		this.reader.scan(all, new PageCollector(pages), Long.MAX_VALUE, () -> null).request(1);
+		assertThat(pages).extracting(ScanPage::getDataSet).containsExactly(DATA_SET);
+	}
+
+	private record PageCollector(List<ScanPage> pages) implements StreamReceiver<ScanPage> {
+
+		@Override
+		public void onNext(ScanPage page) {
+			this.pages.add(page);
+		}
+
+		@Override
+		public void onEnd() {
+		}
+
+		@Override
+		public void onFailure(LinkException failure) {
+			throw new AssertionError("The scan failed", failure);
+		}
+
+	}
+
+	private static final class UnresponsiveNode implements ReadIndexSource {
+
+		@Override
+		public void readIndex(RpcResponseClosure<ReadIndexResponse> done) {
+		}
+
+		@Override
+		public void confirmLeadership(RpcResponseClosure<ReadIndexResponse> done) {
+		}
+
+		@Override
+		public long lastApplied() {
+			return 0;
+		}
+
+	}
+
+}
