@@ -97,9 +97,7 @@
  * <li><b>{@code QUEUE_FULL}</b>: this attempt was not applied. The client does not retry
  * the write and leaves that decision to the caller. The flow still ends, because the
  * client would retry the write if this response were lost, and no later write must be
- * applied before that retry. As an exception, the flow continues if the write timed out
- * while waiting on the leader, because the client does not retry a write that has timed
- * out.</li>
+ * applied before that retry.</li>
  * <li><b>{@code INVALID}</b>: this attempt was not applied, and a retry would fail in the
  * same way. The write is not retried, and the flow continues.</li>
  * <li><b>A lost connection</b>: the attempt remains in doubt, unless it was never sent.
@@ -156,7 +154,9 @@
  * that it needs to record a failure. A write therefore cannot overtake an earlier write
  * that has failed.</li>
  * <li><b>The leader proposes commands in arrival order.</b> The state machine applies
- * them in log order.</li>
+ * them in log order. The leader does not skip a command of a flow even if its timeout has
+ * elapsed, because another attempt of that write could then be applied after later
+ * writes.</li>
  * <li><b>A rejected flow stays rejected.</b> This also holds in later terms, no matter
  * how late a command arrives, and even if the server could accept the command by then.
  * The server forgets a rejected flow only when the session ends, or when the server stops

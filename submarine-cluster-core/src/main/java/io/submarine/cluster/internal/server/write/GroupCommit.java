@@ -259,8 +259,8 @@ public final class GroupCommit {
 	/**
 	 * Removes the commands for the next log entry from the queue, and gives the calling
 	 * thread the exclusive right to propose. Returns an empty list if no commands are
-	 * queued or the calling thread may not propose now. Commands whose deadline has
-	 * passed are moved to {@code late}.
+	 * queued or the calling thread may not propose now. Commands that
+	 * {@link PendingCommand#mayBeDropped may be dropped} are moved to {@code late}.
 	 */
 	private List<PendingCommand> takeBatch(List<PendingCommand> late) {
 		if (this.proposing || this.queue.isEmpty() || this.inFlight >= (this.queued ? 1 : this.window)) {
@@ -275,7 +275,7 @@ public final class GroupCommit {
 		List<PendingCommand> batch = new ArrayList<>(Math.min(this.queue.size(), 64));
 		long bytes = 0;
 		for (PendingCommand next = this.queue.peek(); next != null; next = this.queue.peek()) {
-			if (next.deadlineNanos() - now < 0) {
+			if (next.mayBeDropped(now)) {
 				late.add(next);
 				forget(next);
 			}

@@ -33,6 +33,18 @@ public record PendingCommand(Command command, long term, long flow, long deadlin
 		return this.command.getSerializedSize();
 	}
 
+	/**
+	 * Returns whether the leader may drop this command because its deadline has passed.
+	 * <p>
+	 * A command that belongs to a flow is never dropped. The client may have sent another
+	 * attempt of the same write, which has a later deadline on the leader and would be
+	 * applied after the rest of the flow. Ending the flow would also preserve the order,
+	 * but a slow leader would then reject most of its queue before each log entry.
+	 */
+	boolean mayBeDropped(long nowNanos) {
+		return this.flow == 0 && this.deadlineNanos - nowNanos < 0;
+	}
+
 	void complete(Reply reply) {
 		report(this.onApplied, reply);
 	}

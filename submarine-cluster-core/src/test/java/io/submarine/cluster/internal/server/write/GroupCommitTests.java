@@ -215,7 +215,19 @@ class GroupCommitTests {
 	}
 
 	@Test
-	void lateCommandIsNotProposed() {
+	void lateCommandOfAFlowKeepsItsPlaceAheadOfLaterCommands() {
+		GroupCommit commits = commits();
+		submitInFlow(commits, "a", 1);
+		submit(commits, TestClient.put("late", "v").toBuilder().setSession(5).build(), 0, 1, this.time.nanoTime() - 1);
+		submitInFlow(commits, "c", 1);
+		submitInFlow(commits, "late", 2);
+		apply(this.log.get(0));
+		// The state machine ignores the second attempt as a duplicate.
+		assertThat(keys(this.log.get(1))).containsExactly("late", "c", "late");
+	}
+
+	@Test
+	void lateCommandWithoutAFlowIsNotProposed() {
 		GroupCommit commits = commits();
 		submit(commits, "a");
 		submit(commits, TestClient.put("late", "v"), this.time.nanoTime() - 1);
