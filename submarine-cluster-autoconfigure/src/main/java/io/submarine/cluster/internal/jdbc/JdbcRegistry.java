@@ -4,6 +4,9 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 
@@ -11,6 +14,7 @@ import javax.sql.DataSource;
 
 import com.google.protobuf.ByteString;
 import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.concurrent.Clock;
 import io.submarine.cluster.internal.database.ClusterRow;
 import io.submarine.cluster.internal.database.InstanceRow;
 import io.submarine.cluster.internal.database.LogPosition;
@@ -49,6 +53,14 @@ public final class JdbcRegistry implements Registry {
 
 	private final AtomicReference<@Nullable Connections> connections = new AtomicReference<>();
 
+	private final Clock clock;
+
+	private final VanishedRows vanishedRows;
+
+	private final Set<Long> invalidInstances = ConcurrentHashMap.newKeySet();
+
+	private volatile @Nullable DroppedTables droppedTables;
+
 	private volatile String schemaFile = Schema.FILES;
 
 	private volatile boolean temporary;
@@ -57,10 +69,16 @@ public final class JdbcRegistry implements Registry {
 	 * Creates a registry without connecting to the database.
 	 * @param name the value of the column {@code name} in all rows of the cluster
 	 * @param dataSource called each time the registry is opened
-	 * @param migrations runs the application's database migrations if a table is missing.
-	 * A migration may open this registry again
+	 * @param migrations runs the application's database migrations before the tables are
+	 * checked. A migration may open this registry again
 	 */
 	public JdbcRegistry(String name, Access access, Supplier<DataSource> dataSource, Runnable migrations) {
+		this(name, access, dataSource, migrations, Clock.SYSTEM);
+	}
+
+	JdbcRegistry(String name, Access access, Supplier<DataSource> dataSource, Runnable migrations, Clock clock) {
+		this.clock = clock;
+		this.vanishedRows = new VanishedRows(clock);
 		this.name = name;
 		this.access = access;
 		this.dataSource = dataSource;
@@ -75,8 +93,13 @@ public final class JdbcRegistry implements Registry {
 		Connections opened = connect(this.dataSource.get());
 		boolean kept = false;
 		try {
-			prepare(opened);
+			Schema schema = prepare(opened);
+			DroppedTables dropped = (this.access == Access.CREATE) ? new DroppedTables(this.name, schema, opened.polls,
+					this.clock, Schema.otherTables(opened.backups) > 0) : null;
 			kept = this.connections.compareAndSet(null, opened);
+			if (kept) {
+				this.droppedTables = dropped;
+			}
 		}
 		catch (SQLException ex) {
 			SqlFailure failure = SqlFailure.of(ex);
@@ -93,14 +116,14 @@ public final class JdbcRegistry implements Registry {
 
 	private Connections connect(DataSource source) {
 		if (isHikari(source)) {
-			return new Connections(new PrivatePool(source, "submarine-cluster-lease"),
-					new PrivatePool(source, "submarine-cluster-backup"));
+			return new Connections(new PrivatePool(source, "submarine-cluster-lease", this.clock),
+					new PrivatePool(source, "submarine-cluster-backup", this.clock), this.clock);
 		}
 		logger.warn("Cluster '{}' shares the connections of its DataSource ({}), because only a Hikari pool can be "
 				+ "copied. If the application uses all connections for longer than submarine.cluster.database.lease, "
 				+ "the cluster pauses and all locks are lost. Use HikariCP, or make sure that the cluster has a "
 				+ "dedicated DataSource bean with @ClusterDataSource.", this.name, source.getClass().getName());
-		return new Connections(source::getConnection, source::getConnection);
+		return new Connections(source::getConnection, source::getConnection, this.clock);
 	}
 
 	private static boolean isHikari(DataSource source) {
@@ -113,8 +136,10 @@ public final class JdbcRegistry implements Registry {
 		}
 	}
 
-	private void prepare(Connections opened) throws SQLException {
+	private Schema prepare(Connections opened) throws SQLException {
 		Schema schema = opened.polls.withConnection(Schema::of);
+		opened.polls.adaptTo(schema);
+		opened.backups.adaptTo(schema);
 		this.schemaFile = schema.file();
 		this.temporary = schema.inMemory();
 		if (schema.inMemory()) {
@@ -125,19 +150,25 @@ public final class JdbcRegistry implements Registry {
 		}
 		if (this.access == Access.READ) {
 			// A client can start before the first server has created the tables.
-			return;
+			return schema;
 		}
+		// Flyway rejects a schema that already contains other tables. A migration can
+		// also
+		// drop our tables or grant the privileges for them.
+		this.migrations.run();
 		// This also opens the second connection while the password is known to be valid.
-		if (!schema.exists(opened.backups)) {
-			// Flyway refuses to start in a schema that already contains other tables.
-			this.migrations.run();
-			if (this.access == Access.CREATE && !schema.exists(opened.backups)) {
-				schema.create(opened.backups);
-				logger.info("Created the missing tables of cluster '{}' in the schema '{}' from {}", this.name,
-						opened.backups.withConnection(Schema::name), schema.file());
-			}
+		if (this.access == Access.CREATE && !schema.exists(opened.backups)) {
+			schema.create(opened.backups, this.name);
+			logger.info("Created the missing tables of cluster '{}' in the schema '{}' from {}", this.name,
+					opened.backups.withConnection(Schema::name), schema.file());
 		}
-		Schema.checkWritable(opened.backups);
+		schema.checkWritable(opened.backups);
+		List<String> competing = schema.isPostgres() ? Postgres.competingSchemas(opened.backups, this.name, false)
+				: List.of();
+		if (!competing.isEmpty()) {
+			logger.warn("Cluster '{}' may exist twice. {}", this.name, explain(SqlFailure.competingTables(competing)));
+		}
+		return schema;
 	}
 
 	@Override
@@ -158,7 +189,17 @@ public final class JdbcRegistry implements Registry {
 		List<ClusterRow> rows = call((open) -> open.polls.query(
 				"SELECT " + Schema.CLUSTER_COLUMNS + " FROM submarine_cluster WHERE name = ?", JdbcRegistry::clusterRow,
 				this.name));
-		return rows.isEmpty() ? null : rows.get(0);
+		if (rows.size() > 1) {
+			throw new RegistryException(
+					explain(SqlFailure.noPrimaryKey(
+							"submarine_cluster contains %s rows with the name '%s'".formatted(rows.size(), this.name))),
+					null);
+		}
+		if (rows.isEmpty()) {
+			return null;
+		}
+		this.vanishedRows.found(this.name);
+		return rows.get(0);
 	}
 
 	private static ClusterRow clusterRow(ResultSet row) throws SQLException {
@@ -169,9 +210,9 @@ public final class JdbcRegistry implements Registry {
 
 	@Override
 	public boolean insertCluster(ClusterRow row) {
-		return call((open) -> open.polls.insert(
+		return this.vanishedRows.mayInsert(this.name) && call((open) -> open.polls.insert(
 				"INSERT INTO submarine_cluster (" + Schema.CLUSTER_COLUMNS + ") VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?)",
-				row.dataSet(), row.version(), row.leaseMillis(), row.lockMillis(), row.idleMillis(),
+				Schema.CLUSTER_KEY, row.dataSet(), row.version(), row.leaseMillis(), row.lockMillis(), row.idleMillis(),
 				text(row.releasedAt()), row.revision(), row.secret(), this.name));
 	}
 
@@ -202,12 +243,29 @@ public final class JdbcRegistry implements Registry {
 	public List<InstanceRow> readInstances() {
 		return call((open) -> open.polls.query(
 				"SELECT " + Schema.INSTANCE_COLUMNS + " FROM submarine_instance WHERE name = ? ORDER BY process_id",
-				JdbcRegistry::instanceRow, this.name));
+				this::instanceRow, this.name))
+			.stream()
+			.flatMap(Optional::stream)
+			.toList();
 	}
 
-	private static InstanceRow instanceRow(ResultSet row) throws SQLException {
-		return new InstanceRow(row.getLong("process_id"), ServerAddress.parse(row.getString("address")),
-				row.getString("host_name"), row.getLong("heartbeat"), position(row.getString("log_position")));
+	/**
+	 * Skips an invalid row, as an anonymized dump contains it. A running instance would
+	 * correct its row with the next heartbeat.
+	 */
+	private Optional<InstanceRow> instanceRow(ResultSet row) throws SQLException {
+		long processId = row.getLong("process_id");
+		try {
+			return Optional.of(new InstanceRow(processId, ServerAddress.parse(row.getString("address")),
+					row.getString("host_name"), row.getLong("heartbeat"), position(row.getString("log_position"))));
+		}
+		catch (IllegalArgumentException ex) {
+			if (this.invalidInstances.add(processId)) {
+				logger.warn("Cluster '{}' ignores the invalid row with process_id {} in the table submarine_instance. "
+						+ "You can delete that row. Cause: {}", this.name, processId, ex.getMessage());
+			}
+			return Optional.empty();
+		}
 	}
 
 	@Override
@@ -218,7 +276,10 @@ public final class JdbcRegistry implements Registry {
 		String insert = "INSERT INTO submarine_instance (" + Schema.INSTANCE_COLUMNS + ") VALUES (?, ?, ?, ?, ?, ?)";
 		Object[] values = { row.address().toString(), row.hostName(), row.heartbeat(), row.position().toString(),
 				this.name, row.processId() };
-		call((open) -> open.polls.update(update, values) > 0 || open.polls.insert(insert, values));
+		if (call((open) -> open.polls.update(update, values) > 0 || (this.vanishedRows.mayInsert(row.processId())
+				&& open.polls.insert(insert, Schema.INSTANCE_KEY, values)))) {
+			this.vanishedRows.found(row.processId());
+		}
 	}
 
 	@Override
@@ -241,7 +302,7 @@ public final class JdbcRegistry implements Registry {
 	public void writeChunk(LogPosition backup, int number, Chunk chunk) {
 		call((open) -> open.backups.insert(
 				"INSERT INTO submarine_backup (" + Schema.BACKUP_COLUMNS + ") VALUES (?, ?, ?, ?, ?)",
-				chunk.content().toByteArray(), chunk.last(), this.name, backup.toString(), number));
+				Schema.BACKUP_KEY, chunk.content().toByteArray(), chunk.last(), this.name, backup.toString(), number));
 	}
 
 	@Override
@@ -264,18 +325,28 @@ public final class JdbcRegistry implements Registry {
 		if (opened == null) {
 			throw new RegistryException("The cluster is not connected to its database.", null);
 		}
+		DroppedTables dropped = this.droppedTables;
 		try {
+			if (dropped != null) {
+				dropped.recreateIfDue();
+			}
 			return work.apply(opened);
 		}
 		catch (SQLException ex) {
-			SqlFailure failure = SqlFailure.of(ex);
-			throw new RegistryException(
-					failure.describe(ex) + " " + failure.remedy(this.schemaFile, this.access != Access.READ), ex);
+			if (dropped != null && SqlFailure.of(ex) == SqlFailure.NO_TABLE) {
+				dropped.suspect();
+			}
+			throw new RegistryException(explain(ex), ex);
 		}
 		catch (RuntimeException ex) {
 			throw new RegistryException("The DataSource failed, or a row of the cluster is invalid (%s).".formatted(ex),
 					ex);
 		}
+	}
+
+	private String explain(SQLException ex) {
+		SqlFailure failure = SqlFailure.of(ex);
+		return failure.describe(ex) + " " + failure.remedy(this.schemaFile, this.access != Access.READ);
 	}
 
 	private static LogPosition position(@Nullable String text) {
@@ -297,8 +368,8 @@ public final class JdbcRegistry implements Registry {
 
 	private record Connections(Statements polls, Statements backups) {
 
-		Connections(ConnectionSource polls, ConnectionSource backups) {
-			this(new Statements(polls, TIMEOUT_SECONDS), new Statements(backups, BACKUP_TIMEOUT_SECONDS));
+		Connections(ConnectionSource polls, ConnectionSource backups, Clock clock) {
+			this(new Statements(polls, TIMEOUT_SECONDS, clock), new Statements(backups, BACKUP_TIMEOUT_SECONDS, clock));
 		}
 
 		void close() {

@@ -4,6 +4,7 @@ import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.util.Properties;
+import java.util.concurrent.TimeUnit;
 
 import javax.sql.DataSource;
 
@@ -11,6 +12,7 @@ import com.zaxxer.hikari.HikariConfig;
 import com.zaxxer.hikari.HikariDataSource;
 import com.zaxxer.hikari.pool.HikariPool;
 import com.zaxxer.hikari.util.Credentials;
+import io.submarine.cluster.internal.concurrent.Clock;
 import io.submarine.cluster.internal.concurrent.DaemonThreads;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -19,8 +21,9 @@ import org.slf4j.LoggerFactory;
 /**
  * A pool of one connection with the configuration of the application's Hikari pool. The
  * lease can therefore be renewed while the application's pool is exhausted. The
- * connection is kept until it fails, because its password may no longer be valid for a
- * new one. After a failure, the configuration is copied again.
+ * configuration is copied again after a failure, and after the maximum lifetime of the
+ * application's connections, so that the cluster follows the application to a database
+ * that has moved.
  */
 final class PrivatePool implements ConnectionSource {
 
@@ -51,11 +54,18 @@ final class PrivatePool implements ConnectionSource {
 
 	private final String name;
 
+	private final Clock clock;
+
 	private @Nullable HikariPool pool;
 
 	private boolean hasConnected;
 
-	PrivatePool(DataSource application, String name) {
+	private long connectedNanos;
+
+	private long lifetimeNanos;
+
+	PrivatePool(DataSource application, String name, Clock clock) {
+		this.clock = clock;
 		this.application = application;
 		this.name = name;
 	}
@@ -66,6 +76,7 @@ final class PrivatePool implements ConnectionSource {
 
 	@Override
 	public Connection get() throws SQLException {
+		replaceIfOld();
 		HikariPool current = this.pool;
 		if (current != null) {
 			try {
@@ -82,6 +93,26 @@ final class PrivatePool implements ConnectionSource {
 		this.pool = created;
 		this.hasConnected = true;
 		return created.getConnection();
+	}
+
+	/**
+	 * Keeps the old connection if no new one can be opened, because the password may no
+	 * longer be valid or the database may have reached its connection limit.
+	 */
+	private void replaceIfOld() {
+		HikariPool old = this.pool;
+		if (old == null || this.lifetimeNanos == 0
+				|| this.clock.nanoTime() - this.connectedNanos < this.lifetimeNanos) {
+			return;
+		}
+		try {
+			this.pool = connect();
+			shutDown(old);
+		}
+		catch (SQLException ex) {
+			logger.warn("The pool {} keeps its database connection, because it cannot open a new one. {}", this.name,
+					SqlFailure.of(ex).describe(ex));
+		}
 	}
 
 	private static Connection borrow(HikariPool pool) throws SQLException {
@@ -102,6 +133,7 @@ final class PrivatePool implements ConnectionSource {
 	 * avoids Hikari's back-off.
 	 */
 	private HikariPool connect() throws SQLException {
+		this.connectedNanos = this.clock.nanoTime();
 		saveLoginTimeout();
 		try {
 			return new HikariPool(configuration());
@@ -139,6 +171,7 @@ final class PrivatePool implements ConnectionSource {
 		config.setPoolName(this.name);
 		config.setMaximumPoolSize(1);
 		config.setMinimumIdle(1);
+		this.lifetimeNanos = TimeUnit.MILLISECONDS.toNanos(config.getMaxLifetime());
 		config.setMaxLifetime(0);
 		config.setIdleTimeout(0);
 		config.setKeepaliveTime(KEEPALIVE_MILLIS);

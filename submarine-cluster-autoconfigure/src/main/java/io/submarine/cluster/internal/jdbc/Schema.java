@@ -5,9 +5,11 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
+import java.sql.DatabaseMetaData;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 
 import javax.sql.DataSource;
@@ -28,13 +30,20 @@ record Schema(String file, boolean inMemory) {
 
 	static final String BACKUP_COLUMNS = "content, last_chunk, name, log_position, chunk";
 
+	static final String CLUSTER_KEY = "name";
+
+	static final String INSTANCE_KEY = "name, process_id";
+
+	static final String BACKUP_KEY = "name, log_position, chunk";
+
 	static final String FILES = "io/submarine/cluster/jdbc/schema-*.sql";
 
 	/**
 	 * The tables in the order of their statements in the DDL files.
 	 */
-	private static final List<Table> TABLES = List.of(new Table("submarine_cluster", CLUSTER_COLUMNS),
-			new Table("submarine_instance", INSTANCE_COLUMNS), new Table("submarine_backup", BACKUP_COLUMNS));
+	private static final List<Table> TABLES = List.of(new Table("submarine_cluster", CLUSTER_COLUMNS, CLUSTER_KEY),
+			new Table("submarine_instance", INSTANCE_COLUMNS, INSTANCE_KEY),
+			new Table("submarine_backup", BACKUP_COLUMNS, BACKUP_KEY));
 
 	static Schema of(Connection connection) throws SQLException {
 		String product = connection.getMetaData().getDatabaseProductName();
@@ -60,8 +69,23 @@ record Schema(String file, boolean inMemory) {
 		return (schema != null) ? schema : String.valueOf(connection.getCatalog());
 	}
 
+	boolean isPostgres() {
+		return this.file.endsWith("postgresql.sql");
+	}
+
+	/**
+	 * Returns how many tables in the current schema belong to the application.
+	 */
+	static int otherTables(Statements statements) throws SQLException {
+		String sql = """
+				SELECT COUNT(*) FROM INFORMATION_SCHEMA.TABLES WHERE TABLE_SCHEMA = ? AND TABLE_TYPE = 'BASE TABLE'
+				AND LOWER(TABLE_NAME) NOT IN ('submarine_cluster', 'submarine_instance', 'submarine_backup')""";
+		return statements.query(sql, (row) -> row.getInt(1), statements.withConnection(Schema::name)).get(0);
+	}
+
 	boolean exists(Statements statements) throws SQLException {
 		for (Table table : TABLES) {
+			// MySQL reports a missing table as a missing privilege to some users, and
 			// MariaDB's driver would log a warning for the query of a missing table.
 			if ((this.file.endsWith("mysql.sql") && !table.isListedByMySql(statements)) || !table.exists(statements)) {
 				return false;
@@ -70,11 +94,19 @@ record Schema(String file, boolean inMemory) {
 		return true;
 	}
 
-	void create(Statements statements) throws SQLException {
+	/**
+	 * Creates the missing tables, unless other instances of the cluster may be using
+	 * tables in another schema.
+	 */
+	void create(Statements statements, String cluster) throws SQLException {
+		List<String> competing = isPostgres() ? Postgres.competingSchemas(statements, cluster, true) : List.of();
+		if (!competing.isEmpty()) {
+			throw SqlFailure.competingTables(competing);
+		}
 		String[] ddl = read().replaceAll("(?m)^--.*$", "").split(";", -1);
 		for (int i = 0; i < TABLES.size(); i++) {
 			try {
-				statements.update(ddl[i].strip());
+				statements.define(ddl[i].strip());
 			}
 			catch (SQLException ex) {
 				// Even with IF NOT EXISTS, the statement can fail if another instance
@@ -99,13 +131,17 @@ record Schema(String file, boolean inMemory) {
 	 * Tries each kind of change without affecting any row. Otherwise, a missing privilege
 	 * could remain unnoticed until the final backup fails.
 	 */
-	static void checkWritable(Statements statements) throws SQLException {
+	void checkWritable(Statements statements) throws SQLException {
 		if (statements.withConnection(Connection::isReadOnly)) {
 			throw new SQLException("the connection is in read-only mode", "25006");
 		}
 		for (Table table : TABLES) {
-			statements.update("INSERT INTO %1$s (%2$s) SELECT %2$s FROM %1$s WHERE 1 = 0".formatted(table.name(),
-					table.columns()));
+			statements.insert("INSERT INTO %1$s (%2$s) SELECT %2$s FROM %1$s WHERE 1 = 0".formatted(table.name(),
+					table.columns()), table.key());
+			// On PostgreSQL, the insert has already checked the key.
+			if (!isPostgres() && !statements.withConnection(table::hasPrimaryKey)) {
+				throw SqlFailure.noPrimaryKey(table.name());
+			}
 		}
 		statements.update("UPDATE submarine_cluster SET version = 0 WHERE name = ''");
 		statements.update("UPDATE submarine_instance SET heartbeat = 0 WHERE name = ''");
@@ -113,7 +149,15 @@ record Schema(String file, boolean inMemory) {
 		statements.update("DELETE FROM submarine_backup WHERE name = ''");
 	}
 
-	private record Table(String name, String columns) {
+	private record Table(String name, String columns, String key) {
+
+		boolean hasPrimaryKey(Connection connection) throws SQLException {
+			DatabaseMetaData database = connection.getMetaData();
+			String stored = database.storesUpperCaseIdentifiers() ? this.name.toUpperCase(Locale.ROOT) : this.name;
+			try (ResultSet keys = database.getPrimaryKeys(connection.getCatalog(), connection.getSchema(), stored)) {
+				return keys.next();
+			}
+		}
 
 		boolean isListedByMySql(Statements statements) throws SQLException {
 			String sql = "SELECT 1 FROM information_schema.tables WHERE table_schema = DATABASE() AND table_name = ?";
@@ -126,8 +170,7 @@ record Schema(String file, boolean inMemory) {
 				return true;
 			}
 			catch (SQLException ex) {
-				// MySQL reports a missing table as a missing privilege to some users.
-				if (SqlFailure.of(ex) == SqlFailure.NO_TABLE || SqlFailure.of(ex) == SqlFailure.NO_PRIVILEGE) {
+				if (SqlFailure.of(ex) == SqlFailure.NO_TABLE) {
 					return false;
 				}
 				throw ex;

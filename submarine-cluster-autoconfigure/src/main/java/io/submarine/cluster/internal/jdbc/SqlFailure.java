@@ -1,6 +1,7 @@
 package io.submarine.cluster.internal.jdbc;
 
 import java.sql.SQLException;
+import java.util.List;
 
 import javax.sql.DataSource;
 
@@ -10,11 +11,23 @@ import javax.sql.DataSource;
 enum SqlFailure {
 
 	DUPLICATE_KEY, ROLLED_BACK, NO_TABLE, NO_COLUMN, NO_PRIVILEGE, READ_ONLY, LOGIN, NO_SCHEMA, CONNECTION_LIMIT,
-	UNREACHABLE, OTHER;
+	UNREACHABLE, NO_PRIMARY_KEY, UNCONFIRMED, COMPETING_TABLES, OTHER;
 
 	private static final String SELECT_SCHEMA = "The cluster uses the default schema of its connections, and ignores the "
 			+ "schema settings of Flyway, Liquibase and Hibernate. To select a schema, set "
 			+ "spring.datasource.hikari.schema, or name the database in the URL for MySQL and MariaDB.";
+
+	static SQLException unconfirmed(String detail) {
+		return new SQLException(detail, "40003");
+	}
+
+	static SQLException noPrimaryKey(String detail) {
+		return new SQLException(detail, "42P10");
+	}
+
+	static SQLException competingTables(List<String> schemas) {
+		return new SQLException("schema " + String.join(" and ", schemas), "42P09");
+	}
 
 	/**
 	 * Classifies an exception. MySQL and MariaDB report many errors with the same SQL
@@ -33,6 +46,9 @@ enum SqlFailure {
 				case "23505" -> DUPLICATE_KEY;
 				case "40001", "40P01" -> ROLLED_BACK;
 				case "42P01", "42S02", "42S03", "42S04" -> NO_TABLE;
+				case "40003" -> UNCONFIRMED;
+				case "42P09" -> COMPETING_TABLES;
+				case "42P10" -> NO_PRIMARY_KEY;
 				case "42703", "42S22" -> NO_COLUMN;
 				case "42501", "90096" -> NO_PRIVILEGE;
 				case "25006", "90097" -> READ_ONLY;
@@ -55,6 +71,10 @@ enum SqlFailure {
 			case NO_SCHEMA -> "The DataSource does not select an existing database and schema";
 			case CONNECTION_LIMIT -> "The database has reached a connection limit";
 			case UNREACHABLE -> "The database is unreachable";
+			case NO_PRIMARY_KEY -> "A table of the cluster has no primary key";
+			case UNCONFIRMED -> "The database did not confirm that a write is durable";
+			case COMPETING_TABLES -> "Another schema of the database contains tables that may belong to this cluster, "
+					+ "and instances that use different tables form separate clusters";
 			default -> "The database failed to execute a statement";
 		};
 		// Further lines can contain the values of a row, including the secret.
@@ -71,8 +91,8 @@ enum SqlFailure {
 			.formatted(schemaFile);
 		return switch (this) {
 			case NO_TABLE -> create + (serverRunning
-					? ", and the running instances will continue with their data. Do not start or "
-							+ "restart an instance before that, because it could start an empty cluster."
+					? ", unless a restore or a migration is running. The running instances then continue with their "
+							+ "data. Do not start or restart an instance before that, because it could start an empty cluster."
 					: ", or start a server with submarine.cluster.database.initialize-schema=always. " + SELECT_SCHEMA);
 			case NO_COLUMN -> create + ".";
 			case NO_PRIVILEGE -> create + " if they do not exist. Grant SELECT, INSERT, UPDATE and DELETE on "
@@ -88,6 +108,15 @@ enum SqlFailure {
 						+ "Lower spring.datasource.hikari.maximum-pool-size, or raise the limit of the database or its user.";
 			case UNREACHABLE ->
 				"Check that the database is running, and that this instance can reach it at the URL of the DataSource.";
+			case NO_PRIMARY_KEY ->
+				("If the database is being restored, wait until the restore has finished. Otherwise, "
+						+ "delete the duplicate rows (in submarine_cluster, keep the row with the highest data_set), and add "
+						+ "the primary keys from the file %s in the jar submarine-cluster-autoconfigure.")
+					.formatted(schemaFile);
+			case UNCONFIRMED -> "Check whether the database is overloaded or cannot reach its synchronous standby. "
+					+ "After a failover, stop the former primary.";
+			case COMPETING_TABLES -> "Set spring.datasource.hikari.schema to the schema that all instances of this "
+					+ "cluster use. The database user needs the USAGE privilege on that schema.";
 			default ->
 				"Check the log of the database, and whether another session has locked the tables of the cluster.";
 		};

@@ -7,7 +7,9 @@ import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 
+import io.submarine.cluster.internal.concurrent.Clock;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,23 +30,58 @@ final class Statements {
 
 	private final int timeoutSeconds;
 
+	private final Clock clock;
+
+	private volatile boolean postgres;
+
 	private boolean closed;
 
-	Statements(ConnectionSource connections, int timeoutSeconds) {
+	Statements(ConnectionSource connections, int timeoutSeconds, Clock clock) {
 		this.connections = connections;
 		this.timeoutSeconds = timeoutSeconds;
-	}
-
-	int update(String sql, @Nullable Object... parameters) throws SQLException {
-		return execute(sql, PreparedStatement::executeUpdate, parameters);
+		this.clock = clock;
 	}
 
 	/**
-	 * Inserts a row, and returns {@code false} if its key already exists.
+	 * Selects the SQL dialect. Must be called before the first write.
 	 */
-	boolean insert(String sql, @Nullable Object... parameters) throws SQLException {
+	void adaptTo(Schema schema) {
+		this.postgres = schema.isPostgres();
+	}
+
+	void define(String ddl) throws SQLException {
+		execute(ddl, PreparedStatement::executeUpdate);
+	}
+
+	/**
+	 * Executes a write, and returns the number of affected rows only if the commit is as
+	 * durable as the database can make it.
+	 * <p>
+	 * A commit that is canceled while it waits for a synchronous standby cannot be rolled
+	 * back, so the database reports success although a failover would lose the commit.
+	 * Our own timeout must still cancel statements, because each abandoned statement
+	 * would otherwise occupy a connection of the database.
+	 */
+	int update(String sql, @Nullable Object... parameters) throws SQLException {
+		return execute(this.postgres ? sql + Postgres.DURABLE_COMMIT : sql, (statement) -> {
+			long sent = this.clock.nanoTime();
+			int rows = this.postgres ? Postgres.executeWrite(statement) : statement.executeUpdate();
+			if (this.clock.nanoTime() - sent >= TimeUnit.SECONDS.toNanos(this.timeoutSeconds)) {
+				throw SqlFailure.unconfirmed("it took longer than %s s".formatted(this.timeoutSeconds));
+			}
+			return rows;
+		}, parameters);
+	}
+
+	/**
+	 * Inserts a row, and returns {@code false} if its key already exists. On PostgreSQL,
+	 * the statement fails while the table has no primary key. A restore adds the keys
+	 * last, and would fail if the table contained our row as well as the restored row.
+	 * @param key the columns of the primary key
+	 */
+	boolean insert(String sql, String key, @Nullable Object... parameters) throws SQLException {
 		try {
-			return update(sql, parameters) > 0;
+			return update(this.postgres ? "%s ON CONFLICT (%s) DO NOTHING".formatted(sql, key) : sql, parameters) > 0;
 		}
 		catch (SQLException ex) {
 			if (SqlFailure.of(ex) == SqlFailure.DUPLICATE_KEY) {

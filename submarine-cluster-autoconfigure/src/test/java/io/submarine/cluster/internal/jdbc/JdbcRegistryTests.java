@@ -7,6 +7,7 @@ import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -29,6 +30,7 @@ import javax.sql.DataSource;
 import com.google.protobuf.ByteString;
 import com.zaxxer.hikari.HikariDataSource;
 import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.concurrent.Clock;
 import io.submarine.cluster.internal.database.ClusterRow;
 import io.submarine.cluster.internal.database.InstanceRow;
 import io.submarine.cluster.internal.database.LogPosition;
@@ -37,6 +39,7 @@ import io.submarine.cluster.internal.database.Registry.Chunk;
 import io.submarine.cluster.internal.database.RegistryException;
 import io.submarine.cluster.internal.jdbc.JdbcRegistry.Access;
 import io.submarine.cluster.internal.node.ClusterStartException;
+import io.submarine.cluster.testing.FreePorts;
 import io.submarine.cluster.testing.MySqlServer;
 import io.submarine.cluster.testing.PgBouncer;
 import io.submarine.cluster.testing.PostgresServer;
@@ -63,6 +66,8 @@ import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import static org.mockito.BDDMockito.given;
+import static org.mockito.Mockito.mock;
 
 /**
  * The contract of the registry, on every supported database.
@@ -83,6 +88,8 @@ class JdbcRegistryTests {
 	private static Supplier<String> databases;
 
 	private final Deque<AutoCloseable> resources = new ConcurrentLinkedDeque<>();
+
+	private final AdvancingClock clock = new AdvancingClock();
 
 	private final String product;
 
@@ -379,6 +386,116 @@ class JdbcRegistryTests {
 		assertStartFails(Access.WRITE, this.url, "does not exist", "hikari.schema");
 	}
 
+	@Test
+	void writeThatOutlastsItsTimeoutIsNotConfirmed() {
+		open("shop").insertCluster(ROW);
+		Clock slow = mock(Clock.class);
+		given(slow.nanoTime()).willReturn(0L, Duration.ofSeconds(4).toNanos());
+		Statements statements = new Statements(() -> DriverManager.getConnection(this.url), 4, slow);
+		assertThatExceptionOfType(SQLException.class)
+			.isThrownBy(() -> statements.update("UPDATE submarine_cluster SET version = 1"))
+			.satisfies((ex) -> assertThat(SqlFailure.of(ex)).isEqualTo(SqlFailure.UNCONFIRMED));
+	}
+
+	@Test
+	void tableWithoutPrimaryKeyFailsTheStartupAndItsDuplicateRowsAreNotUsed() {
+		Registry registry = open("shop");
+		registry.insertCluster(ROW);
+		this.admin.execute("ALTER TABLE submarine_cluster DROP "
+				+ (this.product.startsWith("p") ? "CONSTRAINT submarine_cluster_pkey" : "PRIMARY KEY"));
+		assertStartFails(Access.CREATE, this.url, "no primary key", "wait until the restore has finished");
+		this.admin.execute("INSERT INTO submarine_cluster SELECT * FROM submarine_cluster");
+		assertThatExceptionOfType(RegistryException.class).isThrownBy(registry::readCluster)
+			.withMessageContainingAll("contains 2 rows", "highest data_set");
+	}
+
+	@Test
+	void rowsThatHaveJustDisappearedAreLeftToARestore() {
+		Registry registry = open("shop");
+		registry.insertCluster(ROW);
+		registry.writeInstance(instance(1, 1));
+		assertThat(registry.readCluster()).isEqualTo(ROW);
+		this.admin.batchUpdate("DELETE FROM submarine_cluster", "DELETE FROM submarine_instance");
+		registry.writeInstance(instance(1, 2));
+		assertThat(registry.insertCluster(ROW)).isFalse();
+		assertThat(registry.readInstances()).isEmpty();
+		this.clock.advance(VanishedRows.DELAY);
+		registry.writeInstance(instance(1, 3));
+		assertThat(registry.insertCluster(ROW)).isTrue();
+		assertThat(registry.readInstances()).containsExactly(instance(1, 3));
+	}
+
+	@Test
+	@ExtendWith(OutputCaptureExtension.class)
+	void invalidInstanceRowIsSkippedWithOneWarning(CapturedOutput log) {
+		Registry registry = open("shop");
+		Stream.of(instance(1, 1), instance(2, 1)).forEach(registry::writeInstance);
+		this.admin.execute("UPDATE submarine_instance SET address = '1 Main Street: Springfield' WHERE process_id = 1");
+		assertThat(registry.readInstances()).containsExactly(instance(2, 1)).isEqualTo(registry.readInstances());
+		assertThat(log).containsOnlyOnce("ignores the invalid row with process_id 1");
+	}
+
+	@Test
+	void droppedTableIsRecreatedOnlyByAnInstanceThatMayCreateTables() {
+		Registry creating = open("shop");
+		Registry writing = open("shop", Access.WRITE, pool(this.url));
+		this.admin.execute("DROP TABLE submarine_cluster");
+		assertTablesStayMissing(writing, 3);
+		assertTablesStayMissing(creating, 2);
+		assertThat(creating.readCluster()).isNull();
+	}
+
+	@Test
+	void schemaThatFlywayHasCleanedStaysEmptyUntilTheNextMigration(@TempDir Path migrations) throws IOException {
+		Files.writeString(migrations.resolve("V1__orders.sql"), "CREATE TABLE orders (id INT)");
+		Flyway flyway = Flyway.configure()
+			.dataSource(forMigrations())
+			.locations("filesystem:" + migrations)
+			.cleanDisabled(false)
+			.load();
+		flyway.migrate();
+		Registry registry = open("shop");
+		flyway.clean();
+		assertTablesStayMissing(registry, 4);
+		assertThat(flyway.migrate().migrationsExecuted).isOne();
+		assertTablesStayMissing(registry, 1);
+		assertThat(registry.insertCluster(ROW)).isTrue();
+	}
+
+	@Test
+	void migrationThatDropsExistingTablesRunsBeforeTheyAreChecked() {
+		open("shop");
+		Registry registry = new JdbcRegistry("shop", Access.CREATE, () -> pool(this.url),
+				() -> this.admin.batchUpdate("DROP TABLE submarine_cluster", "CREATE TABLE orders (id INT)"));
+		this.resources.push(registry::close);
+		registry.open();
+		assertThat(this.admin.queryForList("SELECT * FROM orders")).isEmpty();
+		assertThat(registry.insertCluster(ROW)).isTrue();
+	}
+
+	@Test
+	void connectionFollowsAMovedDatabaseAfterItsLifetimeAndIsKeptIfThatFails() {
+		String moved = databases.get();
+		open("shop", Access.CREATE, pool(moved)).insertCluster(ROW);
+		HikariDataSource pool = pool(this.url);
+		Registry registry = open("shop", Access.CREATE, pool);
+		pool.setJdbcUrl("jdbc:postgresql://127.0.0.1:%s/shop".formatted(FreePorts.next()));
+		this.clock.advance(Duration.ofMillis(pool.getMaxLifetime()));
+		assertThat(registry.readCluster()).isNull();
+		pool.setJdbcUrl(moved);
+		assertThat(registry.readCluster()).isNull();
+		this.clock.advance(Duration.ofMillis(pool.getMaxLifetime()));
+		assertThat(registry.readCluster()).isEqualTo(ROW);
+	}
+
+	private void assertTablesStayMissing(Registry registry, int polls) {
+		for (int poll = 0; poll < polls; poll++) {
+			assertThatExceptionOfType(RegistryException.class).isThrownBy(registry::readCluster)
+				.withMessageContaining("does not exist");
+			this.clock.advance(DroppedTables.QUIET_PERIOD);
+		}
+	}
+
 	private void assertStartFails(Access access, String location, String cause, String remedy) {
 		assertThatExceptionOfType(ClusterStartException.class).isThrownBy(() -> open("shop", access, pool(location)))
 			.withMessageContaining(cause)
@@ -399,7 +516,7 @@ class JdbcRegistryTests {
 
 	private Registry open(String name, Access access, DataSource dataSource) {
 		Registry registry = new JdbcRegistry(name, access, () -> dataSource, () -> {
-		});
+		}, this.clock);
 		this.resources.push(registry::close);
 		registry.open();
 		return registry;
@@ -409,7 +526,7 @@ class JdbcRegistryTests {
 	 * Returns a pool that is never started, with settings that the registry must
 	 * override.
 	 */
-	private static DataSource pool(String location) {
+	static HikariDataSource pool(String location) {
 		HikariDataSource pool = new HikariDataSource();
 		pool.setJdbcUrl(location);
 		pool.setAutoCommit(false);
@@ -417,7 +534,7 @@ class JdbcRegistryTests {
 		return pool;
 	}
 
-	private static InstanceRow instance(long id, long heartbeat) {
+	static InstanceRow instance(long id, long heartbeat) {
 		return new InstanceRow(id, ServerAddress.parse("[fd00::3]:6060"), "host", heartbeat, LATE);
 	}
 

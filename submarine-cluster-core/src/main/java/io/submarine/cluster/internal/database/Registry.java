@@ -13,6 +13,9 @@ import org.jspecify.annotations.Nullable;
  * throws a {@link RegistryException} if it fails. Reads may be stale, but updates must
  * evaluate their conditions against the current rows. Transferring or deleting backups
  * must not delay the other operations.
+ * <p>
+ * Only a write that returns normally is durable. A write that has failed can be visible to
+ * reads and still be lost in a failover, unless a later write succeeds.
  */
 public interface Registry {
 
@@ -36,7 +39,8 @@ public interface Registry {
 	@Nullable ClusterRow readCluster();
 
 	/**
-	 * Inserts the cluster row, and returns {@code false} if it already exists.
+	 * Inserts the cluster row, and returns {@code false} if it already exists or if it
+	 * has only just disappeared, so that a restore may be about to insert it.
 	 */
 	boolean insertCluster(ClusterRow row);
 
@@ -56,7 +60,8 @@ public interface Registry {
 	List<InstanceRow> readInstances();
 
 	/**
-	 * Updates the row of an instance, or inserts the row if it is missing.
+	 * Updates the row of an instance, or inserts the row if it is missing. A row that has
+	 * only just disappeared may be left to a later call.
 	 */
 	void writeInstance(InstanceRow row);
 

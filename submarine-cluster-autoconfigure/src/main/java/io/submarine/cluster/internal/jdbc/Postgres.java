@@ -1,0 +1,99 @@
+package io.submarine.cluster.internal.jdbc;
+
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.SQLWarning;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The statements that only PostgreSQL needs.
+ */
+final class Postgres {
+
+	/**
+	 * A suffix for writes that overrides two settings until the commit. Applications turn
+	 * off {@code synchronous_commit} for speed, which lets a crash or a failover lose a
+	 * renewal. A higher {@code client_min_messages} would hide a canceled wait for the
+	 * standby. Session settings cannot be used, because PgBouncer does not preserve them.
+	 */
+	static final String DURABLE_COMMIT = " RETURNING set_config('client_min_messages', 'warning', true),"
+			+ " CASE WHEN current_setting('synchronous_commit') IN ('off', 'local')"
+			+ " THEN set_config('synchronous_commit', 'on', true) END";
+
+	private Postgres() {
+	}
+
+	/**
+	 * Executes a write that ends with {@link #DURABLE_COMMIT}, and returns the number of
+	 * affected rows. The warning about a canceled wait for the standby is localized and
+	 * has only the generic SQL state, so every warning with that state is a failure.
+	 */
+	static int executeWrite(PreparedStatement statement) throws SQLException {
+		int rows = 0;
+		try (ResultSet result = statement.executeQuery()) {
+			while (result.next()) {
+				rows++;
+			}
+		}
+		for (SQLWarning warning = statement.getWarnings(); warning != null; warning = warning.getNextWarning()) {
+			if ("01000".equals(warning.getSQLState())) {
+				throw SqlFailure.unconfirmed(String.valueOf(warning.getMessage()));
+			}
+		}
+		return rows;
+	}
+
+	/**
+	 * Returns whether a restore is running or another session is changing tables.
+	 */
+	static boolean isBeingChanged(Statements statements) throws SQLException {
+		return !statements
+			.query("""
+					SELECT 1 FROM pg_stat_activity
+					WHERE datname = current_database() AND (application_name = 'pg_restore'
+						OR pid IN (SELECT pid FROM pg_locks WHERE locktype = 'relation' AND mode = 'AccessExclusiveLock'))""",
+					ResultSet::getRow)
+			.isEmpty();
+	}
+
+	/**
+	 * Returns the other schemas in which instances of the cluster may keep their tables
+	 * by accident. The default search path depends on the user, and PostgreSQL silently
+	 * skips the schemas that a user may not use. Only a search path that neither depends
+	 * on the user nor lists a schema shows that this schema is meant to be separate.
+	 * @param creating whether tables are about to be created in the current schema, where
+	 * they would hide the tables of all later schemas in the search path
+	 */
+	static List<String> competingSchemas(Statements statements, String cluster, boolean creating) throws SQLException {
+		String own = creating ? "SELECT oid FROM pg_namespace WHERE nspname = current_schema()"
+				: "SELECT relnamespace FROM pg_class WHERE oid = to_regclass('submarine_cluster')";
+		List<Other> others = statements.query("""
+				SELECT quote_ident(nspname), nspname = ANY (path), bool_or(relname = 'submarine_cluster'
+					AND has_schema_privilege(n.oid, 'USAGE') AND has_table_privilege(c.oid, 'SELECT'))
+				FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace,
+					regexp_split_to_array(replace(current_setting('search_path'), '"', ''), ' *, *') path
+				WHERE relname IN ('submarine_cluster', 'submarine_instance', 'submarine_backup')
+					AND (nspname = ANY (path) OR '$user' = ANY (path)) AND n.oid NOT IN (%s)
+				GROUP BY 1, 2 ORDER BY 1""".formatted(own),
+				(row) -> new Other(row.getString(1), row.getBoolean(2), row.getBoolean(3)));
+		List<String> competing = new ArrayList<>();
+		for (Other other : others) {
+			if ((creating && other.inSearchPath()) || !other.readable() || other.contains(statements, cluster)) {
+				competing.add(other.name());
+			}
+		}
+		return competing;
+	}
+
+	private record Other(String name, boolean inSearchPath, boolean readable) {
+
+		boolean contains(Statements statements, String cluster) throws SQLException {
+			String sql = "SELECT 1 FROM %s.submarine_cluster WHERE name = ?".formatted(this.name);
+			return !statements.query(sql, ResultSet::getRow, cluster).isEmpty();
+		}
+
+	}
+
+}

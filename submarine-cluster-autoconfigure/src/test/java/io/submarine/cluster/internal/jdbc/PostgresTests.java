@@ -1,0 +1,212 @@
+package io.submarine.cluster.internal.jdbc;
+
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
+
+import com.google.protobuf.ByteString;
+import io.submarine.cluster.internal.database.ClusterRow;
+import io.submarine.cluster.internal.database.LogPosition;
+import io.submarine.cluster.internal.database.Registry;
+import io.submarine.cluster.internal.database.Registry.Chunk;
+import io.submarine.cluster.internal.database.RegistryException;
+import io.submarine.cluster.internal.jdbc.JdbcRegistry.Access;
+import io.submarine.cluster.internal.node.ClusterStartException;
+import io.submarine.cluster.testing.PostgresServer;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatException;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+/**
+ * The results and errors of PostgreSQL that can mean something other than they seem to.
+ */
+@Tag("server")
+class PostgresTests {
+
+	private static final ClusterRow ROW = new ClusterRow(7, 1, 30_000, 6_000, 0, LogPosition.NONE, 100, "secret");
+
+	private static final Duration LIMIT = Duration.ofSeconds(30);
+
+	private static final String CANCEL = "SELECT pg_cancel_backend(pid) FROM pg_stat_activity WHERE wait_event = 'SyncRep'";
+
+	private static PostgresServer server;
+
+	private final String url = server.createDatabase();
+
+	private final JdbcTemplate admin = new JdbcTemplate(new DriverManagerDataSource(this.url));
+
+	private final AdvancingClock clock = new AdvancingClock();
+
+	private final Deque<Registry> registries = new ArrayDeque<>();
+
+	private final String worker = "worker" + UUID.randomUUID().toString().substring(0, 8);
+
+	@BeforeAll
+	static void startServer() {
+		assumeTrue(PostgresServer.isInstalled(), "PostgreSQL is not installed");
+		server = PostgresServer.start();
+	}
+
+	@AfterAll
+	static void stopServer() {
+		if (server != null) {
+			server.close();
+		}
+	}
+
+	@AfterEach
+	void close() {
+		requireStandby("");
+		this.registries.forEach(Registry::close);
+	}
+
+	@Test
+	void renewalFailsIfItsTimeoutCancelsTheWaitForTheStandby() {
+		Registry registry = open("shop", this.url);
+		registry.insertCluster(ROW);
+		loseStandby();
+		assertThatExceptionOfType(RegistryException.class).isThrownBy(() -> registry.renew(7, 2, 1, 1, 1));
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "synchronous_commit=on", "synchronous_commit=off", "synchronous_commit=local",
+			"client_min_messages=error" })
+	void writeThatNoStandbyHasFailsWhateverTheSessionSettings(String setting) {
+		String location = this.url + "&options=-c%20" + setting;
+		Registry registry = open("shop", location);
+		loseStandby();
+		List<Runnable> writes = List.of(() -> registry.insertCluster(ROW), () -> registry.replaceCluster(1, ROW),
+				() -> registry.renew(7, 2, 1, 1, 1), () -> writeChunk(registry));
+		for (Runnable write : writes) {
+			CompletableFuture<Void> result = CompletableFuture.runAsync(write);
+			cancel(result);
+			assertThatException().isThrownBy(result::join).withMessageContainingAll("did not confirm", "standby");
+		}
+	}
+
+	@Test
+	void nothingIsInsertedBeforeARestoreHasAddedThePrimaryKeys() {
+		Registry registry = open("shop", this.url);
+		Stream.of("cluster", "instance", "backup")
+			.forEach((table) -> this.admin
+				.execute("ALTER TABLE submarine_%1$s DROP CONSTRAINT submarine_%1$s_pkey".formatted(table)));
+		List<Runnable> inserts = List.of(() -> registry.insertCluster(ROW), () -> writeChunk(registry),
+				() -> registry.writeInstance(JdbcRegistryTests.instance(1, 1)));
+		inserts.forEach((insert) -> assertThatExceptionOfType(RegistryException.class).isThrownBy(insert::run)
+			.withMessageContaining("no primary key"));
+	}
+
+	@Test
+	void tablesAreNotRecreatedWhileARestoreIsConnected() throws SQLException {
+		Registry registry = open("shop", this.url);
+		try (Connection restore = DriverManager.getConnection(this.url + "&ApplicationName=pg_restore");
+				Statement statement = restore.createStatement()) {
+			statement.execute("DROP TABLE submarine_cluster");
+			for (int poll = 0; poll < 4; poll++) {
+				this.clock.advance(DroppedTables.QUIET_PERIOD);
+				assertThatExceptionOfType(RegistryException.class).isThrownBy(registry::readCluster);
+			}
+		}
+	}
+
+	@ParameterizedTest
+	@CsvSource(delimiter = '|', value = { "SELECT 1 | lacks a privilege",
+			"REVOKE USAGE ON SCHEMA public FROM PUBLIC | Another schema",
+			"ALTER SCHEMA public RENAME TO web | Another schema",
+			"GRANT ALL ON ALL TABLES IN SCHEMA public TO PUBLIC; DROP TABLE submarine_backup | Another schema",
+			"GRANT ALL ON ALL TABLES IN SCHEMA public TO PUBLIC; ALTER SCHEMA public RENAME TO web | Another schema" })
+	void userWithASchemaDoesNotCreateASecondSetOfTables(String change, String cause) {
+		open("shop", this.url).insertCluster(ROW);
+		this.admin.execute(change);
+		String location = createWorker();
+		assertThatExceptionOfType(ClusterStartException.class).isThrownBy(() -> open("shop", location))
+			.withMessageContaining(cause);
+		assertThat(this.admin.queryForList("SELECT 1 FROM pg_tables WHERE schemaname = ?", this.worker)).isEmpty();
+	}
+
+	@Test
+	@ExtendWith(OutputCaptureExtension.class)
+	void selectedSchemaIsSeparateButHidingTablesByAccidentIsReported(CapturedOutput log) {
+		open("shop", this.url).insertCluster(ROW);
+		String location = createWorker();
+		assertThat(open("shop", location + "&currentSchema=" + this.worker).readCluster()).isNull();
+		assertThat(log).doesNotContain("may exist twice");
+		open("shop", location);
+		assertThat(log).contains("may exist twice", "schema public");
+	}
+
+	@Test
+	void tablesThatContainOnlyAnotherClusterAreNoObstacle() {
+		open("billing", createWorker()).insertCluster(ROW);
+		assertThat(open("shop", this.url).insertCluster(ROW)).isTrue();
+	}
+
+	/** Creates a user who owns a schema, and returns the URL for that user. */
+	private String createWorker() {
+		this.admin
+			.execute("CREATE USER %1$s PASSWORD 'worker'; CREATE SCHEMA AUTHORIZATION %1$s".formatted(this.worker));
+		return this.url.replaceFirst("user=.*", "user=%s&password=worker".formatted(this.worker));
+	}
+
+	/** Requires a standby that does not exist, and waits until commits block. */
+	private void loseStandby() {
+		this.admin.execute("CREATE TABLE probe (id INT)");
+		requireStandby("missing");
+		await().atMost(LIMIT)
+			.until(() -> cancel(CompletableFuture.runAsync(() -> this.admin.execute("INSERT INTO probe VALUES (1)"))));
+	}
+
+	private void requireStandby(String name) {
+		this.admin.execute("ALTER SYSTEM SET synchronous_standby_names = '%s'".formatted(name));
+		this.admin.execute("SELECT pg_reload_conf()");
+	}
+
+	/** Cancels a write as an administrator would, and returns whether it was blocked. */
+	private boolean cancel(Future<?> write) {
+		AtomicInteger canceled = new AtomicInteger();
+		await().atMost(LIMIT)
+			.until(() -> write.isDone() || canceled.addAndGet(this.admin.queryForList(CANCEL).size()) > 0);
+		await().atMost(LIMIT).until(write::isDone);
+		return canceled.get() > 0;
+	}
+
+	private static void writeChunk(Registry registry) {
+		registry.writeChunk(new LogPosition(7, 1, 1), 0, new Chunk(ByteString.EMPTY, true));
+	}
+
+	private Registry open(String name, String location) {
+		Registry registry = new JdbcRegistry(name, Access.CREATE, () -> JdbcRegistryTests.pool(location), () -> {
+		}, this.clock);
+		this.registries.push(registry);
+		registry.open();
+		return registry;
+	}
+
+}
