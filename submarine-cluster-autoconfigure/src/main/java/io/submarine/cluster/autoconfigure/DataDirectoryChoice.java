@@ -7,10 +7,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 import io.submarine.cluster.ServerAddress;
@@ -18,6 +20,7 @@ import io.submarine.cluster.internal.file.DurableFile;
 import io.submarine.cluster.internal.file.LockFile;
 import io.submarine.cluster.internal.node.ClusterStartException;
 import io.submarine.cluster.internal.node.ProcessRole;
+import io.submarine.cluster.internal.server.storage.DataRecency;
 import io.submarine.cluster.internal.server.storage.ServerStartException;
 import io.submarine.cluster.internal.server.storage.StoredServer;
 import org.jspecify.annotations.Nullable;
@@ -72,7 +75,7 @@ final class DataDirectoryChoice implements AutoCloseable {
 					: claim(embedded(defaultRoot(name.cluster()), application), application);
 		}
 		if (role.database() != null) {
-			return firstFree(
+			return mostRecentFree(
 					(configured != null) ? configured.resolve(name.cluster())
 							: defaultRoot(name.cluster())
 								.resolve("database-" + fileName(DatabaseMode.qualifiedName(role, properties))),
@@ -99,16 +102,24 @@ final class DataDirectoryChoice implements AutoCloseable {
 	}
 
 	/**
-	 * Claims the given directory for database mode, or the first numbered sibling that no
-	 * running instance uses. The lock files are outside the directories, whose content a
-	 * takeover replaces. Containers often have no writable home directory, in which case
-	 * a temporary directory is sufficient, because the database stores the backups.
+	 * Claims the given directory for database mode, or one of its numbered siblings.
+	 * Releases that overlap alternate between two directories, so the unused directory
+	 * with the most recent data is preferred. The lock files are outside the directories,
+	 * whose content a takeover replaces. Containers often have no writable home
+	 * directory, in which case a temporary directory is sufficient, because the database
+	 * stores the backups.
 	 */
-	private static DataDirectoryChoice firstFree(Path preferred, boolean configured) {
+	private static DataDirectoryChoice mostRecentFree(Path preferred, boolean configured) {
 		try {
 			Path parent = Objects.requireNonNull(preferred.toAbsolutePath().getParent());
 			if (!Files.isDirectory(parent)) {
 				Files.createDirectories(parent);
+			}
+			for (Path existing : mostRecentFirst(parent, String.valueOf(preferred.getFileName()))) {
+				LockFile claim = LockFile.tryLock(parent, existing.getFileName() + ".lock");
+				if (claim != null) {
+					return new DataDirectoryChoice(existing, claim, false);
+				}
 			}
 			for (int number = 1;; number++) {
 				String directory = preferred.getFileName() + ((number > 1) ? "+" + number : "");
@@ -135,6 +146,18 @@ final class DataDirectoryChoice implements AutoCloseable {
 			// The server reports an unusable directory when it starts.
 			log.debug("Cannot lock the data directory {}", preferred, ex);
 			return new DataDirectoryChoice(preferred, null, false);
+		}
+	}
+
+	private static List<Path> mostRecentFirst(Path parent, String name) throws IOException {
+		Pattern siblings = Pattern.compile(Pattern.quote(name) + "(\\+\\d+)?");
+		try (Stream<Path> files = Files.list(parent)) {
+			return files.filter((file) -> siblings.matcher(String.valueOf(file.getFileName())).matches())
+				.sorted()
+				.map((directory) -> Map.entry(directory, DataRecency.of(directory)))
+				.sorted(Map.Entry.comparingByValue(DataRecency.ORDER.reversed()))
+				.map(Map.Entry::getKey)
+				.toList();
 		}
 	}
 

@@ -9,6 +9,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 import io.submarine.cluster.ServerAddress;
@@ -28,7 +30,9 @@ import org.slf4j.LoggerFactory;
 import org.springframework.aot.hint.MemberCategory;
 import org.springframework.aot.hint.RuntimeHints;
 import org.springframework.aot.hint.RuntimeHintsRegistrar;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.core.env.Environment;
 
 /**
  * Creates the parts of a cluster that exist only in database mode.
@@ -40,6 +44,9 @@ final class DatabaseMode {
 	private static final Duration MIN_LEASE = Duration.ofSeconds(3);
 
 	private static final Duration MAX_LEASE = Duration.ofHours(1);
+
+	private static final Pattern URL_HOST = Pattern
+		.compile("jdbc[^/]*//(?:[^/?@]*@)?(\\[[^]]+]|[\\w.-]+)(?:[:/,?;]|$)");
 
 	private static final int PORTS = 100;
 
@@ -76,11 +83,27 @@ final class DatabaseMode {
 		Access access = (properties.database().initializeSchema() == ClusterProperties.Database.InitializeSchema.ALWAYS)
 				? Access.CREATE : Access.WRITE;
 		ApplicationDatabase database = new ApplicationDatabase(name, context);
+		boolean detected = properties.self() == null && properties.bindAddress() == null;
 		return new RegistryPoller(
 				new DatabaseSettings(name.cluster(), role.self(), LocalAddresses.hostName(), lease,
 						LockTrust.of(properties.heartbeatTimeout())),
 				new JdbcRegistry(key, role.server() ? access : Access.READ, database::dataSource,
-						database::runInitializers));
+						database::runInitializers),
+				new MachineRoutes(detected ? role.self() : null,
+						new InstanceRole(name, LocalAddresses.ofThisMachine())::defaultHost));
+	}
+
+	/**
+	 * Returns the first host in the URL of Spring Boot's DataSource, or {@code null} if
+	 * there is none. The bean itself does not exist yet when the instance chooses its
+	 * address.
+	 */
+	static @Nullable String databaseHost(Environment environment) {
+		Binder binder = Binder.get(environment);
+		String url = binder.bind("spring.datasource.hikari.jdbc-url", String.class)
+			.orElseGet(() -> binder.bind("spring.datasource.url", String.class).orElse(""));
+		Matcher host = URL_HOST.matcher(String.valueOf(url));
+		return host.lookingAt() ? host.group(1) : null;
 	}
 
 	/**

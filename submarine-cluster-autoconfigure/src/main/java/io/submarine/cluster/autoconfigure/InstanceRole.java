@@ -55,24 +55,25 @@ final class InstanceRole {
 				"it discovers the other instances through DNS", false);
 	}
 
-	ProcessRole resolveInDatabaseMode(String database, Role role, @Nullable String self, @Nullable String bindAddress) {
+	ProcessRole resolveInDatabaseMode(String database, Role role, @Nullable String self, @Nullable String bindAddress,
+			@Nullable String databaseHost) {
 		List<ServerAddress> servers = List.of(DatabaseSettings.NAME);
 		if (role == Role.CLIENT) {
 			return new ProcessRole(this.name.cluster(), servers, false, null, null, false,
 					"%s is 'client'".formatted(this.name.property("role")), false, database);
 		}
-		ServerAddress own = new ServerAddress(advertisedHost(self, bindAddress),
+		ServerAddress own = new ServerAddress(advertisedHost(self, bindAddress, databaseHost),
 				Objects.requireNonNullElse(configuredPort(this.name, self, bindAddress), ServerAddress.DEFAULT_PORT));
 		String bind = (bindAddress != null || this.local.isLoopback(own.host())) ? bindAddress : "0.0.0.0";
 		return new ProcessRole(this.name.cluster(), servers, false, own, bind, true,
 				"it discovers the other instances through the database", false, database);
 	}
 
-	private String advertisedHost(@Nullable String self, @Nullable String bindAddress) {
+	private String advertisedHost(@Nullable String self, @Nullable String bindAddress, @Nullable String databaseHost) {
 		if (self == null) {
 			ServerAddress bind = (bindAddress != null)
 					? ServerAddresses.parse(this.name.property("bind-address"), bindAddress) : null;
-			return (bind != null && !isWildcard(bind)) ? bind.host() : detectHost();
+			return (bind != null && !isWildcard(bind)) ? bind.host() : detectHost(databaseHost);
 		}
 		ServerAddress own = ServerAddresses.parse(this.name.property("self"), self);
 		if (isWildcard(own)) {
@@ -97,14 +98,31 @@ final class InstanceRole {
 	}
 
 	/**
-	 * Detects the address of this machine without knowing any other instance. A machine
+	 * Detects the address of this machine without knowing any other instance. The network
+	 * of the database is preferred, because all instances are known to reach it. A
+	 * database on the loopback interface is no hint, because it may be a proxy.
+	 */
+	String detectHost(@Nullable String databaseHost) {
+		if (databaseHost != null) {
+			String source = this.local.sourceAddress(this.local.addresses(databaseHost), ServerAddress.DEFAULT_PORT);
+			if (isReachable(source)) {
+				return source;
+			}
+		}
+		return this.local.addresses(LocalAddresses.hostName())
+			.stream()
+			.filter(this::isReachable)
+			.findFirst()
+			.orElseGet(this::defaultHost);
+	}
+
+	/**
+	 * Returns the address of the default route or of any network interface. A machine
 	 * without a network uses the loopback address, because its database must be local
 	 * too.
 	 */
-	String detectHost() {
-		return Stream
-			.of(this.local.addresses(LocalAddresses.hostName()),
-					List.of(this.local.sourceAddress(REMOTE, ServerAddress.DEFAULT_PORT)), this.local.describe())
+	String defaultHost() {
+		return Stream.of(List.of(this.local.sourceAddress(REMOTE, ServerAddress.DEFAULT_PORT)), this.local.describe())
 			.flatMap(List::stream)
 			.filter(this::isReachable)
 			.findFirst()

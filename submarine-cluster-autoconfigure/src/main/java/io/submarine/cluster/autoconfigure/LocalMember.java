@@ -158,7 +158,8 @@ final class LocalMember implements ClusterRegistration.Registrant {
 		String host = this.member.host();
 		return (host != null) ? host
 				: webHost().orElseGet(() -> (this.role.database() != null)
-						? new InstanceRole(this.name, LocalAddresses.ofThisMachine()).detectHost()
+						? new InstanceRole(this.name, LocalAddresses.ofThisMachine())
+							.detectHost(DatabaseMode.databaseHost(this.environment))
 						: LocalAddresses.towards(this.role.servers()));
 	}
 

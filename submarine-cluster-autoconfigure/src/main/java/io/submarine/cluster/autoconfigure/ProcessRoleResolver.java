@@ -86,8 +86,10 @@ final class ProcessRoleResolver {
 				properties.dataDir(), properties.bindAddress());
 		Map<List<?>, ProcessRole> decided = DECIDED.computeIfAbsent(environment, (key) -> new ConcurrentHashMap<>());
 		if (database != null) {
-			return decided.computeIfAbsent(inputs, (key) -> new InstanceRole(name, LocalAddresses.ofThisMachine())
-				.resolveInDatabaseMode(database, properties.role(), properties.self(), properties.bindAddress()));
+			return decided.computeIfAbsent(inputs,
+					(key) -> new InstanceRole(name, LocalAddresses.ofThisMachine()).resolveInDatabaseMode(database,
+							properties.role(), properties.self(), properties.bindAddress(),
+							DatabaseMode.databaseHost(environment)));
 		}
 		return decided.computeIfAbsent(inputs, (key) -> dnsDiscovery
 				? new InstanceRole(name, LocalAddresses.ofThisMachine()).resolve(servers.get(0), properties.role(),

@@ -21,6 +21,9 @@ CREATE TABLE IF NOT EXISTS submarine_instance (
 	host_name VARCHAR(255) NOT NULL,
 	heartbeat BIGINT NOT NULL,
 	log_position VARCHAR(57) NOT NULL,
+	server_id INTEGER,
+	expired_renewal BIGINT,
+	moved_to VARCHAR(300),
 	PRIMARY KEY (name, process_id)
 );
 

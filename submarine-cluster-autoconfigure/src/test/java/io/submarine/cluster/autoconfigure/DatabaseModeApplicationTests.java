@@ -121,6 +121,33 @@ class DatabaseModeApplicationTests {
 	}
 
 	@Test
+	void restartAfterOverlappingReleasesUsesTheDirectoryWithTheLatestData() {
+		String shared = "submarine.cluster.data-dir=" + this.directory;
+		instance().withPropertyValues(shared).run((old) -> instance().withPropertyValues(shared).run((next) -> {
+			await().atMost(LIMIT).until(() -> node(next).view().peers().size() == 2);
+			old.close();
+			write(next);
+		}));
+		// A crash would not have stored the write in the database.
+		this.admin.batchUpdate("UPDATE submarine_cluster SET released_at = NULL, idle_ms = 0",
+				"DELETE FROM submarine_backup");
+		instance().withPropertyValues(shared).run((context) -> {
+			assertWritten(context);
+			assertThat(health(context)).doesNotContainKey("possibleDataLoss");
+		});
+	}
+
+	@Test
+	void inMemoryDatabaseThatClosesFirstCausesNoError(CapturedOutput log) {
+		String memory = "jdbc:h2:mem:" + UUID.randomUUID();
+		instance().withPropertyValues("spring.datasource.url=" + memory).run((context) -> {
+			write(context);
+			new JdbcTemplate(new DriverManagerDataSource(memory, "sa", "")).execute("SHUTDOWN");
+		});
+		assertThat(log).doesNotContain("ERROR");
+	}
+
+	@Test
 	void clientOnlyReadsAndFollowsATakeoverWithANewSecret(CapturedOutput log) {
 		instance().run(DatabaseModeApplicationTests::write);
 		client().withPropertyValues(user("reader", "SELECT")).run((client) -> {

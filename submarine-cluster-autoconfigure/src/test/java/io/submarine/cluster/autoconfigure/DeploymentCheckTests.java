@@ -185,7 +185,7 @@ class DeploymentCheckTests {
 	@Test
 	void databaseModeIsCheckedOnlyForSigterm(CapturedOutput log) throws IOException {
 		ProcessRole role = new InstanceRole(ClusterName.SUBMARINE, this.local).resolveInDatabaseMode("shop",
-				ClusterProperties.Role.AUTO, "10.0.0.1", null);
+				ClusterProperties.Role.AUTO, "10.0.0.1", null, null);
 		write("proc/self/status", "PPid:\t1\n");
 		write("proc/1/status", "PPid:\t0\nSigCgt:\t0000000000010002\n");
 		write("proc/1/cmdline", "/bin/sh\0-c\0/opt/run.sh\0");

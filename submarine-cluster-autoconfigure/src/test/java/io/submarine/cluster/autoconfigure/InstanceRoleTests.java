@@ -8,6 +8,10 @@ import io.submarine.cluster.internal.node.ClusterStartException;
 import io.submarine.cluster.internal.node.ProcessRole;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import org.springframework.mock.env.MockEnvironment;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -63,6 +67,33 @@ class InstanceRoleTests {
 		List<ServerAddress> both = List.of(ServerAddress.parse("10.0.0.1"), ServerAddress.parse("fd00::1"));
 		assertThat(InstanceRole.ofSameFamily(both, ServerAddress.parse("fd00::2"))).containsExactly(both.get(1));
 		assertThat(InstanceRole.ofSameFamily(both, ServerAddress.parse("10.0.0.2"))).containsExactly(both.get(0));
+	}
+
+	@Test
+	void databaseModePrefersTheNetworkOfADatabaseThatIsNotOnLoopback() {
+		List<String> own = List.of("198.51.100.2", "10.0.0.2", "127.0.0.1");
+		assertThat(new InstanceRole(ClusterName.SUBMARINE, new Machine(List.of("10.0.0.1"), own)).detectHost("shop"))
+			.isEqualTo("10.0.0.2");
+		assertThat(new InstanceRole(ClusterName.SUBMARINE, new Machine(List.of("127.0.0.1"), own)).detectHost("shop"))
+			.isEqualTo("198.51.100.2");
+	}
+
+	@ParameterizedTest
+	@CsvSource(delimiter = '|',
+			value = { "jdbc:postgresql://db_1:5432,db_2:5432/shop?user=a@b | db_1",
+					"jdbc:mysql:replication://ann:secret@db.internal/shop | db.internal",
+					"jdbc:mariadb://[fd00::1]/shop | [fd00::1]", "jdbc:postgresql:///shop?socketFactory=x |",
+					"jdbc:h2:mem:shop |", "${UNDEFINED} |" })
+	void databaseHostIsReadFromTheUrl(String url, @Nullable String host) {
+		assertThat(DatabaseMode.databaseHost(new MockEnvironment().withProperty("spring.datasource.url", url)))
+			.isEqualTo(host);
+	}
+
+	@Test
+	void instanceMovesOnlyIfItsMachineHasLostTheAddress() {
+		assertThat(new MachineRoutes(ServerAddress.parse("127.0.0.1:7000"), () -> "10.0.0.2").movedTo()).isNull();
+		assertThat(new MachineRoutes(ServerAddress.parse("203.0.113.7:7000"), () -> "10.0.0.2").movedTo())
+			.isEqualTo(ServerAddress.parse("10.0.0.2:7000"));
 	}
 
 	private static ProcessRole resolve(@Nullable String self, List<String> named, String... local) {

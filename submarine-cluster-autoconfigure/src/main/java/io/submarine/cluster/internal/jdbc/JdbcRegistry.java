@@ -16,6 +16,7 @@ import com.google.protobuf.ByteString;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.concurrent.Clock;
 import io.submarine.cluster.internal.database.ClusterRow;
+import io.submarine.cluster.internal.database.ExpiryReport;
 import io.submarine.cluster.internal.database.InstanceRow;
 import io.submarine.cluster.internal.database.LogPosition;
 import io.submarine.cluster.internal.database.Registry;
@@ -255,9 +256,12 @@ public final class JdbcRegistry implements Registry {
 	 */
 	private Optional<InstanceRow> instanceRow(ResultSet row) throws SQLException {
 		long processId = row.getLong("process_id");
+		String movedTo = row.getString("moved_to");
 		try {
 			return Optional.of(new InstanceRow(processId, ServerAddress.parse(row.getString("address")),
-					row.getString("host_name"), row.getLong("heartbeat"), position(row.getString("log_position"))));
+					row.getString("host_name"), row.getLong("heartbeat"), position(row.getString("log_position")),
+					new ExpiryReport(row.getInt("server_id"), row.getLong("expired_renewal")),
+					(movedTo != null) ? ServerAddress.parse(movedTo) : null));
 		}
 		catch (IllegalArgumentException ex) {
 			if (this.invalidInstances.add(processId)) {
@@ -271,10 +275,14 @@ public final class JdbcRegistry implements Registry {
 	@Override
 	public void writeInstance(InstanceRow row) {
 		String update = """
-				UPDATE submarine_instance SET address = ?, host_name = ?, heartbeat = ?, log_position = ?
+				UPDATE submarine_instance SET address = ?, host_name = ?, heartbeat = ?, log_position = ?,
+					server_id = ?, expired_renewal = ?, moved_to = ?
 				WHERE name = ? AND process_id = ?""";
-		String insert = "INSERT INTO submarine_instance (" + Schema.INSTANCE_COLUMNS + ") VALUES (?, ?, ?, ?, ?, ?)";
-		Object[] values = { row.address().toString(), row.hostName(), row.heartbeat(), row.position().toString(),
+		String insert = "INSERT INTO submarine_instance (" + Schema.INSTANCE_COLUMNS
+				+ ") VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?)";
+		ServerAddress movedTo = row.movedTo();
+		@Nullable Object[] values = { row.address().toString(), row.hostName(), row.heartbeat(), row.position().toString(),
+				row.expiry().serverId(), row.expiry().renewal(), (movedTo != null) ? movedTo.toString() : null,
 				this.name, row.processId() };
 		if (call((open) -> open.polls.update(update, values) > 0 || (this.vanishedRows.mayInsert(row.processId())
 				&& open.polls.insert(insert, Schema.INSTANCE_KEY, values)))) {

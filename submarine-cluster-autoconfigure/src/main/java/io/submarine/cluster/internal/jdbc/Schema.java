@@ -26,7 +26,7 @@ record Schema(String file, boolean inMemory) {
 
 	static final String CLUSTER_COLUMNS = "data_set, version, lease_ms, lock_ms, idle_ms, released_at, revision, secret, name";
 
-	static final String INSTANCE_COLUMNS = "address, host_name, heartbeat, log_position, name, process_id";
+	static final String INSTANCE_COLUMNS = "address, host_name, heartbeat, log_position, server_id, expired_renewal, moved_to, name, process_id";
 
 	static final String BACKUP_COLUMNS = "content, last_chunk, name, log_position, chunk";
 

@@ -32,6 +32,7 @@ import com.zaxxer.hikari.HikariDataSource;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.concurrent.Clock;
 import io.submarine.cluster.internal.database.ClusterRow;
+import io.submarine.cluster.internal.database.ExpiryReport;
 import io.submarine.cluster.internal.database.InstanceRow;
 import io.submarine.cluster.internal.database.LogPosition;
 import io.submarine.cluster.internal.database.Registry;
@@ -535,7 +536,9 @@ class JdbcRegistryTests {
 	}
 
 	static InstanceRow instance(long id, long heartbeat) {
-		return new InstanceRow(id, ServerAddress.parse("[fd00::3]:6060"), "host", heartbeat, LATE);
+		return new InstanceRow(id, ServerAddress.parse("[fd00::3]:6060"), "host", heartbeat, LATE,
+				new ExpiryReport(3, Long.MIN_VALUE),
+				(heartbeat % 2 == 0) ? ServerAddress.parse("10.0.0.3:6060") : null);
 	}
 
 }

@@ -4,8 +4,9 @@ package io.submarine.cluster.internal.database;
  * The row of a cluster in the table {@code submarine_cluster}.
  *
  * @param dataSet the only data set that may serve, or 0 before the first bootstrap
- * @param version a random number that every update replaces. A counter could repeat after
- * a database restore
+ * @param version a number that every update changes. Idle time is added to it, and all
+ * other updates choose a random number, because a counter could repeat after a database
+ * restore
  * @param leaseMillis the longest lease that a voter of the data set may hold
  * @param lockMillis the longest time for which an instance trusts a lock of the data set
  * @param idleMillis how long instances have watched the row without seeing a renewal
@@ -25,8 +26,16 @@ public record ClusterRow(long dataSet, long version, long leaseMillis, long lock
 		return this.leaseMillis + this.lockMillis;
 	}
 
-	ClusterRow withIdleTime(long newVersion, long addedMillis) {
-		return new ClusterRow(this.dataSet, newVersion, this.leaseMillis, this.lockMillis,
+	/**
+	 * Returns a number that identifies the last update other than an addition of idle
+	 * time.
+	 */
+	long lastRenewal() {
+		return this.version - this.idleMillis;
+	}
+
+	ClusterRow withIdleTime(long addedMillis) {
+		return new ClusterRow(this.dataSet, this.version + addedMillis, this.leaseMillis, this.lockMillis,
 				this.idleMillis + addedMillis, this.releasedAt, this.revision, this.secret);
 	}
 

@@ -75,6 +75,7 @@ public final class DatabaseDriver {
 	}
 
 	private Participation participation() {
+		Tables tables = this.poller.tables();
 		ServerState server = this.host.server();
 		if (server == null) {
 			long limit = Math.max(CLAIM_NANOS, 2 * this.poller.settings().lease().toNanos());
@@ -85,7 +86,6 @@ public final class DatabaseDriver {
 		// with
 		// an old copy of its data directory. It would issue the same fencing tokens
 		// again.
-		Tables tables = this.poller.tables();
 		boolean behind = !this.poller.lease().wasHeld(server.dataSet())
 				&& (tables == null || server.revision() < tables.row().revision());
 		Participation.Duty duty = switch (server.role()) {
@@ -95,9 +95,10 @@ public final class DatabaseDriver {
 			case STANDBY -> Participation.Duty.OBSERVE;
 			case LEADERLESS -> Participation.Duty.WAIT;
 		};
-		LogPosition position = this.takeover.usable(server.log()).position();
+		LocalLog log = this.takeover.usable(server.log());
 		return new Participation(server.dataSet(), duty, server.revision(),
-				(server.canRecover() && !this.takeover.isFailing()) ? position : LogPosition.NONE);
+				(server.canRecover() && !this.takeover.isFailing()) ? log.position() : LogPosition.NONE,
+				ExpiryReport.of(tables, log));
 	}
 
 	private void work() {

@@ -1,6 +1,7 @@
 package io.submarine.cluster.internal.database;
 
 import io.submarine.cluster.ServerAddress;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The row of a server or standby in the table {@code submarine_instance}.
@@ -11,9 +12,11 @@ import io.submarine.cluster.ServerAddress;
  * @param heartbeat a counter that the instance increments while it is running
  * @param position the end of the log from which the instance could recover the cluster,
  * or {@link LogPosition#NONE} if the instance has no such log or knows a leader
+ * @param expiry whether the instance read that position after the lease had expired
+ * @param movedTo where the instance can be reached if its machine has lost the address
  */
-public record InstanceRow(long processId, ServerAddress address, String hostName, long heartbeat,
-		LogPosition position) {
+public record InstanceRow(long processId, ServerAddress address, String hostName, long heartbeat, LogPosition position,
+		ExpiryReport expiry, @Nullable ServerAddress movedTo) {
 
 	@Override
 	public String toString() {

@@ -1,5 +1,7 @@
 package io.submarine.cluster.internal.database;
 
+import java.util.List;
+
 /**
  * Describes the Raft log of the local server.
  *
@@ -9,9 +11,30 @@ package io.submarine.cluster.internal.database;
  * @param onlyVoter whether that configuration contains no other server
  * @param leaderlessMillis for how long the server has neither been the leader nor
  * received a message from a leader
+ * @param serverId the ID of this server
+ * @param voters the server IDs in the newest configuration, with one list for each half
+ * if it is joint
  */
-public record LocalLog(LogPosition position, boolean inEveryQuorum, boolean onlyVoter, long leaderlessMillis) {
+public record LocalLog(LogPosition position, boolean inEveryQuorum, boolean onlyVoter, long leaderlessMillis,
+		int serverId, List<List<Integer>> voters) {
 
-	public static final LocalLog EMPTY = new LocalLog(LogPosition.NONE, false, false, 0);
+	public static final LocalLog EMPTY = withoutVote(LogPosition.NONE);
+
+	/**
+	 * Returns a log that does not count toward any quorum.
+	 */
+	static LocalLog withoutVote(LogPosition position) {
+		return new LocalLog(position, false, false, 0, 0, List.of());
+	}
+
+	/**
+	 * Returns whether this server and the given other servers are a quorum.
+	 */
+	boolean isQuorumWith(List<Integer> others) {
+		return !this.voters.isEmpty() && this.voters.stream()
+			.allMatch((half) -> half.stream()
+				.filter((id) -> id == this.serverId || others.contains(id))
+				.count() > half.size() / 2);
+	}
 
 }

@@ -7,10 +7,15 @@ package io.submarine.cluster.internal.database;
  * @param duty what the poller does on behalf of the server
  * @param revision the revision that a renewal reports
  * @param position the log position that is published while the instance knows no leader
+ * @param expiry whether that position was read after the lease had expired
  */
-record Participation(long dataSet, Duty duty, long revision, LogPosition position) {
+record Participation(long dataSet, Duty duty, long revision, LogPosition position, ExpiryReport expiry) {
 
 	static final Participation NONE = new Participation(0, Duty.NONE, 0, LogPosition.NONE);
+
+	Participation(long dataSet, Duty duty, long revision, LogPosition position) {
+		this(dataSet, duty, revision, position, ExpiryReport.NONE);
+	}
 
 	boolean renews() {
 		return this.duty == Duty.LEAD || this.duty == Duty.RENEW;

@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
  * evaluate their conditions against the current rows. Transferring or deleting backups
  * must not delay the other operations.
  * <p>
- * Only a write that returns normally is durable. A write that has failed can be visible to
- * reads and still be lost in a failover, unless a later write succeeds.
+ * Only a write that returns normally is durable. A write that has failed can be visible
+ * to reads and still be lost in a failover, unless a later write succeeds.
  */
 public interface Registry {
 

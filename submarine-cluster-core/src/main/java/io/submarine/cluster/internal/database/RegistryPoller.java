@@ -3,7 +3,9 @@ package io.submarine.cluster.internal.database;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Base64;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -30,12 +32,6 @@ public final class RegistryPoller {
 	private static final Logger logger = LoggerFactory.getLogger(RegistryPoller.class);
 
 	/**
-	 * The most time that one poll adds to the idle time, so that a pause of this process
-	 * or of the database does not count.
-	 */
-	private static final long MAX_STEP_NANOS = TimeUnit.SECONDS.toNanos(2);
-
-	/**
 	 * How long a change of the cluster row is treated as a sign of ongoing activity.
 	 */
 	private static final long RECENT_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -55,6 +51,10 @@ public final class RegistryPoller {
 	private final long processId;
 
 	private final DatabaseLease lease;
+
+	private final Routes routes;
+
+	private final IdleTime idleTime;
 
 	private final Admissions admissions = new Admissions();
 
@@ -85,13 +85,16 @@ public final class RegistryPoller {
 	 */
 	private @Nullable Long readNanos;
 
-	public RegistryPoller(DatabaseSettings settings, Registry registry) {
-		this(settings, registry, Scheduler.SYSTEM, new SecureRandom());
+	public RegistryPoller(DatabaseSettings settings, Registry registry, Routes routes) {
+		this(settings, registry, routes, Scheduler.SYSTEM, new SecureRandom());
 	}
 
-	public RegistryPoller(DatabaseSettings settings, Registry registry, Scheduler scheduler, RandomGenerator random) {
+	public RegistryPoller(DatabaseSettings settings, Registry registry, Routes routes, Scheduler scheduler,
+			RandomGenerator random) {
 		this.settings = settings;
 		this.registry = registry;
+		this.routes = routes;
+		this.idleTime = new IdleTime(registry, scheduler.clock());
 		this.scheduler = scheduler;
 		this.random = random;
 		this.processId = random.nextLong(1, Long.MAX_VALUE);
@@ -138,6 +141,7 @@ public final class RegistryPoller {
 			logger.debug("Failed to delete the row of this instance. A Raft leader will delete it later.", ex);
 		}
 		finally {
+			this.routes.redirect(Map.of());
 			this.registry.close();
 		}
 	}
@@ -194,26 +198,34 @@ public final class RegistryPoller {
 
 	private void poll(Participation server, @Nullable Tables last) {
 		Long previous = this.readNanos;
-		long watchedNanos = (previous != null) ? Math.min(this.scheduler.clock().nanoTime() - previous, MAX_STEP_NANOS)
-				: 0;
+		long watchedNanos = (previous != null)
+				? Math.min(this.scheduler.clock().nanoTime() - previous, IdleTime.MAX_STEP_NANOS) : 0;
+		if (previous == null) {
+			this.idleTime.interrupt();
+		}
+		this.idleTime.step();
 		this.readNanos = null;
 		this.lease.renew(this.participation);
 		ServerAddress self = this.settings.self();
 		boolean waits = last == null || server.waits(last.row());
+		ServerAddress movedTo = this.routes.movedTo();
 		if (self != null) {
 			this.registry.writeInstance(new InstanceRow(this.processId, self, this.settings.hostName(),
-					++this.heartbeat, waits ? server.position() : LogPosition.NONE));
+					++this.heartbeat, waits ? server.position() : LogPosition.NONE, server.expiry(), movedTo));
 		}
-		if (waits && last != null && watchedNanos > 0) {
-			addIdleTime(last.row(), watchedNanos);
+		if (waits) {
+			this.idleTime.addToRow();
 		}
 		ClusterRow row = readCurrentRow((last != null) ? last.row() : null);
 		if (row == null) {
 			return;
 		}
+		this.idleTime.watch(row);
 		long now = this.scheduler.clock().nanoTime();
 		List<InstanceRow> others = readOthers();
 		this.admissions.observe(others, now, watchedNanos);
+		this.idleTime.step();
+		redirect(movedTo);
 		if (last != null && row.version() != last.row().version()) {
 			if (row.idleMillis() > last.row().idleMillis() || row.releasedAt().exists()) {
 				this.idlingSeenNanos = now;
@@ -232,16 +244,19 @@ public final class RegistryPoller {
 		}
 	}
 
-	/**
-	 * Records that nobody has renewed the lease since this instance read the row. Unlike
-	 * an expiry timestamp, this measurement excludes database outages.
-	 */
-	private void addIdleTime(ClusterRow row, long nanos) {
-		// Stop when no rule needs more, because each update makes a takeover retry.
-		if (row.idleMillis() < row.expiryMillis()) {
-			this.registry.replaceCluster(row.version(),
-					row.withIdleTime(this.random.nextLong(), TimeUnit.NANOSECONDS.toMillis(nanos)));
+	private void redirect(@Nullable ServerAddress ownAddress) {
+		Map<ServerAddress, ServerAddress> moved = new HashMap<>();
+		for (InstanceRow other : this.admissions.admitted()) {
+			ServerAddress current = other.movedTo();
+			if (current != null && this.admissions.mayBeRunning(other)) {
+				moved.put(other.address(), current);
+			}
 		}
+		ServerAddress self = this.settings.self();
+		if (self != null && ownAddress != null) {
+			moved.put(self, ownAddress);
+		}
+		this.routes.redirect(moved);
 	}
 
 	/**

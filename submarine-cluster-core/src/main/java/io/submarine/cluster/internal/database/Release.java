@@ -61,6 +61,11 @@ final class Release {
 			}
 		}
 		catch (RuntimeException ex) {
+			if (this.poller.registry.isTemporary()) {
+				// DevTools and H2's shutdown hook discard an in-memory database first.
+				logger.debug("The in-memory database was closed before the final backup", ex);
+				return;
+			}
 			this.host
 				.reportDataLoss(("could not complete its final backup. Unless a server with the latest data returns, "
 						+ "the next instance waits for the lease and the writes since the last backup are lost. Cause: %s")
@@ -122,6 +127,9 @@ final class Release {
 				}
 			}
 			catch (RegistryException ex) {
+				if (this.poller.registry.isTemporary()) {
+					throw ex;
+				}
 				failure = ex;
 			}
 			this.host.pause();

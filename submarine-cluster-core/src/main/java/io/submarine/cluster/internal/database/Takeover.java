@@ -105,7 +105,7 @@ final class Takeover {
 		// backup.
 		boolean hasFinalBackup = tables.row().releasedAt().exists()
 				&& tables.row().releasedAt().equals(tables.backup());
-		return hasFinalBackup ? LocalLog.EMPTY : new LocalLog(log.position(), false, false, 0);
+		return hasFinalBackup ? LocalLog.EMPTY : LocalLog.withoutVote(log.position());
 	}
 
 	boolean isForeign(long dataSet) {
@@ -140,7 +140,8 @@ final class Takeover {
 			if (source.isAfter(log.position())) {
 				backup.set(new DatabaseHost.Snapshot(source, this.backups.load(source, this.host.formatLevel())));
 			}
-			this.whileStopped.accept(new Participation(server.dataSet(), Participation.Duty.WAIT, 0, log.position()));
+			this.whileStopped.accept(new Participation(server.dataSet(), Participation.Duty.WAIT, 0, log.position(),
+					ExpiryReport.of(tables, log)));
 			this.host.whileStopped(
 					(stopped) -> takeOver(stopped, current.row().dataSet(), backup.getAndSet(null), server.leaving()));
 		}
@@ -241,9 +242,14 @@ final class Takeover {
 			try {
 				Tables tables = this.poller.readNow();
 				if (tables == null || tables.row().dataSet() != replaced) {
-					// An update whose response was lost may have succeeded.
-					return (tables != null && tables.row().dataSet() == dataSet) ? sent.get(tables.row().revision())
-							: null;
+					// An update whose response was lost may have succeeded. However, a
+					// read
+					// also shows commits that a failover would lose, so only a further
+					// write
+					// proves the success.
+					return (tables != null && tables.row().dataSet() == dataSet
+							&& this.poller.registry.renew(dataSet, this.poller.random.nextLong(), 0, 0, 0))
+									? sent.get(tables.row().revision()) : null;
 				}
 				ClusterRow row = tables.row();
 				if (source.position().equals(log.position()) && source.state().revision() < row.revision()) {
@@ -291,10 +297,11 @@ final class Takeover {
 	private ClusterState reportLoss(ClusterState source, ClusterState state, boolean fromBackup, long now) {
 		long stateMillis = source.timeMillis() + source.wallOffsetMillis();
 		String consequence = (stateMillis == 0) ? "No log and no backup is left, so all previous data is lost"
-				: "The cluster continues with the data as of %s from %s, and any later writes are lost"
+				: "The cluster continues with the data as of %s from %s, and later writes may be lost"
 					.formatted(Instant.ofEpochMilli(stateMillis), fromBackup ? "the last backup" : "this instance");
 		this.host.reportDataLoss(("has taken over the cluster because the previous lease in the database expired "
-				+ "without a final backup. %s. If no instance has crashed and the database was not restored, check "
+				+ "without a final backup. %s. This happens if a majority of the servers has crashed, was paused "
+				+ "or was partitioned from the database, or if the database was restored. Otherwise, check "
 				+ "that the JVM receives SIGTERM and can use the database until it exits")
 			.formatted(consequence));
 		return state.withInitialEntry(Keys.POSSIBLE_DATA_LOSS,

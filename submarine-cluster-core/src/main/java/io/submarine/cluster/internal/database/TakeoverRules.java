@@ -38,7 +38,26 @@ public final class TakeoverRules {
 		if (!ahead(tables, log).isEmpty()) {
 			return Verdict.DEFER;
 		}
-		return (row.dataSet() == 0 && !source.exists()) ? Verdict.COMPLETE : Verdict.POSSIBLE_LOSS;
+		boolean complete = (row.dataSet() == 0 && !source.exists()) || isMostRecentOfQuorum(tables, log);
+		return complete ? Verdict.COMPLETE : Verdict.POSSIBLE_LOSS;
+	}
+
+	/**
+	 * Returns whether the log is at least as recent as the logs of a quorum were after
+	 * the lease had expired. The log then contains every acknowledged write, by the
+	 * election restriction in section 5.4.1 of the Raft paper. An only voter cannot
+	 * confirm itself, because it needs a takeover only if its files may be an old copy.
+	 */
+	private static boolean isMostRecentOfQuorum(Tables tables, LocalLog log) {
+		ClusterRow row = tables.row();
+		List<Integer> confirming = tables.running()
+			.stream()
+			.filter((other) -> other.expiry().renewal() == row.lastRenewal())
+			.filter((other) -> other.position().dataSet() == row.dataSet() && !other.position().isAfter(log.position()))
+			.map((other) -> other.expiry().serverId())
+			.toList();
+		return !log.onlyVoter() && !row.releasedAt().exists() && log.position().dataSet() == row.dataSet()
+				&& source(tables, log).equals(log.position()) && log.isQuorumWith(confirming);
 	}
 
 	/**
@@ -60,12 +79,15 @@ public final class TakeoverRules {
 	}
 
 	/**
-	 * Returns the running instances that would lose less data in a takeover.
+	 * Returns the running instances that would lose less data in a takeover. A log is
+	 * preferred to a backup with the same position, because only a log can be shown to be
+	 * complete.
 	 */
 	public static List<InstanceRow> ahead(Tables tables, LocalLog log) {
 		return tables.running()
 			.stream()
-			.filter((other) -> other.position().isAfter(source(tables, log))
+			.filter((other) -> other.position().isAfter(log.position())
+					&& !source(tables, log).isAfter(other.position())
 					&& other.position().dataSet() <= tables.row().dataSet())
 			.toList();
 	}

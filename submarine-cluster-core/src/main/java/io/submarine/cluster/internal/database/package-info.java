@@ -9,9 +9,9 @@
  * <ul>
  * <li>{@code Admissions} decides which of the listed instances may be contacted.</li>
  * <li>{@code DatabaseLease} decides whether a voter may serve.</li>
- * <li>{@code RegistryPoller} measures for how long no lease has been renewed, and detects
- * a database restore. As in the leader election of Kubernetes, the time is measured on
- * the clock of the observer.</li>
+ * <li>{@code RegistryPoller} detects a database restore, and {@code IdleTime} measures
+ * for how long no lease has been renewed. As in the leader election of Kubernetes, the
+ * time is measured on the clock of the observer.</li>
  * <li>{@code TakeoverRules} decides whether an instance may create a new data set, and
  * {@code Takeover} does so with a compare-and-set.</li>
  * <li>{@code DatabaseBackups} stores and loads backups, and {@code Release} lets the next

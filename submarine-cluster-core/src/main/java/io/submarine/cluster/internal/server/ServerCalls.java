@@ -65,6 +65,14 @@ class ServerCalls implements ClusterService {
 		.unavailable("the leader's Raft log has reached its size limit, so writes are rejected until a "
 				+ "snapshot has compacted the log (see submarine.cluster.server.snapshot-log-size)");
 
+	/**
+	 * The response to a write that was committed after the database lease had expired. A
+	 * takeover may already have chosen a log without that write, and would not report its
+	 * loss.
+	 */
+	private static final Refusal LEASE_EXPIRED = RequestRefusals
+		.outcomeUnknown("the leader's lease in the database expired before the write was committed");
+
 	private static final Refusal OTHER_DATA = RequestRefusals
 		.unavailable("this server does not hold the data set (the data of one bootstrapped cluster) that the "
 				+ "client has been using");
@@ -179,6 +187,10 @@ class ServerCalls implements ClusterService {
 		server.commits.submit(new PendingCommand(command, request.getTerm(), request.getFlow(),
 				deadline(request.getTimeoutMillis()), (reply) -> {
 					server.instrumentation.applied(begin, reply);
+					if (server.lacksLease()) {
+						refuse(request, LEASE_EXPIRED, receiver);
+						return;
+					}
 					reply(request, CallReply.newBuilder().setCommand(reply), receiver);
 				}, (refusal) -> {
 					server.instrumentation.refused(begin, refusal);

@@ -91,12 +91,13 @@ final class ServerNameResolver extends NameResolverProvider {
 
 			@Override
 			public void start(Listener2 listener) {
-				var unused = ADDRESSES.resolve(server.host()).thenAccept((found) -> {
+				ServerAddress current = MovedServers.locate(server);
+				var unused = ADDRESSES.resolve(current.host()).thenAccept((found) -> {
 					if (found.isEmpty()) {
 						Objects.requireNonNull(args.getArg(ON_UNKNOWN_HOST)).run();
 					}
 					else {
-						deliver(withPort(found, server), listener);
+						deliver(withPort(found, current), listener);
 					}
 				});
 			}

@@ -25,7 +25,8 @@ class TakeoverRulesTests {
 	void survivorTakesOverEarlyOnlyIfAllConditionsHold(String situation, long dataSet, boolean inEveryQuorum,
 			long leaderlessMillis, long idleMillis, long backupIndex, TakeoverRules.Verdict expected) {
 		Tables tables = new Tables(row(dataSet, idleMillis), List.of(), new LogPosition(5, 2, backupIndex));
-		assertThat(TakeoverRules.judge(tables, new LocalLog(END, inEveryQuorum, false, leaderlessMillis), false))
+		assertThat(TakeoverRules.judge(tables, new LocalLog(END, inEveryQuorum, false, leaderlessMillis, 1, List.of()),
+				false))
 			.as(situation)
 			.isEqualTo(expected);
 	}
@@ -33,9 +34,30 @@ class TakeoverRulesTests {
 	@ParameterizedTest
 	@CsvSource({ "5, DEFER", "4, POSSIBLE_LOSS" })
 	void instanceDoesNotDeferToALogFromAnotherDatabase(long dataSet, TakeoverRules.Verdict expected) {
-		InstanceRow other = new InstanceRow(1, new ServerAddress("other", 1), "other", 1, END);
+		InstanceRow other = new InstanceRow(1, new ServerAddress("other", 1), "other", 1, END, ExpiryReport.NONE, null);
 		assertThat(TakeoverRules.judge(new Tables(row(dataSet, 36_000), List.of(other), LogPosition.NONE),
 				LocalLog.EMPTY, false))
+			.isEqualTo(expected);
+	}
+
+	@ParameterizedTest(name = "{0}")
+	@CsvSource({ "a second voter confirms the log, 2, 5, 30000, false, false, COMPLETE",
+			"the other instance is no voter, 4, 5, 30000, false, false, POSSIBLE_LOSS",
+			"the report is this server's own, 1, 5, 30000, false, false, POSSIBLE_LOSS",
+			"the other log belongs to an earlier data set, 2, 4, 30000, false, false, POSSIBLE_LOSS",
+			"the other log was read during the lease, 2, 5, 29999, false, false, POSSIBLE_LOSS",
+			"a lease was renewed after the report, 2, 5, 30000, true, false, POSSIBLE_LOSS",
+			"only one half of a joint configuration confirms, 2, 5, 30000, false, true, POSSIBLE_LOSS" })
+	void lossIsRuledOutOnlyByAQuorumOfFinalPositions(String situation, int otherId, long otherDataSet,
+			long reportedAtMillis, boolean renewed, boolean joint, TakeoverRules.Verdict expected) {
+		List<List<Integer>> voters = joint ? List.of(List.of(1, 2, 3), List.of(1, 2, 3, 4)) : List.of(List.of(1, 2, 3));
+		LogPosition position = new LogPosition(otherDataSet, 2, 99);
+		ExpiryReport report = ExpiryReport.of(new Tables(row(5, 0).withIdleTime(reportedAtMillis), List.of(), null),
+				new LocalLog(position, false, false, 0, otherId, voters));
+		InstanceRow other = new InstanceRow(1, new ServerAddress("other", 1), "other", 1, position, report, null);
+		Tables tables = new Tables(renewed ? row(5, 36_000) : row(5, 0).withIdleTime(36_000), List.of(other),
+				LogPosition.NONE);
+		assertThat(TakeoverRules.judge(tables, new LocalLog(END, false, false, 0, 1, voters), false)).as(situation)
 			.isEqualTo(expected);
 	}
 

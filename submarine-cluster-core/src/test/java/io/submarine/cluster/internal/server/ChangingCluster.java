@@ -18,6 +18,7 @@ import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.database.DatabaseSettings;
 import io.submarine.cluster.internal.database.Registry;
 import io.submarine.cluster.internal.database.RegistryPoller;
+import io.submarine.cluster.internal.database.Routes;
 import io.submarine.cluster.internal.protocol.CallReply;
 import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.FormatLevel;
@@ -60,6 +61,9 @@ final class ChangingCluster implements BeforeEachCallback, AfterEachCallback {
 
 	/** Changes the settings of the servers that start from now on. */
 	UnaryOperator<ServerSettings.Builder> customizer = UnaryOperator.identity();
+
+	/** The routes of the instances in database mode that start from now on. */
+	Routes routes = Routes.FIXED;
 
 	private List<ServerAddress> addresses = Addresses.onLoopback(6).stream().sorted().toList();
 
@@ -151,7 +155,7 @@ final class ChangingCluster implements BeforeEachCallback, AfterEachCallback {
 	void startWithDatabase(char name, Registry registry, Duration lease) {
 		RegistryPoller poller = new RegistryPoller(
 				new DatabaseSettings(TestCluster.NAME, address(name), "host-" + name, lease, Duration.ofSeconds(2)),
-				registry);
+				registry, this.routes);
 		start(name, settings(name, String.valueOf(name))
 			.instance(InstanceSettings.ofDatabase(poller, 3, "", Duration.ofSeconds(3)))).applicationReady();
 	}

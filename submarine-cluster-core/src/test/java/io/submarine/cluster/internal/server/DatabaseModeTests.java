@@ -1,14 +1,20 @@
 package io.submarine.cluster.internal.server;
 
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
+import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.database.InMemoryRegistry;
 import io.submarine.cluster.internal.database.RegistryException;
+import io.submarine.cluster.internal.database.Routes;
+import io.submarine.cluster.internal.protocol.CallReply;
 import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.Keys;
 import io.submarine.cluster.internal.protocol.LeaseGrant;
+import io.submarine.cluster.internal.transport.MovedServers;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -155,6 +161,62 @@ class DatabaseModeTests {
 		this.cluster.stop("b");
 		this.cluster.awaitVoters("a");
 		assertThat(this.cluster.directory('a').toFile().list((parent, name) -> name.startsWith("before-"))).hasSize(2);
+	}
+
+	@Test
+	void writeThatIsCommittedAfterTheLeaseHasExpiredIsNotAcknowledged() {
+		start("a", SHORT_LEASE);
+		ServerRuntime runtime = this.cluster.runtime('a');
+		CompletableFuture<Void> resumed = new CompletableFuture<>();
+		CompletableFuture<Void> blocked = new CompletableFuture<>();
+		CompletableFuture<CallReply> late;
+		try {
+			new Thread(() -> runtime.commits.submit(TestClient.put("blocker", "v"), (reply) -> {
+				blocked.complete(null);
+				resumed.join();
+			}, (refusal) -> blocked.completeExceptionally(new AssertionError(refusal)))).start();
+			blocked.join();
+			late = TestClient.of(this.cluster.server('a')).submit(TestClient.put("late", "v"));
+			this.tables.restore(new InMemoryRegistry());
+			eventually().until(runtime::lacksLease);
+		}
+		finally {
+			resumed.complete(null);
+		}
+		assertThat(TestClient.await(late).getRefusal().getMessage()).contains("expired before the write was committed");
+	}
+
+	@Test
+	void instancesThatHaveLostTheirRegisteredAddressesReachEachOther() {
+		launchMoved("a", this.cluster.address('e'));
+		launchMoved("b", this.cluster.address('f'));
+		this.cluster.awaitVoters("ab");
+		this.cluster.put("key");
+		eventually().until(() -> this.cluster.has('a', "key") && this.cluster.has('b', "key"));
+		this.cluster.stop("ab");
+		assertThat(MovedServers.locate(this.cluster.address('a'))).isEqualTo(this.cluster.address('a'));
+	}
+
+	private void launchMoved(String instance, ServerAddress current) {
+		this.cluster.customizer = (settings) -> settings.bind(current);
+		this.cluster.routes = new Routes() {
+
+			@Override
+			public ServerAddress movedTo() {
+				return current;
+			}
+
+			@Override
+			public void redirect(Map<ServerAddress, ServerAddress> moved) {
+				// The instances share a JVM, but must learn of each other from the
+				// database.
+				Map<ServerAddress, ServerAddress> others = new HashMap<>(moved);
+				others.values().remove(current);
+				MovedServers.replace(this, others);
+			}
+
+		};
+		launch(instance, LONG_LEASE);
 	}
 
 	private void start(String instances, Duration lease) {

@@ -12,6 +12,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.concurrent.Clock;
+import io.submarine.cluster.internal.transport.MovedServers;
 
 /**
  * Detects quickly that the leader's process has died, by checking whether the leader's
@@ -57,7 +58,8 @@ public final class LeaderProbe {
 
 	private void probe(ServerAddress leader) {
 		try {
-			if (refusesConnections(leader, (int) TimeUnit.NANOSECONDS.toMillis(this.silenceNanos))) {
+			if (refusesConnections(MovedServers.locate(leader),
+					(int) TimeUnit.NANOSECONDS.toMillis(this.silenceNanos))) {
 				this.node.leaderDown();
 			}
 		}

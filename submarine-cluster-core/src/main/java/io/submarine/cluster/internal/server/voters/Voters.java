@@ -48,7 +48,11 @@ public record Voters(List<PeerId> current, List<PeerId> previous) {
 	public LocalLog describe(PeerId self, LogPosition position, long leaderlessMillis) {
 		boolean essential = isOneOfTwo(this.current, self)
 				&& (this.previous.isEmpty() || isOneOfTwo(this.previous, self));
-		return new LocalLog(position, essential, all().equals(List.of(self)), leaderlessMillis);
+		List<List<Integer>> ids = Stream.of(this.current, this.previous)
+			.filter((half) -> !half.isEmpty())
+			.map((half) -> half.stream().map(PeerId::getIdx).toList())
+			.toList();
+		return new LocalLog(position, essential, all().equals(List.of(self)), leaderlessMillis, self.getIdx(), ids);
 	}
 
 	private static boolean isOneOfTwo(List<PeerId> voters, PeerId self) {

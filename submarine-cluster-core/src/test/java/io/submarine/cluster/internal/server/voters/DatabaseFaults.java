@@ -45,7 +45,7 @@ record DatabaseFaults(DatabaseSimulation simulation, int replicas) {
 		DatabaseProcess one = all.get(random(all.size()));
 		List<DatabaseProcess> some = all.stream().filter((process) -> process == one || random(3) == 0).toList();
 		Duration duration = Duration.ofSeconds(1L + random((random(2) == 0) ? 12 : 80));
-		switch (random(10)) {
+		switch (random(12)) {
 			case 0 -> some.forEach(DatabaseProcess::crash);
 			case 1 -> some.forEach((process) -> {
 				process.crash();
@@ -64,6 +64,14 @@ record DatabaseFaults(DatabaseSimulation simulation, int replicas) {
 				disconnect(some, duration);
 			}
 			case 8 -> during(duration, "the database is down", (on) -> this.simulation.databaseIsDown = on);
+			case 9 -> {
+				partition(some, duration);
+				this.simulation.failOver(some, duration);
+			}
+			case 10 -> {
+				one.freeze(duration, false);
+				partition(List.of(all.get(random(all.size()))), duration);
+			}
 			default -> during(duration, some + " read stale rows",
 					(on) -> some.forEach((process) -> process.readsFromReplica = on));
 		}

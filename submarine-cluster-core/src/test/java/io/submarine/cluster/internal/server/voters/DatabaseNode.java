@@ -56,7 +56,9 @@ final class DatabaseNode extends SimulatedNode {
 
 	@Override
 	void acknowledge(Entry write, int disks) {
-		this.simulation.acknowledged(this.disk, write);
+		if (this.process.poller.lease().isHeld(this.driver.dataSet())) {
+			this.simulation.acknowledged(this.disk, write);
+		}
 	}
 
 	@Override

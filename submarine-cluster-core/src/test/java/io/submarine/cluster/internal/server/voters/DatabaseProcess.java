@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.Set;
 import java.util.TreeSet;
@@ -27,6 +28,7 @@ import io.submarine.cluster.internal.database.LogPosition;
 import io.submarine.cluster.internal.database.Registry;
 import io.submarine.cluster.internal.database.RegistryException;
 import io.submarine.cluster.internal.database.RegistryPoller;
+import io.submarine.cluster.internal.database.Routes;
 import io.submarine.cluster.internal.database.ServerState;
 import io.submarine.cluster.internal.server.voters.SimulatedNetwork.Disk;
 import io.submarine.cluster.internal.state.ClusterState;
@@ -62,6 +64,9 @@ final class DatabaseProcess implements DatabaseHost, Scheduler, Clock {
 	boolean reachesDatabase = true;
 
 	boolean readsFromReplica;
+
+	/** A database on which writes fail for lack of a standby, but become visible. */
+	@Nullable InMemoryRegistry formerPrimary;
 
 	InMemoryRegistry tables;
 
@@ -119,7 +124,7 @@ final class DatabaseProcess implements DatabaseHost, Scheduler, Clock {
 		note("starts");
 		this.poller = new RegistryPoller(
 				new DatabaseSettings("test", this.address, "host-" + this, this.lease, this.lockTime),
-				InMemoryRegistry.through(this::execute), this, this.simulation.random);
+				InMemoryRegistry.through(this::execute), Routes.FIXED, this, this.simulation.random);
 		this.database = new DatabaseDriver(this.poller, this);
 		this.database.start();
 		startServer();
@@ -264,6 +269,14 @@ final class DatabaseProcess implements DatabaseHost, Scheduler, Clock {
 		if (!this.reachesDatabase || this.simulation.databaseIsDown) {
 			throw new RegistryException("Connection refused", null);
 		}
+		boolean reads = operation.startsWith("read") || operation.equals("newestBackup");
+		if (this.formerPrimary != null) {
+			Object result = statement.apply(this.formerPrimary);
+			if (reads || Objects.equals(result, false)) {
+				return result;
+			}
+			throw new RegistryException("The wait for the standby was canceled", null);
+		}
 		if (this.simulation.mishap(this.restarting ? 8 : 100)) {
 			this.simulation
 				.after(Duration.ofSeconds(this.simulation.mishap(2) ? this.simulation.random.nextInt(60) : 0), () -> {
@@ -271,7 +284,6 @@ final class DatabaseProcess implements DatabaseHost, Scheduler, Clock {
 				});
 			throw new RegistryException("Read timed out", null);
 		}
-		boolean reads = operation.startsWith("read") || operation.equals("newestBackup");
 		Object result = (reads && this.readsFromReplica) ? statement.apply(this.simulation.replica())
 				: this.link.execute(operation, statement);
 		maybeBlock(this.restarting ? 10 : 100);

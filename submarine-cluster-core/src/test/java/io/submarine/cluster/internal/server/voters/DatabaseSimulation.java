@@ -82,8 +82,6 @@ final class DatabaseSimulation extends SimulatedNetwork<DatabaseNode> {
 
 	private @Nullable Object lossRecord;
 
-	private long lastLossyDataSet;
-
 	private long locksTrustedUntil;
 
 	private long highestRevision;
@@ -219,6 +217,17 @@ final class DatabaseSimulation extends SimulatedNetwork<DatabaseNode> {
 		this.timers.add(new Timer(wallMillis() + delay.toMillis(), task));
 	}
 
+	/**
+	 * Promotes the synchronous standby. The given processes still reach the former
+	 * primary for a while.
+	 */
+	void failOver(List<DatabaseProcess> leftBehind, Duration duration) {
+		note(leftBehind + " keep using the former primary for " + duration);
+		InMemoryRegistry former = this.tables.dump();
+		leftBehind.forEach((process) -> process.formerPrimary = former);
+		after(duration, () -> leftBehind.forEach((process) -> process.formerPrimary = null));
+	}
+
 	/** Returns the tables of a read replica that lags by up to a minute. */
 	InMemoryRegistry replica() {
 		return this.history.get(this.random.nextInt(1 + this.random.nextInt(this.history.size())));
@@ -272,15 +281,9 @@ final class DatabaseSimulation extends SimulatedNetwork<DatabaseNode> {
 		if (!this.keys.containsKey(write) || write.term != disk.term) {
 			return;
 		}
-		long dataSet = disk.identity.dataSet();
-		if (dataSet == current()) {
-			this.acknowledged.add(this.keys.get(write));
-			this.highestRevision = state(disk, disk.log.lastIndexOf(write) + 1).revision();
-		}
-		else {
-			// The leader accepted the write under its lease, and was then paused.
-			require(dataSet < this.lastLossyDataSet, () -> "a replaced data set acknowledges a write");
-		}
+		require(disk.identity.dataSet() == current(), () -> "a replaced data set acknowledges a write");
+		this.acknowledged.add(this.keys.get(write));
+		this.highestRevision = state(disk, disk.log.lastIndexOf(write) + 1).revision();
 	}
 
 	private long current() {
@@ -300,7 +303,6 @@ final class DatabaseSimulation extends SimulatedNetwork<DatabaseNode> {
 			}
 			else {
 				this.lossRecord = state.get(Keys.POSSIBLE_DATA_LOSS);
-				this.lastLossyDataSet = state.dataSet();
 			}
 			this.lostWrites += lost.size();
 			lost.forEach(this.acknowledged::remove);

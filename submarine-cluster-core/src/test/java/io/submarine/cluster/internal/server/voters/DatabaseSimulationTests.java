@@ -6,6 +6,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
+import io.submarine.cluster.internal.database.ExpiryReport;
 import io.submarine.cluster.internal.database.InMemoryRegistry;
 import io.submarine.cluster.internal.database.InstanceRow;
 import io.submarine.cluster.internal.database.LogPosition;
@@ -598,8 +599,8 @@ class DatabaseSimulationTests {
 	void duplicateAddressIsReported() {
 		scenario((cluster) -> {
 			DatabaseProcess first = cluster.start(1).get(0);
-			cluster.faults = () -> cluster.tables
-				.writeInstance(new InstanceRow(1, first.address, "other", cluster.wallMillis(), LogPosition.NONE));
+			cluster.faults = () -> cluster.tables.writeInstance(new InstanceRow(1, first.address, "other",
+					cluster.wallMillis(), LogPosition.NONE, ExpiryReport.NONE, null));
 			cluster.runSeconds(10);
 			assertThat(first.waitingFor()).contains("on host other has registered the address");
 		});
@@ -683,6 +684,66 @@ class DatabaseSimulationTests {
 			};
 			cluster.settle();
 			assertNothingLost(cluster, 1);
+		});
+	}
+
+	@Test
+	void takeoverReportsNoLossIfAMajorityHasPublishedItsLogPositions() {
+		scenario((cluster) -> {
+			cluster.start(3);
+			DatabaseProcess isolated = cluster.followers().get(0);
+			cluster.cutOff(List.of(isolated.address));
+			cluster.runSeconds(2);
+			cluster.leader().freeze(Duration.ofMinutes(1), false);
+			cluster.runSeconds(70);
+			cluster.cutOff(List.of());
+			cluster.settle();
+			assertNothingLost(cluster, 2);
+		});
+	}
+
+	@Test
+	void takeoverThatOnlyAFormerPrimaryHasRecordedIsNotCarriedOut() {
+		scenario((cluster) -> {
+			cluster.start(2);
+			DatabaseProcess candidate = cluster.followers().get(0);
+			candidate.beforeNodeStop = once(() -> cluster.failOver(List.of(candidate), Duration.ofSeconds(20)));
+			cluster.leader().crash();
+			cluster.settle();
+			assertNothingLost(cluster, 2);
+		});
+	}
+
+	@Test
+	void slowDatabaseDelaysATakeoverOnlyByItsOwnStatements() {
+		scenario((cluster) -> {
+			cluster.start(1).get(0).crash();
+			DatabaseProcess next = cluster.add();
+			long begun = cluster.wallMillis();
+			next.link = (operation, statement) -> {
+				if (cluster.wallMillis() - begun < 45_000) {
+					next.block(Duration.ofSeconds(1));
+				}
+				return statement.apply(cluster.tables);
+			};
+			cluster.settle();
+			assertThat(cluster.longestPauseMillis).isBetween(36_000L, 52_000L);
+		});
+	}
+
+	@Test
+	void readsFromALaggingReplicaDoNotSlowDownTheIdleTime() {
+		scenario((cluster) -> {
+			cluster.start(1);
+			cluster.runSeconds(60);
+			cluster.leader().crash();
+			DatabaseProcess next = cluster.add();
+			cluster.runSeconds(3);
+			next.readsFromReplica = true;
+			cluster.runSeconds(36);
+			assertThat(cluster.tables.readCluster().idleMillis() >= 36_000
+					|| cluster.tables.readCluster().dataSet() > cluster.served.get(0))
+				.isTrue();
 		});
 	}
 
