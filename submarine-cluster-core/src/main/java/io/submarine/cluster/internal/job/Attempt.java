@@ -233,7 +233,7 @@ public final class Attempt {
 	private CompletableFuture<Stored> runAndStoreEnd(Stored before, Stored written, JobRecord record,
 			ClusterLock lock) {
 		JobRun run = Objects.requireNonNull(record.run());
-		this.timer.started(Objects.requireNonNull(before.record()), record);
+		this.timer.started(Objects.requireNonNull(before.record()), record, lock);
 		this.started.complete(Optional.of(new Start(run, lock)));
 		return this.ended.thenComposeAsync((result) -> {
 			this.timer.ended();

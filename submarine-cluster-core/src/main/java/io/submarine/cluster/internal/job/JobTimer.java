@@ -18,8 +18,10 @@ import io.submarine.cluster.internal.job.JobRecord.Control;
 import io.submarine.cluster.internal.job.JobStore.Stored;
 import io.submarine.cluster.internal.job.Jobs.Cause;
 import io.submarine.cluster.internal.job.Schedule.Cron;
+import io.submarine.cluster.internal.lock.ThreadLocks;
 import io.submarine.cluster.job.JobRun;
 import io.submarine.cluster.job.JobRun.Outcome;
+import io.submarine.cluster.lock.ClusterLock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -54,6 +56,12 @@ final class JobTimer {
 	 * A run that starts later than this is logged as caught up.
 	 */
 	private static final Duration PUNCTUAL = Duration.ofSeconds(2);
+
+	/**
+	 * How often the election leader checks whether a run that has lost its lock delays
+	 * the next run. A run that finishes before the first check causes no new election.
+	 */
+	private static final Duration LOST_RUN_CHECK = Duration.ofSeconds(5);
 
 	private static final String MAY_HAVE_RUN = "The cluster may have lost recent writes in a takeover, so the job may "
 			+ "already have run. Check whether its work was completed, and start it manually if necessary.";
@@ -93,6 +101,10 @@ final class JobTimer {
 	private @Nullable Leadership leadership;
 
 	private boolean busy;
+
+	private @Nullable CurrentRun currentRun;
+
+	private boolean withdrawn;
 
 	/**
 	 * Whether the record may contain instructions that arrived after the last read
@@ -140,7 +152,7 @@ final class JobTimer {
 	 * current leadership
 	 */
 	void lead(@Nullable BooleanSupplier holds) {
-		this.leadership = (holds != null) ? new Leadership(now(), holds) : null;
+		this.leadership = (holds != null && !this.withdrawn) ? new Leadership(now(), holds) : null;
 		this.nextRun = null;
 		this.dueAt = null;
 		read();
@@ -199,7 +211,7 @@ final class JobTimer {
 		return (start != null) ? since(start) : Duration.ZERO;
 	}
 
-	void started(JobRecord before, JobRecord record) {
+	void started(JobRecord before, JobRecord record, ClusterLock lock) {
 		JobRun run = Objects.requireNonNull(record.run());
 		if (run.manual()) {
 			logger.info("Job '{}' starts a manual run", record.name());
@@ -210,6 +222,7 @@ final class JobTimer {
 		this.overdue.cancel();
 		this.dueAt = null;
 		Instant next = record.next();
+		this.currentRun = new CurrentRun(lock, next);
 		if (this.leadership != null) {
 			this.leadership.hasRun |= !run.manual();
 			if (next != null && !record.control().paused()) {
@@ -241,7 +254,42 @@ final class JobTimer {
 
 	void ended() {
 		this.runningSince = null;
+		this.currentRun = null;
 		this.overdue.cancel();
+		if (this.withdrawn) {
+			this.withdrawn = false;
+			this.jobs.availabilityChanged(this);
+		}
+	}
+
+	/**
+	 * Returns whether this instance leaves the job to other instances until its current
+	 * run finishes.
+	 */
+	boolean isWithdrawn() {
+		return this.withdrawn;
+	}
+
+	/**
+	 * Leaves the job to other instances if a run that has lost its lock delays the next
+	 * run. This instance never starts a second run alongside its own, so as the election
+	 * leader it would stop the job although the lock is free. Resigning from the election
+	 * is not an option, because no other instance may be able to run the remaining jobs.
+	 */
+	private void withdrawIfDue() {
+		Instant next = (this.currentRun != null) ? this.currentRun.next() : null;
+		if (next == null || !isLeader()) {
+			return;
+		}
+		if (next.isAfter(now())) {
+			this.timer = this.loop.schedule(this::withdrawIfDue, LOST_RUN_CHECK);
+			return;
+		}
+		this.withdrawn = true;
+		this.jobs.availabilityChanged(this);
+		logger.warn("Job '{}' cannot start on this instance because a run that has lost its lock is still in progress "
+				+ "after {} s. Until that run finishes, the job runs only on other instances, if there are any. "
+				+ "If the run is stuck, restart this instance.", this.job.name(), running().toSeconds());
 	}
 
 	void reportSpareThread() {
@@ -288,6 +336,9 @@ final class JobTimer {
 		if (mayAct()) {
 			this.stale = false;
 			continueAfter(this.store.read());
+		}
+		else if (this.leadership != null && this.currentRun != null && ThreadLocks.wasLost(this.currentRun.lock())) {
+			this.timer = this.loop.schedule(this::withdrawIfDue, LOST_RUN_CHECK);
 		}
 	}
 
@@ -629,6 +680,12 @@ final class JobTimer {
 		Instant first = Objects.requireNonNull(cron.first(from, until));
 		return (count == 1) ? "its run scheduled for " + first : "its %s%s runs scheduled from %s to %s"
 			.formatted(count, (count == Cron.MAX_COUNT) ? " or more" : "", first, cron.last(first, until));
+	}
+
+	/**
+	 * The lock of the run that is in progress, and the time of the following run.
+	 */
+	private record CurrentRun(ClusterLock lock, @Nullable Instant next) {
 	}
 
 	private static final class Leadership {

@@ -204,8 +204,18 @@ public final class Jobs {
 		return this.timers.stream().filter((timer) -> timer.job.equals(job)).toList();
 	}
 
+	/**
+	 * Moves this instance to the election for the jobs that it can currently run.
+	 */
+	void availabilityChanged(JobTimer timer) {
+		if (this.timers.contains(timer)) {
+			moveElection(List.of(timer));
+		}
+	}
+
 	private void moveElection(List<JobTimer> added) {
 		String names = this.timers.stream()
+			.filter((timer) -> !timer.isWithdrawn())
 			.map((timer) -> timer.job.name())
 			.distinct()
 			.sorted()

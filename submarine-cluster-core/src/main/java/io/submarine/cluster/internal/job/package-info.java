@@ -8,7 +8,8 @@
  * only decides which instance sets the timers. Instances with the same set of jobs share
  * one election, so every job has an election leader that is able to run it. If the
  * leaders of two elections have a job in common, the lock and the record prevent
- * duplicate runs.
+ * duplicate runs. An instance removes a job from its set while a run that has lost its
+ * lock delays the next run.
  * <h2>Protocol</h2> {@code JobTimer} reads the job's record, creates the record if it
  * does not exist, and waits until the job is due. The timer then submits an
  * {@code Attempt} to the application's task scheduler. If the scheduler is busy, the
