@@ -4,18 +4,22 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Delayed;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
+import io.submarine.cluster.internal.concurrent.Loop;
+import io.submarine.cluster.internal.concurrent.Scheduler;
 import io.submarine.cluster.internal.job.Attempt;
 import io.submarine.cluster.internal.job.Job;
 import io.submarine.cluster.internal.job.Jobs;
@@ -44,6 +48,13 @@ final class ClusterScheduler implements TaskScheduler {
 
 	private static final Duration IDLE_PERIOD = Duration.ofDays(1);
 
+	/**
+	 * How long a job may be absent without a warning while Spring re-creates its bean.
+	 */
+	private static final Duration RECREATION_TIME = Duration.ofSeconds(5);
+
+	private final Executor warnings = Scheduler.SYSTEM.newPool("cluster-job-warnings", 1);
+
 	private final TaskScheduler target;
 
 	private final ScheduledJobs application;
@@ -56,6 +67,11 @@ final class ClusterScheduler implements TaskScheduler {
 	 * The tasks that withdraw the declarations of disabled jobs.
 	 */
 	private final List<Runnable> disabled = new ArrayList<>();
+
+	/**
+	 * The scheduled warnings about canceled jobs, by job name.
+	 */
+	private final Map<String, Loop.Task> pendingWarnings = new HashMap<>();
 
 	private @Nullable Future<?> keepAlive;
 
@@ -167,6 +183,7 @@ final class ClusterScheduler implements TaskScheduler {
 				Job job = new Job(task.node.applicationName() + "/" + name, task.schedule, getClock(),
 						(attempt) -> dispatch(attempt, task.work));
 				warnIfTaken(job.name());
+				cancelWarning(job.name());
 				task.job = job;
 				added.add(job);
 			}
@@ -194,8 +211,11 @@ final class ClusterScheduler implements TaskScheduler {
 	 */
 	synchronized void declareDisabled(ClusterNode node, Set<String> names) {
 		withdrawDisabled();
-		names.forEach((name) -> this.disabled
-			.add(node.localJobs().addDisabled(node.applicationName() + "/" + name, getClock())));
+		for (String name : names) {
+			String job = node.applicationName() + "/" + name;
+			cancelWarning(job);
+			this.disabled.add(node.localJobs().addDisabled(job, getClock()));
+		}
 	}
 
 	private synchronized void withdrawDisabled() {
@@ -203,8 +223,43 @@ final class ClusterScheduler implements TaskScheduler {
 		this.disabled.clear();
 	}
 
+	/**
+	 * Reports a canceled job unless it is registered again soon. Spring cancels the tasks
+	 * of a scoped bean when it destroys the bean, but re-creates the bean only on demand.
+	 */
+	private synchronized void scheduleWarning(String name) {
+		if (!isActive(name)) {
+			this.pendingWarnings.computeIfAbsent(name,
+					(absent) -> Scheduler.SYSTEM.schedule(() -> warnCanceled(name), RECREATION_TIME, this.warnings));
+		}
+	}
+
+	private void warnCanceled(String name) {
+		if (cancelWarning(name) && this.application.isOpen()) {
+			logger.warn("Job '{}' no longer runs on this instance because its bean was destroyed or its task was "
+					+ "canceled. After a refresh, Spring does not re-create a @RefreshScope bean until the bean is "
+					+ "used. To keep the job running, move the @Scheduled method to a singleton bean, or let the "
+					+ "bean implement ApplicationListener<RefreshScopeRefreshedEvent>.", name);
+		}
+	}
+
+	/**
+	 * Cancels the warning about a job, and returns whether that warning was pending.
+	 */
+	private synchronized boolean cancelWarning(String name) {
+		Loop.Task warning = this.pendingWarnings.remove(name);
+		if (warning != null) {
+			warning.cancel();
+		}
+		return warning != null;
+	}
+
+	private synchronized boolean isActive(String name) {
+		return this.tasks.stream().map((task) -> task.job).anyMatch((job) -> job != null && job.name().equals(name));
+	}
+
 	private synchronized void warnIfTaken(String name) {
-		if (this.tasks.stream().map((task) -> task.job).anyMatch((job) -> job != null && job.name().equals(name))) {
+		if (isActive(name)) {
 			logger.warn(
 					"Job '{}' is defined by several objects of the same bean, but each scheduled run "
 							+ "executes on only one of those objects. Move the @Scheduled method to a singleton bean.",
@@ -247,6 +302,7 @@ final class ClusterScheduler implements TaskScheduler {
 	 * a new election after each removal.
 	 */
 	synchronized void close() {
+		List.copyOf(this.pendingWarnings.keySet()).forEach(this::cancelWarning);
 		withdrawDisabled();
 		remove(List.copyOf(this.tasks));
 	}
@@ -287,7 +343,11 @@ final class ClusterScheduler implements TaskScheduler {
 		 */
 		@Override
 		public boolean cancel(boolean interrupt) {
+			Job active = this.job;
 			remove(List.of(this));
+			if (active != null && ClusterScheduler.this.application.isOpen()) {
+				scheduleWarning(active.name());
+			}
 			return super.cancel(interrupt);
 		}
 

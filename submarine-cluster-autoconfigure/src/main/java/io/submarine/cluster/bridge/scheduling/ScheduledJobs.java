@@ -116,6 +116,13 @@ final class ScheduledJobs implements MergedBeanDefinitionPostProcessor, Scheduli
 		return Objects.requireNonNull(this.applicationContext);
 	}
 
+	/**
+	 * Returns whether the application context is neither closing nor has failed to start.
+	 */
+	boolean isOpen() {
+		return context().isActive() && !context().isClosed();
+	}
+
 	@Override
 	public void postProcessMergedBeanDefinition(RootBeanDefinition definition, Class<?> type, String name) {
 		// Nothing to do. This interface is implemented only to make this post-processor

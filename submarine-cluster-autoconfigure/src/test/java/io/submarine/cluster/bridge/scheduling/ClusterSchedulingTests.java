@@ -304,6 +304,19 @@ class ClusterSchedulingTests {
 	}
 
 	@Test
+	void jobIsReportedOnlyIfItsBeanIsNotCreatedAgainInARunningContext(CapturedOutput output) {
+		ConfigurableApplicationContext kept = this.instances.start(Refreshed.class, "spring.application.name=kept");
+		kept.getBeanFactory().destroyBean("report", kept.getBean("report"));
+		kept.getBean("report");
+		this.instances.start(Reports.class, "spring.application.name=closed").close();
+		ConfigurableApplicationContext lost = this.instances.start(Refreshed.class, "spring.application.name=lost");
+		lost.getBeanFactory().destroyBean("report", lost.getBean("report"));
+		await().untilAsserted(() -> assertThat(output).contains("Job 'lost/report.send' no longer runs",
+				"Job 'lost/report.send#2' no longer runs"));
+		assertThat(output).doesNotContainPattern("Job '(kept|closed)/.*' no longer runs");
+	}
+
+	@Test
 	void childContextRunsItsJobsInTheClusterOfItsParent() {
 		new ApplicationContextRunner().withParent(this.instances.start())
 			.withConfiguration(AutoConfigurations.of(ClusterSchedulingAutoConfiguration.class))
