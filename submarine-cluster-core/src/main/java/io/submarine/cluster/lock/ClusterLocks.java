@@ -34,11 +34,9 @@ import org.jspecify.annotations.Nullable;
  * checked.
  * <p>
  * <b>JPA.</b> If the thread has an open persistence context, as with open-in-view,
- * {@link #acquire} and {@link #tryAcquire} refresh its entities after acquiring the lock.
- * They log a warning instead if a transaction is active, there are unsaved changes or
- * more than 50 entities, an entity has a version attribute, a collection, an embeddable
- * or a cascading association, or the provider is not Hibernate. If the database fails,
- * the lock is released and the provider's exception is thrown.
+ * entities that were loaded before the lock was acquired keep their old state. Changing
+ * such an entity can overwrite an update by the previous holder. {@link #acquire} and
+ * {@link #tryAcquire} log a warning in that situation, once for each calling method.
  * <p>
  * A lock name can be any non-empty string. Names are not hierarchical, so the locks
  * {@code orders} and {@code orders/7} are independent. If a name is not a valid key, is
@@ -54,7 +52,8 @@ public interface ClusterLocks {
 	 * Acquires a lock, waiting for as long as other callers hold it. Once the call is
 	 * waiting for another holder, it keeps waiting even if the cluster loses its quorum.
 	 * A waiting call also delays a graceful shutdown if the shutdown waits for the
-	 * calling thread.
+	 * calling thread. Deadlocks are not resolved, but a wait of 30 seconds causes a
+	 * warning that names the holder and the locks of the waiting thread.
 	 * @param name the name of the lock
 	 * @return the lock, which the caller must close
 	 * @throws io.submarine.cluster.NotAppliedException if the name is empty, the

@@ -1,7 +1,6 @@
 package io.submarine.cluster.bridge.locking;
 
 import io.submarine.cluster.internal.caller.CallingThread;
-import io.submarine.cluster.internal.lock.ThreadLocks;
 import io.submarine.cluster.lock.ClusterLock;
 
 import org.springframework.util.ClassUtils;
@@ -15,7 +14,7 @@ public final class AcquiredLocks {
 
 	private static final boolean TRANSACTIONS = isPresent("org.springframework.transaction.TransactionManager");
 
-	private static final boolean JPA = TRANSACTIONS && isPresent("jakarta.persistence.EntityManager")
+	static final boolean JPA = TRANSACTIONS && isPresent("jakarta.persistence.EntityManager")
 			&& isPresent("org.springframework.orm.jpa.EntityManagerHolder");
 
 	private AcquiredLocks() {
@@ -30,14 +29,11 @@ public final class AcquiredLocks {
 	 * @param lock the lock that the thread has just acquired
 	 */
 	public static void register(ClusterLock lock) {
-		if (TRANSACTIONS) {
-			ThreadLocks.addAcquired(lock);
-		}
 		if (CallingThread.isInTransaction()) {
 			CommitCheck.checkBeforeCommit(lock);
 		}
 		if (JPA) {
-			StaleEntities.refresh(lock);
+			PersistenceContexts.warnIfStale(lock);
 		}
 	}
 

@@ -1,5 +1,7 @@
 package io.submarine.cluster.bridge.locking;
 
+import java.util.Set;
+
 import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.NotAppliedException.Reason;
 import io.submarine.cluster.internal.caller.CallingThread;
@@ -11,8 +13,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionExecution;
 import org.springframework.transaction.TransactionExecutionListener;
+import org.springframework.transaction.TransactionStatus;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
@@ -21,18 +25,18 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  * rolls the transaction back when a callback throws an exception before the commit. See
  * {@link ThreadLocks} for the difference between bound and acquired locks. Requires
  * spring-tx on the classpath.
+ *
+ * @param manager the transaction manager that calls this listener
  */
-final class CommitCheck implements TransactionExecutionListener {
+record CommitCheck(PlatformTransactionManager manager) implements TransactionExecutionListener {
 
 	private static final Logger logger = LoggerFactory.getLogger(ClusterLocks.class);
 
 	@Override
 	public void afterBegin(TransactionExecution transaction, @Nullable Throwable failure) {
-		if (failure != null || !transaction.isNewTransaction() || !CallingThread.isInTransaction()) {
+		if (failure != null || !transaction.isNewTransaction()) {
 			return;
 		}
-		// A bound lock can be closed before the commit, so remember it now.
-		ThreadLocks.bound().forEach(CommitCheck::checkBeforeCommit);
 		for (ClusterLock lock : ThreadLocks.acquired()) {
 			if (ThreadLocks.wasLost(lock)) {
 				// Failing here would let one forgotten lock break all future transactions
@@ -42,21 +46,40 @@ final class CommitCheck implements TransactionExecutionListener {
 						+ "transaction is allowed to commit because it may be unrelated to the lock. If it needs the "
 						+ "lock, check ClusterLock.isHeld() inside the transaction, or use @ClusterLocked.", lock);
 			}
-			else {
-				checkBeforeCommit(lock);
-			}
+		}
+		if (CallingThread.isInTransaction()) {
+			// A lock can be closed before the commit, so remember it now.
+			ThreadLocks.all().forEach(CommitCheck::checkBeforeCommit);
 		}
 	}
 
 	/**
-	 * Checks the bound locks at the last possible moment. Spring calls this method even
-	 * if the transaction manager does not support synchronizations.
+	 * Checks the locks at the last possible moment, after all synchronizations have had
+	 * their chance to write. Spring calls this method even if the transaction manager
+	 * does not support synchronizations.
 	 */
 	@Override
 	public void beforeCommit(TransactionExecution transaction) {
-		if (transaction.isNewTransaction()) {
-			ThreadLocks.bound().forEach(CommitCheck::check);
+		if (!transaction.isNewTransaction()) {
+			return;
 		}
+		Set<ClusterLock> locks = protectingLocks();
+		if (AcquiredLocks.JPA && !locks.isEmpty() && transaction instanceof TransactionStatus status) {
+			PersistenceContexts.flush(this.manager, status);
+		}
+		locks.forEach(CommitCheck::check);
+	}
+
+	private static Set<ClusterLock> protectingLocks() {
+		Set<ClusterLock> locks = ThreadLocks.all();
+		if (CallingThread.isInTransaction()) {
+			for (TransactionSynchronization registered : TransactionSynchronizationManager.getSynchronizations()) {
+				if (registered instanceof Protection protection) {
+					locks.add(protection.lock());
+				}
+			}
+		}
+		return locks;
 	}
 
 	static void check(ClusterLock lock) {
@@ -72,14 +95,7 @@ final class CommitCheck implements TransactionExecutionListener {
 	 * Makes the commit of the current transaction depend on the given lock.
 	 */
 	static void checkBeforeCommit(ClusterLock lock) {
-		TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
-
-			@Override
-			public void beforeCommit(boolean readOnly) {
-				check(lock);
-			}
-
-		});
+		TransactionSynchronizationManager.registerSynchronization(new Protection(lock));
 	}
 
 	/**
@@ -94,6 +110,19 @@ final class CommitCheck implements TransactionExecutionListener {
 			}
 
 		});
+	}
+
+	/**
+	 * Records that a lock protects a transaction. Its early check avoids pointless
+	 * writes, and is the only check if the transaction manager is not a bean.
+	 */
+	private record Protection(ClusterLock lock) implements TransactionSynchronization {
+
+		@Override
+		public void beforeCommit(boolean readOnly) {
+			check(this.lock);
+		}
+
 	}
 
 }

@@ -29,8 +29,6 @@ final class TransactionManagerPostProcessor implements BeanPostProcessor, SmartI
 
 	private static final Logger logger = LoggerFactory.getLogger(ClusterLocks.class);
 
-	private static final TransactionExecutionListener BLOCKING = new CommitCheck();
-
 	private static final TransactionExecutionListener REACTIVE = new ReactiveListener();
 
 	private final BeanFactory beans;
@@ -73,7 +71,8 @@ final class TransactionManagerPostProcessor implements BeanPostProcessor, SmartI
 			addListener(AopProxyUtils.getSingletonTarget(manager));
 			return;
 		}
-		TransactionExecutionListener listener = (manager instanceof PlatformTransactionManager) ? BLOCKING : REACTIVE;
+		TransactionExecutionListener listener = (manager instanceof PlatformTransactionManager blocking)
+				? new CommitCheck(blocking) : REACTIVE;
 		// The existing collection may be immutable or in use.
 		List<TransactionExecutionListener> listeners = new ArrayList<>(manager.getTransactionExecutionListeners());
 		if (!listeners.contains(listener)) {

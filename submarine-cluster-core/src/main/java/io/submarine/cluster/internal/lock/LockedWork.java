@@ -11,7 +11,6 @@ import java.util.function.Function;
 import io.submarine.cluster.LockTimeoutException;
 import io.submarine.cluster.internal.client.StartupWait;
 import io.submarine.cluster.internal.concurrent.Loop;
-import io.submarine.cluster.internal.protocol.Entry;
 import io.submarine.cluster.lock.ClusterLock;
 import io.submarine.cluster.lock.ClusterLocks;
 import org.jspecify.annotations.Nullable;
@@ -95,9 +94,7 @@ final class LockedWork<T extends @Nullable Object> {
 	}
 
 	private LockTimeoutException timedOut() {
-		Entry holder = this.waiter.holder;
-		return new LockTimeoutException(this.waiter.name, this.wait,
-				(holder != null) ? Ticket.of(holder).holder() : null);
+		return new LockTimeoutException(this.waiter.name, this.wait, this.waiter.holderName());
 	}
 
 	private void run(HeldLock lock) {

@@ -50,7 +50,7 @@ public final class ThreadLocks {
 		addUntilClosed(BOUND.get(), lock);
 	}
 
-	public static void addAcquired(ClusterLock lock) {
+	static void addAcquired(ClusterLock lock) {
 		addUntilClosed(ACQUIRED.get(), lock);
 	}
 
@@ -69,7 +69,7 @@ public final class ThreadLocks {
 	 * Returns the bound locks of the current thread, including
 	 * {@link ClusterLock#current()}.
 	 */
-	public static List<ClusterLock> bound() {
+	private static List<ClusterLock> bound() {
 		List<ClusterLock> locks = new ArrayList<>(BOUND.get());
 		ClusterLock.current().ifPresent(locks::add);
 		return locks;
@@ -83,6 +83,15 @@ public final class ThreadLocks {
 		List<ClusterLock> locks = new ArrayList<>(ACQUIRED.get());
 		locks.removeAll(bound());
 		locks.removeIf(CallingThread::isHandedOver);
+		return locks;
+	}
+
+	/**
+	 * Returns a new set with the bound and the acquired locks of the current thread.
+	 */
+	public static Set<ClusterLock> all() {
+		Set<ClusterLock> locks = new LinkedHashSet<>(bound());
+		locks.addAll(acquired());
 		return locks;
 	}
 

@@ -64,6 +64,8 @@ public final class TicketLocks implements ClusterLocks {
 
 	private final LockCalls lockCalls;
 
+	private final LongWaits longWaits;
+
 	private final Supplier<String> self;
 
 	private final Duration ttl;
@@ -116,6 +118,7 @@ public final class TicketLocks implements ClusterLocks {
 
 	TicketLocks(LockCalls lockCalls, Supplier<String> self, Duration ttl, Consumer<LeadershipEvent> events) {
 		this.lockCalls = lockCalls;
+		this.longWaits = new LongWaits(lockCalls.loop);
 		this.self = self;
 		this.ttl = ttl;
 		this.events = events;
@@ -142,8 +145,12 @@ public final class TicketLocks implements ClusterLocks {
 	@Override
 	public @Nullable ClusterLock tryAcquire(String name, Duration wait) {
 		ClusterLock lock = tryAcquire(name, wait, "");
+		if (lock == null) {
+			return null;
+		}
+		ThreadLocks.addAcquired(lock);
 		Consumer<ClusterLock> callback = this.onAcquired;
-		if (lock != null && callback != null) {
+		if (callback != null) {
 			try {
 				callback.accept(lock);
 			}
@@ -287,6 +294,7 @@ public final class TicketLocks implements ClusterLocks {
 	}
 
 	private @Nullable HeldLock await(Waiter waiter, long deadline) {
+		Loop.Task warning = Loop.Task.DROPPED;
 		try {
 			if (!isDoneWithin(waiter.answered, this.lockCalls.timeout.toNanos())) {
 				var unused = cancel(waiter);
@@ -294,6 +302,10 @@ public final class TicketLocks implements ClusterLocks {
 			}
 			if (waiter.nested && waiter.kind == Waiter.Kind.WAITING) {
 				this.lockCalls.misuse.warn(Misuse.Kind.NESTED, waiter.name);
+			}
+			// The library's own waits have a purpose, and their callers report a timeout.
+			if (!waiter.result.isDone() && waiter.purpose.isEmpty()) {
+				warning = this.longWaits.watch(waiter.name, waiter::holderName);
 			}
 			HeldLock lock = isDoneWithin(waiter.result, deadline - this.lockCalls.nanoTime()) ? waiter.result.get()
 					: null;
@@ -307,6 +319,9 @@ public final class TicketLocks implements ClusterLocks {
 		catch (ExecutionException ex) {
 			var unused = cancel(waiter);
 			throw notAcquired(waiter, Objects.requireNonNullElse(ex.getCause(), ex));
+		}
+		finally {
+			warning.cancel();
 		}
 	}
 

@@ -56,6 +56,11 @@ final class Waiter {
 		var unused = this.result.whenComplete((lock, failure) -> this.answered.complete(null));
 	}
 
+	String holderName() {
+		Entry ticket = this.holder;
+		return (ticket != null) ? Ticket.of(ticket).holder() : "another caller";
+	}
+
 	void taken(Entry by) {
 		this.holder = by;
 		if (this.kind == Kind.NOW) {

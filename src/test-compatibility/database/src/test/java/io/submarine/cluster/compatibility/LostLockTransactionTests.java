@@ -15,25 +15,37 @@ import io.submarine.cluster.lock.ClusterLock;
 import io.submarine.cluster.lock.ClusterLocked;
 import io.submarine.cluster.lock.ClusterLocks;
 import io.submarine.cluster.metadata.ClusterMetadataTemplate;
+import jakarta.persistence.Entity;
+import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityManagerFactory;
+import jakarta.persistence.Id;
+import jakarta.persistence.PostPersist;
+import net.javacrumbs.shedlock.core.DefaultLockingTaskExecutor;
 import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.LockProvider;
 import net.javacrumbs.shedlock.core.SimpleLock;
+import org.hibernate.FlushMode;
+import org.hibernate.Session;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Primary;
+import org.springframework.dao.DataAccessException;
 import org.springframework.integration.support.locks.LockRegistry;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.orm.jpa.JpaTransactionManager;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.transaction.TransactionTimedOutException;
 import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.support.TransactionTemplate;
 
@@ -53,6 +65,9 @@ class LostLockTransactionTests extends PostgresTestSupport {
 
 	@Autowired
 	private ClusterMetadataTemplate metadata;
+
+	@Autowired
+	private EntityManager entities;
 
 	@BeforeEach
 	void createTable() {
@@ -93,7 +108,8 @@ class LostLockTransactionTests extends PostgresTestSupport {
 	}
 
 	@Test
-	void calledBeansAndTemplatesOfAllTransactionManagersAreChecked(@Autowired JdbcTransactionManager second) {
+	void calledBeansAndTemplatesOfAllTransactionManagersAreChecked(
+			@Autowired @Qualifier("second") JdbcTransactionManager second) {
 		this.service.locked("outer", () -> {
 			loseLocks();
 			assertWriteIsRolledBack();
@@ -181,6 +197,91 @@ class LostLockTransactionTests extends PostgresTestSupport {
 		assertWriteCommits();
 	}
 
+	@ParameterizedTest
+	@ValueSource(strings = { "method", "returned method", "acquire", "withLock", "job", "ShedLock", "registry" })
+	void lockThatIsLostDuringTheFlushPreventsTheCommit(String kind, @Autowired LockProvider provider,
+			@Autowired LockRegistry<Lock> registry) throws InterruptedException {
+		Runnable persist = () -> persist(this::loseLocks);
+		FutureTask<Boolean> check = new FutureTask<>(() -> assertRolledBack(() -> this.service
+			.transactional(kind.equals("returned method") ? () -> this.service.locked("flush", persist) : persist)),
+				true);
+		switch (kind) {
+			case "method" -> this.service.locked("flush", check);
+			case "acquire" -> {
+				ClusterLock lock = this.locks.acquire("flush");
+				check.run();
+				lock.close();
+			}
+			case "withLock" ->
+				this.locks.withLock("flush", LIMIT, (lock) -> CompletableFuture.runAsync(check, Runnable::run)).join();
+			case "job" -> JOB_WORK.add(check);
+			case "ShedLock" -> new DefaultLockingTaskExecutor(provider).executeWithLock(check,
+					new LockConfiguration(Instant.now(), "flush", LIMIT, Duration.ZERO));
+			case "registry" -> registry.executeLocked("flush", () -> {
+				check.run();
+				return true;
+			});
+			default -> check.run();
+		}
+		assertThat(check).succeedsWithin(LIMIT);
+	}
+
+	@Test
+	void checkDoesNotSaveChangesThatTheCommitWouldDiscard(@Autowired JpaTransactionManager manager) {
+		TransactionTemplate readOnly = new TransactionTemplate(manager);
+		readOnly.setReadOnly(true);
+		this.service.locked("discarded", () -> {
+			readOnly.executeWithoutResult((status) -> this.entities.persist(new Booking()));
+			this.service.transactional(() -> {
+				this.entities.unwrap(Session.class).setHibernateFlushMode(FlushMode.MANUAL);
+				this.entities.persist(new Booking());
+			});
+		});
+		assertThat(rows()).isZero();
+	}
+
+	@Test
+	void jdbcTransactionThatReadsWithJpaCommits(@Autowired @Qualifier("third") JdbcTransactionManager third) {
+		this.service.locked("mixed", () -> new TransactionTemplate(third).executeWithoutResult((status) -> {
+			assertThat(this.entities.find(Booking.class, 1)).isNull();
+			write();
+		}));
+		assertThat(rows()).isOne();
+	}
+
+	@Test
+	void transactionExceptionFromAnEntityListenerCausesARollback() {
+		assertThatExceptionOfType(DataAccessException.class)
+			.isThrownBy(() -> this.service.locked("listener", () -> this.service.transactional(() -> persist(() -> {
+				throw new TransactionTimedOutException("of the test");
+			}))))
+			.withRootCauseInstanceOf(TransactionTimedOutException.class);
+		assertThat(rows()).isZero();
+	}
+
+	private void persist(Runnable duringFlush) {
+		Booking booking = new Booking();
+		booking.duringFlush = duringFlush;
+		this.entities.persist(booking);
+	}
+
+	@Entity(name = "Booking")
+	static class Booking {
+
+		@Id
+		int id;
+
+		transient Runnable duringFlush;
+
+		@PostPersist
+		void inserted() {
+			if (this.duringFlush != null) {
+				this.duringFlush.run();
+			}
+		}
+
+	}
+
 	static class Service {
 
 		@ClusterLocked(name = "service", key = "#p0")
@@ -219,6 +320,11 @@ class LostLockTransactionTests extends PostgresTestSupport {
 			JdbcTransactionManager manager = new JdbcTransactionManager(database);
 			manager.setTransactionSynchronization(JdbcTransactionManager.SYNCHRONIZATION_NEVER);
 			return manager;
+		}
+
+		@Bean
+		JdbcTransactionManager third(DataSource database) {
+			return new JdbcTransactionManager(database);
 		}
 
 	}
