@@ -12,6 +12,9 @@ import java.util.concurrent.locks.ReentrantLock;
 import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.NotAppliedException.Reason;
 import io.submarine.cluster.internal.concurrent.Clock;
+import io.submarine.cluster.internal.concurrent.Loop;
+import io.submarine.cluster.internal.concurrent.Scheduler;
+import io.submarine.cluster.internal.lock.LongWaits;
 import io.submarine.cluster.internal.lock.ThreadLocks;
 import io.submarine.cluster.lock.ClusterLock;
 import io.submarine.cluster.lock.ClusterLocks;
@@ -34,7 +37,14 @@ final class ClusterLockRegistry implements LockRegistry<Lock> {
 	 */
 	private final Map<String, InUse> inUse = new ConcurrentHashMap<>();
 
+	private final LongWaits longWaits;
+
 	ClusterLockRegistry(ClusterLocks locks) {
+		this(locks, Scheduler.SYSTEM.newLoop("the lock registry", Scheduler.SYSTEM.newPool("cluster-lock-waits", 1)));
+	}
+
+	ClusterLockRegistry(ClusterLocks locks, Loop warnings) {
+		this.longWaits = new LongWaits(warnings);
 		this.locks = locks;
 	}
 
@@ -110,7 +120,7 @@ final class ClusterLockRegistry implements LockRegistry<Lock> {
 			boolean local = false;
 			boolean locked = false;
 			try {
-				local = lock.local.tryLock(time, unit);
+				local = lock.local.tryLock(0, unit) || awaitLocal(lock, time, unit);
 				locked = local && lockInCluster(lock, Duration.ofNanos(deadline - Clock.SYSTEM.nanoTime()));
 				return locked;
 			}
@@ -121,6 +131,17 @@ final class ClusterLockRegistry implements LockRegistry<Lock> {
 				if (!locked) {
 					addUsers(-1);
 				}
+			}
+		}
+
+		private boolean awaitLocal(InUse lock, long time, TimeUnit unit) throws InterruptedException {
+			Loop.Task warning = ClusterLockRegistry.this.longWaits.watch(this.name,
+					() -> "another thread of this instance, or by an instance that the other thread is waiting for");
+			try {
+				return lock.local.tryLock(time, unit);
+			}
+			finally {
+				warning.cancel();
 			}
 		}
 

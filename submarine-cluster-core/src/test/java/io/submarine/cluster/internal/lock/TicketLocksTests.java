@@ -45,6 +45,7 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 
 import static io.submarine.cluster.NotApplied.assertThatNotApplied;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.awaitility.Awaitility.await;
 import static org.mockito.Mockito.doReturn;
 import static org.mockito.Mockito.mock;
@@ -137,6 +138,23 @@ class TicketLocksTests {
 		});
 		assertThat(failing.acquire("x").isHeld()).isTrue();
 		assertThat(queue("x")).containsExactly("failing");
+	}
+
+	@Test
+	void threadForgetsALockThatAnotherThreadHasClosed() {
+		ClusterLock lock = this.a.acquire("x");
+		assertThat(ThreadLocks.acquired()).contains(lock);
+		assertThat(this.threads.submit(lock::close)).succeedsWithin(LONG);
+		assertThat(ThreadLocks.acquired()).doesNotContain(lock);
+	}
+
+	@Test
+	void lockIsReleasedIfTheCallbackForItsAcquisitionFails() {
+		this.a.onAcquired((lock) -> {
+			throw new IllegalStateException("of the test");
+		});
+		assertThatIllegalStateException().isThrownBy(() -> this.a.acquire("x"));
+		assertThat(queue("x")).isEmpty();
 	}
 
 	@Test
