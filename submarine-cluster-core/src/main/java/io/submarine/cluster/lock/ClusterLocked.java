@@ -28,10 +28,11 @@ import java.lang.annotation.Target;
  * <p>
  * <b>Reentrancy.</b> While the method is running, and until the caller's transaction
  * completes, the same thread can call other methods that are annotated with the same
- * lock.
+ * lock. Such a call first waits, for up to its {@link #acquireTimeout()}, for the stages
+ * that earlier calls have returned.
  * <p>
- * <b>JPA.</b> Entities that were loaded before the lock was acquired are refreshed if
- * that is safe, as described for {@link ClusterLocks}.
+ * <b>JPA.</b> Entities that were loaded before the lock was acquired may be stale and
+ * cause a warning, as described for {@link ClusterLocks}.
  * <p>
  * <b>Losing the lock.</b> If the lock is lost, the method keeps running, but every
  * transaction on its thread is rolled back with a

@@ -1,12 +1,17 @@
 package io.submarine.cluster.bridge.locking;
 
 import java.lang.reflect.Method;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
@@ -15,6 +20,7 @@ import io.submarine.cluster.LockTimeoutException;
 import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.NotAppliedException.Reason;
 import io.submarine.cluster.internal.caller.CallingThread;
+import io.submarine.cluster.internal.concurrent.Clock;
 import io.submarine.cluster.internal.concurrent.Scheduler;
 import io.submarine.cluster.internal.lock.ThreadLocks;
 import io.submarine.cluster.lock.ClusterLock;
@@ -93,6 +99,7 @@ final class LockInterceptor implements MethodInterceptor {
 		AutoCloseable outer = CallingThread.setLock(hold.lock);
 		try {
 			if (CallingThread.isInTransaction()) {
+				CommitCheck.checkBeforeCommit(hold.lock);
 				CommitCheck.afterCompletion(hold.enter()::leave);
 			}
 			return holdForResult(invocation.proceed(), called.getReturnType(), method, hold);
@@ -107,18 +114,20 @@ final class LockInterceptor implements MethodInterceptor {
 	private Hold enter(String name, LockedMethod method) {
 		Owner owner = new Owner(Thread.currentThread(), name);
 		Hold hold = this.holds.get(owner);
-		if (hold != null && !hold.lock.isHeld()) {
-			throw new NotAppliedException(Reason.LEASE_NOT_FOUND,
-					"Cannot reenter lock '%.400s' because this thread has lost it".formatted(name), null);
-		}
-		if (hold == null) {
-			ClusterLock lock = this.locks.get().tryAcquire(name, method.timeout);
-			if (lock == null) {
-				throw new LockTimeoutException(name, method.timeout, holder(name));
+		if (hold != null) {
+			hold.awaitStages(method.timeout);
+			if (!hold.lock.isHeld()) {
+				throw new NotAppliedException(Reason.LEASE_NOT_FOUND,
+						"Cannot reenter lock '%.400s' because this thread has lost it".formatted(name), null);
 			}
-			hold = new Hold(owner, lock);
-			this.holds.put(owner, hold);
+			return hold.enter();
 		}
+		ClusterLock lock = this.locks.get().tryAcquire(name, method.timeout);
+		if (lock == null) {
+			throw new LockTimeoutException(name, method.timeout, holder(name));
+		}
+		hold = new Hold(owner, lock);
+		this.holds.put(owner, hold);
 		return hold.enter();
 	}
 
@@ -138,10 +147,10 @@ final class LockInterceptor implements MethodInterceptor {
 		}
 		if (result instanceof CompletionStage<?> stage && declared.isAssignableFrom(CompletableFuture.class)) {
 			CompletableFuture<@Nullable Object> copy = new CompletableFuture<>();
-			hold.uses.incrementAndGet();
+			Runnable stageCompleted = hold.addStage();
 			CallingThread.handOver(hold.lock);
 			var unused = stage.whenCompleteAsync((value, failure) -> {
-				hold.release();
+				stageCompleted.run();
 				if (failure != null) {
 					copy.completeExceptionally(failure);
 				}
@@ -184,6 +193,12 @@ final class LockInterceptor implements MethodInterceptor {
 		 */
 		private final AtomicInteger uses = new AtomicInteger();
 
+		/**
+		 * One latch for each returned stage that the owner thread has not waited for yet.
+		 * Accessed only by that thread.
+		 */
+		private final List<CountDownLatch> stages = new ArrayList<>();
+
 		Hold(Owner owner, ClusterLock lock) {
 			this.owner = owner;
 			this.lock = lock;
@@ -193,6 +208,45 @@ final class LockInterceptor implements MethodInterceptor {
 			this.entries.incrementAndGet();
 			this.uses.incrementAndGet();
 			return this;
+		}
+
+		/**
+		 * Keeps the lock for a stage, and returns the action to run when that stage
+		 * completes.
+		 */
+		Runnable addStage() {
+			CountDownLatch completed = new CountDownLatch(1);
+			this.stages.add(completed);
+			this.uses.incrementAndGet();
+			return () -> {
+				release();
+				completed.countDown();
+			};
+		}
+
+		/**
+		 * Waits for the stages that earlier calls have returned. Their work runs on other
+		 * threads, so a call that reentered the lock immediately would overlap with that
+		 * work.
+		 */
+		void awaitStages(Duration timeout) {
+			long deadline = Clock.SYSTEM.nanoTime() + TimeUnit.NANOSECONDS.convert(timeout);
+			try {
+				for (CountDownLatch stage : this.stages) {
+					if (!stage.await(deadline - Clock.SYSTEM.nanoTime(), TimeUnit.NANOSECONDS)) {
+						throw new LockTimeoutException(this.owner.lock(), timeout,
+								"an earlier call of this thread, whose future has not completed");
+					}
+				}
+				this.stages.clear();
+			}
+			catch (InterruptedException ex) {
+				Thread.currentThread().interrupt();
+				throw new NotAppliedException(Reason.INTERRUPTED,
+						"Cannot reenter lock '%.400s' because the calling thread was interrupted"
+							.formatted(this.owner.lock()),
+						ex);
+			}
 		}
 
 		void leave() {
