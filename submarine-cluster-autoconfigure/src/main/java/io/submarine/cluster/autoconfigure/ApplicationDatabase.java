@@ -37,6 +37,11 @@ final class ApplicationDatabase {
 
 	private static final String DETECTOR = "org.springframework.boot.sql.init.dependency.DatabaseInitializerDetector";
 
+	/**
+	 * The bean with which DevTools shuts down an in-memory database.
+	 */
+	private static final String DEVTOOLS_SHUTDOWN = "inMemoryDatabaseShutdownExecutor";
+
 	private final ClusterName name;
 
 	private final ConfigurableListableBeanFactory beans;
@@ -56,6 +61,9 @@ final class ApplicationDatabase {
 		// configuration is copied, because it may depend on an embedded database or a
 		// tunnel. Spring still destroys the beans that depend on the cluster first.
 		this.beans.registerDependentBean(bean, ClusterCloser.NAME);
+		if (this.beans.containsBean(DEVTOOLS_SHUTDOWN)) {
+			this.beans.registerDependentBean(DEVTOOLS_SHUTDOWN, ClusterCloser.NAME);
+		}
 		return isPresent("org.springframework.jdbc.datasource.DelegatingDataSource")
 				? SpringJdbc.unwrap(bean, dataSource) : dataSource;
 	}

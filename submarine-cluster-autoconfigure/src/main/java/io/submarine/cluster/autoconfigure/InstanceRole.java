@@ -35,6 +35,12 @@ final class InstanceRole {
 	 */
 	private static final List<String> REMOTE = List.of("203.0.113.1", "2001:db8::1");
 
+	/**
+	 * The names of the interfaces through which a machine reaches only its own containers
+	 * and virtual machines.
+	 */
+	private static final String HOST_ONLY_BRIDGES = "(docker|podman|cni-podman|virbr|lxcbr|lxdbr)\\d+|br-\\p{XDigit}{12}";
+
 	private final ClusterName name;
 
 	private final LocalAddresses local;
@@ -105,7 +111,7 @@ final class InstanceRole {
 	String detectHost(@Nullable String databaseHost) {
 		if (databaseHost != null) {
 			String source = this.local.sourceAddress(this.local.addresses(databaseHost), ServerAddress.DEFAULT_PORT);
-			if (isReachable(source)) {
+			if (isReachable(source) && !this.local.interfaceName(source).matches(HOST_ONLY_BRIDGES)) {
 				return source;
 			}
 		}

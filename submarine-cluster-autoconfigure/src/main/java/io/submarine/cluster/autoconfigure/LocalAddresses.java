@@ -75,6 +75,14 @@ interface LocalAddresses {
 	 */
 	List<String> describe();
 
+	/**
+	 * Returns the name of the network interface that has the given IP address, or an
+	 * empty string if that is unknown.
+	 */
+	default String interfaceName(String address) {
+		return "";
+	}
+
 	static LocalAddresses ofThisMachine() {
 		return new LocalAddresses() {
 
@@ -90,6 +98,22 @@ interface LocalAddresses {
 				}
 				catch (SocketException ex) {
 					return false;
+				}
+			}
+
+			@Override
+			public String interfaceName(String address) {
+				try {
+					for (InetAddress own : HostNames.lookUp(address)) {
+						NetworkInterface network = NetworkInterface.getByInetAddress(own);
+						if (network != null) {
+							return network.getName();
+						}
+					}
+					return "";
+				}
+				catch (SocketException ex) {
+					return "";
 				}
 			}
 

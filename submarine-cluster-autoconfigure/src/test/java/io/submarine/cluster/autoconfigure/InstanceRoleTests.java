@@ -78,6 +78,12 @@ class InstanceRoleTests {
 			.isEqualTo("198.51.100.2");
 	}
 
+	@Test
+	void databaseInAContainerOfThisMachineIsNoHint() {
+		Machine machine = new Machine(List.of("172.17.0.5"), List.of("10.0.0.2", "172.17.0.1"));
+		assertThat(new InstanceRole(ClusterName.SUBMARINE, machine).detectHost("shop")).isEqualTo("10.0.0.2");
+	}
+
 	@ParameterizedTest
 	@CsvSource(delimiter = '|',
 			value = { "jdbc:postgresql://db_1:5432,db_2:5432/shop?user=a@b | db_1",
@@ -109,6 +115,11 @@ class InstanceRoleTests {
 		}
 
 		@Override
+		public String interfaceName(String address) {
+			return address.equals("172.17.0.1") ? "docker0" : "eth0";
+		}
+
+		@Override
 		public boolean isKnown(String host) {
 			return true;
 		}
@@ -125,6 +136,9 @@ class InstanceRoleTests {
 
 		@Override
 		public String sourceAddress(List<String> addresses, int port) {
+			if (addresses.contains("172.17.0.5")) {
+				return "172.17.0.1";
+			}
 			return addresses.contains("10.0.0.1") ? "10.0.0.2" : "127.0.0.1";
 		}
 

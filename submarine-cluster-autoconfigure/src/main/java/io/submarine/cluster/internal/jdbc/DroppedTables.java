@@ -90,7 +90,7 @@ final class DroppedTables {
 	}
 
 	private boolean isQuiet() throws SQLException {
-		int count = Schema.otherTables(this.statements);
+		int count = this.schema.otherTables(this.statements);
 		if (count != this.otherTables || (count == 0 && this.sharedWithApplication)
 				|| (this.schema.isPostgres() && Postgres.isBeingChanged(this.statements))) {
 			this.otherTables = count;

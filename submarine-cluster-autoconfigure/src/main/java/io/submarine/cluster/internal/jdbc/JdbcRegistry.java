@@ -96,7 +96,7 @@ public final class JdbcRegistry implements Registry {
 		try {
 			Schema schema = prepare(opened);
 			DroppedTables dropped = (this.access == Access.CREATE) ? new DroppedTables(this.name, schema, opened.polls,
-					this.clock, Schema.otherTables(opened.backups) > 0) : null;
+					this.clock, schema.otherTables(opened.backups) > 0) : null;
 			kept = this.connections.compareAndSet(null, opened);
 			if (kept) {
 				this.droppedTables = dropped;

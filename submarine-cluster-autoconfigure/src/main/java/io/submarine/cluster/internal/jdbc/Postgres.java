@@ -22,13 +22,19 @@ final class Postgres {
 			+ " CASE WHEN current_setting('synchronous_commit') IN ('off', 'local')"
 			+ " THEN set_config('synchronous_commit', 'on', true) END";
 
+	/**
+	 * A condition for {@code INFORMATION_SCHEMA.TABLES} that excludes the tables of
+	 * extensions such as PostGIS, which Flyway neither drops nor counts.
+	 */
+	static final String NO_EXTENSION = " AND TABLE_NAME NOT IN (SELECT relname FROM pg_class c JOIN pg_depend ON objid = c.oid"
+			+ " WHERE classid = 'pg_class'::regclass AND deptype = 'e')";
+
 	private Postgres() {
 	}
 
 	/**
 	 * Executes a write that ends with {@link #DURABLE_COMMIT}, and returns the number of
-	 * affected rows. The warning about a canceled wait for the standby is localized and
-	 * has only the generic SQL state, so every warning with that state is a failure.
+	 * affected rows.
 	 */
 	static int executeWrite(PreparedStatement statement) throws SQLException {
 		int rows = 0;
@@ -38,11 +44,31 @@ final class Postgres {
 			}
 		}
 		for (SQLWarning warning = statement.getWarnings(); warning != null; warning = warning.getNextWarning()) {
-			if ("01000".equals(warning.getSQLState())) {
+			if (mayReportCanceledWait(warning)) {
 				throw SqlFailure.unconfirmed(String.valueOf(warning.getMessage()));
 			}
 		}
 		return rows;
+	}
+
+	/**
+	 * The warning about a canceled wait for the standby is localized, and shares its SQL
+	 * state with other warnings, such as those about transaction ID wraparound. Only its
+	 * source file identifies it, which requires reflection because the driver is
+	 * optional.
+	 */
+	private static boolean mayReportCanceledWait(SQLWarning warning) {
+		if (!"01000".equals(warning.getSQLState())) {
+			return false;
+		}
+		try {
+			Object message = warning.getClass().getMethod("getServerErrorMessage").invoke(warning);
+			Object file = message.getClass().getMethod("getFile").invoke(message);
+			return file == null || file.toString().contains("syncrep");
+		}
+		catch (ReflectiveOperationException ex) {
+			return true;
+		}
 	}
 
 	/**
@@ -75,7 +101,9 @@ final class Postgres {
 				FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace,
 					regexp_split_to_array(replace(current_setting('search_path'), '"', ''), ' *, *') path
 				WHERE relname IN ('submarine_cluster', 'submarine_instance', 'submarine_backup')
-					AND (nspname = ANY (path) OR '$user' = ANY (path)) AND n.oid NOT IN (%s)
+					AND (nspname = ANY (path) OR '$user' = ANY (path)
+						OR (SELECT source FROM pg_settings WHERE name = 'search_path') IN ('user', 'database user'))
+					AND n.oid NOT IN (%s)
 				GROUP BY 1, 2 ORDER BY 1""".formatted(own),
 				(row) -> new Other(row.getString(1), row.getBoolean(2), row.getBoolean(3)));
 		List<String> competing = new ArrayList<>();

@@ -76,11 +76,14 @@ record Schema(String file, boolean inMemory) {
 	/**
 	 * Returns how many tables in the current schema belong to the application.
 	 */
-	static int otherTables(Statements statements) throws SQLException {
+	int otherTables(Statements statements) throws SQLException {
 		String sql = """
 				SELECT COUNT(*) FROM INFORMATION_SCHEMA.TABLES WHERE TABLE_SCHEMA = ? AND TABLE_TYPE = 'BASE TABLE'
 				AND LOWER(TABLE_NAME) NOT IN ('submarine_cluster', 'submarine_instance', 'submarine_backup')""";
-		return statements.query(sql, (row) -> row.getInt(1), statements.withConnection(Schema::name)).get(0);
+		return statements
+			.query(isPostgres() ? sql + Postgres.NO_EXTENSION : sql, (row) -> row.getInt(1),
+					statements.withConnection(Schema::name))
+			.get(0);
 	}
 
 	boolean exists(Statements statements) throws SQLException {

@@ -129,10 +129,7 @@ class PostgresTests {
 		try (Connection restore = DriverManager.getConnection(this.url + "&ApplicationName=pg_restore");
 				Statement statement = restore.createStatement()) {
 			statement.execute("DROP TABLE submarine_cluster");
-			for (int poll = 0; poll < 4; poll++) {
-				this.clock.advance(DroppedTables.QUIET_PERIOD);
-				assertThatExceptionOfType(RegistryException.class).isThrownBy(registry::readCluster);
-			}
+			assertTablesStayMissing(registry);
 		}
 	}
 
@@ -166,6 +163,40 @@ class PostgresTests {
 	void tablesThatContainOnlyAnotherClusterAreNoObstacle() {
 		open("billing", createWorker()).insertCluster(ROW);
 		assertThat(open("shop", this.url).insertCluster(ROW)).isTrue();
+	}
+
+	@Test
+	void searchPathOfAUserDoesNotSeparateClusters() {
+		open("shop", this.url).insertCluster(ROW);
+		String location = createWorker();
+		this.admin.execute("ALTER USER %1$s SET search_path = %1$s".formatted(this.worker));
+		assertThatExceptionOfType(ClusterStartException.class).isThrownBy(() -> open("shop", location))
+			.withMessageContaining("Another schema");
+	}
+
+	@Test
+	void unrelatedWarningDoesNotFailAWrite() {
+		Registry registry = open("shop", this.url);
+		this.admin.execute(
+				"CREATE FUNCTION warn() RETURNS trigger LANGUAGE plpgsql AS $$BEGIN RAISE WARNING 'vacuum'; RETURN NULL; END$$");
+		this.admin.execute("CREATE TRIGGER warn AFTER INSERT ON submarine_cluster EXECUTE FUNCTION warn()");
+		assertThat(registry.insertCluster(ROW)).isTrue();
+	}
+
+	@Test
+	void schemaThatContainsOnlyTablesOfAnExtensionStaysEmpty() {
+		this.admin
+			.execute("CREATE TABLE orders (id INT); CREATE TABLE geo (id INT); ALTER EXTENSION plpgsql ADD TABLE geo");
+		Registry registry = open("shop", this.url);
+		this.admin.execute("DROP TABLE orders, submarine_cluster");
+		assertTablesStayMissing(registry);
+	}
+
+	private void assertTablesStayMissing(Registry registry) {
+		for (int poll = 0; poll < 4; poll++) {
+			this.clock.advance(DroppedTables.QUIET_PERIOD);
+			assertThatExceptionOfType(RegistryException.class).isThrownBy(registry::readCluster);
+		}
 	}
 
 	/** Creates a user who owns a schema, and returns the URL for that user. */

@@ -11,7 +11,8 @@ import java.util.List;
  * @param onlyVoter whether that configuration contains no other server
  * @param leaderlessMillis for how long the server has neither been the leader nor
  * received a message from a leader
- * @param serverId the ID of this server
+ * @param serverId the ID of this server, or 0 if the position must not count toward a
+ * quorum
  * @param voters the server IDs in the newest configuration, with one list for each half
  * if it is joint
  */
@@ -25,6 +26,14 @@ public record LocalLog(LogPosition position, boolean inEveryQuorum, boolean only
 	 */
 	static LocalLog withoutVote(LogPosition position) {
 		return new LocalLog(position, false, false, 0, 0, List.of());
+	}
+
+	/**
+	 * Returns this description for a position that was read earlier. Such a position
+	 * cannot confirm that the log of another server is complete.
+	 */
+	public LocalLog possiblyLonger() {
+		return new LocalLog(this.position, this.inEveryQuorum, this.onlyVoter, this.leaderlessMillis, 0, this.voters);
 	}
 
 	/**

@@ -272,8 +272,7 @@ public final class RegistryPoller {
 			return row;
 		}
 		boolean restored = known != null && known.dataSet() != 0;
-		ClusterRow next = (known != null && restored) ? fence(known, (row != null) ? row : known)
-				: new ClusterRow(0, this.random.nextLong(), 0, 0, 0, LogPosition.NONE, 0, newSecret());
+		ClusterRow next = (known != null && restored) ? fence(known, (row != null) ? row : known) : firstRow();
 		// The update fails if the read was merely stale.
 		if (!((row != null) ? this.registry.replaceCluster(row.version(), next) : this.registry.insertCluster(next))) {
 			return null;
@@ -285,6 +284,18 @@ public final class RegistryPoller {
 					TimeUnit.MILLISECONDS.toSeconds(next.leaseMillis() + next.lockMillis()));
 		}
 		return next;
+	}
+
+	/**
+	 * Returns the row of a new cluster. Its short lease delays the bootstrap until
+	 * running instances have polled, because this instance's own migration tool may just
+	 * have dropped their tables. Those instances then replace the row.
+	 */
+	private ClusterRow firstRow() {
+		long nanos = this.registry.isTemporary() ? 0
+				: this.settings.intervalNanos() + 2 * this.settings.shortIntervalNanos();
+		return new ClusterRow(0, this.random.nextLong(), TimeUnit.NANOSECONDS.toMillis(nanos), 0, 0, LogPosition.NONE,
+				0, newSecret());
 	}
 
 	/**

@@ -62,7 +62,7 @@ final class Release {
 		}
 		catch (RuntimeException ex) {
 			if (this.poller.registry.isTemporary()) {
-				// DevTools and H2's shutdown hook discard an in-memory database first.
+				// H2's shutdown hook can discard an in-memory database first.
 				logger.debug("The in-memory database was closed before the final backup", ex);
 				return;
 			}

@@ -180,6 +180,9 @@ record DatabaseArbiter(InstanceStep step) implements Arbiter {
 			return Reason.AWAITING_FIRST_BACKUP.with(serving.getAddress());
 		}
 		ClusterRow row = tables.row();
+		if (row.dataSet() == 0) {
+			return Reason.CHECKING_OTHER_INSTANCES.with();
+		}
 		if (row.releasedAt().exists() && row.idleMillis() < row.lockMillis()) {
 			return Reason.AWAITING_LOCKS.with(TimeUnit.MILLISECONDS.toSeconds(row.lockMillis()));
 		}

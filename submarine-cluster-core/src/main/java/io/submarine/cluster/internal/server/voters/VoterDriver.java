@@ -261,16 +261,19 @@ public final class VoterDriver {
 	private LocalLog localLog() {
 		VoterState present = this.state;
 		RegistryPoller poller = Objects.requireNonNull(this.run.database());
+		LogPosition current = null;
 		// Reading the log takes the lock of the Raft node, so avoid it while serving.
 		if (this.host.status().leader() == null || !poller.lease().isHeld(dataSet())) {
 			LogId last = this.host.lastLogId();
 			if (last.getIndex() > 0) {
-				this.logEnd = new LogPosition(present.identity().dataSet(), last.getTerm(), last.getIndex());
+				current = new LogPosition(present.identity().dataSet(), last.getTerm(), last.getIndex());
+				this.logEnd = current;
 			}
 		}
-		return present.voters()
-			.describe(present.identity().peer(), this.logEnd,
+		LocalLog log = present.voters()
+			.describe(present.identity().peer(), (current != null) ? current : this.logEnd,
 					this.host.data().nodeStarted() ? this.host.leaderlessMillis() : 0);
+		return (current != null) ? log : log.possiblyLonger();
 	}
 
 	/**

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
+import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.entity.PeerId;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.database.ClusterRow;
@@ -79,6 +80,11 @@ final class DatabaseNode extends SimulatedNode {
 	@Override
 	int formatLevel() {
 		return this.process.formatLevel;
+	}
+
+	@Override
+	public LogId lastLogId() {
+		return this.process.logIsBusy ? new LogId() : super.lastLogId();
 	}
 
 	@Override

@@ -61,6 +61,9 @@ final class DatabaseProcess implements DatabaseHost, Scheduler, Clock {
 	/** Whether the Raft node receives heartbeats but no log entries. */
 	boolean lags;
 
+	/** Whether the lock of the Raft node is taken, so that its log cannot be read. */
+	boolean logIsBusy;
+
 	boolean reachesDatabase = true;
 
 	boolean readsFromReplica;

@@ -747,6 +747,42 @@ class DatabaseSimulationTests {
 		});
 	}
 
+	@Test
+	void instanceThatEmptiesTheTablesAtStartupDoesNotBootstrapASecondCluster() {
+		scenario((cluster) -> {
+			cluster.start(1);
+			long version = cluster.tables.readCluster().version();
+			cluster.await(() -> cluster.tables.readCluster().version() != version);
+			cluster.tables.restore(new InMemoryRegistry());
+			cluster.start(1);
+			assertThat(cluster.served).hasSize(2);
+			assertThat(cluster.lostWrites).isZero();
+		});
+	}
+
+	@Test
+	void voterThatCannotReadItsLogDoesNotRuleOutALoss() {
+		scenario((cluster) -> {
+			cluster.start(3);
+			DatabaseProcess lagging = cluster.followers().get(0);
+			DatabaseProcess busy = cluster.followers().get(1);
+			DatabaseProcess leader = cluster.leader();
+			leader.reachesDatabase = false;
+			busy.reachesDatabase = false;
+			cluster.runSeconds(1);
+			cluster.cutOff(List.of(lagging.address));
+			cluster.runSeconds(3);
+			leader.crash();
+			busy.logIsBusy = true;
+			busy.beforeNodeStop = () -> cluster.await(lagging::serves);
+			cluster.runSeconds(5);
+			busy.reachesDatabase = true;
+			cluster.await(() -> cluster.served.size() == 2);
+			assertThat(cluster.lostWrites).isPositive();
+			assertThat(cluster.reportedLosses).isOne();
+		});
+	}
+
 	private static Disk copyOfDisk(DatabaseProcess process) {
 		Disk copy = new Disk(process.disk.identity);
 		copy.log.addAll(process.disk.log);
