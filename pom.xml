@@ -243,6 +243,8 @@
 							<!-- JVMs that test side by side take their ports from different ranges by this number. Without the 0, Maven
 							     would replace the expression before Surefire can. -->
 							<tests.fork>0${surefire.forkNumber}</tests.fork>
+							<!-- Assertions about captured output must not depend on the logging thread. Child processes use the queue. -->
+							<io.submarine.cluster.internal.bypass-log-queue>true</io.submarine.cluster.internal.bypass-log-queue>
 						</systemPropertyVariables>
 					</configuration>
 					<executions>

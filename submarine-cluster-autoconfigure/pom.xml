@@ -396,16 +396,16 @@
 			<artifactId>caffeine</artifactId>
 			<scope>test</scope>
 		</dependency>
-		<!-- So that a failed test shows its log, and tests of what is logged see it. -->
+		<!-- With Logback, a blocked appender cannot block JRaft, gRPC, Netty or Hikari on our threads. -->
 		<dependency>
 			<groupId>ch.qos.logback</groupId>
 			<artifactId>logback-classic</artifactId>
-			<scope>test</scope>
+			<optional>true</optional>
 		</dependency>
 		<dependency>
 			<groupId>ch.qos.logback</groupId>
 			<artifactId>logback-core</artifactId>
-			<scope>test</scope>
+			<optional>true</optional>
 		</dependency>
 	</dependencies>
 

@@ -1,8 +1,10 @@
 package io.submarine.cluster.autoconfigure;
 
+import java.time.Duration;
 import java.util.Deque;
 import java.util.concurrent.ConcurrentLinkedDeque;
 
+import io.submarine.cluster.internal.concurrent.LogQueue;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,6 +26,8 @@ final class ClusterCloser implements BeanFactoryPostProcessor, DisposableBean {
 	 * Name of the bean that exposes this instance's server in the primary cluster.
 	 */
 	static final String SERVER = "submarine.clusterServer";
+
+	private static final Duration LOG_FLUSH_TIMEOUT = Duration.ofSeconds(2);
 
 	private static final Logger log = LoggerFactory.getLogger(ClusterCloser.class);
 
@@ -61,6 +65,7 @@ final class ClusterCloser implements BeanFactoryPostProcessor, DisposableBean {
 						+ "still be closed.", ex);
 			}
 		}
+		LogQueue.SHARED.flush(LOG_FLUSH_TIMEOUT);
 	}
 
 }

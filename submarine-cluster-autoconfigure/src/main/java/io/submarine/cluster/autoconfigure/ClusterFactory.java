@@ -100,6 +100,9 @@ final class ClusterFactory implements BeanFactoryInitializer<ListableBeanFactory
 		this.context = context;
 		this.environment = context.getEnvironment();
 		this.closer = closer;
+		if (ClassUtils.isPresent("ch.qos.logback.classic.LoggerContext", ClusterFactory.class.getClassLoader())) {
+			DependencyLogFilter.install(closer);
+		}
 		this.applicationEvents = new ViewChangePublisher(context);
 		this.listeners = listeners;
 		this.application = applicationName();

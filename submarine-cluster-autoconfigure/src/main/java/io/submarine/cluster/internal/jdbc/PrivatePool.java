@@ -186,6 +186,7 @@ final class PrivatePool implements ConnectionSource {
 		config.setRegisterMbeans(false);
 		config.setAllowPoolSuspension(false);
 		config.setScheduledExecutor(null);
+		config.setThreadFactory(new DaemonThreads(this.name));
 		config.setHealthCheckRegistry(null);
 		// Each of these setters fails if the other property is set.
 		if (config.getMetricRegistry() != null) {

@@ -16,7 +16,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class DaemonThreads implements ThreadFactory {
 
+	private static final ThreadLocal<Boolean> ENGINE = new ThreadLocal<>();
+
 	private final String name;
+
+	private final boolean engine;
 
 	private final AtomicInteger count = new AtomicInteger();
 
@@ -30,16 +34,42 @@ public final class DaemonThreads implements ThreadFactory {
 	private volatile @Nullable Thread newest;
 
 	/**
-	 * Creates a factory whose threads use the context class loader of the thread that
-	 * calls this constructor.
+	 * Creates a factory for engine threads, which use the context class loader of the
+	 * thread that calls this constructor.
 	 */
 	public DaemonThreads(String name) {
-		this(name, new WeakReference<>(Thread.currentThread().getContextClassLoader()));
+		this(name, true, new WeakReference<>(Thread.currentThread().getContextClassLoader()));
 	}
 
-	private DaemonThreads(String name, WeakReference<ClassLoader> loader) {
+	private DaemonThreads(String name, boolean engine, WeakReference<ClassLoader> loader) {
 		this.name = name;
+		this.engine = engine;
 		this.loader = loader;
+	}
+
+	/**
+	 * Creates a factory for threads that may run application code, whose log messages
+	 * must not be redirected to the {@link LogQueue}.
+	 */
+	public static DaemonThreads forApplication(String name) {
+		return new DaemonThreads(name, false, new WeakReference<>(Thread.currentThread().getContextClassLoader()));
+	}
+
+	/**
+	 * Wraps the main task of a thread, so that the thread is treated as an engine thread.
+	 */
+	public static Runnable asEngine(Runnable task) {
+		return () -> {
+			ENGINE.set(true);
+			task.run();
+		};
+	}
+
+	/**
+	 * Returns whether the current thread runs only the library and its dependencies.
+	 */
+	public static boolean isEngineThread() {
+		return ENGINE.get() != null;
 	}
 
 	/**
@@ -47,7 +77,7 @@ public final class DaemonThreads implements ThreadFactory {
 	 * that replaces the current one.
 	 */
 	DaemonThreads successor() {
-		return new DaemonThreads(this.name, this.loader);
+		return new DaemonThreads(this.name, this.engine, this.loader);
 	}
 
 	String name() {
@@ -56,7 +86,7 @@ public final class DaemonThreads implements ThreadFactory {
 
 	@Override
 	public Thread newThread(Runnable task) {
-		Thread thread = new OwnedThread(this, task);
+		Thread thread = new OwnedThread(this, this.engine ? asEngine(task) : task);
 		this.newest = thread;
 		return thread;
 	}

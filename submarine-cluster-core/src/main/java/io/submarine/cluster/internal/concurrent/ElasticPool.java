@@ -38,7 +38,7 @@ final class ElasticPool implements Pool {
 	private Threads threads;
 
 	ElasticPool(String name, int limit, Loop timer) {
-		this(name, limit, timer, new DaemonThreads(name));
+		this(name, limit, timer, DaemonThreads.forApplication(name));
 	}
 
 	ElasticPool(String name, int limit, Loop timer, DaemonThreads factory) {

@@ -121,7 +121,12 @@ public final class ThreadLoop implements Loop {
 		if (this.timerReservation == null && !this.executor.isShutdown()) {
 			this.timerReservation = TIMER.schedule(() -> {
 			}, MAX_DELAY_NANOS);
+			LogQueue.SHARED.start();
 		}
+	}
+
+	boolean hasTasks() {
+		return !this.executor.getQueue().isEmpty();
 	}
 
 	private synchronized ThreadStarter starter() {

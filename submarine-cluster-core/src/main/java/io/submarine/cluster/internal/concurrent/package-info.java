@@ -17,6 +17,9 @@
  * {@code ThreadStarter} retries from a timer thread, which keeps running for as long as
  * any client or server runs.
  * <p>
+ * Loggers come from {@link io.submarine.cluster.internal.concurrent.Loggers}, so that a
+ * blocked log appender cannot block a loop or a pool.
+ * <p>
  * Start reading at {@link io.submarine.cluster.internal.concurrent.Scheduler}, which
  * creates loops and pools. Simulation tests replace the scheduler with one that uses no
  * threads and a virtual clock, so that a whole simulation can be reproduced from its

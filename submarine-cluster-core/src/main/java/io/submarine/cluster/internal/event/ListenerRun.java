@@ -106,7 +106,7 @@ final class ListenerRun implements FeedFollower.Reader {
 		if (virtual) {
 			return new VirtualThreadTaskExecutor(name + "-").getVirtualThreadFactory();
 		}
-		return new DaemonThreads(name);
+		return DaemonThreads.forApplication(name);
 	}
 
 	private void execute(Runnable task) {

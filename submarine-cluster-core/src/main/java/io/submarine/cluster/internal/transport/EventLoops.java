@@ -38,7 +38,7 @@ final class EventLoops implements AutoCloseable {
 		// Netty starts each thread when its event loop is first used, which can be the
 		// connection to a new Raft leader. The event loop queues its tasks until the
 		// thread has started.
-		Executor starter = (loop) -> DaemonThreads.start(PortGuard.THREADS, factory, loop);
+		Executor starter = (loop) -> DaemonThreads.start(PortGuard.THREADS, factory, DaemonThreads.asEngine(loop));
 		this.group = new MultiThreadIoEventLoopGroup(threads, starter, NioIoHandler.newFactory());
 	}
 
