@@ -4,7 +4,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.URISyntaxException;
-import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Executor;
@@ -20,7 +19,7 @@ import io.grpc.NameResolverProvider;
 import io.grpc.NameResolverRegistry;
 import io.grpc.StatusOr;
 import io.submarine.cluster.ServerAddress;
-import io.submarine.cluster.internal.concurrent.BoundedPool;
+import io.submarine.cluster.internal.concurrent.DaemonThreads;
 import io.submarine.cluster.internal.concurrent.Scheduler;
 import org.jspecify.annotations.Nullable;
 
@@ -34,11 +33,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class ServerNameResolver extends NameResolverProvider {
 
+	private static final DaemonThreads FACTORY = new DaemonThreads("submarine-cluster-names");
+
 	/**
-	 * The thread pool for DNS lookups, which block and therefore must not run on an event
-	 * loop. Idle threads exit.
+	 * Runs each DNS lookup on a new thread. In a fixed pool, lookups that hang would
+	 * prevent connections to other hosts. At most one lookup per host is in progress.
 	 */
-	static final Executor THREADS = new BoundedPool("submarine-cluster-names", 2, Duration.ofSeconds(1));
+	static final Executor THREADS = (lookUp) -> DaemonThreads.start("DNS lookups", FACTORY, lookUp);
 
 	/**
 	 * The key of a callback that runs if the host is unknown. The failure is not reported

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 
+import io.submarine.cluster.internal.concurrent.Scheduler;
 import io.submarine.cluster.internal.concurrent.SimulatedScheduler;
 import org.junit.jupiter.api.Test;
 
@@ -25,6 +26,23 @@ class LastKnownAddressesTests {
 
 	private final LastKnownAddresses addresses = new LastKnownAddresses((host) -> this.listed, this.lookUps::add,
 			this.time);
+
+	@Test
+	void hangingLookupsDoNotDelayAnotherHost() {
+		CompletableFuture<List<InetAddress>> hanging = new CompletableFuture<>();
+		List<InetAddress> found = List.of(InetAddress.getLoopbackAddress());
+		LastKnownAddresses resolver = new LastKnownAddresses((host) -> host.equals("healthy") ? found : hanging.join(),
+				ServerNameResolver.THREADS, Scheduler.SYSTEM);
+		try {
+			for (int i = 0; i < 8; i++) {
+				assertThat(resolver.resolve("hanging-" + i)).isNotDone();
+			}
+			assertThat(resolver.resolve("healthy")).succeedsWithin(Duration.ofSeconds(20)).isEqualTo(found);
+		}
+		finally {
+			hanging.complete(List.of());
+		}
+	}
 
 	@Test
 	void failedLookUpFallsBackToTheLatestSuccessfulResult() throws UnknownHostException {
