@@ -129,7 +129,7 @@ class LockAutoConfigurationTests {
 		}
 		assertThat(meters.get("submarine.cluster.locks.held").gauge().value()).isEqualTo(2);
 		assertThat(meters.get("submarine.cluster.election.leading").tag("election", "imports").gauge().value()).isOne();
-		assertThat(meters.get("submarine.cluster.locks.wait").tag("outcome", "TAKEN").timer().count()).isOne();
+		await().until(() -> meters.get("submarine.cluster.locks.wait").tag("outcome", "TAKEN").timer().count() == 1);
 		this.instances.endLeaseOf("imports");
 		await().until(() -> meters.get("submarine.cluster.locks.lost").functionCounter().count() == 2);
 		assertThat(meters.get("submarine.cluster.election.leading").gauge().value()).isZero();

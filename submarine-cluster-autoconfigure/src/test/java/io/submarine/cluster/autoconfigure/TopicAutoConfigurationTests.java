@@ -43,6 +43,7 @@ class TopicAutoConfigurationTests {
 		server.topics().publish("prices", new Price(5));
 		server.topics().publish("other", new Price(6));
 		Instances.await().until(() -> received.equals(List.of(new Price(5), new Price(5))));
+		Instances.await().until(() -> topicMeters(meters).contains("submarine.cluster.topics.subscriptions"));
 		assertThat(meters.get("submarine.cluster.topics.published").functionCounter().count()).isEqualTo(2);
 		assertThat(meters.get("submarine.cluster.topics.delivered").functionCounter().count()).isOne();
 		assertThat(meters.get("submarine.cluster.topics.subscriptions").gauge().value()).isOne();

@@ -14,6 +14,8 @@ import io.submarine.cluster.ClusterRole;
 import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.concurrent.Clock;
+import io.submarine.cluster.internal.concurrent.LogQueue;
+import io.submarine.cluster.internal.concurrent.Scheduler;
 import io.submarine.cluster.internal.event.ClusterEventListeners;
 import io.submarine.cluster.internal.job.Jobs;
 import io.submarine.cluster.internal.lock.TicketLocks;
@@ -21,6 +23,7 @@ import io.submarine.cluster.internal.node.ClusterParts;
 import io.submarine.cluster.internal.stats.DatabaseView;
 import io.submarine.cluster.internal.stats.LeaderChangedEvent;
 import io.submarine.cluster.internal.stats.MonitoredServer;
+import io.submarine.cluster.internal.stats.ServerObserver;
 import io.submarine.cluster.internal.topic.Topics;
 import org.jspecify.annotations.Nullable;
 
@@ -76,22 +79,27 @@ public final class ClusterMetrics implements MeterBinder {
 
 	@Override
 	public void bindTo(MeterRegistry registry) {
+		MeterUpdates updates = new MeterUpdates(Scheduler.SYSTEM);
 		for (ClusterParts parts : this.clusters) {
 			Cluster cluster = parts.cluster();
 			Meters meters = new Meters(registry, Tags.of("cluster", cluster.name()));
 			bindView(cluster, meters);
+			meters.count("logging.dropped", "Number of log messages that the library could not pass to the appenders",
+					LogQueue.SHARED::dropped);
 			bindRetryQueue(cluster, meters);
 			Topics topics = parts.topics();
 			if (topics != null) {
-				topics.whenUsed(() -> bindTopics(topics, meters));
+				topics.whenUsed(updates.defer(Runnable.class, () -> bindTopics(topics, meters), "run"));
 			}
 			TicketLocks locks = parts.locks();
 			if (locks != null) {
-				locks.observe(new LockMeters(locks, meters));
+				locks.observe(updates.defer(TicketLocks.Observer.class, new LockMeters(locks, meters), "electionAdded",
+						"electionRemoved"));
 			}
 			Jobs jobs = parts.jobs();
 			if (jobs != null) {
-				jobs.observe(new JobMeters(jobs, meters));
+				jobs.observe(
+						updates.defer(Jobs.Observer.class, new JobMeters(jobs, meters), "jobAdded", "counterAdded"));
 			}
 			Supplier<DatabaseView> database = parts.database();
 			if (database != null) {
@@ -103,9 +111,11 @@ public final class ClusterMetrics implements MeterBinder {
 			}
 			MonitoredServer server = parts.server();
 			if (server != null) {
-				server.observe(new ServerMeters(server, meters, Clock.SYSTEM::nanoTime));
+				server.observe(
+						updates.defer(ServerObserver.class, new ServerMeters(server, meters, Clock.SYSTEM::nanoTime)));
 			}
 		}
+		updates.start();
 		if (this.listeners != null) {
 			this.listeners.observe((cluster, listener, lag) -> new ListenerMeters(
 					new Meters(registry, Tags.of("cluster", cluster, "listener", listener)), lag));

@@ -54,20 +54,22 @@ class ClusterMetricsAutoConfigurationTests {
 			}
 			assertThat(metadata.get("notes/7", String.class)).contains("text");
 			context.getBean(ClusterServer.class).takeSnapshot().get(30, TimeUnit.SECONDS);
-			assertThat(registry.get("submarine.cluster.proposals").tag("outcome", "APPLIED").timer().count())
-				.isGreaterThanOrEqualTo(20);
-			assertThat(registry.get("submarine.cluster.proposals")
-				.tag("outcome", "APPLIED")
-				.timer()
-				.totalTime(TimeUnit.NANOSECONDS)).isPositive();
-			assertThat(registry.get("submarine.cluster.reads")
-				.tag("consistency", "LINEARIZABLE")
-				.tag("outcome", "ANSWERED")
-				.timer()
-				.count()).isPositive();
-			assertThat(registry.get("submarine.cluster.batch").summary().totalAmount()).isGreaterThanOrEqualTo(20);
-			assertThat(registry.get("submarine.cluster.log.fsync").timer().count()).isPositive();
-			assertThat(registry.get("submarine.cluster.snapshot").timer().count()).isPositive();
+			await().atMost(Duration.ofSeconds(30)).untilAsserted(() -> {
+				assertThat(registry.get("submarine.cluster.proposals").tag("outcome", "APPLIED").timer().count())
+					.isGreaterThanOrEqualTo(20);
+				assertThat(registry.get("submarine.cluster.proposals")
+					.tag("outcome", "APPLIED")
+					.timer()
+					.totalTime(TimeUnit.NANOSECONDS)).isPositive();
+				assertThat(registry.get("submarine.cluster.reads")
+					.tag("consistency", "LINEARIZABLE")
+					.tag("outcome", "ANSWERED")
+					.timer()
+					.count()).isPositive();
+				assertThat(registry.get("submarine.cluster.batch").summary().totalAmount()).isGreaterThanOrEqualTo(20);
+				assertThat(registry.get("submarine.cluster.log.fsync").timer().count()).isPositive();
+				assertThat(registry.get("submarine.cluster.snapshot").timer().count()).isPositive();
+			});
 			awaitAtLeast(registry, "submarine.cluster.store.entries", 20);
 			awaitAtLeast(registry, "submarine.cluster.index.applied", 1);
 			awaitAtLeast(registry, "submarine.cluster.snapshot.size", 100);
