@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 import io.submarine.cluster.ClusterException;
+import io.submarine.cluster.internal.client.CallbackPool;
 import io.submarine.cluster.internal.client.ReplyReader;
 import io.submarine.cluster.internal.concurrent.Clock;
 import io.submarine.cluster.internal.concurrent.Loop;
@@ -149,7 +150,7 @@ final class HeldLease implements ClusterLease {
 			catch (Throwable ex) {
 				logger.error("The onLost callback of lease {} threw an exception", id(), ex);
 			}
-		}, this.metadataCalls.client.callbacks());
+		}, this.metadataCalls.client.callbacks(CallbackPool.LOSS));
 	}
 
 	@Override

@@ -85,7 +85,7 @@ final class SharedBuckets {
 	<T> Call<T> submit(String hash, RemoteCommand<T> command) {
 		Call<T> call = new Call<>(command);
 		Loop.Task timer = this.entries.scheduler()
-			.schedule(() -> call.timeOut(this.timeout), this.timeout, callbacks());
+			.schedule(() -> call.timeOut(this.timeout), this.timeout, this.entries.steps());
 		var unused = call.result.whenComplete((result, failure) -> timer.cancel());
 		boolean idle;
 		synchronized (this) {
@@ -114,14 +114,14 @@ final class SharedBuckets {
 		// The read is part of the chain, so that the round also ends if it throws.
 		var unused = CompletableFuture.completedFuture(key)
 			.thenCompose((same) -> this.entries.get(WHAT, key, this.timeout))
-			.thenComposeAsync((found) -> update(key, found.orElse(null), calls), callbacks())
+			.thenComposeAsync((found) -> update(key, found.orElse(null), calls), this.entries.steps())
 			.whenCompleteAsync((applied, failure) -> {
 				Throwable cause = (failure instanceof CompletionException) ? failure.getCause() : failure;
 				calls.forEach((call) -> call.endRound(Boolean.TRUE.equals(applied), cause));
 				if (!unfinished(hash).isEmpty()) {
-					this.entries.scheduler().schedule(() -> runRound(hash), pause(begin), callbacks());
+					this.entries.scheduler().schedule(() -> runRound(hash), pause(begin), this.entries.steps());
 				}
-			}, callbacks());
+			}, this.entries.steps());
 	}
 
 	/**

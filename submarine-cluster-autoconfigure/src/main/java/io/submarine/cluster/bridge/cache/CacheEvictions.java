@@ -19,6 +19,7 @@ import io.submarine.cluster.event.ClusterEvent;
 import io.submarine.cluster.event.ClusterEventPublisher;
 import io.submarine.cluster.internal.caller.CallingThread;
 import io.submarine.cluster.internal.caller.ReactiveTransactions;
+import io.submarine.cluster.internal.concurrent.Scheduler;
 import io.submarine.cluster.metadata.WatchListener;
 import io.submarine.cluster.metadata.WatchOptions;
 import org.aopalliance.intercept.MethodInterceptor;
@@ -135,7 +136,8 @@ final class CacheEvictions implements BeanPostProcessor, SmartInitializingSingle
 		// Subscribe from the first revision. The caches may be populated before the
 		// cluster responds, and evictions that are published in the meantime must not be
 		// missed.
-		events.subscribe(Eviction.Batch.class, this, WatchOptions.after(0));
+		events.subscribe(Eviction.Batch.class, this, WatchOptions.of(WatchOptions.after(0),
+				WatchOptions.executor(Scheduler.SYSTEM.newPool("cluster-cache-feed", 1))));
 		this.outbox.start("cluster-cache-evictions",
 				(evictions) -> events.immediately().publish(new Eviction.Batch(this.sender, evictions)));
 	}

@@ -18,7 +18,7 @@ import org.springframework.session.events.SessionExpiredEvent;
 
 /**
  * Publishes Spring Session's events in this application context, for the sessions of all
- * instances. Listeners are called one at a time on a watch thread.
+ * instances. Listeners are called one at a time on a dedicated thread.
  */
 final class SessionEvents implements TopicListener<ByteString>, SmartLifecycle {
 

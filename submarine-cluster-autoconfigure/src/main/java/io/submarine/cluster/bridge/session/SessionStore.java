@@ -211,7 +211,7 @@ final class SessionStore {
 					"Cannot save a session of type %s. Obtain the session from this repository's createSession or findById method."
 						.formatted(session.getClass().getName()));
 		}
-		return own.enqueue(() -> saveChanges(own), this.entries.callbacks());
+		return own.enqueue(() -> saveChanges(own), this.entries.steps());
 	}
 
 	private CompletableFuture<?> saveChanges(ClusterSession session) {
@@ -284,8 +284,7 @@ final class SessionStore {
 		CompletableFuture<Boolean> delay = new CompletableFuture<>();
 		this.entries.scheduler()
 			.schedule(() -> delay.complete(true),
-					Duration.ofNanos(ThreadLocalRandom.current().nextInt(MAX_RETRY_DELAY_NANOS)),
-					this.entries.callbacks());
+					Duration.ofNanos(ThreadLocalRandom.current().nextInt(MAX_RETRY_DELAY_NANOS)), this.entries.steps());
 		return delay.thenCompose((done) -> {
 			if (this.clock.nanoTime() - deadline > 0) {
 				throw new NotAppliedException(NotAppliedException.Reason.CONDITION_FAILED,

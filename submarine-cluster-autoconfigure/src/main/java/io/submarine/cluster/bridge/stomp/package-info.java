@@ -2,9 +2,9 @@
  * Connects the simple STOMP brokers of an application's instances through a topic. The
  * entry point is {@code StompBridgeAutoConfiguration}.
  * <p>
- * Messages are forwarded on the threads of Spring's channels, and received on the
- * cluster's watch threads. A failure to forward is logged and does not affect local
- * delivery. An instance that has missed messages closes its STOMP connections.
+ * Messages are forwarded on the threads of Spring's channels, and received on a dedicated
+ * thread. A failure to forward is logged and does not affect local delivery. An instance
+ * that has missed messages closes its STOMP connections.
  */
 @NullMarked
 package io.submarine.cluster.bridge.stomp;

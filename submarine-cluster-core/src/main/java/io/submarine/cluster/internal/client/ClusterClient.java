@@ -282,12 +282,19 @@ public interface ClusterClient extends AutoCloseable {
 	Scheduler scheduler();
 
 	/**
-	 * Returns the executor for application code, such as functions chained to futures and
-	 * listeners for leases, members and the cluster status. A task that blocks does not
-	 * delay other tasks.
+	 * Returns the executor for application code, such as functions chained to futures. A
+	 * task that blocks does not delay other tasks until all threads are blocked.
 	 * @return an executor that never rejects a task
 	 */
 	Executor callbacks();
+
+	/**
+	 * Returns the executor for callbacks that must run even if the application has
+	 * blocked all threads of {@link #callbacks()}.
+	 * @param pool the kind of callbacks
+	 * @return an executor that never rejects a task
+	 */
+	Executor callbacks(CallbackPool pool);
 
 	/**
 	 * Returns the executor for watch listeners. There can be thousands of watches, so

@@ -1,9 +1,12 @@
 package io.submarine.cluster.internal.client;
 
 import java.time.Duration;
+import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
@@ -71,6 +74,8 @@ public final class RoutedClusterClient implements ClusterClient {
 
 	private final Pool callbacks;
 
+	private final Map<CallbackPool, Pool> reserved = new EnumMap<>(CallbackPool.class);
+
 	private final Pool watchers;
 
 	private final Pool ownTasks;
@@ -121,9 +126,13 @@ public final class RoutedClusterClient implements ClusterClient {
 		this.local = local;
 		this.scheduler = scheduler;
 		this.callbacks = scheduler.newPool("cluster-callback-" + settings.cluster(), MAX_CALLBACKS);
+		for (CallbackPool pool : CallbackPool.values()) {
+			String name = "cluster-callback-" + pool.name().toLowerCase(Locale.ROOT) + "-" + settings.cluster();
+			this.reserved.put(pool, scheduler.newPool(name, MAX_CALLBACKS));
+		}
 		this.watchers = scheduler.newPool("cluster-watch-" + settings.cluster(), settings.callbackThreads());
 		this.ownTasks = scheduler.newPool("cluster-task-" + settings.cluster(), 1);
-		this.views = new ClusterViews(settings, local, scheduler.clock(), this.callbacks);
+		this.views = new ClusterViews(settings, local, scheduler.clock(), callbacks(CallbackPool.SERVICE));
 		this.dataSets = new DataSetChoice(settings.cluster(), (settings.name() != null) ? 0 : settings.servers().size(),
 				(database != null) ? database::tables : null);
 	}
@@ -280,6 +289,7 @@ public final class RoutedClusterClient implements ClusterClient {
 			stopping.stop();
 			this.run = null;
 			this.views.update(null);
+			this.reserved.values().forEach((pool) -> pool.stop(THREAD_LIMIT));
 			List.of(this.watchers, this.callbacks, this.ownTasks).forEach((executor) -> executor.stop(THREAD_LIMIT));
 		}
 	}
@@ -412,6 +422,11 @@ public final class RoutedClusterClient implements ClusterClient {
 	@Override
 	public Executor callbacks() {
 		return this.callbacks;
+	}
+
+	@Override
+	public Executor callbacks(CallbackPool pool) {
+		return Objects.requireNonNull(this.reserved.get(pool));
 	}
 
 	@Override

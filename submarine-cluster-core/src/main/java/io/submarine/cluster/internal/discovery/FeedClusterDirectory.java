@@ -26,6 +26,7 @@ import io.submarine.cluster.ReadFailedException;
 import io.submarine.cluster.discovery.ClusterDirectory;
 import io.submarine.cluster.discovery.MemberEvent;
 import io.submarine.cluster.discovery.MemberReport;
+import io.submarine.cluster.internal.client.CallbackPool;
 import io.submarine.cluster.internal.client.ClusterClient;
 import io.submarine.cluster.internal.feed.FeedItem;
 import io.submarine.cluster.internal.registration.MemberRecord;
@@ -160,7 +161,7 @@ public final class FeedClusterDirectory implements ClusterDirectory {
 				this.events.close();
 			}
 			if (listener != null) {
-				next = new MemberEventQueue(listener, this.client.callbacks(), this.table);
+				next = new MemberEventQueue(listener, this.client.callbacks(CallbackPool.SERVICE), this.table);
 			}
 			this.events = next;
 		}

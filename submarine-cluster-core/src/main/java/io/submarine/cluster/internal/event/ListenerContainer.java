@@ -6,6 +6,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
+import io.submarine.cluster.internal.client.CallbackPool;
 import io.submarine.cluster.internal.event.ClusterEventListeners.ListenerObserver;
 import org.jspecify.annotations.Nullable;
 
@@ -56,7 +57,7 @@ final class ListenerContainer implements Lifecycle {
 		this.events = events;
 		this.autoStartup = options.autoStartup();
 		this.position = new ListenerPosition(id, options.saved() ? events.directory : null,
-				events.client.scheduler().newLoop("listener " + id, events.client.callbacks()));
+				events.client.scheduler().newLoop("listener " + id, events.client.callbacks(CallbackPool.SERVICE)));
 		this.delivery = new EventDelivery(id, events, target, options.ownEvents(), () -> this.observer);
 	}
 

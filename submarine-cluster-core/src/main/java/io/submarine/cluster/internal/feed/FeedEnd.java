@@ -3,6 +3,7 @@ package io.submarine.cluster.internal.feed;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
+import io.submarine.cluster.internal.client.CallbackPool;
 import io.submarine.cluster.internal.client.ClusterClient;
 import io.submarine.cluster.internal.client.ReplyReader;
 import io.submarine.cluster.internal.protocol.ListQuery;
@@ -40,7 +41,7 @@ public final class FeedEnd {
 		return ReplyReader
 			.ofRead(what, client.query(what, END, timeout),
 					(reply) -> FeedCursor.after(reply.getRevision()).in(reply.getDataSet()))
-			.toFuture(client.callbacks());
+			.toFuture(client.callbacks(CallbackPool.SERVICE));
 	}
 
 }

@@ -10,6 +10,7 @@ import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.FeedGap;
 import io.submarine.cluster.ReadFailedException;
 import io.submarine.cluster.internal.client.ClusterClient;
+import io.submarine.cluster.internal.concurrent.Pool;
 import io.submarine.cluster.internal.feed.FeedFollower.Start;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -72,7 +73,7 @@ public abstract class FeedWatch implements FeedFollower.Reader {
 		this.client = client;
 		this.what = what;
 		this.filter = filter;
-		this.follower = new FeedFollower(client, what, executor.equals(client.watchers()) ? executor
+		this.follower = new FeedFollower(client, what, (executor instanceof Pool) ? executor
 				: (task) -> client.callbacks().execute(() -> submit(executor, task)), this);
 		this.revision = revision;
 		this.timeout = timeout;

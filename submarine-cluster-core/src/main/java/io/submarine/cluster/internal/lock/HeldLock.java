@@ -13,6 +13,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 
 import io.submarine.cluster.internal.caller.CallingThread;
+import io.submarine.cluster.internal.client.CallbackPool;
 import io.submarine.cluster.lock.ClusterLock;
 import io.submarine.cluster.lock.ClusterLocks;
 import org.jspecify.annotations.Nullable;
@@ -82,7 +83,7 @@ final class HeldLock implements ClusterLock {
 
 	@Override
 	public void onLost(Runnable task) {
-		onLost(task, this.lockCalls.client.callbacks());
+		onLost(task, this.lockCalls.client.callbacks(CallbackPool.LOSS));
 	}
 
 	void onLost(Runnable task, Executor executor) {

@@ -28,6 +28,7 @@ import io.submarine.cluster.ClusterView;
 import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.NotAppliedException.Reason;
 import io.submarine.cluster.internal.caller.CallingThread;
+import io.submarine.cluster.internal.client.CallbackPool;
 import io.submarine.cluster.internal.client.ClusterClient;
 import io.submarine.cluster.internal.client.StartupWait;
 import io.submarine.cluster.internal.client.ReplyReader;
@@ -439,7 +440,7 @@ public final class TicketLocks implements ClusterLocks {
 						.formatted(name),
 					null);
 		}
-		return findOrAdd(name, this.lockCalls.client.callbacks(), this.events);
+		return findOrAdd(name, this.lockCalls.client.callbacks(CallbackPool.ELECTION), this.events);
 	}
 
 	/**

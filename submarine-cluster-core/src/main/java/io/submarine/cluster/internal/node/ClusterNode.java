@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -25,11 +26,13 @@ import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.ClusterView;
 import io.submarine.cluster.RetryQueueView;
 import io.submarine.cluster.discovery.MemberEvent;
+import io.submarine.cluster.internal.client.CallbackPool;
 import io.submarine.cluster.internal.client.ClientSettings;
 import io.submarine.cluster.internal.client.ClusterClient;
 import io.submarine.cluster.internal.client.RoutedClusterClient;
 import io.submarine.cluster.internal.concurrent.Clock;
 import io.submarine.cluster.internal.concurrent.DaemonThreads;
+import io.submarine.cluster.internal.concurrent.SerialExecutor;
 import io.submarine.cluster.internal.database.RegistryPoller;
 import io.submarine.cluster.internal.database.Tables;
 import io.submarine.cluster.internal.discovery.FeedClusterDirectory;
@@ -160,12 +163,15 @@ public final class ClusterNode implements EventSource {
 		this.startupTimeout = new StartupTimeout(settings.startupTimeout(), this.client, newWaitLog(), Clock.SYSTEM,
 				() -> !this.client.isRefused() && QuorumWait.pause());
 		this.client.setStartupWait(this.startupTimeout);
+		// The registration and the readiness also depend on status changes, and must not
+		// wait for a listener of the application.
+		Executor statusEvents = new SerialExecutor(this.client.callbacks(CallbackPool.SERVICE));
 		publishViews(this.server, this.client, (before, now) -> {
 			if (this.applicationReady) {
 				// Check now, because the quorum may be lost again before the next probe.
 				checkReadiness();
 			}
-			application.viewChanged(before, now);
+			statusEvents.execute(() -> application.viewChanged(before, now));
 		});
 
 		Registrant self = application.member(this.server);

@@ -15,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
 import com.google.protobuf.ByteString;
+import io.submarine.cluster.internal.client.CallbackPool;
 import io.submarine.cluster.internal.client.ClusterClient;
 import io.submarine.cluster.internal.concurrent.Scheduler;
 import io.submarine.cluster.internal.feed.PrefixReader;
@@ -117,6 +118,14 @@ public final class TransientEntries {
 
 	public Duration operationTimeout() {
 		return this.operationTimeout;
+	}
+
+	/**
+	 * Returns the executor for the steps of an operation, which must not complete the
+	 * application's futures.
+	 */
+	public Executor steps() {
+		return this.client.callbacks(CallbackPool.WEB);
 	}
 
 	/**

@@ -7,6 +7,7 @@ import java.util.concurrent.CompletableFuture;
 
 import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.NotAppliedException.Reason;
+import io.submarine.cluster.internal.client.CallbackPool;
 import io.submarine.cluster.internal.client.ClusterClient;
 import io.submarine.cluster.internal.concurrent.Loop;
 import io.submarine.cluster.internal.protocol.Command;
@@ -55,7 +56,7 @@ final class WriteWindow {
 			}
 			if (this.inFlight >= this.size || !this.waiting.isEmpty()) {
 				write.timer = this.client.scheduler()
-					.schedule(() -> timeOut(write), timeout.dividedBy(2), this.client.callbacks());
+					.schedule(() -> timeOut(write), timeout.dividedBy(2), this.client.callbacks(CallbackPool.WEB));
 				this.waiting.add(write);
 				this.waitingBytes += write.bytes;
 				return write.result;

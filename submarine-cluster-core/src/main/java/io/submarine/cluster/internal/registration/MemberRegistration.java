@@ -16,6 +16,7 @@ import com.google.protobuf.ByteString;
 import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.NotAppliedException.Reason;
+import io.submarine.cluster.internal.client.CallbackPool;
 import io.submarine.cluster.internal.client.ClusterClient;
 import io.submarine.cluster.internal.concurrent.BackOff;
 import io.submarine.cluster.internal.concurrent.Loop;
@@ -153,7 +154,7 @@ public final class MemberRegistration {
 		this.usage = usage;
 		this.listener = listener;
 		this.requestedAt = client.scheduler().clock().now();
-		this.callbacks = new SerialExecutor(client.callbacks());
+		this.callbacks = new SerialExecutor(client.callbacks(CallbackPool.SERVICE));
 		this.loop = client.scheduler().newLoop("cluster-registration-" + client.cluster());
 		this.backOff = new BackOff(settings.interval(), client.scheduler().newRandom());
 	}
@@ -278,7 +279,8 @@ public final class MemberRegistration {
 		}
 		else if (this.unwritten) {
 			this.unwritten = false;
-			call(() -> CompletableFuture.supplyAsync(this.record, this.client.callbacks()), this::write);
+			call(() -> CompletableFuture.supplyAsync(this.record, this.client.callbacks(CallbackPool.SERVICE)),
+					this::write);
 		}
 	}
 

@@ -89,7 +89,8 @@ public final class Topics implements ClusterTopics, TopicTransport.Observer {
 
 	/**
 	 * Creates the topics, which buffer messages until the client has started.
-	 * @param executor runs the listeners, and must not run them on the calling thread
+	 * @param executor runs the application's listeners, and must not run them on the
+	 * calling thread
 	 */
 	public Topics(long bufferBytes, MetadataSerializer serializer, Scheduler scheduler, Executor executor) {
 		this.bufferBytes = bufferBytes;
@@ -215,7 +216,7 @@ public final class Topics implements ClusterTopics, TopicTransport.Observer {
 	public <T> TopicSubscription subscribe(String topic, Class<T> type, TopicListener<T> listener) {
 		checkName(topic);
 		Objects.requireNonNull(type, "'type' must not be null");
-		return open(topic, (payload) -> deserialize(payload.toByteArray(), type), listener);
+		return open(topic, (payload) -> deserialize(payload.toByteArray(), type), listener, this.executor);
 	}
 
 	@SuppressWarnings("unchecked") // Class.cast would reject a primitive type.
@@ -224,14 +225,18 @@ public final class Topics implements ClusterTopics, TopicTransport.Observer {
 				: Objects.requireNonNull(this.serializer.deserialize(bytes, type), "The deserialized message is null"));
 	}
 
-	/** Subscribes to the raw payloads of a topic. */
+	/**
+	 * Subscribes to the raw payloads of one of the library's topics. The listener has a
+	 * dedicated thread, so that no other listener can block it.
+	 */
 	public TopicSubscription subscribeBytes(String topic, TopicListener<ByteString> listener) {
-		return open(topic, Function.identity(), listener);
+		return open(topic, Function.identity(), listener, this.scheduler.newPool("cluster-topic", 1));
 	}
 
-	private <T> TopicSubscription open(String topic, Function<ByteString, T> decoder, TopicListener<T> listener) {
+	private <T> TopicSubscription open(String topic, Function<ByteString, T> decoder, TopicListener<T> listener,
+			Executor executor) {
 		Objects.requireNonNull(listener, "'listener' must not be null");
-		QueuedSubscription subscription = new QueuedSubscription(topic, now(), this.bufferBytes, this.executor,
+		QueuedSubscription subscription = new QueuedSubscription(topic, now(), this.bufferBytes, executor,
 				new Delivery<>(topic, decoder, listener));
 		this.receiver.add(subscription);
 		synchronized (this.log) {

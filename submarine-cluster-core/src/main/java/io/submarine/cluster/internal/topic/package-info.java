@@ -18,7 +18,7 @@
  * relay, and messages that never reached the relay that the instance listens to.
  * </ol>
  * The package has no threads. Timers run on the client thread, starting with the first
- * use of a topic, and listeners run on the watch threads.
+ * use of a topic, and the application's listeners run on the watch threads.
  */
 @NullMarked
 package io.submarine.cluster.internal.topic;

@@ -401,6 +401,11 @@ public final class StateMachineClient implements ClusterClient {
 	}
 
 	@Override
+	public Executor callbacks(CallbackPool pool) {
+		return this.callbacks;
+	}
+
+	@Override
 	public Executor watchers() {
 		return this.watchers;
 	}

@@ -70,6 +70,7 @@ class JobLoopFailureTests {
 			var unused = this.unblocked.thenRunAsync(task, this.taskScheduler);
 		};
 		doReturn(saturated).when(instance.client).callbacks();
+		doReturn(saturated).when(instance.client).callbacks(any());
 		instance.start(InstantSource.system(), this.taskScheduler::execute);
 		instance.awaitRuns(2);
 	}

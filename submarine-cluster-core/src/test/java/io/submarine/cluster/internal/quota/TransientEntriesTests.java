@@ -8,6 +8,7 @@ import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
 import io.submarine.cluster.NotAppliedException;
+import io.submarine.cluster.internal.client.CallbackPool;
 import io.submarine.cluster.internal.client.ClusterClient;
 import io.submarine.cluster.internal.concurrent.SimulatedScheduler;
 import io.submarine.cluster.internal.protocol.Keys;
@@ -41,7 +42,7 @@ class TransientEntriesTests {
 	@BeforeEach
 	void connect() {
 		given(this.client.scheduler()).willReturn(this.scheduler);
-		given(this.client.callbacks()).willReturn(Runnable::run);
+		given(this.client.callbacks(CallbackPool.WEB)).willReturn(Runnable::run);
 		given(this.client.write(any(), any(), any())).willAnswer((call) -> {
 			if (this.failure != null) {
 				throw this.failure;
