@@ -42,6 +42,21 @@ class ArchitectureTests {
 				rules.clocksAndThreadsStayInOnePackage());
 	}
 
+	@ParameterizedTest
+	@MethodSource
+	void callsThatCanBlockAreConfined(ArchRule rule, String wrongMethod) {
+		rule.check(LIBRARY);
+		ruleFailsOnItsWrongExample(rule, "CallsForeignCode." + wrongMethod);
+	}
+
+	static Stream<Arguments> callsThatCanBlockAreConfined() {
+		return Stream.of(arguments(ForeignCall.logging(), "logs"), arguments(ForeignCall.logging(), "prints"),
+				arguments(ForeignCall.meters(), "counts"), arguments(ForeignCall.applicationEvents(), "publishes"),
+				arguments(ForeignCall.nameResolution(), "resolves"),
+				arguments(ForeignCall.watchThreads(), "waitsForWatches"),
+				arguments(ForeignCall.callbackThreads(), "waitsForFutures"));
+	}
+
 	@Test
 	void libraryIsWhatIsLookedAt() {
 		assertThat(LIBRARY.contain(Cluster.class)).isTrue();

@@ -1,0 +1,70 @@
+package io.submarine.cluster.architecture;
+
+import java.util.regex.Pattern;
+
+import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.lang.ArchRule;
+
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+
+/**
+ * The calls that the application or its environment can block, each with the classes that
+ * may make the call. Before you add a class, check on which threads and under which locks
+ * it makes the call, and update "Calls into foreign code" in docs/architecture.md.
+ */
+final class ForeignCall {
+
+	private ForeignCall() {
+	}
+
+	static ArchRule logging() {
+		return confine(
+				"(LoggerFactory|logging\\.Logger|System)\\.getLogger\\(|LogFactory\\.|System\\.(out|err)$|printStackTrace\\(\\)",
+				"a log appender can block; use Loggers.get", "Loggers|LogQueue|GrpcLogFilter|RaftEnvironment");
+	}
+
+	static ArchRule meters() {
+		return confine("^io\\.micrometer\\.core\\.",
+				"a meter registry can block; report to an observer through MeterUpdates",
+				"\\w*Meters|ClusterMetrics|\\w+AutoConfiguration");
+	}
+
+	static ArchRule applicationEvents() {
+		return confine("^org\\.springframework\\..*\\.publishEvent\\(",
+				"an event listener can block; publish on a thread that nothing else needs",
+				"ClusterFactory|ViewChangePublisher|ListenerResults|SessionEvents|ClusterDiscoveryClient");
+	}
+
+	static ArchRule nameResolution() {
+		return confine(
+				"InetAddress\\.get(ByName|AllByName|LocalHost|HostName|CanonicalHostName)\\("
+						+ "|InetSocketAddress\\.<init>\\(java\\.lang\\.String|HostNames\\.(lookUp|instances)\\(",
+				"a DNS lookup can hang; resolve names at startup or through ServerNameResolver",
+				"HostNames|ServerNameResolver|ServerAddress|ClusterPort|GrpcConnector|LeaderProbe|LocalAddresses"
+						+ "|ClusterSecurity|DatabaseMode|EngineSettings");
+	}
+
+	static ArchRule watchThreads() {
+		return confine("ClusterClient\\.watchers\\(\\)",
+				"three listeners can block all watch threads; use a dedicated pool",
+				"MetadataWatch|EventWatch|ClusterFactory");
+	}
+
+	static ArchRule callbackThreads() {
+		return confine("(ClusterClient|TransientEntries)\\.callbacks\\(\\)",
+				"the application's futures can block all callback threads; use a CallbackPool or ownTasks",
+				"AsyncTemplate|ClusterMetadataTemplate|ClusterEventTemplate|Update|HeldLease|MetadataWatch|FeedWatch"
+						+ "|FeedFollower|ObservedClient|TicketLocks|TransientEntries|SharedBuckets");
+	}
+
+	private static ArchRule confine(String targets, String reason, String callers) {
+		Pattern target = Pattern.compile(targets);
+		return noClasses().that()
+			.haveNameNotMatching(".*\\.(" + callers + ")(\\$.*)?")
+			.should()
+			.accessTargetWhere(DescribedPredicate.describe("can block (see ForeignCall)",
+					(access) -> target.matcher(access.getTarget().getFullName()).find()))
+			.because(reason);
+	}
+
+}
