@@ -55,7 +55,7 @@ final class MachineRoutes implements Routes {
 	}
 
 	/**
-	 * Binds a socket, because listing the network interfaces is slow on some systems.
+	 * Binds a socket, because listing the network interfaces is slow on some systems. An IP address needs no DNS lookup.
 	 */
 	private static boolean isOwn(String ipAddress) {
 		try (DatagramSocket socket = new DatagramSocket(new InetSocketAddress(ipAddress, 0))) {

@@ -41,7 +41,7 @@ final class ForeignCall {
 						+ "|InetSocketAddress\\.<init>\\(java\\.lang\\.String|HostNames\\.(lookUp|instances)\\(",
 				"a DNS lookup can hang; resolve names at startup or through ServerNameResolver",
 				"HostNames|ServerNameResolver|ServerAddress|ClusterPort|GrpcConnector|LeaderProbe|LocalAddresses"
-						+ "|ClusterSecurity|DatabaseMode|EngineSettings");
+						+ "|ClusterSecurity|DatabaseMode|EngineSettings|MachineRoutes");
 	}
 
 	static ArchRule watchThreads() {
