@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Thrown when a change was sent to the cluster but no response arrived in time. The
  * change may have been applied, may be applied later, or may never be applied. It is not
- * applied more than once.
+ * applied more than once, and it is not applied after a later change of the same thread.
  * <p>
  * To determine the outcome, you can read the entry, or pass the {@linkplain #request()
  * request ID} to {@link io.submarine.cluster.metadata.ClusterMetadataOperations#retry

@@ -71,6 +71,12 @@ final class History implements SimulatedCluster.Observer {
 	/** Each applied write and each published event, by its unique ID. */
 	private final Map<String, Write> writes = new HashMap<>();
 
+	/** The position of each write among the writes of its sender. */
+	private final Map<String, Position> positions = new HashMap<>();
+
+	/** The number of the newest write of each sender that has been applied. */
+	private final Map<Workload, Integer> newestApplied = new HashMap<>();
+
 	private final Map<Long, String> incrementsByDelta = new HashMap<>();
 
 	/** The value that each applied increment has produced, by its unique ID. */
@@ -279,9 +285,26 @@ final class History implements SimulatedCluster.Observer {
 		}
 	}
 
+	void submitted(String id, Workload sender, int number) {
+		this.positions.put(id, new Position(sender, number));
+	}
+
+	/**
+	 * Checks a write when it is applied, so that the check includes writes that have
+	 * timed out, were resubmitted, or come from a process that has crashed.
+	 */
+	private void checkOrder(String id) {
+		Position position = this.positions.get(id);
+		if (position != null) {
+			int newest = this.newestApplied.merge(position.sender(), position.number(), Math::max);
+			check(newest == position.number(), "writes are applied out of order", id, newest);
+		}
+	}
+
 	private void applied(String id, Write write) {
 		note("applied " + id + " at " + write.revision());
 		check(this.writes.put(id, write) == null, "a write is applied twice", id);
+		checkOrder(id);
 		check(!this.notApplied.contains(id), "a write is applied that was reported as not applied", id);
 	}
 
@@ -333,6 +356,9 @@ final class History implements SimulatedCluster.Observer {
 	}
 
 	record Write(DataSet data, long revision) {
+	}
+
+	private record Position(Workload sender, int number) {
 	}
 
 	/** What the cluster and the application have promised about a lease. */

@@ -22,7 +22,8 @@ import io.submarine.cluster.internal.protocol.StreamReceiver;
 
 /**
  * A connection that keeps the order of its messages in each direction. When it breaks,
- * its calls fail, but requests that are on their way may still arrive.
+ * its calls fail, but requests that are on their way may still arrive, even after the
+ * requests of the next connection. A kernel or a proxy keeps sending the data of a closed socket.
  */
 final class SimulatedConnection implements Connection {
 
@@ -30,14 +31,12 @@ final class SimulatedConnection implements Connection {
 
 	private final SimulatedServer server;
 
-	private final SimulatedNetwork.Pipe requests;
-
 	private final SimulatedNetwork.Pipe responses;
 
 	/** The failure handlers of the calls and streams that the client is waiting for. */
 	private final Set<Consumer<LinkException>> pending = new LinkedHashSet<>();
 
-	private Socket socket = new Socket();
+	private Socket socket;
 
 	/** New calls fail until the calls in flight have failed. */
 	private int breaking;
@@ -47,7 +46,7 @@ final class SimulatedConnection implements Connection {
 	SimulatedConnection(SimulatedNetwork network, SimulatedServer server) {
 		this.network = network;
 		this.server = server;
-		this.requests = network.requests.to(server.inbox);
+		this.socket = new Socket(network.requests.to(server.inbox));
 		this.responses = network.responses.to(network.clientSide);
 		server.connections.add(this);
 	}
@@ -67,7 +66,7 @@ final class SimulatedConnection implements Connection {
 
 	private void toServer(Socket sentOn, Runnable message) {
 		SimulatedRuntime addressee = this.server.isUp() ? this.server.runtime() : null;
-		this.requests.send(() -> {
+		sentOn.requests.send(() -> {
 			// The requests that follow a lost request are lost, too.
 			sentOn.cut |= !this.server.isUp() || this.server.runtime() != addressee
 					|| (sentOn != this.socket && this.network.random.nextInt(4) == 0);
@@ -127,7 +126,10 @@ final class SimulatedConnection implements Connection {
 
 	void breakDown() {
 		this.socket.streams.forEach(StreamCall::cancel);
-		this.socket = new Socket();
+		if (this.network.random.nextBoolean()) {
+			this.socket.requests.retransmitLate();
+		}
+		this.socket = new Socket(this.network.requests.to(this.server.inbox));
 		this.breaking++;
 		this.network.clientSide.execute(() -> {
 			List<Consumer<LinkException>> failures = List.copyOf(this.pending);
@@ -150,7 +152,13 @@ final class SimulatedConnection implements Connection {
 
 		private final List<StreamCall> streams = new ArrayList<>();
 
+		private final SimulatedNetwork.Pipe requests;
+
 		private boolean cut;
+
+		Socket(SimulatedNetwork.Pipe requests) {
+			this.requests = requests;
+		}
 
 	}
 

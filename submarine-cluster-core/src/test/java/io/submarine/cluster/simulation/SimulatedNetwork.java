@@ -143,6 +143,8 @@ final class SimulatedNetwork implements Connector {
 
 		private int arrived;
 
+		private long heldUntil;
+
 		private Pipe(Direction direction, Loop receiver) {
 			this.direction = direction;
 			this.receiver = receiver;
@@ -159,7 +161,20 @@ final class SimulatedNetwork implements Connector {
 			}, this.lastArrival - now);
 		}
 
+		/**
+		 * Holds back the remaining messages until some time after the network has
+		 * recovered, as the exponential back-off of TCP does.
+		 */
+		void retransmitLate() {
+			this.heldUntil = Math.max(now(), this.direction.stalledUntil)
+					+ SimulatedNetwork.this.random.nextLong(Duration.ofSeconds(6).toNanos());
+			SimulatedNetwork.this.faults.schedule(() -> this.receiver.execute(this::deliver), this.heldUntil - now());
+		}
+
 		private void deliver() {
+			if (now() < this.heldUntil) {
+				return;
+			}
 			if (now() < this.direction.stalledUntil) {
 				this.direction.stalled.add(this);
 				return;

@@ -120,6 +120,7 @@ final class Simulation {
 		switch (fault) {
 			case ELECTION -> this.cluster.elect(upTo(this.random.nextBoolean() ? 50 : 3_000));
 			case ELECTION_DURING_WRITES -> electDuringWrites(process);
+			case OUTAGE_DURING_WRITES -> disconnectDuringWrites(process);
 			case SERVER_CRASH -> this.cluster.crash(server, duration, upTo(2_000));
 			case ALL_SERVERS_CRASH -> this.cluster.crashAll(upTo(2_000));
 			case SERVER_PARTITION -> this.cluster.isolate(server, duration, upTo(1_000));
@@ -182,6 +183,21 @@ final class Simulation {
 		this.loop.schedule(() -> this.cluster.elect(Duration.ofMillis(500)), Duration.ofMillis(50));
 		// The deposed leader can still reject the first retries.
 		this.loop.schedule(() -> process.network.requests.stall(SimulatedProcess.LIMIT), upTo(500).plusMillis(50));
+	}
+
+	/**
+	 * Lets a write time out during a network outage, and writes again while the old
+	 * connection may still deliver the first write.
+	 */
+	private void disconnectDuringWrites(SimulatedProcess process) {
+		Duration outage = SimulatedProcess.LIMIT.plus(upTo(500));
+		process.network.stall(outage);
+		process.loop.execute(process.store::put);
+		process.loop.schedule(process.store::put, outage);
+		if (this.random.nextBoolean()) {
+			// Later writes are then applied, but cannot trigger a cancellation in time.
+			this.loop.schedule(() -> this.cluster.pauseDisks(upTo(3_000)), outage);
+		}
 	}
 
 	/** Lets a transfer fail while slow disks keep the leader's log entries in flight. */
@@ -303,7 +319,7 @@ final class Simulation {
 		ELECTION, SERVER_CRASH, ALL_SERVERS_CRASH, SERVER_PARTITION, SERVER_PAUSE, SERVER_LAG, SERVER_CLOCK_STEP,
 		DISK_PAUSE, FAILED_TRANSFER, OLDER_TERM, DATA_REPLACED, PROCESS_CRASH, PROCESS_PAUSE, MACHINE_SLEEP, CLOCK_STEP,
 		NETWORK_STALL, REQUESTS_STALL, RESPONSES_STALL, LATE_RESPONSES, CONNECTION_LOSS, RELEASE_IN_GAP, TICKET_DELETED,
-		PAUSE_DURING_CONFIRMATION, ELECTION_DURING_WRITES
+		PAUSE_DURING_CONFIRMATION, ELECTION_DURING_WRITES, OUTAGE_DURING_WRITES
 
 	}
 

@@ -2,9 +2,11 @@ package io.submarine.cluster.simulation;
 
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
@@ -12,6 +14,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 import io.submarine.cluster.OutcomeUnknownException;
+import io.submarine.cluster.RequestId;
 import io.submarine.cluster.event.PublishedEvent;
 import io.submarine.cluster.internal.event.SimulatedEvents;
 import io.submarine.cluster.internal.protocol.Entry;
@@ -36,8 +39,7 @@ final class StoreWorkload implements Workload {
 
 	private final String idPrefix;
 
-	/** The confirmed writes, in the order in which they were submitted. */
-	private final NavigableMap<Integer, History.Write> confirmed = new TreeMap<>();
+	private final Set<String> confirmed = new HashSet<>();
 
 	private int writes;
 
@@ -88,9 +90,8 @@ final class StoreWorkload implements Workload {
 	/** Writes an entry, and returns a test of whether the write has been confirmed. */
 	BooleanSupplier put() {
 		String id = nextId();
-		int number = this.writes;
 		put(id, anyKey());
-		return () -> this.confirmed.containsKey(number);
+		return () -> this.confirmed.contains(id);
 	}
 
 	private void put(String id, String key, WriteOptions... options) {
@@ -133,6 +134,7 @@ final class StoreWorkload implements Workload {
 	private void putIfAbsent() {
 		String id = nextId();
 		String key = anyKey();
+		this.history.submitted(id, this, this.writes);
 		this.process.expect(this.store.putIfAbsent(key, bytes(id)), (stored) -> {
 			if (stored) {
 				this.history.check(!entriesBefore(id).containsKey(key), "putIfAbsent replaces an entry", id);
@@ -193,12 +195,12 @@ final class StoreWorkload implements Workload {
 	}
 
 	private <T> void expectWrite(String id, CompletableFuture<T> call, Function<T, Long> revision, Consumer<T> done) {
-		int number = this.writes;
+		this.history.submitted(id, this, this.writes);
 		this.process.note("writes " + id);
 		this.process.expect(call, (result) -> {
 			checkApplied(id, revision.apply(result));
 			this.history.failIfViolated();
-			checkOrder(number, this.history.write(id));
+			this.confirmed.add(id);
 			done.accept(result);
 		}, (failure) -> failed(id, failure));
 	}
@@ -209,32 +211,27 @@ final class StoreWorkload implements Workload {
 			this.history.reportedAsNotApplied(id);
 		}
 		else if (unknown.request() != null && this.process.random.nextBoolean()) {
-			this.process.expect(this.process.client.resubmit(unknown.request(), SimulatedProcess.LIMIT),
-					(reply) -> this.history.check(
-							(this.history.write(id) != null) == (!reply.hasTransaction()
-									|| reply.getTransaction().getSucceeded()),
-							"a resubmitted write has the wrong result", id));
+			this.process.loop.schedule(() -> resubmit(id, unknown.request()),
+					this.process.upTo(this.process.random.nextBoolean() ? 1 : 3_000));
 		}
+	}
+
+	private void resubmit(String id, RequestId request) {
+		this.process.expect(this.process.client.resubmit(request, SimulatedProcess.LIMIT),
+				(reply) -> this.history.check(
+						(this.history.write(id) != null) == (!reply.hasTransaction() || reply.getTransaction().getSucceeded()),
+						"a resubmitted write has the wrong result", id),
+				(failure) -> {
+					if (!(failure instanceof OutcomeUnknownException)) {
+						this.history.reportedAsNotApplied(id);
+					}
+				});
 	}
 
 	private void checkApplied(String id, long revision) {
 		History.Write write = this.history.write(id);
 		this.history.check(write != null && write.revision() == revision,
 				"a write is confirmed with a revision at which it was not applied", id, revision);
-	}
-
-	private void checkOrder(int number, History.Write write) {
-		checkOrder(this.confirmed.lowerEntry(number), Map.entry(number, write));
-		checkOrder(Map.entry(number, write), this.confirmed.higherEntry(number));
-		this.confirmed.put(number, write);
-	}
-
-	private void checkOrder(Map.@Nullable Entry<Integer, History.Write> first,
-			Map.@Nullable Entry<Integer, History.Write> second) {
-		if (first != null && second != null && first.getValue().data() == second.getValue().data()) {
-			this.history.check(first.getValue().revision() < second.getValue().revision(),
-					"writes are applied out of order", this.idPrefix, first.getKey(), second.getKey());
-		}
 	}
 
 	/**

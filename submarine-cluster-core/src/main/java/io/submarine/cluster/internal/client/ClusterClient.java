@@ -162,14 +162,13 @@ public interface ClusterClient extends AutoCloseable {
 	/**
 	 * Retries a write whose outcome was reported as unknown. If the write was already
 	 * applied, the reply contains the original result. Otherwise, the write is applied
-	 * now.
+	 * now, or canceled if newer writes have been sent.
 	 * @param request the request ID from the
 	 * {@link io.submarine.cluster.OutcomeUnknownException}
 	 * @param timeout how long to keep retrying
 	 * @return a future with the reply, as for {@link #write}. The outcome remains unknown
-	 * if the session has ended, or if roughly
-	 * {@code submarine.cluster.client.max-pending} writes have been made since the
-	 * original write
+	 * if the session ended or the request window overflowed before a result arrived, or if
+	 * the results of newer timed-out writes have displaced that result
 	 */
 	CompletableFuture<Reply> resubmit(RequestId request, Duration timeout);
 

@@ -35,6 +35,7 @@ final class ExceptionTranslator {
 			case LEASE_NOT_FOUND -> new NotAppliedException(Reason.LEASE_NOT_FOUND, message, null);
 			case TARGET_NOT_FOUND -> new NotAppliedException(Reason.MEMBER_NOT_FOUND, message, null);
 			case WINDOW_FULL -> new NotAppliedException(Reason.QUEUE_FULL, message, null);
+			case CANCELED -> new NotAppliedException(Reason.NO_QUORUM, message, null);
 			case INTERNAL -> new NotAppliedException(Reason.APPLY_FAILED, message, null);
 			case SESSION_NOT_FOUND, RESULT_FORGOTTEN ->
 				new OutcomeUnknownException("%s may have been applied, but its outcome cannot be determined: %s."

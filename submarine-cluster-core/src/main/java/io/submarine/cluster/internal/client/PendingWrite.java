@@ -5,6 +5,7 @@ import java.time.Duration;
 import io.submarine.cluster.RequestId;
 import io.submarine.cluster.internal.protocol.CallReply;
 import io.submarine.cluster.internal.protocol.CallRequest;
+import io.submarine.cluster.internal.protocol.Cancel;
 import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.FormatLevel;
 import io.submarine.cluster.internal.protocol.LinkException;
@@ -42,6 +43,8 @@ final class PendingWrite extends Call<Reply> {
 
 	}
 
+	static final Command CANCEL = Command.newBuilder().setCancel(Cancel.getDefaultInstance()).build();
+
 	private final WriteDispatcher dispatcher;
 
 	final String what;
@@ -76,6 +79,17 @@ final class PendingWrite extends Call<Reply> {
 	int doubts;
 
 	@Nullable Refusal refusal;
+
+	/**
+	 * Whether a caller has received the request ID of this write with an unknown outcome,
+	 * and may therefore ask for the result later.
+	 */
+	boolean reportedUnknown;
+
+	/**
+	 * Whether a {@link Cancellation} of this write is awaiting a response.
+	 */
+	boolean canceling;
 
 	PendingWrite(WriteDispatcher dispatcher, ClientThread thread, String what, Command command, Duration limit) {
 		super(thread, limit);
@@ -160,16 +174,20 @@ final class PendingWrite extends Call<Reply> {
 		}
 
 		void send() {
+			send(this.write.command, this.write.remainingMillis(), this);
+		}
+
+		private void send(Command command, int timeoutMillis, ReplyReceiver receiver) {
 			this.leader.call(CallRequest.newBuilder()
 				.setTerm(this.term)
 				.setFlow(this.flow)
 				.setFormatLevel(FormatLevel.NEWEST)
-				.setTimeoutMillis(this.write.remainingMillis())
-				.setCommand(this.write.command.toBuilder()
+				.setTimeoutMillis(timeoutMillis)
+				.setCommand(command.toBuilder()
 					.setOwner(this.write.dispatcher.owner())
 					.setSession(this.window.session())
 					.setNumber(this.number)
-					.setAcknowledgedBelow(this.acknowledgedBelow)), this);
+					.setAcknowledgedBelow(this.acknowledgedBelow)), receiver);
 		}
 
 		@Override
@@ -186,6 +204,43 @@ final class PendingWrite extends Call<Reply> {
 		@Override
 		public void onFailure(LinkException failure) {
 			this.write.dispatcher.failed(this, failure);
+		}
+
+	}
+
+	/**
+	 * Determines the outcome of an abandoned write in the background. A cancellation
+	 * changes no data, so it belongs to no flow and never delays other writes.
+	 */
+	static final class Cancellation implements ReplyReceiver {
+
+		private static final int TIMEOUT_MILLIS = 5_000;
+
+		private final Attempt attempt;
+
+		Cancellation(PendingWrite write, Attempt answered) {
+			this.attempt = new Attempt(write, answered.window, answered.leader, answered.term, 0);
+			// This attempt cannot apply the write, so it is never in doubt.
+			this.attempt.settled = true;
+		}
+
+		void send() {
+			this.attempt.send(CANCEL, TIMEOUT_MILLIS, this);
+		}
+
+		@Override
+		public void onReply(CallReply reply) {
+			if (reply.hasCommand()) {
+				this.attempt.onReply(reply);
+			}
+			else {
+				this.attempt.write.dispatcher.cancellationFailed(this.attempt.write);
+			}
+		}
+
+		@Override
+		public void onFailure(LinkException failure) {
+			this.attempt.write.dispatcher.cancellationFailed(this.attempt.write);
 		}
 
 	}

@@ -94,7 +94,7 @@ final class SessionKeeper {
 		// the session still existing, and the next write detects an expired session.
 		LeaseKeeper keeper = new LeaseKeeper(id, this.thread.loop.clock().now(), new Policy(period, this.ttl, false),
 				this.thread.loop, (left) -> this.keepAlives.renewWithOthers(id, period, period.dividedBy(2)),
-				(loss) -> this.thread.execute(() -> writes.sessionEnded(id)));
+				(loss) -> this.thread.execute(() -> writes.sessionExpiring(id)));
 		this.session = keeper;
 		keeper.start();
 	}

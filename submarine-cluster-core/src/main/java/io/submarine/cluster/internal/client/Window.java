@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
  * distance between the lowest unanswered number and the highest number in use is limited.
  * <p>
  * A write whose outcome was reported as unknown keeps its number so that the caller can
- * resubmit it. The number is released when the window is full and a new write needs the
- * slot.
+ * resubmit it. The number is released when a result arrives, or when the window is full
+ * and a new write needs the slot.
  * <p>
  * Guarded by the monitor of the {@link WriteQueue}.
  */
@@ -51,6 +51,14 @@ final class Window {
 	 */
 	long newestOrder() {
 		return this.newestOrder;
+	}
+
+	boolean isEmpty() {
+		return this.low == this.next;
+	}
+
+	boolean isNewest(PendingWrite write) {
+		return write.number == this.next - 1;
 	}
 
 	boolean hasRoom() {

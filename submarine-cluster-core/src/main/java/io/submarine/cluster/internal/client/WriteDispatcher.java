@@ -15,6 +15,7 @@ import io.submarine.cluster.NotAppliedException.Reason;
 import io.submarine.cluster.OutcomeUnknownException;
 import io.submarine.cluster.RequestId;
 import io.submarine.cluster.internal.client.PendingWrite.Attempt;
+import io.submarine.cluster.internal.client.PendingWrite.Cancellation;
 import io.submarine.cluster.internal.concurrent.BackOff;
 import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.Failure;
@@ -98,17 +99,27 @@ final class WriteDispatcher {
 	 */
 	CompletableFuture<Reply> resubmit(RequestId id, Duration limit) {
 		PendingWrite write = this.queue.revive(id,
-				(found) -> new PendingWrite(this, this.thread, found.what, found.command, limit));
+				(what, command) -> new PendingWrite(this, this.thread, what, command, limit));
 		if (write == null) {
-			return CompletableFuture.failedFuture(new OutcomeUnknownException(
-					("Request %s can no longer be resubmitted because its session has ended or newer writes "
-							+ "have displaced it from the client's request window. Its outcome remains unknown.")
-						.formatted(id),
-					null, null));
+			return lateResult(id);
 		}
 		this.thread.add(write);
 		flushAfter(0);
 		return write.result;
+	}
+
+	private CompletableFuture<Reply> lateResult(RequestId id) {
+		LateResults.Result late = this.queue.lateResult(id);
+		if (late == null) {
+			return CompletableFuture.failedFuture(new OutcomeUnknownException(
+					("Request %s can no longer be resubmitted because it was made by another instance, its session "
+							+ "has ended, or newer writes have displaced it (%s). Its outcome remains unknown.")
+						.formatted(id, ClientSettings.MAX_PENDING_PROPERTY),
+					null, null));
+		}
+		return late.reply().hasFailure()
+				? CompletableFuture.failedFuture(ExceptionTranslator.ofCommand(late.what(), late.reply().getFailure(), id))
+				: CompletableFuture.completedFuture(late.reply());
 	}
 
 	/**
@@ -152,7 +163,20 @@ final class WriteDispatcher {
 		flush();
 	}
 
-	void sessionEnded(long session) {
+	/**
+	 * Handles a rejected renewal of the session. The leader rejects renewals before the
+	 * expiration is committed, so the session may survive an election. Its unanswered
+	 * writes could then be applied after the writes of a new session. If there are such
+	 * writes, the client keeps the session until the state machine rejects a write.
+	 */
+	void sessionExpiring(long session) {
+		if (this.queue.endSessionIfUnused(session)) {
+			this.sessions.ended(session);
+			flushSoon();
+		}
+	}
+
+	private void sessionEnded(long session) {
 		if (this.queue.endSession(session)) {
 			this.sessions.ended(session);
 			flushSoon();
@@ -229,9 +253,12 @@ final class WriteDispatcher {
 			flushAfter(0);
 			return;
 		}
-		PendingWrite write = this.queue.finish(attempt);
+		PendingWrite write = this.queue.finish(attempt, reply);
 		if (write == null) {
 			return;
+		}
+		for (Cancellation cancellation : this.queue.cancelBefore(attempt)) {
+			this.thread.execute(cancellation::send);
 		}
 		this.backOff.succeeded();
 		if (this.immediateRetries.get() != 0) {
@@ -292,6 +319,13 @@ final class WriteDispatcher {
 			this.router.failed(attempt.leader, failure);
 			flushAfter(pause());
 		}
+	}
+
+	/**
+	 * Lets the next answered write trigger another cancellation.
+	 */
+	void cancellationFailed(PendingWrite write) {
+		this.queue.cancellationFailed(write);
 	}
 
 	void waits(PendingWrite write, long now) {

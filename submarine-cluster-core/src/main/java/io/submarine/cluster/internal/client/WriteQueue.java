@@ -1,20 +1,24 @@
 package io.submarine.cluster.internal.client;
 
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.TreeSet;
+import java.util.function.BiFunction;
 import java.util.function.Predicate;
-import java.util.function.UnaryOperator;
 
 import io.submarine.cluster.ClusterException;
 import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.NotAppliedException.Reason;
 import io.submarine.cluster.RequestId;
 import io.submarine.cluster.internal.client.PendingWrite.Attempt;
+import io.submarine.cluster.internal.client.PendingWrite.Cancellation;
 import io.submarine.cluster.internal.client.PendingWrite.State;
+import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.LinkException;
 import io.submarine.cluster.internal.protocol.Refusal;
+import io.submarine.cluster.internal.protocol.Reply;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,7 +39,8 @@ import org.jspecify.annotations.Nullable;
  * <p>
  * When the leader rejects a write for a temporary reason, it also rejects all later
  * writes of the same flow. These writes are queued again and are resent in their original
- * order in a new flow.
+ * order in a new flow. A new flow also starts whenever the connection may have changed,
+ * so that the leader can reject writes that the old connection delivers late.
  */
 final class WriteQueue {
 
@@ -44,6 +49,8 @@ final class WriteQueue {
 	private final long maxBytes;
 
 	private final NavigableSet<PendingWrite> waiting = new TreeSet<>(Comparator.comparingLong((write) -> write.order));
+
+	private final LateResults lateResults;
 
 	private @Nullable Window window;
 
@@ -56,6 +63,16 @@ final class WriteQueue {
 	private long targetTerm;
 
 	private long flow = 1;
+
+	/**
+	 * The route of the most recent attempt.
+	 */
+	private @Nullable ServerRoute lastRoute;
+
+	/**
+	 * Whether the window may contain an abandoned write that is not being canceled.
+	 */
+	private volatile boolean cancellationDue;
 
 	/**
 	 * Whether an attempt has failed since the client thread started sending the waiting
@@ -89,6 +106,7 @@ final class WriteQueue {
 	WriteQueue(int size, long maxBytes) {
 		this.size = size;
 		this.maxBytes = maxBytes;
+		this.lateResults = new LateResults(size, maxBytes / 16);
 	}
 
 	/**
@@ -132,6 +150,7 @@ final class WriteQueue {
 
 	private Attempt attempt(PendingWrite write, Window numbered, ServerRoute leader, long term) {
 		Attempt attempt = new Attempt(write, numbered, leader, term, this.flow);
+		this.lastRoute = leader;
 		write.state = State.SENT;
 		write.attempt = attempt;
 		write.doubts++;
@@ -144,6 +163,13 @@ final class WriteQueue {
 
 	synchronized boolean isWaiting() {
 		return !this.waiting.isEmpty();
+	}
+
+	/**
+	 * Ends the session unless one of its writes has no result yet.
+	 */
+	synchronized boolean endSessionIfUnused(long session) {
+		return this.window != null && this.window.isEmpty() && endSession(session);
 	}
 
 	synchronized void openSession(long session) {
@@ -203,6 +229,7 @@ final class WriteQueue {
 			if (write.window != present) {
 				if (write.maybeApplied() || write.order < present.newestOrder()) {
 					end(write);
+					write.reportedUnknown = write.maybeApplied();
 					lost.add(write);
 					continue;
 				}
@@ -242,6 +269,11 @@ final class WriteQueue {
 	 */
 	synchronized void leaderFound(ServerRoute leader, long term) {
 		this.target = null;
+		if (this.lastRoute != null && this.lastRoute != leader) {
+			// Both routes may lead to the same server, and the calls on the old route may
+			// not have failed yet.
+			startFlowAfter(this.flow);
+		}
 		if (this.window != null) {
 			for (PendingWrite write : this.window.from(0)) {
 				Attempt sent = write.inFlight();
@@ -249,6 +281,14 @@ final class WriteQueue {
 					wait(write);
 				}
 			}
+		}
+	}
+
+	private void startFlowAfter(long ended) {
+		if (this.flow == ended) {
+			this.flow++;
+			this.flowEnding = true;
+			this.target = null;
 		}
 	}
 
@@ -268,6 +308,10 @@ final class WriteQueue {
 		PendingWrite write = attempt.write;
 		if (!maybeApplied) {
 			settle(attempt);
+		}
+		else if (failure != null) {
+			// The attempt can still arrive, even if its write has been abandoned.
+			startFlowAfter(attempt.flow);
 		}
 		if (write.inFlight() != attempt) {
 			return false;
@@ -297,8 +341,7 @@ final class WriteQueue {
 	private void endFlow(Attempt rejected, Refusal refusal) {
 		// A rejection in an earlier session does not affect the current session's flow.
 		if (rejected.window == this.window) {
-			this.flow = Math.max(this.flow, rejected.flow + 1);
-			this.flowEnding = true;
+			startFlowAfter(rejected.flow);
 		}
 		for (PendingWrite later : rejected.window.from(rejected.number + 1)) {
 			Attempt sent = later.inFlight();
@@ -348,8 +391,11 @@ final class WriteQueue {
 	 * @return the finished write, or {@code null} if no caller is waiting for the result
 	 * anymore
 	 */
-	synchronized @Nullable PendingWrite finish(Attempt attempt) {
+	synchronized @Nullable PendingWrite finish(Attempt attempt, Reply reply) {
 		settle(attempt);
+		if (attempt.write.reportedUnknown) {
+			this.lateResults.add(new RequestId(attempt.window.session(), attempt.number), attempt.write.what, reply);
+		}
 		PendingWrite write = attempt.window.at(attempt.number);
 		// A write that was not applied may have been assigned a new request number in
 		// the next session in the meantime.
@@ -379,11 +425,48 @@ final class WriteQueue {
 			this.pending--;
 			this.pendingBytes -= write.command.getSerializedSize();
 			write.state = State.ABANDONED;
+			write.reportedUnknown = true;
+			this.cancellationDue = true;
 		}
 		else {
 			end(write);
 		}
 		return true;
+	}
+
+	/**
+	 * Returns cancellations for the abandoned writes that precede an answered write.
+	 * Their own responses may never arrive, and the cluster must store all later results
+	 * until their request numbers are released.
+	 */
+	List<Cancellation> cancelBefore(Attempt answered) {
+		if (!this.cancellationDue) {
+			return List.of();
+		}
+		List<Cancellation> cancellations = new ArrayList<>();
+		synchronized (this) {
+			this.cancellationDue = answered.window != this.window;
+			for (PendingWrite write : answered.window.from(0)) {
+				if (write.isAbandoned() && !write.canceling && write.window == answered.window) {
+					if (write.number > answered.number) {
+						this.cancellationDue = true;
+						break;
+					}
+					write.canceling = true;
+					cancellations.add(new Cancellation(write, answered));
+				}
+			}
+		}
+		return cancellations;
+	}
+
+	synchronized void cancellationFailed(PendingWrite write) {
+		write.canceling = false;
+		this.cancellationDue = true;
+	}
+
+	synchronized LateResults.@Nullable Result lateResult(RequestId id) {
+		return this.lateResults.get(id);
 	}
 
 	private void end(PendingWrite write) {
@@ -399,11 +482,13 @@ final class WriteQueue {
 	/**
 	 * Replaces an abandoned write with a copy that has the same request number, and
 	 * queues the copy for sending. If the write with that number is still pending, it is
-	 * returned unchanged.
+	 * returned unchanged. If newer writes have been sent, the copy only cancels the
+	 * write, which must not be applied after them.
+	 * @param copy creates a write from a description and a command
 	 * @return the write that now holds the request number, or {@code null} if the number
 	 * is no longer known
 	 */
-	synchronized @Nullable PendingWrite revive(RequestId id, UnaryOperator<PendingWrite> copy) {
+	synchronized @Nullable PendingWrite revive(RequestId id, BiFunction<String, Command, PendingWrite> copy) {
 		Window present = this.window;
 		if (present == null || present.session() != id.session() || this.closed) {
 			return null;
@@ -412,7 +497,8 @@ final class WriteQueue {
 		if (found == null || !found.isAbandoned()) {
 			return found;
 		}
-		PendingWrite again = copy.apply(found);
+		PendingWrite again = copy.apply(found.what, present.isNewest(found) ? found.command : PendingWrite.CANCEL);
+		again.reportedUnknown = true;
 		again.order = found.order;
 		again.window = present;
 		again.number = found.number;

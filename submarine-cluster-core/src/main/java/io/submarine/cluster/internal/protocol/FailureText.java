@@ -144,6 +144,8 @@ public final class FailureText {
 				("the result of request number %s is no longer stored, because the client has already "
 						+ "acknowledged all requests below %s")
 					.formatted(subject, failure.getBound());
+			case CANCELED -> "the write did not reach the Raft log in time, and it was canceled so that it cannot "
+					+ "overwrite newer writes. You can safely repeat the write";
 			case WINDOW_FULL ->
 				("the session already stores the results of %s unacknowledged writes, and the cluster's "
 						+ "limit is %s (%s)")

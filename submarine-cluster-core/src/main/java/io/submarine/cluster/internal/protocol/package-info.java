@@ -98,14 +98,15 @@
  * the write and leaves that decision to the caller. The flow still ends, because the
  * client would retry the write if this response were lost, and no later write must be
  * applied before that retry.</li>
- * <li><b>{@code INVALID}</b>: this attempt was not applied, and a retry would fail in the
- * same way. The write is not retried, and the flow continues.</li>
+ * <li><b>{@code INVALID}</b>: this attempt was not applied, and the write is not retried.
+ * The flow ends for the same reason, because an upgrade can make the write valid.</li>
  * <li><b>A lost connection</b>: the attempt remains in doubt, unless it was never sent.
- * The write is retried.</li>
+ * An attempt in doubt ends its flow. The write is retried.</li>
  * <li><b>No response before the timeout</b>: if the write is in doubt, its outcome is
- * unknown. The write keeps its request number until the window is full, and until then
- * the caller can resubmit the write to get its result. A write that is not in doubt was
- * not applied.</li>
+ * unknown. The write keeps its request number until a result arrives or the window is
+ * full. When a later write is answered, the client sends a {@code Cancel} command with
+ * that number to obtain the result, which it keeps for a resubmission. A write that is
+ * not in doubt was not applied.</li>
  * </ul>
  * <h3>How a server handles a command</h3>
  * <ul>
@@ -115,7 +116,7 @@
  * not seen that rejection yet, so the server rejects this command too.</li>
  * <li><b>The command belongs to a later flow</b>: the client has seen the rejection and
  * has started resending from the first rejected command, so the server accepts the
- * command.</li>
+ * command. From then on, the server rejects all earlier flows.</li>
  * <li><b>The session already stores a result for the request number</b>: the command is a
  * duplicate. The state machine returns the stored result and changes nothing.</li>
  * <li><b>{@code acknowledged_below}</b>: the state machine may discard the results of all
@@ -153,6 +154,14 @@
  * breaks.</b> The client passes a command to the connection while holding the same lock
  * that it needs to record a failure. A write therefore cannot overtake an earlier write
  * that has failed.</li>
+ * <li><b>A flow ends when its connection may have changed.</b> A closed connection can
+ * still deliver a write that has timed out. The leader rejects that write if it has
+ * accepted a write of a later flow.</li>
+ * <li><b>A resubmission applies a write only if no newer write has been sent.</b>
+ * Otherwise, the client sends a {@code Cancel} command instead.</li>
+ * <li><b>The client leaves a session with unanswered writes only after
+ * {@code SESSION_NOT_FOUND}.</b> A rejected renewal does not prove that those writes can
+ * no longer be applied.</li>
  * <li><b>The leader proposes commands in arrival order.</b> The state machine applies
  * them in log order. The leader does not skip a command of a flow even if its timeout has
  * elapsed, because another attempt of that write could then be applied after later

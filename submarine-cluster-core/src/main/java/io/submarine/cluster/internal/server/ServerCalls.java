@@ -157,34 +157,21 @@ class ServerCalls implements ClusterService {
 			// that was already used in an earlier data set.
 			Configure.Builder first = Configure.newBuilder().setDataSet(server.voters.dataSet());
 			server.commits.submit(Command.newBuilder().setConfigure(first).build(),
-					(reply) -> submit(server, request, receiver), (refusal) -> refuse(request, refusal, receiver));
+					(reply) -> submit(server, request, receiver), (refusal) -> submit(server, request, refusal, receiver));
 			return;
 		}
-		// Check leadership before reading the format level. Only a leader can be sure
-		// that its format level is the cluster's current level.
-		boolean leading = server.status.now().leading();
-		int level = server.replica.state().formatLevel();
-		String tooNew = (request.getFormatLevel() > level) ? FormatLevel.refusal(command, level) : null;
-		if (tooNew != null && leading) {
-			refuse(request, RequestRefusals.invalid(tooNew), receiver);
-			return;
-		}
-		if (tooNew == null && LEADERS_OWN.contains(command.getOperationCase())) {
-			refuse(request, RequestRefusals
-				.invalid("clients are not allowed to send the operation " + command.getOperationCase()), receiver);
-			return;
-		}
-		if (command.getSerializedSize() > server.maxCommandBytes) {
-			refuse(request,
-					RequestRefusals
-						.invalid(("the write has a size of %s bytes, which exceeds the limit of %s bytes for a message "
-								+ "between servers")
-							.formatted(command.getSerializedSize(), server.maxCommandBytes)),
-					receiver);
-			return;
-		}
+		submit(server, request, commandRefusal(server, request), receiver);
+	}
+
+	/**
+	 * Passes a command to the leader's queue even if it must be rejected, because the
+	 * queue then ends the command's flow. If the rejection is lost, the client resends the
+	 * command, and no later write may have been applied by then.
+	 */
+	private static void submit(ServerRuntime server, CallRequest request, @Nullable Refusal unable,
+			ReplyReceiver receiver) {
 		long begin = server.instrumentation.begin();
-		server.commits.submit(new PendingCommand(command, request.getTerm(), request.getFlow(),
+		server.commits.submit(new PendingCommand(request.getCommand(), request.getTerm(), request.getFlow(),
 				deadline(request.getTimeoutMillis()), (reply) -> {
 					server.instrumentation.applied(begin, reply);
 					if (server.lacksLease()) {
@@ -195,7 +182,28 @@ class ServerCalls implements ClusterService {
 				}, (refusal) -> {
 					server.instrumentation.refused(begin, refusal);
 					refuse(request, refusal, receiver);
-				}), (tooNew != null) ? RequestRefusals.notLeader(server.status.leader()) : writeRefusal(server));
+				}), unable);
+	}
+
+	private static @Nullable Refusal commandRefusal(ServerRuntime server, CallRequest request) {
+		Command command = request.getCommand();
+		// Check leadership before reading the format level. Only a leader can be sure
+		// that its format level is the cluster's current level.
+		boolean leading = server.status.now().leading();
+		int level = server.replica.state().formatLevel();
+		String tooNew = (request.getFormatLevel() > level) ? FormatLevel.refusal(command, level) : null;
+		if (tooNew != null) {
+			return leading ? RequestRefusals.invalid(tooNew) : RequestRefusals.notLeader(server.status.leader());
+		}
+		if (LEADERS_OWN.contains(command.getOperationCase())) {
+			return RequestRefusals.invalid("clients are not allowed to send the operation " + command.getOperationCase());
+		}
+		if (command.getSerializedSize() > server.maxCommandBytes) {
+			return RequestRefusals
+				.invalid("the write has a size of %s bytes, which exceeds the limit of %s bytes for a message between servers"
+					.formatted(command.getSerializedSize(), server.maxCommandBytes));
+		}
+		return writeRefusal(server);
 	}
 
 	private static @Nullable Refusal writeRefusal(ServerRuntime server) {

@@ -2,6 +2,7 @@ package io.submarine.cluster.internal.state;
 
 import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.Done;
+import io.submarine.cluster.internal.protocol.Failure;
 import io.submarine.cluster.internal.protocol.Reply;
 
 /**
@@ -32,6 +33,7 @@ final class Operations {
 			case SESSION_OPEN ->
 				reply.setLease(LeaseOperations.openSession(draft, command.getSessionOpen().getTtlMillis()));
 			case SESSION_CLOSE -> LeaseOperations.closeSession(draft, command.getSession());
+			case CANCEL -> throw RejectedException.of(Failure.Code.CANCELED, Long.toString(command.getNumber()));
 			case MEMBER_REPORT -> MemberOperations.report(draft, command.getMemberReport());
 			case CONFIGURE -> ConfigureOperation.apply(draft, command.getConfigure());
 			case EXPIRE -> {

@@ -34,6 +34,7 @@ class ExceptionTranslatorTests {
 			case LEASE_NOT_FOUND -> Reason.LEASE_NOT_FOUND;
 			case TARGET_NOT_FOUND -> Reason.MEMBER_NOT_FOUND;
 			case WINDOW_FULL -> Reason.QUEUE_FULL;
+			case CANCELED -> Reason.NO_QUORUM;
 			case INTERNAL -> Reason.APPLY_FAILED;
 			case SESSION_NOT_FOUND, RESULT_FORGOTTEN -> null;
 			default -> Reason.INVALID_REQUEST;

@@ -171,9 +171,7 @@ class SessionTests {
 			.failure(Calls.put(this.client, "b", Duration.ofMillis(100)));
 		Reply late = this.client.resubmit(unknown.request(), Calls.LIMIT).join();
 		assertThat(late.getPut().getVersion()).isEqualTo(1);
-		assertThat(Calls.failure(this.client.resubmit(unknown.request(), Calls.LIMIT)))
-			.isInstanceOf(OutcomeUnknownException.class)
-			.hasMessageContaining("can no longer be resubmitted");
+		assertThat(this.client.resubmit(unknown.request(), Calls.LIMIT).join()).isEqualTo(late);
 		assertThat(this.servers.state().get("b").getVersion()).isEqualTo(1);
 	}
 

@@ -9,7 +9,9 @@ import io.submarine.cluster.RequestId;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.client.PendingWrite.Attempt;
 import io.submarine.cluster.internal.protocol.Connector;
+import io.submarine.cluster.internal.protocol.LinkException;
 import io.submarine.cluster.internal.protocol.Refusal;
+import io.submarine.cluster.internal.protocol.Reply;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -87,6 +89,48 @@ class WriteQueueTests {
 	}
 
 	@Test
+	void linkFailureEndsTheFlowOfAnAbandonedWrite() {
+		Attempt first = this.queue.admit(write("a"));
+		Attempt second = this.queue.admit(write("b"));
+		this.queue.abandon(first.write);
+		this.queue.retry(first, true, null, new LinkException("timed out", true, null));
+		assertThat(this.queue.admit(write("c"))).isNull();
+		assertThat(next()).as("sent while the leader can still reject the second write").isNull();
+		this.queue.finish(second, Reply.getDefaultInstance());
+		assertThat(next().flow).isGreaterThan(first.flow);
+	}
+
+	@Test
+	void newRouteToTheSameLeaderStartsANewFlow() {
+		Attempt first = this.queue.admit(write("a"));
+		this.queue.abandon(first.write);
+		ServerRoute reconnected = ServerRoute.over(mock(Connector.class), this.leader.identity(), () -> 0);
+		this.queue.leaderFound(reconnected, 1);
+		assertThat(this.queue.admit(write("b"))).isNull();
+		assertThat(this.queue.next(reconnected, 1, this.lost).flow).isGreaterThan(first.flow);
+	}
+
+	@Test
+	void expiringSessionIsKeptWhileOneOfItsWritesCanStillArrive() {
+		Attempt sent = this.queue.admit(write("a"));
+		this.queue.abandon(sent.write);
+		assertThat(this.queue.endSessionIfUnused(SESSION)).isFalse();
+		this.queue.finish(sent, Reply.getDefaultInstance());
+		assertThat(this.queue.endSessionIfUnused(SESSION)).isTrue();
+	}
+
+	@Test
+	void onlyTheNewestLateResultsAreKept() {
+		for (int i = 0; i < 11; i++) {
+			Attempt sent = this.queue.admit(write("a"));
+			this.queue.abandon(sent.write);
+			this.queue.finish(sent, Reply.getDefaultInstance());
+		}
+		assertThat(this.queue.lateResult(new RequestId(SESSION, 1))).isNull();
+		assertThat(this.queue.lateResult(new RequestId(SESSION, 2))).isNotNull();
+	}
+
+	@Test
 	void sizeOfWritesInFlightIsLimited() {
 		WriteQueue small = new WriteQueue(10, 1);
 		PendingWrite alone = write("a");
@@ -107,8 +151,8 @@ class WriteQueueTests {
 		PendingWrite write = write("a");
 		Attempt sent = this.queue.admit(write);
 		assertThat(this.queue.abandon(write)).isTrue();
-		PendingWrite again = this.queue.revive(new RequestId(SESSION, sent.number), (found) -> write("a"));
-		var unused = this.queue.finish(sent);
+		PendingWrite again = this.queue.revive(new RequestId(SESSION, sent.number), (what, command) -> write("a"));
+		var unused = this.queue.finish(sent, Reply.getDefaultInstance());
 		assertThat(next()).as("sent again, below what is acknowledged").isNull();
 		assertThat(again.state).isEqualTo(PendingWrite.State.DONE);
 	}

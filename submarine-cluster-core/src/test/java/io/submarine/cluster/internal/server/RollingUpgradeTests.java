@@ -71,6 +71,7 @@ class RollingUpgradeTests {
 			TestClient client = TestClient.of(cluster.leader());
 			CallRequest.Builder request = CallRequest.newBuilder()
 				.setFormatLevel(FormatLevel.NEWEST + 1)
+				.setFlow(1)
 				.setCommand(TestClient.put("k", "known"));
 			assertThat(client.call(request).getCommand().hasPut()).isTrue();
 			request.setCommand(TestClient.put("k", "unknown"))
@@ -80,6 +81,9 @@ class RollingUpgradeTests {
 			Refusal refusal = client.call(request).getRefusal();
 			assertThat(refusal.getCode()).isEqualTo(Refusal.Code.INVALID);
 			assertThat(refusal.getMessage()).contains("'Put' uses a feature", "upgrade all servers");
+			// If the rejection were lost, a retry could succeed after the upgrade.
+			assertThat(client.call(request.setCommand(TestClient.put("k", "later"))).getRefusal().getMessage())
+				.contains("to preserve ordering");
 			assertThat(client.read("k")).isEqualTo("known");
 		}
 	}

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Random;
 
 import com.google.protobuf.ByteString;
+import io.submarine.cluster.internal.protocol.Cancel;
 import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.Compare;
 import io.submarine.cluster.internal.protocol.Configure;
@@ -103,6 +104,9 @@ final class RandomCommands {
 			case 21 -> {
 				if (this.random.nextInt(3) == 0) {
 					command.setSessionClose(SessionClose.getDefaultInstance());
+				}
+				else if (this.random.nextBoolean()) {
+					command.setCancel(Cancel.getDefaultInstance());
 				}
 			}
 			case 22 -> command.setConfigure(configure());

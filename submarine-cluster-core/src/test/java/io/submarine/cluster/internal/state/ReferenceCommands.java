@@ -98,6 +98,7 @@ final class ReferenceCommands {
 			}
 			case LEASE_EXPIRE ->
 				command.getLeaseExpire().getLeaseIdsList().forEach((id) -> end(id, Deletion.Cause.LEASE_EXPIRED));
+			case CANCEL -> throw Refused.because(Failure.Code.CANCELED, "" + command.getNumber());
 			case SESSION_CLOSE -> {
 				if (command.getSession() == 0) {
 					throw Refused.because(Failure.Code.INVALID, "0");

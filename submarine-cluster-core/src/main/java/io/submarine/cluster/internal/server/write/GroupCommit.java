@@ -181,6 +181,7 @@ public final class GroupCommit {
 		synchronized (this.lock) {
 			refusal = (unable != null) ? unable : refusal(command);
 			if (refusal == null) {
+				this.rejectedFlows.accepted(command);
 				this.queue.add(command);
 				this.pending++;
 				this.pendingBytes += command.bytes();

@@ -16,6 +16,10 @@ import org.jspecify.annotations.Nullable;
  * of the flow, in any term and no matter how late a command arrives. The client then
  * resends all of these commands in order in a new flow.
  * <p>
+ * Accepting a command also ends the earlier flows of its session. A connection that the
+ * client has closed can still deliver their commands, which would otherwise overwrite
+ * newer writes.
+ * <p>
  * Callers can send arbitrary session IDs, including IDs of sessions that never existed
  * and therefore never expire. To bound memory use, the number of tracked flows is
  * limited, and the oldest rejection is evicted first.
@@ -36,10 +40,14 @@ final class RejectedFlows {
 		.noQuorum("the write was rejected to preserve ordering, because an earlier write from the same "
 				+ "caller was rejected");
 
+	private static final Refusal SUPERSEDED = RequestRefusals
+		.noQuorum("the write was rejected to preserve ordering, because it arrived after a newer write from the "
+				+ "same caller");
+
 	private final LongPredicate sessionEnded;
 
 	/**
-	 * The most recent flow of each session in which a command was rejected, ordered from
+	 * The most recent flow of each session that has been rejected, ordered from
 	 * the oldest rejection to the newest.
 	 */
 	private final Map<Sender, RejectedFlow> flows = new LinkedHashMap<>();
@@ -61,10 +69,25 @@ final class RejectedFlows {
 	}
 
 	void add(PendingCommand command, Refusal refusal) {
-		if (command.flow() != 0 && !contains(command)) {
-			Sender sender = Sender.of(command);
+		rejectUpTo(command.flow(), command, forLaterCommands(refusal));
+	}
+
+	/**
+	 * Rejects the flows that precede the flow of an accepted command.
+	 */
+	void accepted(PendingCommand command) {
+		rejectUpTo(command.flow() - 1, command, SUPERSEDED);
+	}
+
+	private void rejectUpTo(long flow, PendingCommand command, Refusal refusal) {
+		if (flow <= 0) {
+			return;
+		}
+		Sender sender = Sender.of(command);
+		RejectedFlow known = this.flows.get(sender);
+		if (known == null || known.number() < flow) {
 			this.flows.remove(sender);
-			this.flows.put(sender, new RejectedFlow(command.flow(), forLaterCommands(refusal)));
+			this.flows.put(sender, new RejectedFlow(flow, refusal));
 			if (this.flows.size() > this.cleanupSize) {
 				this.flows.keySet().removeIf((each) -> this.sessionEnded.test(each.session()));
 				this.cleanupSize = Math.max(MIN_CLEANUP_SIZE, 2 * this.flows.size());

@@ -131,6 +131,14 @@ class RejectedFlowsTests {
 		assertThat(this.outcomes).containsExactly("a UNAVAILABLE", "a applied", "c UNAVAILABLE");
 	}
 
+	@Test
+	void commandFromAnOldConnectionIsRejectedAfterTheNextFlowHasStarted() {
+		submit(command(SESSION, 2, "new"));
+		submit(command(SESSION, 1, "old"));
+		apply();
+		assertThat(this.outcomes).containsExactly("old NO_QUORUM", "new applied");
+	}
+
 	// The leader stepped down, and leads again before the outcome is known.
 	@Test
 	void commandDoesNotOvertakeOneWithAnUnknownOutcome() {
