@@ -164,6 +164,12 @@ final class ClusterViews {
 							+ "connections to the leader")
 						.formatted(unreachable, answer.reply().getSelf()));
 		}
+		ReportedStatus pause = router.pause();
+		if (pause != null) {
+			ClusterStatus status = this.settings.readsWithoutQuorum() ? ClusterStatus.valueOf(pause.reply().getStatus())
+					: ClusterStatus.UNAVAILABLE;
+			return view(status, answer, router, pause.reply().getPause());
+		}
 		ServerRoute leader = router.leader();
 		if (leader != null && leader != router.readServer()
 				&& !(leader.isDisconnected() && answer.reply().getLeader().isEmpty())) {

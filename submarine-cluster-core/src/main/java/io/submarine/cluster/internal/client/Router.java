@@ -69,6 +69,8 @@ final class Router implements StatusRequests.Listener {
 
 	private volatile long verifiedAt;
 
+	private volatile @Nullable ReportedStatus pause;
+
 	/**
 	 * The time at which the read server last included its status in a keep-alive reply.
 	 */
@@ -146,6 +148,14 @@ final class Router implements StatusRequests.Listener {
 	}
 
 	/**
+	 * Returns the status that shows that the cluster is paused, or {@code null} if the
+	 * cluster is not known to be paused.
+	 */
+	@Nullable ReportedStatus pause() {
+		return this.pause;
+	}
+
+	/**
 	 * Returns whether the client bypasses the local server because that server is not
 	 * serving requests.
 	 */
@@ -201,10 +211,14 @@ final class Router implements StatusRequests.Listener {
 
 	/**
 	 * Stops using a server on which streams keep failing, and starts looking for another
-	 * server.
+	 * server. A paused leader is kept, because no other server can serve the streams.
 	 */
 	void abandon(ServerRoute route) {
-		this.thread.execute(() -> lose(route));
+		this.thread.execute(() -> {
+			if (this.pause == null || route != leader()) {
+				lose(route);
+			}
+		});
 	}
 
 	/**
@@ -359,6 +373,7 @@ final class Router implements StatusRequests.Listener {
 		if (this.servers.chooseDataSet(route, status)) {
 			this.servers.leave(readServer());
 			this.leaders.reset();
+			this.pause = null;
 			// Close the other connections, because responses that are still in flight on
 			// them would refer to the old data set.
 			this.routes.dropAllBut(route);
@@ -376,7 +391,12 @@ final class Router implements StatusRequests.Listener {
 			this.routes.add(peers);
 		}
 		if (this.servers.answered(route, status, leader())) {
+			// Finding a leader updates the view, which must already show the pause.
+			notePause(route, status);
 			this.leaders.answered(route, status, route == readServer(), hints);
+			if (this.pause != null && route != leader()) {
+				this.statusRequests.ask(leader(), 0);
+			}
 			if (!route.serves() || !status.isLeader()) {
 				this.servers.leaveIfIsolated(route, status, leader());
 			}
@@ -390,6 +410,19 @@ final class Router implements StatusRequests.Listener {
 		}
 		searchIfIncomplete();
 		this.listener.statusChanged();
+	}
+
+	/**
+	 * Records whether the cluster is paused. A follower learns of its leader's pause with
+	 * a delay, so it cannot overrule the leader's own status.
+	 */
+	private void notePause(ServerRoute route, ReportedStatus status) {
+		ReportedStatus known = this.pause;
+		boolean fromLeader = status.isLeader() && (status.term() >= term() || route == readServer());
+		boolean overruled = known != null && known.reply().getSelf().equals(status.leader());
+		if (fromLeader || (route == readServer() && !overruled)) {
+			this.pause = status.isPaused() ? status : null;
+		}
 	}
 
 	/**

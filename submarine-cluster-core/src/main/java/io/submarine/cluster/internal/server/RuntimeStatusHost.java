@@ -33,6 +33,11 @@ record RuntimeStatusHost(RaftNode node, ServerReports reports, @Nullable Databas
 	}
 
 	@Override
+	public boolean isPaused(ServerAddress leader, long term) {
+		return this.reports.isPaused(leader, term);
+	}
+
+	@Override
 	public long leaseLostMillis() {
 		return (this.lease != null) ? this.lease.lostMillis() : 0;
 	}

@@ -269,6 +269,10 @@ class ServerCalls implements ClusterService {
 		if (view.leader() != null) {
 			reply.setLeader(view.leader().toString());
 		}
+		String pause = server.status.pause();
+		if (pause != null) {
+			reply.setPause(pause);
+		}
 		// Followers pass on the leader's limit, because that is the limit that every
 		// server knows and waits for in a recovery.
 		long ofLeader = server.status.now().leading() ? 0 : server.reports.lockTrustMillisOfLeader();

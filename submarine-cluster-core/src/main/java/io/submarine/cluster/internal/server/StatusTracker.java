@@ -33,6 +33,8 @@ final class StatusTracker {
 
 	private static final Logger logger = LoggerFactory.getLogger(StatusTracker.class);
 
+	private static final String PAUSED = " is paused because it has no lease in the database (submarine.cluster.database.lease)";
+
 	private final ServerSettings settings;
 
 	private final ServerAddress self;
@@ -372,8 +374,7 @@ final class StatusTracker {
 			return withoutQuorum();
 		}
 		if (lacksLease) {
-			return paused("this server is paused because it has no lease in the database "
-					+ "(submarine.cluster.database.lease)" + ((this.waiting != null) ? "; " + this.waiting : ""));
+			return paused("this server" + PAUSED + ((this.waiting != null) ? "; " + this.waiting : ""));
 		}
 		if (this.leading) {
 			String stalled = this.writesStalled;
@@ -501,13 +502,31 @@ final class StatusTracker {
 		return Math.max(0, Math.min(now - this.host.lastContactNanos(), now - this.lastLedNanos));
 	}
 
+	/**
+	 * Returns the reason if this server or its leader has no database lease, and
+	 * {@code null} otherwise.
+	 */
+	@Nullable String pause() {
+		ServerStatus now = this.status;
+		if (this.host.lacksLease()) {
+			return "server " + this.self + PAUSED;
+		}
+		ServerAddress known = now.leader();
+		return (known != null && this.host.isPaused(known, now.term())) ? "the Raft leader " + known + PAUSED : null;
+	}
+
 	ClusterView view() {
 		ServerStatus now = this.status;
+		// The leases of the servers expire at different times, and the periodic update
+		// comes too late after a pause of this process.
+		String pause = (now.status() == ClusterStatus.AVAILABLE) ? pause() : null;
+		ClusterStatus shown = (pause == null) ? now.status()
+				: this.settings.localReadsWithoutQuorum() ? ClusterStatus.READ_ONLY : ClusterStatus.UNAVAILABLE;
 		ClusterRole role = now.leading() ? ClusterRole.LEADER : now.client() ? ClusterRole.CLIENT
 				: this.host.isCandidate() ? ClusterRole.CANDIDATE : ClusterRole.FOLLOWER;
-		return new ClusterView(this.settings.cluster(), this.self.toString(), role, now.status(), now.leader(),
+		return new ClusterView(this.settings.cluster(), this.self.toString(), role, shown, now.leader(),
 				now.term(), this.replica.state().revision(), this.replica.appliedIndex(), this.peers,
-				Duration.ofMillis(stalenessMillis()), now.detail());
+				Duration.ofMillis(stalenessMillis()), (pause != null) ? pause : now.detail());
 	}
 
 	private void notifyOfChange(ClusterView now) {
@@ -573,6 +592,11 @@ final class StatusTracker {
 		 * Returns whether this server is in database mode and holds no lease.
 		 */
 		boolean lacksLease();
+
+		/**
+		 * Returns whether the leader of the given term has reported the loss of its lease.
+		 */
+		boolean isPaused(ServerAddress leader, long term);
 
 		/**
 		 * Returns for how long the database lease has been lost, or 0 if it has not.

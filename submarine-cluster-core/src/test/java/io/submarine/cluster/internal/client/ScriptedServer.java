@@ -47,6 +47,9 @@ final class ScriptedServer {
 	/** Says of itself that there is no leader. */
 	volatile boolean lonely;
 
+	/** Whether the server reports that it has no database lease. */
+	volatile boolean paused;
+
 	/** Has no vote, and says that it has the role of a client. */
 	volatile boolean removed;
 
@@ -235,6 +238,9 @@ final class ScriptedServer {
 		}
 		else if (this.starting) {
 			status.setStatus("STARTING");
+		}
+		else if (this.paused) {
+			status.setStatus("READ_ONLY").setPause(this.address + " is paused");
 		}
 		Objects.requireNonNullElse(this.peers, this.servers.addresses())
 			.forEach((peer) -> status.addPeers(peer.toString()));

@@ -121,6 +121,23 @@ class StatusTrackerTests {
 		assertThat(this.tracker.stalenessMillis()).isZero();
 	}
 
+	@Test
+	void viewShowsALostLeaseBeforeTheNextUpdate() {
+		this.tracker.becameLeader(1);
+		this.server.lacksLease = true;
+		assertThat(this.tracker.view().status()).isEqualTo(ClusterStatus.READ_ONLY);
+	}
+
+	@Test
+	void followerWithALeaseReportsThePauseOfItsLeader() {
+		follow();
+		this.server.leaderPaused = true;
+		assertThat(this.tracker.view().status()).isEqualTo(ClusterStatus.READ_ONLY);
+		assertThat(this.tracker.view().detail()).startsWith("the Raft leader b:1 is paused");
+		this.server.leaderPaused = false;
+		assertThat(this.tracker.view().status()).isEqualTo(ClusterStatus.AVAILABLE);
+	}
+
 	private void follow() {
 		this.server.lastContactNanos = this.clock.nanoTime();
 		this.tracker.follows(new PeerId("b", 1), 1);
@@ -138,6 +155,10 @@ class StatusTrackerTests {
 		private long lastContactNanos;
 
 		private boolean quorumDown;
+
+		private boolean lacksLease;
+
+		private boolean leaderPaused;
 
 		private @Nullable String diskProblem;
 
@@ -160,7 +181,12 @@ class StatusTrackerTests {
 
 		@Override
 		public boolean lacksLease() {
-			return false;
+			return this.lacksLease;
+		}
+
+		@Override
+		public boolean isPaused(ServerAddress leader, long term) {
+			return this.leaderPaused;
 		}
 
 		@Override

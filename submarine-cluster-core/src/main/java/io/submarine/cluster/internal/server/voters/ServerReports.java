@@ -153,6 +153,15 @@ public final class ServerReports {
 	}
 
 	/**
+	 * Returns whether the last request of the given Raft leader stated that the leader
+	 * has lost its database lease.
+	 */
+	public boolean isPaused(ServerAddress leader, long term) {
+		ServerReport last = this.ofLeader;
+		return last != null && last.getPaused() && last.getTerm() == term && last.getAddress().equals(leader.toString());
+	}
+
+	/**
 	 * Builds this server's current report.
 	 */
 	ServerReport own() {

@@ -601,6 +601,7 @@ public final class VoterDriver {
 		RegistryPoller poller = this.run.database();
 		if (poller != null) {
 			report.setProcessId(poller.processId()).setRenewsLease(poller.lease().isBeingRenewed(identity.dataSet()));
+			report.setPaused(poller.lease().wasHeld(identity.dataSet()) && !poller.lease().isHeld(identity.dataSet()));
 		}
 		if (this.host.isLeader()) {
 			report.setLeader(this.run.address().toString()).setOverview(this.overviews.current());
