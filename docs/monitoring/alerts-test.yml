@@ -85,6 +85,7 @@ tests:
     input_series:
       - {series: 'submarine_cluster_term{cluster="c",instance="a"}', values: '0 0 7x20'}
       - {series: 'submarine_cluster_term{cluster="c",instance="b"}', values: '0 7x20'}
+      - {series: 'submarine_cluster_term{cluster="taken-over",instance="a"}', values: '9x5 1x15'}
     alert_rule_test:
       - eval_time: 15m
         alertname: SubmarineClusterLeaderChangesOften

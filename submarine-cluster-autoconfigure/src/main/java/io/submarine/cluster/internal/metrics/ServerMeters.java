@@ -3,6 +3,7 @@ package io.submarine.cluster.internal.metrics;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.EnumMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
@@ -12,6 +13,7 @@ import java.util.function.LongSupplier;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.DistributionSummary;
 import io.micrometer.core.instrument.Timer;
+import io.submarine.cluster.ClusterView;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.concurrent.Clock;
 import io.submarine.cluster.internal.stats.MonitoredServer;
@@ -56,6 +58,8 @@ final class ServerMeters implements ServerObserver {
 	private final Counter differentStates;
 
 	private final QuotaMeters quotas;
+
+	private List<ServerAddress> peers = List.of();
 
 	private volatile @Nullable TimedStats latest;
 
@@ -123,8 +127,28 @@ final class ServerMeters implements ServerObserver {
 		meters.gauge("peers.reachable",
 				"Number of servers that the Raft leader can reach, including itself (0 on other servers)",
 				() -> stats().reachablePeers());
-		for (ServerAddress peer : this.server.view().peers()) {
-			if (!peer.equals(this.server.address())) {
+		this.server.addListener((before, now) -> bindPeers(meters));
+		bindPeers(meters);
+	}
+
+	/**
+	 * Keeps one gauge for each other voter. The gauges of former voters are removed,
+	 * because changing pod addresses would otherwise add time series without a limit.
+	 */
+	private synchronized void bindPeers(Meters meters) {
+		ClusterView view = this.server.view();
+		// A voter whose address is not known yet has a placeholder without a port.
+		List<ServerAddress> current = view.peers()
+			.stream()
+			.filter((peer) -> peer.port() != 0 && !peer.equals(this.server.address()))
+			.toList();
+		for (ServerAddress peer : this.peers) {
+			if (!current.contains(peer)) {
+				meters.with("peer", peer.toString()).remove("replication.lag");
+			}
+		}
+		for (ServerAddress peer : current) {
+			if (!this.peers.contains(peer)) {
 				meters.with("peer", peer.toString())
 					.gauge("replication.lag",
 							"Number of Raft log entries that the tagged peer has not acknowledged to the leader (NaN "
@@ -135,6 +159,7 @@ final class ServerMeters implements ServerObserver {
 							});
 			}
 		}
+		this.peers = current;
 	}
 
 	private void bindWork(Meters meters) {

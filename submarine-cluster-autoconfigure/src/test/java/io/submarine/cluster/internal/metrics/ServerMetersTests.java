@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
@@ -26,6 +27,7 @@ import io.submarine.cluster.internal.stats.ServerStats;
 import io.submarine.cluster.internal.stats.ServerStats.ConnectionRefusal;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.mockito.ArgumentCaptor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.mockito.BDDMockito.given;
@@ -83,6 +85,23 @@ class ServerMetersTests {
 				Map.entry("server.failed", 0.0), Map.entry("log.size", 41.0), Map.entry("snapshot.size", 42.0),
 				Map.entry("snapshot.age", 0.0), Map.entry("connections", 50.0),
 				Map.entry("connections.refused too-many", 51.0), Map.entry("received", 52.0), Map.entry("sent", 53.0)));
+	}
+
+	@Test
+	void replicationLagFollowsTheVoters() {
+		ArgumentCaptor<BiConsumer<ClusterView, ClusterView>> listener = ArgumentCaptor.captor();
+		verify(this.server).addListener(listener.capture());
+		ClusterView before = this.server.view();
+		ClusterView after = new ClusterView("submarine-server", "a:1", ClusterRole.LEADER, ClusterStatus.AVAILABLE,
+				SELF, 1, 1, 1, List.of(SELF, new ServerAddress("c", 3)), Duration.ZERO, null);
+		given(this.server.view()).willReturn(after);
+		listener.getValue().accept(before, after);
+		assertThat(this.registry.get("submarine.cluster.replication.lag").gauges())
+			.extracting((gauge) -> gauge.getId().getTag("peer"))
+			.containsExactly("c:3");
+		given(this.server.view()).willReturn(before);
+		listener.getValue().accept(after, before);
+		assertThat(gauge("replication.lag")).isEqualTo(5);
 	}
 
 	@Test

@@ -512,6 +512,7 @@ public final class JRaftClusterServer implements MonitoredServer {
 	 * Adds a listener that is called on each status change with the previous and the new
 	 * cluster view.
 	 */
+	@Override
 	public void addListener(BiConsumer<ClusterView, ClusterView> listener) {
 		this.listeners.add(listener);
 	}

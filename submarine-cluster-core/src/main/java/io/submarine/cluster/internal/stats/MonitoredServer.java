@@ -3,8 +3,10 @@ package io.submarine.cluster.internal.stats;
 import java.io.InputStream;
 import java.util.Collection;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 
 import io.submarine.cluster.ClusterServer;
+import io.submarine.cluster.ClusterView;
 import io.submarine.cluster.ServerAddress;
 import org.jspecify.annotations.Nullable;
 
@@ -56,6 +58,13 @@ public interface MonitoredServer extends ClusterServer {
 	 * {@link ServerObserver#NONE} to remove the previous one
 	 */
 	void observe(ServerObserver observer);
+
+	/**
+	 * Adds a listener for changes of this server's view, including changes of the voters.
+	 * The listener stays registered when the server is stopped and started again.
+	 * @param listener receives the previous view and the new view
+	 */
+	void addListener(BiConsumer<ClusterView, ClusterView> listener);
 
 	/**
 	 * Returns a view of the state that this server has applied. This method is cheap
