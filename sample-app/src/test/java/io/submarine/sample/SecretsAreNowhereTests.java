@@ -16,7 +16,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 @ExtendWith(OutputCaptureExtension.class)
 class SecretsAreNowhereTests {
 
-	private static final String SECRET = "swordfish-swordfish-swordfish";
+	private static final String SECRET = "swordfish-swordfish-swordfish-swordfish";
 
 	@Test
 	void whateverIsAskedAndLogged(CapturedOutput log) {

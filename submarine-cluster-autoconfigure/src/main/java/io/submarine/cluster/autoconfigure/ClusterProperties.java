@@ -435,7 +435,7 @@ record ClusterProperties(@DefaultValue("true") boolean enabled, @DefaultValue("a
 	 * one is configured. In database mode, the secret defaults to a generated secret that
 	 * is stored in the database. All instances must use the same method.
 	 * @param secret Shared secrets with which instances authenticate each other. Each
-	 * secret must have at least 16 characters, all from the standard or URL-safe Base64
+	 * secret must have at least 32 characters, all from the standard or URL-safe Base64
 	 * alphabet. Two instances can connect if they have at least one secret in common.
 	 * @param secretFile File that contains shared secrets, one per line. Lines that start
 	 * with '#' are comments. Changes to the file take effect without a restart.

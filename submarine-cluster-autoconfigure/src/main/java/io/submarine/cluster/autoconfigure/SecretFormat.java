@@ -15,7 +15,11 @@ import org.jspecify.annotations.Nullable;
  */
 final class SecretFormat {
 
-	private static final int MIN_LENGTH = 16;
+	/**
+	 * The length of 128 bits in hexadecimal notation. Passwords that people choose are
+	 * rarely this long, and connection attempts are not limited.
+	 */
+	private static final int MIN_LENGTH = 32;
 
 	/**
 	 * Low enough that a random secret practically never violates the rule, even if it is

@@ -10,6 +10,8 @@ import java.util.List;
 import java.util.Random;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -51,14 +53,14 @@ class ClusterSecretsTests {
 
 	@ParameterizedTest
 	@ValueSource(strings = { "; managed by Puppet", ";" + OLD, "//" + OLD, NEW + " # since March",
-			"<!--generated-file-->", "-----BEGIN PRIVATE KEY-----", "-----cluster-secrets-----", "================",
-			"xxxxxxxxxxxxxxxxxxxx", "[cluster-secrets]", "cluster-secrets-list:", "PROFILES_ACTIVE=production",
-			"CLUSTER_SHARED_SECRET=", "$ANSIBLE_VAULT;1.1;AES256", "{\"errors\":[\"forbidden\"]}",
+			"<!--generated-file-->", "-----BEGIN PRIVATE KEY-----", "----------cluster-secrets----------", "================",
+			"xxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxx", "[cluster-secrets]", "cluster-secrets-list:", "PROFILES_ACTIVE=production",
+			"PRODUCTION_CLUSTER_SHARED_SECRET=", "$ANSIBLE_VAULT;1.1;AES256", "{\"errors\":[\"forbidden\"]}",
 			"cat: secret: No such file or directory", "${CLUSTER_SECRET}", "production-${CLUSTER_SECRET}",
 			"$cluster_secret_value", "\"$(cat-the-secret)\"", "{{.Values.secret}}", "%CLUSTER_SECRET%",
-			"@cluster.shared.secret@", "__CLUSTER_SECRET__", "<insert-secret-here>", "changeme-in-production",
-			"your-cluster-secret-here", "op://production/cluster/secret", "file:/run/secrets/cluster",
-			"/run/secrets/cluster", "\u200B# Ansible managed", "short" })
+			"@cluster.shared.secret@", "__PRODUCTION_CLUSTER_SHARED_SECRET__", "<insert-secret-here>", "changeme-before-going-to-production",
+			"your-production-cluster-secret-here", "op://production/cluster/secret", "file:/run/secrets/cluster",
+			"/run/secrets/production/shop-cluster", "\u200B# Ansible managed", "short", "mysecretpassword", "submarine-cluster-secret", "q1Zk0m9XuJd7Yt3bW5cR8aLhN2eVf6G" })
 	void otherTextIsRejectedInTheFileAndInThePropertyWithoutBeingQuoted(String text) {
 		assertThatIllegalArgumentException().isThrownBy(() -> fromFile(NEW + "\n\n" + text))
 			.withMessageStartingWith("Line 3 of the secret file " + file())
@@ -91,6 +93,17 @@ class ClusterSecretsTests {
 					UUID.nameUUIDFromBytes(bytes).toString()))
 				.allMatch((secret) -> SecretFormat.problem(secret) == null);
 		}
+	}
+
+	@Test
+	@ExtendWith(OutputCaptureExtension.class)
+	void weakSecretFromTheDatabaseIsNeverUsed(CapturedOutput log) {
+		AtomicReference<List<String>> stored = new AtomicReference<>(List.of("anonymized"));
+		Supplier<List<String>> secrets = ClusterSecrets.fromDatabase("shop", PROPERTY, stored::get);
+		assertThat(secrets.get()).hasSize(1).doesNotContain("anonymized").isEqualTo(secrets.get());
+		assertThat(log.getAll()).containsOnlyOnce("has fewer than 32 characters");
+		stored.set(List.of(NEW));
+		assertThat(secrets.get()).containsExactly(NEW);
 	}
 
 	@Test

@@ -72,7 +72,7 @@ class ForeignClusterTests {
 
 	@Test
 	void serverWithAnotherSecretSaysSo() {
-		String secret = "submarine.cluster.security.secret=0123456789abcdef";
+		String secret = "submarine.cluster.security.secret=0123456789abcdeffedcba9876543210";
 		server(0, "01").withPropertyValues(secret)
 			.run((first) -> server(1, "01").withPropertyValues(secret + "g")
 				.run((second) -> awaitReason(second.getBean(Cluster.class),

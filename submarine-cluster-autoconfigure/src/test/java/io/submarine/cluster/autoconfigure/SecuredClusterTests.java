@@ -44,9 +44,9 @@ import static org.assertj.core.api.Assertions.assertThatException;
 @Tag("server")
 class SecuredClusterTests {
 
-	private static final String OLD = "submarine.cluster.security.secret=the-old-secret-of-the-cluster";
+	private static final String OLD = "submarine.cluster.security.secret=the-old-secret-of-the-test-cluster";
 
-	private static final String NEW = "submarine.cluster.security.secret=the-new-secret-of-the-cluster";
+	private static final String NEW = "submarine.cluster.security.secret=the-new-secret-of-the-test-cluster";
 
 	private final List<ConfigurableApplicationContext> contexts = new ArrayList<>();
 
@@ -68,7 +68,7 @@ class SecuredClusterTests {
 		assertThat(log.getAll())
 			.containsOnlyOnce("Could not establish a secure connection to cluster 'submarine-server'")
 			.containsOnlyOnce("is now UNAVAILABLE: all servers reject connections from this instance")
-			.doesNotContain("secret-of-the-cluster");
+			.doesNotContain("secret-of-the-test-cluster");
 		assertThat(log.getAll()
 			.lines()
 			.filter((line) -> line.contains("has no shared secret in common with this instance")))
@@ -103,13 +103,13 @@ class SecuredClusterTests {
 
 	@Test
 	void secretsChangeUnderLoadAndNoWriteFails() throws Exception {
-		Path file = Files.writeString(this.directory.resolve("secrets"), "the-old-secret-of-the-cluster\n");
+		Path file = Files.writeString(this.directory.resolve("secrets"), "the-old-secret-of-the-test-cluster\n");
 		String property = "submarine.cluster.security.secret-file=" + file;
 		servers(property);
 		try (Load load = new Load(client(property))) {
-			Files.writeString(file, "the-new-secret-of-the-cluster\nthe-old-secret-of-the-cluster\n");
+			Files.writeString(file, "the-new-secret-of-the-test-cluster\nthe-old-secret-of-the-test-cluster\n");
 			await().until(() -> isServed(NEW));
-			Files.writeString(file, "the-new-secret-of-the-cluster\n");
+			Files.writeString(file, "the-new-secret-of-the-test-cluster\n");
 			await().until(() -> isRejectedByAll(OLD));
 			assertThat(isServed(OLD)).isFalse();
 			load.assertNoneFailed();

@@ -181,7 +181,7 @@ class StartFailuresTests {
 		FailureAnalysis analysis = fail("submarine.cluster.security.secret=swordfish");
 		assertThat(analysis.getDescription())
 			.isEqualTo("Cannot set up shared-secret authentication for cluster submarine-server. Cause: The value of "
-					+ "submarine.cluster.security.secret has fewer than 16 " + "characters and could be guessed.");
+					+ "submarine.cluster.security.secret has fewer than 32 characters and could be guessed.");
 		assertThat(analysis.getAction()).contains("openssl rand -base64 32");
 	}
 

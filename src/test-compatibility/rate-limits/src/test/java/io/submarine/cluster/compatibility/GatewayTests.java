@@ -64,7 +64,7 @@ class GatewayTests {
 	private static ConfigurableApplicationContext start(Class<?> gateway, String[] properties, String... arguments) {
 		return new SpringApplicationBuilder(gateway, SearchLimit.class).properties(properties)
 			.properties("server.port=0", "server.address=127.0.0.1", "spring.application.name=gateway",
-					"submarine.cluster.security.secret=words-that-nobody-may-see",
+					"submarine.cluster.security.secret=words-that-nobody-may-see-anywhere",
 					"submarine.cluster.rate-limits.timeout=30s", "submarine.cluster.discovery.shutdown-delay=0",
 					"server.shutdown=immediate")
 			.run(arguments);

@@ -47,7 +47,7 @@ class SpringBootVersionTests {
 
 	private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-	private static final String SECRET = "--submarine.cluster.security.secret=words-that-nobody-may-see";
+	private static final String SECRET = "--submarine.cluster.security.secret=words-that-nobody-may-see-anywhere";
 
 	private static final String NAME = "--spring.application.name=shop";
 
@@ -163,9 +163,9 @@ class SpringBootVersionTests {
 	void propertiesAreShownWithoutTheSecret() {
 		assertThat(get("/actuator/configprops/submarine"))
 			.contains("\"heartbeatTimeout\":\"PT9S\"", "\"secret\":[\"******\"]", "\"prefix\":\"submarine.server\"")
-			.doesNotContain("nobody-may-see");
+			.doesNotContain("nobody-may-see-anywhere");
 		assertThat(get("/actuator/env/submarine.cluster.security.secret")).contains("******")
-			.doesNotContain("nobody-may-see");
+			.doesNotContain("nobody-may-see-anywhere");
 	}
 
 	/** Also finds what no test calls. */

@@ -22,7 +22,7 @@ record Interpreters(SampleServers servers) {
 
 	private static final String QUICK = "--submarine.cluster.heartbeat-interval=500ms";
 
-	private static final String SECRET = "known-to-members-only";
+	private static final String SECRET = "known-to-members-of-this-cluster-only";
 
 	/** What the servers need to be started with. */
 	static List<String> properties() {

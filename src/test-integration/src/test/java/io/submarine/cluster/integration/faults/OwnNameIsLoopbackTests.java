@@ -27,7 +27,7 @@ import static org.awaitility.Awaitility.await;
 		disabledReason = "needs root, the command ip and network namespaces")
 class OwnNameIsLoopbackTests {
 
-	private static final String SECRET = "only-for-this-test";
+	private static final String SECRET = "only-for-the-instances-of-this-test";
 
 	private static final List<String> WITH_HOSTS_FILE = List.of("env", "JDK_JAVA_OPTIONS=-Djdk.net.hosts.file=hosts");
 
