@@ -453,9 +453,10 @@ public interface ClusterMetadataOperations {
 	 * Retries a write that failed with an
 	 * {@link io.submarine.cluster.OutcomeUnknownException} in order to determine its
 	 * outcome. The write is never applied twice. If the original attempt was applied,
-	 * this method returns the result of that attempt. Otherwise, the write is applied now,
-	 * unless this instance has sent newer writes, including the library's own writes. In that case, the write is canceled
-	 * so that it cannot overwrite them. You can call this method repeatedly, but only on the instance that made the write.
+	 * this method returns the result of that attempt. Otherwise, the write is applied
+	 * now, unless this instance has sent newer writes, including the library's own
+	 * writes. In that case, the write is canceled so that it cannot overwrite them. You
+	 * can call this method repeatedly, but only on the instance that made the write.
 	 * @param request the request ID obtained from
 	 * {@link io.submarine.cluster.OutcomeUnknownException#request()}
 	 * @return a result that provides the revision of the write and indicates whether its

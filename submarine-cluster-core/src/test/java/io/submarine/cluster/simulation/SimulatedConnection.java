@@ -23,7 +23,8 @@ import io.submarine.cluster.internal.protocol.StreamReceiver;
 /**
  * A connection that keeps the order of its messages in each direction. When it breaks,
  * its calls fail, but requests that are on their way may still arrive, even after the
- * requests of the next connection. A kernel or a proxy keeps sending the data of a closed socket.
+ * requests of the next connection. A kernel or a proxy keeps sending the data of a closed
+ * socket.
  */
 final class SimulatedConnection implements Connection {
 

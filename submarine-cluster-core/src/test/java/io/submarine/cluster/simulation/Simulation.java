@@ -195,7 +195,7 @@ final class Simulation {
 		process.loop.execute(process.store::put);
 		process.loop.schedule(process.store::put, outage);
 		if (this.random.nextBoolean()) {
-			// Later writes are then applied, but cannot trigger a cancellation in time.
+			// A slow response to the second write delays the cancellation of the first.
 			this.loop.schedule(() -> this.cluster.pauseDisks(upTo(3_000)), outage);
 		}
 	}

@@ -219,7 +219,8 @@ final class StoreWorkload implements Workload {
 	private void resubmit(String id, RequestId request) {
 		this.process.expect(this.process.client.resubmit(request, SimulatedProcess.LIMIT),
 				(reply) -> this.history.check(
-						(this.history.write(id) != null) == (!reply.hasTransaction() || reply.getTransaction().getSucceeded()),
+						(this.history.write(id) != null) == (!reply.hasTransaction()
+								|| reply.getTransaction().getSucceeded()),
 						"a resubmitted write has the wrong result", id),
 				(failure) -> {
 					if (!(failure instanceof OutcomeUnknownException)) {

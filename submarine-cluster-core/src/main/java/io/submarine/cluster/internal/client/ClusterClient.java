@@ -167,8 +167,8 @@ public interface ClusterClient extends AutoCloseable {
 	 * {@link io.submarine.cluster.OutcomeUnknownException}
 	 * @param timeout how long to keep retrying
 	 * @return a future with the reply, as for {@link #write}. The outcome remains unknown
-	 * if the session ended or the request window overflowed before a result arrived, or if
-	 * the results of newer timed-out writes have displaced that result
+	 * if the session ended or the request window overflowed before a result arrived, or
+	 * if the results of newer timed-out writes have displaced that result
 	 */
 	CompletableFuture<Reply> resubmit(RequestId request, Duration timeout);
 

@@ -171,7 +171,8 @@ final class ClusterViews {
 			return view(status, answer, router, pause.reply().getPause());
 		}
 		ServerRoute leader = router.leader();
-		if (leader != null && leader != router.readServer()
+		// If the last response shows a pause at this point, the leader has overruled it.
+		if (leader != null && (leader != router.readServer() || answer.isPaused())
 				&& !(leader.isDisconnected() && answer.reply().getLeader().isEmpty())) {
 			return view(ClusterStatus.AVAILABLE, answer, router, null);
 		}

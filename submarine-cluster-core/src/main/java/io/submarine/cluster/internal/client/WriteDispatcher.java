@@ -118,7 +118,8 @@ final class WriteDispatcher {
 					null, null));
 		}
 		return late.reply().hasFailure()
-				? CompletableFuture.failedFuture(ExceptionTranslator.ofCommand(late.what(), late.reply().getFailure(), id))
+				? CompletableFuture
+					.failedFuture(ExceptionTranslator.ofCommand(late.what(), late.reply().getFailure(), id))
 				: CompletableFuture.completedFuture(late.reply());
 	}
 

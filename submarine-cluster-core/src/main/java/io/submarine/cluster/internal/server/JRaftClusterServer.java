@@ -508,10 +508,6 @@ public final class JRaftClusterServer implements MonitoredServer {
 		return (server != null) ? server.node.node() : null;
 	}
 
-	/**
-	 * Adds a listener that is called on each status change with the previous and the new
-	 * cluster view.
-	 */
 	@Override
 	public void addListener(BiConsumer<ClusterView, ClusterView> listener) {
 		this.listeners.add(listener);

@@ -157,7 +157,8 @@ class ServerCalls implements ClusterService {
 			// that was already used in an earlier data set.
 			Configure.Builder first = Configure.newBuilder().setDataSet(server.voters.dataSet());
 			server.commits.submit(Command.newBuilder().setConfigure(first).build(),
-					(reply) -> submit(server, request, receiver), (refusal) -> submit(server, request, refusal, receiver));
+					(reply) -> submit(server, request, receiver),
+					(refusal) -> submit(server, request, refusal, receiver));
 			return;
 		}
 		submit(server, request, commandRefusal(server, request), receiver);
@@ -165,8 +166,8 @@ class ServerCalls implements ClusterService {
 
 	/**
 	 * Passes a command to the leader's queue even if it must be rejected, because the
-	 * queue then ends the command's flow. If the rejection is lost, the client resends the
-	 * command, and no later write may have been applied by then.
+	 * queue then ends the command's flow. If the rejection is lost, the client resends
+	 * the command, and no later write may have been applied by then.
 	 */
 	private static void submit(ServerRuntime server, CallRequest request, @Nullable Refusal unable,
 			ReplyReceiver receiver) {
@@ -196,12 +197,13 @@ class ServerCalls implements ClusterService {
 			return leading ? RequestRefusals.invalid(tooNew) : RequestRefusals.notLeader(server.status.leader());
 		}
 		if (LEADERS_OWN.contains(command.getOperationCase())) {
-			return RequestRefusals.invalid("clients are not allowed to send the operation " + command.getOperationCase());
+			return RequestRefusals
+				.invalid("clients are not allowed to send the operation " + command.getOperationCase());
 		}
 		if (command.getSerializedSize() > server.maxCommandBytes) {
-			return RequestRefusals
-				.invalid("the write has a size of %s bytes, which exceeds the limit of %s bytes for a message between servers"
-					.formatted(command.getSerializedSize(), server.maxCommandBytes));
+			return RequestRefusals.invalid(
+					"the write has a size of %s bytes, which exceeds the limit of %s bytes for a message between servers"
+						.formatted(command.getSerializedSize(), server.maxCommandBytes));
 		}
 		return writeRefusal(server);
 	}

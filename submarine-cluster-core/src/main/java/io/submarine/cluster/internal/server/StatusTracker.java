@@ -524,8 +524,8 @@ final class StatusTracker {
 				: this.settings.localReadsWithoutQuorum() ? ClusterStatus.READ_ONLY : ClusterStatus.UNAVAILABLE;
 		ClusterRole role = now.leading() ? ClusterRole.LEADER : now.client() ? ClusterRole.CLIENT
 				: this.host.isCandidate() ? ClusterRole.CANDIDATE : ClusterRole.FOLLOWER;
-		return new ClusterView(this.settings.cluster(), this.self.toString(), role, shown, now.leader(),
-				now.term(), this.replica.state().revision(), this.replica.appliedIndex(), this.peers,
+		return new ClusterView(this.settings.cluster(), this.self.toString(), role, shown, now.leader(), now.term(),
+				this.replica.state().revision(), this.replica.appliedIndex(), this.peers,
 				Duration.ofMillis(stalenessMillis()), (pause != null) ? pause : now.detail());
 	}
 
@@ -594,7 +594,8 @@ final class StatusTracker {
 		boolean lacksLease();
 
 		/**
-		 * Returns whether the leader of the given term has reported the loss of its lease.
+		 * Returns whether the leader of the given term has reported the loss of its
+		 * lease.
 		 */
 		boolean isPaused(ServerAddress leader, long term);
 

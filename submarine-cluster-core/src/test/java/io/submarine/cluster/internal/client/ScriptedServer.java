@@ -203,7 +203,7 @@ final class ScriptedServer {
 	/** As a real leader does: rejects commands that follow a rejected one. */
 	boolean hasRefusedItsFlow(CallRequest request) {
 		long session = request.getCommand().getSession();
-		return session != 0 && request.getFlow() <= this.refusedFlows.getOrDefault(session, 0L);
+		return request.getFlow() != 0 && request.getFlow() <= this.refusedFlows.getOrDefault(session, 0L);
 	}
 
 	CallReply refusal(CallRequest request, Fault fault) {

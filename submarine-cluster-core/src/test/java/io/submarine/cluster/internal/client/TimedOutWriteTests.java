@@ -74,8 +74,8 @@ class TimedOutWriteTests {
 	@EnumSource(names = { "NONE", "QUEUE_FULL", "REQUEST_LOST" })
 	void writeWithoutAResponseDoesNotForceTheSessionToKeepLaterResults(Fault ofCancellation) {
 		RequestId request = timeOut(Fault.SILENT);
-		this.servers
-			.script((server, call) -> (call.getCommand().getNumber() == request.number()) ? ofCancellation : Fault.NONE);
+		this.servers.script(
+				(server, call) -> (call.getCommand().getNumber() == request.number()) ? ofCancellation : Fault.NONE);
 		finish(Calls.put(this.client, "a", Calls.LIMIT)).join();
 		put("b", Fault.NONE).join();
 		put("c", Fault.NONE).join();

@@ -158,7 +158,8 @@ public final class ServerReports {
 	 */
 	public boolean isPaused(ServerAddress leader, long term) {
 		ServerReport last = this.ofLeader;
-		return last != null && last.getPaused() && last.getTerm() == term && last.getAddress().equals(leader.toString());
+		return last != null && last.getPaused() && last.getTerm() == term
+				&& last.getAddress().equals(leader.toString());
 	}
 
 	/**

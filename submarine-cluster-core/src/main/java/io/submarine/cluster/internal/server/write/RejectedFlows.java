@@ -47,8 +47,8 @@ final class RejectedFlows {
 	private final LongPredicate sessionEnded;
 
 	/**
-	 * The most recent flow of each session that has been rejected, ordered from
-	 * the oldest rejection to the newest.
+	 * The most recent flow of each session that has been rejected, ordered from the
+	 * oldest rejection to the newest.
 	 */
 	private final Map<Sender, RejectedFlow> flows = new LinkedHashMap<>();
 
