@@ -63,7 +63,8 @@ final class ClusterSecurity {
 					"The instances of cluster '{}' authenticate each other with a generated secret from the table "
 							+ "submarine_cluster. If dumps of the database are shared, set {} instead.",
 					this.name.cluster(), property("secret"));
-			return new SharedSecret(ClusterSecrets.fromDatabase(this.name.cluster(), property("secret"), this.generated));
+			return new SharedSecret(
+					ClusterSecrets.fromDatabase(this.name.cluster(), property("secret"), this.generated));
 		}
 		if (mode == Mode.SECRET || (mode == Mode.AUTO && secret)) {
 			checkJava(Runtime.version());

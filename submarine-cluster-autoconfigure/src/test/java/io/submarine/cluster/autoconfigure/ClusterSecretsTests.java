@@ -53,14 +53,16 @@ class ClusterSecretsTests {
 
 	@ParameterizedTest
 	@ValueSource(strings = { "; managed by Puppet", ";" + OLD, "//" + OLD, NEW + " # since March",
-			"<!--generated-file-->", "-----BEGIN PRIVATE KEY-----", "----------cluster-secrets----------", "================",
-			"xxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxx", "[cluster-secrets]", "cluster-secrets-list:", "PROFILES_ACTIVE=production",
-			"PRODUCTION_CLUSTER_SHARED_SECRET=", "$ANSIBLE_VAULT;1.1;AES256", "{\"errors\":[\"forbidden\"]}",
-			"cat: secret: No such file or directory", "${CLUSTER_SECRET}", "production-${CLUSTER_SECRET}",
-			"$cluster_secret_value", "\"$(cat-the-secret)\"", "{{.Values.secret}}", "%CLUSTER_SECRET%",
-			"@cluster.shared.secret@", "__PRODUCTION_CLUSTER_SHARED_SECRET__", "<insert-secret-here>", "changeme-before-going-to-production",
-			"your-production-cluster-secret-here", "op://production/cluster/secret", "file:/run/secrets/cluster",
-			"/run/secrets/production/shop-cluster", "\u200B# Ansible managed", "short", "mysecretpassword", "submarine-cluster-secret", "q1Zk0m9XuJd7Yt3bW5cR8aLhN2eVf6G" })
+			"<!--generated-file-->", "-----BEGIN PRIVATE KEY-----", "----------cluster-secrets----------",
+			"================", "xxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxx", "[cluster-secrets]", "cluster-secrets-list:",
+			"PROFILES_ACTIVE=production", "PRODUCTION_CLUSTER_SHARED_SECRET=", "$ANSIBLE_VAULT;1.1;AES256",
+			"{\"errors\":[\"forbidden\"]}", "cat: secret: No such file or directory", "${CLUSTER_SECRET}",
+			"production-${CLUSTER_SECRET}", "$cluster_secret_value", "\"$(cat-the-secret)\"", "{{.Values.secret}}",
+			"%CLUSTER_SECRET%", "@cluster.shared.secret@", "__PRODUCTION_CLUSTER_SHARED_SECRET__",
+			"<insert-secret-here>", "changeme-before-going-to-production", "your-production-cluster-secret-here",
+			"op://production/cluster/secret", "file:/run/secrets/cluster", "/run/secrets/production/shop-cluster",
+			"\u200B# Ansible managed", "short", "mysecretpassword", "submarine-cluster-secret",
+			"q1Zk0m9XuJd7Yt3bW5cR8aLhN2eVf6G" })
 	void otherTextIsRejectedInTheFileAndInThePropertyWithoutBeingQuoted(String text) {
 		assertThatIllegalArgumentException().isThrownBy(() -> fromFile(NEW + "\n\n" + text))
 			.withMessageStartingWith("Line 3 of the secret file " + file())

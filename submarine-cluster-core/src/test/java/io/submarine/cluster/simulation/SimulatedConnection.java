@@ -113,6 +113,9 @@ final class SimulatedConnection implements Connection {
 			}
 
 		}));
+		if (request.getCommand().hasPut()) {
+			toServer(this.socket, this.network::writeArrived);
+		}
 	}
 
 	@Override

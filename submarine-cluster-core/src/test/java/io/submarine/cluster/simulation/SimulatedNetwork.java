@@ -43,6 +43,8 @@ final class SimulatedNetwork implements Connector {
 
 	private final List<SimulatedConnection> connections = new ArrayList<>();
 
+	private final List<Pipe> retransmitting = new ArrayList<>();
+
 	SimulatedNetwork(SimulatedCluster cluster, Loop clientSide, SimulatedScheduler time) {
 		this.cluster = cluster;
 		this.clientSide = clientSide;
@@ -63,6 +65,20 @@ final class SimulatedNetwork implements Connector {
 	void stall(Duration duration) {
 		this.requests.stall(duration);
 		this.responses.stall(duration);
+	}
+
+	/**
+	 * May deliver the requests of closed connections right after a newer write, which is
+	 * the most harmful moment.
+	 */
+	void writeArrived() {
+		if (!this.retransmitting.isEmpty() && this.random.nextBoolean()) {
+			for (Pipe pipe : this.retransmitting) {
+				pipe.heldUntil = 0;
+				pipe.receiver.execute(pipe::deliver);
+			}
+			this.retransmitting.clear();
+		}
 	}
 
 	void breakConnections() {
@@ -166,6 +182,7 @@ final class SimulatedNetwork implements Connector {
 		 * recovered, as the exponential back-off of TCP does.
 		 */
 		void retransmitLate() {
+			SimulatedNetwork.this.retransmitting.add(this);
 			this.heldUntil = Math.max(now(), this.direction.stalledUntil)
 					+ SimulatedNetwork.this.random.nextLong(Duration.ofSeconds(6).toNanos());
 			SimulatedNetwork.this.faults.schedule(() -> this.receiver.execute(this::deliver), this.heldUntil - now());

@@ -194,10 +194,7 @@ final class Simulation {
 		process.network.stall(outage);
 		process.loop.execute(process.store::put);
 		process.loop.schedule(process.store::put, outage);
-		if (this.random.nextBoolean()) {
-			// A slow response to the second write delays the cancellation of the first.
-			this.loop.schedule(() -> this.cluster.pauseDisks(upTo(3_000)), outage);
-		}
+		this.loop.schedule(process.network::breakConnections, upTo(5_500));
 	}
 
 	/** Lets a transfer fail while slow disks keep the leader's log entries in flight. */
