@@ -15,7 +15,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  * its data in a temporary directory. The test module must provide the JDBC driver.
  * Thread-safe.
  */
-public final class MySqlServer implements AutoCloseable {
+public final class MySqlServer implements DatabaseServer {
 
 	private final int port = FreePorts.next();
 
@@ -36,10 +36,10 @@ public final class MySqlServer implements AutoCloseable {
 		this.script = new ServerScript(
 				"""
 						server='%s'
-						set -- --no-defaults --user="$(id -un)" --datadir="$PWD/data" --innodb-flush-log-at-trx-commit=0
-						%s
+						set -- --no-defaults --user="$(id -un)" --datadir="$PWD/data" --innodb-flush-log-at-trx-commit=2
+						[ -d data ] || %s
 						cat > init.sql << END
-						CREATE USER test IDENTIFIED BY '%s';
+						CREATE USER IF NOT EXISTS test IDENTIFIED BY '%s';
 						GRANT ALL ON *.* TO test WITH GRANT OPTION;
 						END
 						exec "$server" "$@" --bind-address=127.0.0.1 --port=%s --socket="$PWD/socket" --init-file="$PWD/init.sql" \
@@ -52,10 +52,7 @@ public final class MySqlServer implements AutoCloseable {
 				url("mysql"));
 	}
 
-	/**
-	 * Creates an empty database.
-	 * @return the JDBC URL of the database, including the user name and the password
-	 */
+	@Override
 	public String createDatabase() {
 		String name = "shop" + this.databases.incrementAndGet();
 		try (Connection connection = DriverManager.getConnection(url("mysql"));
@@ -71,6 +68,31 @@ public final class MySqlServer implements AutoCloseable {
 	private String url(String database) {
 		return "jdbc:%s://127.0.0.1:%s/%s?user=test&password=%s".formatted(this.product.name().toLowerCase(Locale.ROOT),
 				this.port, database, this.password);
+	}
+
+	@Override
+	public int port() {
+		return this.port;
+	}
+
+	@Override
+	public void crash() {
+		this.script.kill();
+	}
+
+	@Override
+	public void restart() {
+		this.script.start();
+	}
+
+	@Override
+	public void pause() {
+		this.script.signal("STOP");
+	}
+
+	@Override
+	public void resume() {
+		this.script.signal("CONT");
 	}
 
 	@Override

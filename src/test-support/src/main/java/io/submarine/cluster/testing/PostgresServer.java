@@ -9,7 +9,6 @@ import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -23,52 +22,50 @@ import java.util.stream.Stream;
  * module must provide the JDBC driver. PostgreSQL refuses to run as root, so root runs
  * the server as the user {@code nobody}. Thread-safe.
  */
-public final class PostgresServer implements AutoCloseable {
+public final class PostgresServer implements DatabaseServer {
 
-	/**
-	 * Runs the server until standard input is closed. The server is therefore stopped and
-	 * its data is deleted even if the JVM is killed.
-	 */
-	private static final String SCRIPT = """
-			bin=$1 directory=$2 port=$3
-			trap '"$bin/pg_ctl" stop -D data -m immediate >> server.log 2>&1; cd /; rm -rf "$directory"' EXIT
-			trap exit HUP INT PIPE TERM
-			read -r password
-			echo "$password" > password
-			"$bin/initdb" -D data -U test --pwfile=password -A scram-sha-256 -E UTF8 --locale=C --no-sync || exit
-			"$bin/pg_ctl" start -D data -w -l server.log -o "-h 127.0.0.1 -p $port -k '' -c fsync=$4" || { cat server.log; exit; }
-			echo READY
-			read -r ignored
-			""";
+	private static final String CRASH = "\"$bin/pg_ctl\" stop -D data -m immediate";
 
 	private final int port = FreePorts.next();
 
-	private final String password = UUID.randomUUID().toString();
+	private final String password;
+
+	private final boolean fsync;
 
 	private final AtomicInteger databases = new AtomicInteger();
 
-	private final Process process;
+	private final ServerShell shell;
 
-	private PostgresServer(Path programs, boolean fsync) throws IOException {
-		Path directory = Files.createTempDirectory("postgres").toAbsolutePath();
-		List<String> command = new ArrayList<>();
-		if (Files.getAttribute(directory, "unix:uid").equals(0)) {
-			Files.setOwner(directory,
-					directory.getFileSystem().getUserPrincipalLookupService().lookupPrincipalByName("nobody"));
-			command.addAll(List.of("setpriv", "--reuid=nobody", "--regid=65534", "--clear-groups"));
-		}
-		command.addAll(List.of("sh", "-c", SCRIPT, "sh", programs.toString(), directory.toString(),
-				Integer.toString(this.port), Boolean.toString(fsync)));
-		this.process = new ProcessBuilder(command).directory(directory.toFile()).redirectErrorStream(true).start();
-		this.process.outputWriter().append(this.password).append('\n').flush();
-		StringBuilder output = new StringBuilder();
-		for (String line = this.process.inputReader().readLine(); !"READY"
-			.equals(line); line = this.process.inputReader().readLine()) {
-			if (line == null) {
-				throw new IOException("PostgreSQL failed to start. Its output was:\n" + output);
+	private PostgresServer(String password, boolean fsync, String createData) {
+		Path programs = programs().orElseThrow(() -> new IllegalStateException(
+				"PostgreSQL is not installed. Install the package 'postgresql', or add its programs to the PATH."));
+		this.password = password;
+		this.fsync = fsync;
+		this.shell = openShell();
+		this.shell.run("bin='%s'; export PGHOST=127.0.0.1 PGUSER=test PGPASSWORD=%s".formatted(programs, password));
+		this.shell.run(createData);
+		restart();
+	}
+
+	private static ServerShell openShell() {
+		try {
+			Path directory = Files.createTempDirectory("postgres").toAbsolutePath();
+			List<String> prefix = List.of();
+			if (Files.getAttribute(directory, "unix:uid").equals(0)) {
+				Files.setOwner(directory,
+						directory.getFileSystem().getUserPrincipalLookupService().lookupPrincipalByName("nobody"));
+				prefix = List.of("setpriv", "--reuid=nobody", "--regid=65534", "--clear-groups");
 			}
-			output.append(line).append('\n');
+			return new ServerShell(prefix, directory, signal("CONT") + "; " + CRASH);
 		}
+		catch (IOException ex) {
+			throw new UncheckedIOException(ex);
+		}
+	}
+
+	/** Signals the main process first, so that it cannot start any further processes. */
+	private static String signal(String name) {
+		return "main=$(head -n 1 data/postmaster.pid) && kill -%1$s $main && pkill -%1$s -P $main".formatted(name);
 	}
 
 	/**
@@ -105,20 +102,38 @@ public final class PostgresServer implements AutoCloseable {
 	 * @return the server, which runs until it is closed or the JVM exits
 	 */
 	public static PostgresServer start(boolean fsync) {
-		try {
-			return new PostgresServer(programs().orElseThrow(() -> new IllegalStateException(
-					"PostgreSQL is not installed. Install the package 'postgresql', or add its programs to the PATH.")),
-					fsync);
-		}
-		catch (IOException ex) {
-			throw new UncheckedIOException(ex);
-		}
+		return new PostgresServer(UUID.randomUUID().toString(), fsync, """
+				echo "$PGPASSWORD" > password
+				"$bin/initdb" -D data -U test --pwfile=password -A scram-sha-256 -E UTF8 --locale=C --no-sync
+				""");
 	}
 
 	/**
-	 * Creates an empty database.
-	 * @return the JDBC URL of the database, including the user name and the password
+	 * Starts a synchronous standby of this server. From then on, a commit waits until a
+	 * standby has received it. The standby inherits that setting, so it needs another
+	 * standby after it has been promoted.
+	 * @return the standby, which the caller must close
 	 */
+	public PostgresServer startStandby() {
+		this.shell.run("""
+				echo "synchronous_standby_names = '*'" >> data/postgresql.conf
+				echo "wal_keep_size = 128MB" >> data/postgresql.conf
+				echo "wal_retrieve_retry_interval = 500ms" >> data/postgresql.conf
+				"$bin/pg_ctl" reload -D data
+				""");
+		return new PostgresServer(this.password, this.fsync,
+				"\"$bin/pg_basebackup\" -D data --write-recovery-conf --checkpoint=fast --no-sync -p " + this.port);
+	}
+
+	/**
+	 * Promotes this standby to a primary. The old primary keeps running, but can no
+	 * longer complete a commit.
+	 */
+	public void promote() {
+		this.shell.run("\"$bin/pg_ctl\" promote -D data -w");
+	}
+
+	@Override
 	public String createDatabase() {
 		String name = "test" + this.databases.incrementAndGet();
 		try (Connection connection = DriverManager.getConnection(url("postgres"));
@@ -135,18 +150,37 @@ public final class PostgresServer implements AutoCloseable {
 		return "jdbc:postgresql://127.0.0.1:%s/%s?user=test&password=%s".formatted(this.port, database, this.password);
 	}
 
-	/**
-	 * Stops the server and deletes its data.
-	 */
+	@Override
+	public int port() {
+		return this.port;
+	}
+
+	@Override
+	public void crash() {
+		this.shell.run(CRASH);
+	}
+
+	@Override
+	public void restart() {
+		this.shell.run("""
+				"$bin/pg_ctl" start -D data -w -l server.log -o "-h 127.0.0.1 -p %s -k '' -c fsync=%s" ||
+					{ cat server.log; false; }
+				""".formatted(this.port, this.fsync));
+	}
+
+	@Override
+	public void pause() {
+		this.shell.run(signal("STOP"));
+	}
+
+	@Override
+	public void resume() {
+		this.shell.run(signal("CONT"));
+	}
+
 	@Override
 	public void close() {
-		try {
-			this.process.getOutputStream().close();
-			this.process.onExit().join();
-		}
-		catch (IOException ex) {
-			throw new UncheckedIOException(ex);
-		}
+		this.shell.close();
 	}
 
 }

@@ -9,29 +9,29 @@ import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 
 /**
- * Runs a database server in a temporary directory until standard input is closed. The
- * server is therefore stopped and its data is deleted even if the JVM is killed.
+ * Runs a database server that consists of one foreground process in a
+ * {@link ServerShell}.
  */
 final class ServerScript {
 
-	private static final String SCRIPT = """
-			directory=$PWD
-			trap 'kill -9 $server; wait; cd /; rm -rf "$directory"' EXIT
-			trap exit HUP INT PIPE TERM
-			sh -ec "$1" > server.log 2>&1 &
-			server=$!
-			read -r ignored
-			""";
-
 	private static final Duration START_LIMIT = Duration.ofSeconds(100);
 
-	private final Process process;
+	private static final String KILL = "kill -9 $server; wait; server=";
+
+	private final Path directory;
+
+	private final ServerShell shell;
+
+	private final String commands;
+
+	private final String url;
 
 	/**
 	 * Starts a server and waits until it accepts a connection.
@@ -39,13 +39,25 @@ final class ServerScript {
 	 * @param url a JDBC URL of the server
 	 */
 	ServerScript(String commands, String url) {
+		this.commands = commands;
+		this.url = url;
 		try {
-			Path directory = Files.createTempDirectory("database");
-			this.process = new ProcessBuilder("sh", "-c", SCRIPT, "sh", commands).directory(directory.toFile()).start();
+			this.directory = Files.createTempDirectory("database");
+			this.shell = new ServerShell(List.of(), this.directory, KILL);
+		}
+		catch (IOException ex) {
+			throw new UncheckedIOException(ex);
+		}
+		start();
+	}
+
+	void start() {
+		this.shell.run("(set -e\n" + this.commands + "\n) >> server.log 2>&1 & server=$!");
+		try {
 			long begun = System.nanoTime();
-			while (!accepts(url)) {
+			while (!accepts(this.url)) {
 				if (System.nanoTime() - begun > START_LIMIT.toNanos()) {
-					String log = Files.readString(directory.resolve("server.log"));
+					String log = Files.readString(this.directory.resolve("server.log"));
 					stop();
 					throw new IOException("The server failed to start. Its output was:\n" + log);
 				}
@@ -55,6 +67,14 @@ final class ServerScript {
 		catch (IOException ex) {
 			throw new UncheckedIOException(ex);
 		}
+	}
+
+	void kill() {
+		this.shell.run(KILL);
+	}
+
+	void signal(String signal) {
+		this.shell.run("kill -" + signal + " $server");
 	}
 
 	private static boolean accepts(String url) {
@@ -79,13 +99,7 @@ final class ServerScript {
 	}
 
 	void stop() {
-		try {
-			this.process.getOutputStream().close();
-			this.process.onExit().join();
-		}
-		catch (IOException ex) {
-			throw new UncheckedIOException(ex);
-		}
+		this.shell.close();
 	}
 
 }
